@@ -1,4 +1,4 @@
-//! Finds the Kubernetes objects that cannot be decoded, and the keys that objects are encrypted with.
+//! Finds the Kubernetes objects that cannot be decoded, and the encryption keys that are in use.
 
 use std::collections::BTreeMap;
 
@@ -12,9 +12,9 @@ use crate::pb::mvccpb::KeyValue;
 #[serde(rename_all = "lowercase")]
 pub(crate) enum State {
     Ok,
-    /// The kind or a field is not in the field table.
+    /// The decoder does not know the object's kind or one of its fields.
     Partial,
-    /// The value needs a key service, or no keys were given.
+    /// Decrypting the value needs a key management service, or no encryption keys were given.
     Encrypted,
     /// An API server with the given configuration cannot read the value.
     Undecryptable,
@@ -83,7 +83,7 @@ impl Audit {
         self.objects.iter().filter(|entry| entry.state == state).count()
     }
 
-    /// Counts the objects that use each key.
+    /// Counts the objects that use each encryption key.
     pub(crate) fn keys(&self) -> BTreeMap<&KeyName, u64> {
         let mut keys = BTreeMap::new();
         for key in self.objects.iter().filter_map(|entry| entry.encryption.as_ref()) {

@@ -1,10 +1,10 @@
-//! Decodes the values of an API server that has its own root.
+//! Decodes the values of an API server that may use a custom root (`--etcd-prefix`).
 
 use crate::kubernetes::{DecodeError, Decoded, Decoder, Root};
 
-/// Like [`Decoder::decode`], which recognizes the keys of Secrets only under the default roots.
+/// Like [`Decoder::decode`], but recognizes Secrets under `root`, not only under the default roots.
 ///
-/// Callers print a foreign value as it is, so a damaged Secret must be an error under every root.
+/// A damaged Secret must be an error, because callers print any unrecognized value unmasked.
 pub(crate) fn decode_under(
     root: &Root,
     decoder: &Decoder,

@@ -1,7 +1,7 @@
 //! Searches keys and decoded values.
 //!
 //! A plain value is searched line by line. A Kubernetes object becomes one line per field, such as
-//! `spec.containers[0].image: nginx`, which matches if the whole line or the field's value does.
+//! `spec.containers[0].image: nginx`. Patterns are tried on that line and on the value alone.
 
 use std::io::Write;
 use std::ops::ControlFlow;
@@ -52,7 +52,8 @@ impl Found {
 #[derive(Debug)]
 pub(crate) struct Matcher {
     regex: Regex,
-    /// Matches whole words in text that is not UTF-8. `regex` sees no boundary at an invalid byte.
+    /// Matches whole words in text that is not UTF-8. The Unicode word boundaries in `regex` do not
+    /// match next to an invalid byte.
     ascii_words: Option<Regex>,
     prefilter: Option<Prefilter>,
     options: MatchOptions,
@@ -65,7 +66,7 @@ impl Matcher {
         // As in grep, a line break separates patterns.
         for pattern in patterns.iter().flat_map(|pattern| pattern.split('\n')) {
             let pattern = if options.fixed { regex::escape(pattern) } else { pattern.to_owned() };
-            // An error then quotes the pattern as it was typed.
+            // Compile each pattern alone first, so that an error quotes it as it was typed.
             Regex::new(&pattern)?;
             words.extend(required_words(&pattern));
             alternatives.push(format!("(?:{pattern})"));
@@ -91,7 +92,8 @@ impl Matcher {
         self.ascii_words.as_ref().filter(|_| str::from_utf8(text).is_err()).unwrap_or(&self.regex)
     }
 
-    /// Fails if the key does not match and the value cannot be searched.
+    /// Returns whether the key or the value matches. Fails if the key does not match and the value
+    /// cannot be searched.
     pub(crate) fn test(
         &self,
         decoder: &Decoder,
@@ -146,7 +148,8 @@ impl Matcher {
         value: &[u8],
     ) -> Result<Option<Value>, DecodeError> {
         let root = &self.options.root;
-        // Parsing an application's own JSON would take most of the time.
+        // Skip decoding JSON that cannot be a Kubernetes object. Parsing it would take most of the
+        // search time.
         if root.parse(key).is_none()
             && value.starts_with(b"{")
             && memchr::memmem::find(value, b"apiVersion").is_none()
@@ -156,7 +159,8 @@ impl Matcher {
         Ok(decode_under(root, decoder, key, value, 0)?.map(|decoded| decoded.object))
     }
 
-    /// Adds `line` to `lines` if one of its searchable parts matches. Breaks if that ends the search.
+    /// Adds `line` or its matches to `lines` if any of `parts` matches. Returns `Break` if the
+    /// search is complete.
     fn record(
         &self,
         line: &[u8],
@@ -177,9 +181,9 @@ impl Matcher {
     }
 }
 
-/// Returns, for each alternative of a valid pattern, words that all its matches contain.
+/// Splits a valid pattern at `|`, and lists for each alternative the words that a match must have.
 ///
-/// A pattern with groups, classes or counted repetitions gets one alternative without words.
+/// Returns one empty list for a pattern with groups, classes or counted repetitions.
 fn required_words(pattern: &str) -> Vec<Vec<String>> {
     let (mut text, mut chars) = (String::new(), pattern.chars());
     while let Some(c) = chars.next() {
@@ -190,7 +194,8 @@ fn required_words(pattern: &str) -> Vec<Vec<String>> {
                 Some(c) if c.is_ascii_punctuation() || "bdsw".contains(c) => text.push(' '),
                 _ => return vec![Vec::new()],
             },
-            // The preceding character may be absent. Repetitions can also be stacked, as in `a+*`.
+            // Drop the preceding character, because a match may lack it. That is true even for `+`,
+            // because repetitions can be stacked, as in `a+*`.
             '*' | '?' | '+' => {
                 text.pop();
                 text.push(' ');
@@ -223,7 +228,7 @@ struct Search<'m> {
 }
 
 impl Search<'_> {
-    /// The decoder limits the depth of this recursion.
+    /// Searches a field and its children. The decoder's nesting limit bounds the recursion.
     fn field(&mut self, value: &Value) -> ControlFlow<()> {
         let parent = self.path.len();
         match value {

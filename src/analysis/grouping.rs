@@ -46,7 +46,7 @@ impl Grouping {
     }
 }
 
-/// Returns the prefixes that end in `delimiter`, shortest first. A leading one is not a level.
+/// Returns the prefixes that end in `delimiter`, shortest first. Ignores a leading delimiter.
 pub(super) fn prefixes(key: &[u8], delimiter: u8) -> impl Iterator<Item = &[u8]> {
     (1..key.len()).filter(move |end| key[*end] == delimiter).map(|end| &key[..=end])
 }

@@ -5,7 +5,8 @@
 //! ```
 //!
 //! Once a table outgrows the CPU cache, waiting for memory dominates. A lookup here usually reads
-//! one cache line, which the caller can prefetch. Slots are in hash order, so growth is sequential.
+//! one cache line, which the caller can prefetch. Slots are in hash order, so growing the table
+//! reads and writes memory sequentially.
 
 use std::hash::{BuildHasher, Hasher, RandomState};
 
@@ -13,7 +14,7 @@ use memmap2::MmapMut;
 
 const FIRST_SLOTS: usize = 512;
 
-/// Numbers keys in insertion order. The caller stores the keys and compares them.
+/// Assigns each key a number, in insertion order. The caller stores the keys and compares them.
 #[derive(Debug)]
 pub(crate) struct HashIndex {
     slots: Slots,
@@ -72,7 +73,7 @@ impl HashIndex {
     }
 }
 
-/// A power of two of slots. Positions wrap around.
+/// An array of slots whose length is a power of two. Positions wrap around.
 #[derive(Debug)]
 struct Slots(MmapMut);
 
@@ -82,7 +83,7 @@ impl Slots {
         // With small pages, almost every lookup in a large table also misses the TLB.
         #[cfg(target_os = "linux")]
         let _ = memory.advise(memmap2::Advice::HugePage);
-        // Linux may split a huge page that is read before its first write.
+        // Write to every page now, because Linux may split a huge page that is read first.
         memory.iter_mut().step_by(4096).for_each(|byte| *byte = 0);
         Self(memory)
     }

@@ -7,7 +7,7 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde::Serializer;
 use serde_json::Value;
 
-/// Returns the name and value of the member that represents `bytes`.
+/// Returns the name and value of the JSON field that represents `bytes`.
 pub(crate) fn member(name: &str, bytes: &[u8]) -> (String, Value) {
     match str::from_utf8(bytes) {
         Ok(text) => (name.to_owned(), text.into()),

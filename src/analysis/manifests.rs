@@ -29,7 +29,7 @@ pub(crate) struct Manifest {
 }
 
 impl Manifest {
-    /// Returns the keys of the objects that this one needs.
+    /// Returns the keys of the objects that this manifest needs.
     fn dependencies(&self, root: &Root) -> Vec<Vec<u8>> {
         let root = match root.prefixes().find(|root| self.key.starts_with(root)) {
             Some(b"/openshift.io/") => &b"/kubernetes.io/"[..],
@@ -45,7 +45,7 @@ impl Manifest {
 
 #[derive(Debug, Default)]
 pub(crate) struct Manifests {
-    /// In the order of creation.
+    /// In the order in which the objects must be created.
     pub(crate) manifests: Vec<Manifest>,
     /// The keys that were left out on purpose, by reason and resource.
     pub(crate) omitted: BTreeMap<Omission, BTreeMap<String, Vec<Vec<u8>>>>,

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-/// The `limit` items with the highest scores. Of items with equal scores, the least ranks first.
+/// The `limit` items with the highest scores. If scores are equal, the smaller item ranks first.
 #[derive(Debug)]
 pub(crate) struct Ranking<T> {
     /// The top of the heap is the item that ranks last.
@@ -16,7 +16,7 @@ impl<T: Ord> Ranking<T> {
         Self { heap: BinaryHeap::new(), limit }
     }
 
-    /// Calls `item` only if the score is high enough to matter.
+    /// Offers an item. Calls `item` to build it only if the score could earn it a place.
     pub(crate) fn offer(&mut self, score: u64, item: impl FnOnce() -> T) {
         if self.heap.len() < self.limit {
             self.heap.push((Reverse(score), item()));

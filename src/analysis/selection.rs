@@ -68,7 +68,7 @@ impl ObjectFilter {
                 || self.namespaces.iter().any(|name| namespace == Some(name.as_bytes())))
     }
 
-    /// Returns where the accepted objects of the same resource as `object` are stored.
+    /// Returns the scopes that hold the objects of `object`'s resource that pass this filter.
     pub(crate) fn scopes_of_resource(&self, object: &ObjectKey<'_>) -> Vec<Scope> {
         if !self.has_resource(object) {
             return Vec::new();
@@ -96,7 +96,8 @@ pub(crate) struct Selector {
 }
 
 impl Selector {
-    /// Without prefixes, the filter applies to all keys. With nothing at all, every key is selected.
+    /// Creates a selector. Without prefixes, the object filter applies to all keys. If all three
+    /// arguments are empty, every key is selected.
     pub(crate) fn new(
         prefixes: Vec<Vec<u8>>,
         mut keys: Vec<Vec<u8>>,
@@ -161,12 +162,13 @@ impl Selector {
         terms
     }
 
-    /// Returns sorted, disjoint scopes that hold all selected keys, and others that the filter rejects.
+    /// Returns sorted, disjoint scopes that hold all selected keys. The scopes may also hold keys
+    /// that the object filter rejects.
     pub(crate) fn scopes(&self) -> &[Scope] {
         &self.scopes
     }
 
-    /// Returns the selected keys within `scopes`, which must be sorted parts of its own scopes.
+    /// Limits the selector to `scopes`, which must be sorted and lie within the current scopes.
     #[cfg(feature = "browse")]
     pub(crate) fn restricted_to(&self, scopes: Vec<Scope>) -> Self {
         Self { scopes, ..self.clone() }

@@ -9,7 +9,7 @@ use crate::pb::mvccpb::{Event, KeyValue};
 /// A failed analysis.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum SourceError {
-    /// The error of the source's own layer. Commands downcast it to add a hint.
+    /// Reading the cluster or the file failed. Commands downcast this error to add a hint.
     #[error(transparent)]
     Read(Box<dyn Error + Send + Sync>),
     /// Writing the result failed.
@@ -35,8 +35,8 @@ pub(crate) enum Fetch<'a> {
     /// Pairs with empty values. A cluster may also omit their leases.
     Keys,
     Values,
-    /// Only the pairs that the predicate accepts. It sees each selected key once, in any order
-    /// and possibly on several threads.
+    /// Only the pairs that the predicate accepts. The predicate sees each selected key once, in any
+    /// order and possibly on several threads.
     Matching(Predicate<'a>),
 }
 
@@ -75,7 +75,7 @@ pub(crate) struct Deletion<'a> {
 pub(crate) struct Deletions<'a> {
     /// In key order.
     pub(crate) keys: Stream<'a, Deletion<'a>>,
-    /// The number of other deleted keys, whose last value was compacted.
+    /// The number of deleted keys that `keys` omits because their last value was compacted.
     pub(crate) compacted: u64,
 }
 
@@ -111,6 +111,7 @@ pub(crate) trait Source {
         progress: OnProgress<'a>,
     ) -> Result<Deletions<'a>, SourceError>;
 
-    /// Returns the granted TTL in seconds, or `None` if the lease is gone. Leases have no history.
+    /// Returns the granted TTL in seconds, or `None` if the lease is gone. Leases have no history,
+    /// so the result does not depend on the source's revision.
     fn lease_ttl(&self, id: i64) -> Result<Option<i64>, SourceError>;
 }

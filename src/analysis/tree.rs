@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-/// Deeper levels are only counted, because printing and dropping a tree are recursive.
+/// Keys below this depth are counted but get no nodes, because printing and dropping recurse.
 const MAX_DEPTH: usize = 250;
 
 /// A prefix and the keys that start with it.

@@ -11,7 +11,7 @@ pub(crate) struct TreeNode {
     pub(crate) parent: usize,
     /// The part of the name that follows the parent's name.
     pub(crate) segment: Vec<u8>,
-    /// Includes descendants that are not in the tree.
+    /// The total usage, including that of descendants that the tree omits.
     pub(crate) usage: Usage,
 }
 
@@ -22,7 +22,8 @@ pub(crate) fn prefix_tree<'k>(
     delimiter: u8,
     limit: usize,
 ) -> Vec<TreeNode> {
-    // In sorted order, only the prefixes of the current group can still grow.
+    // Visit the groups in sorted order. A prefix's total is then final once a group no longer
+    // starts with that prefix, so `open` holds only the prefixes of the current group.
     groups.sort();
     let mut open: Vec<(&[u8], Usage)> = vec![(b"", Usage::default())];
     let mut largest = Ranking::new(limit);
@@ -36,7 +37,8 @@ pub(crate) fn prefix_tree<'k>(
     }
     open.into_iter().for_each(|closed| largest.offer(closed.1.bytes(), || closed));
 
-    // A parent is at least as large as its child and sorts first, so it also ranks first.
+    // `largest` yields each parent before its children, because a parent is at least as large and
+    // wins a tie by name.
     let mut indexes: HashMap<&[u8], usize> = HashMap::new();
     let node = |indexes: &HashMap<&[u8], usize>, name: &[u8], usage| {
         let ancestors = prefixes(name, delimiter)

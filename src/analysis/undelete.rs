@@ -1,7 +1,8 @@
 //! Chooses the value with which a deleted key is restored.
 //!
 //! Kubernetes deletes many objects in two steps: it sets `metadata.deletionTimestamp`, and removes
-//! the key when the finalizers are done. It deletes an object again if that field is restored.
+//! the key when the finalizers are done. If an object is restored with that field set, Kubernetes
+//! deletes it again.
 
 use super::{Deletion, PastValue, SourceError};
 use crate::kubernetes::{DecodeError, Decoder};
@@ -38,7 +39,7 @@ pub(crate) fn undelete(
         match is_terminating(&value) {
             Ok(true) => {}
             Ok(false) => return Ok((value, Choice::Earlier)),
-            // A value before this one may be outdated.
+            // Stop at an undecodable value, because skipping it could restore an outdated one.
             Err(_) => break,
         }
     }

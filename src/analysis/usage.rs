@@ -57,7 +57,7 @@ pub(crate) struct UsageSummary {
     pub(crate) all_groups: KeyList<Usage>,
 }
 
-/// Adds up revisions in any order. Its memory grows with the number of groups only.
+/// Adds up revisions in any order. Memory use grows only with the number of groups.
 #[derive(Debug)]
 pub(crate) struct UsageCounter<'q> {
     query: &'q Query,
@@ -102,7 +102,8 @@ impl<'q> UsageCounter<'q> {
     }
 }
 
-/// Measures the keys that exist, without their history. Also returns those with the highest versions.
+/// Measures the keys that exist, without their history. Also returns the keys with the highest
+/// versions.
 pub(crate) fn live_usage(
     source: &dyn Source,
     query: &Query,

@@ -18,7 +18,8 @@ use crate::client::transport::conn::Conn;
 /// How long an attempt waits for its selected endpoint to connect before it tries another.
 const STAGGER: Duration = Duration::from_millis(200);
 
-/// A fail-fast call does not redial an endpoint that failed within this time before the call.
+/// A call without `wait_for_ready` does not redial an endpoint whose dial failed at most this long
+/// before the call began.
 const RECENT: Duration = Duration::from_millis(50);
 
 #[derive(Debug)]
@@ -191,8 +192,8 @@ impl Balancer {
         self.pick_fallback(route, &views, now)
     }
 
-    /// Chooses the next step when no endpoint is usable. A fail-fast call (`route.wait` is false)
-    /// dials each endpoint once before it fails.
+    /// Chooses the next step when no endpoint is usable. If `route.wait` is false, the call dials
+    /// each endpoint once and then fails.
     fn pick_fallback(
         &self,
         route: &Route,

@@ -25,13 +25,14 @@ use super::transport::dial::Peer;
 /// ```
 #[derive(Debug, Clone)]
 pub struct Config {
-    /// The servers, in the forms that [`Endpoint`](super::Endpoint) lists. Defaults to `127.0.0.1:2379`.
+    /// The servers, in the forms that [`Endpoint`](super::Endpoint) lists. Defaults to
+    /// `127.0.0.1:2379`.
     pub endpoints: Vec<String>,
     /// TLS settings. Setting any field also enables TLS for `host:port` and `unix` endpoints.
     pub tls: Tls,
     /// The credentials.
     pub identity: Identity,
-    /// The timeout for connecting to one endpoint, and for its first HTTP/2 frame. Defaults to 20 s.
+    /// The timeout for connecting to an endpoint, and for its first HTTP/2 frame. Defaults to 20 s.
     ///
     /// Calls use the other endpoints while one is slow to connect.
     pub connect_timeout: Duration,
@@ -157,7 +158,8 @@ pub enum Identity {
     /// No token. The server may take the user from the client certificate.
     #[default]
     None,
-    /// Logs in at the first call, and again when the token expires. Ignored if either field is empty.
+    /// Logs in at the first call, and again when the token expires. Ignored if either field is
+    /// empty.
     Password { user: String, password: String },
     /// A token issued elsewhere, such as a JWT. The client never renews it.
     Token(String),

@@ -269,7 +269,8 @@ impl Core {
 }
 
 impl Drop for Core {
-    /// Aborts the background tasks, which would otherwise keep their own task set alive.
+    /// Aborts the background tasks. They hold references to the task set that owns them, so the set
+    /// would otherwise never be dropped.
     fn drop(&mut self) {
         self.balancer.shared.tasks.stop();
     }

@@ -1,7 +1,8 @@
 //! Endpoint discovery through DNS SRV records.
 //!
 //! hickory-resolver reads the system configuration and makes each query. This module tries the name
-//! servers in turn, as Go does, because hickory gives up if one refuses or does not recurse.
+//! servers in turn, as Go does, because hickory gives up if a server refuses the query or does not
+//! recurse.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -50,8 +51,8 @@ pub struct Srv {
 
 /// Custom DNS settings for discovery.
 ///
-/// A name that contains a dot is tried as given, and then under each search domain. Use [`discover()`]
-/// to honor the system's `ndots` option.
+/// A name that contains a dot is tried as given, and then under each search domain. Use
+/// [`discover()`] to honor the system's `ndots` option.
 #[derive(Debug, Clone)]
 pub struct Resolver {
     /// The name servers, in the order in which they are queried.
@@ -66,8 +67,8 @@ pub struct Resolver {
 
 /// Looks up the client endpoints of `domain` with the system's DNS settings.
 ///
-/// Records of `_etcd-client-ssl[-NAME]._tcp.DOMAIN` become `https` endpoints, and come first. Records
-/// of `_etcd-client[-NAME]._tcp.DOMAIN` become `http` endpoints.
+/// Records of `_etcd-client-ssl[-NAME]._tcp.DOMAIN` become `https` endpoints, and come first.
+/// Records of `_etcd-client[-NAME]._tcp.DOMAIN` become `http` endpoints.
 ///
 /// # Errors
 ///
@@ -185,7 +186,8 @@ impl Resolver {
             for &server in &self.servers {
                 let reason = match self.query(server, absolute.clone()).await {
                     Ok(records) if !records.is_empty() => return Ok(records),
-                    // An empty answer may be a referral, unless it is NXDOMAIN or has an SOA.
+                    // An empty answer is final only if it is NXDOMAIN or has an SOA record. Any
+                    // other empty answer may be a referral.
                     Err(NetError::Dns(DnsError::NoRecordsFound(answer)))
                         if answer.response_code == ResponseCode::NXDomain
                             || answer.soa.is_some() =>

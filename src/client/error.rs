@@ -12,7 +12,8 @@ use super::rpc_errors;
 pub enum Outcome {
     /// The write had no effect, so it is safe to repeat.
     NotApplied,
-    /// The write may have been applied, or may be applied shortly. Read the key before repeating it.
+    /// The write may have been applied, or may be applied shortly. Read the key before repeating
+    /// it.
     Unknown,
     /// The write was applied, but its reply was invalid or too large.
     Applied,

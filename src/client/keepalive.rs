@@ -1,8 +1,9 @@
 //! Renews all of a client's leases over one stream.
 //!
-//! A lease is renewed after a third of its TTL, and counts as lost after the whole TTL. Both times are
-//! measured from when the last acknowledged request was sent, because the server's timer cannot start
-//! earlier. If the stream fails, it is reopened and unacknowledged requests are sent again.
+//! A lease is renewed after a third of its TTL, and counts as lost after the whole TTL. Both times
+//! count from the moment when the last acknowledged request was sent, because the server cannot
+//! have restarted its timer before then. If the stream fails, it is reopened and unacknowledged
+//! requests are sent again.
 
 use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::sync::{Arc, Mutex, Weak};
@@ -80,8 +81,8 @@ struct Listener {
 impl Client {
     /// Keeps a lease alive until the returned value is dropped.
     ///
-    /// [`KeepAlive::next`] reports failures, including a missing lease. The first reply must arrive by the
-    /// handle's deadline, or within 10 s if there is none.
+    /// [`KeepAlive::next`] reports failures, including a missing lease. The first reply must arrive
+    /// by the handle's deadline, or within 10 s if there is none.
     ///
     /// # Panics
     ///
@@ -107,7 +108,8 @@ impl Client {
             let keeper = self.keeper();
             match keeper.send(command) {
                 Ok(()) => break keeper,
-                // Dropping the command drops the listener, so the handle reports a closed client.
+                // The client is closed. Dropping the command also drops its listener, so the
+                // returned `KeepAlive` reports `Error::Closed`.
                 Err(_) if self.core.open_for_calls().is_err() => break keeper,
                 Err(back) => command = back.0,
             }

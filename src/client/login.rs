@@ -114,7 +114,7 @@ impl TokenSource for Arc<Core> {
         rejected: Option<Token>,
         deadline: Option<Instant>,
     ) -> Result<Token, Error> {
-        // Generation 0 precedes the first login, so it is always stale.
+        // If no token was rejected, treat generation 0 as stale, so that the first call logs in.
         let stale = rejected.unwrap_or_default();
         if self.login.can_log_in() && self.login.held().generation <= stale.generation {
             // Boxed to keep the future of the common case small.

@@ -96,8 +96,8 @@ impl Topology {
 
     /// Finds an endpoint that reaches `member`.
     ///
-    /// Prefers a URL that only this member advertises. Any other address may be a load balancer
-    /// that picks another member next time, so it is used only as a fallback.
+    /// Prefers a URL that only this member advertises. Any other address is only a fallback,
+    /// because it may be a load balancer that picks a different member next time.
     pub(crate) async fn locate(&self, client: &Client, member: &Member) -> Location {
         // If all endpoints use TLS, skip plaintext URLs, which would expose credentials and data.
         let is_tls = |url: &str| Endpoint::parse(url, client.core.config.tls.is_set()).tls;

@@ -93,11 +93,13 @@ impl Client {
 }
 
 impl Pages {
-    /// Returns the next page, or `None` after the last. The first page's `count` covers the whole range.
+    /// Returns the next page, or `None` after the last. The first page's `count` covers the whole
+    /// range.
     ///
     /// # Errors
     ///
-    /// Fails if the read fails, for example because the revision was compacted. Later calls return `None`.
+    /// Fails if the read fails, for example because the revision was compacted. Later calls return
+    /// `None`.
     pub async fn next(&mut self) -> Result<Option<RangeResponse>, Error> {
         if self.over {
             return Ok(None);

@@ -16,7 +16,7 @@ pub(super) struct RangeCursor {
     rest: RangeRequest,
     /// The `range_end` of the next request.
     window_end: Bytes,
-    /// The number of bytes by which the window's prefix is shortened to widen the window.
+    /// The number of bytes to remove from the window's prefix the next time that the window widens.
     step: usize,
     is_done: bool,
 }
@@ -26,7 +26,7 @@ impl RangeCursor {
         Self { window_end: range.range_end.clone(), rest: range, step: 0, is_done: false }
     }
 
-    /// Returns the next request, or `None` at the end. The first one covers the whole range.
+    /// Returns the next request, or `None` at the end. The first request covers the whole range.
     pub(super) fn request(&self, limit: i64) -> Option<RangeRequest> {
         let range_end = self.window_end.clone();
         (!self.is_done).then(|| RangeRequest { limit, range_end, ..self.rest.clone() })

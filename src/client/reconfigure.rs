@@ -15,8 +15,8 @@ pub(crate) const RETRY_INTERVAL: Duration = Duration::from_millis(500);
 ///
 /// Raft drops a change without a reply during an election, or while another change is pending. A
 /// change can also succeed without a reply. After an unanswered attempt, this function therefore
-/// passes the member list to `applied`. If the list shows the change, `applied` must return the
-/// reply. Retrying is safe, because etcd rejects a change that it has already made.
+/// passes the member list to `applied`. If the list shows the change, `applied` must build the
+/// reply that was lost. Retrying is safe, because etcd rejects a change that it has already made.
 pub(crate) async fn retry<T>(
     client: &Client,
     deadline: Instant,

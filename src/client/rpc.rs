@@ -26,8 +26,9 @@ const OLDEST_TEXT: &str = "3.6";
 /// Cloning is cheap, and clones share their connections and auth token. Methods such as
 /// [`within`](Self::within) and [`at`](Self::at) return a clone with different call settings.
 ///
-/// Every RPC returns [`Error`] if no endpoint is reachable, the deadline passes or the server rejects
-/// the request. The [module documentation](crate::client#retries) explains which failures are retried.
+/// Every RPC returns [`Error`] if no endpoint is reachable, the deadline passes or the server
+/// rejects the request. The [module documentation](crate::client#retries) explains which failures
+/// are retried.
 #[derive(Debug, Clone)]
 pub struct Client {
     pub(super) core: Arc<Core>,
@@ -39,8 +40,8 @@ impl Client {
     ///
     /// # Errors
     ///
-    /// Returns [`Error::Config`] if there are no endpoints, the token is malformed, or an endpoint needs
-    /// a TLS file that cannot be loaded.
+    /// Returns [`Error::Config`] if there are no endpoints, the token is malformed, or an endpoint
+    /// needs a TLS file that cannot be loaded.
     ///
     /// # Examples
     ///
@@ -144,7 +145,8 @@ impl Client {
     ///
     /// # Errors
     ///
-    /// Returns [`Error::OldCluster`] for an older server. Also fails if an endpoint does not respond.
+    /// Returns [`Error::OldCluster`] for an older server. Also fails if an endpoint does not
+    /// respond.
     pub async fn reject_old_cluster(&self) -> Result<(), Error> {
         for endpoint in self.endpoints() {
             let version = self.at(&endpoint).status().await?.version;
@@ -322,7 +324,8 @@ rpcs! {
     lock(request: v3lockpb::LockRequest) -> v3lockpb::LockResponse;
     /// Releases a lock acquired with [`Client::lock`].
     unlock(request: v3lockpb::UnlockRequest) -> v3lockpb::UnlockResponse;
-    /// Waits for leadership through the server's election service. See also [`Election`](super::Election).
+    /// Waits for leadership through the server's election service. See also
+    /// [`Election`](super::Election).
     campaign(request: v3electionpb::CampaignRequest) -> v3electionpb::CampaignResponse;
     /// Changes the value of an election's leader.
     proclaim(request: v3electionpb::ProclaimRequest) -> v3electionpb::ProclaimResponse;

@@ -14,7 +14,7 @@ use super::server::KeyPairFiles;
 pub(crate) struct MutualTlsFiles {
     pub(crate) ca: PathBuf,
     pub(crate) server: KeyPairFiles,
-    /// The common name is `root`.
+    /// The client certificate and its key. The certificate's common name is `root`.
     pub(crate) client: KeyPairFiles,
 }
 
@@ -30,7 +30,7 @@ impl MutualTlsFiles {
 
     /// Replaces all files if one is missing or the CA has expired.
     ///
-    /// The CA's key is discarded, so trusting the CA trusts only these two certificates.
+    /// The CA's key is discarded, so the CA can never sign anything but these two certificates.
     pub(crate) fn generate(&self, hosts: &[String], years: u64) -> Result<(), Error> {
         let Self { ca, server, client } = self;
         if keep_or_remove(ca, &[&server.cert, &server.key, &client.cert, &client.key])? {

@@ -10,7 +10,8 @@ use std::ptr;
 use aws_lc_sys as sys;
 
 /// The trust anchor need not be self-signed, and certificate policies are enforced, as in Go.
-/// `policy::check` rejects unknown critical extensions, by Go's list instead of AWS-LC's.
+/// AWS-LC ignores unknown critical extensions here, because `policy::check` rejects them using Go's
+/// list of known extensions.
 const FLAGS: c_int = sys::X509_V_FLAG_PARTIAL_CHAIN
     | sys::X509_V_FLAG_TRUSTED_FIRST
     | sys::X509_V_FLAG_POLICY_CHECK
@@ -35,10 +36,11 @@ pub(super) enum Rejection<'a> {
 }
 
 impl Rejection<'_> {
-    /// Whether webpki may accept the path anyway, because Go is known to differ from AWS-LC.
+    /// Whether Go may accept a path that AWS-LC rejects for this reason. If so, webpki decides.
     ///
-    /// AWS-LC finds no path if a leaf has its CA's subject, or names the serial number of a CA that
-    /// was renewed since. It also applies name constraints to the subject, which Go does not.
+    /// AWS-LC finds no path if a leaf has the same subject as its CA. It also finds none if the
+    /// leaf identifies its CA by serial number and the CA has since been renewed. Finally, AWS-LC
+    /// applies name constraints to the subject, and Go does not.
     pub(super) fn may_be_overruled(&self) -> bool {
         matches!(self, Self::NoPath | Self::NameConstraint(_))
     }
@@ -46,7 +48,8 @@ impl Rejection<'_> {
 
 /// Validates a path from `leaf` to `root` at `now` (Unix seconds), and returns it leaf first.
 ///
-/// All certificates are DER. Host names, extended key usage and criticality are not checked.
+/// All certificates are DER. This function does not check host names or extended key usage, and it
+/// ignores unknown critical extensions.
 pub(super) fn verify<'a>(
     leaf: &'a [u8],
     intermediates: &[&'a [u8]],
@@ -63,7 +66,7 @@ pub(super) fn verify<'a>(
 /// `encoded` holds the leaf, the root and then the intermediates.
 fn verify_path<'a>(encoded: &[&'a [u8]], now: i64) -> Result<Vec<&'a [u8]>, Rejection<'a>> {
     let out_of_memory = || Rejection::Other("out of memory".to_owned());
-    // Locals drop in reverse order, so the context goes before everything it borrows.
+    // Locals drop in reverse order, so the context is freed before everything that it borrows.
     let parsed: Vec<_> =
         encoded.iter().map(|der| parse(der)).collect::<Option<_>>().ok_or(Rejection::Malformed)?;
     let trusted = stack(&parsed[1..2]).ok_or_else(out_of_memory)?;
@@ -101,7 +104,7 @@ fn verify_path<'a>(encoded: &[&'a [u8]], now: i64) -> Result<Vec<&'a [u8]>, Reje
         sys::X509_verify_cert(context.raw) == 1
     };
 
-    // AWS-LC hands back the objects it was given. They are compared, never dereferenced.
+    // AWS-LC returns the pointers that it was given. They are only compared, never dereferenced.
     let der_of = |raw: *mut sys::X509| {
         let index = parsed.iter().position(|certificate| certificate.raw == raw);
         index.map(|index| encoded[index]).ok_or(Rejection::Malformed)

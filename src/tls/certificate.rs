@@ -76,7 +76,8 @@ pub(super) fn parse(der: &[u8]) -> Result<X509Certificate<'_>, CertificateError>
 fn text(attribute: &AttributeTypeAndValue<'_>) -> Option<String> {
     let value = attribute.attr_value();
     match value.tag() {
-        // Old OpenSSL configurations use this type for names with `_` or `@`. Go reads it as Latin-1.
+        // Old OpenSSL configurations use this type for names with `_` or `@`. Go reads it as
+        // Latin-1.
         Tag::T61String => Some(value.data.iter().copied().map(char::from).collect()),
         Tag::BmpString => BmpString::try_from(value.clone()).ok().map(|text| text.string()),
         _ => attribute.as_str().ok().map(str::to_owned),
@@ -88,7 +89,7 @@ fn ip_address(octets: &[u8]) -> Option<IpAddr> {
     v4.or_else(|_| <[u8; 16]>::try_from(octets).map(IpAddr::from)).ok()
 }
 
-/// A wildcard stands for exactly one label, the leftmost.
+/// Returns whether `pattern` matches `host`. A wildcard matches exactly one label, the leftmost.
 fn matches(pattern: &str, host: &str) -> bool {
     let host = host.strip_suffix('.').unwrap_or(host);
     match (pattern.strip_prefix("*."), host.split_once('.')) {

@@ -47,7 +47,7 @@ pub(super) fn rejected(problem: impl Into<String>) -> CertificateError {
     CertificateError::Other(OtherError(Arc::new(io::Error::other(problem.into()))))
 }
 
-/// Completes the sentence "the certificate ...".
+/// Returns a phrase that completes the sentence "the certificate ...".
 fn certificate_problem(error: &CertificateError) -> String {
     use CertificateError as E;
     let problem = match error {
@@ -76,7 +76,8 @@ pub(crate) fn handshake_error(error: &io::Error) -> String {
     }
 }
 
-/// Describes a TLS failure. `peer` is "client" or "server". rustls would print Rust identifiers.
+/// Describes a TLS failure in plain words, because the messages of rustls contain Rust identifiers.
+/// `peer` is "client" or "server".
 pub(crate) fn describe(error: &rustls::Error, peer: &str) -> String {
     use {AlertDescription as Alert, PeerIncompatible as Incompatible, rustls::Error as E};
     let problem = match error {

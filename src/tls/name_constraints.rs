@@ -1,7 +1,7 @@
 //! Checks subject alternative names against name constraints, by Go's rules.
 //!
-//! Go is stricter than RFC 5280. An excluded URI or email domain covers its subdomains, a wildcard
-//! is excluded if any name that it matches is, and a self-issued CA is not exempt.
+//! Go is stricter than RFC 5280. Excluding a URI or email domain also excludes its subdomains. A
+//! wildcard is excluded if it matches any excluded name. Constraints also apply to self-issued CAs.
 
 use std::net::IpAddr;
 
@@ -70,7 +70,7 @@ impl<'a> Name<'a> {
         }
     }
 
-    /// Returns `None` if the constraint is for another type of name.
+    /// Returns whether the name matches, or `None` if the constraint is for another type of name.
     fn matches(
         &self,
         constraint: &GeneralName<'_>,
@@ -97,7 +97,8 @@ impl<'a> Name<'a> {
     }
 }
 
-/// A malformed exclusion would match nothing, so it must not be ignored.
+/// Returns whether a constraint is well formed. The caller must reject a malformed exclusion,
+/// because it would match nothing and so allow every name.
 fn is_valid_constraint(constraint: &GeneralName<'_>) -> bool {
     match *constraint {
         GeneralName::RFC822Name(address) if address.contains('@') => mailbox(address).is_some(),

@@ -68,7 +68,8 @@ impl Peer<'_> {
         Ok(complete)
     }
 
-    /// Looks for a path that only AWS-LC rejects. The error is `None` if webpki has no better reason.
+    /// Uses webpki to look for a path that Go accepts although AWS-LC rejects it. The error is
+    /// `None` if webpki has no more specific reason than AWS-LC gave.
     fn verify_with_webpki(
         &self,
         root: &CertificateDer<'_>,
@@ -87,7 +88,7 @@ impl Peer<'_> {
             let used: Vec<_> = used.iter().map(|der| &der[..]).collect();
             self.confirm_webpki_path(&used, root).map_err(|error| {
                 failure.set(Some(error));
-                // webpki continues with the next path.
+                // This error makes webpki try the next path.
                 webpki::Error::UnknownIssuer
             })
         };
@@ -124,10 +125,11 @@ impl Peer<'_> {
         {
             return Err(self.explain(rejection));
         }
-        // webpki ignores the root's validity period.
+        // Check the root alone, because webpki ignores its validity period.
         aws_lc::verify(root, &[], root, self.seconds()).map_err(|error| self.explain(error))?;
         for der in &chain[..chain.len() - 1] {
-            // webpki does not enforce these, and AWS-LC may have stopped before it reached them.
+            // Reject policy constraints. webpki does not enforce them, and AWS-LC may have stopped
+            // before it checked them.
             if !matches!(parse(der)?.policy_constraints(), Ok(None)) {
                 return Err(rejected("has a policy constraint that cannot be checked"));
             }

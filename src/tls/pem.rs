@@ -23,7 +23,8 @@ const MAX_FILE_BYTES: u64 = 16 << 20;
 /// A device, an inode, and a creation time in case the inode is reused.
 type FileId = (u64, u64, Option<SystemTime>);
 
-/// The contents of every pipe read so far. A pipe yields them once, but each connection needs them.
+/// The contents of every pipe read so far. A pipe can be read only once, but each connection reads
+/// the TLS files again.
 static PIPES: Mutex<BTreeMap<FileId, Vec<u8>>> = Mutex::new(BTreeMap::new());
 
 /// The contents of a file, with its path for error messages.
@@ -33,7 +34,7 @@ pub(crate) struct PemFile {
     pub(super) bytes: Vec<u8>,
 }
 
-/// Reads all certificates of a PEM file. There is at least one.
+/// Reads all certificates of a PEM file. Fails if there are none.
 pub(crate) fn read_certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, Error> {
     PemFile::read(path)?.certificates()
 }
@@ -84,7 +85,7 @@ impl PemFile {
                 "unsupported private key; use RSA (2048 to 8192 bits), P-256, P-384, P-521 or Ed25519",
             )
         })?;
-        // `CertifiedKey::keys_match` would reject an X.509 v1 certificate.
+        // Compare the keys here, because `CertifiedKey::keys_match` rejects X.509 v1 certificates.
         let leaf = parse(&chain[0]).map_err(|_| self.unusable("the certificate is malformed"))?;
         let matches = signer.public_key().is_some_and(|der| {
             SubjectPublicKeyInfo::from_der(&der).is_ok_and(|(_, own)| {
@@ -97,7 +98,7 @@ impl PemFile {
         Ok(CertifiedKey::new(chain, signer))
     }
 
-    /// As in Go, the contents decide the key format and the PEM label does not.
+    /// Parses the first private key. As in Go, the format is detected from the key, not its label.
     fn private_key(&self) -> Result<PrivateKeyDer<'static>, Error> {
         if self.contains(b"BEGIN ENCRYPTED") || self.contains(b"4,ENCRYPTED") {
             return Err(
@@ -109,13 +110,13 @@ impl PemFile {
             .map_err(|_| self.unusable("the private key is not in PKCS#1, PKCS#8 or SEC1 format"))
     }
 
-    /// Decodes the blocks whose label is wanted. There is at least one.
+    /// Decodes the blocks whose label is wanted. Fails if there are none.
     pub(super) fn blocks(
         &self,
         what: &'static str,
         wanted: fn(&str) -> bool,
     ) -> Result<Vec<Vec<u8>>, Error> {
-        // Editors add byte order marks, and copying from YAML adds indentation.
+        // Trim each line, because editors add byte order marks and copying from YAML adds indents.
         let text = String::from_utf8_lossy(&self.bytes);
         let lines: Vec<_> = text
             .split(['\n', '\r'])

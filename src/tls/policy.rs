@@ -43,7 +43,7 @@ pub(super) fn check(chain: &[&[u8]], usage: Usage) -> Result<(), CertificateErro
         check_usage(certificate, usage)?;
     }
     for (intermediates, (subject, issuer)) in (0..).zip(chain.iter().zip(chain.iter().skip(1))) {
-        // AWS-LC compares names without regard to case or string type.
+        // Compare the names byte for byte, as Go does. AWS-LC ignores case and string type.
         if subject.issuer().as_raw() != issuer.subject().as_raw() {
             return Err(CertificateError::UnknownIssuer);
         }
@@ -73,7 +73,7 @@ fn check_fields(certificate: &X509Certificate<'_>) -> Result<(), CertificateErro
     }
     let extensions =
         certificate.extensions_map().map_err(|_| rejected("has a duplicate extension"))?;
-    // Go parses these even if they are not critical.
+    // Reject a malformed known extension even if it is not critical, because Go always parses it.
     if extensions
         .values()
         .any(|it| KNOWN_CRITICAL.contains(&it.oid) && it.parsed_extension().error().is_some())
@@ -107,8 +107,8 @@ fn is_well_formed(name: &GeneralName<'_>) -> bool {
     }
 }
 
-/// AWS-LC's own purpose check is not used: it rejects `anyExtendedKeyUsage` and tests the leaf's
-/// key usage bits, which Go ignores.
+/// Checks the extended key usage. AWS-LC's own purpose check is stricter than Go's: it rejects
+/// `anyExtendedKeyUsage`, and it tests the leaf's key usage bits.
 fn check_usage(certificate: &X509Certificate<'_>, usage: Usage) -> Result<(), CertificateError> {
     let extension = certificate.extended_key_usage().map_err(|_| CertificateError::BadEncoding)?;
     let Some(allowed) = extension.map(|extension| extension.value) else { return Ok(()) };
@@ -119,7 +119,8 @@ fn check_usage(certificate: &X509Certificate<'_>, usage: Usage) -> Result<(), Ce
     if listed || allowed.any { Ok(()) } else { Err(CertificateError::InvalidPurpose) }
 }
 
-/// webpki does not apply these limits to the root, and AWS-LC does not count self-issued CAs.
+/// Returns whether `issuer` may act as a CA with `intermediates` other CAs below it. webpki skips
+/// this check for the root, and AWS-LC leaves self-issued CAs out of the count.
 fn may_issue(issuer: &X509Certificate<'_>, intermediates: u32) -> bool {
     let is_ca = match issuer.basic_constraints() {
         Ok(Some(it)) => {

@@ -27,8 +27,8 @@ const LEGACY_SUITES: [&str; 16] = [
     "TLS_RSA_WITH_RC4_128_SHA",
 ];
 
-/// The cryptography for all connections. It is never installed as the process default, which
-/// belongs to the application.
+/// Returns the crypto provider for all connections. It is never installed as the process default,
+/// because that choice belongs to the application.
 pub(crate) fn provider() -> &'static Arc<CryptoProvider> {
     static PROVIDER: LazyLock<Arc<CryptoProvider>> =
         LazyLock::new(|| Arc::new(aws_lc_rs::default_provider()));
@@ -63,7 +63,7 @@ impl CipherSuite {
 pub(crate) struct Protocol {
     pub(crate) tls12: bool,
     pub(crate) tls13: bool,
-    /// Restricts TLS 1.2, unless empty. As in Go, the TLS 1.3 suites are fixed.
+    /// The allowed TLS 1.2 suites, or empty for all. As in Go, the TLS 1.3 suites are fixed.
     pub(crate) cipher_suites: Vec<CipherSuite>,
 }
 

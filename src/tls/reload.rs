@@ -8,8 +8,9 @@ use super::pem::PemFile;
 
 /// A value that is parsed again when its files change.
 ///
-/// Every access reads the files and compares their contents. Timestamps would miss a quick second
-/// write, and reading a small file costs far less than the handshake that asks for it.
+/// Every access reads the files and compares their contents. Comparing timestamps would miss a
+/// second write that quickly follows the first. Reading a small file costs far less than a
+/// handshake.
 #[derive(Debug)]
 pub(super) struct Reloading<T> {
     paths: Vec<PathBuf>,
@@ -33,7 +34,7 @@ impl<T> Reloading<T> {
     ) -> Result<Self, Error> {
         let files = read(&paths)?;
         let value = Arc::new(parse(&files)?);
-        // A pipe never has new contents, and its path may disappear.
+        // If any path is a pipe, never reload. A pipe has no new contents, and its path may vanish.
         let paths = if paths.iter().all(|path| path.is_file()) { paths } else { Vec::new() };
         Ok(Self { paths, parse, state: Mutex::new(State { files, value, logged: None }) })
     }

@@ -12,7 +12,7 @@ use super::policy::Usage;
 /// Bounds the work that one handshake can cause.
 const MAX_INTERMEDIATES: usize = 32;
 
-/// A set of trusted certificates. Each may be a root CA, an intermediate CA or a peer's own.
+/// A set of trusted certificates. Each may be a root CA, an intermediate CA or a leaf.
 #[derive(Debug, Default)]
 pub(crate) struct Roots(Vec<Root>);
 
@@ -67,7 +67,8 @@ impl Roots {
         let is_named = |root: &&Root| {
             presented.iter().any(|each| each.issuer().as_raw() == root.subject.as_ref())
         };
-        // During a CA rotation several roots have the same name. AWS-LC would try only one.
+        // Try each root separately. During a CA rotation several roots have the same name, and
+        // AWS-LC would try only one of them.
         let peer = Peer { leaf, intermediates, usage, now };
         let mut failure = CertificateError::UnknownIssuer;
         for root in self.0.iter().filter(is_named) {

@@ -15,7 +15,7 @@ use super::server::KeyPairFiles;
 use crate::disk::{AtomicFile, parent_of};
 
 const YEAR_SECONDS: u64 = 365 * 86_400;
-/// X.509 dates end with the year 9999.
+/// Caps the validity period, because X.509 dates cannot exceed the year 9999.
 const MAX_YEARS: u64 = 1000;
 /// The certificate is backdated by this much, for clients whose clocks are behind.
 const CLOCK_SKEW: Duration = Duration::from_secs(3600);
@@ -39,7 +39,8 @@ pub(crate) fn self_signed(
     Ok(files)
 }
 
-/// Returns true if `certificate` has not expired and `others` exist. Otherwise removes it.
+/// Returns true if `certificate` has not expired and `others` exist. Otherwise removes
+/// `certificate` and returns false.
 ///
 /// The caller must write the new certificate last, so that a crash leaves no mismatched set.
 pub(super) fn keep_or_remove(certificate: &Path, others: &[&Path]) -> Result<bool, Error> {

@@ -22,7 +22,8 @@ use super::revocation::Revoked;
 use super::roots::Roots;
 use super::signature;
 
-/// A longer list of CA names is omitted, since it must fit in one handshake message.
+/// The server omits its list of CA names if the list exceeds this size, because the list must fit
+/// in one handshake message.
 const MAX_HINT_BYTES: usize = 16 << 10;
 
 /// The PEM files of a certificate chain and its private key.
@@ -38,9 +39,10 @@ pub(crate) struct ClientAuth {
     /// The CA bundle. `None` trusts the operating system's CAs.
     pub(crate) ca: Option<PathBuf>,
     pub(crate) crl: Option<PathBuf>,
-    /// Unless empty, a certificate must be valid for one of these hosts.
+    /// A certificate must be valid for one of these hosts. An empty list allows all.
     pub(crate) allowed_hostnames: Vec<String>,
-    /// Unless empty, a certificate must have one of these common names. A missing name is `""`.
+    /// A certificate must have one of these common names. An empty list allows all. A certificate
+    /// without a common name matches `""`.
     pub(crate) allowed_common_names: Vec<String>,
 }
 
@@ -59,7 +61,8 @@ pub(crate) fn server_config(
     };
     let mut config = builder.with_cert_resolver(Arc::new(identity));
     config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
-    // A resumed session skips verification, so it would outlive a revocation or an expiry.
+    // Disable session resumption. A resumed session skips verification, so a client could reconnect
+    // after its certificate has expired or been revoked.
     config.session_storage = Arc::new(NoServerSessionStorage {});
     config.send_tls13_tickets = 0;
     Ok(Arc::new(config))
@@ -124,7 +127,8 @@ impl ClientCertVerifier for ClientVerifier {
     ) -> Result<ClientCertVerified, rustls::Error> {
         self.cas.last_valid().roots.verify(leaf, intermediates, Usage::Client, now)?;
         if let Some(revoked) = &self.revoked {
-            // An unreadable list may hold new revocations, so it rejects every client.
+            // Reject every client while the list is unreadable, because it may hold new
+            // revocations.
             let revoked = revoked
                 .current()
                 .map_err(|error| rejected(format!("cannot be checked for revocation: {error}")))?;

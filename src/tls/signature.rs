@@ -1,7 +1,7 @@
 //! Verifies that a peer holds the private key of its certificate.
 //!
-//! The helpers in rustls parse the certificate with webpki, which rejects X.509 v1. These
-//! functions give webpki only the public key.
+//! The helpers in rustls parse the certificate with webpki, which rejects X.509 v1. The functions
+//! here avoid that by giving webpki only the public key.
 
 use tokio_rustls::rustls::client::danger::HandshakeSignatureValid;
 use tokio_rustls::rustls::crypto::verify_tls13_signature_with_raw_key;

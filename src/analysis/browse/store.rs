@@ -17,7 +17,7 @@ pub(crate) trait Store: Sync {
 
     fn source(&self) -> Result<Box<dyn Source + '_>, SourceError>;
 
-    /// Waits for each update in turn. The first successful one is `Reset` or `Fixed`.
+    /// Waits for each update in turn. The first update other than `Lost` is `Reset` or `Fixed`.
     fn updates(&self) -> Box<dyn Iterator<Item = Update> + '_>;
 
     /// Ends the updates, and interrupts requests to a server.
@@ -40,7 +40,7 @@ pub(crate) enum Update {
         revision: i64,
         behind: bool,
     },
-    /// Changes are missed until the next `Reset`.
+    /// The updates failed with this error. No changes are reported until the next `Reset`.
     Lost(String),
 }
 
@@ -63,7 +63,7 @@ pub(crate) struct Listing {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Entry {
     Key,
-    /// Holds one key in the directory. While that key exists, the directory is not empty.
+    /// Holds one of the directory's keys. While that key exists, the directory is not empty.
     Directory(Vec<u8>),
 }
 
@@ -83,7 +83,7 @@ pub(crate) struct Page {
 
 /// Returns the path of the child of `prefix` that leads to `key`, and whether it is a directory.
 ///
-/// A delimiter at the start of a key does not make a level.
+/// A delimiter at the start of a key does not count as the end of a directory name.
 pub(super) fn child_of<'k>(prefix: &[u8], key: &'k [u8], delimiter: u8) -> (&'k [u8], bool) {
     let start = prefix.len().max(1).min(key.len());
     match memchr::memchr(delimiter, &key[start..]) {

@@ -1,8 +1,8 @@
-//! The loaded part of a key tree.
+//! The loaded part of a key tree. A level is the list of one directory's children.
 //!
-//! Changes are applied in place, because listing a level again is expensive for etcd. A page must
-//! be at least as new as every change that was applied before it. Applying older changes after a
-//! page is harmless, because the last change of each key decides.
+//! Changes are applied in place, because listing a level again is expensive for etcd. A page that
+//! is added must be at least as new as every change applied so far. Applying changes that are older
+//! than a page is harmless, because each key ends up in the state of its last change.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -40,9 +40,9 @@ impl Level {
 pub(crate) enum RowKind {
     Key,
     Directory,
-    /// Stands for the children before the loaded ones.
+    /// A placeholder for the children before the loaded ones.
     Earlier,
-    /// Stands for the children after the loaded ones.
+    /// A placeholder for the children after the loaded ones.
     More,
     Failed(String),
 }
@@ -71,7 +71,8 @@ pub(crate) struct Tree {
     pub(crate) delimiter: u8,
     levels: BTreeMap<Vec<u8>, Level>,
     expanded: BTreeSet<Vec<u8>>,
-    /// Directories whose known key was deleted, with the lengths of their parents.
+    /// The directories that may be empty, because the key in their `Entry::Directory` was deleted.
+    /// Each maps to the length of its parent's path.
     doubtful: BTreeMap<Vec<u8>, usize>,
 }
 
@@ -122,7 +123,7 @@ impl Tree {
         })
     }
 
-    /// Appends a page. Ignores it if the level has moved since the request.
+    /// Appends a page to its level. Ignores the page if `listing` is no longer the next request.
     pub(crate) fn add_page(&mut self, listing: &Listing, page: Result<Page, String>) {
         let prefix = &listing.prefix;
         if self.next_listing(prefix).as_ref() != Some(listing) {
@@ -142,7 +143,7 @@ impl Tree {
         }
     }
 
-    /// Expands the directories above `target`. Returns the next request needed to show it.
+    /// Expands the directories above `target`. Returns the next request needed to load `target`.
     pub(crate) fn reveal(&mut self, target: &[u8]) -> Option<Listing> {
         let mut prefix = &target[..0];
         loop {
@@ -209,7 +210,7 @@ impl Tree {
         })
     }
 
-    /// Takes the result of a check. An empty page removes the directory.
+    /// Applies the reply to a request from `next_check`. An empty page removes the directory.
     pub(crate) fn finish_check(&mut self, path: &[u8], mut page: Page) {
         let Some(parent_length) = self.doubtful.remove(path) else { return };
         let Some(level) = self.levels.get_mut(&path[..parent_length]) else { return };

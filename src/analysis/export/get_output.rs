@@ -21,7 +21,7 @@ const ENCODED: &str = "the keys and values look like base64, but lines are read 
 
 pub(crate) struct GetOutput {
     pub(crate) keys: ValidatedExport,
-    /// Signs that importing the keys would not reproduce the original ones.
+    /// Reasons to suspect that an import would not reproduce the original keys and values.
     pub(crate) doubts: Vec<&'static str>,
 }
 
@@ -48,7 +48,7 @@ impl GetOutput {
     pub(crate) fn from_ndjson(input: &mut dyn Read) -> Result<Self, ReadError> {
         Self::convert(&mut |sink| {
             let json = serde_json::Deserializer::from_reader(BufReader::new(&mut *input));
-            // `jq '.kvs[]'` prints the same members as `-w ndjson`, but in base64.
+            // `jq '.kvs[]'` prints the same JSON fields as `-w ndjson`, but in base64.
             let (mut all_decode, mut any_is_text) = (true, false);
             for (line, number) in json.into_iter::<KeyLine>().zip(1_u64..) {
                 let line = line.map_err(invalid)?;
@@ -81,7 +81,7 @@ impl GetOutput {
         read(&mut sink)?;
         let file = sink.out.and_then(|out| Ok(out.into_inner()?)).map_err(ReadError::Spool)?;
         let keys = ValidatedExport::new(file, false).map_err(|error| match error {
-            // The line is one of the temporary file.
+            // Drop the line number, because it refers to the temporary file.
             ReadError::Invalid { reason, .. } => ReadError::Content(reason),
             other => other,
         })?;

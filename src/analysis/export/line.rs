@@ -21,7 +21,7 @@ pub(super) enum Line {
     End { records: u64, crc32: String },
 }
 
-/// Unknown members are errors, so a misspelled `lease` in an edited file is not ignored.
+/// Unknown fields are errors, so a misspelled `lease` in an edited file is not ignored.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub(super) struct KeyLine {
@@ -81,7 +81,8 @@ pub(super) fn parse_lease(id: &str) -> Result<i64, String> {
     parsed.map_err(|_| "a lease ID must have 1 to 16 hexadecimal digits".into())
 }
 
-/// Returns text or base64. Binary data that is valid UTF-8 would grow sixfold as JSON escapes.
+/// Returns either text or base64. Valid UTF-8 also becomes base64 if it has control characters
+/// other than tabs and line breaks, because JSON escapes each one in up to six bytes.
 fn encode(bytes: &[u8]) -> (Option<String>, Option<String>) {
     let is_binary = |byte: &u8| *byte < b' ' && !matches!(byte, b'\t' | b'\n' | b'\r');
     match str::from_utf8(bytes) {

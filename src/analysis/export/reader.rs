@@ -49,7 +49,7 @@ pub(super) enum Record {
 
 pub(super) struct Reader<R> {
     input: R,
-    /// Requires the header and a matching end record.
+    /// Whether the header and a matching end record are required.
     verify: bool,
     buffer: Vec<u8>,
     checksum: crc32fast::Hasher,
@@ -161,7 +161,7 @@ fn read_all(data: &[u8], verify: bool) -> Result<Vec<Record>, ReadError> {
     std::iter::from_fn(|| reader.next_record().transpose()).collect()
 }
 
-/// The fuzz target: input that passes verification must read the same without it.
+/// The fuzz target. Input that passes verification must yield the same records with `verify` off.
 pub(crate) fn fuzz(data: &[u8]) {
     let unverified = read_all(data, false);
     if let Ok(records) = read_all(data, true) {

@@ -60,7 +60,8 @@ impl ValidatedExport {
                 }
             }
         }
-        // Only an edited file is unsorted and needs memory for each key.
+        // Ascending keys cannot contain a duplicate. Only an unsorted file, such as an edited one,
+        // needs the check that keeps every key in memory.
         if !ascending {
             reject_duplicates(rewind(&file, verify)?)?;
         }

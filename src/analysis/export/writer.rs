@@ -18,7 +18,7 @@ pub(crate) struct ExportSummary {
     pub(crate) compacted_keys: u64,
 }
 
-/// Returns the TTL of a lease that exists.
+/// Returns the TTL of a lease, or `None` if the lease does not exist.
 pub(crate) type LeaseTtl<'a> = &'a dyn Fn(i64) -> Result<Option<i64>, SourceError>;
 
 /// An export in progress. Import rejects the output unless [`Writer::finish`] ran.
@@ -50,7 +50,7 @@ impl<'w> Writer<'w> {
         Ok(writer)
     }
 
-    /// Writes a key. Its lease comes first, unless that is already written or no longer exists.
+    /// Writes a key. First writes the key's lease, if that lease exists and is not written yet.
     pub(crate) fn key(
         &mut self,
         pair: &KeyValue,

@@ -9,7 +9,7 @@ use super::document::{Entry, Node};
 use crate::mvcc::range_order::prefix_end;
 use crate::pb::authpb::{Permission, permission};
 
-/// As a key, the lowest one. As a range end, no upper bound.
+/// `\0`, which is the lowest possible key. As a range end, it means that there is no upper bound.
 const UNBOUNDED: Bytes = Bytes::from_static(&[0]);
 
 pub(crate) struct Role {

@@ -1,4 +1,4 @@
-//! A YAML or JSON document whose scalars keep their spelling and their line.
+//! A YAML or JSON document whose scalars keep their original text and their line number.
 //!
 //! The tree is built from parser events, because deserializing would turn `1.10` into a number.
 
@@ -13,7 +13,8 @@ use super::Error;
 
 /// Bounds the recursion of `Drop`. A valid seed has at most five levels.
 const MAX_DEPTH: usize = 32;
-/// YAML limits a name to 1024 characters, but JSON and etcd do not. The parser buffers this many.
+/// The maximum length of a map key, which the parser must buffer. YAML's own limit is 1024
+/// characters, but JSON and etcd have no such limit.
 const MAX_NAME_CHARS: usize = 65_536;
 
 #[derive(Clone)]
@@ -36,7 +37,7 @@ enum Value {
 /// One `name: value` pair of a map.
 pub(super) struct Entry {
     pub(super) name: Bytes,
-    /// Has the line of the name.
+    /// The `line` of this node is the line of the name.
     pub(super) value: Node,
 }
 
@@ -51,7 +52,7 @@ pub(super) fn parse(text: &str) -> Result<Node, Error> {
             event.map_err(|error| Error::new(error.marker().line(), error.info()))?;
         let line = span.start.line();
         let (anchor, node) = match event {
-            // YAML would make such a comment part of the adjacent key or value.
+            // Reject `//` and `/*` comments, which YAML would read as part of a key or a value.
             Event::Scalar(text, ScalarStyle::Plain, ..)
                 if is_json && text.split_whitespace().any(is_json_comment) =>
             {
@@ -97,7 +98,7 @@ pub(super) fn parse(text: &str) -> Result<Node, Error> {
 fn options() -> Options {
     let mut options = Options::default();
     options.simple_key_max_lookahead = MAX_NAME_CHARS;
-    // As in libyaml, a value does not gain a newline that the file lacks.
+    // As in libyaml, add no newline to a block scalar if the file ends without one.
     options.block_scalar_eof_without_line_feed = true;
     options
 }

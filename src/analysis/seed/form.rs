@@ -1,4 +1,4 @@
-//! Detects the form of a file of keys from the members of its first object.
+//! Detects the format of an input file from the fields of its first JSON object.
 
 use std::fmt;
 
@@ -22,14 +22,15 @@ pub(super) enum Form {
 }
 
 impl Form {
-    /// Detects the form from the start of a file, which may end anywhere.
+    /// Detects the format from the start of a file. `head` may be cut off at any point.
     pub(super) fn detect(head: &str) -> Self {
         let head = head.trim();
         if head.starts_with(SIGNATURE) || SIGNATURE.starts_with(head) {
             return Self::Export;
         }
         let mut members = Map::new();
-        // The members before an error are enough. The form's own reader reports the error.
+        // Ignore a parse error, because the fields before it are enough. The reader of the detected
+        // format reports any real error.
         let _ = serde_json::Deserializer::from_str(head).deserialize_map(Members(&mut members));
         let has = |name: &str| members.contains_key(name);
         let is_nested = |name| members.get(name).is_some_and(|it| it.is_object() || it.is_array());
@@ -45,7 +46,7 @@ impl Form {
         }
     }
 
-    /// Recognizes a line of an export by its `type` and its other members.
+    /// Recognizes a line of an export by its `type` and its other fields.
     pub(super) fn of_export_line(kind: Option<&str>, has: &dyn Fn(&str) -> bool) -> Option<Self> {
         match kind? {
             "header" if has("format") => Some(Self::Export),
@@ -59,7 +60,7 @@ impl Form {
     }
 }
 
-/// Collects members until the object ends or fails. A value that is cut off becomes an empty list.
+/// Collects fields until the object ends or parsing fails. A truncated value becomes an empty list.
 struct Members<'a>(&'a mut Map<String, Value>);
 
 impl<'de> Visitor<'de> for Members<'_> {

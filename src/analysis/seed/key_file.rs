@@ -8,9 +8,9 @@ use super::{Seed, document};
 use crate::analysis::export::{GetOutput, ReadError, ValidatedExport};
 use crate::pb::etcdserverpb::PutRequest;
 
-/// The form is detected from this many bytes.
+/// The format is detected from this many bytes.
 const HEAD_BYTES: u64 = 1 << 20;
-/// A document is parsed in memory. The other forms have no limit.
+/// The size limit of a YAML or JSON document, which is parsed in memory. Other formats have none.
 const MAX_DOCUMENT_BYTES: u64 = 1 << 30;
 
 /// When an export must have a matching record count and checksum.
@@ -31,9 +31,11 @@ pub(crate) enum KeyFile {
 type Puts<'a> = Box<dyn Iterator<Item = Result<PutRequest, ReadError>> + 'a>;
 
 impl KeyFile {
-    /// Reads UTF-8 text. The form is chosen once, so damage never turns a file into another form.
+    /// Reads UTF-8 text. The format is detected once, so a file that fails to parse is never
+    /// retried as another format.
     ///
-    /// If `file` has the same bytes as `input`, an export needs no temporary copy.
+    /// `file`, if given, must hold the same bytes as `input`. An export then needs no temporary
+    /// copy.
     pub(crate) fn read(
         input: &mut dyn Read,
         file: Option<File>,
@@ -57,7 +59,7 @@ impl KeyFile {
         }))
     }
 
-    /// Describes the signs that the file is not a full copy of its keys.
+    /// Lists any reasons to suspect that the file is not an exact copy of the original keys.
     pub(crate) fn doubts(&self) -> Option<String> {
         let Self::Get(GetOutput { doubts, .. }) = self else { return None };
         (!doubts.is_empty()).then(|| doubts.join("; "))
@@ -92,7 +94,7 @@ fn read_document(input: &mut dyn Read) -> Result<Seed, ReadError> {
     let line_at = |offset| 1 + memchr::memchr_iter(b'\n', &bytes[..offset]).count() as u64;
     let text = str::from_utf8(&bytes)
         .map_err(|error| ReadError::NotUtf8 { line: line_at(error.valid_up_to()) })?;
-    // The YAML parser would stop there.
+    // Reject a NUL byte, because the YAML parser would treat it as the end of the file.
     if text.contains('\0') {
         return Err(ReadError::Binary);
     }

@@ -24,7 +24,7 @@ pub(crate) struct Seed {
 }
 
 impl Seed {
-    /// Parses any form that [`KeyFile`] reads.
+    /// Parses any format that [`KeyFile`] reads.
     pub(crate) fn parse(text: &str) -> Result<Self, Error> {
         let file = KeyFile::read(&mut text.as_bytes(), None, Verify::IfHeader);
         file.and_then(Self::from_file).map_err(|error| match error {
@@ -93,7 +93,7 @@ impl Seed {
     }
 }
 
-/// Rejects output of etcd and its tools that is a valid map, but not a list of keys.
+/// Rejects output of etcd and its tools, such as an error message, that happens to parse as a map.
 fn reject_other_output(entries: &[Entry]) -> Result<(), Error> {
     let find = |name: &str| entries.iter().find(|entry| entry.name == name).map(|it| &it.value);
     let has = |name: &str| find(name).is_some();

@@ -97,8 +97,8 @@ async fn replay_selected(
     visit: &mut dyn FnMut(EventType, KeyValue),
 ) -> Result<i64, AnalysisError> {
     let mut compacted = 0;
-    // A progress notification goes to all watches of a stream. It proves that a watch is complete
-    // only if that watch has the stream to itself, so one watch runs at a time.
+    // A progress notification goes to all watches of a stream. It proves that a watch has caught up
+    // only if that watch is alone on its stream, so run one watch at a time.
     for scope in readable_scopes(client, selector).await? {
         let newest = match scope {
             Scope::Key(_) => {
@@ -186,7 +186,8 @@ pub(super) async fn replay(
     }
 }
 
-/// Returns whether the server can send a progress notification ahead of earlier events.
+/// Returns whether the server's progress notifications are unreliable. In old releases, they can
+/// overtake earlier events or fail to arrive.
 async fn notifies_early(client: &Client) -> bool {
     let version = client.status().await.ok().and_then(|status| Version::parse(&status.version));
     version.is_some_and(|v| matches!((v.major, v.minor, v.patch), (3, 4, ..31) | (3, 5, ..13)))

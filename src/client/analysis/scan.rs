@@ -29,7 +29,8 @@ pub(super) fn probe(scope: &Scope) -> RangeRequest {
     RangeRequest { key: range_of(scope).key, keys_only: true, ..RangeRequest::default() }
 }
 
-/// Returns the selector's scopes, without any OpenShift fallback scopes that the user may not read.
+/// Returns the selector's scopes. Omits a scope if it was added only in case the cluster is
+/// OpenShift, and the user is not allowed to read it.
 pub(super) async fn readable_scopes(
     client: &Client,
     selector: &Selector,
@@ -80,7 +81,7 @@ async fn exact_scopes(
     Ok(Scope::disjoint(found))
 }
 
-/// A read in progress. No request is pending between pages, so a slow caller causes no timeout.
+/// A paged read. No request is pending between pages, so a slow caller causes no timeout.
 pub(super) struct Scan<'a> {
     client: &'a Client,
     progress: OnProgress<'a>,

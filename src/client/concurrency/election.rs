@@ -165,7 +165,8 @@ impl Observer {
         }
     }
 
-    /// Returns the current leader on the first call. Later calls wait for a new leader or a new value.
+    /// Returns the current leader on the first call. Later calls wait for a new leader or a new
+    /// value.
     pub async fn next(&mut self) -> Result<RangeResponse, RecipeError> {
         loop {
             if let Some(kv) = self.waiting.pop_front() {
@@ -210,7 +211,8 @@ impl Observer {
         }
     }
 
-    /// Waits for a leader, and returns its key and a header with the revision that it was found at.
+    /// Waits for a leader, and returns its key. The header holds the revision at which the key was
+    /// found.
     async fn find(&mut self) -> Result<(ResponseHeader, KeyValue), RecipeError> {
         loop {
             let reply = self.client.range(first_created(&self.prefix)).await?;

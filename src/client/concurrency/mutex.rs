@@ -8,8 +8,8 @@ use crate::pb::etcdserverpb::{Compare, ResponseHeader};
 /// A distributed lock, compatible with clientv3's and with `etcdctl lock`.
 ///
 /// A partitioned holder may not know that its lease has expired. Protect writes to etcd with
-/// [`guard`](Self::guard), and pass [`revision`](Self::revision) to other systems as a fencing token.
-/// Dropping a `Mutex` does not unlock it.
+/// [`guard`](Self::guard), and pass [`revision`](Self::revision) to other systems as a fencing
+/// token. Dropping a `Mutex` does not unlock it.
 ///
 /// # Examples
 ///
@@ -61,7 +61,8 @@ impl Mutex {
         created_at(&self.key, if self.revision == 0 { -1 } else { self.revision })
     }
 
-    /// Waits for the lock. If you drop this future, call [`unlock`](Self::unlock) to leave the queue.
+    /// Waits for the lock. If you drop this future, call [`unlock`](Self::unlock) to leave the
+    /// queue.
     ///
     /// # Errors
     ///

@@ -143,7 +143,8 @@ impl Stm {
         let request = RangeRequest {
             key: key.clone(),
             revision: self.pinned,
-            // Allow a stale read. It causes a conflict at commit, except under `ReadCommitted`.
+            // A serializable read may be stale. A stale value then causes a conflict at commit,
+            // except under `ReadCommitted`.
             serializable: self.pinned != 0 || !self.isolation.pins(),
             ..Default::default()
         };

@@ -15,7 +15,7 @@ pub(crate) struct Progress {
 
 impl Progress {
     /// Returns whether this member's revision trails `other`'s by more than its lag in raft
-    /// entries. Each raft entry raises the revision by at most one.
+    /// entries. Lag cannot explain that, because an entry raises the revision by at most one.
     pub(crate) fn falls_short_of(self, other: Self) -> bool {
         let lag = other.index.saturating_sub(self.index);
         self.revision.saturating_add_unsigned(lag) < other.revision

@@ -31,7 +31,8 @@ pub(super) struct Comparison {
     pub(super) shortfalls: BTreeSet<(u64, u64)>,
 }
 
-/// A hash of the key history. Two hashes are comparable only if both of their revisions match.
+/// A hash of the key history. Two hashes are comparable only if they have the same `revision` and
+/// the same `compact_revision`.
 #[derive(Debug, Clone, Copy)]
 struct KeyHash {
     revision: i64,

@@ -36,7 +36,7 @@ pub(crate) struct Survey {
     pub(super) failed_endpoints: Vec<String>,
     /// The client's endpoints that belong to another cluster.
     pub(super) foreign_endpoints: Vec<String>,
-    /// The client's endpoints that have this cluster's ID, but belong to none of its members.
+    /// The client's endpoints that report this cluster's ID, but are not in the member list.
     pub(super) unlisted_endpoints: Vec<String>,
     /// The client's own certificates: a description, and the expiry in Unix seconds.
     pub(super) local_certificates: Vec<(&'static str, i64)>,

@@ -18,7 +18,8 @@ pub(super) struct Batches<S> {
     must_pause: bool,
 }
 
-/// Batches the changes from `read`. All its calls must yield the same list. Dry runs never pause.
+/// Batches the changes from `read`. Every call of `read` must yield the same list. Dry runs never
+/// pause.
 pub(super) fn batches<E, I: Iterator<Item = Result<Change, E>>>(
     read: impl Fn() -> Result<I, E>,
     dry_run: bool,

@@ -48,7 +48,7 @@ pub(crate) fn plan_copy(
         if copy.key.is_empty() {
             return Err(EditError::EmptyName { key: source.key });
         }
-        // Reject a destination inside the source range, because a second run would copy that too.
+        // Reject a destination inside the source range, because a second run would copy the copies.
         if sources.contains(&copy.key) {
             return Err(EditError::Overlap { key: copy.key });
         }

@@ -18,7 +18,7 @@ pub(crate) struct RevertOptions<'a> {
 pub(crate) struct Revert {
     pub(crate) plan: Plan,
     pub(crate) lineage: Lineage,
-    /// The target's most recently written key among the selected ones, if there is any.
+    /// The selected key that has the highest mod revision in the target.
     pub(crate) newest: Option<KeyValue>,
     /// The keys that were selected by exact name, but exist in neither the cluster nor the target.
     pub(crate) missing: BTreeSet<Vec<u8>>,

@@ -88,7 +88,8 @@ impl<'a> Writer<'a> {
                     part.drain(..).for_each(&mut *done);
                     max_changes = max_changes.saturating_mul(2);
                 }
-                // The comparison may have failed because an earlier attempt was applied late.
+                // The comparison may have failed because an earlier attempt at this same
+                // transaction was applied late.
                 Ok(_) if self.retries > 0 => part = self.untouched(part, done).await?,
                 Ok(_) => part = self.untouched(part, &mut |it| done(not_written(it))).await?,
                 Err(error) if error.is_text(TOO_MANY_OPERATIONS) && length > 1 => {
@@ -154,8 +155,8 @@ impl<'a> Writer<'a> {
     /// Like [`Writer::untouched`], after a transaction whose outcome is unknown.
     ///
     /// An absent key may have been created by the transaction and then deleted by another client. A
-    /// retry would undo that deletion, so this function searches the key's history. The search
-    /// stops at the first key that was never written, which proves that the transaction failed.
+    /// retry would undo that deletion, so this function searches each key's history. It stops at
+    /// the first key that was absent throughout, which proves that the transaction did not apply.
     async fn unapplied(
         &mut self,
         changes: Vec<Change>,

@@ -51,7 +51,7 @@ impl Invoke {
         let Routed { call, token, channel, conn } = request;
         let method = call.method;
         // A write waits for the server's SETTINGS frame, because a write sent to a silent peer
-        // would have an unknown outcome. A read skips this wait, unless `wait_for_ready` is set.
+        // would have an unknown outcome. A read waits only if `wait_for_ready` is set.
         let needs_settings = method.writes || !method.repeatable || call.route.wait;
         if needs_settings && conn.health() == Health::Fresh {
             conn.established().await.map_err(AttemptError::unsent)?;

@@ -18,9 +18,9 @@ use crate::client::login::MAX_LOGIN_ATTEMPTS;
 use crate::client::rpc_errors;
 use crate::client::transport::conn::Broken;
 
-/// A write is not retried if less than this time remains after its backoff delay. The retry would
-/// probably time out, which would leave the outcome unknown. If the call's timeout is under one
-/// second, the margin is a tenth of the timeout.
+/// A write is retried only if at least this much time remains after its backoff delay. A later
+/// retry would probably time out, which would leave the outcome unknown. If the call's timeout is
+/// under one second, the margin is a tenth of the timeout.
 const WRITE_MARGIN: Duration = Duration::from_millis(100);
 
 /// Retries within the limits of a [`Config`].

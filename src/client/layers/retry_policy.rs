@@ -103,7 +103,8 @@ fn decide_status(method: Method, status: &Status, facts: CallFacts, outcome: Out
         Some(known) => known.code == Code::Unavailable && known.text != "unhealthy cluster",
         None => match status.code {
             Code::Unavailable | Code::Canceled | Code::DeadlineExceeded => true,
-            // A deposed leader uses this code, and servers before 3.5 use it for timeouts.
+            // A deposed leader reports "not a primary lessor" with this code. Servers before 3.5
+            // also use it for timeouts.
             Code::Unknown => matches!(
                 rpc_errors::bare(&status.message),
                 "context deadline exceeded" | "not a primary lessor" | "context canceled"

@@ -12,8 +12,8 @@ const PAGE_KEYS: i64 = 1000;
 
 /// A consistent copy of a prefix, followed by every later change.
 ///
-/// Read [`base`](Self::base) to its end, and then follow [`updates`](Self::updates). Another process
-/// can resume either phase with [`base_from`](Self::base_from) or
+/// Read [`base`](Self::base) to its end, and then follow [`updates`](Self::updates). Another
+/// process can resume either phase with [`base_from`](Self::base_from) or
 /// [`updates_after`](Self::updates_after).
 #[derive(Debug, Clone)]
 pub struct Syncer {

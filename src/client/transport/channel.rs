@@ -224,8 +224,8 @@ impl Channel {
                     }
                 };
                 let silent = matches!(cause, Cause::Silent(_));
-                // A close before the first byte counts as a failed dial. If the server was only
-                // shutting down, the next dial reports the real cause.
+                // If the server closes the connection before it sends a byte, the dial has failed.
+                // If the server was only shutting down, the next dial reports the real cause.
                 let closed_early = !spoke && !silent;
                 if closed_early && matches!(cause, Cause::Lost(_)) {
                     cause = self.diagnose_early_close(cause, wants_client_certificate).await;

@@ -359,8 +359,8 @@ enum Check {
     Dead,
 }
 
-/// Returns the start time of the current wait, the `Suspect` timeout and the `Dead` timeout.
-/// Returns `None` unless the server's first frame or a ping reply is outstanding.
+/// If the connection is waiting for the server's first frame or for a ping reply, returns the start
+/// time of that wait, the `Suspect` timeout and the `Dead` timeout.
 fn awaited_reply(
     shared: &Shared,
     times: &Times,

@@ -190,8 +190,8 @@ async fn lookup(host: &str, port: u16) -> io::Result<Vec<SocketAddr>> {
 async fn tcp(host: &str, port: u16, by: Instant, limit: Duration) -> Result<TcpStream, Cause> {
     let resolve = |reason: String| Cause::Resolve { host: host.to_owned(), reason };
     let mut found = timeout_at(by, lookup(host, port)).await;
-    // SRV targets end in a dot, so retry without it. Unlike Go, glibc does not ignore the dot when
-    // it searches the hosts file.
+    // Retry without the trailing dot that SRV targets have. When glibc searches the hosts file, it
+    // treats the dot as part of the name, whereas Go ignores it.
     if let (Ok(Err(_)), Some(bare)) = (&found, host.strip_suffix('.')) {
         found = timeout_at(by, lookup(bare, port)).await;
     }

@@ -14,8 +14,8 @@ use http::uri::{Authority, Scheme, Uri};
 /// | `unix:path`, `unix://path` | if any TLS setting is given | the file name |
 /// | `unixs:path`, `unixs://path` | always | the file name |
 ///
-/// There is no default port. A URL's user and path are ignored. Unlike in clientv3, one client can mix
-/// TLS and plaintext endpoints.
+/// There is no default port. A URL's user and path are ignored. Unlike in clientv3, one client can
+/// mix TLS and plaintext endpoints.
 #[derive(Debug, Clone)]
 pub struct Endpoint {
     /// The original string, without surrounding whitespace.

@@ -182,7 +182,7 @@ fn client_certificate_problem(alert: AlertDescription) -> Option<&'static str> {
         AlertDescription::CertificateExpired => "it has expired or is not valid yet",
         AlertDescription::CertificateRevoked => "it is revoked",
         AlertDescription::UnsupportedCertificate => "it is not valid for client authentication",
-        // Go sends `BadCertificate` for most faults.
+        // Go sends `BadCertificate` for most faults, so the alert does not reveal the reason.
         AlertDescription::BadCertificate
         | AlertDescription::CertificateUnknown
         | AlertDescription::AccessDenied => "the server's log has the reason",

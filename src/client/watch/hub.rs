@@ -79,8 +79,8 @@ pub(super) struct Hub {
     stream: Option<Duplex<WatchRequest>>,
     /// Whether the connection was already suspect when the stream was opened.
     was_suspect: bool,
-    /// The unanswered create requests, oldest first, as (watch ID in the request, key in
-    /// `watches`). The key is `None` if the watch has been canceled since.
+    /// The unanswered create requests, oldest first. Each holds the watch ID in the request and the
+    /// watch's key in `watches`. The key is `None` if the watch has been canceled since.
     creating: VecDeque<(i64, Option<u64>)>,
     /// The last watch ID requested on this stream. IDs are not reused, because an ID stays taken
     /// after the server cancels its watch.
@@ -438,8 +438,8 @@ impl Hub {
         let status = status_of(&reply.cancel_reason);
         let text = rpc_errors::bare(&status.message).to_owned();
         // Before 3.6, etcd reports an unknown token or an outdated JWT as "permission denied", so
-        // retry once with a new token. With a simple (non-JWT) token, only a watch that is resuming
-        // is retried.
+        // retry once with a new token. If the token is not a JWT, retry only a watch that the
+        // server has accepted before.
         let may_be_stale = watch.done.is_none() || self.used.is_jwt();
         let stale = text == rpc_errors::DENIED && may_be_stale && !watch.retried_denial;
         watch.retried_denial |= stale;

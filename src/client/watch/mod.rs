@@ -1,8 +1,8 @@
 //! Watches that resume after a connection failure.
 //!
-//! A hub task multiplexes watches on one stream, and tracks where each must resume. A watch without
-//! a start revision first reads the store's revision, if the server allows the read. The watch can
-//! then resume without a gap even before its first event.
+//! A hub task multiplexes watches on one stream, and tracks where each must resume. If a watch has
+//! no start revision, the client first tries to read the store's revision. The watch can then
+//! resume without a gap even before its first event.
 
 mod hub;
 mod pinned;

@@ -29,7 +29,8 @@ impl Track {
             (start, _) => start,
         };
         let wants_progress = request.progress_notify;
-        // Progress notifications keep a quiet watch's resume revision ahead of compaction.
+        // Progress notifications advance `resume` while there are no events, so that a compaction
+        // does not remove the revision to resume from.
         request.progress_notify = true;
         request.fragment = true;
         Self {

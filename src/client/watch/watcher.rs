@@ -42,8 +42,9 @@ pub enum WatchError {
 
 /// An active watch, returned by [`Client::watch`]. Dropping it cancels the watch.
 ///
-/// Events arrive once each and in revision order, even across reconnects. The events of one revision
-/// arrive together. If 32 MiB of events are unread, the watch pauses until the reader catches up.
+/// Events arrive once each and in revision order, even across reconnects. The events of one
+/// revision arrive together. If 32 MiB of events are unread, the watch pauses until the reader
+/// catches up.
 #[derive(Debug)]
 pub struct Watcher {
     id: u64,
@@ -216,7 +217,8 @@ impl Watcher {
         &self.created
     }
 
-    /// Returns the next events, or a progress notification without events. This method is cancel safe.
+    /// Returns the next events, or a progress notification without events. This method is cancel
+    /// safe.
     ///
     /// # Errors
     ///

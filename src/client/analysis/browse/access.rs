@@ -10,7 +10,8 @@ use crate::tls::{common_name, read_certificates};
 
 /// Fails unless the cluster responds and the user may read all selected keys.
 ///
-/// Returns the selector without any OpenShift fallback scopes that the user may not read.
+/// OpenShift's prefixes are an exception if they are selected only by default. The returned
+/// selector omits those that the user is not allowed to read.
 pub(crate) async fn check_access(client: &Client, selector: &Selector) -> Result<Selector, Error> {
     let scopes = readable_scopes(client, selector).await?;
     for scope in &scopes {

@@ -1,8 +1,8 @@
 //! Follows the changes of the selected keys.
 //!
 //! A watch reconnects silently, so a lack of events does not show that the cluster is reachable.
-//! The feed therefore sends a heartbeat each second: a linearizable read, whose revision also shows
-//! whether events arrive late.
+//! The feed therefore makes a linearizable read each second, as a heartbeat. The revision of that
+//! read also shows whether events arrive late.
 
 use std::time::Duration;
 

@@ -31,8 +31,8 @@ struct Window {
     /// If this is 0, the window does not limit the range.
     depth: usize,
     span: u8,
-    /// Whether a request was costly despite the window. If so, `span` restarts at 1 when `depth`
-    /// next decreases, because the wider range probably holds many keys too.
+    /// Whether a request was costly despite the window. If so, `span` restarts at 1 the next time
+    /// that `depth` decreases, because the wider range probably holds many keys too.
     is_dense: bool,
 }
 
@@ -65,7 +65,8 @@ impl Window {
     }
 }
 
-/// Lists directories. Its state only makes later requests cheaper, and never changes a result.
+/// Lists directories. The stored state only makes later requests cheaper, and never changes a
+/// result.
 #[derive(Debug, Default)]
 pub(super) struct Lister {
     lacks_streams: bool,
