@@ -38,7 +38,7 @@ pub struct Options {
     pub release: Release,
     /// The strategy for preparing the next segment.
     pub ahead: Preallocation,
-    /// The size to preallocate, and at which a segment is full. etcd always uses 64,000,000.
+    /// The size of a full segment, which is also preallocated. etcd always uses 64,000,000.
     pub segment_bytes: u64,
 }
 
@@ -191,8 +191,8 @@ impl Appender {
     }
 
     /// Unlocks the segments that are not needed to restart from a snapshot at `index`, so that they
-    /// can be purged. As in etcd, the locks are kept from the last segment whose name has an index
-    /// below `index` to the end of the log.
+    /// can be purged. As in etcd, the last segment that starts before `index` stays locked, and so
+    /// do all later segments.
     pub fn release(&mut self, index: u64) {
         let needed = self.locked.iter().rposition(|(name, _)| name.index < index);
         self.locked.drain(..needed.unwrap_or(0));
@@ -303,7 +303,12 @@ pub fn create(
     options: &Options,
 ) -> Result<Writer, WriteError> {
     // An existing directory may be a mount point or a link, so it must not be replaced.
-    let in_place = storage.kind(folder)? == Some(true);
+    let kind = storage.kind(folder)?;
+    if kind == Some(false) {
+        let source = std::io::ErrorKind::NotADirectory.into();
+        return Err(disk::Error::Io { file: folder.to_owned(), source }.into());
+    }
+    let in_place = kind.is_some();
     let temporary = temporary_path(folder);
     if in_place {
         remove_leftovers(&**storage, folder)?;
@@ -335,7 +340,6 @@ pub fn create(
         storage.sync_dir(folder)?;
     } else {
         storage.sync_dir(&temporary)?;
-        storage.remove_all(folder)?;
         storage.rename(&temporary, folder)?;
     }
     storage.sync_above(folder, SYNCED_ANCESTORS)?;

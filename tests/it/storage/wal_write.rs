@@ -508,6 +508,17 @@ fn full_segment_is_rotated_and_the_crc_chain_continues() {
 }
 
 #[test]
+fn file_at_the_wal_path_is_not_replaced() {
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join("notes");
+    std::fs::write(&path, "precious").unwrap();
+    let storage: Arc<dyn Storage> = Arc::new(etcdkit::disk::OnDisk::default());
+    let error = wal::create(&storage, &path, metadata(), &options(Release::V3_7)).unwrap_err();
+    assert_eq!(error.to_string(), format!("{}: not a directory", path.display()));
+    assert_eq!(std::fs::read_to_string(&path).unwrap(), "precious");
+}
+
+#[test]
 fn existing_wal_is_not_overwritten_or_opened_twice() {
     let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
     let dir = Path::new(WAL_DIR);
