@@ -188,6 +188,7 @@ impl Hub {
         if self.counts.watchers == 0 {
             // `feed` may be skipped while there are no watchers, so `self.revision` can be stale.
             self.revision = self.revision.max(view.revision());
+            self.send_deferred_progress();
         }
         let current = self.revision.max(view.revision());
         match self.add(stream.0, request, current) {

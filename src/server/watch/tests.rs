@@ -359,6 +359,19 @@ fn watcher_waits_for_a_future_start_revision() {
 }
 
 #[test]
+fn progress_request_before_the_first_watcher_does_not_block_later_ones() {
+    let mut fixture = Fixture::new(1 << 20);
+    // A hub without watchers is not fed.
+    fixture.txn(&[(b"a", Some(b"1"))]);
+    fixture.publish();
+    let stream = fixture.hub.open();
+    fixture.progress(stream);
+    fixture.create(stream, &watch(b"a", b"", 0));
+    fixture.progress(stream);
+    assert_eq!(fixture.responses(stream), ["0@2 created", "-1@2"]);
+}
+
+#[test]
 fn progress_is_never_ahead_of_what_was_fed() {
     let mut fixture = Fixture::new(1 << 20);
     let stream = fixture.hub.open();
