@@ -339,6 +339,8 @@ impl Bulk {
     /// # Errors
     /// Fails if a write or fsync fails. The file must then be discarded.
     pub fn finish(mut self, txid: u64) -> Result<Meta, WriteError> {
+        // The other meta page gets the preceding transaction ID.
+        let txid = txid.max(1);
         self.close_bucket()?;
         let mut buckets = std::mem::take(&mut self.buckets);
         if buckets.open.is_empty() {
@@ -361,7 +363,7 @@ impl Bulk {
             checksum: 0,
         };
         meta.seal();
-        let mut before = Meta { txid: txid.saturating_sub(1), ..meta };
+        let mut before = Meta { txid: txid - 1, ..meta };
         before.seal();
         let mut pages = [meta_page(&meta, meta.txid % 2), meta_page(&before, before.txid % 2)];
         if meta.txid % 2 == 1 {

@@ -223,6 +223,15 @@ fn bulk(storage: &dyn Storage, path: &Path, model: &Model, page_size: u32) -> Ar
 }
 
 #[test]
+fn bulk_load_writes_valid_meta_pages_for_any_transaction_id() {
+    for txid in 0..4 {
+        let (storage, path) = (InMemory::new(), Path::new("bulk"));
+        Bulk::new(storage.open(path, Open::New(0o600)).unwrap(), 4096).finish(txid).unwrap();
+        assert_valid(&storage, path);
+    }
+}
+
+#[test]
 fn bulk_load_rejects_unordered_keys() {
     let storage = InMemory::new();
     let file = storage.open(Path::new("bulk"), Open::New(0o600)).unwrap();
