@@ -489,7 +489,7 @@ impl Tree {
             clippy::cast_possible_truncation,
             clippy::cast_sign_loss,
             clippy::cast_precision_loss,
-            reason = "a page size times at most 1"
+            reason = "the result is at most the page size"
         )]
         let min_size = (bytes.page_size() as f64 * self.fill) as usize / 2;
         let mut index = 0;
@@ -639,7 +639,7 @@ fn split(items: &[Item], page_size: usize, fill: f64) -> usize {
         clippy::cast_possible_truncation,
         clippy::cast_sign_loss,
         clippy::cast_precision_loss,
-        reason = "a page size times at most 1"
+        reason = "the result is at most the page size"
     )]
     let threshold = (page_size as f64 * fill.clamp(0.1, 1.0)) as usize;
     let mut size = PageHeader::SIZE;

@@ -4,7 +4,7 @@
 //!  hash = CRC-32C of "key", then of each row's key and value in file order, except:
 //!      main > rev                                              written after rev
 //!      main <= compact, keep is not empty, row not in keep     compaction may have deleted it
-//!      main == compact, a tombstone                            only newer servers retain it
+//!      main == compact, a tombstone                            older etcd releases delete it
 //!  keep = each key's newest row at or before rev, unless that row is a tombstone
 //! ```
 //! `main` is a row's main revision, `rev` is the revision to hash at, and `compact` is the

@@ -150,7 +150,8 @@ impl KeyIndex {
 
     /// Returns each key's newest revision at or before `at`, unless it is a tombstone.
     ///
-    /// Of the rows that compaction may delete, HashKV at `at` includes only those in this set.
+    /// Of the rows that compaction may delete, HashKV at `at` includes only those in this set. As
+    /// in etcd, an empty set excludes no row.
     pub fn keep(&self, at: i64) -> HashSet<Revision> {
         let mut kept = HashSet::new();
         for generations in self.keys.values() {

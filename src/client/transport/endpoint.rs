@@ -11,8 +11,8 @@ use http::uri::{Authority, Scheme, Uri};
 /// | `http://host:port` | never | |
 /// | `https://host:port` | always | the host |
 /// | `host:port`, `[v6]:port` | if any TLS setting is given | the host |
-/// | `unix:path`, `unix://path` | if any TLS setting is given | the file name |
-/// | `unixs:path`, `unixs://path` | always | the file name |
+/// | `unix:path`, `unix://path` | if any TLS setting is given | the file name, up to a colon |
+/// | `unixs:path`, `unixs://path` | always | the file name, up to a colon |
 ///
 /// There is no default port. A URL's user and path are ignored. Unlike in clientv3, one client can
 /// mix TLS and plaintext endpoints.

@@ -64,9 +64,9 @@ fn hash_history(history: &History<'_>, revision: i64) -> Result<HashKvReport, Hi
     let hash = HashKv { compact, revision: bounds.hashed_at(revision)? };
     let pieces = ranges(history.leaf_count());
     let first = usize::from(compact >= 0);
-    // One thread builds the `KeepSet` while the others hash ranges of leaves. They start with the
-    // newest range, because only rows up to the compact revision need the set. A range that needs
-    // the set returns `None` and is hashed again below.
+    // The first pass hashes ranges of leaves, newest first, while one thread builds the `KeepSet`.
+    // Rows at or below the compact revision need that set. A range with such rows returns `None`,
+    // and the second pass hashes it with the set.
     let work = |number: usize| {
         if number < first {
             return JobResult::KeepSet(history.kept(hash.revision));

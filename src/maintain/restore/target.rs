@@ -81,8 +81,8 @@ impl<'s> Target<'s> {
         plan: &Restore<'_>,
         adopt: bool,
     ) -> Result<Self, RestoreError> {
-        // If `placed` is set, do not normalize the path. The storage then finds the database only
-        // under the caller's exact spelling of the path.
+        // With `placed`, the storage is an overlay that already provides the database. The overlay
+        // matches the caller's exact path, so the path must not be normalized.
         let data_dir = if plan.placed { plan.data_dir.to_owned() } else { clean(plan.data_dir) };
         let member = data_dir.join("member");
         let staging = unfinished(&member);

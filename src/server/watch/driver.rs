@@ -1,4 +1,4 @@
-//! Connects a runtime's hub to applied batches, watch streams and the catch-up task.
+//! Connects one server thread's `Hub` to applied batches, watch streams and the catch-up task.
 
 use std::cell::{RefCell, RefMut};
 use std::future::poll_fn;
