@@ -1,7 +1,6 @@
 //! The top-level commands of `ekctl`, with their summaries.
 //!
 //! Put the rest of a command's help on its argument type, unless that type is shared.
-//! The root help page takes its examples from the first three commands, so those must be here too.
 
 use std::ffi::OsString;
 
@@ -16,10 +15,11 @@ use super::globals::Globals;
 use crate::cmd::compat::cobra::{BEYOND, Here, Style, Tree, commands};
 
 const ABOUT: &str = "Read and write keys, and manage an etcd cluster";
+const EXAMPLES: &str = "  ekctl get /app/port\n  ekctl put /app/port 8080\n  ekctl del /app/port";
 
 /// The command line of `ekctl`.
 #[derive(Debug, clap::Parser)]
-#[command(name = "etcdctl", about = ABOUT)]
+#[command(name = "etcdctl", about = ABOUT, after_long_help = EXAMPLES)]
 pub struct Ctl {
     #[command(flatten)]
     pub globals: Globals,
@@ -32,34 +32,11 @@ commands! {
     #[derive(Debug)]
     pub enum Command {
         /// Read a key or a range of keys
-        "get" Get(get::GetArgs)
-            .override_usage("get [options] <key> [range_end]")
-            .after_long_help(concat!(
-                "  ekctl get /app/port\n",
-                "  ekctl get /app/ --prefix --keys-only\n",
-                "  ekctl get /registry/pods/ --prefix -w k8s-yaml",
-            ));
+        "get" Get(get::GetArgs);
         /// Write a key
-        "put" Put(put::PutArgs)
-            .override_usage("put [options] <key> [value]")
-            .long_about(concat!(
-                "Write a key\n\n",
-                "Without a value argument, the value is all of stdin.\n",
-                "If the key or value starts with a dash, put -- before it.",
-            ))
-            .after_long_help(concat!(
-                "  ekctl put /app/port 8080\n",
-                "  ekctl put /app/config < config.json\n",
-                "  ekctl put /app/maintenance on --ttl 30m\n",
-                "  ekctl put /app/owner web-1 --if-absent",
-            ));
+        "put" Put(put::PutArgs);
         /// Delete a key or a range of keys
-        "del" Del(del::DelArgs)
-            .override_usage("del [options] <key> [range_end]")
-            .after_long_help(concat!(
-                "  ekctl del /app/port\n",
-                "  ekctl del /app/ --prefix --dry-run",
-            ));
+        "del" Del(del::DelArgs);
         /// Compare keys, then run requests atomically
         "txn" Txn(txn::TxnArgs);
         /// Discard the history before a revision
@@ -193,6 +170,7 @@ impl Tree for Ctl {
         Globals::augment_args(clap::Command::new(STYLE.name))
             .about(ABOUT)
             .long_about(None)
+            .after_long_help(EXAMPLES)
             .subcommands(Command::outlines())
     }
 

@@ -24,6 +24,13 @@ use crate::pb::etcdserverpb::{
 use crate::text;
 
 #[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "del [options] <key> [range_end]",
+    after_long_help = concat!(
+        "  ekctl del /app/port\n",
+        "  ekctl del /app/ --prefix --dry-run",
+    )
+)]
 pub struct DelArgs {
     /// Delete every key that starts with the given key
     #[arg(long)]

@@ -19,6 +19,14 @@ use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 #[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "get [options] <key> [range_end]",
+    after_long_help = concat!(
+        "  ekctl get /app/port\n",
+        "  ekctl get /app/ --prefix --keys-only\n",
+        "  ekctl get /registry/pods/ --prefix -w k8s-yaml",
+    )
+)]
 pub struct GetArgs {
     /// Read mode: l is linearizable; s is local and may be stale
     #[arg(long, value_name = "string", default_value = "l")]

@@ -19,6 +19,20 @@ use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest, PutResponse};
 
 #[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "put [options] <key> [value]",
+    long_about = concat!(
+        "Write a key\n\n",
+        "Without a value argument, the value is all of stdin.\n",
+        "If the key or value starts with a dash, put -- before it.",
+    ),
+    after_long_help = concat!(
+        "  ekctl put /app/port 8080\n",
+        "  ekctl put /app/config < config.json\n",
+        "  ekctl put /app/maintenance on --ttl 30m\n",
+        "  ekctl put /app/owner web-1 --if-absent",
+    )
+)]
 pub struct PutArgs {
     /// Delete the key when this lease (hex ID) ends
     #[arg(long, value_name = "string", default_value = "0")]
