@@ -9,8 +9,8 @@
 //! see the page. The page is reused once no reader holds any of those snapshots. If A is unknown,
 //! it is assumed to be 0.
 //!
-//! Invariant: T+1 is the first transaction that may reuse pages freed by T. A crash during T+1
-//! therefore leaves the tree of T intact.
+//! Invariant: T never reuses the pages that it frees, because the tree of T-1 still refers to them.
+//! A crash during T therefore leaves the tree of T-1 intact.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Mutex, PoisonError};

@@ -8,10 +8,10 @@
 //!      written last    written as they fill up; a bucket's root is its last page
 //! ```
 //! Each level of the tree has one open page at a time. A leaf is written when the next entry would
-//! make it more than 90% full. A full branch is written only after two more elements have arrived,
-//! so that the last branch does not end up with a single element. A page takes at least two
-//! elements before it counts as full, and uses overflow pages if they do not fit. A bucket that
-//! fits in a quarter of a page is stored inline.
+//! make it more than 90% full. A full branch is held back until two elements have arrived for the
+//! next branch, so that a level's last branch does not end up with a single element. A page takes
+//! at least two elements before it counts as full, and uses overflow pages if they do not fit. A
+//! bucket that fits in a quarter of a page is stored inline.
 //!
 //! The meta pages are written last, after an fsync. A crash therefore never leaves a partial file
 //! that opens as a database.
@@ -301,7 +301,7 @@ impl Bulk {
         loop {
             let full = levels.full.get(level).copied().unwrap_or(0);
             if full > 2 {
-                // Hold one element back, so that the last branch gets two elements instead of one.
+                // Hold one element back, or the last branch would have only one element.
                 self.close(&mut levels, level, full - 1)?;
             }
             let count = levels.open.get(level).map_or(0, |open| open.elements.len());
@@ -339,7 +339,7 @@ impl Bulk {
     /// # Errors
     /// Fails if a write or fsync fails. The file must then be discarded.
     pub fn finish(mut self, txid: u64) -> Result<Meta, WriteError> {
-        // The other meta page gets the preceding transaction ID.
+        // The older meta page gets `txid - 1`, so `txid` must be at least 1.
         let txid = txid.max(1);
         self.close_bucket()?;
         let mut buckets = std::mem::take(&mut self.buckets);

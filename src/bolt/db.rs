@@ -8,9 +8,9 @@
 //! A snapshot reads the mapped file while later transactions are written. Commits are
 //! copy-on-write, and `alloc` does not reuse a snapshot's pages until the snapshot is dropped.
 //!
-//! The file never shrinks, and a snapshot never reads past its own high-water mark. A file that
-//! outgrows its memory map gets a new map, and the old map is released with its last snapshot. See
-//! "Mapped files" in docs/architecture.md.
+//! A snapshot never reads past the end of the file, because it stays below its own high-water mark
+//! and the file never shrinks. A file that outgrows its memory map gets a new map, and the old map
+//! is released with its last snapshot. See "Mapped files" in docs/architecture.md.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -213,8 +213,9 @@ impl Db {
     /// Rewrites the current meta page unchanged, and syncs it.
     ///
     /// The previous writer may have crashed before its fsync, or the fsync may have failed. The
-    /// page cache then holds the new meta while the disk holds the old one. Without this step, the
-    /// next commit could overwrite pages that the meta on disk still refers to.
+    /// page cache then holds the new meta while the disk holds the old one, and the next commit
+    /// could overwrite pages that the old meta refers to. Syncing without the rewrite is not
+    /// enough, because a failed fsync can leave the page marked as clean.
     fn sync_current_meta(&mut self) -> Result<(), disk::Error> {
         let page_size = self.state.meta.page_size;
         for slot in 0..2 {

@@ -14,8 +14,9 @@
 //!   64  txid      u64   a commit of txid t writes page t mod 2
 //!   72  checksum  u64   FNV-1a of bytes 16..72
 //! ```
-//! The valid meta with the higher txid is current. A commit syncs its data pages before it writes
-//! its meta page, so the other meta's tree stays intact throughout.
+//! The valid meta with the higher txid is current. A commit never overwrites the previous commit's
+//! tree, and syncs its data pages before it writes its meta page. After a crash, the current meta
+//! therefore points to a complete tree.
 
 use std::fmt;
 

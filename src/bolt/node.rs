@@ -10,10 +10,10 @@
 //!  spill         splits oversized nodes and encodes changed nodes as new pages, from the leaves up
 //! ```
 //! Splits and merges follow bbolt's rules. A node is split only if it has more than 4 elements and
-//! does not fit in a page. The split comes before the first element that would pass the fill
-//! threshold, and leaves at least two elements on each side. A node is merged if it shrinks to half
-//! the threshold, or to one element (two in a branch). It merges with its left sibling, or with its
-//! right sibling if it is the first child.
+//! does not fit in a page. The first part takes as many elements as fit in the fill size, which is
+//! the page size times `Tree::fill`. Each side keeps at least two elements. A node is merged if it
+//! shrinks to half the fill size, or to one element (two in a branch). It merges with its left
+//! sibling, or with its right sibling if it is the first child.
 //!
 //! Nodes and chunks are never removed during a transaction, so their indices stay valid.
 

@@ -395,7 +395,7 @@ impl<'i> Page<'i> {
         Some(if self.is_leaf() { self.leaf(index).ok()?.key } else { self.branch(index).ok()?.key })
     }
 
-    /// Returns whether the elements are laid out without gaps and in key order, as bbolt writes them.
+    /// Returns whether the elements are contiguous and in key order, as bbolt writes them.
     pub(crate) fn is_well_formed(&self) -> bool {
         let (mut next, mut previous) = (PageHeader::SIZE * (self.count() + 1), None);
         for index in 0..self.count() {

@@ -81,7 +81,8 @@ impl Metas {
     /// `snapshot save` and a leader's snapshot transfer write two metas that are equal, except that
     /// page 0's txid is 1 higher. The metas of a live database describe two commits, so they match
     /// this pattern only if the last commit changed nothing. Since etcd 3.5, no commit is empty,
-    /// because each commit rewrites the consistent index even if its value is unchanged.
+    /// because each commit rewrites the consistent index even if its value is unchanged. A file
+    /// that `Bulk` built with an even txid also matches, until its first commit.
     pub fn copied_pages(&self) -> Option<u64> {
         let [Ok(zero), Ok(one)] = self.pages else { return None };
         let twin = Meta { txid: zero.txid, checksum: zero.checksum, ..one };

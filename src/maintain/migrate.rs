@@ -24,7 +24,8 @@ use crate::schema::{Bucket, Meta, StorageVersion, Undecodable, Version, keys};
 use crate::wal::{self, Entry, Payload, PayloadError, Start};
 
 const NEWEST_VERSION: (i64, i64) = (3, 7);
-/// The oldest storage version that a migration can target, as major and minor version.
+/// The oldest storage version that a migration can target, as major and minor version. The caller
+/// must reject an older target, because [`plan`] and [`migrate()`] do not.
 pub const OLDEST_TARGET_VERSION: (i64, i64) = (3, 5);
 
 /// A migration failed. The directory is unchanged, unless the final commit failed partway.

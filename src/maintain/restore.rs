@@ -70,7 +70,7 @@ pub(crate) struct RestoreOptions {
     /// A database image to restore in place of the file [`Restore::snapshot`]. It has no SHA-256.
     pub(crate) image: Option<Arc<dyn Image>>,
     /// Whether to treat an existing data directory as a volume prepared for the server. The restore
-    /// then ignores `lost+found` and, if run as root, gives new files to the directory's owner.
+    /// then ignores `lost+found` and, if run as root, chowns new files to the directory's owner.
     pub(crate) adopt_directory: bool,
 }
 
@@ -151,8 +151,8 @@ pub enum RestoreError {
     NoHash,
     #[error("{}: expected SHA-256 {}, found {}", file.display(), hex::encode(expected), hex::encode(found))]
     Hash { file: PathBuf, expected: Vec<u8>, found: Vec<u8> },
-    /// The `key` or `meta` bucket is missing. A server would treat the data as new, or serve
-    /// revisions that were compacted.
+    /// The `key` or `meta` bucket is missing. Without `key`, a server would treat the data as new.
+    /// Without `meta`, it would serve revisions that were compacted.
     #[error("{}: the required bucket {bucket} is missing", file.display())]
     NoBucket { file: PathBuf, bucket: &'static str },
     /// The last key of the `key` bucket is not a valid revision.

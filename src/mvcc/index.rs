@@ -71,7 +71,7 @@ impl KeyIndex {
         let RowKey { revision, tombstone } = row;
         let Some(generations) = self.keys.get_mut(kv.key) else {
             // Compaction may have removed earlier rows, so the create revision and version come
-            // from this row. Like etcd since 3.4.36 and 3.5.18, keep a leading tombstone.
+            // from this row. Like etcd since 3.4.36 and 3.5.18, index even a tombstone here.
             let (created, version) = if tombstone { (0, 1) } else { (kv.create, kv.version) };
             let revisions = vec![revision];
             let first = Generation { created, version, revisions, closed: tombstone };
@@ -150,8 +150,8 @@ impl KeyIndex {
 
     /// Returns each key's newest revision at or before `at`, unless it is a tombstone.
     ///
-    /// Of the rows that compaction may delete, HashKV at `at` includes only those in this set. As
-    /// in etcd, an empty set excludes no row.
+    /// HashKV at `at` skips a row at or below the compaction revision unless the row is in this
+    /// set. As in etcd, that rule does not apply if the set is empty.
     pub fn keep(&self, at: i64) -> HashSet<Revision> {
         let mut kept = HashSet::new();
         for generations in self.keys.values() {

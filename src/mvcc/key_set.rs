@@ -49,8 +49,8 @@ impl KeySet {
 
 impl<S: BuildHasher> KeySet<S> {
     fn with_hasher(limit: u64, hasher: S) -> Self {
-        // Give the location at least the low 8 bits of a slot. The low 8 bits of a hash select the
-        // shard, so in a tag they would not distinguish the keys of that shard.
+        // The low 8 bits of a hash select the shard, so they are the same for all keys in a shard
+        // and useless in a tag. The location therefore takes at least those 8 bits of a slot.
         let location_mask = u64::MAX >> limit.max(SHARDS as u64).leading_zeros();
         Self { shards: vec![Shard { slots: vec![0; 8], used: 0 }; SHARDS], location_mask, hasher }
     }

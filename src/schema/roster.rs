@@ -108,8 +108,8 @@ pub fn validate_change(
 /// The WAL does not record `--max-learners`. The roster assumes a limit of [`MAX_LEARNERS`], or the
 /// highest learner count so far if that is larger. It accepts a learner beyond that limit only if
 /// the database or a `.snap` file lists the learner's ID. A listed ID proves that etcd accepted
-/// this learner: an ID depends on the time of the request, so a later attempt would have a
-/// different ID.
+/// this very change, and not a later retry: the ID depends on the time of the request, so a retry
+/// would have a different ID.
 #[derive(Debug, Clone, Default)]
 pub struct Roster {
     /// Maps each ID to whether the member is a learner, and to its peer URLs.

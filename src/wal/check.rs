@@ -369,8 +369,8 @@ impl<'a> Walk<'a> {
         if let Some(entry) = entry {
             self.report.beyond = Some(entry.index);
         }
-        // The checksum of the first record after a torn region cannot be verified. If that record
-        // is a hard state, trust it only if the next record's checksum is valid.
+        // A torn region interrupts the running checksum, so the next record cannot be verified. If
+        // that record is a hard state, trust it only if the record after it has a valid checksum.
         let is_state = located.record.kind == RecordKind::State;
         let after_state = std::mem::replace(&mut self.after_state, is_state);
         if let Some((at, state)) = self.torn.filter(|_| located.checked) {

@@ -5,11 +5,13 @@
 //!  file    [crc v0]   [metadata v1]    [entry v2]    ...   next file: [crc vn] ...
 //! ```
 //!
-//! A crc record must match the running checksum, unless the running checksum is 0 because older
-//! segments were purged. Anything unreadable is reported as a [`Break`], and the walk continues if
-//! it can. A record with a wrong checksum yields a break and then the record, marked as unchecked.
-//! After damage, a cursor with look-ahead ([`Cursor::looking_ahead`]) searches for the next bytes
-//! that look like a frame, and resumes there.
+//! A crc record must match the running checksum. While the running checksum is still 0, any crc
+//! record is accepted, because the segments that it covers may have been purged.
+//!
+//! Anything unreadable is reported as a [`Break`], and the walk continues if it can. A record with
+//! a wrong checksum yields a break and then the record, marked as unchecked. After damage, a cursor
+//! with look-ahead ([`Cursor::looking_ahead`]) searches for the next bytes that look like a frame,
+//! and resumes there.
 
 use std::borrow::Cow;
 
@@ -144,7 +146,7 @@ impl<'a> Window<'a> {
     fn release(&mut self) {
         let Self { segment, start, bytes } = std::mem::replace(self, Self::EMPTY);
         if let Some(segment) = segment {
-            // Release from offset 0, because a page fault also maps the pages before the window.
+            // Start at offset 0, because a page fault in the window can map earlier pages again.
             segment.image().forget(0, start + bytes.len() as u64);
         }
     }

@@ -7,8 +7,8 @@
 //! ```
 //!
 //! The encoder does no I/O, so a server can encode one batch while the previous batch syncs. The
-//! batch that fills a segment also holds the next segment's header, so that the running checksum
-//! continues across segments.
+//! batch that fills a segment also holds the next segment's header. The header advances the running
+//! checksum, so it must be encoded before the next batch.
 
 use crate::pb::raftpb::HardState;
 use crate::pb::write::{self, Release};

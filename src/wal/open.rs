@@ -5,8 +5,8 @@
 //! 3. If the tail is torn, back up the segment and truncate it. Fail if the tail is corrupt.
 //! 4. Rewrite the last segment and fsync it.
 //!
-//! After a failed fsync, the page cache can return bytes that are not on disk. Step 4 makes those
-//! bytes durable before they are replayed.
+//! After a failed fsync, the page cache can hold bytes that are not on disk, and that another fsync
+//! alone would not write. Step 4 makes those bytes durable before they are replayed.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -216,7 +216,7 @@ pub fn open(
     }
     encoder.offset = end;
     rewrite_and_sync(&*last, end, length.max(options.segment_bytes))?;
-    // The directory entries of the segments, and of a new directory, may also be unsynced.
+    // The previous writer may have crashed before it synced the WAL directory or its ancestors.
     storage.sync_dir(folder)?;
     storage.sync_above(folder, SYNCED_ANCESTORS)?;
     for path in &listing.ignored {

@@ -18,7 +18,7 @@ use super::payload::{Entry, SnapshotRecord};
 /// The terms and the hard state seen so far.
 #[derive(Debug, Default)]
 pub(super) struct Order {
-    /// The first index and the term of each run of live entries.
+    /// The first index and the term of each run of consecutive live entries with the same term.
     runs: Vec<(u64, u64)>,
     /// The indexes of the first and last live entry.
     bounds: Option<(u64, u64)>,

@@ -9,9 +9,9 @@
 //! A failed preallocation is retried when the segment is needed, because space may be free by
 //! then.
 //!
-//! The segment is filled with zeros because written blocks sync faster than blocks that were only
-//! allocated: the filesystem has no extent to convert. The zeros are written in chunks so that they
-//! do not delay WAL syncs.
+//! The segment is filled with zeros to make later appends sync faster. The first write to a block
+//! that was only allocated makes the filesystem update the extent's metadata too. The zeros are
+//! written in chunks so that they do not delay WAL syncs.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

@@ -34,15 +34,17 @@ pub(crate) fn corrupt_tail(wal: &Wal) -> Option<Finding> {
 
 /// Returns whether the first break is followed by the end of a batch and then another entry.
 ///
-/// A batch consists of entries and then a hard state. A hard state without entries does not prove
-/// an fsync, because commit index updates are buffered and written with the next batch.
+/// A batch consists of entries and then a hard state. The writer syncs a batch before it writes the
+/// next one, so such an entry proves that the data at the break had been synced. A hard state
+/// without entries does not end a batch: it may be a commit index update, which is buffered and
+/// written at the front of the next batch.
 fn has_later_batch(wal: &Wal) -> bool {
     let (mut last_index, mut broken, mut state_seen, mut entry_seen) = (None, false, false, false);
     let mut cursor = Cursor::looking_ahead(wal);
     while let Some(event) = cursor.next() {
         let Ok(located) = event else {
-            // If no entry preceded the hard state, forget the hard state. It may be a buffered
-            // commit index update at the front of the batch that this break damaged.
+            // Forget a hard state unless an entry lies between it and the first break. It may be a
+            // buffered commit index update at the front of the batch that this break damaged.
             (broken, state_seen) = (true, state_seen && entry_seen);
             continue;
         };

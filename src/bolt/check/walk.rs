@@ -414,9 +414,9 @@ impl<'p> KeyChecker<'p> {
                     add(at, Problem::Order { key: shorten(key), before: shorten(before) })
                 }
             },
-            // Compare only the first key with the lower bound, because it is the smallest in a
-            // sorted page. It must equal the parent's key for this page. A greater key means that
-            // the page was rewritten and the parent was not.
+            // Compare only the first key with the lower bound, because the other keys of a sorted
+            // page are greater. The bound is the parent's key for this page, and the first key must
+            // equal it. A greater first key means that the page was rewritten but not its parent.
             None => match task.low.as_ref().map(|low| (low, key.cmp(low))) {
                 Some((low, Order::Less)) => {
                     add(at, Problem::BelowAncestor { key: shorten(key), bound: shorten(low) });

@@ -1,4 +1,4 @@
-//! Gives the restored files to the data directory's owner when a restore runs as root.
+//! Chowns the restored files to the data directory's owner when a restore runs as root.
 
 use std::fs::File;
 use std::io;
@@ -38,9 +38,9 @@ impl Owner {
     }
 
     /// Changes the owner of `name` recursively, contents before their directory. The new owner can
-    /// write to `parent`, and could create links there to files outside the tree. This function
-    /// therefore follows no symlinks, and skips hard-linked files and anything that root does not
-    /// own.
+    /// already write to the data directory, and could create links there to files outside the tree.
+    /// This function therefore follows no symlinks, and skips hard-linked files and anything that
+    /// root does not own.
     fn change(self, parent: &dyn AsFd, name: impl rustix::path::Arg) -> io::Result<()> {
         let flags = OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC;
         let file = File::from(openat(parent, name, flags, Mode::empty())?);

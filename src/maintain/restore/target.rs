@@ -70,7 +70,7 @@ pub(super) struct Target<'s> {
     created_parents: Vec<PathBuf>,
     /// The unfinished directories that this restore created. A failure removes them recursively.
     unfinished_dirs: Vec<PathBuf>,
-    /// The user who receives the new files, if that is not the current one.
+    /// The owner to set on the new files, or `None` to leave them owned by the current user.
     owner: Option<Owner>,
 }
 
