@@ -1,9 +1,9 @@
 //! Round robin over the usable endpoints.
 //!
 //! Each attempt takes the next value of a counter, its ticket. The ticket modulo the number of
-//! usable endpoints selects the endpoint, so a dead endpoint's load is spread evenly. An attempt
-//! waits briefly for an endpoint's first connection. Failed endpoints reconnect in the background
-//! while calls go to the others.
+//! usable endpoints selects the endpoint. Dead endpoints are not counted, so their share of the
+//! load is spread evenly. An attempt waits briefly for an endpoint's first connection. Failed
+//! endpoints reconnect in the background while calls go to the others.
 
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, RwLock};
@@ -18,8 +18,8 @@ use crate::client::transport::conn::Conn;
 /// How long an attempt waits for its selected endpoint to connect before it tries another.
 const STAGGER: Duration = Duration::from_millis(200);
 
-/// A call without `wait_for_ready` does not redial an endpoint whose dial failed at most this long
-/// before the call began.
+/// A call without `wait_for_ready` dials each endpoint once before it gives up. A dial that failed
+/// at most this long before the call began counts as that one dial.
 const RECENT: Duration = Duration::from_millis(50);
 
 #[derive(Debug)]
@@ -186,7 +186,7 @@ impl Balancer {
                 *turn_ends = now + STAGGER;
                 return Step::Wait(Some(*turn_ends));
             }
-            // Set a timer, because an endpoint stops being a candidate if its first dial is slow.
+            // Poll, because nothing signals when a slow first dial stops being worth waiting for.
             return Step::Wait(Some(now + STAGGER));
         }
         self.pick_fallback(route, &views, now)
@@ -230,7 +230,7 @@ impl Balancer {
         });
         match (route.wait, connecting) {
             (_, true) => Step::Wait(soonest),
-            // A suspect connection may recover, so try it instead of failing.
+            // A connection that has stopped responding may recover, so try it instead of failing.
             _ if suspect.is_some() => suspect.unwrap_or(Step::Fail),
             (false, false) => Step::Fail,
             (true, false) => Step::Wait(soonest),

@@ -215,7 +215,8 @@ struct Task {
     /// The next renewal or deadline of each lease.
     times: BTreeSet<(Instant, i64)>,
     stream: Option<Duplex<LeaseKeepAliveRequest>>,
-    /// A stream that is being opened. It is stored here so that a command does not cancel it.
+    /// A stream that is being opened. The future is stored here so that it survives when a command
+    /// or a timer interrupts `step`.
     opening: Option<Opening<LeaseKeepAliveRequest>>,
     was_suspect: bool,
     breaks: u32,

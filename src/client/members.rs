@@ -9,7 +9,7 @@ use super::transport::endpoint::Endpoint;
 use super::{Client, Error};
 use crate::pb::etcdserverpb::{Member, MemberListRequest, ResponseHeader, StatusResponse};
 
-/// The timeout for probing a member's advertised URLs when another endpoint already reaches it.
+/// The timeout for probing a member's advertised URLs if a client endpoint reaches the member.
 const OPTIONAL_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// An endpoint, and its reply to a status request.

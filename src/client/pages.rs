@@ -1,6 +1,6 @@
 //! Reads a large range in pages at one revision.
 //!
-//! A page can take several requests, because [`RangeCursor`] ends requests at prefix boundaries.
+//! A page can take several requests, because [`RangeCursor`] narrows each request's key range.
 
 use bytes::Bytes;
 use tokio::sync::oneshot;

@@ -1,8 +1,9 @@
 //! Reads a range in key order, in time linear in the number of keys.
 //!
 //! etcd counts the keys up to `range_end` on every request, whatever the limit. Paging toward a
-//! fixed end is therefore quadratic. The cursor limits each request to a window that ends at a
-//! nearby prefix boundary, and widens the window once all of its keys have been read.
+//! fixed end is therefore quadratic. The cursor limits each request to a window: the keys that
+//! share a prefix with the next unread key. After reading a whole window, the cursor shortens the
+//! prefix, which widens the next window.
 
 use bytes::Bytes;
 

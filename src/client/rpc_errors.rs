@@ -65,7 +65,7 @@ pub(super) fn known(message: &str) -> Option<KnownError> {
         .or_else(|| find(&[INVALID_TOKEN], Code::Unauthenticated, NotApplied))
         .or_else(|| find(&[DENIED], Code::PermissionDenied, NotApplied))
         .or_else(|| find(OUT_OF_RANGE, Code::OutOfRange, NotApplied))
-        // The write that exceeds the quota is applied, although it returns this error.
+        // etcd can apply the write that exceeds the quota, and still return this error.
         .or_else(|| find(&[NO_SPACE], Code::ResourceExhausted, Unknown))
         .or_else(|| find(&[TOO_MANY], Code::ResourceExhausted, NotApplied))
         .or_else(|| {

@@ -137,7 +137,8 @@ pub(super) fn watch_of(scope: &Scope, start_revision: i64) -> WatchCreateRequest
 
 /// Visits the events after the last compaction, in order. Returns the compact revision.
 ///
-/// If `deletions_after` is set, the replay starts after that revision and may omit puts.
+/// If `deletions_after` is set, the replay may omit puts. It then starts after that revision or
+/// after the compact revision, whichever is later, and returns the later of the two.
 pub(super) async fn replay(
     client: &Client,
     scope: &Scope,

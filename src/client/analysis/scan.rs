@@ -11,7 +11,8 @@ use crate::pb::mvccpb::KeyValue;
 
 const PAGE_BYTES: usize = 4 << 20;
 const FIRST_PAGE_KEYS: i64 = 100;
-/// The maximum number of values per page. It bounds the response if large values follow small ones.
+/// The maximum number of values per page. A page's key limit is estimated from the previous page,
+/// so this cap bounds the response if large values follow small ones.
 const MAX_PAGE_VALUES: usize = 1000;
 const MAX_PAGE_KEYS: usize = 10_000;
 /// The keys per page while listing Kubernetes resources. One page can span many small resources.
@@ -29,8 +30,8 @@ pub(super) fn probe(scope: &Scope) -> RangeRequest {
     RangeRequest { key: range_of(scope).key, keys_only: true, ..RangeRequest::default() }
 }
 
-/// Returns the selector's scopes. Omits a scope if it was added only in case the cluster is
-/// OpenShift, and the user is not allowed to read it.
+/// Returns the selector's scopes, except for speculative ones that the user may not read. A
+/// speculative scope is one that was added only because the cluster might be OpenShift.
 pub(super) async fn readable_scopes(
     client: &Client,
     selector: &Selector,

@@ -176,7 +176,7 @@ impl Observer {
                 let (header, kv) = self.find().await?;
                 let request = WatchCreateRequest {
                     key: kv.key.clone(),
-                    // Start after the read, because the key's `mod_revision` may be compacted.
+                    // Start after the read's revision. The key's `mod_revision` may be compacted.
                     start_revision: header.revision + 1,
                     ..Default::default()
                 };
@@ -236,8 +236,8 @@ impl Observer {
                         if let Some(event) = reply.events.into_iter().find(put)
                             && let Some(kv) = event.kv
                         {
-                            // Use the event's revision, as clientv3 does, because the reply may
-                            // hold later events.
+                            // Use the event's revision, as clientv3 does. The caller watches from
+                            // the next revision, so it also gets any later events in this reply.
                             let revision = kv.mod_revision;
                             let header = reply.header.unwrap_or_default();
                             return Ok((ResponseHeader { revision, ..header }, kv));

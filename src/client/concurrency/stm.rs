@@ -45,7 +45,7 @@ pub struct Stm {
     reads: BTreeMap<Bytes, Option<KeyValue>>,
     /// The value and lease to write for each key, or `None` to delete the key.
     writes: BTreeMap<Bytes, Option<(Bytes, i64)>>,
-    /// The revision of all reads, or 0 before the first one.
+    /// The revision of all reads. 0 before the first read, or if reads may use any revision.
     pinned: i64,
     /// The keys that the last failed commit read back, at revision `prefetched_at`.
     prefetched: BTreeMap<Bytes, Option<KeyValue>>,
@@ -143,8 +143,8 @@ impl Stm {
         let request = RangeRequest {
             key: key.clone(),
             revision: self.pinned,
-            // A serializable read may be stale. A stale value then causes a conflict at commit,
-            // except under `ReadCommitted`.
+            // This is etcd's flag for a local read, not `Isolation::Serializable`. A local read may
+            // be stale, which causes a conflict at commit, except under `ReadCommitted`.
             serializable: self.pinned != 0 || !self.isolation.pins(),
             ..Default::default()
         };

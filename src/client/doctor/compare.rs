@@ -64,7 +64,8 @@ impl<'m> Samples<'m> {
     }
 }
 
-/// Looks for proof that the sender of `low` lacks revisions that the sender of `high` has.
+/// Looks for proof that one member lacks revisions that another has. `low` holds consecutive status
+/// replies of the first member, and `high` those of the second.
 ///
 /// A status reply is not atomic: etcd reads the revision first and the indexes later. The raft
 /// index at which the revision was read is therefore between the previous reply's applied index and

@@ -104,9 +104,9 @@ fn make_room(finding: Finding, survey: &Survey) -> Finding {
     let disarm = survey.has_alarm("NOSPACE").then(|| Command::new(Fix::DisarmAlarms, &voters));
     let defragment = || [Command::new(Fix::Defragment, &voters)].into_iter().chain(disarm.clone());
     let revision = states().map(State::revision).max().unwrap_or(0);
-    // Skip a compaction that is already done, because etcd would reject it. The command waits only
-    // until the member that receives it has finished compacting, so send it to the member that is
-    // defragmented first.
+    // Skip a compaction that is already done, because etcd would reject it. A member should finish
+    // compacting before it is defragmented, but the command waits only for the member that receives
+    // it. Send it to the member that is defragmented first.
     let compact = states()
         .all(|state| state.compact_revision < revision)
         .then(|| Command::new(Fix::Compact { revision }, &voters[..1]));

@@ -258,7 +258,8 @@ async fn metrics_page(
 
 /// Fills in the state of the reachable members. `pages` holds prefetched metrics by member ID.
 async fn examine(client: &Client, members: &mut [Member], pages: &BTreeMap<u64, String>) {
-    // Sample all members at once, so that time spent on a dead member does not look like lag.
+    // Request every status again, concurrently. The earlier replies can be far apart in time if a
+    // dead member caused a timeout, and the writes in between would look like lag.
     join_all(members.iter_mut().filter(|member| member.state.is_ok()).map(async |member| {
         member.state =
             member.status(client).await.map(|status| State { status, ..State::default() });

@@ -75,7 +75,7 @@ impl Change {
         [(&self.key, self.revision)].into_iter().chain(source)
     }
 
-    /// Returns whether the change is already applied. `current` has the state of each guarded key.
+    /// Returns whether the change is already applied. `current` has one entry per key of `guards`.
     pub(super) fn is_done(&self, current: &[Option<KeyValue>]) -> bool {
         match current {
             [None] => self.action() == Action::Delete,

@@ -70,7 +70,7 @@ impl<'a> Writer<'a> {
         let (mut queue, skipped): (VecDeque<_>, _) = changes.into_iter().partition(Change::writes);
         skipped.into_iter().for_each(&mut *done);
         if let (0, Some(first)) = (self.revision, queue.front()) {
-            // Record the current revision. After a lost reply, `unapplied` searches from there.
+            // After a lost reply, `unapplied` searches the keys' history from this revision.
             let range =
                 RangeRequest { key: first.key.clone(), count_only: true, ..Default::default() };
             self.revision = self.client.range(range).await?.header.unwrap_or_default().revision;
@@ -88,8 +88,8 @@ impl<'a> Writer<'a> {
                     part.drain(..).for_each(&mut *done);
                     max_changes = max_changes.saturating_mul(2);
                 }
-                // The comparison may have failed because an earlier attempt at this same
-                // transaction was applied late.
+                // An earlier attempt at this transaction may have been applied late, and made the
+                // comparison fail. A change that is already done therefore counts as written.
                 Ok(_) if self.retries > 0 => part = self.untouched(part, done).await?,
                 Ok(_) => part = self.untouched(part, &mut |it| done(not_written(it))).await?,
                 Err(error) if error.is_text(TOO_MANY_OPERATIONS) && length > 1 => {
@@ -154,9 +154,10 @@ impl<'a> Writer<'a> {
 
     /// Like [`Writer::untouched`], after a transaction whose outcome is unknown.
     ///
-    /// An absent key may have been created by the transaction and then deleted by another client. A
-    /// retry would undo that deletion, so this function searches each key's history. It stops at
-    /// the first key that was absent throughout, which proves that the transaction did not apply.
+    /// If all remaining changes create keys, absent keys do not prove that the transaction failed:
+    /// another client may have deleted them since, and a retry would undo that deletion. This
+    /// function therefore skips each key that may have existed in the meantime. It stops at the
+    /// first key that was absent throughout, which proves that the transaction did not apply.
     async fn unapplied(
         &mut self,
         changes: Vec<Change>,

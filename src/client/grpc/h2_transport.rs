@@ -1,8 +1,8 @@
 //! The tower service that carries tonic's requests over one HTTP/2 connection.
 //!
 //! tonic's own transport cannot say whether a failed request reached the server. This transport
-//! records when the request is sent, and recognizes GOAWAY and REFUSED_STREAM. It also returns a
-//! server's error status as an `AttemptError`, to distinguish it from tonic's decoding errors.
+//! records when the request is sent, and recognizes GOAWAY and REFUSED_STREAM. A server's error
+//! status is returned as an `AttemptError`, so callers can tell it from tonic's decoding errors.
 
 use std::future::poll_fn;
 use std::pin::Pin;
@@ -61,7 +61,8 @@ impl H2Transport {
         queued.map_err(|error| AttemptError::unsent(conn.broken(&error).cause))?;
         let _ = sent_at.set(Instant::now());
 
-        // Keep sending requests, because etcd sends a stream's headers only with its first reply.
+        // Keep sending the request body while waiting for the response headers. On a stream, etcd
+        // sends the headers only with its first reply, so it must receive a request first.
         let response = poll_fn(|cx| {
             upload.advance(cx);
             Pin::new(&mut response).poll(cx)
@@ -129,7 +130,8 @@ impl ReplyBody {
         self.upload.advance(cx);
         if let Some(chunk) = ready!(self.stream.poll_data(cx)) {
             let chunk = chunk.map_err(|error| self.interrupted(&error))?;
-            // Reopen the flow-control window at once, because tonic buffers only one message.
+            // Reopen the flow-control window at once. Memory use stays bounded, because tonic
+            // buffers only one message.
             let _ = self.stream.flow_control().release_capacity(chunk.len());
             if let Some(single) = &mut self.single {
                 single.check(&chunk)?;

@@ -122,7 +122,7 @@ impl Counts {
         if error.server_message() != Some(rpc_errors::NO_LEADER) {
             return delay;
         }
-        // An election takes a second or more, so this delay grows, up to half a second.
+        // An election takes a second or more, so the delay after "no leader" grows, up to 500 ms.
         let grown =
             config.backoff.as_secs_f64() * 1.5f64.powi(self.no_leader.min(40).cast_signed());
         self.no_leader += 1;

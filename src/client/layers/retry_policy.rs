@@ -12,6 +12,8 @@
 //! | lost or silent connection | retry elsewhere | fail, outcome unknown |
 //! | anything else | fail | fail, outcome depends on the message |
 //!
+//! A request is repeatable if applying it twice is harmless.
+//!
 //! The policy differs from clientv3 on purpose. clientv3 resends a write after `Canceled`,
 //! `DeadlineExceeded` and two obsolete gRPC messages, which can apply the write twice. clientv3
 //! also fails on "too many requests" from one lagging member, even if the others would accept.
@@ -43,7 +45,7 @@ pub(crate) enum Decision {
 pub(crate) struct CallFacts {
     /// The client has a user name and a password.
     pub(crate) can_log_in: bool,
-    /// The request carried `hasleader`.
+    /// The request required a leader, with the `hasleader` header.
     pub(crate) asked_for_leader: bool,
     pub(crate) endpoints: usize,
 }

@@ -22,8 +22,8 @@ pub(crate) struct MirrorOptions<'a> {
     pub(crate) destination_prefix: &'a [u8],
     /// The first revision to copy. With 0 or 1, the existing keys are copied first.
     pub(crate) start_revision: i64,
-    /// The maximum number of operations per transaction. With 0, a revision is split only if the
-    /// destination rejects it, and existing keys are copied one at a time.
+    /// The maximum number of operations per transaction. With 0, existing keys are copied one at a
+    /// time, and each later revision is sent whole unless the destination rejects it as too large.
     pub(crate) max_txn_ops: usize,
     /// Whether existing keys are copied in transactions, instead of one put per key.
     pub(crate) batch_existing: bool,

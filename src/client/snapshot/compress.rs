@@ -12,8 +12,8 @@ pub(crate) enum Compression {
 
 /// An encoder that writes its trailer only in [`finish`](Self::finish).
 ///
-/// It compresses into a buffer because `GzEncoder` finishes its stream on drop, which would make a
-/// failed download look complete.
+/// `GzEncoder` writes its trailer on drop, which would make a failed download look complete. The
+/// encoders therefore write to a buffer instead of directly to the output.
 pub(super) enum Encoder {
     Plain,
     Gzip(Box<GzEncoder<Vec<u8>>>),

@@ -224,8 +224,8 @@ impl Channel {
                     }
                 };
                 let silent = matches!(cause, Cause::Silent(_));
-                // If the server closes the connection before it sends a byte, the dial has failed.
-                // If the server was only shutting down, the next dial reports the real cause.
+                // A close before the server's first byte counts as a failed dial. If the server was
+                // only shutting down, the diagnosis may be wrong, but the next dial corrects it.
                 let closed_early = !spoke && !silent;
                 if closed_early && matches!(cause, Cause::Lost(_)) {
                     cause = self.diagnose_early_close(cause, wants_client_certificate).await;
@@ -248,8 +248,9 @@ impl Channel {
     /// Finds out why a server closed the connection before sending anything.
     async fn diagnose_early_close(&self, cause: Cause, wants_client_certificate: bool) -> Cause {
         if self.endpoint.tls {
-            // Infer the cause from the handshake. The server's TLS alert would give the cause, but
-            // the alert is lost if the client sent more data before the server closed the socket.
+            // If the server requested a client certificate, assume that it rejected the client's
+            // answer. The server's TLS alert would confirm this, but the alert is lost if the
+            // client sent more data before the server closed the socket.
             let given = self.shared.trust.has_certificate();
             let text = if given { HUNG_UP_ON_IT } else { HUNG_UP };
             return if wants_client_certificate {

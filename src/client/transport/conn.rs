@@ -10,7 +10,7 @@
 //! On a `Fresh` connection, a read is sent at once, but a write waits for the server's SETTINGS
 //! frame. When a connection becomes `Suspect`, its reads and watches move to another endpoint. A
 //! write in flight keeps waiting, because its reply may only be late, and giving up would leave its
-//! outcome unknown.
+//! outcome unknown. `patience` is the timeout in `Config::patience`.
 
 use std::io;
 use std::pin::{Pin, pin};

@@ -231,9 +231,9 @@ impl Hub {
                 {
                     watch.at = State::Waiting;
                     self.waiting.push_back(id);
-                    // The stream may still carry progress notifications that are newer than the
-                    // events dropped while parked. If this is the only watch, it resumes on a new
-                    // stream so that it cannot receive those notifications.
+                    // A progress notification still in flight may be newer than the events that the
+                    // parked watch missed, so the reader would wrongly conclude that it is up to
+                    // date. If this is the only watch, reopen the stream to discard the notification.
                     self.stream.take_if(|_| self.watches.len() == 1);
                 }
             }

@@ -20,7 +20,7 @@ impl PartialEq for ConnectionId {
     }
 }
 
-/// A watch stream without a queue. Flow control pauses the server while nobody reads it.
+/// A watch stream without a queue. While the stream is not read, flow control pauses the server.
 pub(crate) struct PinnedWatch(Duplex<WatchRequest>);
 
 impl Client {

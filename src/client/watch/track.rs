@@ -2,8 +2,8 @@
 //!
 //! An event below revision `floor` is a duplicate and is dropped. A reconnected watch starts at
 //! revision `resume`. A progress notification never advances `floor`, and advances `resume` only if
-//! it is addressed to this watcher. A notification to the whole stream is not trusted, because it
-//! could overtake events before etcd 3.4.25 and 3.5.8.
+//! it is addressed to this watcher. A notification to the whole stream is not trusted: in etcd
+//! releases older than 3.4.25 and 3.5.8, it can overtake events.
 
 use crate::pb::etcdserverpb::{WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::Event;
@@ -29,8 +29,8 @@ impl Track {
             (start, _) => start,
         };
         let wants_progress = request.progress_notify;
-        // Progress notifications advance `resume` while there are no events, so that a compaction
-        // does not remove the revision to resume from.
+        // Progress notifications keep `resume` current while there are no events. Otherwise a
+        // compaction could overtake `resume`, and the watch would fail at the next reconnect.
         request.progress_notify = true;
         request.fragment = true;
         Self {
@@ -59,7 +59,7 @@ impl Track {
 
     pub(super) fn created(&mut self, reply: &WatchResponse) {
         if !self.created && self.resume == 0 {
-            // Resume at this revision, not after it, because its event may still arrive.
+            // Resume at the header's revision, not after it: that revision's events may still come.
             self.resume = reply.header.as_ref().map_or(0, |header| header.revision);
         }
         self.created = true;

@@ -10,8 +10,8 @@ use crate::tls::{common_name, read_certificates};
 
 /// Fails unless the cluster responds and the user may read all selected keys.
 ///
-/// OpenShift's prefixes are an exception if they are selected only by default. The returned
-/// selector omits those that the user is not allowed to read.
+/// The selector may include OpenShift's prefixes by default. If the user may not read such a
+/// prefix, the check still passes, and the returned selector omits the prefix.
 pub(crate) async fn check_access(client: &Client, selector: &Selector) -> Result<Selector, Error> {
     let scopes = readable_scopes(client, selector).await?;
     for scope in &scopes {
