@@ -233,7 +233,7 @@ impl Hub {
                     self.waiting.push_back(id);
                     // A progress notification still in flight may be newer than the events that the
                     // parked watch missed, so the reader would wrongly conclude that it is up to
-                    // date. If this is the only watch, reopen the stream to discard the notification.
+                    // date. If this is the only watch, reopen the stream to prevent that.
                     self.stream.take_if(|_| self.watches.len() == 1);
                 }
             }
