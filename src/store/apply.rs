@@ -3,8 +3,9 @@
 //! A CORRUPT alarm rejects all of these requests except alarms and lease checkpoints. A NOSPACE
 //! alarm rejects puts and lease grants.
 //!
-//! A rejected request must change nothing, and every replay must reject it again. A transaction
-//! therefore evaluates all comparisons and checks all chosen operations before its first write.
+//! A rejected request must change nothing, and every replay must reject it again. The store cannot
+//! roll back, so a transaction evaluates all comparisons and checks all chosen operations before
+//! its first write.
 
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
@@ -229,7 +230,7 @@ pub fn apply(
 }
 
 /// Returns whether either branch contains a put. Searches nested transactions only if `nested` is
-/// set, because etcd 3.5 and earlier ignore them.
+/// set, because the NOSPACE check of etcd 3.5 and earlier does not look inside them.
 fn contains_put(txn: &TxnRequest, nested: bool) -> bool {
     // The request decoder bounds the recursion.
     txn.success.iter().chain(&txn.failure).any(|op| match &op.request {
@@ -473,9 +474,9 @@ pub(crate) fn compare_record(compare: &Compare, record: &KeyValue<'_>) -> bool {
 /// Rejects the transaction if any chosen operation would fail. Runs before the first write.
 ///
 /// As in etcd, request validation lets a transaction delete an open-ended range (`range_end` is
-/// `\0`) and then put a key in that range. etcd crashes if the put reuses the deleted key's value
-/// or lease, so this function rejects such a transaction. `deleted_from` is the lowest start key of
-/// the open-ended deletes seen so far.
+/// `\0`) and then put a key in that range. etcd crashes if that put sets `ignore_value` or
+/// `ignore_lease`, so this function rejects such a transaction. `deleted_from` is the lowest start
+/// key of the open-ended deletes seen so far.
 fn check<'r>(
     txn: &Txn<'_>,
     request: &'r TxnRequest,

@@ -1,7 +1,7 @@
 //! Iterates over changes in revision order, for watchers.
 //!
 //! ```text
-//!  from ---> base ........ | frozen ...... | active ...... revision
+//!  from ---> database .... | frozen ...... | active ...... revision
 //!            cursor seek     binary search   binary search
 //! ```
 //! A watcher that keeps up reads only rows in memory and never touches the file.
@@ -74,7 +74,8 @@ impl View {
 impl RowsSnapshot {
     /// Returns whether the first row is at or before revision `main`.
     ///
-    /// If so, all rows from `main` on are in memory, because a commit never splits a revision.
+    /// If so, the database has no row at or after `main`, because all rows of a revision are
+    /// committed together.
     fn starts_at_or_before_main(&self, main: i64) -> bool {
         let first = if self.length == 0 { None } else { self.rows.get(0) };
         first.is_some_and(|first| first.id.main <= main)

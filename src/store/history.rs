@@ -8,8 +8,8 @@
 //!  index: key "a" -> row 9.0, link 7 -> Link 7: previous row 5.0, link 3 -> Link 3: ...
 //! ```
 //! A key's first put has no link, so a key that was written once uses no memory here. Every
-//! tombstone has a link. Links are immutable, and compaction drops the oldest chunks. Readers hold
-//! the lock only briefly, because the writer needs it to append.
+//! tombstone has a link. Links are immutable and are stored in chunks. Compaction drops the oldest
+//! chunks. Readers must hold the history's `RwLock` only briefly, because they block the writer.
 
 use std::collections::VecDeque;
 

@@ -1,4 +1,4 @@
-//! The key index: a copy-on-write B+tree of all user keys, with live counts in its inner nodes.
+//! The key index: a copy-on-write B+tree of all user keys, whose inner nodes count the live keys.
 //!
 //! ```text
 //!                   Inner       separators and children; for each child, its number of

@@ -13,11 +13,15 @@
 //! file. Until then the WAL holds the change, so a crash loses nothing. [`replay()`] applies the
 //! WAL entries that the file lacks, without a server.
 //!
+//! A row is one key-value pair of a database bucket. Each put or deletion of a user key adds a row
+//! to the `key` bucket.
+//!
 //! These types have no thread or clock of their own. [`Background`] runs the committer on a thread.
 //!
 //! # Invariants
 //!
-//! - In any view, a row is in exactly one of the file, the frozen rows and the active rows.
+//! - In any view, a row is in exactly one place: the file, the frozen rows (which are being
+//!   committed) or the active rows (which wait for the next job).
 //! - The consistent index commits in the same transaction as the rows it covers.
 //! - A compaction is recorded in the file before its first row is deleted.
 

@@ -467,8 +467,8 @@ impl View {
     pub fn hash_compaction(&self, before: i64) -> Result<u32, Error> {
         let at = self.compacted;
         let deleted = self.keys_deleted_at(at)?;
-        // As in etcd, a compaction keeps the tombstones at its own revision, so any deletion at
-        // `at` makes the keep set (see `keeps`) non-empty.
+        // Unlike HashKV's keep set (see `keeps`), the keep set of etcd's compaction includes the
+        // tombstones at `at`. It is therefore not empty if revision `at` deleted any key.
         let all_kept = deleted.is_empty() && self.keeps_nothing(at, &deleted)?;
         self.hash_rows(before, at, &deleted, all_kept)
     }
@@ -514,8 +514,8 @@ impl View {
 
     /// Returns the keys that revision `at` deleted.
     ///
-    /// These keys are not in HashKV's keep set, even if the same transaction put them again,
-    /// because etcd's index lookup stops at the tombstone.
+    /// These keys are not in HashKV's keep set (see `keeps`), even if the same transaction put them
+    /// again, because etcd's index lookup stops at the tombstone.
     fn keys_deleted_at(&self, at: i64) -> Result<HashSet<Vec<u8>>, Error> {
         let mut deleted = HashSet::new();
         self.changes(at, |change| {

@@ -10,8 +10,9 @@
 //! `Roster::replay` decides whether the entries above the commit index are replayed.
 //!
 //! If the database is older than the newest snapshot record, the replay uses the snapshot's
-//! `.snap.db` file as the database. If that file is missing, the WAL must hold every entry from the
-//! consistent index to the snapshot. This case can occur in a copy of a running member's directory.
+//! `.snap.db` file as the database. A copy of a running member's directory can have such an old
+//! database and no `.snap.db` file. Without that file, the WAL must hold every entry from the
+//! consistent index to the snapshot.
 
 pub(super) mod replayer;
 mod tail;
@@ -279,8 +280,8 @@ fn wal_bridges(
     let Some(begin) = begin else { return false };
     let start = Start { index: begin.index, term: begin.term };
     let Ok(summary) = wal::read_all(wal, start) else { return false };
-    // The entry at the snapshot's index must have the snapshot's term. Otherwise a leader's
-    // snapshot replaced these entries.
+    // The entry at the snapshot's index must have the snapshot's term. A different term means that
+    // the snapshot came from a leader and superseded the entries in this WAL.
     let (mut next, mut bridged) = (index + 1, false);
     let read = summary.each_entry_above(wal, index, |entry| -> Result<(), ReplayError> {
         if entry.index == next {

@@ -4,7 +4,7 @@
 //!  txn()       starts main revision `revision + 1`; each change adds a row with sub 0, 1, 2 ...
 //!  finish()    advances the revision, if the transaction changed anything
 //!  publish()   makes all changes visible to readers at once
-//!  freeze()    turns the active rows into a job for the committer
+//!  freeze()    moves the pending changes into a job for the committer
 //! ```
 
 use std::collections::BTreeMap;
@@ -235,8 +235,8 @@ impl Writer {
 
     /// Publishes all pending changes and moves them into a job, which may be empty.
     ///
-    /// Returns `None` while the previous job is being committed, because both row buffers are in
-    /// use.
+    /// Returns `None` while the previous job is being committed, because a view can hold the rows
+    /// of only one uncommitted job.
     pub fn freeze(&mut self) -> Option<Job> {
         if self.shared.view().frozen.is_some() {
             return None;

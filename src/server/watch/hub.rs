@@ -9,8 +9,9 @@
 //!     queue full        `-- caught up -----|          | queue drained
 //!              `------> parked: waits at a revision --'
 //! ```
-//! A watcher that falls behind stores only the revision to resume from. It receives every event
-//! exactly once, and the events of one revision are always queued together.
+//! A watcher that falls behind stores only the revision to resume from. If that revision is
+//! compacted, the watcher is canceled. Otherwise it receives every event exactly once. The events
+//! of one revision are always queued together.
 
 use std::collections::{BTreeSet, HashMap};
 use std::ops::ControlFlow;
@@ -295,8 +296,8 @@ impl Hub {
 
     /// Handles a progress request. The response is deferred until `feed` reaches `view`'s revision.
     ///
-    /// There is no response if the stream has no watchers, if one of them is behind or starts in
-    /// the future, or if the queue is full.
+    /// There is no response if the stream has no watchers or its queue is full. There is also none
+    /// if any of its watchers is behind, starts in the future or was canceled by a compaction.
     pub fn progress(&mut self, stream: StreamId, view: &View) {
         let (revision, progress_revision) = (self.revision, view.revision());
         let open = self.stream_mut(stream.0);
@@ -348,8 +349,8 @@ impl Hub {
 
     /// Sends each synced watcher the events that occurred since the previous `feed`.
     ///
-    /// While there are watchers, call this after batches that change keys. One call may cover
-    /// several batches.
+    /// While there are watchers, call this with the view of each batch that changes keys. One call
+    /// may cover several batches, but it silently skips events whose rows compaction has deleted.
     ///
     /// Fails if the store cannot be read. Delivery may then be partial, so all streams must end.
     pub fn feed(&mut self, view: &View) -> Result<(), Error> {
@@ -509,8 +510,8 @@ impl Hub {
         response
     }
 
-    /// Returns whether a stream may read more requests. A stream stops reading while at least
-    /// `MAX_REPLIES` replies are queued.
+    /// Returns whether a stream may read more requests. Reading pauses while the stream's queue
+    /// holds too many responses without events, such as create and cancel confirmations.
     pub fn takes_requests(&self, stream: StreamId) -> bool {
         self.stream(stream.0).queue.takes_requests()
     }

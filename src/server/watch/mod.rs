@@ -10,7 +10,8 @@
 //! ```
 //! Each runtime (a thread that serves connections) owns one [`Hub`], so a hub needs no locks. An
 //! event is encoded once and shared by its watchers. A stream is woken once per batch. A slow
-//! client uses bounded memory, because its watchers store only the revision to resume from.
+//! client uses bounded memory: once its send queue is full, its watchers store only the revision to
+//! resume from.
 
 mod catch_up;
 pub(crate) mod driver;

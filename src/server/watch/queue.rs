@@ -1,8 +1,8 @@
 //! The bounded send queue of one watch stream.
 //!
 //! All queues of a hub share one byte budget. A full queue accepts no events, so its watchers catch
-//! up from history later. A queue always accepts replies to requests. To bound those replies, the
-//! stream stops reading requests while many are queued.
+//! up from history later. A queue always accepts replies, which are the responses without events.
+//! To bound their number, the stream stops reading requests while many replies are queued.
 
 use std::collections::VecDeque;
 use std::task::Waker;

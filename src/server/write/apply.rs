@@ -272,7 +272,7 @@ impl Applier {
         let ranges = self.options.ranges;
         let mut answer = move |view: &View, range: &RangeRequest| ranges(view, range);
         let ranges: store::Ranges<'_> = if respond { Some(&mut answer) } else { None };
-        // etcd persists lease checkpoints from 3.6 on.
+        // From 3.6 on, etcd persists lease checkpoints and enforces NOSPACE in nested transactions.
         let checkpoints = self.options.release >= Release::V3_6;
         let (op, compacted) = (request.op(), self.writer.compacted());
         let applied = store::apply(&mut self.writer, &mut self.alarms, op, ranges, checkpoints)?;

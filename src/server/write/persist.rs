@@ -1,9 +1,9 @@
 //! Appends a batch of proposals to the WAL with one write and one fsync.
 //!
-//! With a single voter, a durable entry is committed. Each batch therefore ends with a hard state
-//! that commits the batch. etcd instead records the commit with the next batch.
-//! `--force-new-cluster` drops the entries above the recorded commit index, so it can lose
-//! acknowledged writes in a directory that etcd wrote.
+//! With a single voter, an entry is committed as soon as it is durable. Each batch therefore ends
+//! with a hard state that commits the batch. etcd instead records the commit with the next batch.
+//! The difference matters for `--force-new-cluster`, which drops the entries above the recorded
+//! commit index. In a directory that etcd wrote, those entries can include acknowledged writes.
 //!
 //! Only this module constructs [`Durable`], and only after the fsync. Once a write or an fsync has
 //! failed, no later batch succeeds.

@@ -22,7 +22,8 @@ pub(crate) struct PersistThread {
     pub(crate) apply_tx: Sender<ApplyMessage>,
     /// Holds one token per unapplied batch, so its capacity limits the apply thread's backlog.
     pub(crate) in_flight_tx: SyncSender<()>,
-    /// Callers whose proposals were queued when the leader was lost. They wait until they time out.
+    /// Callers whose proposals were queued when the leader was lost. Their reply channels stay open
+    /// here, so that the callers time out instead of reporting that the server stopped.
     pub(crate) abandoned: Vec<Waiter>,
 }
 
@@ -53,8 +54,9 @@ impl PersistThread {
                 };
                 match message {
                     Some(PersistMessage::Propose(proposal)) => {
-                        // A membership change gets its own batch, because this member can no longer
-                        // commit entries alone once a voter is added.
+                        // A membership change gets its own batch. Writing a batch commits all of
+                        // it, but this member cannot commit later entries alone if the change adds
+                        // a voter.
                         let is_conf_change = proposal.command.kind() != EntryKind::Normal;
                         if is_conf_change && !batch.is_empty() {
                             deferred = Some(proposal);

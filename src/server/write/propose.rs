@@ -23,10 +23,10 @@ use crate::store::auth::{AuthChange, AuthError, Identity};
 use crate::store::{Applied, Op, Refusal};
 use crate::wal::{ConfChange, ConfChangeType, EntryKind};
 
-/// A request that can be written to the WAL. This type does not imply that it was validated.
+/// A request that can be written to the WAL. It has not necessarily been validated.
 ///
-/// A `Bytes` field may point into a network buffer. `apply` copies the data that it keeps, so the
-/// buffer is freed with the request.
+/// A `Bytes` field may point into a network buffer. The store copies the data that it keeps, so
+/// applying the request does not keep that buffer alive.
 #[derive(Debug, Clone)]
 pub enum WriteRequest {
     Put(PutRequest),
@@ -179,7 +179,7 @@ impl Command {
         match self {
             Self::Request(request) => request.encode_as(identity, id, release),
             Self::Auth(change) => {
-                // Write the header first, because the auth fields have higher field numbers.
+                // To keep field-number order, write the header (100) before the auth field (1000+).
                 let mut out = Vec::new();
                 write_header(&mut out, id, identity);
                 change.to_request().encode(&mut out).expect("encoding into a Vec cannot fail");

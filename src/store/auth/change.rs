@@ -255,8 +255,9 @@ impl Edit<'_> {
         reject_if(!is_valid_range(permission), AuthError::InvalidManagement)?;
         let Permission { perm_type, key, range_end } = permission;
         let mut permissions = self.state.role(&grant.name)?.key_permission.clone();
-        // Like etcd, consider only the first permission with this start key for replacement.
-        // Replacing a later one could remove access that etcd kept, and a replay would then reject
+        // Like etcd, compare only with the first permission that has this start key. If its end
+        // differs, add a new permission, even if a later permission has the same range. Overwriting
+        // the later permission could remove access that etcd kept, and a replay would then reject
         // writes that etcd accepted.
         match permissions.iter_mut().find(|old| old.key == *key) {
             Some(old) if old.range_end == *range_end => old.perm_type = *perm_type,

@@ -91,8 +91,8 @@ mod tests {
 
     use super::*;
 
-    /// Returns all keys of 1 to 3 bytes with values below 4. The test generates shorter keys from
-    /// fewer values, so every gap between two generated keys contains a returned key.
+    /// Returns all keys of 1 to 3 bytes with values below 4. The generated range bounds have at
+    /// most 2 bytes with values below 3, so every gap between two bounds contains a returned key.
     fn universe() -> impl Iterator<Item = Vec<u8>> {
         (0..64u8).flat_map(|n| (1..=3).map(move |len| [n / 16, n / 4 % 4, n % 4][..len].to_vec()))
     }

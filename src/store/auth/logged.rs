@@ -17,7 +17,7 @@ use crate::store::{Leases, Op};
 /// The bits of a request ID in which etcd stores the high bits of the server's start time.
 const ID_TIME_BITS: u64 = 0xff_ffff << 24;
 /// "ekd" in ASCII. In an ID from etcd, these bits would mean a start time in 2018, before etcd 3.4
-/// was released. No ID from etcd 3.4 or later can therefore contain the mark.
+/// was released. etcd's 40-bit timestamp does not reach the same value again until 2053.
 const ID_MARK: u64 = 0x65_6b64 << 24;
 
 /// Marks a request ID as coming from `ekd`.
@@ -85,9 +85,11 @@ impl Ambiguity {
     /// Returns whether a replay applies the request.
     ///
     /// A replay applies a write that etcd may have acknowledged, unless the write could change keys
-    /// outside the user's permitted ranges. A replay skips a permission grant on an empty range. If
-    /// etcd rejected that grant, applying it would advance the auth revision too far, and the
-    /// replay would deny every later write as outdated.
+    /// outside the user's permitted ranges.
+    ///
+    /// A replay skips a permission grant on an empty range. If etcd rejected that grant, applying
+    /// it would put the auth revision ahead of etcd's, and the replay would deny every later write
+    /// as outdated.
     pub(crate) fn is_applied(&self) -> bool {
         matches!(self.rule, Rule::TxnPutOptions | Rule::OutdatedRoot)
     }

@@ -6,8 +6,8 @@ use super::{Child, Entry, Index, Inner, Leaf, MAX_CHILDREN, MAX_LEAF_BYTES, MAX_
 #[derive(Debug, Default)]
 pub(in crate::store) struct SortedLeaves {
     full: Vec<Leaf>,
-    /// The leaf being filled. Its contents are copied to `full`, so that the finished leaves have
-    /// no spare capacity.
+    /// The leaf being filled. It is copied to `full` rather than moved, so that the finished leaves
+    /// have no spare capacity.
     open: Leaf,
 }
 

@@ -1,8 +1,9 @@
 //! The second step of a load: sorts each partition, and builds the index and the history.
 //!
 //! `Entry::link` is a position in the history, but positions are unknown until all partitions are
-//! sorted. Until then, `link` holds the row's ordinal: its number in the `key` bucket. Ordinals
-//! have the same order as positions, so [`Positions`] can convert them by counting.
+//! sorted. Until then, `link` holds the row's ordinal: its number in the `key` bucket. The history
+//! is in bucket order, so [`Positions`] converts an ordinal by counting the earlier rows that have
+//! a link.
 
 use super::scan::{Record, Stripe, sort_prefix};
 use crate::parallel;
@@ -123,7 +124,8 @@ fn next_entry(
     let (created, version) = match (tombstone, previous) {
         (false, _) => (record.created, record.version),
         (true, Some(previous)) => (previous.created, previous.version + 1),
-        // Since 3.4.36 and 3.5.18, etcd keeps a tombstone at the compacted revision.
+        // Compaction deleted the key's earlier rows but kept its tombstone. Index the tombstone
+        // anyway, as etcd does since 3.4.36 and 3.5.18.
         (true, None) => (0, 1),
     };
     Entry { modified: main, sub, tombstone, created, version, link }

@@ -1,7 +1,7 @@
 //! The first step of a load: reads the `key` bucket in parallel and partitions its rows by key.
 //!
-//! The file is ordered by revision and the index by key. Inserting rows one at a time would miss
-//! the CPU cache on every row, so the load sorts cache-sized partitions instead.
+//! The file is ordered by revision and the index by key. Inserting rows into the index in file
+//! order would miss the CPU cache on every row, so the load sorts cache-sized partitions instead.
 
 use std::ops::Range;
 
@@ -48,7 +48,7 @@ impl<'a> Record<'a> {
         out[start - 1] = (out.len() - start) as u8;
     }
 
-    /// Splits packed records into the first one's key, its numbers, and the other records.
+    /// Returns the first record's key, its encoded varints, and the records that follow it.
     #[inline]
     pub(super) fn split(packed: &[u8]) -> (&[u8], &[u8], &[u8]) {
         let (length, rest) = packed.split_first_chunk().expect("`pack` wrote the length");
@@ -123,7 +123,7 @@ impl Boundaries {
 
 /// Reads every row of the `key` bucket. The stripes are in revision order.
 pub(super) fn scan(bucket: &bolt::Bucket<'_>) -> Result<Vec<Stripe>, Error> {
-    // Sample from a separate `Parts`, because a `Parts` limits its page reads to one full scan.
+    // A `Parts` allows only enough page reads for one full scan, so sampling needs its own.
     let boundaries = Boundaries::from_sample(sample(&bucket.parts()?));
     let leaves = bucket.parts()?;
     let read = |range: Range<usize>| {

@@ -76,8 +76,8 @@ impl Replayer {
         self.alarms.allow(op, self.is_3_6()).is_ok()
     }
 
-    /// Returns whether the rules of etcd 3.6 apply. Checks both versions, because an upgrade
-    /// changes the cluster version before the storage version.
+    /// Returns whether the rules of etcd 3.6 apply. The storage version alone cannot tell, because
+    /// an upgrade raises the cluster version first.
     fn is_3_6(&self) -> bool {
         self.stores_checkpoints || self.cluster_version.as_ref().is_some_and(|it| it.minor >= 6)
     }

@@ -42,8 +42,8 @@ impl Tail {
         let message = format!("{name}: byte {}: ignored a torn write: {problem}", at.offset);
         let tail = if live { Self::Clean } else { Self::Torn(message) };
         let Some(finding) = find_corruption(directory)? else { return Ok(tail) };
-        // A concurrent append can look like a gap, so check a live WAL twice. Only real damage is
-        // found at the same offset again.
+        // A read that races with an append can see data after a gap, which looks like corruption.
+        // Check a live WAL twice, because only real damage is found at the same offset again.
         let is_same =
             |again: wal::Finding| (&again.file, again.offset) == (&finding.file, finding.offset);
         if live && !find_corruption(directory)?.is_some_and(is_same) {
