@@ -9,6 +9,7 @@ use std::thread;
 
 const MAX_THREADS: usize = 4;
 
+/// Returns the number of cores that this process may use, but at most `limit`.
 pub(crate) fn cores(limit: usize) -> usize {
     thread::available_parallelism().map_or(1, usize::from).min(limit)
 }

@@ -90,6 +90,16 @@ pub(super) struct Origin {
     pub(super) auth: Vec<u8>,
 }
 
+impl Origin {
+    /// Returns the first and last revision that are missing between `last` and this chain.
+    pub(super) fn gap_after(&self, last: i64) -> Option<[i64; 2]> {
+        let next = last.saturating_add(1);
+        // After a change of history, the revision numbers of earlier chains are unrelated.
+        let is_gap = self.reason != reason::HISTORY_CHANGED && next < self.revision;
+        is_gap.then(|| [next, self.revision - 1])
+    }
+}
+
 /// A summary of a chain up to one file.
 #[derive(Clone, PartialEq, Message)]
 pub(super) struct State {

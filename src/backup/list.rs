@@ -82,7 +82,7 @@ impl Listing {
             summary.cluster_id = format!("{:x}", head.origin.cluster_id);
         }
         if let Some(head) = &extent.intact {
-            summary.gap_before = self.gap_before(&summary.reason, head.origin.revision);
+            summary.gap_before = self.last_revision().and_then(|last| head.origin.gap_after(last));
             summary.restorable = Some(Range {
                 first_revision: head.origin.revision,
                 last_revision: head.state.revision,
@@ -102,13 +102,11 @@ impl Listing {
         self.chains.push(summary);
     }
 
-    /// Returns the revisions that no listed chain covers before a chain that starts at `first`.
-    fn gap_before(&self, reason: &str, first: i64) -> Option<[i64; 2]> {
-        // After a change of history, the revision numbers of earlier chains are unrelated.
+    /// Returns the highest restorable revision since the last change of history.
+    fn last_revision(&self) -> Option<i64> {
         let start = self.chains.iter().rposition(|chain| chain.reason == reason::HISTORY_CHANGED);
         let ranges = self.chains[start.unwrap_or(0)..].iter().flat_map(|chain| &chain.restorable);
-        let next = ranges.map(|range| range.last_revision).max()?.saturating_add(1);
-        (reason != reason::HISTORY_CHANGED && next < first).then(|| [next, first - 1])
+        ranges.map(|range| range.last_revision).max()
     }
 
     /// Adds a problem unless the backup was up to date within `max_age` before `now`.

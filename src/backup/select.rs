@@ -124,17 +124,12 @@ impl Backup {
             selection = earlier;
         }
         let (chain, revision) = (&self.chains[selection.index], selection.point.revision);
-        // After a change of history, the revision numbers of the two chains are unrelated.
         if time.0 > chain.head()?.state.time
             && let Some(Chain { head: Some(next), .. }) = self.chains.get(index + 1)
-            && next.origin.reason != reason::HISTORY_CHANGED
-            && next.origin.revision - 1 > revision
+            && let Some([first, last]) = next.origin.gap_after(revision)
         {
-            let problem = format!(
-                "{time} is in a gap: the backup lacks revisions {} to {}",
-                revision + 1,
-                next.origin.revision - 1
-            );
+            let problem =
+                format!("{time} is in a gap: the backup lacks revisions {first} to {last}");
             return Err(Error::Invalid(with_last_restorable(&problem, chain, revision)));
         }
         Ok(selection)

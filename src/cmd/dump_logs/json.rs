@@ -15,6 +15,7 @@ use std::io::Write;
 
 use crate::cmd::{Exit, Voice};
 use crate::inspect::logs::{ConfChange, Content, Entry, EntryKind, Superseded, each_entry};
+use crate::parallel;
 use crate::pb::fields::ETCDSERVERPB_INTERNALRAFTREQUEST as REQUEST;
 use crate::pb::json::{base64, string, write};
 
@@ -23,7 +24,7 @@ use super::args::Options;
 use super::errors::Failure;
 use super::normal::{Notes, conf_state_json, entry_types, open};
 use super::row::{Shape, V2Request, method};
-use super::{Paths, base, kubernetes, workers};
+use super::{Paths, base, kubernetes};
 
 pub(super) fn dump(
     options: &Options,
@@ -79,7 +80,7 @@ pub(super) fn dump(
         });
         true
     };
-    each_entry(log, summary, workers(), line, |block| out.write_all(block))?;
+    each_entry(log, summary, parallel::cores(usize::MAX), line, |block| out.write_all(block))?;
     if voice == Voice::Ours {
         out.flush()?;
         opened.note_findings(options, paths, errors)?;

@@ -24,5 +24,4 @@ pub use args::Cli;
 pub use run::run;
 
 use paths::{Paths, base, voice_path};
-use run::workers;
 use terminal::plain;

@@ -12,13 +12,14 @@ use crate::inspect::logs::{
     SnapError, Start, Summary,
 };
 use crate::inspect::logs::{each_entry, find_snapshot};
+use crate::parallel;
 use crate::pb::raftpb::ConfState;
 
 use super::args::Options;
 use super::decoder::Decoder;
 use super::errors::{Failure, fatal, go_snap};
 use super::row::{self, Shape, Types};
-use super::{Paths, kubernetes, voice_path, workers};
+use super::{Paths, kubernetes, voice_path};
 
 /// A log that was opened at the requested start and scanned once.
 pub(super) struct Opened {
@@ -424,7 +425,7 @@ pub(super) fn dump(
             });
             true
         };
-        each_entry(log, summary, workers(), line, |block| out.write_all(block))?
+        each_entry(log, summary, parallel::cores(usize::MAX), line, |block| out.write_all(block))?
     };
     out.write_all(&[b"\nEntry types (", options.types(), b") count is : "].concat())?;
     writeln!(out, "{count}")?;

@@ -137,8 +137,3 @@ fn dump_snap(
     out.finish()?;
     report.errors.into_iter().next().map_or(Ok(Exit::Success), |error| Err(Failure::Snap(error)))
 }
-
-/// Returns the number of threads that format entries.
-pub(super) fn workers() -> usize {
-    std::thread::available_parallelism().map_or(1, std::num::NonZero::get)
-}

@@ -8,6 +8,7 @@ use bytes::Bytes;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout_at};
 
+use crate::parallel;
 use crate::server::error::{Refused, texts};
 use crate::store::auth::{DEFAULT_BCRYPT_COST, MAX_PASSWORD_BYTES, hash_password, verify_password};
 
@@ -42,7 +43,7 @@ impl Passwords {
             tracing::warn!(cost, "--bcrypt-cost must be 4 to 31; using {DEFAULT_BCRYPT_COST}");
             cost = DEFAULT_BCRYPT_COST;
         }
-        let cores = std::thread::available_parallelism().map_or(1, usize::from);
+        let cores = parallel::cores(usize::MAX);
         Self { cost, logins: Queue::new((cores / 2).max(2)), changes: Queue::new(1) }
     }
 

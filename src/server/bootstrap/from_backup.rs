@@ -126,7 +126,7 @@ fn copy_except(from: &Path, to: &Path, skip: &Path) -> Result<(), Error> {
 /// Verifies the SHA-256 that follows the first `length` bytes.
 fn verify_checksum(path: &Path, length: u64) -> Result<(), Error> {
     let image = disk::Positioned::new(path, disk::open_read_only(path)?)?;
-    if trailer::read(&image)? == Some(trailer::digest(&image, length)?) {
+    if trailer::matches(&image)? == Some(true) {
         return Ok(());
     }
     Err(Error::Hash { path: path.to_owned(), length })

@@ -12,6 +12,7 @@ use super::runtime::{Balancer, Runtime};
 use super::socket::Socket;
 use super::tls::{Security, TlsListener};
 use crate::disk::{OnDisk, Storage, Unsynced};
+use crate::parallel;
 use crate::server::bootstrap::start::Error;
 use crate::server::controls::Controls;
 use crate::server::grpc::Limits;
@@ -40,10 +41,9 @@ pub struct Listen {
 impl Listen {
     /// Uses etcd's defaults and one runtime per core.
     pub fn new(sockets: Vec<(ListenerKind, Socket)>) -> Self {
-        let runtimes = std::thread::available_parallelism().map_or(1, usize::from);
         Self {
             sockets,
-            runtimes,
+            runtimes: parallel::cores(usize::MAX),
             limits: Limits::default(),
             rules: Rules::default(),
             retention: None,

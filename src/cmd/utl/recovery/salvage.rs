@@ -8,6 +8,7 @@ use super::{Context, Exit, Failure};
 use crate::cmd::Progress;
 use crate::cmd::compat::cobra;
 use crate::cmd::output::{Format, Look, Show, legible};
+use crate::mvcc::{End, KeyRange};
 use crate::recovery::{
     KeyList, Revisions, SalvageOptions, SalvageReport, UncommittedWrite, salvage,
 };
@@ -155,11 +156,11 @@ fn names(list: &KeyList) -> Vec<String> {
 
 fn describe(write: &UncommittedWrite) -> String {
     let key = write.key.escape_ascii();
-    let subject = match (&write.lease, &write.range_end[..]) {
+    let subject = match (&write.lease, KeyRange::new(&write.key, &write.range_end).end) {
         (Some(lease), _) => lease.clone(),
-        (None, []) => key.to_string(),
-        (None, [0]) => format!("{key} and all later keys"),
-        (None, end) => format!("{key} up to {}", end.escape_ascii()),
+        (None, End::One) => key.to_string(),
+        (None, End::Open) => format!("{key} and all later keys"),
+        (None, End::Before(end)) => format!("{key} up to {}", end.escape_ascii()),
     };
     format!("entry {}: {} {subject}", write.index, write.operation)
 }

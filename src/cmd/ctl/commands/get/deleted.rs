@@ -3,13 +3,14 @@
 use std::io;
 
 use crate::analysis::{NO_PROGRESS, Selector, Source};
-use crate::client::prefix_end;
 use crate::cmd::analysis::deleted::{DeletedView, warn_compacted};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session, complain};
 use crate::cmd::output::Look;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys, arrange};
 use crate::inspect::{Between, GetRequest, Keys, Order, SortBy};
+use crate::mvcc::range_order::prefix_end;
+use crate::mvcc::{End, KeyRange};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 
@@ -52,13 +53,13 @@ pub(super) fn show(
 
 /// Returns the key or the longest prefix that contains the range. The user must be able to read it.
 fn enclosing(RangeRequest { key, range_end, .. }: &RangeRequest) -> Selector {
-    if range_end.is_empty() {
-        return Selector::key(key);
-    }
-    // `\0` is the end of all keys.
+    let end = match KeyRange::new(key, range_end).end {
+        End::One => return Selector::key(key),
+        End::Before(end) => Some(end),
+        End::Open => None,
+    };
     let covers = |prefix: &&[u8]| {
-        let end = prefix_end(prefix);
-        end == "\0" || (range_end != "\0" && end >= range_end)
+        prefix_end(prefix).is_none_or(|limit| end.is_some_and(|end| end <= &limit[..]))
     };
     let mut prefixes = (1..=key.len()).rev().map(|length| &key[..length]);
     Selector::prefix(prefixes.find(covers).unwrap_or_default())
