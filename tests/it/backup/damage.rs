@@ -2,14 +2,13 @@
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::process::Command;
 
 use etcdkit::inspect::{self, Opening};
 use etcdkit::pb::etcdserverpb::HashKvRequest;
 use sha2::{Digest, Sha256};
 
 use super::harness::{Setup, delete, now, put};
-use crate::support::sandbox::EKUTL;
+use crate::support::sandbox;
 
 #[test]
 fn random_damage_never_restores_wrong_data() {
@@ -32,8 +31,7 @@ fn random_damage_never_restores_wrong_data() {
         setup.run("find b -type f | sort").lines().map(|name| setup.path(name)).collect();
     let contents: Vec<_> = paths.iter().map(|path| fs::read(path).unwrap()).collect();
     let ekutl = |arguments: &str| {
-        let mut command = Command::new(EKUTL);
-        command.args(arguments.split_whitespace()).current_dir(setup.path("")).output().unwrap()
+        sandbox::tool(&setup.path(""), "ekutl").args(arguments.split_whitespace()).output().unwrap()
     };
     let restore = |seed: u64, flags: &str, revision: i64| {
         let (output, out) =

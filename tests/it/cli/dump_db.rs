@@ -1,20 +1,14 @@
 //! Tests of `ek-dump-db`, also under the names `etcd-dump-db` and `bbolt`.
 
 use std::fs;
-use std::os::unix::fs::symlink;
-use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output, Stdio};
 
 use tempfile::TempDir;
 
 use crate::storage::bolt::fixture;
-use crate::support::sandbox::EKUTL;
+use crate::support::sandbox::{self, Outcome};
 
-const PROGRAM: &str = env!("CARGO_BIN_EXE_ek-dump-db");
-
-/// A data directory and a snapshot made from the fixture, and symlinks for the program's other
-/// names.
+/// A data directory and a snapshot made from the fixture.
 struct Workspace {
     dir: TempDir,
 }
@@ -27,9 +21,6 @@ impl Workspace {
         let snapshot = fs::read(fixture("compacted-3.6.14.snapshot.db")).unwrap();
         fs::write(snap.join("db"), &snapshot[..snapshot.len() - 32]).unwrap();
         fs::write(dir.path().join("saved.snapshot"), &snapshot).unwrap();
-        for name in ["etcd-dump-db", "bbolt"] {
-            symlink(PROGRAM, dir.path().join(name)).unwrap();
-        }
         Self { dir }
     }
 
@@ -41,22 +32,10 @@ impl Workspace {
         self.path().join("data/member/snap/db")
     }
 
-    /// Runs the program under the name `name`.
-    fn run(&self, name: &str, args: &[&str]) -> Output {
-        let program = if name == "ekutl" { EKUTL } else { PROGRAM };
-        let mut command = Command::new(program);
-        command.arg0(name).args(args).current_dir(self.path());
-        command.stdin(Stdio::null()).output().unwrap()
-    }
-
-    /// Returns the exit code, stdout and stderr.
+    /// Runs the program `name`, and returns the exit code, stdout and stderr.
     fn outcome(&self, name: &str, args: &[&str]) -> (i32, String, String) {
-        let output = self.run(name, args);
-        (
-            output.status.code().unwrap(),
-            String::from_utf8(output.stdout).unwrap(),
-            String::from_utf8(output.stderr).unwrap(),
-        )
+        let Outcome { stdout, stderr, code } = sandbox::run(self.path(), name, args);
+        (code, stdout, stderr)
     }
 
     fn stdout(&self, args: &[&str]) -> String {
@@ -780,9 +759,8 @@ fn closed_pipe_ends_the_program_quietly() {
     let work = Workspace::new();
     let (reader, writer) = std::io::pipe().unwrap();
     drop(reader);
-    let mut command = Command::new(PROGRAM);
-    command.args(["iterate-bucket", "data", "key"]).current_dir(work.path()).stdout(writer);
-    let output = command.stderr(Stdio::piped()).spawn().unwrap().wait_with_output().unwrap();
+    let mut command = sandbox::tool(work.path(), "ek-dump-db");
+    let output = command.args(["iterate-bucket", "data", "key"]).stdout(writer).output().unwrap();
     assert_eq!((output.status.code(), output.stderr), (Some(141), Vec::new()));
 }
 

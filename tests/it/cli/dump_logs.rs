@@ -1,14 +1,12 @@
 //! Tests of `ek-dump-logs`, also under the name `etcd-dump-logs`.
 
 use std::fs;
-use std::os::unix::fs::symlink;
-use std::path::{Path, PathBuf};
-
-use assert_cmd::Command;
+use std::path::PathBuf;
 
 use etcdkit::pb::write::varint;
 
 use crate::support::fixtures::read_fixture;
+use crate::support::sandbox::{self, Outcome};
 
 const SEGMENT: &str = "0000000000000000-0000000000000000.wal";
 
@@ -75,8 +73,7 @@ fn fourteen_puts() -> Vec<(u64, Vec<u8>)> {
     [initial_snapshot()].into_iter().chain(puts).chain([state(14)]).collect()
 }
 
-/// A directory with the data directory `data`, which has one segment, and a symlink
-/// `etcd-dump-logs`.
+/// A directory with the data directory `data`, which has one segment.
 struct Case(tempfile::TempDir);
 
 impl Case {
@@ -86,7 +83,6 @@ impl Case {
         fs::create_dir_all(member.join("snap")).unwrap();
         fs::create_dir(member.join("wal")).unwrap();
         fs::write(member.join("wal").join(SEGMENT), segment).unwrap();
-        symlink(env!("CARGO_BIN_EXE_ek-dump-logs"), dir.path().join("etcd-dump-logs")).unwrap();
         Self(dir)
     }
 
@@ -94,10 +90,9 @@ impl Case {
         self.0.path().join(below)
     }
 
-    fn run(&self, program: &Path, args: &[&str]) -> (i32, String, String) {
-        let done = Command::new(program).args(args).current_dir(self.0.path()).output().unwrap();
-        let text = |bytes| String::from_utf8(bytes).unwrap();
-        (done.status.code().unwrap(), text(done.stdout), text(done.stderr))
+    fn run(&self, name: &str, args: &[&str]) -> (i32, String, String) {
+        let Outcome { stdout, stderr, code } = sandbox::run(self.0.path(), name, args);
+        (code, stdout, stderr)
     }
 
     /// Creates a case from records, each given as its type number and data.
@@ -110,12 +105,13 @@ impl Case {
     }
 
     fn native(&self, args: &[&str]) -> (i32, String, String) {
-        self.run(Path::new(env!("CARGO_BIN_EXE_ek-dump-logs")), args)
+        self.run("ek-dump-logs", args)
     }
 
     /// Runs the program as `etcd-dump-logs`, and strips the timestamps from stderr.
     fn compat(&self, args: &[&str]) -> (i32, String, String) {
-        let (code, stdout, stderr) = self.run(&self.path("etcd-dump-logs"), args);
+        let name = self.path("etcd-dump-logs");
+        let (code, stdout, stderr) = self.run(name.to_str().unwrap(), args);
         let dated =
             |line: &str| line.len() > 20 && line.is_char_boundary(20) && line.as_bytes()[4] == b'/';
         let cut = |line: &str| if dated(line) { line[20..].to_owned() } else { line.to_owned() };
@@ -520,10 +516,8 @@ fn damage_that_etcd_ignores_gets_a_note() {
 fn streaming_decoder_does_not_deadlock_on_a_large_entry() {
     let large = [put("k"), bytes(101, &[7; 600_000])].concat();
     let case = Case::of_records(&[initial_snapshot(), entry(0, 1, &large), state(1)]);
-    let program = case.path("etcd-dump-logs");
-    let done = Command::new(program)
+    let done = assert_cmd::Command::from_std(sandbox::tool(case.0.path(), "etcd-dump-logs"))
         .args(["-stream-decoder", "cat", "data"])
-        .current_dir(case.0.path())
         .timeout(std::time::Duration::from_secs(300))
         .output()
         .unwrap();
@@ -537,9 +531,8 @@ fn row_is_flushed_before_the_decoder_responds() {
     let script = case.path("decode");
     fs::write(&script, "while read line; do echo \"OK|$(tail -n 1 out | cut -c 6-15)\"; done")
         .unwrap();
-    let status = std::process::Command::new(case.path("etcd-dump-logs"))
+    let status = sandbox::tool(case.0.path(), "etcd-dump-logs")
         .args(["-stream-decoder", "sh decode", "data"])
-        .current_dir(case.0.path())
         .stdout(fs::File::create(case.path("out")).unwrap())
         .status()
         .unwrap();
@@ -553,16 +546,10 @@ fn row_is_flushed_before_the_decoder_responds() {
 #[test]
 fn closed_pipe_exits_with_the_sigpipe_code() {
     let case = Case::of(&read_fixture("wal/3.6.14-auth.wal"));
-    for program in [PathBuf::from(env!("CARGO_BIN_EXE_ek-dump-logs")), case.path("etcd-dump-logs")]
-    {
+    for name in ["ek-dump-logs", "etcd-dump-logs"] {
         let (reader, writer) = std::io::pipe().unwrap();
         drop(reader);
-        let done = std::process::Command::new(program)
-            .arg("data")
-            .current_dir(case.0.path())
-            .stdout(writer)
-            .output()
-            .unwrap();
+        let done = sandbox::tool(case.0.path(), name).arg("data").stdout(writer).output().unwrap();
         assert_eq!((done.status.code(), &done.stderr[..]), (Some(141), &b""[..]));
     }
 }
@@ -685,9 +672,8 @@ fn non_utf8_arguments_and_help_aliases_are_handled() {
         ("--entry-type", "\"n\\xff\" is not an entry type"),
         ("--stream-decoder", "stream decoder n\u{fffd}: No such file"),
     ] {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_ek-dump-logs"));
-        let done =
-            command.arg(flag).arg(odd).arg("data").current_dir(case.0.path()).output().unwrap();
+        let mut command = sandbox::tool(case.0.path(), "ek-dump-logs");
+        let done = command.arg(flag).arg(odd).arg("data").output().unwrap();
         let error_text = String::from_utf8_lossy(&done.stderr).into_owned();
         assert!(error_text.contains(message), "{flag}: {error_text}");
     }

@@ -5,7 +5,7 @@
 //! `ETCDKIT_KILLS` sets the number of rounds.
 
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -19,7 +19,7 @@ use etcdkit::wal;
 use prost::Message;
 use sha2::{Digest, Sha256};
 
-use crate::support::sandbox::EKUTL;
+use crate::support::sandbox;
 
 const ROWS: i64 = 30_000;
 
@@ -97,9 +97,8 @@ impl Runner {
     }
 
     fn start(&self, args: &[&str]) -> Child {
-        let mut command = Command::new(EKUTL);
-        command.args(args).current_dir(self.dir.path());
-        command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap()
+        let mut command = sandbox::tool(self.dir.path(), "ekutl");
+        command.args(args).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap()
     }
 
     /// Runs a command to completion, and returns whether it succeeded and its output.

@@ -5,8 +5,6 @@
 //! URL, for a second learner, and for a `member update` or `member promote` of an unknown ID. They
 //! report the same members as before, also after a restart.
 
-use std::process::Command;
-
 use etcdkit::pb::write::Release;
 use etcdkit::server::{MemberChange, Options};
 use etcdkit::store::{Opening, replay};
@@ -15,7 +13,7 @@ use serde_json::Value;
 
 use crate::server::node::{block_on, serve};
 use crate::server::recover::{append, segment, serve_puts, small_options};
-use crate::support::sandbox::EKUTL;
+use crate::support::sandbox;
 
 use ConfChangeType::{AddLearnerNode, AddNode, RemoveNode, UpdateNode};
 
@@ -59,15 +57,7 @@ fn append_rejected_changes(options: &Options, release: Release) {
 }
 
 fn ekutl_json(command: &str, options: &Options) -> Value {
-    let output =
-        Command::new(EKUTL).args([command, "-w", "json"]).arg(&options.data_dir).output().unwrap();
-    assert_eq!(
-        output.status.code(),
-        Some(0),
-        "{command}: {}",
-        String::from_utf8_lossy(&output.stdout)
-    );
-    serde_json::from_slice(&output.stdout).unwrap()
+    sandbox::run(&options.data_dir, "ekutl", &[command, "-w", "json", "."]).json()
 }
 
 /// Returns the members (ID, learner flag and peer URL) and the removed IDs of one source in a

@@ -9,7 +9,7 @@ use etcdkit::pb::write::Release;
 use crate::server::recover::{db_of, serve_puts, set, small_options};
 use crate::support::files::{copy_dir, edit_file};
 use crate::support::fixtures::fixture;
-use crate::support::sandbox::EKUTL;
+use crate::support::sandbox::{self, Outcome};
 
 fn verify_path(path: &Path) -> Report {
     verify(path, None, None, &Default::default()).unwrap()
@@ -228,11 +228,9 @@ fn verify_modifies_nothing() {
     assert_eq!(fs::read_dir(copy.path("member/snap")).unwrap().count(), 3);
 }
 
-fn ekutl(args: &[&str]) -> (Option<i32>, String, String) {
-    let output =
-        std::process::Command::new(EKUTL).current_dir(fixture("")).args(args).output().unwrap();
-    let text = |bytes| String::from_utf8(bytes).unwrap();
-    (output.status.code(), text(output.stdout), text(output.stderr))
+fn ekutl(args: &[&str]) -> (i32, String, String) {
+    let Outcome { stdout, stderr, code } = sandbox::run(&fixture(""), "ekutl", args);
+    (code, stdout, stderr)
 }
 
 #[test]
@@ -243,18 +241,18 @@ consistent index 718, term 2, 22 of 25 pages in use
 log: 1 segment, 1453 records, entries 1 to 718, commit 718, newest snapshot at 714
 data-3.6: sound
 ";
-    assert_eq!(ekutl(&["verify", "data-3.6"]), (Some(0), sound.into(), String::new()));
+    assert_eq!(ekutl(&["verify", "data-3.6"]), (0, sound.into(), String::new()));
 
     let copy = DataCopy::of("data-3.6");
     copy.edit(NEWEST_SNAP, Vec::clear);
     let path = copy.dir.path().to_str().unwrap();
     let (code, stdout, stderr) = ekutl(&["verify", path]);
-    assert_eq!((code, stderr.as_str()), (Some(1), ""));
+    assert_eq!((code, stderr.as_str()), (1, ""));
     assert!(stdout.contains(".snap: the file is empty\n"), "{stdout}");
     assert!(stdout.ends_with(": damaged: 1 finding\n"), "{stdout}");
 
     let (code, stdout, stderr) = ekutl(&["verify", "no-such-thing"]);
-    assert_eq!((code, stdout.as_str()), (Some(2), ""));
+    assert_eq!((code, stdout.as_str()), (2, ""));
     assert!(stderr.starts_with("Error: no-such-thing: No such file"), "{stderr}");
 }
 
@@ -262,12 +260,12 @@ data-3.6: sound
 fn json_has_the_findings_and_the_summary() {
     let (code, stdout, _) =
         ekutl(&["verify", "-w", "json", "--as", "snapshot", "data-3.7/member/snap/db"]);
-    assert_eq!(code, Some(1));
+    assert_eq!(code, 1);
     let answer: serde_json::Value = serde_json::from_str(&stdout).unwrap();
     assert_eq!(answer["verdict"], "damaged");
     assert_eq!(answer["findings"][0]["byte"], 28_672);
     assert_eq!(answer["database"]["keys"], 60);
-    assert_eq!(ekutl(&["verify", "-w", "table", "data-3.7"]).0, Some(4));
+    assert_eq!(ekutl(&["verify", "-w", "table", "data-3.7"]).0, 4);
 }
 
 #[test]
@@ -306,7 +304,7 @@ fn inaccessible_file_is_unread_instead_of_damaged() {
         assert_found(&copy.verify(), Severity::Unread, &[text]);
         let path = copy.dir.path().to_str().unwrap();
         let (code, stdout, _) = ekutl(&["verify", path]);
-        assert_eq!(code, Some(2), "{stdout}");
+        assert_eq!(code, 2, "{stdout}");
         assert!(stdout.ends_with(": cannot tell: not read: 1 file\n"), "{stdout}");
         // Damage in the other files is still found.
         if !text.contains("snap/db") {
@@ -318,7 +316,7 @@ fn inaccessible_file_is_unread_instead_of_damaged() {
         }
         assert_found(&copy.verify(), Severity::Damaged, &[text]);
         let (code, stdout, _) = ekutl(&["verify", path]);
-        assert_eq!(code, Some(1), "{stdout}");
+        assert_eq!(code, 1, "{stdout}");
         assert!(stdout.ends_with(", and not read: 1 file\n"), "{stdout}");
     }
 }
@@ -407,14 +405,14 @@ fn unrecognized_file_gets_no_verdict() {
     for content in ["salute".to_owned(), "x".repeat(544), "x".repeat(9000)] {
         fs::write(&file, &content).unwrap();
         let (code, stdout, stderr) = ekutl(&["verify", path]);
-        assert_eq!((code, stdout.as_str()), (Some(2), ""), "{stderr}");
+        assert_eq!((code, stdout.as_str()), (2, ""), "{stderr}");
         assert!(
             stderr.contains("notes.txt: expected ") && stderr.contains("none of them"),
             "{stderr}"
         );
         // With `--as db`, the same file is a damaged database.
         let (code, stdout, _) = ekutl(&["verify", "--as", "db", path]);
-        assert_eq!(code, Some(1), "{stdout}");
+        assert_eq!(code, 1, "{stdout}");
         assert!(stdout.contains("contain no leaf page"), "{stdout}");
     }
     // The leaf pages identify a database even without both meta pages.
@@ -422,7 +420,7 @@ fn unrecognized_file_gets_no_verdict() {
     bytes[..8192].fill(0);
     fs::write(&file, &bytes).unwrap();
     let (code, stdout, _) = ekutl(&["verify", path]);
-    assert_eq!(code, Some(1), "{stdout}");
+    assert_eq!(code, 1, "{stdout}");
     assert!(stdout.contains("leaf pages of 4096 bytes"), "{stdout}");
 }
 
@@ -440,7 +438,7 @@ fn flags_that_do_not_apply_to_the_path_are_rejected() {
         (&["verify", ""], "verify takes a path, and the one given is empty"),
     ] {
         let (code, stdout, stderr) = ekutl(args);
-        assert_eq!((code, stdout.as_str()), (Some(128), ""), "{args:?}: {stderr}");
+        assert_eq!((code, stdout.as_str()), (128, ""), "{args:?}: {stderr}");
         assert!(stderr.starts_with(&format!("Error: {message}")), "{args:?}: {stderr}");
     }
 }

@@ -14,7 +14,7 @@ use prost::Message as _;
 
 use super::verify::{DataCopy, assert_found};
 use crate::support::fixtures;
-use crate::support::sandbox::EKUTL;
+use crate::support::sandbox;
 
 const DB: &str = "member/snap/db";
 const SEGMENT: &str = "0000000000000000-0000000000000000.wal";
@@ -426,13 +426,7 @@ fn received_snapshot_is_not_a_gap() {
 #[test]
 fn members_are_read_after_a_received_snapshot() {
     let folder = follower(&[state(2, MEMBER_ID, 714)]).folder;
-    let output = std::process::Command::new(EKUTL)
-        .args(["members", "-w", "json"])
-        .arg(folder.path())
-        .output()
-        .unwrap();
-    assert_eq!(output.status.code(), Some(0), "{output:?}");
-    let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    let report = sandbox::run(folder.path(), "ekutl", &["members", "-w", "json", "."]).json();
     assert_eq!(
         (&report["log"]["index"], &report["log"]["members"][0]["ID"]),
         (&718.into(), &655_066_372_522_343_161_u64.into())

@@ -17,6 +17,7 @@ use crate::support::etcd;
 use crate::support::process::{Server, free_ports, send_signal};
 use crate::support::proxy::Proxy;
 use crate::support::requests::{get, put, watch};
+use crate::support::sandbox;
 
 /// An etcd cluster on loopback. Dropping it kills the members and deletes their data.
 pub(crate) struct Cluster {
@@ -90,7 +91,7 @@ impl Cluster {
             .collect();
         let client = format!("http://127.0.0.1:{}", self.client_ports[at]);
         let peer = format!("http://127.0.0.1:{}", self.peer_ports[at]);
-        let mut command = Command::new(&self.binary);
+        let mut command = sandbox::command(self.dir.path(), &self.binary);
         command
             .args(["--name", &format!("m{at}"), "--data-dir"])
             .arg(self.dir.path().join(format!("m{at}")))
@@ -292,7 +293,7 @@ async fn each_watch_through_a_grpc_proxy_gets_its_own_events() {
     let cluster = Cluster::start(&binary, 1, &[]);
     cluster.ready().await;
     let address = format!("127.0.0.1:{}", free_ports(1)[0]);
-    let mut command = Command::new(&binary);
+    let mut command = sandbox::command(cluster.dir.path(), &binary);
     command.args(["grpc-proxy", "start", "--endpoints", &cluster.endpoint(0)]);
     command.args(["--listen-addr", &address]);
     let proxy = Server::spawn(&mut command, address, cluster.dir.path().join("proxy.log"));
@@ -456,9 +457,9 @@ async fn with_two_of_three_killed_only_serializable_reads_are_answered() {
 
 /// Builds a command for the etcdctl next to `binary`.
 fn etcdctl(binary: &Path, cluster: &Cluster, arguments: &[&str]) -> Command {
-    let mut command = Command::new(binary.with_file_name("etcdctl"));
+    let mut command = sandbox::command(cluster.dir.path(), binary.with_file_name("etcdctl"));
     command.arg("--endpoints").arg(cluster.endpoints().join(",")).args(arguments);
-    command.stdin(Stdio::null()).stdout(Stdio::piped());
+    command.stdout(Stdio::piped());
     command
 }
 

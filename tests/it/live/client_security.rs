@@ -1,7 +1,6 @@
 //! Tests of TLS and authentication against real etcd.
 
 use std::path::{Path, PathBuf};
-use std::process::Command;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -17,6 +16,7 @@ use crate::live::client::Cluster;
 use crate::support::etcd;
 use crate::support::process::{Server, add_member_flags_for};
 use crate::support::requests::{get, put};
+use crate::support::sandbox;
 
 /// An etcd server that serves clients over TLS.
 struct TlsServer {
@@ -34,7 +34,7 @@ impl TlsServer {
         let ca = write(dir.path(), "ca.crt", &ours.pem());
         let cert = write(dir.path(), "server.crt", &pair.cert);
         let key = write(dir.path(), "server.key", &pair.key);
-        let mut command = Command::new(binary);
+        let mut command = sandbox::command(dir.path(), binary);
         let address = add_member_flags_for("https", &mut command, &dir.path().join("data"));
         command.args(["--unsafe-no-fsync", "--cert-file"]).arg(cert).arg("--key-file").arg(key);
         if requires_client_cert {

@@ -4,7 +4,6 @@
 
 use std::ops::ControlFlow;
 use std::path::Path;
-use std::process::Command;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -24,6 +23,7 @@ use super::scenarios::{Archive, Etcd, Fixture, VERSIONS, each_fixture};
 use crate::server::node::{block_on, put, range, serve};
 use crate::storage::wal_replay::{holds, number};
 use crate::support::etcd;
+use crate::support::sandbox;
 
 fn options(fixture: &Fixture, data_dir: &Path) -> Options {
     let mut options = Options::new(data_dir.to_owned(), range);
@@ -183,7 +183,7 @@ pub(crate) fn assert_etcd_tools_accept(data_dir: &Path, name: &str) {
     std::fs::copy(data_dir.join("member/snap/db"), &db).unwrap();
     let run = |version: &str, tool: &str, args: &[&str]| {
         let Some(tool) = etcd::optional(version, tool) else { return };
-        let output = Command::new(tool).args(args).arg(&db).output().unwrap();
+        let output = sandbox::command(scratch.path(), tool).args(args).arg(&db).output().unwrap();
         let stdout = String::from_utf8_lossy(&output.stdout);
         assert!(output.status.success(), "{name}: {args:?}: {stdout}");
     };

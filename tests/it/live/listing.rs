@@ -19,6 +19,7 @@ use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest, RequestOp, TxnRequest}
 
 use crate::support::etcd;
 use crate::support::process::Server;
+use crate::support::sandbox::EKD;
 
 const WRITERS: u64 = 5;
 /// The interval between the puts of one writer.
@@ -117,7 +118,7 @@ async fn measure(binary: &Path, keys: u64, limit: i64) -> (f64, f64) {
 #[expect(clippy::print_stderr, reason = "prints its results")]
 async fn manual_listing_beside_writers() {
     let etcd = etcd::binary("3.7.1", "etcd");
-    let ekd = Path::new(env!("CARGO_BIN_EXE_ekd"));
+    let ekd = Path::new(EKD);
     let number = |name: &str, default: u64| {
         std::env::var(name).map_or(default, |text| text.parse().unwrap())
     };

@@ -11,7 +11,7 @@ use std::net::TcpStream;
 use std::os::unix::fs::FileExt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
+use std::process::Output;
 use std::sync::{Arc, LazyLock, Mutex};
 use std::time::Duration;
 
@@ -28,6 +28,7 @@ use tokio::runtime::Runtime;
 use crate::support::etcd;
 use crate::support::process::{Server, eventually, free_ports};
 use crate::support::requests::{delete, txn};
+use crate::support::sandbox;
 
 pub(crate) const VERSIONS: [(&str, Release); 4] = [
     ("3.4", Release::V3_4),
@@ -49,8 +50,8 @@ pub(crate) fn offline_tool(version: &str) -> PathBuf {
 
 /// Runs a program in `directory`.
 pub(crate) fn run(program: &Path, args: &[&str], directory: &Path) -> Output {
-    let mut command = Command::new(program);
-    command.env("ETCDCTL_API", "3").args(args).current_dir(directory).output().unwrap()
+    let mut command = sandbox::command(directory, program);
+    command.env("ETCDCTL_API", "3").args(args).output().unwrap()
 }
 
 #[track_caller]

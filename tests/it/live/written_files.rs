@@ -1,7 +1,6 @@
 //! Runs real etcd on files that this crate wrote.
 
 use std::path::Path;
-use std::process::Command;
 use std::sync::Arc;
 
 use etcdkit::bolt::Bulk;
@@ -22,7 +21,7 @@ use prost::Message;
 use super::scenarios::VERSIONS;
 use crate::support::etcd;
 use crate::support::process::Server;
-use crate::support::sandbox::EKUTL;
+use crate::support::sandbox::{self, Outcome};
 
 const ID: u64 = 0x1234;
 
@@ -212,10 +211,8 @@ async fn contents(server: &Server) -> (RangeResponse, u32, Vec<i64>) {
 
 /// Runs an `ekutl` command that must succeed on the directory of a stopped server.
 fn ekutl(arguments: &[&str], data_dir: &Path) {
-    let output =
-        Command::new(EKUTL).args(arguments).arg("--data-dir").arg(data_dir).output().unwrap();
-    let stderr = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{arguments:?}: {stderr}");
+    let mut command = sandbox::tool(data_dir.parent().unwrap(), "ekutl");
+    Outcome::from(command.args(arguments).arg("--data-dir").arg(data_dir).output().unwrap()).ok();
 }
 
 #[tokio::test]

@@ -2,7 +2,6 @@
 
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 use std::sync::{Arc, Barrier, Mutex};
 use std::time::Duration;
 
@@ -20,7 +19,7 @@ use sha2::{Digest, Sha256};
 use crate::support::faulty_fs::{Action, FaultInjector, with_faults};
 use crate::support::files::files;
 use crate::support::fixtures;
-use crate::support::sandbox::EKUTL;
+use crate::support::sandbox::{self, EKUTL, Outcome};
 
 fn snapshot() -> Vec<u8> {
     let path = fixtures::fixture("bolt/compacted-3.6.14.snapshot.db");
@@ -569,13 +568,6 @@ fn manual_crash_or_fault_is_safe_in_ten_thousand_seeds() {
     each_seed(0..10_000, |seed| crash(seed, SCENARIOS[(seed % 3) as usize], false));
 }
 
-fn run_as(name: &str, dir: &Path, args: &[&str]) -> (String, String, i32) {
-    let mut command = Command::new(EKUTL);
-    let done = command.arg0(name).current_dir(dir).args(args).output().unwrap();
-    let text = |bytes: Vec<u8>| String::from_utf8(bytes).unwrap();
-    (text(done.stdout), text(done.stderr), done.status.code().unwrap())
-}
-
 #[test]
 fn errors_match_etcdutl_and_native_mode_reports_each_member() {
     let temp = tempfile::tempdir().unwrap();
@@ -613,11 +605,13 @@ fn errors_match_etcdutl_and_native_mode_reports_each_member() {
         (&["bare.db"], "snapshot missing hash but --skip-hash-check=false", 1),
     ] {
         let args = [&["snapshot", "restore"], args].concat();
-        let output = run_as("etcdutl", dir, &args);
-        assert_eq!(output, (String::new(), format!("Error: {text}\n"), code), "{args:?}");
+        let output = sandbox::run(dir, "etcdutl", &args);
+        let stderr = format!("Error: {text}\n");
+        assert_eq!(output, Outcome { stdout: String::new(), stderr, code }, "{args:?}");
     }
     assert!(!dir.join("default.etcd").exists());
-    let (stdout, stderr, code) = run_as("ekutl", dir, &["snapshot", "restore", "s.db"]);
+    let Outcome { stdout, stderr, code } =
+        sandbox::run(dir, "ekutl", &["snapshot", "restore", "s.db"]);
     assert_eq!((stdout.as_str(), code), ("", 0), "{stderr}");
     assert!(
         stderr.starts_with("restored revision 703 to default.etcd as member default ("),
@@ -627,7 +621,7 @@ fn errors_match_etcdutl_and_native_mode_reports_each_member() {
 
     let all = ["--member", "a=http://h:1,b=http://h:2", "--out", "cluster"];
     let args = [&["snapshot", "restore", "s.db"], &all[..]].concat();
-    let (_, stderr, code) = run_as("ekutl", dir, &args);
+    let Outcome { stderr, code, .. } = sandbox::run(dir, "ekutl", &args);
     assert_eq!(code, 0, "{stderr}");
     let log = |name: &str| {
         let path = format!("cluster/{name}/member/wal/0000000000000000-0000000000000000.wal");
@@ -638,7 +632,7 @@ fn errors_match_etcdutl_and_native_mode_reports_each_member() {
     assert_eq!(stderr.lines().count(), 2);
     std::fs::create_dir_all(dir.join("torn/member.unfinished")).unwrap();
     let args = ["snapshot", "restore", "s.db", "--data-dir", "torn"];
-    let (_, stderr, code) = run_as("ekutl", dir, &args);
+    let Outcome { stderr, code, .. } = sandbox::run(dir, "ekutl", &args);
     assert!(stderr.contains("a restore was interrupted") && code == 1, "{stderr}");
 }
 
@@ -660,7 +654,7 @@ fn equivalent_path_spellings_are_accepted() {
         std::os::unix::fs::symlink("real", dir.join("link")).unwrap();
         std::fs::write(dir.join("s.db"), snapshot()).unwrap();
         let line = [&["snapshot", "restore", "s.db"], args].concat();
-        let (_, stderr, code) = run_as("etcdutl", &dir, &line);
+        let Outcome { stderr, code, .. } = sandbox::run(&dir, "etcdutl", &line);
         assert_eq!(code, 0, "{args:?}: {stderr}");
         let mut want = [made, &["link", "real", "s.db"]].concat();
         want.sort_unstable();
@@ -764,14 +758,15 @@ fn invalid_arguments_are_explained_and_create_nothing() {
         ),
     ] {
         let line = [&["snapshot", "restore"], args].concat();
-        let (stdout, stderr, code) = run_as("ekutl", dir, &line);
+        let Outcome { stdout, stderr, code } = sandbox::run(dir, "ekutl", &line);
         assert!(stderr.starts_with(&format!("Error: {text}")), "{args:?}: {stderr}");
         assert!(stdout.is_empty() && code > 0, "{args:?}: {stdout} {code}");
         assert_eq!(names(dir), before, "{args:?}");
         assert_eq!(names(&dir.join("old")), ["b"], "{args:?}");
     }
     // Compatibility mode prints the hashes as Go prints byte slices.
-    let (_, stderr, _) = run_as("etcdutl", dir, &["snapshot", "restore", "flipped.db"]);
+    let Outcome { stderr, .. } =
+        sandbox::run(dir, "etcdutl", &["snapshot", "restore", "flipped.db"]);
     let sums = stderr.strip_prefix("Error: expected sha256 [").expect(&stderr);
     let sums =
         sums.strip_suffix("]\n").and_then(|sums| sums.split_once("], got [")).expect(&stderr);
@@ -788,11 +783,11 @@ fn restore_succeeds_if_no_thread_can_be_started() {
     let dir = temp.path();
     std::fs::write(dir.join("s.db"), snapshot()).unwrap();
     std::fs::copy(EKUTL, dir.join("ekutl")).unwrap();
-    let mut command = Command::new("sh");
+    let mut command = sandbox::command(dir, "sh");
     // bash uses `-u`, and dash uses `-p`.
     let line =
         "ulimit -u 1 2>/dev/null || ulimit -p 1; exec ./ekutl snapshot restore s.db --data-dir o";
-    command.args(["-c", line]).current_dir(dir);
+    command.args(["-c", line]);
     if rustix::process::geteuid().is_root() {
         std::os::unix::fs::chown(dir, Some(65534), Some(65534)).unwrap();
         command.uid(65534).gid(65534);
@@ -809,12 +804,8 @@ fn file_size_limit_is_reported_as_an_error() {
     let dir = temp.path();
     std::fs::write(dir.join("s.db"), snapshot()).unwrap();
     let line = "ulimit -f 8; exec \"$0\" snapshot restore s.db --data-dir o";
-    let mut command = Command::new("sh");
-    command.args(["-c", line, EKUTL]).current_dir(dir);
-    let done = command.output().unwrap();
-    assert_eq!(done.status.code(), Some(1), "{done:?}");
-    let stderr = String::from_utf8_lossy(&done.stderr);
-    assert!(stderr.contains("File too large"), "{stderr}");
+    let output = sandbox::command(dir, "sh").args(["-c", line, EKUTL]).output().unwrap();
+    Outcome::from(output).exits(1).warns("File too large");
 }
 
 /// Restores a one-member cluster for the `live` tests.

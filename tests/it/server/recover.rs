@@ -22,7 +22,7 @@ use prost::Message;
 use crate::server::node::{block_on, options, put, serve};
 use crate::support::files::{copy_dir, files};
 use crate::support::fixtures;
-use crate::support::sandbox::EKUTL;
+use crate::support::sandbox;
 
 /// Returns the options for a data directory with small files.
 pub(crate) fn small_options(dir: &Path, release: Release) -> Options {
@@ -530,11 +530,7 @@ fn entries_beyond_the_database_include_uncommitted_ones() {
     let last = serve_puts(&options, 1);
     let data = put("k", "v").encode(7, Release::V3_7);
     append(&options, Release::V3_7, EntryKind::Normal, &[&data]);
-    let stderr = || {
-        let mut command = std::process::Command::new(EKUTL);
-        let output = command.args(["get", "k"]).arg(&options.data_dir).output().unwrap();
-        String::from_utf8(output.stderr).unwrap()
-    };
+    let stderr = || sandbox::run(&options.data_dir, "ekutl", &["get", "k", "."]).stderr;
     assert!(
         stderr().contains(": the WAL has 1 entry beyond the database (1 known"),
         "{}",

@@ -10,6 +10,7 @@ use etcdkit::disk::{Handle, InMemory, OnDisk, Open, Storage};
 use proptest::prelude::*;
 
 use crate::support::etcd;
+use crate::support::sandbox;
 
 type Rows = BTreeMap<Vec<u8>, Vec<u8>>;
 type Model = BTreeMap<&'static str, Rows>;
@@ -463,7 +464,11 @@ fn manual_bbolt_check_accepts_every_commit() {
     let check = |path: &Path| {
         let copy = dir.path().join("copy");
         std::fs::copy(path, &copy).unwrap();
-        let output = std::process::Command::new(&bbolt).arg("check").arg(&copy).output().unwrap();
+        let output = sandbox::command(copy.parent().unwrap(), &bbolt)
+            .arg("check")
+            .arg(&copy)
+            .output()
+            .unwrap();
         let text = String::from_utf8_lossy(&output.stdout);
         assert!(output.status.success() && text.contains("OK"), "{path:?}: {output:?}");
     };

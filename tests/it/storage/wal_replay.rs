@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 use std::sync::Arc;
 
 use etcdkit::disk::{OnDisk, Storage};
@@ -21,7 +20,7 @@ use crate::live::scenarios::each_fixture;
 use crate::server::node::put;
 use crate::server::recover::{db_of, segment, serve_puts, small_options};
 use crate::support::fixtures;
-use crate::support::sandbox::EKUTL;
+use crate::support::sandbox;
 
 pub(crate) fn number(value: &Value) -> i64 {
     value.as_i64().or_else(|| value.as_str().and_then(|text| text.parse().ok())).unwrap_or(0)
@@ -75,14 +74,10 @@ pub(crate) fn holds(view: &View, answers: &dyn Fn(&str) -> Option<String>, name:
 
 /// Runs the same check on the output of `ekutl get '' --from-key --replay`.
 fn command_holds(dir: &Path, answers: &dyn Fn(&str) -> Option<String>, name: &str) {
-    let output = Command::new(EKUTL)
-        .args(["get", "", "--from-key", "--replay", "-w", "json"])
-        .arg(dir)
-        .output()
-        .unwrap();
-    let stderr = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{name}: {stderr}");
-    let found: Value = serde_json::from_slice(&output.stdout).unwrap();
+    let args = ["get", "", "--from-key", "--replay", "-w", "json", "."];
+    let outcome = sandbox::run(dir, "ekutl", &args);
+    assert_eq!(outcome.code, 0, "{name}: {}", outcome.stderr);
+    let found = outcome.json();
     let stored: Value = serde_json::from_str(&answers("get-all.json").unwrap()).unwrap();
     assert!(found["kvs"] == stored["kvs"], "{name}: keys");
     assert_eq!(number(&found["count"]), number(&stored["count"]), "{name}");

@@ -1,6 +1,7 @@
 //! Runs programs in a directory, isolated from the environment of the test process.
 
 use std::ffi::OsStr;
+use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
 
@@ -11,6 +12,18 @@ use super::fixtures::fixture;
 pub(crate) const EKCTL: &str = env!("CARGO_BIN_EXE_ekctl");
 pub(crate) const EKUTL: &str = env!("CARGO_BIN_EXE_ekutl");
 pub(crate) const EKD: &str = env!("CARGO_BIN_EXE_ekd");
+
+/// Returns the binary that implements a program name.
+pub(crate) fn binary(name: &str) -> &'static str {
+    match name {
+        "ekutl" | "etcdutl" => EKUTL,
+        "ek-dump-db" | "etcd-dump-db" | "bbolt" => env!("CARGO_BIN_EXE_ek-dump-db"),
+        "ek-dump-logs" | "etcd-dump-logs" => env!("CARGO_BIN_EXE_ek-dump-logs"),
+        "ekctl" | "etcdctl" => EKCTL,
+        "ekd" | "etcd" => EKD,
+        other => panic!("{other}"),
+    }
+}
 
 /// Builds a command that runs in `directory`, with an empty stdin.
 ///
@@ -27,6 +40,18 @@ pub(crate) fn command(directory: &Path, program: impl AsRef<OsStr>) -> Command {
         .current_dir(directory)
         .stdin(Stdio::null());
     command
+}
+
+/// Builds a [`command`] for the binary that implements `name`, and passes `name` as `argv[0]`.
+pub(crate) fn tool(directory: &Path, name: &str) -> Command {
+    let mut command = command(directory, binary(name.rsplit('/').next().unwrap()));
+    command.arg0(name);
+    command
+}
+
+/// Runs a [`tool`]. Panics if its output is not UTF-8.
+pub(crate) fn run(directory: &Path, name: &str, args: &[&str]) -> Outcome {
+    Outcome::from_utf8(tool(directory, name).args(args).output().unwrap())
 }
 
 /// The output and exit code of a command.

@@ -2,7 +2,7 @@
 
 use std::io::Read;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -353,12 +353,19 @@ async fn unused_signals_are_ignored() {
     while fake.count("/Watch") == 0 {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
-    let id = child.id().to_string();
-    let kill = |signal: &str| Command::new("kill").args(["-s", signal, &id]).status().unwrap();
-    for signal in ["USR1", "USR2", "ALRM", "VTALRM", "PROF", "XCPU", "XFSZ"] {
-        assert!(kill(signal).success(), "{signal}");
+    let unused = [
+        Signal::USR1,
+        Signal::USR2,
+        Signal::ALARM,
+        Signal::VTALARM,
+        Signal::PROF,
+        Signal::XCPU,
+        Signal::XFSZ,
+    ];
+    for signal in unused {
+        send_signal(&child, signal);
     }
-    kill("TERM");
+    send_signal(&child, Signal::TERM);
     let status = tokio::task::spawn_blocking(move || child.wait().unwrap()).await.unwrap();
     use std::os::unix::process::ExitStatusExt;
     assert!(status.signal() == Some(15) || status.code() == Some(143), "{status}");

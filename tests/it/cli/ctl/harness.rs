@@ -1,15 +1,13 @@
 //! Runs `ekctl` against a scripted server.
 
-use std::io::Write;
-use std::os::unix::process::CommandExt;
 use std::path::Path;
-use std::process::{Command, Output, Stdio};
+use std::process::{Command, Output};
 
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::mvccpb::KeyValue;
 
 use crate::support::fake_server::{Exchange, FakeServer};
-use crate::support::sandbox::{self, EKCTL, Outcome};
+use crate::support::sandbox::{self, Outcome};
 
 /// Runs `ekctl` under the program name `name`, and removes the JSON log lines from its stderr.
 pub(crate) async fn call(name: &str, fake: &FakeServer, args: &[&str], stdin: &str) -> Outcome {
@@ -40,19 +38,16 @@ pub(crate) async fn call_in(
 
 /// Builds an `ekctl` command with the program name `name` and no configuration file.
 pub(crate) fn command_as(name: &str) -> Command {
-    let mut command = sandbox::command(Path::new("."), EKCTL);
-    command.arg0(name).env_remove("HOME").env("XDG_CONFIG_HOME", "/nonexistent");
+    let mut command = sandbox::tool(Path::new("."), name);
+    command.env_remove("HOME").env("XDG_CONFIG_HOME", "/nonexistent");
     command
 }
 
 /// Runs `ekctl` in the current directory, with its configuration in `home`.
 pub(crate) fn run(name: &str, args: &[String], stdin: &str, home: Option<&Path>) -> Output {
     let mut command = command_as(name);
-    command.args(args).envs(home.map(|home| ("XDG_CONFIG_HOME", home))).stdin(Stdio::piped());
-    let mut child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
-    // A command that does not read its stdin closes it.
-    let _ = child.stdin.take().unwrap().write_all(stdin.as_bytes());
-    child.wait_with_output().unwrap()
+    command.args(args).envs(home.map(|home| ("XDG_CONFIG_HOME", home)));
+    assert_cmd::Command::from_std(command).write_stdin(stdin).output().unwrap()
 }
 
 pub(crate) fn outcome(stdout: &str, stderr: &str, code: i32) -> Outcome {

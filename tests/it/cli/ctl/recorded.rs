@@ -18,11 +18,10 @@
 
 use std::collections::VecDeque;
 use std::fmt::Write as _;
-use std::io::Write as _;
 use std::net::SocketAddr;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output, Stdio};
+use std::process::Output;
 use std::sync::{Arc, Mutex};
 
 use bytes::{BufMut, Bytes, BytesMut};
@@ -31,6 +30,7 @@ use http::Request;
 use crate::live::client::Cluster;
 use crate::support::etcd;
 use crate::support::fake_server::{Exchange, FakeServer};
+use crate::support::sandbox::{self, EKCTL};
 
 /// The commands of each file, one per line. The text after ` <<< ` is stdin.
 const FILES: [(&str, &str); 4] = [
@@ -225,15 +225,10 @@ async fn run(program: PathBuf, words: &str, address: SocketAddr) -> Output {
     let stdin = stdin.replace("\\n", "\n").replace("\\q", "\"");
     let words: Vec<String> = words.split_whitespace().map(str::to_owned).collect();
     let work = move || {
-        let mut command = Command::new(program);
-        command.arg0("etcdctl").args(words).env_clear();
-        command.env("PATH", std::env::var_os("PATH").unwrap_or_default());
+        let mut command = sandbox::command(Path::new("."), program);
+        command.arg0("etcdctl").args(words);
         command.env("ETCDCTL_ENDPOINTS", address.to_string());
-        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
-        let mut child = command.spawn().unwrap();
-        // A command that does not read its stdin closes it.
-        let _ = child.stdin.take().unwrap().write_all(stdin.as_bytes());
-        child.wait_with_output().unwrap()
+        assert_cmd::Command::from_std(command).write_stdin(stdin).output().unwrap()
     };
     tokio::task::spawn_blocking(work).await.unwrap()
 }
@@ -364,7 +359,7 @@ async fn requests_and_output_match_etcdctl() {
             let calls = Arc::new(Mutex::new(VecDeque::from(step.calls)));
             let left = calls.clone();
             let fake = FakeServer::start(move |exchange| play(exchange, calls.clone())).await;
-            let ekctl = PathBuf::from(env!("CARGO_BIN_EXE_ekctl"));
+            let ekctl = PathBuf::from(EKCTL);
             let output = run(ekctl, &step.words, fake.address).await;
             let got = masked_output(&output, fake.address);
             let left: Vec<_> = left.lock().unwrap().iter().map(|call| call.path.clone()).collect();

@@ -11,6 +11,7 @@ use rustix::process::Signal;
 use super::harness::{ekd, rejected, signalable_ekd, start_ekd, start_ignoring, text};
 use crate::cli::ctl::terminal::terminal;
 use crate::support::process::{send_signal, wait_until};
+use crate::support::sandbox::EKCTL;
 
 #[test]
 fn ephemeral_server_leaves_no_files() {
@@ -25,9 +26,8 @@ fn ephemeral_server_leaves_no_files() {
 #[test]
 fn run_exits_with_the_status_of_the_command() {
     let dir = tempfile::tempdir().unwrap();
-    let ekctl = env!("CARGO_BIN_EXE_ekctl");
     let script = format!(
-        "test \"$ETCD_ENDPOINTS\" = \"$ETCDCTL_ENDPOINTS\" && {ekctl} put a 1 && {ekctl} get a && exit 7"
+        "test \"$ETCD_ENDPOINTS\" = \"$ETCDCTL_ENDPOINTS\" && {EKCTL} put a 1 && {EKCTL} get a && exit 7"
     );
     let output = ekd(dir.path()).args(["run", "--", "sh", "-c", &script]).output().unwrap();
     assert_eq!(output.status.code(), Some(7), "{}", text(&output.stderr));
@@ -44,11 +44,11 @@ fn run_exits_with_the_status_of_the_command() {
     // `ekd run` ignores variables that were meant for another server.
     let mut command = ekd(dir.path());
     command.envs([("ETCD_DATA_DIR", "real"), ("ETCD_LISTEN_CLIENT_URLS", "http://127.0.0.1:1")]);
-    let output = command.args(["run", "--", ekctl, "put", "a", "1"]).output().unwrap();
+    let output = command.args(["run", "--", EKCTL, "put", "a", "1"]).output().unwrap();
     assert_eq!(output.stdout, b"OK\n", "{output:?}");
     assert!(!dir.path().join("real").exists());
     // It uses a directory that is given as a flag.
-    let args = ["run", "--data-dir=real", "--", ekctl, "put", "a", "1"];
+    let args = ["run", "--data-dir=real", "--", EKCTL, "put", "a", "1"];
     assert!(ekd(dir.path()).args(args).status().unwrap().success());
     assert!(dir.path().join("real").exists());
 }

@@ -6,7 +6,6 @@ use std::io::{Read as _, Write as _};
 use std::net::TcpListener;
 use std::os::unix::net::UnixStream;
 use std::path::Path;
-use std::process::Command;
 
 use rustix::process::Signal;
 
@@ -14,6 +13,7 @@ use super::harness::{ekd, rejected, start_ekd, text, within};
 use crate::cli::ctl::terminal::terminal;
 use crate::support::etcd;
 use crate::support::process::{free_ports, send_signal};
+use crate::support::sandbox::EKD;
 
 #[test]
 fn log_lines_follow_the_order_of_etcd() {
@@ -71,7 +71,7 @@ fn ready_file_belongs_to_the_running_server() {
     fs::write(&ready, "").unwrap();
     // A second server cannot take the ready file of a running one.
     let script = "cat ready && ! \"$0\" --ephemeral --port=0 --ready-file=ready && cat ready";
-    let args = ["run", "--ready-file=ready", "--", "sh", "-c", script, env!("CARGO_BIN_EXE_ekd")];
+    let args = ["run", "--ready-file=ready", "--", "sh", "-c", script, EKD];
     let output = ekd(dir.path()).args(args).output().unwrap();
     let (stdout, log) = (text(&output.stdout), text(&output.stderr));
     let (first, second) = stdout.split_once('\n').unwrap();
@@ -102,7 +102,7 @@ fn port_in_use_stops_the_start() {
 fn start_under_ulimit(dir: &Path, limit: &str) -> String {
     let mut shell = within(dir, Path::new("sh"));
     let script = format!("ulimit {limit}; exec \"$0\" --port=0");
-    let output = shell.args(["-c", &script, env!("CARGO_BIN_EXE_ekd")]).output().unwrap();
+    let output = shell.args(["-c", &script, EKD]).output().unwrap();
     assert_eq!(output.status.code(), Some(1), "{output:?}");
     text(&output.stderr)
 }
@@ -165,8 +165,8 @@ fn version_depends_on_the_program_name() {
     let own = format!("ekd {} ", env!("CARGO_PKG_VERSION"));
     assert!(text(&output.stdout).starts_with(&own));
     let link = dir.path().join("etcd");
-    std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_ekd"), &link).unwrap();
-    let output = Command::new(&link).arg("--version").output().unwrap();
+    std::os::unix::fs::symlink(EKD, &link).unwrap();
+    let output = within(dir.path(), &link).arg("--version").output().unwrap();
     assert!(text(&output.stdout).starts_with("etcd Version: 3.7.1\nGit SHA: "));
 }
 
@@ -175,7 +175,7 @@ fn version_depends_on_the_program_name() {
 fn etcd_name_logs_json_on_a_terminal() {
     let dir = tempfile::tempdir().unwrap();
     let link = dir.path().join("etcd");
-    std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_ekd"), &link).unwrap();
+    std::os::unix::fs::symlink(EKD, &link).unwrap();
     let lines_until_ready = |program: &Path| {
         let (reader, device) = terminal();
         let mut command = within(dir.path(), program);
@@ -199,7 +199,7 @@ fn etcd_name_logs_json_on_a_terminal() {
     let lines = lines_until_ready(&link);
     assert!(lines.iter().all(|line| line.starts_with("{\"level\":\"")), "{lines:?}");
     assert!(lines.last().unwrap().contains("\"msg\":\"ready to serve client requests\""));
-    let own = lines_until_ready(Path::new(env!("CARGO_BIN_EXE_ekd")));
+    let own = lines_until_ready(Path::new(EKD));
     assert!(own[0].starts_with("ekd: http://127.0.0.1:") && own.len() == 1, "{own:?}");
 }
 
@@ -276,7 +276,7 @@ fn temporary_server_takes_under_16_mib() {
     let dir = tempfile::tempdir().unwrap();
     let server = start_ekd(dir.path(), &["--ephemeral"]);
     server.stdout(&["put", "a", "b"]);
-    let usage = Command::new("du").arg("-sk").arg(dir.path().join("tmp")).output().unwrap();
+    let usage = within(dir.path(), "du".as_ref()).args(["-sk", "tmp"]).output().unwrap();
     let kib: u64 = text(&usage.stdout).split_whitespace().next().unwrap().parse().unwrap();
     assert!(kib < 16 << 10, "{kib} KiB");
 }

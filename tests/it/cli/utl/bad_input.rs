@@ -5,7 +5,7 @@ use std::fs;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::os::unix::process::CommandExt as _;
 
-use super::sandbox::{Sandbox, binary};
+use super::sandbox::Sandbox;
 use crate::support::fixtures::fixture;
 use crate::support::sandbox::{self, Outcome};
 
@@ -267,7 +267,7 @@ fn as_nobody(work: &Sandbox, line: &str) -> Option<Outcome> {
     let (tool, args) = line.split_once(' ').unwrap();
     let copy = work.path(tool);
     if !copy.exists() {
-        fs::copy(binary(tool), &copy).unwrap();
+        fs::copy(sandbox::binary(tool), &copy).unwrap();
     }
     let mut command = sandbox::command(&work.path(""), copy);
     command.args(args.split_whitespace());

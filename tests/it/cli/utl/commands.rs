@@ -1,19 +1,16 @@
 //! Compares `ekutl` with the output of etcdutl 3.7.1 on files that etcd wrote.
 
 use std::fs;
-use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use crate::support::files::copy_dir;
 use crate::support::fixtures;
-use crate::support::sandbox::EKUTL;
+use crate::support::sandbox::{self, Outcome};
 
 /// Runs the program under the name `name`. Returns stdout, stderr and the exit code.
 fn run_as(name: &str, args: &[&str]) -> (String, String, i32) {
-    let done = Command::new(EKUTL).arg0(name).args(args).output().unwrap();
-    let text = |bytes: Vec<u8>| String::from_utf8(bytes).unwrap();
-    (text(done.stdout), text(done.stderr), done.status.code().unwrap())
+    let Outcome { stdout, stderr, code } = sandbox::run(Path::new("."), name, args);
+    (stdout, stderr, code)
 }
 
 /// Returns stdout of a command that must succeed silently, with the same output in both modes.
@@ -491,10 +488,7 @@ fn full_disk_on_stdout_is_reported() {
     let sound = fixture("bolt/compacted-3.6.14.snapshot.db");
     for (args, code) in [(&["verify", &sound][..], 2), (&["snapshot", "status", &sound], 1)] {
         let full = std::fs::File::options().write(true).open("/dev/full").unwrap();
-        let done = Command::new(EKUTL).args(args).stdout(full).output();
-        let done = done.unwrap();
-        assert_eq!(done.status.code(), Some(code), "{args:?}");
-        let stderr = String::from_utf8(done.stderr).unwrap();
-        assert!(stderr.contains("stdout: No space left on device"), "{args:?}: {stderr}");
+        let output = sandbox::tool(Path::new("."), "ekutl").args(args).stdout(full).output();
+        Outcome::from_utf8(output.unwrap()).exits(code).warns("stdout: No space left on device");
     }
 }

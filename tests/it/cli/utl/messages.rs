@@ -3,9 +3,7 @@
 use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::os::unix::ffi::OsStrExt as _;
-use std::os::unix::process::CommandExt as _;
 use std::path::Path;
-use std::process::Command;
 
 use etcdkit::bolt::Bulk;
 use etcdkit::disk::{OnDisk, Open, Storage as _};
@@ -13,20 +11,19 @@ use rustix::fs::{FlockOperation, flock};
 
 use crate::support::files::copy_dir;
 use crate::support::fixtures::fixture;
-use crate::support::sandbox::EKUTL;
+use crate::support::sandbox::{self, Outcome};
 
 /// Runs a command line in `dir`, and returns stdout, stderr and the exit code.
 ///
 /// The first word is the program name. `''` is an empty argument, and `~` is a byte that is not
 /// UTF-8.
 fn run_line(temp: &Path, line: &str) -> (String, Vec<u8>, i32) {
-    let mut words = line.split(' ').map(|word| match word {
+    let (name, line) = line.split_once(' ').unwrap();
+    let words = line.split(' ').map(|word| match word {
         "''" => Vec::new(),
         word => word.bytes().map(|byte| if byte == b'~' { 0xff } else { byte }).collect(),
     });
-    let name = words.next().unwrap();
-    let mut command = Command::new(EKUTL);
-    command.arg0(OsStr::from_bytes(&name)).current_dir(temp);
+    let mut command = sandbox::tool(temp, name);
     command.args(words.map(|word| OsStr::from_bytes(&word).to_owned()));
     let done = command.output().unwrap();
     (String::from_utf8(done.stdout).unwrap(), done.stderr, done.status.code().unwrap())
@@ -244,12 +241,10 @@ fn copy_of_a_locked_database_goes_to_tmpdir() {
     let temp = workspace();
     let held = File::open(temp.path().join("d/member/snap/db")).unwrap();
     flock(&held, FlockOperation::LockExclusive).unwrap();
-    let mut command = Command::new(EKUTL);
-    command.args(["get", "k", "--prefix", "d"]).current_dir(temp.path()).env("TMPDIR", "none");
-    let done = command.output().unwrap();
-    let stderr = String::from_utf8(done.stderr).unwrap();
-    let message = "in use by a writer, and copying it to none failed";
-    assert!(stderr.contains(message), "{stderr}");
+    let mut command = sandbox::tool(temp.path(), "ekutl");
+    command.args(["get", "k", "--prefix", "d"]).env("TMPDIR", "none");
+    Outcome::from_utf8(command.output().unwrap())
+        .warns("in use by a writer, and copying it to none failed");
     fs::create_dir(temp.path().join("none")).unwrap();
     assert_eq!(command.output().unwrap().status.code(), Some(0));
 }
@@ -310,22 +305,18 @@ fn offline_tools_work_without_threads() {
     fs::create_dir_all(temp.path().join("l/member")).unwrap();
     long_log(&temp.path().join("l/member/wal"));
     for (tool, line) in [
-        (EKUTL, "hashkv d"),
-        (EKUTL, "verify d"),
-        (EKUTL, "snapshot status d"),
-        (EKUTL, "verify large.db"),
-        (env!("CARGO_BIN_EXE_ek-dump-db"), "check large.db"),
-        (env!("CARGO_BIN_EXE_ek-dump-db"), "iterate-bucket large.db key"),
-        (env!("CARGO_BIN_EXE_ek-dump-db"), "hash large.db"),
-        (env!("CARGO_BIN_EXE_ek-dump-logs"), "--all l"),
+        ("ekutl", "hashkv d"),
+        ("ekutl", "verify d"),
+        ("ekutl", "snapshot status d"),
+        ("ekutl", "verify large.db"),
+        ("ek-dump-db", "check large.db"),
+        ("ek-dump-db", "iterate-bucket large.db key"),
+        ("ek-dump-db", "hash large.db"),
+        ("ek-dump-logs", "--all l"),
     ] {
         let run = |stack: Option<&str>| {
-            let mut command = Command::new(tool);
-            command.args(line.split(' ')).current_dir(temp.path());
-            let command = match stack {
-                Some(bytes) => command.env("RUST_MIN_STACK", bytes),
-                None => &mut command,
-            };
+            let mut command = sandbox::tool(temp.path(), tool);
+            command.args(line.split(' ')).envs(stack.map(|bytes| ("RUST_MIN_STACK", bytes)));
             let done = command.output().unwrap();
             (done.status.code(), done.stdout, String::from_utf8(done.stderr).unwrap())
         };
@@ -334,7 +325,7 @@ fn offline_tools_work_without_threads() {
         assert!(with.1 == without.1 && !with.1.is_empty(), "{line}");
     }
     // `ekctl` needs a thread, and reports that without a panic.
-    let mut command = Command::new(env!("CARGO_BIN_EXE_ekctl"));
+    let mut command = sandbox::tool(temp.path(), "ekctl");
     command.args(["--endpoints", "localhost:9", "get", "k"]);
     let done = command.env("RUST_MIN_STACK", "1152921504606846976").output().unwrap();
     let stderr = String::from_utf8(done.stderr).unwrap();
@@ -352,8 +343,7 @@ fn protobuf_output_is_a_canonical_range_response() {
         (&["get", "", "--from-key", "--limit", "2", "-w", "protobuf", "d"], true),
         (&["get", "no such key", "-w", "protobuf", "d"], false),
     ] {
-        let mut command = Command::new(EKUTL);
-        let done = command.args(args).current_dir(temp.path()).output().unwrap();
+        let done = sandbox::tool(temp.path(), "ekutl").args(args).output().unwrap();
         let response = RangeResponse::decode(&done.stdout[..]).unwrap();
         assert_eq!(response.encode_to_vec(), done.stdout, "{args:?}");
         assert_eq!((response.count > 0, !response.kvs.is_empty()), (pairs, pairs), "{args:?}");

@@ -17,12 +17,11 @@ use prost::Message;
 use super::sandbox::{FIRST_SEGMENT, Sandbox};
 use crate::support::etcd;
 use crate::support::process::Server;
-use crate::support::sandbox::Outcome;
+use crate::support::sandbox::{EKCTL, EKD, Outcome};
 use crate::support::shell::bash;
 
 type Keys = BTreeMap<String, String>;
 
-const EKD: &str = env!("CARGO_BIN_EXE_ekd");
 const DATABASE: &str = "input/member/snap/db";
 const FLAGS: &[&str] =
     &["--backend-batch-interval=1h", "--heartbeat-interval=20", "--election-timeout=200"];
@@ -161,8 +160,7 @@ fn read_with_each(sandbox: &Sandbox, ekd_flags: &str) -> [Reading; 5] {
         Reading { name, code, messages: stdout + &stderr, keys }
     };
     let get = "get '' --prefix -w ndjson";
-    let client =
-        format!("{} --command-timeout 60s --dial-timeout 60s {get}", env!("CARGO_BIN_EXE_ekctl"));
+    let client = format!("{EKCTL} --command-timeout 60s --dial-timeout 60s {get}");
     [
         printed("get", sandbox.run(&format!("ekutl {get} --replay input"))),
         printed("export", sandbox.run("ekutl export --replay input")),

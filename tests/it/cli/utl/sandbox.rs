@@ -1,28 +1,15 @@
 //! A working directory and a `TMPDIR` for running the offline tools.
 
 use std::fs::{self, File};
-use std::os::unix::process::CommandExt;
 use std::path::PathBuf;
 use std::process::Command;
 
 use crate::support::files::{copy_dir, edit_file};
 use crate::support::fixtures::fixture;
-use crate::support::sandbox::{self, EKCTL, EKD, EKUTL, Outcome};
+use crate::support::sandbox::{self, Outcome};
 
 pub(super) const SNAPSHOT: &str = "bolt/compacted-3.6.14.snapshot.db";
 pub(super) const FIRST_SEGMENT: &str = "member/wal/0000000000000000-0000000000000000.wal";
-
-/// Returns the binary that implements a program name.
-pub(super) fn binary(tool: &str) -> &'static str {
-    match tool {
-        "ekutl" | "etcdutl" => EKUTL,
-        "ek-dump-db" | "etcd-dump-db" | "bbolt" => env!("CARGO_BIN_EXE_ek-dump-db"),
-        "ek-dump-logs" | "etcd-dump-logs" => env!("CARGO_BIN_EXE_ek-dump-logs"),
-        "ekctl" | "etcdctl" => EKCTL,
-        "ekd" | "etcd" => EKD,
-        other => panic!("{other}"),
-    }
-}
 
 pub(super) struct Sandbox(tempfile::TempDir);
 
@@ -67,8 +54,8 @@ impl Sandbox {
     pub(super) fn command(&self, line: &str) -> Command {
         let mut words = line.split(' ');
         let name = words.next().unwrap();
-        let mut command = sandbox::command(self.0.path(), binary(name));
-        command.arg0(name).env("TMPDIR", self.path("tmp"));
+        let mut command = sandbox::tool(self.0.path(), name);
+        command.env("TMPDIR", self.path("tmp"));
         for word in words {
             match word.strip_prefix('<') {
                 Some(file) => command.stdin(File::open(self.path(file)).unwrap()),

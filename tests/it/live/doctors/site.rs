@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
-use std::process::Command;
 use std::time::Duration;
 
 use etcdkit::client::{Client, Config, Identity};
@@ -13,6 +12,7 @@ use tokio::runtime::Runtime;
 use crate::server::recover::set;
 use crate::support::etcd::servers;
 use crate::support::process::{Server, eventually, free_ports};
+use crate::support::sandbox;
 use crate::support::shell::bash;
 
 /// Runs `test` on a new, unstarted site for each installed etcd version. The tests mostly wait for
@@ -110,13 +110,12 @@ impl Site {
     pub(super) fn start_with(&mut self, at: usize, settings: &str) {
         assert!(self.members[at].is_none(), "m{at} is running");
         let settings = settings.lines().filter_map(|line| line.split_once('='));
-        let mut command = Command::new(&self.binary);
+        let mut command = sandbox::command(self.directory.path(), &self.binary);
         command
             .envs(settings.map(|(name, value)| (name, value.trim_matches('"'))))
             .args(["--data-dir", &format!("m{at}"), "--listen-peer-urls", &self.peer_url(at)])
             .args(["--listen-client-urls", &self.url(at), "--advertise-client-urls", &self.url(at)])
-            .args(&self.flags[at])
-            .current_dir(self.directory.path());
+            .args(&self.flags[at]);
         let log = self.path(&format!("m{at}.log"));
         self.members[at] = Some(Server::spawn(&mut command, self.url(at), log));
     }

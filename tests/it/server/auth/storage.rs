@@ -1,7 +1,6 @@
 //! Data directories with auth enabled: restarts, replay, and moves between etcd and `ekd`.
 
 use std::path::Path;
-use std::process::Command;
 
 use rustix::process::Signal;
 use serde_json::{Value, json};
@@ -12,7 +11,7 @@ use crate::server::recover::{db_of, serve_puts, set, small_options};
 use crate::support::etcd;
 use crate::support::fixtures::read_fixture;
 use crate::support::process::wait_until;
-use crate::support::sandbox::EKUTL;
+use crate::support::sandbox::{self, Outcome};
 
 const VERSIONS: [&str; 4] = ["3.4", "3.5.1", "3.6.14", "3.7.1"];
 
@@ -100,20 +99,17 @@ fn directory_moves_between_etcd_and_ekd() {
 fn fixtures_are_served_and_replayed_after_a_crash() {
     for version in VERSIONS {
         let data = hand_over(version, &[Path::new(EKD); 2], Signal::KILL);
-        let stdout = |command: &mut Command| {
-            let output = command.env_clear().output().unwrap();
-            assert!(output.status.success(), "{version}: {output:?}");
-            String::from_utf8(output.stdout).unwrap()
+        let stdout = |name, args: &[&str]| {
+            let Outcome { stdout, stderr, code } = sandbox::run(data.path(), name, args);
+            assert_eq!(code, 0, "{version}: {stderr}");
+            stdout
         };
         // Only the WAL holds the put of `user0`, the denied revoke of `leased`, and `user1`.
         for key in ["user0", "leased"] {
-            let mut get = Command::new(EKUTL);
-            assert_eq!(stdout(get.args(["get", "--replay", key]).arg(data.path())).trim(), key);
+            assert_eq!(stdout("ekutl", &["get", "--replay", key, "."]).trim(), key);
         }
-        let mut ekd = Command::new(EKD);
-        ekd.args(["run", "--from"]).arg(data.path()).args(["--", env!("CARGO_BIN_EXE_ekctl")]);
-        ekd.args(["--dial-timeout=60s", "--user=user1:changed", "user", "get", "user1"]);
-        assert_eq!(stdout(&mut ekd), "User: user1\nRoles: user1\n");
+        let line = "run --from . -- ekctl --dial-timeout=60s --user=user1:changed user get user1";
+        assert_eq!(stdout("ekd", &Vec::from_iter(line.split(' '))), "User: user1\nRoles: user1\n");
     }
 }
 
@@ -145,8 +141,8 @@ fn damaged_user_record_blocks_the_start_only_with_auth_enabled() {
     set(&db_of(&options), "authUsers", b"root", Some(b"\xff"));
     serve_puts(&options, 1);
     set(&db_of(&options), "auth", b"authEnabled", Some(&[1]));
-    let mut ekd = Command::new(EKD);
-    ekd.env_clear().arg("--data-dir").arg(&options.data_dir).arg("--port=0");
+    let mut ekd = sandbox::tool(directory.path(), "ekd");
+    ekd.arg("--data-dir").arg(&options.data_dir).arg("--port=0");
     let error = String::from_utf8(ekd.output().unwrap().stderr).unwrap();
     assert!(error.contains("records are damaged") && error.contains("`ekutl doctor "), "{error}");
 }

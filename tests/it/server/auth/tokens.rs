@@ -1,7 +1,6 @@
 //! Simple tokens, JWTs and client certificates.
 
 use std::path::Path;
-use std::process::Command;
 use std::time::Duration;
 
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
@@ -14,6 +13,7 @@ use crate::cli::ekd::rejected;
 use crate::support::etcd;
 use crate::support::fixtures::{fixture, read_fixture};
 use crate::support::process::{free_ports, wait_until};
+use crate::support::sandbox;
 
 fn read(server: &AuthHarness, token: &str) -> Result<(), String> {
     server.call(token, "Range", json!({"key": "app/k"})).map(drop)
@@ -149,9 +149,7 @@ fn certificate_names_the_user_only_with_client_cert_auth() {
         ]);
         server.add_user(&server.token("root"), "leaf", &[("WRITE", "own", "")]);
         let put = |args: &[&str]| {
-            let output = Command::new(env!("CARGO_BIN_EXE_ekctl"))
-                .env_clear()
-                .current_dir(fixture("tls"))
+            let output = sandbox::tool(&fixture("tls"), "ekctl")
                 .args(["--endpoints", &url, "--dial-timeout=60s", "--command-timeout=60s"])
                 .args(["--cacert=roots.crt", "--cert=leaf.crt", "--key=leaf.key", "put"])
                 .args(args)

@@ -1,11 +1,12 @@
 //! Tests of `ekctl bench`.
 
-use std::process::Command;
+use std::path::Path;
 
 use etcdkit::pb::etcdserverpb::*;
 
 use crate::cli::ctl::harness::{call, header};
 use crate::support::fake_server::FakeServer;
+use crate::support::sandbox::{self, EKCTL};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn put_counts_requests_and_connections() {
@@ -31,10 +32,7 @@ async fn soft_open_file_limit_is_raised() {
         FakeServer::start(|exchange| async move { exchange.answer(&PutResponse::default()).await })
             .await;
     let script = "ulimit -Sn 24; exec \"$0\" --endpoints \"$1\" bench put --conns 40 --clients 40 --total 80";
-    let output = Command::new("/bin/sh")
-        .args(["-c", script, env!("CARGO_BIN_EXE_ekctl"), &fake.endpoint()])
-        .env_clear()
-        .output()
-        .unwrap();
+    let mut shell = sandbox::command(Path::new("."), "sh");
+    let output = shell.args(["-c", script, EKCTL, &fake.endpoint()]).output().unwrap();
     assert_eq!(fake.count("/Put"), 80, "{output:?}");
 }
