@@ -142,18 +142,15 @@ async fn auto_sync_follows_the_member_list() {
     let endpoint_of_other = other.endpoint();
     let asked = Arc::new(AtomicUsize::new(0));
     let count = asked.clone();
-    let first = FakeServer::start(move |exchange: Exchange| {
-        let (endpoint_of_other, n) =
-            (endpoint_of_other.clone(), exchange.path.ends_with("MemberList"));
-        let n = if n { count.fetch_add(1, Ordering::SeqCst) + 1 } else { 0 };
-        async move {
-            match n {
-                0 => reply_ok(exchange).await,
-                // Neither a failed lookup nor an empty list changes the endpoints.
-                1 => exchange.reject(13, "not now").await,
-                2 => exchange.answer(&MemberListResponse::default()).await,
-                _ => exchange.answer(&members([&endpoint_of_other, &endpoint_of_other])).await,
-            }
+    let first = FakeServer::start(move |exchange: Exchange| async move {
+        let is_list = exchange.path.ends_with("MemberList");
+        let n = if is_list { count.fetch_add(1, Ordering::SeqCst) + 1 } else { 0 };
+        match n {
+            0 => reply_ok(exchange).await,
+            // Neither a failed lookup nor an empty list changes the endpoints.
+            1 => exchange.reject(13, "not now").await,
+            2 => exchange.answer(&MemberListResponse::default()).await,
+            _ => exchange.answer(&members([&endpoint_of_other, &endpoint_of_other])).await,
         }
     })
     .await;

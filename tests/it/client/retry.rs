@@ -330,26 +330,21 @@ async fn concurrent_calls_with_an_expired_token_log_in_once() {
     let logins = Arc::new(AtomicUsize::new(0));
     let valid = Arc::new(AtomicUsize::new(1));
     let (count, now) = (logins.clone(), valid.clone());
-    let fake = FakeServer::start(move |mut exchange: Exchange| {
-        let (logins, valid) = (count.clone(), now.clone());
-        async move {
-            if exchange.path.ends_with("Authenticate") {
-                let request: AuthenticateRequest = exchange.message().await.unwrap();
-                assert_eq!((&*request.name, &*request.password), ("root", "secret"));
-                let n = logins.fetch_add(1, Ordering::SeqCst) + 1;
-                let token = format!("token.{n}");
-                return exchange
-                    .answer(&AuthenticateResponse { token, ..Default::default() })
-                    .await;
+    let fake = FakeServer::start(move |mut exchange: Exchange| async move {
+        if exchange.path.ends_with("Authenticate") {
+            let request: AuthenticateRequest = exchange.message().await.unwrap();
+            assert_eq!((&*request.name, &*request.password), ("root", "secret"));
+            let n = count.fetch_add(1, Ordering::SeqCst) + 1;
+            let token = format!("token.{n}");
+            return exchange.answer(&AuthenticateResponse { token, ..Default::default() }).await;
+        }
+        let want = format!("token.{}", now.load(Ordering::SeqCst));
+        match exchange.header("token") {
+            Some(token) if token == want => {
+                exchange.answer(&RangeResponse::default()).await;
             }
-            let want = format!("token.{}", valid.load(Ordering::SeqCst));
-            match exchange.header("token") {
-                Some(token) if token == want => {
-                    exchange.answer(&RangeResponse::default()).await;
-                }
-                Some(_) => exchange.reject(16, "etcdserver: invalid auth token").await,
-                None => exchange.reject(3, "etcdserver: user name is empty").await,
-            }
+            Some(_) => exchange.reject(16, "etcdserver: invalid auth token").await,
+            None => exchange.reject(3, "etcdserver: user name is empty").await,
         }
     })
     .await;
@@ -545,27 +540,24 @@ async fn invalid_grpc_responses_are_reported() {
 async fn retried_grant_creates_one_lease() {
     let ids = Arc::new(std::sync::Mutex::new(Vec::new()));
     let granted = ids.clone();
-    let fake = FakeServer::start(move |mut exchange: Exchange| {
-        let ids = granted.clone();
-        async move {
-            if exchange.path.ends_with("LeaseTimeToLive") {
-                let request: LeaseTimeToLiveRequest = exchange.message().await.unwrap();
-                let (id, granted_ttl) = (request.id, 60);
-                let reply = LeaseTimeToLiveResponse { id, granted_ttl, ..Default::default() };
-                return exchange.answer(&reply).await;
-            }
-            let request: LeaseGrantRequest = exchange.message().await.unwrap();
-            let first = {
-                let mut ids = ids.lock().unwrap();
-                ids.push(request.id);
-                ids.len() == 1
-            };
-            if first {
-                exchange.kill_connection();
-                std::future::pending::<()>().await;
-            }
-            exchange.reject(9, "etcdserver: lease already exists").await;
+    let fake = FakeServer::start(move |mut exchange: Exchange| async move {
+        if exchange.path.ends_with("LeaseTimeToLive") {
+            let request: LeaseTimeToLiveRequest = exchange.message().await.unwrap();
+            let (id, granted_ttl) = (request.id, 60);
+            let reply = LeaseTimeToLiveResponse { id, granted_ttl, ..Default::default() };
+            return exchange.answer(&reply).await;
         }
+        let request: LeaseGrantRequest = exchange.message().await.unwrap();
+        let first = {
+            let mut granted = granted.lock().unwrap();
+            granted.push(request.id);
+            granted.len() == 1
+        };
+        if first {
+            exchange.kill_connection();
+            std::future::pending::<()>().await;
+        }
+        exchange.reject(9, "etcdserver: lease already exists").await;
     })
     .await;
     let client = client_of(&[fake.endpoint()], |_| {});
@@ -614,22 +606,19 @@ async fn retried_revoke_fails_if_no_attempt_applied() {
 async fn failed_login_keeps_the_outcome_of_an_earlier_attempt_unknown() {
     let calls = Arc::new(AtomicUsize::new(0));
     let count = calls.clone();
-    let fake = FakeServer::start(move |exchange: Exchange| {
-        let count = count.clone();
-        async move {
-            if exchange.path.ends_with("Authenticate") {
-                if count.load(Ordering::SeqCst) == 0 {
-                    let token = "token.1".to_owned();
-                    let reply = AuthenticateResponse { token, ..Default::default() };
-                    return exchange.answer(&reply).await;
-                }
-                let text = "etcdserver: authentication failed, invalid user ID or password";
-                return exchange.reject(3, text).await;
+    let fake = FakeServer::start(move |exchange: Exchange| async move {
+        if exchange.path.ends_with("Authenticate") {
+            if count.load(Ordering::SeqCst) == 0 {
+                let token = "token.1".to_owned();
+                let reply = AuthenticateResponse { token, ..Default::default() };
+                return exchange.answer(&reply).await;
             }
-            match count.fetch_add(1, Ordering::SeqCst) {
-                0 => exchange.reject(14, "etcdserver: request timed out").await,
-                _ => exchange.reject(16, "etcdserver: invalid auth token").await,
-            }
+            let text = "etcdserver: authentication failed, invalid user ID or password";
+            return exchange.reject(3, text).await;
+        }
+        match count.fetch_add(1, Ordering::SeqCst) {
+            0 => exchange.reject(14, "etcdserver: request timed out").await,
+            _ => exchange.reject(16, "etcdserver: invalid auth token").await,
         }
     })
     .await;
@@ -666,35 +655,29 @@ async fn unanswered_idempotent_write_has_an_unknown_outcome() {
 /// transaction, and gets the number of earlier ones.
 async fn lease_server<F, T>(play: F) -> FakeServer
 where
-    F: Fn(usize, Exchange) -> T + Send + Sync + 'static,
+    F: FnOnce(usize, Exchange) -> T + Clone + Send + Sync + 'static,
     T: Future<Output = ()> + Send + 'static,
 {
-    let calls = AtomicUsize::new(0);
-    let play = Arc::new(play);
-    FakeServer::start(move |mut exchange: Exchange| {
-        let txn = exchange.path.ends_with("/Txn");
-        let n = if txn { calls.fetch_add(1, Ordering::SeqCst) } else { 0 };
-        let play = play.clone();
-        async move {
-            if txn {
-                return play(n, exchange).await;
+    let calls = Arc::new(AtomicUsize::new(0));
+    FakeServer::start(move |mut exchange: Exchange| async move {
+        if exchange.path.ends_with("/Txn") {
+            return play(calls.fetch_add(1, Ordering::SeqCst), exchange).await;
+        }
+        let header = Some(ResponseHeader { revision: 9, ..Default::default() });
+        match exchange.path.rsplit('/').next().unwrap() {
+            "LeaseGrant" => {
+                let request: LeaseGrantRequest = exchange.message().await.unwrap();
+                let (id, ttl) = (request.id, request.ttl);
+                let error = String::new();
+                exchange.answer(&LeaseGrantResponse { header, id, ttl, error }).await;
             }
-            let header = Some(ResponseHeader { revision: 9, ..Default::default() });
-            match exchange.path.rsplit('/').next().unwrap() {
-                "LeaseGrant" => {
-                    let request: LeaseGrantRequest = exchange.message().await.unwrap();
-                    let (id, ttl) = (request.id, request.ttl);
-                    let error = String::new();
-                    exchange.answer(&LeaseGrantResponse { header, id, ttl, error }).await;
-                }
-                "DeleteRange" => {
-                    exchange.answer(&DeleteRangeResponse { header, ..Default::default() }).await;
-                }
-                "Range" => {
-                    exchange.answer(&RangeResponse { header, ..Default::default() }).await;
-                }
-                _ => std::future::pending().await,
+            "DeleteRange" => {
+                exchange.answer(&DeleteRangeResponse { header, ..Default::default() }).await;
             }
+            "Range" => {
+                exchange.answer(&RangeResponse { header, ..Default::default() }).await;
+            }
+            _ => std::future::pending().await,
         }
     })
     .await

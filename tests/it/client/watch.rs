@@ -11,7 +11,7 @@ use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::mvccpb::{Event, KeyValue};
 
 use crate::client::retry::{client_of, skip_time};
-use crate::support::fake_server::{Exchange, FakeServer};
+use crate::support::fake_server::{Exchange, FakeServer, rejected_watch};
 
 fn header(revision: i64) -> Option<ResponseHeader> {
     Some(ResponseHeader { revision, ..Default::default() })
@@ -66,22 +66,15 @@ async fn revisions(watcher: &mut Watcher, count: usize) -> Vec<i64> {
 /// empty response at revision 7.
 async fn scripted<F, T>(play: F) -> FakeServer
 where
-    F: Fn(usize, Exchange) -> T + Send + Sync + 'static,
+    F: FnOnce(usize, Exchange) -> T + Clone + Send + Sync + 'static,
     T: Future<Output = ()> + Send + 'static,
 {
-    let streams = AtomicUsize::new(0);
-    let play = Arc::new(play);
-    FakeServer::start(move |exchange: Exchange| {
-        let play = play.clone();
-        let watch = exchange.path.ends_with("/Watch");
-        let number = if watch { streams.fetch_add(1, Ordering::SeqCst) } else { 0 };
-        async move {
-            if watch {
-                return play(number, exchange).await;
-            }
-            let reply = RangeResponse { header: header(7), ..Default::default() };
-            exchange.answer(&reply).await;
+    let streams = Arc::new(AtomicUsize::new(0));
+    FakeServer::start(move |exchange: Exchange| async move {
+        if exchange.path.ends_with("/Watch") {
+            return play(streams.fetch_add(1, Ordering::SeqCst), exchange).await;
         }
+        exchange.answer(&RangeResponse { header: header(7), ..Default::default() }).await;
     })
     .await
 }
@@ -182,38 +175,27 @@ async fn watch_renews_an_expired_token() {
 async fn assert_token_is_renewed(reason: &'static str) {
     let logins = Arc::new(AtomicUsize::new(0));
     let count = logins.clone();
-    let fake = FakeServer::start(move |mut exchange: Exchange| {
-        let logins = count.clone();
-        async move {
-            if exchange.path.ends_with("Authenticate") {
-                let token = format!("t{}", logins.fetch_add(1, Ordering::SeqCst) + 1);
-                return exchange
-                    .answer(&AuthenticateResponse { token, ..Default::default() })
-                    .await;
-            }
-            let token = exchange.header("token").unwrap().to_owned();
-            let request = create(&mut exchange).await;
-            match &*token {
-                // The first token is only valid for the first stream.
-                "t1" if request.start_revision == 1 => {
-                    exchange.send(&created(1, 1));
-                    exchange.send(&events(1, &[1]));
-                    exchange.kill_connection();
-                }
-                "t1" => exchange.send(&WatchResponse {
-                    watch_id: -1,
-                    created: true,
-                    canceled: true,
-                    cancel_reason: reason.into(),
-                    ..Default::default()
-                }),
-                _ => {
-                    exchange.send(&created(1, 1));
-                    exchange.send(&events(1, &[2]));
-                }
-            }
-            std::future::pending::<()>().await;
+    let fake = FakeServer::start(move |mut exchange: Exchange| async move {
+        if exchange.path.ends_with("Authenticate") {
+            let token = format!("t{}", count.fetch_add(1, Ordering::SeqCst) + 1);
+            return exchange.answer(&AuthenticateResponse { token, ..Default::default() }).await;
         }
+        let token = exchange.header("token").unwrap().to_owned();
+        let request = create(&mut exchange).await;
+        match &*token {
+            // The first token is only valid for the first stream.
+            "t1" if request.start_revision == 1 => {
+                exchange.send(&created(1, 1));
+                exchange.send(&events(1, &[1]));
+                exchange.kill_connection();
+            }
+            "t1" => exchange.send(&rejected_watch(reason)),
+            _ => {
+                exchange.send(&created(1, 1));
+                exchange.send(&events(1, &[2]));
+            }
+        }
+        std::future::pending::<()>().await;
     })
     .await;
     let identity = Identity::Password { user: "u".into(), password: "p".into() };
@@ -238,13 +220,7 @@ async fn assert_only_the_rejected_watch_ends(identity: Identity) {
             let request = create(&mut exchange).await;
             id += 1;
             if request.key == "forbidden" {
-                exchange.send(&WatchResponse {
-                    watch_id: -1,
-                    created: true,
-                    canceled: true,
-                    cancel_reason: "etcdserver: permission denied".into(),
-                    ..Default::default()
-                });
+                exchange.send(&rejected_watch("etcdserver: permission denied"));
             } else {
                 exchange.send(&created(id, 9));
                 exchange.send(&events(id, &[request.start_revision]));
@@ -316,21 +292,18 @@ async fn thousand_watches_each_resume_from_their_own_revision() {
 async fn watch_abandoned_during_creation_is_canceled_on_the_server() {
     let cancelled = Arc::new(tokio::sync::Notify::new());
     let notifier = cancelled.clone();
-    let fake = scripted(move |_, mut exchange| {
-        let notifier = notifier.clone();
-        async move {
-            // The first watch keeps the stream open.
-            create(&mut exchange).await;
-            exchange.send(&created(1, 9));
-            create(&mut exchange).await;
-            tokio::time::sleep(Duration::from_millis(100)).await;
-            exchange.send(&created(2, 9));
-            loop {
-                let request: WatchRequest = exchange.message().await.unwrap();
-                if let Some(RequestUnion::CancelRequest(cancel)) = request.request_union {
-                    assert_eq!(cancel.watch_id, 2);
-                    notifier.notify_one();
-                }
+    let fake = scripted(move |_, mut exchange| async move {
+        // The first watch keeps the stream open.
+        create(&mut exchange).await;
+        exchange.send(&created(1, 9));
+        create(&mut exchange).await;
+        tokio::time::sleep(Duration::from_millis(100)).await;
+        exchange.send(&created(2, 9));
+        loop {
+            let request: WatchRequest = exchange.message().await.unwrap();
+            if let Some(RequestUnion::CancelRequest(cancel)) = request.request_union {
+                assert_eq!(cancel.watch_id, 2);
+                notifier.notify_one();
             }
         }
     })
@@ -372,19 +345,16 @@ async fn read_slowly(shares_stream: bool) {
     const LAST: i64 = 80;
     let starts = Arc::new(Mutex::new(Vec::new()));
     let seen = starts.clone();
-    let fake = scripted(move |_, mut exchange| {
-        let starts = seen.clone();
-        async move {
-            let mut id = 0;
-            while let Some(request) = next_create(&mut exchange).await {
-                starts.lock().unwrap().push(request.start_revision);
-                id += 1;
-                exchange.send(&created(id, LAST));
-                for revision in request.start_revision..=LAST {
-                    let mut reply = events(id, &[revision]);
-                    reply.events[0].kv.as_mut().unwrap().value = vec![0; 1 << 20].into();
-                    exchange.send(&reply);
-                }
+    let fake = scripted(move |_, mut exchange| async move {
+        let mut id = 0;
+        while let Some(request) = next_create(&mut exchange).await {
+            seen.lock().unwrap().push(request.start_revision);
+            id += 1;
+            exchange.send(&created(id, LAST));
+            for revision in request.start_revision..=LAST {
+                let mut reply = events(id, &[revision]);
+                reply.events[0].kv.as_mut().unwrap().value = vec![0; 1 << 20].into();
+                exchange.send(&reply);
             }
         }
     })
@@ -715,24 +685,20 @@ async fn session_waits_one_ttl_for_its_first_keep_alive_response() {
 
 #[tokio::test]
 async fn keep_alive_survives_temporary_login_failures() {
-    let logins = AtomicUsize::new(0);
-    let fake = FakeServer::start(move |mut exchange: Exchange| {
-        let login = exchange.path.ends_with("Authenticate");
-        let n = if login { logins.fetch_add(1, Ordering::SeqCst) } else { 0 };
-        async move {
-            if login {
-                let token = "t".to_owned();
-                return match n {
-                    0..3 => exchange.reject(14, "etcdserver: request timed out").await,
-                    _ => {
-                        let reply = AuthenticateResponse { token, ..Default::default() };
-                        exchange.answer(&reply).await;
-                    }
-                };
-            }
-            while let Some(request) = exchange.message::<LeaseKeepAliveRequest>().await {
-                exchange.send(&LeaseKeepAliveResponse { id: request.id, ttl: 60, header: None });
-            }
+    let logins = Arc::new(AtomicUsize::new(0));
+    let fake = FakeServer::start(move |mut exchange: Exchange| async move {
+        if exchange.path.ends_with("Authenticate") {
+            let token = "t".to_owned();
+            return match logins.fetch_add(1, Ordering::SeqCst) {
+                0..3 => exchange.reject(14, "etcdserver: request timed out").await,
+                _ => {
+                    let reply = AuthenticateResponse { token, ..Default::default() };
+                    exchange.answer(&reply).await;
+                }
+            };
+        }
+        while let Some(request) = exchange.message::<LeaseKeepAliveRequest>().await {
+            exchange.send(&LeaseKeepAliveResponse { id: request.id, ttl: 60, header: None });
         }
     })
     .await;

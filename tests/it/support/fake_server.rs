@@ -5,9 +5,11 @@ use std::net::SocketAddr;
 use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
+use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
+use etcdkit::pb::etcdserverpb::{RangeResponse, WatchResponse};
 use h2::server::SendResponse;
 use h2::{Reason, RecvStream, SendStream};
 use http::{HeaderMap, Response};
@@ -155,9 +157,10 @@ impl Drop for FakeServer {
 }
 
 impl FakeServer {
+    /// Starts a server that gives each call to its own clone of `handler`.
     pub(crate) async fn start<F, T>(handler: F) -> Self
     where
-        F: Fn(Exchange) -> T + Send + Sync + 'static,
+        F: FnOnce(Exchange) -> T + Clone + Send + Sync + 'static,
         T: Future<Output = ()> + Send + 'static,
     {
         Self::start_with(None, handler).await
@@ -166,22 +169,22 @@ impl FakeServer {
     /// Starts a server whose handler also receives the number of earlier calls.
     pub(crate) async fn numbered<F, T>(handler: F) -> Self
     where
-        F: Fn(usize, Exchange) -> T + Send + Sync + 'static,
+        F: FnOnce(usize, Exchange) -> T + Clone + Send + Sync + 'static,
         T: Future<Output = ()> + Send + 'static,
     {
-        let calls = AtomicUsize::new(0);
+        let calls = Arc::new(AtomicUsize::new(0));
         Self::start(move |exchange| handler(calls.fetch_add(1, Ordering::SeqCst), exchange)).await
     }
 
     pub(crate) async fn start_with<F, T>(acceptor: Option<TlsAcceptor>, handler: F) -> Self
     where
-        F: Fn(Exchange) -> T + Send + Sync + 'static,
+        F: FnOnce(Exchange) -> T + Clone + Send + Sync + 'static,
         T: Future<Output = ()> + Send + 'static,
     {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let mut fake = Self {
             address: listener.local_addr().unwrap(),
-            handler: Arc::new(move |exchange| Box::pin(handler(exchange))),
+            handler: Arc::new(move |exchange| Box::pin(handler.clone()(exchange))),
             acceptor,
             seen: Arc::default(),
             connections: Arc::default(),
@@ -193,40 +196,31 @@ impl FakeServer {
     }
 
     fn listen(&mut self, listener: TcpListener) {
-        let (handler, seen) = (self.handler.clone(), self.seen.clone());
-        let panicked = self.panicked.clone();
-        let (acceptor, connections) = (self.acceptor.clone(), self.connections.clone());
-        self.tasks.spawn(async move {
-            let mut tasks = JoinSet::new();
-            loop {
-                let (socket, _) = listener.accept().await.unwrap();
-                connections.fetch_add(1, Ordering::SeqCst);
-                let (handler, seen, acceptor) = (handler.clone(), seen.clone(), acceptor.clone());
-                let panicked = panicked.clone();
-                tasks.spawn(async move {
-                    match acceptor {
-                        None => serve(socket, handler, seen, panicked).await,
-                        Some(acceptor) => {
-                            if let Ok(stream) = acceptor.accept(socket).await {
-                                serve(stream, handler, seen, panicked).await;
-                            }
-                        }
-                    }
-                });
-            }
+        let connections = self.connections.clone();
+        self.accept(move |cx| {
+            let (socket, _) = ready!(listener.poll_accept(cx)).unwrap();
+            connections.fetch_add(1, Ordering::SeqCst);
+            Poll::Ready(socket)
         });
     }
 
     /// Also listens on a Unix socket.
     pub(crate) fn listen_unix(&mut self, path: &std::path::Path) {
         let listener = UnixListener::bind(path).unwrap();
-        let panicked = self.panicked.clone();
-        let (handler, seen, acceptor) =
-            (self.handler.clone(), self.seen.clone(), self.acceptor.clone());
+        self.accept(move |cx| listener.poll_accept(cx).map(|accepted| accepted.unwrap().0));
+    }
+
+    /// Serves each connection that `next` returns.
+    fn accept<S>(&mut self, mut next: impl FnMut(&mut Context<'_>) -> Poll<S> + Send + 'static)
+    where
+        S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
+    {
+        let (handler, seen) = (self.handler.clone(), self.seen.clone());
+        let (acceptor, panicked) = (self.acceptor.clone(), self.panicked.clone());
         self.tasks.spawn(async move {
             let mut tasks = JoinSet::new();
             loop {
-                let (socket, _) = listener.accept().await.unwrap();
+                let socket = std::future::poll_fn(&mut next).await;
                 let (handler, seen, acceptor) = (handler.clone(), seen.clone(), acceptor.clone());
                 let panicked = panicked.clone();
                 tasks.spawn(async move {
@@ -378,5 +372,17 @@ impl RawServer {
 
 /// Responds with an empty message, which decodes as any response type.
 pub(crate) async fn reply_ok(exchange: Exchange) {
-    exchange.answer(&etcdkit::pb::etcdserverpb::RangeResponse::default()).await;
+    exchange.answer(&RangeResponse::default()).await;
+}
+
+/// Returns the response to a rejected watch, which is both created and canceled.
+pub(crate) fn rejected_watch(reason: &str) -> WatchResponse {
+    let cancel_reason = reason.to_owned();
+    WatchResponse {
+        watch_id: -1,
+        created: true,
+        canceled: true,
+        cancel_reason,
+        ..Default::default()
+    }
 }

@@ -23,18 +23,14 @@ fn snapshot() -> Vec<u8> {
 
 /// Sends `data` and ends the stream with the status `code`.
 async fn serving(data: Vec<u8>, code: u32) -> FakeServer {
-    FakeServer::start(move |mut exchange: Exchange| {
-        let data = data.clone();
-        async move {
-            if exchange.path.ends_with("Authenticate") {
-                return exchange.reject(9, "etcdserver: authentication is not enabled").await;
-            }
-            for chunk in data.chunks(32 << 10) {
-                exchange
-                    .send(&SnapshotResponse { blob: chunk.to_vec().into(), ..Default::default() });
-            }
-            exchange.reject(code, "stopping").await;
+    FakeServer::start(move |mut exchange: Exchange| async move {
+        if exchange.path.ends_with("Authenticate") {
+            return exchange.reject(9, "etcdserver: authentication is not enabled").await;
         }
+        for chunk in data.chunks(32 << 10) {
+            exchange.send(&SnapshotResponse { blob: chunk.to_vec().into(), ..Default::default() });
+        }
+        exchange.reject(code, "stopping").await;
     })
     .await
 }

@@ -15,7 +15,7 @@ use rustix::process::Signal;
 
 use super::commands::{call, call_in, header, ranged, unexpected};
 use crate::cli::ctl::harness::command_as;
-use crate::support::fake_server::{Exchange, FakeServer};
+use crate::support::fake_server::{Exchange, FakeServer, rejected_watch};
 use crate::support::process::send_signal;
 
 /// Starts a mirror source with `keys` keys. `size` gives the length of each value. The server
@@ -36,13 +36,7 @@ async fn mirror_source(keys: usize, size: fn(usize) -> usize) -> FakeServer {
             }
             "/etcdserverpb.Watch/Watch" => {
                 exchange.message::<WatchRequest>().await.unwrap();
-                let answer = WatchResponse {
-                    watch_id: -1,
-                    created: true,
-                    canceled: true,
-                    cancel_reason: "the end of the test".to_owned(),
-                    ..Default::default()
-                };
+                let answer = rejected_watch("the end of the test");
                 exchange.send(&answer);
                 std::future::pending::<()>().await;
             }
@@ -60,24 +54,19 @@ async fn mirror_batches_fit_the_request_size_limit() {
     let source = mirror_source(KEYS, |at| if at == 100 { 1_500_000 } else { 20_000 }).await;
     let received = Arc::new(AtomicUsize::new(0));
     let count = received.clone();
-    let destination = FakeServer::start(move |mut exchange: Exchange| {
-        let count = count.clone();
-        async move {
-            let bytes = exchange.raw_message().await.unwrap();
-            if bytes.len() > 1_572_864 {
-                return exchange.reject(3, "etcdserver: request is too large").await;
-            }
-            if exchange.path.ends_with("/Put") {
-                count.fetch_add(1, Ordering::SeqCst);
-                return exchange.answer(&PutResponse::default()).await;
-            }
-            let txn = TxnRequest::decode(&bytes[..]).unwrap();
-            assert!(
-                txn.success.iter().all(|op| matches!(op.request, Some(Request::RequestPut(_))))
-            );
-            count.fetch_add(txn.success.len(), Ordering::SeqCst);
-            exchange.answer(&TxnResponse { succeeded: true, ..Default::default() }).await;
+    let destination = FakeServer::start(move |mut exchange: Exchange| async move {
+        let bytes = exchange.raw_message().await.unwrap();
+        if bytes.len() > 1_572_864 {
+            return exchange.reject(3, "etcdserver: request is too large").await;
         }
+        if exchange.path.ends_with("/Put") {
+            count.fetch_add(1, Ordering::SeqCst);
+            return exchange.answer(&PutResponse::default()).await;
+        }
+        let txn = TxnRequest::decode(&bytes[..]).unwrap();
+        assert!(txn.success.iter().all(|op| matches!(op.request, Some(Request::RequestPut(_)))));
+        count.fetch_add(txn.success.len(), Ordering::SeqCst);
+        exchange.answer(&TxnResponse { succeeded: true, ..Default::default() }).await;
     })
     .await;
     let done = call("ekctl", &source, &["make-mirror", &destination.endpoint()], "").await;
@@ -104,28 +93,25 @@ async fn mirror_adapts_to_lower_destination_limits() {
         let source = mirror_source(KEYS, |_| 10_000).await;
         let received = Arc::new(Mutex::new(Vec::new()));
         let seen = received.clone();
-        let destination = FakeServer::start(move |mut exchange: Exchange| {
-            let seen = seen.clone();
-            async move {
-                let message = exchange.raw_message().await.unwrap();
-                if message.len() > bytes {
-                    return exchange.reject(8, refusal).await;
-                }
-                if exchange.path.ends_with("/Put") {
-                    seen.lock().unwrap().push(PutRequest::decode(&message[..]).unwrap().key);
-                    return exchange.answer(&PutResponse::default()).await;
-                }
-                let txn = TxnRequest::decode(&message[..]).unwrap();
-                if txn.success.len() > ops {
-                    let text = "etcdserver: too many operations in txn request";
-                    return exchange.reject(3, text).await;
-                }
-                seen.lock().unwrap().extend(txn.success.into_iter().map(|op| match op.request {
-                    Some(Request::RequestPut(put)) => put.key,
-                    other => panic!("{other:?}"),
-                }));
-                exchange.answer(&TxnResponse { succeeded: true, ..Default::default() }).await;
+        let destination = FakeServer::start(move |mut exchange: Exchange| async move {
+            let message = exchange.raw_message().await.unwrap();
+            if message.len() > bytes {
+                return exchange.reject(8, refusal).await;
             }
+            if exchange.path.ends_with("/Put") {
+                seen.lock().unwrap().push(PutRequest::decode(&message[..]).unwrap().key);
+                return exchange.answer(&PutResponse::default()).await;
+            }
+            let txn = TxnRequest::decode(&message[..]).unwrap();
+            if txn.success.len() > ops {
+                let text = "etcdserver: too many operations in txn request";
+                return exchange.reject(3, text).await;
+            }
+            seen.lock().unwrap().extend(txn.success.into_iter().map(|op| match op.request {
+                Some(Request::RequestPut(put)) => put.key,
+                other => panic!("{other:?}"),
+            }));
+            exchange.answer(&TxnResponse { succeeded: true, ..Default::default() }).await;
         })
         .await;
         let done = call("ekctl", &source, &["make-mirror", &destination.endpoint()], "").await;
@@ -201,51 +187,48 @@ async fn streamed_range_equals_a_single_read_even_after_a_restart() {
         (Streamed::Refused, 1, 2..=3),
     ] {
         let whole_is_sent = Arc::new(tokio::sync::Notify::new());
-        let fake = FakeServer::start(move |mut exchange: Exchange| {
-            let whole_is_sent = Arc::clone(&whole_is_sent);
-            async move {
-                let request: RangeRequest = exchange.message().await.unwrap();
-                let whole = ranged(&request, TOTAL);
-                if exchange.path.ends_with("/Range") {
-                    let needless =
-                        matches!(streamed, Streamed::Small | Streamed::Soon | Streamed::Refused);
-                    if request.range_end.is_empty() && needless {
-                        // The client must not wait for the probe.
-                        whole_is_sent.notify_one();
-                        return std::future::pending().await;
-                    }
-                    return exchange.answer(&whole).await;
+        let fake = FakeServer::start(move |mut exchange: Exchange| async move {
+            let request: RangeRequest = exchange.message().await.unwrap();
+            let whole = ranged(&request, TOTAL);
+            if exchange.path.ends_with("/Range") {
+                let needless =
+                    matches!(streamed, Streamed::Small | Streamed::Soon | Streamed::Refused);
+                if request.range_end.is_empty() && needless {
+                    // The client must not wait for the probe.
+                    whole_is_sent.notify_one();
+                    return std::future::pending().await;
                 }
-                if streamed == Streamed::Refused {
-                    return unexpected(exchange).await;
-                }
-                assert_eq!((&request.key[..], request.limit), (&b"k"[..], 0));
-                let piece = |kvs: &[KeyValue], last: bool| {
-                    let kvs = kvs.to_vec();
-                    let count = if last { whole.count } else { 0 };
-                    let header = whole.header.filter(|_| last);
-                    let piece = RangeResponse { header, kvs, count, more: false };
-                    RangeStreamResponse { range_response: Some(piece) }
-                };
-                if streamed == Streamed::Small {
-                    exchange.send(&piece(&whole.kvs, true));
-                    return exchange.end(0, "");
-                }
-                let (first, rest) = whole.kvs.split_at(10);
-                exchange.send(&piece(first, false));
-                match (streamed, request.revision) {
-                    (Streamed::Soon, 0) => whole_is_sent.notified().await,
-                    (Streamed::Long, 0) => return std::future::pending().await,
-                    (Streamed::Breaks(_), 0) => return exchange.end(14, "transport is closing"),
-                    (_, revision) => assert_eq!(revision, 9, "{streamed:?}"),
-                }
-                let (kvs, last) = match streamed {
-                    Streamed::Breaks(at) => (&rest[..at], false),
-                    _ => (rest, true),
-                };
-                exchange.send(&piece(kvs, last));
-                exchange.end(if last { 0 } else { 14 }, "transport is closing");
+                return exchange.answer(&whole).await;
             }
+            if streamed == Streamed::Refused {
+                return unexpected(exchange).await;
+            }
+            assert_eq!((&request.key[..], request.limit), (&b"k"[..], 0));
+            let piece = |kvs: &[KeyValue], last: bool| {
+                let kvs = kvs.to_vec();
+                let count = if last { whole.count } else { 0 };
+                let header = whole.header.filter(|_| last);
+                let piece = RangeResponse { header, kvs, count, more: false };
+                RangeStreamResponse { range_response: Some(piece) }
+            };
+            if streamed == Streamed::Small {
+                exchange.send(&piece(&whole.kvs, true));
+                return exchange.end(0, "");
+            }
+            let (first, rest) = whole.kvs.split_at(10);
+            exchange.send(&piece(first, false));
+            match (streamed, request.revision) {
+                (Streamed::Soon, 0) => whole_is_sent.notified().await,
+                (Streamed::Long, 0) => return std::future::pending().await,
+                (Streamed::Breaks(_), 0) => return exchange.end(14, "transport is closing"),
+                (_, revision) => assert_eq!(revision, 9, "{streamed:?}"),
+            }
+            let (kvs, last) = match streamed {
+                Streamed::Breaks(at) => (&rest[..at], false),
+                _ => (rest, true),
+            };
+            exchange.send(&piece(kvs, last));
+            exchange.end(if last { 0 } else { 14 }, "transport is closing");
         })
         .await;
         for (nth, format) in (1..).zip(["simple", "json", "fields"]) {
@@ -375,18 +358,15 @@ async fn unused_signals_are_ignored() {
 async fn lock_honors_its_timeout_while_the_lease_grant_hangs() {
     let ttl = Arc::new(Mutex::new(Vec::new()));
     let seen = ttl.clone();
-    let fake = FakeServer::start(move |mut exchange: Exchange| {
-        let seen = seen.clone();
-        async move {
-            match exchange.path.as_str() {
-                "/etcdserverpb.Lease/LeaseGrant" => {
-                    let request: LeaseGrantRequest = exchange.message().await.unwrap();
-                    seen.lock().unwrap().push(request.ttl);
-                    std::future::pending::<()>().await;
-                }
-                "/etcdserverpb.KV/Range" => exchange.answer(&RangeResponse::default()).await,
-                _ => unexpected(exchange).await,
+    let fake = FakeServer::start(move |mut exchange: Exchange| async move {
+        match exchange.path.as_str() {
+            "/etcdserverpb.Lease/LeaseGrant" => {
+                let request: LeaseGrantRequest = exchange.message().await.unwrap();
+                seen.lock().unwrap().push(request.ttl);
+                std::future::pending::<()>().await;
             }
+            "/etcdserverpb.KV/Range" => exchange.answer(&RangeResponse::default()).await,
+            _ => unexpected(exchange).await,
         }
     })
     .await;
@@ -457,29 +437,26 @@ async fn defrag_covers_busy_voters_and_skips_a_learner() {
     let applied = Arc::new(AtomicUsize::new(0));
     let member = |id: u64, is_learner: bool| {
         let applied = applied.clone();
-        FakeServer::start(move |exchange: Exchange| {
-            let applied = applied.clone();
-            async move {
-                match exchange.path.as_str() {
-                    "/etcdserverpb.Maintenance/Status" => {
-                        // Each Status call finds the cluster 80 entries further.
-                        let index = applied.fetch_add(80, Ordering::SeqCst) as u64;
-                        let header = Some(ResponseHeader { member_id: id, ..Default::default() });
-                        let answer = StatusResponse {
-                            header,
-                            leader: 1,
-                            raft_applied_index: index,
-                            is_learner,
-                            ..Default::default()
-                        };
-                        exchange.answer(&answer).await;
-                    }
-                    "/etcdserverpb.Maintenance/Defragment" => {
-                        assert!(!is_learner);
-                        exchange.answer(&DefragmentResponse::default()).await;
-                    }
-                    _ => unexpected(exchange).await,
+        FakeServer::start(move |exchange: Exchange| async move {
+            match exchange.path.as_str() {
+                "/etcdserverpb.Maintenance/Status" => {
+                    // Each Status call finds the cluster 80 entries further.
+                    let index = applied.fetch_add(80, Ordering::SeqCst) as u64;
+                    let header = Some(ResponseHeader { member_id: id, ..Default::default() });
+                    let answer = StatusResponse {
+                        header,
+                        leader: 1,
+                        raft_applied_index: index,
+                        is_learner,
+                        ..Default::default()
+                    };
+                    exchange.answer(&answer).await;
                 }
+                "/etcdserverpb.Maintenance/Defragment" => {
+                    assert!(!is_learner);
+                    exchange.answer(&DefragmentResponse::default()).await;
+                }
+                _ => unexpected(exchange).await,
             }
         })
     };
@@ -492,11 +469,9 @@ async fn defrag_covers_busy_voters_and_skips_a_learner() {
             .map(|url| Member { client_ur_ls: vec![url.clone()], ..Default::default() })
             .collect(),
     };
-    let asked = FakeServer::start(move |exchange: Exchange| {
-        let list = list.clone();
-        async move { exchange.answer(&list).await }
-    })
-    .await;
+    let asked =
+        FakeServer::start(move |exchange: Exchange| async move { exchange.answer(&list).await })
+            .await;
     let got = call("ekctl", &asked, &["defrag", "--cluster"], "").await;
     assert_eq!(got.code, 0, "{got:?}");
     assert!(got.stderr.contains(&format!("{}: a learner", urls[2])), "{got:?}");

@@ -8,7 +8,7 @@ use etcdkit::pb::mvccpb::KeyValue;
 use tokio::sync::Semaphore;
 
 use super::harness::{call, call_in, command_as, header, outcome, ranged, unexpected};
-use crate::support::fake_server::{Exchange, FakeServer};
+use crate::support::fake_server::{Exchange, FakeServer, rejected_watch};
 
 const NO_LEADER: &str = "hint: a majority of members must be connected; run `ekctl doctor` to find those that are down, or read possibly stale data with `ekctl get --consistency s`\n";
 
@@ -39,54 +39,39 @@ async fn silent_peer_is_logged_as_one_attempt() {
 /// and other calls hang.
 async fn leaderless() -> FakeServer {
     let asked = Arc::new(Semaphore::new(0));
-    FakeServer::start(move |mut exchange: Exchange| {
-        let asked = asked.clone();
-        async move {
-            match exchange.path.rsplit('/').next().unwrap() {
-                "Status" => {
-                    exchange
-                        .answer(&StatusResponse { header: header(3), ..Default::default() })
-                        .await;
-                    asked.add_permits(1);
-                }
-                "Watch" => {
-                    exchange.message::<WatchRequest>().await.unwrap();
-                    asked.acquire().await.unwrap().forget();
-                    exchange.send(&refusal("it is over"));
-                    std::future::pending::<()>().await;
-                }
-                // A watch reads the current revision before it starts.
-                "Range" if exchange.header("grpc-timeout").is_none() => {
-                    asked.acquire().await.unwrap().forget();
-                    exchange
-                        .answer(&RangeResponse { header: header(3), ..Default::default() })
-                        .await;
-                    asked.add_permits(1);
-                }
-                "Put" if exchange.header("grpc-timeout").is_none() => {
-                    asked.acquire().await.unwrap().forget();
-                    exchange.answer(&PutResponse { header: header(3), prev_kv: None }).await;
-                }
-                _ => {
-                    exchange.drain().await;
-                    std::future::pending::<()>().await;
-                }
+    FakeServer::start(move |mut exchange: Exchange| async move {
+        match exchange.path.rsplit('/').next().unwrap() {
+            "Status" => {
+                exchange.answer(&StatusResponse { header: header(3), ..Default::default() }).await;
+                asked.add_permits(1);
+            }
+            "Watch" => {
+                exchange.message::<WatchRequest>().await.unwrap();
+                asked.acquire().await.unwrap().forget();
+                exchange.send(&refusal("it is over"));
+                std::future::pending::<()>().await;
+            }
+            // A watch reads the current revision before it starts.
+            "Range" if exchange.header("grpc-timeout").is_none() => {
+                asked.acquire().await.unwrap().forget();
+                exchange.answer(&RangeResponse { header: header(3), ..Default::default() }).await;
+                asked.add_permits(1);
+            }
+            "Put" if exchange.header("grpc-timeout").is_none() => {
+                asked.acquire().await.unwrap().forget();
+                exchange.answer(&PutResponse { header: header(3), prev_kv: None }).await;
+            }
+            _ => {
+                exchange.drain().await;
+                std::future::pending::<()>().await;
             }
         }
     })
     .await
 }
 
-/// Returns the response to a rejected watch, which is both created and canceled.
 fn refusal(reason: &str) -> WatchResponse {
-    WatchResponse {
-        header: header(3),
-        watch_id: -1,
-        created: true,
-        canceled: true,
-        cancel_reason: reason.to_owned(),
-        ..Default::default()
-    }
+    WatchResponse { header: header(3), ..rejected_watch(reason) }
 }
 
 #[tokio::test(flavor = "multi_thread")]

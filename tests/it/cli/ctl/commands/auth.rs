@@ -10,25 +10,22 @@ use crate::support::fake_server::FakeServer;
 #[tokio::test(flavor = "multi_thread")]
 async fn enable_creates_the_root_role() {
     let ready = Arc::new(Mutex::new(false));
-    let fake = FakeServer::start(move |exchange| {
-        let ready = ready.clone();
-        async move {
-            match exchange.path.as_str() {
-                "/etcdserverpb.Auth/AuthEnable" if *ready.lock().unwrap() => {
-                    exchange.answer(&AuthEnableResponse { header: header(1) }).await;
-                }
-                "/etcdserverpb.Auth/AuthEnable" => {
-                    exchange.reject(9, "etcdserver: root user does not have root role").await;
-                }
-                "/etcdserverpb.Auth/RoleAdd" => {
-                    exchange.answer(&AuthRoleAddResponse { header: header(1) }).await;
-                }
-                "/etcdserverpb.Auth/UserGrantRole" => {
-                    *ready.lock().unwrap() = true;
-                    exchange.answer(&AuthUserGrantRoleResponse { header: header(1) }).await;
-                }
-                _ => unexpected(exchange).await,
+    let fake = FakeServer::start(move |exchange| async move {
+        match exchange.path.as_str() {
+            "/etcdserverpb.Auth/AuthEnable" if *ready.lock().unwrap() => {
+                exchange.answer(&AuthEnableResponse { header: header(1) }).await;
             }
+            "/etcdserverpb.Auth/AuthEnable" => {
+                exchange.reject(9, "etcdserver: root user does not have root role").await;
+            }
+            "/etcdserverpb.Auth/RoleAdd" => {
+                exchange.answer(&AuthRoleAddResponse { header: header(1) }).await;
+            }
+            "/etcdserverpb.Auth/UserGrantRole" => {
+                *ready.lock().unwrap() = true;
+                exchange.answer(&AuthUserGrantRoleResponse { header: header(1) }).await;
+            }
+            _ => unexpected(exchange).await,
         }
     })
     .await;

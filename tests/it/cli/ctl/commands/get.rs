@@ -33,23 +33,20 @@ async fn paged_output_equals_unpaged_output() {
     const TOTAL: usize = 2500;
     let asked = Arc::new(Mutex::new(Vec::new()));
     let seen = asked.clone();
-    let fake = FakeServer::start(move |mut exchange| {
-        let seen = seen.clone();
-        async move {
-            match exchange.path.as_str() {
-                "/etcdserverpb.KV/Range" => {
-                    // The client may cancel its revision probe before sending it.
-                    let Some(request) = exchange.message::<RangeRequest>().await else { return };
-                    // If the first page is slow, the client also probes the revision with a single
-                    // key.
-                    if !request.range_end.is_empty() {
-                        seen.lock().unwrap().push((request.limit, request.revision));
-                    }
-                    let answer = ranged(&request, TOTAL);
-                    exchange.answer(&answer).await;
+    let fake = FakeServer::start(move |mut exchange| async move {
+        match exchange.path.as_str() {
+            "/etcdserverpb.KV/Range" => {
+                // The client may cancel its revision probe before sending it.
+                let Some(request) = exchange.message::<RangeRequest>().await else { return };
+                // If the first page is slow, the client also probes the revision with a single
+                // key.
+                if !request.range_end.is_empty() {
+                    seen.lock().unwrap().push((request.limit, request.revision));
                 }
-                _ => unexpected(exchange).await,
+                let answer = ranged(&request, TOTAL);
+                exchange.answer(&answer).await;
             }
+            _ => unexpected(exchange).await,
         }
     })
     .await;

@@ -12,54 +12,51 @@ use crate::support::fake_server::FakeServer;
 async fn lock_server() -> (FakeServer, Arc<Mutex<Vec<String>>>) {
     let deleted = Arc::new(Mutex::new(Vec::new()));
     let seen = deleted.clone();
-    let fake = FakeServer::start(move |mut exchange| {
-        let seen = seen.clone();
-        async move {
-            match exchange.path.as_str() {
-                "/etcdserverpb.Lease/LeaseGrant" => {
-                    let request: LeaseGrantRequest = exchange.message().await.unwrap();
-                    let answer = LeaseGrantResponse {
-                        header: header(4),
-                        id: request.id,
-                        ttl: request.ttl,
-                        error: String::new(),
-                    };
-                    exchange.answer(&answer).await;
-                }
-                "/etcdserverpb.Lease/LeaseKeepAlive" => {
-                    while let Some(ping) = exchange.message::<LeaseKeepAliveRequest>().await {
-                        exchange.send(&LeaseKeepAliveResponse {
-                            header: header(4),
-                            id: ping.id,
-                            ttl: 10,
-                        });
-                    }
-                    exchange.end(0, "");
-                }
-                "/etcdserverpb.Lease/LeaseRevoke" => {
-                    exchange.answer(&LeaseRevokeResponse { header: header(4) }).await;
-                }
-                "/etcdserverpb.KV/Txn" => {
-                    let put = Response::ResponsePut(PutResponse::default());
-                    let holders = Response::ResponseRange(RangeResponse::default());
-                    let op = |response| ResponseOp { response: Some(response) };
-                    let answer = TxnResponse {
-                        header: header(5),
-                        succeeded: true,
-                        responses: vec![op(put), op(holders)],
-                    };
-                    exchange.answer(&answer).await;
-                }
-                "/etcdserverpb.KV/DeleteRange" => {
-                    let request: DeleteRangeRequest = exchange.message().await.unwrap();
-                    let key = String::from_utf8(request.key.to_vec()).unwrap();
-                    seen.lock().unwrap().push(key);
-                    let answer =
-                        DeleteRangeResponse { header: header(6), deleted: 1, ..Default::default() };
-                    exchange.answer(&answer).await;
-                }
-                _ => unexpected(exchange).await,
+    let fake = FakeServer::start(move |mut exchange| async move {
+        match exchange.path.as_str() {
+            "/etcdserverpb.Lease/LeaseGrant" => {
+                let request: LeaseGrantRequest = exchange.message().await.unwrap();
+                let answer = LeaseGrantResponse {
+                    header: header(4),
+                    id: request.id,
+                    ttl: request.ttl,
+                    error: String::new(),
+                };
+                exchange.answer(&answer).await;
             }
+            "/etcdserverpb.Lease/LeaseKeepAlive" => {
+                while let Some(ping) = exchange.message::<LeaseKeepAliveRequest>().await {
+                    exchange.send(&LeaseKeepAliveResponse {
+                        header: header(4),
+                        id: ping.id,
+                        ttl: 10,
+                    });
+                }
+                exchange.end(0, "");
+            }
+            "/etcdserverpb.Lease/LeaseRevoke" => {
+                exchange.answer(&LeaseRevokeResponse { header: header(4) }).await;
+            }
+            "/etcdserverpb.KV/Txn" => {
+                let put = Response::ResponsePut(PutResponse::default());
+                let holders = Response::ResponseRange(RangeResponse::default());
+                let op = |response| ResponseOp { response: Some(response) };
+                let answer = TxnResponse {
+                    header: header(5),
+                    succeeded: true,
+                    responses: vec![op(put), op(holders)],
+                };
+                exchange.answer(&answer).await;
+            }
+            "/etcdserverpb.KV/DeleteRange" => {
+                let request: DeleteRangeRequest = exchange.message().await.unwrap();
+                let key = String::from_utf8(request.key.to_vec()).unwrap();
+                seen.lock().unwrap().push(key);
+                let answer =
+                    DeleteRangeResponse { header: header(6), deleted: 1, ..Default::default() };
+                exchange.answer(&answer).await;
+            }
+            _ => unexpected(exchange).await,
         }
     })
     .await;

@@ -19,9 +19,8 @@ async fn get_supports_each_format() {
         perm(Type::Readwrite, "p", "q"),
         perm(Type::Write, "f", "\0"),
     ];
-    let fake = FakeServer::start(move |exchange| {
-        let perm = perms.clone();
-        async move { exchange.answer(&AuthRoleGetResponse { header: header(1), perm }).await }
+    let fake = FakeServer::start(move |exchange| async move {
+        exchange.answer(&AuthRoleGetResponse { header: header(1), perm: perms }).await;
     })
     .await;
     for name in ["etcdctl", "ekctl"] {

@@ -14,13 +14,10 @@ const COMPLETE: &str = "ver(\"k\") = \"0\"\n\nput k v\n\nget k\n\n";
 async fn recording_server() -> (FakeServer, Arc<Mutex<Vec<TxnRequest>>>) {
     let requests = Arc::new(Mutex::new(Vec::new()));
     let seen = requests.clone();
-    let fake = FakeServer::start(move |mut exchange: Exchange| {
-        let seen = seen.clone();
-        async move {
-            let request: TxnRequest = exchange.message().await.unwrap();
-            seen.lock().unwrap().push(request);
-            exchange.answer(&TxnResponse { succeeded: true, ..Default::default() }).await;
-        }
+    let fake = FakeServer::start(move |mut exchange: Exchange| async move {
+        let request: TxnRequest = exchange.message().await.unwrap();
+        seen.lock().unwrap().push(request);
+        exchange.answer(&TxnResponse { succeeded: true, ..Default::default() }).await;
     })
     .await;
     (fake, requests)

@@ -11,13 +11,10 @@ use crate::support::fake_server::FakeServer;
 async fn password_is_confirmed() {
     let added = Arc::new(Mutex::new(Vec::new()));
     let seen = added.clone();
-    let fake = FakeServer::start(move |mut exchange| {
-        let seen = seen.clone();
-        async move {
-            let request: AuthUserAddRequest = exchange.message().await.unwrap();
-            seen.lock().unwrap().push((request.name, request.password));
-            exchange.answer(&AuthUserAddResponse { header: header(1) }).await;
-        }
+    let fake = FakeServer::start(move |mut exchange| async move {
+        let request: AuthUserAddRequest = exchange.message().await.unwrap();
+        seen.lock().unwrap().push((request.name, request.password));
+        exchange.answer(&AuthUserAddResponse { header: header(1) }).await;
     })
     .await;
     let asked = "Password of u: \nType password of u again for confirmation: \n";
