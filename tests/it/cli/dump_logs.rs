@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use etcdkit::pb::write::varint;
 
+use crate::inspect::verify_log::{Record, encode};
 use crate::support::fixtures::read_fixture;
 use crate::support::sandbox::{self, Outcome};
 
@@ -44,22 +45,8 @@ fn state(commit: u64) -> (u64, Vec<u8>) {
 /// Encodes a segment: the CRC record, the metadata of member 1 in cluster 2, and then `records`.
 fn log(records: &[(u64, Vec<u8>)]) -> Vec<u8> {
     let head = [(4, Vec::new()), (1, numbers(&[1, 2]))];
-    let (mut log, mut crc) = (Vec::new(), 0);
-    for (kind, data) in head.iter().chain(records) {
-        let mut body = numbers(&[*kind]);
-        body.push(0x10);
-        crc = crc32c::crc32c_append(crc, data);
-        varint(&mut body, crc.into());
-        if *kind != 4 {
-            body.extend(bytes(3, data));
-        }
-        let pad = body.len().next_multiple_of(8) - body.len();
-        let top = if pad == 0 { 0 } else { (0x80 | pad as u64) << 56 };
-        log.extend((body.len() as u64 | top).to_le_bytes());
-        log.extend(&body);
-        log.resize(log.len() + pad, 0);
-    }
-    log
+    let records = head.iter().chain(records).cloned().map(|(kind, data)| Record { kind, data });
+    encode(&Vec::from_iter(records))
 }
 
 /// Returns the snapshot record at index 0 that starts every log.

@@ -13,6 +13,7 @@ use tokio::task::JoinSet;
 use crate::client::retry::{client_of, put};
 use crate::client::tls::{Authority, acceptor, write};
 use crate::support::fake_server::{Exchange, FakeServer, reply_ok};
+use crate::support::process::until;
 use crate::support::requests::get;
 
 /// A DNS server with the SRV records of one domain. Every target is `localhost.`.
@@ -164,9 +165,7 @@ async fn auto_sync_follows_the_member_list() {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
     let wanted = [format!("http://{}", other.endpoint())];
-    while client.endpoints() != wanted {
-        tokio::time::sleep(Duration::from_millis(5)).await;
-    }
+    until("the endpoints change", async || client.endpoints() == wanted).await;
     client.put(put("k")).await.unwrap();
     assert_eq!((other.count("Put"), first.count("Put")), (1, 0));
 }

@@ -11,6 +11,7 @@ use etcdkit::pb::etcdserverpb::*;
 use h2::Reason;
 
 use crate::support::fake_server::{Exchange, FakeServer, RawServer, reply_ok};
+use crate::support::process::until;
 use crate::support::proxy::Proxy;
 use crate::support::requests::get;
 
@@ -834,9 +835,7 @@ async fn removed_endpoint_is_disconnected() {
     client.range(get("k")).await.unwrap();
     assert_eq!(ended.load(Ordering::SeqCst), 0);
     client.set_endpoints(&[two.endpoint()]);
-    while ended.load(Ordering::SeqCst) == 0 {
-        tokio::time::sleep(Duration::from_millis(5)).await;
-    }
+    until("the connection closes", async || ended.load(Ordering::SeqCst) > 0).await;
     client.range(get("k")).await.unwrap();
     assert_eq!(one.count("Range") + two.count("Range"), 3);
 }

@@ -13,6 +13,7 @@ use tokio_rustls::rustls::{self, RootCertStore, ServerConfig};
 
 use crate::client::retry::{client_of, put};
 use crate::support::fake_server::{FakeServer, RawServer, reply_ok};
+use crate::support::process::until;
 use crate::support::requests::get;
 
 pub(crate) struct Authority(CertifiedIssuer<'static, KeyPair>);
@@ -181,9 +182,7 @@ async fn client_certificate_is_reloaded_for_each_connection() {
     write(dir.path(), "client.crt", &right.cert);
     write(dir.path(), "client.key", &right.key);
     // The client caches a failure briefly, so that a retry loop does not flood the server.
-    while with.put(put("k")).await.is_err() {
-        tokio::time::sleep(std::time::Duration::from_millis(10)).await;
-    }
+    until("a put succeeds", async || with.put(put("k")).await.is_ok()).await;
     fake.stop().await;
     fake.restart().await;
     with.range(get("k")).await.unwrap();

@@ -19,6 +19,7 @@ use etcdkit::wal;
 use prost::Message;
 use sha2::{Digest, Sha256};
 
+use crate::storage::bolt::forward;
 use crate::support::sandbox;
 
 const ROWS: i64 = 30_000;
@@ -63,12 +64,9 @@ fn content(path: &Path) -> (Vec<u8>, Option<String>) {
     let reader = Reader::open(&*image).unwrap();
     let mut digest = Sha256::new();
     let rows = reader.tx().bucket(b"key").unwrap().unwrap();
-    let mut cursor = rows.cursor();
-    cursor.first().unwrap();
-    while let Some(entry) = cursor.entry().unwrap() {
-        digest.update(entry.key);
-        digest.update(entry.value);
-        cursor.forward().unwrap();
+    for (key, value) in forward(&rows).unwrap() {
+        digest.update(key);
+        digest.update(value);
     }
     let meta = reader.tx().bucket(b"meta").unwrap().unwrap();
     let version = meta.get(b"storageVersion").unwrap();

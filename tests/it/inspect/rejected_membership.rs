@@ -12,7 +12,7 @@ use etcdkit::wal::{ConfChange, ConfChangeType, EntryKind};
 use serde_json::Value;
 
 use crate::server::node::{block_on, serve};
-use crate::server::recover::{append, segment, serve_puts, small_options};
+use crate::server::recover::{append, new_directory, segment, serve_puts, small_options};
 use crate::support::sandbox;
 
 use ConfChangeType::{AddLearnerNode, AddNode, RemoveNode, UpdateNode};
@@ -84,13 +84,6 @@ fn consistent_report(options: &Options, release: Release) -> Value {
     let report = ekutl_json("members", options);
     assert_eq!(report["disagreements"].as_array().map(Vec::len), Some(0), "{release:?}: {report}");
     report
-}
-
-fn new_directory(release: Release) -> (tempfile::TempDir, Options) {
-    let dir = tempfile::tempdir().unwrap();
-    let options = small_options(dir.path(), release);
-    serve_puts(&options, 1);
-    (dir, options)
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use etcdkit::inspect::verify::{As, Kind, Report, Severity, verify};
 use etcdkit::pb::write::Release;
 
-use crate::server::recover::{db_of, serve_puts, set, small_options};
+use crate::server::recover::{db_of, new_directory, set};
 use crate::support::files::{copy_dir, edit_file};
 use crate::support::fixtures::fixture;
 use crate::support::sandbox::{self, Outcome};
@@ -380,9 +380,7 @@ fn live_member_may_have_a_lagging_database_and_a_partial_record() {
 /// findings.
 #[test]
 fn user_with_many_missing_roles_yields_few_findings() {
-    let dir = tempfile::tempdir().unwrap();
-    let options = small_options(dir.path(), Release::V3_7);
-    serve_puts(&options, 1);
+    let (_dir, options) = new_directory(Release::V3_7);
     let roles = 500_000;
     let row = [&b"\x0a\x01u"[..], &b"\x1a\x00".repeat(roles)].concat();
     set(&db_of(&options), "authUsers", b"u", Some(&row));

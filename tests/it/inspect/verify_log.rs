@@ -23,8 +23,8 @@ const SEGMENT: &str = "0000000000000000-0000000000000000.wal";
 /// for a snapshot.
 #[derive(Clone)]
 pub(crate) struct Record {
-    kind: u64,
-    data: Vec<u8>,
+    pub(crate) kind: u64,
+    pub(crate) data: Vec<u8>,
 }
 
 enum Field<'a> {
@@ -66,6 +66,27 @@ pub(crate) fn snapshot_record(index: u64, term: u64) -> Record {
     Record { kind: 5, data: message(&[Field::Number(1, index), Field::Number(2, term)]) }
 }
 
+/// Encodes a segment with valid checksums.
+pub(crate) fn encode(records: &[Record]) -> Vec<u8> {
+    let (mut log, mut crc) = (Vec::new(), 0);
+    for Record { kind, data } in records {
+        if *kind != 4 {
+            crc = crc32c::crc32c_append(crc, data);
+        }
+        let head = [Field::Number(1, *kind), Field::Number(2, crc.into())];
+        let mut body = message(&head);
+        if *kind != 4 {
+            body.extend(message(&[Field::Bytes(3, data)]));
+        }
+        let pad = body.len().next_multiple_of(8) - body.len();
+        let top = if pad == 0 { 0 } else { (0x80 | pad as u64) << 56 };
+        log.extend((body.len() as u64 | top).to_le_bytes());
+        log.extend(&body);
+        log.resize(log.len() + pad, 0);
+    }
+    log
+}
+
 /// A copy of a single-segment data directory whose WAL is rewritten with valid checksums.
 pub(crate) struct RewrittenWal {
     pub(crate) folder: tempfile::TempDir,
@@ -76,23 +97,7 @@ impl RewrittenWal {
         let changed = Self { folder: DataCopy::of(name).dir };
         let mut records = changed.records();
         change(&mut records);
-        let (mut log, mut crc) = (Vec::new(), 0);
-        for Record { kind, data } in &records {
-            if *kind != 4 {
-                crc = crc32c::crc32c_append(crc, data);
-            }
-            let head = [Field::Number(1, *kind), Field::Number(2, crc.into())];
-            let mut body = message(&head);
-            if *kind != 4 {
-                body.extend(message(&[Field::Bytes(3, data)]));
-            }
-            let pad = body.len().next_multiple_of(8) - body.len();
-            let top = if pad == 0 { 0 } else { (0x80 | pad as u64) << 56 };
-            log.extend((body.len() as u64 | top).to_le_bytes());
-            log.extend(&body);
-            log.resize(log.len() + pad, 0);
-        }
-        fs::write(changed.wal().join(SEGMENT), log).unwrap();
+        fs::write(changed.wal().join(SEGMENT), encode(&records)).unwrap();
         changed
     }
 

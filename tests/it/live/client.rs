@@ -14,7 +14,7 @@ use etcdkit::pb::etcdserverpb::*;
 use rustix::process::Signal;
 
 use crate::support::etcd;
-use crate::support::process::{Server, free_ports, send_signal};
+use crate::support::process::{Server, free_ports, send_signal, until};
 use crate::support::proxy::Proxy;
 use crate::support::requests::{get, put, watch};
 use crate::support::sandbox;
@@ -33,7 +33,15 @@ pub(crate) struct Cluster {
 }
 
 impl Cluster {
-    pub(crate) fn start(binary: &Path, size: usize, extra: &[&str]) -> Self {
+    /// Starts a cluster, and waits until it accepts a write.
+    pub(crate) async fn start(binary: &Path, size: usize, extra: &[&str]) -> Self {
+        let cluster = Self::spawn(binary, size, extra);
+        cluster.ready().await;
+        cluster
+    }
+
+    /// Starts a cluster without waiting for it or writing to it.
+    pub(crate) fn spawn(binary: &Path, size: usize, extra: &[&str]) -> Self {
         let mut cluster = Self::plan(binary, size, extra);
         for at in 0..size {
             cluster.run(at);
@@ -41,7 +49,7 @@ impl Cluster {
         cluster
     }
 
-    /// Starts a cluster whose members reach each other through proxies.
+    /// Like [`Cluster::start`], but the members reach each other through proxies.
     pub(crate) async fn start_with_proxies(binary: &Path, size: usize, extra: &[&str]) -> Self {
         let mut cluster = Self::plan(binary, size, extra);
         for at in 0..size {
@@ -51,6 +59,7 @@ impl Cluster {
         for at in 0..size {
             cluster.run(at);
         }
+        cluster.ready().await;
         cluster
     }
 
@@ -130,9 +139,7 @@ impl Cluster {
         self.run(at);
         let endpoint = self.endpoint(at);
         let learner = client.at(&endpoint).wait_for_ready(true);
-        while learner.status().await.is_err() {
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
+        until("the learner responds", async || learner.status().await.is_ok()).await;
         endpoint
     }
 
@@ -173,8 +180,7 @@ impl Cluster {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn basic_calls_work_on_every_version() {
     for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
-        let cluster = Cluster::start(&binary, 1, &[]);
-        cluster.ready().await;
+        let cluster = Cluster::start(&binary, 1, &[]).await;
         let client = cluster.client().within(Duration::from_secs(5));
         client.put(put("a", "b")).await.unwrap();
         let reply = client.range(get("a")).await.unwrap();
@@ -227,8 +233,7 @@ fn numbers(range: std::ops::RangeInclusive<u32>) -> Vec<String> {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn watch_sees_every_put_once_while_members_restart() {
     for (version, binary) in etcd::servers(&["3.5.1", "3.7.1"]) {
-        let mut cluster = Cluster::start(&binary, 3, &[]);
-        cluster.ready().await;
+        let mut cluster = Cluster::start(&binary, 3, &[]).await;
         let client = cluster.client().within(Duration::from_secs(20)).require_leader(true);
         let mut watcher = client.watch(watch("w", 0)).await.unwrap();
         let writer = client.clone();
@@ -266,8 +271,7 @@ async fn watch_sees_every_put_once_while_members_restart() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn compacted_watch_reports_the_missing_revisions() {
     let binary = etcd::newest();
-    let cluster = Cluster::start(&binary, 1, &[]);
-    cluster.ready().await;
+    let cluster = Cluster::start(&binary, 1, &[]).await;
     let client = cluster.client().within(Duration::from_secs(20));
     let first = client.put(put("c", "1")).await.unwrap().header.unwrap().revision;
     for n in 2..=5 {
@@ -290,8 +294,7 @@ async fn compacted_watch_reports_the_missing_revisions() {
 async fn each_watch_through_a_grpc_proxy_gets_its_own_events() {
     const MANY: u32 = 300;
     let binary = etcd::newest();
-    let cluster = Cluster::start(&binary, 1, &[]);
-    cluster.ready().await;
+    let cluster = Cluster::start(&binary, 1, &[]).await;
     let address = format!("127.0.0.1:{}", free_ports(1)[0]);
     let mut command = sandbox::command(cluster.dir.path(), &binary);
     command.args(["grpc-proxy", "start", "--endpoints", &cluster.endpoint(0)]);
@@ -328,8 +331,7 @@ async fn each_watch_through_a_grpc_proxy_gets_its_own_events() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn keep_alive_survives_a_lost_member_and_reports_the_revocation() {
     let binary = etcd::newest();
-    let mut cluster = Cluster::start(&binary, 3, &[]);
-    cluster.ready().await;
+    let mut cluster = Cluster::start(&binary, 3, &[]).await;
     let client = cluster.client().within(Duration::from_secs(10));
     let lease = client.lease_grant(LeaseGrantRequest { ttl: 3, id: 0 }).await.unwrap().id;
     let mut kept = client.keep_alive(lease);
@@ -413,8 +415,7 @@ async fn puts_and_reads_through(
 #[ignore = "needs etcd 3.6 or 3.7 in ETCDKIT_LIVE"]
 async fn manual_calls_survive_a_killed_or_frozen_member() {
     for (_, binary) in etcd::servers(&["3.6.14", "3.7.1"]) {
-        let mut cluster = Cluster::start(&binary, 3, &[]);
-        cluster.ready().await;
+        let mut cluster = Cluster::start(&binary, 3, &[]).await;
         let counts = puts_and_reads_through(&mut cluster, "killed", async |cluster| {
             // Each outage must outlast etcd's election timeout, which runs on the real clock.
             cluster.kill(0);
@@ -439,8 +440,7 @@ async fn manual_calls_survive_a_killed_or_frozen_member() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn with_two_of_three_killed_only_serializable_reads_are_answered() {
     let binary = etcd::newest();
-    let mut cluster = Cluster::start(&binary, 3, &[]);
-    cluster.ready().await;
+    let mut cluster = Cluster::start(&binary, 3, &[]).await;
     cluster.kill(0);
     cluster.kill(1);
     let client =
@@ -468,8 +468,7 @@ fn etcdctl(binary: &Path, cluster: &Cluster, arguments: &[&str]) -> Command {
 async fn mutex_and_etcdctl_lock_exclude_each_other() {
     use std::io::Read;
     let binary = etcd::newest();
-    let cluster = Cluster::start(&binary, 1, &[]);
-    cluster.ready().await;
+    let cluster = Cluster::start(&binary, 1, &[]).await;
     let client = cluster.client().within(Duration::from_secs(20));
     let session = Session::new(&client, 10).await.unwrap();
     let mut ours = Mutex::new(&session, b"lock");
@@ -479,9 +478,7 @@ async fn mutex_and_etcdctl_lock_exclude_each_other() {
     // etcdctl waits for our lock, and acquires it when we unlock.
     let mut theirs = etcdctl(&binary, &cluster, &["lock", "lock"]).spawn().unwrap();
     let waiting = || RangeRequest { range_end: "lock0".into(), ..get("lock/") };
-    while client.range(waiting()).await.unwrap().kvs.len() < 2 {
-        tokio::time::sleep(Duration::from_millis(10)).await;
-    }
+    until("both queue", async || client.range(waiting()).await.unwrap().kvs.len() >= 2).await;
     let mut another = Mutex::new(&Session::new(&client, 10).await.unwrap(), b"lock");
     assert!(matches!(another.try_lock().await, Err(RecipeError::Locked)));
     ours.unlock().await.unwrap();
@@ -494,9 +491,7 @@ async fn mutex_and_etcdctl_lock_exclude_each_other() {
         another.lock().await.unwrap();
         another
     });
-    while client.range(waiting()).await.unwrap().kvs.len() < 2 {
-        tokio::time::sleep(Duration::from_millis(10)).await;
-    }
+    until("both queue", async || client.range(waiting()).await.unwrap().kvs.len() >= 2).await;
     assert!(!wait.is_finished());
     send_signal(&theirs, Signal::INT);
     theirs.wait().unwrap();
@@ -510,8 +505,7 @@ async fn mutex_and_etcdctl_lock_exclude_each_other() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn observer_sees_leadership_pass_to_etcdctl_and_back() {
     let binary = etcd::newest();
-    let cluster = Cluster::start(&binary, 1, &[]);
-    cluster.ready().await;
+    let cluster = Cluster::start(&binary, 1, &[]).await;
     let client = cluster.client().within(Duration::from_secs(20));
     let session = Session::new(&client, 10).await.unwrap();
     let mut ours = Election::new(&session, b"e");
@@ -522,9 +516,7 @@ async fn observer_sees_leadership_pass_to_etcdctl_and_back() {
     assert_eq!(observer.next().await.unwrap().kvs[0].value, "still us");
     let mut theirs = etcdctl(&binary, &cluster, &["elect", "e", "them"]).spawn().unwrap();
     let waiting = || RangeRequest { range_end: "e0".into(), ..get("e/") };
-    while client.range(waiting()).await.unwrap().kvs.len() < 2 {
-        tokio::time::sleep(Duration::from_millis(10)).await;
-    }
+    until("both queue", async || client.range(waiting()).await.unwrap().kvs.len() >= 2).await;
     ours.resign().await.unwrap();
     assert_eq!(observer.next().await.unwrap().kvs[0].value, "them");
     assert_eq!(leader(&client, b"e").await.unwrap().value, "them");
@@ -540,8 +532,7 @@ async fn observer_sees_leadership_pass_to_etcdctl_and_back() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn stm_loses_no_update() {
     let binary = etcd::newest();
-    let cluster = Cluster::start(&binary, 1, &[]);
-    cluster.ready().await;
+    let cluster = Cluster::start(&binary, 1, &[]).await;
     let client = cluster.client().within(Duration::from_secs(20));
     for isolation in
         [Isolation::SerializableSnapshot, Isolation::Serializable, Isolation::RepeatableReads]
@@ -591,8 +582,7 @@ async fn stm_loses_no_update() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn syncer_copies_every_key_once_during_concurrent_writes() {
     let binary = etcd::newest();
-    let cluster = Cluster::start(&binary, 1, &[]);
-    cluster.ready().await;
+    let cluster = Cluster::start(&binary, 1, &[]).await;
     let client = cluster.client().within(Duration::from_secs(20));
     for n in 0..2500 {
         client.put(put(&format!("m/{n:05}"), "old")).await.unwrap();
@@ -631,8 +621,7 @@ async fn syncer_copies_every_key_once_during_concurrent_writes() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn expired_token_is_renewed_for_calls_and_watches() {
     let binary = etcd::newest();
-    let mut cluster = Cluster::start(&binary, 1, &["--auth-token-ttl", "1"]);
-    cluster.ready().await;
+    let mut cluster = Cluster::start(&binary, 1, &["--auth-token-ttl", "1"]).await;
     let admin = cluster.client().within(Duration::from_secs(10));
     let add =
         AuthUserAddRequest { name: "root".into(), password: "pw".into(), ..Default::default() };
@@ -671,8 +660,7 @@ async fn expired_token_is_renewed_for_calls_and_watches() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn calls_that_a_learner_rejects_go_to_a_voter() {
     let binary = etcd::newest();
-    let mut cluster = Cluster::start(&binary, 1, &[]);
-    cluster.ready().await;
+    let mut cluster = Cluster::start(&binary, 1, &[]).await;
     let client = cluster.client().within(Duration::from_secs(20));
     let learner = cluster.add_learner(&client).await;
     let both = cluster.client();

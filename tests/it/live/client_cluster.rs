@@ -16,6 +16,7 @@ use tokio::task::JoinSet;
 use crate::client::retry::client_of;
 use crate::live::client::Cluster;
 use crate::support::etcd;
+use crate::support::process::until;
 use crate::support::proxy::Proxy;
 use crate::support::requests::{get, put, watch};
 
@@ -183,8 +184,7 @@ fn print_counts(what: &str, counts: [usize; 3]) {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn put_outcomes_are_accurate_while_a_member_is_killed_or_frozen() {
     for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
-        let mut cluster = Cluster::start(&binary, 3, &[]);
-        cluster.ready().await;
+        let mut cluster = Cluster::start(&binary, 3, &[]).await;
         let client = client_requiring_leader(&cluster);
         for (prefix, leader, killed) in [
             ("killed-leader", true, true),
@@ -228,8 +228,7 @@ async fn put_outcomes_are_accurate_while_a_member_is_killed_or_frozen() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn put_outcomes_are_accurate_while_the_leader_moves() {
     for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
-        let cluster = Cluster::start(&binary, 3, &[]);
-        cluster.ready().await;
+        let cluster = Cluster::start(&binary, 3, &[]).await;
         let client = client_requiring_leader(&cluster);
         let workload = Workload::begin(&client, "moved");
         for _ in 0..3 {
@@ -252,7 +251,6 @@ async fn put_outcomes_are_accurate_while_the_leader_moves() {
 async fn partitioned_member_is_avoided() {
     for (version, binary) in etcd::servers(&["3.5.1", "3.7.1"]) {
         let cluster = Cluster::start_with_proxies(&binary, 3, &[]).await;
-        cluster.ready().await;
         let client = client_requiring_leader(&cluster);
         for (prefix, leader) in [("cut-follower", false), ("cut-leader", true)] {
             let first = leader_of(&cluster, &[0, 1, 2]).await;
@@ -301,8 +299,7 @@ async fn partitioned_member_is_avoided() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn reads_are_spread_evenly_and_survive_a_dead_member() {
     for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
-        let mut cluster = Cluster::start(&binary, 3, &[]);
-        cluster.ready().await;
+        let mut cluster = Cluster::start(&binary, 3, &[]).await;
         // A member that is still starting, or that seems silent under load, would lose its turn.
         let client = cluster.client_with(|config| config.patience = Duration::from_secs(20));
         let client = client.within(Duration::from_secs(20));
@@ -340,8 +337,7 @@ async fn reads_are_spread_evenly_and_survive_a_dead_member() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn lost_quorum_errors_name_every_endpoint() {
     for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
-        let mut cluster = Cluster::start(&binary, 3, &[]);
-        cluster.ready().await;
+        let mut cluster = Cluster::start(&binary, 3, &[]).await;
         // The survivor must have joined and applied the key before it loses its peers.
         let survivor =
             client_requiring_leader(&cluster).at(&cluster.endpoint(2)).wait_for_ready(true);
@@ -349,9 +345,7 @@ async fn lost_quorum_errors_name_every_endpoint() {
         cluster.kill(0);
         cluster.kill(1);
         let left = cluster.client().at(&cluster.endpoint(2)).within(Duration::from_secs(5));
-        while left.status().await.unwrap().leader != 0 {
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
+        until("the leader is lost", async || left.status().await.unwrap().leader == 0).await;
         let client = client_requiring_leader(&cluster).within(Duration::from_secs(4));
         let stale = RangeRequest { serializable: true, ..get("ready") };
         let plain = cluster.client().within(Duration::from_secs(4));
@@ -391,8 +385,7 @@ async fn values(watcher: &mut Watcher, count: usize) -> Vec<String> {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn watch_moves_away_from_a_frozen_member() {
     let binary = etcd::newest();
-    let cluster = Cluster::start(&binary, 3, &[]);
-    cluster.ready().await;
+    let cluster = Cluster::start(&binary, 3, &[]).await;
     leader_of(&cluster, &[0, 1, 2]).await;
     for victim in 0..3 {
         let rest: Vec<_> = others(victim).into_iter().map(|at| cluster.endpoint(at)).collect();
@@ -422,8 +415,7 @@ async fn watch_moves_away_from_a_frozen_member() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn compaction_during_a_disconnect_reports_the_missing_revisions() {
     for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
-        let cluster = Cluster::start(&binary, 1, &[]);
-        cluster.ready().await;
+        let cluster = Cluster::start(&binary, 1, &[]).await;
         let proxy = Proxy::start(cluster.endpoint(0).parse().unwrap()).await;
         let direct = cluster.client().within(Duration::from_secs(20));
         let through = client_of(&[proxy.endpoint()], |_| {});
@@ -453,8 +445,7 @@ async fn compaction_during_a_disconnect_reports_the_missing_revisions() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn events_of_one_revision_arrive_together_above_the_message_limit() {
     for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
-        let cluster = Cluster::start(&binary, 1, &[]);
-        cluster.ready().await;
+        let cluster = Cluster::start(&binary, 1, &[]).await;
         let client = cluster.client().within(Duration::from_secs(20));
         let value = "v".repeat(11_000);
         let write = || TxnRequest {
@@ -488,8 +479,7 @@ async fn events_of_one_revision_arrive_together_above_the_message_limit() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn short_lease_survives_its_leader_but_not_the_quorum() {
     for (version, binary) in etcd::servers(&["3.5.1", "3.7.1"]) {
-        let mut cluster = Cluster::start(&binary, 3, &[]);
-        cluster.ready().await;
+        let mut cluster = Cluster::start(&binary, 3, &[]).await;
         let client = cluster.client().within(Duration::from_secs(10));
         let lease = client.lease_grant(LeaseGrantRequest { ttl: 3, id: 0 }).await.unwrap().id;
         let owned = PutRequest { lease, ..put("owned", "x") };
@@ -515,8 +505,7 @@ async fn short_lease_survives_its_leader_but_not_the_quorum() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn lock_and_election_services_work() {
     for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
-        let cluster = Cluster::start(&binary, 1, &[]);
-        cluster.ready().await;
+        let cluster = Cluster::start(&binary, 1, &[]).await;
         let client = cluster.client().within(Duration::from_secs(20));
         let grant = || client.lease_grant(LeaseGrantRequest { ttl: 60, id: 0 });
         let (one, two) = (grant().await.unwrap().id, grant().await.unwrap().id);
@@ -529,9 +518,7 @@ async fn lock_and_election_services_work() {
             async move { client.lock(request).await }
         });
         let both = || RangeRequest { range_end: "l0".into(), ..get("l/") };
-        while client.range(both()).await.unwrap().kvs.len() < 2 {
-            tokio::time::sleep(Duration::from_millis(10)).await;
-        }
+        until("both queue", async || client.range(both()).await.unwrap().kvs.len() >= 2).await;
         assert!(!waiting.is_finished());
         client.unlock(v3lockpb::UnlockRequest { key: held.key }).await.unwrap();
         assert_eq!(waiting.await.unwrap().unwrap().key, format!("l/{two:x}"));
@@ -559,8 +546,7 @@ async fn lock_and_election_services_work() {
 #[ignore = "five minutes"]
 async fn manual_connections_survive_five_idle_minutes() {
     let binary = etcd::newest();
-    let cluster = Cluster::start(&binary, 1, &[]);
-    cluster.ready().await;
+    let cluster = Cluster::start(&binary, 1, &[]).await;
     // etcd would close a connection that really pinged every two seconds.
     let frequent_pinger = || {
         let keepalive = etcdkit::client::Keepalive {

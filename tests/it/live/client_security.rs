@@ -111,8 +111,7 @@ async fn each_tls_mismatch_has_its_own_cause() {
         assert!(matches!(refused, Cause::ClientCertificate(_)), "etcd {version}: {refused}");
         drop(server);
 
-        let plain = Cluster::start(&binary, 1, &[]);
-        plain.ready().await;
+        let plain = Cluster::start(&binary, 1, &[]).await;
         let tls = Tls { skip_verify: true, ..Tls::default() };
         let client = client_of(&[format!("https://{}", plain.endpoint(0))], |c| c.tls = tls);
         assert_eq!(cause(&client).await, Cause::SpeaksPlaintext);
@@ -191,8 +190,7 @@ async fn jwt_is_renewed_after_an_auth_change() {
         let dir = tempfile::tempdir().unwrap();
         let key = write(dir.path(), "secret", "0123456789abcdef0123456789abcdef");
         let token = format!("jwt,priv-key={},sign-method=HS256,ttl=5m", key.display());
-        let cluster = Cluster::start(&binary, 1, &["--auth-token", &token]);
-        cluster.ready().await;
+        let cluster = Cluster::start(&binary, 1, &["--auth-token", &token]).await;
         let anyone = cluster.client().within(Duration::from_secs(10));
         user(&anyone, "root", "pw", "root").await;
         role(&anyone, "some").await;

@@ -310,7 +310,7 @@ struct Pair {
 
 impl Pair {
     async fn start(etcd: &Path) -> (Self, InMemoryServer, Cluster) {
-        let cluster = Cluster::start(etcd, 1, &["--bcrypt-cost=4"]);
+        let cluster = Cluster::spawn(etcd, 1, &["--bcrypt-cost=4"]);
         let server = InMemoryServer::start();
         ready(&cluster).await;
         let theirs = cluster.endpoint(0).parse().unwrap();
@@ -456,7 +456,7 @@ async fn shrink(
 
 /// Runs `steps` on etcd, and returns them with its responses in the file format above.
 async fn record(etcd: &Path, steps: &[Step], about: &str) -> String {
-    let cluster = Cluster::start(etcd, 1, &["--bcrypt-cost=4"]);
+    let cluster = Cluster::spawn(etcd, 1, &["--bcrypt-cost=4"]);
     ready(&cluster).await;
     let side = Side::new(cluster.endpoint(0).parse().unwrap()).await;
     let mut out = format!("# {about}\n");

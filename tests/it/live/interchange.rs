@@ -23,6 +23,7 @@ use super::scenarios::{Archive, Etcd, Fixture, VERSIONS, each_fixture};
 use crate::server::node::{block_on, put, range, serve};
 use crate::storage::wal_replay::{holds, number};
 use crate::support::etcd;
+use crate::support::process::until;
 use crate::support::sandbox;
 
 fn options(fixture: &Fixture, data_dir: &Path) -> Options {
@@ -168,9 +169,7 @@ async fn write(node: &Node, round: u64) {
     let revision = node.view().revision() - 100;
     let compact = CompactionRequest { revision, physical: false };
     node.propose(Checked::Compact(compact)).await.unwrap();
-    while node.finished_compaction() < revision {
-        tokio::time::sleep(Duration::from_millis(20)).await;
-    }
+    until("the compaction ends", async || node.finished_compaction() >= revision).await;
     let lease = 0x7000 + round as i64;
     let put = PutRequest { key: "last".into(), value: "v".into(), lease, ..Default::default() };
     node.propose(Checked::Put(put)).await.unwrap();

@@ -15,6 +15,7 @@ use super::interchange::assert_etcd_tools_accept;
 use super::scenarios::{
     BUMP_FLAGS, Etcd, Fixture, assert_success, each_fixture, offline_tool, run,
 };
+use crate::storage::bolt::forward;
 use crate::storage::wal_replay::number;
 use crate::support::etcd;
 use crate::support::sandbox::EKUTL;
@@ -36,12 +37,9 @@ pub(crate) fn rows_of(storage: &dyn Storage, db: &Path) -> Rows {
         let name = String::from_utf8(name).unwrap();
         // This marker makes empty buckets visible.
         rows.push((name.clone(), Vec::new(), Vec::new()));
-        let mut cursor = bucket.cursor();
-        cursor.first().unwrap();
-        while let Some(entry) = cursor.entry().unwrap() {
-            rows.push((name.clone(), entry.key.to_vec(), entry.value.to_vec()));
-            cursor.forward().unwrap();
-        }
+        rows.extend(
+            forward(&bucket).unwrap().into_iter().map(|(key, value)| (name.clone(), key, value)),
+        );
     }
     rows
 }

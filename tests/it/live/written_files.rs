@@ -9,7 +9,7 @@ use etcdkit::pb::etcdserverpb::{
     CompactionRequest, DeleteRangeRequest, HashKvRequest, InternalRaftRequest, LeaseGrantRequest,
     PutRequest, RangeRequest, RangeResponse, RequestHeader,
 };
-use etcdkit::pb::raftpb::{ConfState, HardState};
+use etcdkit::pb::raftpb::ConfState;
 use etcdkit::pb::write::Release;
 use etcdkit::snap::{self, Member, Membership, SnapName};
 use etcdkit::wal::{
@@ -19,6 +19,7 @@ use etcdkit::wal::{
 use prost::Message;
 
 use super::scenarios::VERSIONS;
+use crate::storage::wal_write::state;
 use crate::support::etcd;
 use crate::support::process::Server;
 use crate::support::sandbox::{self, Outcome};
@@ -27,10 +28,6 @@ const ID: u64 = 0x1234;
 
 fn member_json() -> String {
     format!("{{\"id\":{ID},\"peerURLs\":[\"http://127.0.0.1:2380\"],\"name\":\"m0\"}}")
-}
-
-fn state(term: u64, vote: u64, commit: u64) -> HardState {
-    HardState { term: Some(term), vote: Some(vote), commit: Some(commit) }
 }
 
 /// Appends the membership entry that starts every cluster, and commits it.

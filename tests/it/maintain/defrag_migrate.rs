@@ -17,6 +17,12 @@ use prost::Message as _;
 use crate::live::offline_tools::{Rows, rows_of};
 
 const DB: &str = "d/member/snap/db";
+/// The `meta` bucket of an etcd 3.6 database.
+const META: &[(&str, &[u8])] = &[
+    ("consistent_index", &9_u64.to_be_bytes()),
+    ("storageVersion", b"3.6.0"),
+    ("term", &2_u64.to_be_bytes()),
+];
 
 /// Creates a data directory whose database has free pages.
 fn directory(storage: &Arc<dyn Storage>, meta: &[(&str, &[u8])]) {
@@ -115,10 +121,7 @@ fn crash(seed: u64, each: bool, change: Change<'_>) {
     let begin = |seed: u64| {
         let simulator = Simulator::new(seed);
         let storage: Arc<dyn Storage> = Arc::new(simulator.clone());
-        let (term, index) = (2_u64.to_be_bytes(), 9_u64.to_be_bytes());
-        let meta: [(&str, &[u8]); 3] =
-            [("consistent_index", &index), ("storageVersion", b"3.6.0"), ("term", &term)];
-        directory(&storage, &meta);
+        directory(&storage, META);
         let options = wal::Options {
             ahead: wal::Ahead::Never,
             segment_bytes: 4096,
@@ -218,10 +221,7 @@ fn on_disk(meta: &[(&str, &[u8])]) -> (tempfile::TempDir, Arc<dyn Storage>) {
 
 #[test]
 fn migrate_upgrades_downgrades_and_reports_obstacles() {
-    let (term, index) = (2u64.to_be_bytes(), 9u64.to_be_bytes());
-    let meta: &[(&str, &[u8])] =
-        &[("consistent_index", &index), ("storageVersion", b"3.6.0"), ("term", &term)];
-    let (dir, storage) = on_disk(meta);
+    let (dir, storage) = on_disk(META);
     let (path, wait) = (dir.path(), Duration::from_millis(60));
     let directory = DataDir::at(path);
     let version = |minor| Version::new(3, minor, 0);
@@ -251,7 +251,7 @@ fn migrate_upgrades_downgrades_and_reports_obstacles() {
     let error = migrate(&storage, &directory, &version(6), false, wait).unwrap_err().to_string();
     assert_eq!(error, "cannot create migration plan: version \"3.9.0\" is not supported");
 
-    let (dir, storage) = on_disk(&[("consistent_index", &index)]);
+    let (dir, storage) = on_disk(&[("consistent_index", &9_u64.to_be_bytes())]);
     for force in [false, true] {
         let error =
             migrate(&storage, &DataDir::at(dir.path()), &version(6), force, wait).unwrap_err();
@@ -317,9 +317,6 @@ fn unordered_keys_are_reported_at_their_offset_in_the_original() {
 /// Like etcdutl, a migration must not treat such a WAL as empty.
 #[test]
 fn migrate_rejects_a_wal_without_its_starting_snapshot_record() {
-    let (term, index) = (2u64.to_be_bytes(), 9u64.to_be_bytes());
-    let meta: &[(&str, &[u8])] =
-        &[("consistent_index", &index), ("storageVersion", b"3.6.0"), ("term", &term)];
     let segment = "member/wal/0000000000000000-0000000000000000.wal";
     let renamed = "member/wal/0000000000000000-0000000000000005.wal";
     for (is_empty, message) in [
@@ -327,7 +324,7 @@ fn migrate_rejects_a_wal_without_its_starting_snapshot_record() {
         (false, "failed to open wal: no WAL segment begins at or before index 0"),
     ] {
         for minor in [5, 7] {
-            let (dir, storage) = on_disk(meta);
+            let (dir, storage) = on_disk(META);
             let path = dir.path();
             match is_empty {
                 true => std::fs::write(path.join(segment), b"").unwrap(),
@@ -345,9 +342,6 @@ fn migrate_rejects_a_wal_without_its_starting_snapshot_record() {
 
 #[test]
 fn invalid_entries_and_v2_requests_are_reported_differently() {
-    let (term, index) = (2u64.to_be_bytes(), 9u64.to_be_bytes());
-    let meta: &[(&str, &[u8])] =
-        &[("consistent_index", &index), ("storageVersion", b"3.6.0"), ("term", &term)];
     let v2 = Request {
         method: Some("PUT".to_owned()),
         path: Some("/0/version".to_owned()),
@@ -362,7 +356,7 @@ fn invalid_entries_and_v2_requests_are_reported_differently() {
         (v2.encode_to_vec(), 5, None, None),
         (v2.encode_to_vec(), 7, None, Some(v2_request)),
     ] {
-        let (dir, storage) = on_disk(meta);
+        let (dir, storage) = on_disk(META);
         let options = wal::Options::new(etcdkit::pb::write::Release::V3_6);
         let log = dir.path().join("member/wal");
         let mut opened = wal::open(&storage, &log, wal::Start::default(), 0, &options).unwrap();

@@ -16,6 +16,7 @@ use etcdkit::snap;
 use etcdkit::wal::{self, Ahead, Start};
 use sha2::{Digest, Sha256};
 
+use crate::storage::bolt::forward;
 use crate::support::faulty_fs::{Action, FaultInjector, with_faults};
 use crate::support::files::files;
 use crate::support::fixtures;
@@ -31,6 +32,13 @@ fn put(storage: &dyn Storage, path: &str, bytes: &[u8]) {
     file.write_at(bytes, 0).unwrap();
     file.sync_all().unwrap();
     storage.sync_dir(Path::new("")).unwrap();
+}
+
+/// Returns two handles to a new in-memory disk whose file `s.db` holds `content`.
+fn with_snapshot(content: &[u8]) -> (InMemory, Arc<dyn Storage>) {
+    let memory = InMemory::new();
+    put(&memory, "s.db", content);
+    (memory.clone(), Arc::new(memory))
 }
 
 const CLUSTER: &str = "m1=http://127.0.0.1:1,m2=http://127.0.0.1:2,m3=http://127.0.0.1:3";
@@ -71,15 +79,8 @@ fn rows(storage: &Arc<dyn Storage>, bucket: &str) -> Vec<(Vec<u8>, Vec<u8>)> {
     let path = Path::new("data/member/snap/db");
     let mut db = Db::open(&**storage, path, &Options::default()).unwrap();
     let snapshot = db.snapshot().unwrap();
-    let mut rows = Vec::new();
-    let Some(bucket) = snapshot.tx().bucket(bucket.as_bytes()).unwrap() else { return rows };
-    let mut cursor = bucket.cursor();
-    cursor.first().unwrap();
-    while let Some(entry) = cursor.entry().unwrap() {
-        rows.push((entry.key.to_vec(), cursor.value().unwrap().unwrap().to_vec()));
-        cursor.forward().unwrap();
-    }
-    rows
+    let bucket = snapshot.tx().bucket(bucket.as_bytes()).unwrap();
+    bucket.map_or_else(Vec::new, |bucket| forward(&bucket).unwrap())
 }
 
 fn value(storage: &Arc<dyn Storage>, bucket: &str, key: &str) -> Vec<u8> {
@@ -110,9 +111,7 @@ fn assert_whole_at(storage: &Arc<dyn Storage>, wal_dir: &Path) {
 
 #[test]
 fn restore_creates_a_member_of_a_new_cluster() {
-    let memory = InMemory::new();
-    let storage: Arc<dyn Storage> = Arc::new(memory.clone());
-    put(&*storage, "s.db", &snapshot());
+    let (memory, storage) = with_snapshot(&snapshot());
     storage.create_dir(Path::new("data"), 0o700).unwrap();
     let done = run(&storage, |_| {}).unwrap();
     assert_eq!(done.revision, 703);
@@ -142,18 +141,14 @@ fn restore_creates_a_member_of_a_new_cluster() {
 #[test]
 fn wal_is_written_to_the_requested_directory() {
     for (wal_dir, at) in [("log/", "log"), ("data/member/wal", "data/member/wal")] {
-        let memory = InMemory::new();
-        let storage: Arc<dyn Storage> = Arc::new(memory.clone());
-        put(&*storage, "s.db", &snapshot());
+        let (memory, storage) = with_snapshot(&snapshot());
         run(&storage, |plan| plan.wal_dir = Some(Path::new(wal_dir))).unwrap();
         let files = memory.files();
         let name = "0000000000000000-0000000000000000.wal";
         assert!(files.contains_key(&Path::new(at).join(name)), "{:?}", files.keys());
         assert_eq!(files.len(), 4);
     }
-    let memory = InMemory::new();
-    let storage: Arc<dyn Storage> = Arc::new(memory.clone());
-    put(&*storage, "s.db", &snapshot());
+    let (_, storage) = with_snapshot(&snapshot());
     let inside = Some(Path::new("data/member/log"));
     let error = run(&storage, |plan| plan.wal_dir = inside).unwrap_err().to_string();
     assert!(error.contains("is inside \"data/member\""), "{error}");
@@ -170,8 +165,7 @@ fn failure_in_a_separate_wal_directory_leaves_nothing() {
             if log { Action::Fail(rustix::io::Errno::NOSPC) } else { Action::Through }
         }
     }
-    let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
-    put(&*storage, "s.db", &snapshot());
+    let (_, storage) = with_snapshot(&snapshot());
     let storage = with_faults(storage, Arc::new(NoRoom));
     run(&storage, |plan| plan.wal_dir = Some(Path::new("log"))).unwrap_err();
     let names = storage.list(Path::new("")).unwrap();
@@ -180,8 +174,7 @@ fn failure_in_a_separate_wal_directory_leaves_nothing() {
 
 #[test]
 fn revision_bump_leaves_room_for_future_revisions() {
-    let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
-    put(&*storage, "s.db", &snapshot());
+    let (_, storage) = with_snapshot(&snapshot());
     let max = (etcdkit::mvcc::Revision::LAST - 703) as u64;
     for bump in [max + 1, i64::MAX as u64 - 703, u64::MAX] {
         let error = run(&storage, |plan| plan.bump_revision = bump).unwrap_err();
@@ -195,8 +188,7 @@ fn revision_bump_leaves_room_for_future_revisions() {
 
 #[test]
 fn bumped_revision_is_marked_as_compacted() {
-    let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
-    put(&*storage, "s.db", &snapshot());
+    let (_, storage) = with_snapshot(&snapshot());
     let done = run(&storage, |plan| plan.bump_revision = 1000).unwrap();
     assert_eq!(done.revision, 1703);
     let revision = [&1703_u64.to_be_bytes()[..], b"_", &[0; 8]].concat();
@@ -204,8 +196,7 @@ fn bumped_revision_is_marked_as_compacted() {
     assert_eq!(rows(&storage, "key").pop().unwrap(), (revision, Vec::new()));
 
     for bump in [u64::MAX, i64::MAX as u64] {
-        let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
-        put(&*storage, "s.db", &snapshot());
+        let (_, storage) = with_snapshot(&snapshot());
         let error = run(&storage, |plan| plan.bump_revision = bump).unwrap_err();
         assert!(matches!(error, RestoreError::TooFar { revision: 703, .. }), "{error}");
     }
@@ -214,9 +205,7 @@ fn bumped_revision_is_marked_as_compacted() {
 /// Checks that restoring `content` fails with a message that starts with `text`, and leaves
 /// nothing.
 fn assert_rejected(content: &[u8], text: &str) {
-    let memory = InMemory::new();
-    let storage: Arc<dyn Storage> = Arc::new(memory.clone());
-    put(&*storage, "s.db", content);
+    let (memory, storage) = with_snapshot(content);
     let error = run(&storage, |_| {}).unwrap_err().to_string();
     assert!(error.starts_with(text), "{error}");
     assert_eq!(memory.files().len(), 1, "{error}");
@@ -237,8 +226,7 @@ fn rejected_restore_leaves_nothing() {
         assert_rejected(&content, text);
     }
     for content in [bare, flipped] {
-        let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
-        put(&*storage, "s.db", &content);
+        let (_, storage) = with_snapshot(&content);
         run(&storage, |plan| plan.skip_hash_check = true).unwrap();
         assert_whole(&storage);
     }
@@ -315,9 +303,7 @@ fn corruption_errors_name_the_snapshot() {
 fn existing_directories_with_temporary_names_are_untouched() {
     for name in ["log.unfinished", "log.unfinished.tmp", "log.tmp", "log.unfinished/log"] {
         for content in [snapshot(), snapshot()[..40_960].to_vec()] {
-            let memory = InMemory::new();
-            let storage: Arc<dyn Storage> = Arc::new(memory.clone());
-            put(&*storage, "s.db", &content);
+            let (memory, storage) = with_snapshot(&content);
             storage.create_dir_all(Path::new(name), 0o700).unwrap();
             let precious = Path::new(name).join("f");
             put(&*storage, precious.to_str().unwrap(), b"precious");
@@ -356,8 +342,7 @@ fn second_restore_fails_without_disturbing_a_running_one() {
             Action::Through
         }
     }
-    let memory: Arc<dyn Storage> = Arc::new(InMemory::new());
-    put(&*memory, "s.db", &snapshot());
+    let (_, memory) = with_snapshot(&snapshot());
     let second = Arc::new(Second { storage: memory.clone(), errors: Mutex::default() });
     let storage = with_faults(memory.clone(), second.clone());
     run(&storage, |plan| plan.wal_dir = Some(Path::new("log"))).unwrap();
@@ -386,8 +371,7 @@ fn occupied_directory_error_identifies_the_occupant() {
         (db, b"", Occupant::Begun),
         (db, b"some", Occupant::Interrupted),
     ] {
-        let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
-        put(&*storage, "s.db", &snapshot());
+        let (_, storage) = with_snapshot(&snapshot());
         storage.create_dir_all(Path::new(file).parent().unwrap(), 0o700).unwrap();
         put(&*storage, file, bytes);
         match run(&storage, |_| {}) {
@@ -433,9 +417,7 @@ fn exactly_one_concurrent_restore_succeeds() {
 
 #[test]
 fn locked_database_is_rejected() {
-    let memory = InMemory::new();
-    let storage: Arc<dyn Storage> = Arc::new(memory.clone());
-    put(&*storage, "s.db", &snapshot());
+    let (memory, storage) = with_snapshot(&snapshot());
     let server = storage.open(Path::new("s.db"), Open::Write).unwrap();
     assert!(server.try_lock(Lock::Database).unwrap());
     let error = run(&storage, |_| {}).unwrap_err();

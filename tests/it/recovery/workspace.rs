@@ -1,6 +1,5 @@
 //! A temporary directory with a data directory to damage, and the commands to run on it.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use base64::prelude::{BASE64_STANDARD, Engine};
@@ -19,7 +18,7 @@ use crate::inspect::verify_log::{
 };
 use crate::server::node::{block_on, serve};
 use crate::server::recover::small_options;
-use crate::support::files::{edit_file, files};
+use crate::support::files::{copy_dir, edit_file, files};
 use crate::support::fixtures::fixture;
 use crate::support::requests;
 use crate::support::sandbox::{self, Outcome};
@@ -34,11 +33,7 @@ impl Workspace {
     /// Copies a data directory to `data`.
     pub(super) fn copy_of(source: &Path) -> Self {
         let workspace = Self(tempfile::tempdir().unwrap());
-        for (path, bytes) in files(source) {
-            let target = workspace.path("data").join(path.strip_prefix(source).unwrap());
-            fs::create_dir_all(target.parent().unwrap()).unwrap();
-            fs::write(target, bytes).unwrap();
-        }
+        copy_dir(source, &workspace.path("data"));
         workspace
     }
 

@@ -10,6 +10,7 @@ use etcdkit::pb::etcdserverpb::{
 
 use crate::server::watch::Stream;
 use crate::support::in_memory::InMemoryServer;
+use crate::support::process::until;
 use crate::support::wire::{Sender, connect, unary};
 
 type Status = (u32, String);
@@ -132,9 +133,7 @@ async fn expired_lease_deletes_its_keys_in_one_revision() {
         put(&sender, key, 1).await.unwrap();
     }
     put(&sender, "c", 2).await.unwrap();
-    while time_to_live(&sender, 1).await.ttl >= 0 {
-        tokio::time::sleep(std::time::Duration::from_millis(20)).await;
-    }
+    until("the lease expires", async || time_to_live(&sender, 1).await.ttl < 0).await;
     assert_eq!(keep_alive(&mut stream, 1).await, (5, 0));
     assert_eq!(leases(&sender).await, [2]);
     let all = RangeRequest { key: "a".into(), range_end: "z".into(), ..RangeRequest::default() };

@@ -7,6 +7,7 @@ use prost::Message;
 use sha2::{Digest as _, Sha256};
 
 use crate::support::in_memory::InMemoryServer;
+use crate::support::process::until;
 use crate::support::requests::put;
 use crate::support::wire::{Sender, call, connect, framed, unary};
 
@@ -357,9 +358,7 @@ async fn canceled_downgrade_restores_the_storage_version() {
         unary::<DowngradeResponse>(&conn, "Maintenance/Downgrade", &request).await
     };
     let storage = async |wanted: &str| {
-        while status(&conn).await.storage_version != wanted {
-            tokio::time::sleep(std::time::Duration::from_millis(50)).await;
-        }
+        until("the version changes", async || status(&conn).await.storage_version == wanted).await;
     };
     storage("3.7.0").await;
     downgrade(1, "3.6").await.unwrap();

@@ -33,6 +33,14 @@ pub(crate) fn small_options(dir: &Path, release: Release) -> Options {
     options
 }
 
+/// Creates a data directory with small files, on which a server has made one put.
+pub(crate) fn new_directory(release: Release) -> (tempfile::TempDir, Options) {
+    let dir = tempfile::tempdir().unwrap();
+    let options = small_options(dir.path(), release);
+    serve_puts(&options, 1);
+    (dir, options)
+}
+
 pub(crate) fn disk() -> Arc<dyn Storage> {
     Arc::new(OnDisk::default())
 }
@@ -187,9 +195,7 @@ fn records_after_a_zeroed_length_stop_the_start() {
 /// The server copies the v2 store from the newest `.snap` file, so it would lose a later v2 write.
 #[test]
 fn v2_write_after_the_newest_snap_is_rejected() {
-    let dir = tempfile::tempdir().unwrap();
-    let options = small_options(dir.path(), Release::V3_5);
-    serve_puts(&options, 1);
+    let (_dir, options) = new_directory(Release::V3_5);
     let request = Request {
         method: Some("PUT".into()),
         path: Some("/1/foo".into()),
@@ -230,9 +236,7 @@ fn v2_write_after_the_newest_snap_is_rejected() {
 /// A removed member's ID is never reused, not even by `--force-new-cluster`.
 #[test]
 fn removed_member_cannot_force_a_new_cluster() {
-    let dir = tempfile::tempdir().unwrap();
-    let mut options = small_options(dir.path(), Release::V3_7);
-    serve_puts(&options, 1);
+    let (_dir, mut options) = new_directory(Release::V3_7);
     let own = b"8e9e05c52164694d";
     set(&db_of(&options), "members", own, None);
     set(&db_of(&options), "members_removed", own, Some(b"removed"));
@@ -295,18 +299,14 @@ fn empty_database_without_a_wal_is_bootstrapped() {
 /// later.
 #[test]
 fn release_follows_the_cluster_version_without_a_storage_version() {
-    let dir = tempfile::tempdir().unwrap();
-    let options = small_options(dir.path(), Release::V3_7);
-    serve_puts(&options, 1);
+    let (_dir, options) = new_directory(Release::V3_7);
     set(&db_of(&options), "meta", b"storageVersion", None);
     let (node, running) = serve(&options);
     assert_eq!(node.release(), Release::V3_7);
     drop(node);
     running.stop().unwrap();
     // Only the WAL shows that 3.6 has upgraded this 3.5 directory.
-    let dir = tempfile::tempdir().unwrap();
-    let options = small_options(dir.path(), Release::V3_5);
-    serve_puts(&options, 1);
+    let (_dir, options) = new_directory(Release::V3_5);
     let raise = version("3.6.0").encode(7, Release::V3_6);
     append(&options, Release::V3_6, EntryKind::Normal, &[&raise]);
     let (node, running) = serve(&options);
@@ -323,9 +323,7 @@ fn version(text: &str) -> Checked {
 /// A future cluster version is rejected before it is applied, so a second start fails the same way.
 #[test]
 fn future_cluster_version_in_the_wal_is_rejected() {
-    let dir = tempfile::tempdir().unwrap();
-    let options = small_options(dir.path(), Release::V3_7);
-    serve_puts(&options, 1);
+    let (_dir, options) = new_directory(Release::V3_7);
     let raise = version("3.8.0").encode(7, Release::V3_7);
     append(&options, Release::V3_7, EntryKind::Normal, &[&raise]);
     for _ in 0..2 {
@@ -403,9 +401,7 @@ fn downgrade_to_3_4_logs_no_downgrade_entry() {
 
 #[test]
 fn maximum_term_is_rejected() {
-    let dir = tempfile::tempdir().unwrap();
-    let options = small_options(dir.path(), Release::V3_7);
-    serve_puts(&options, 1);
+    let (_dir, options) = new_directory(Release::V3_7);
     set(&db_of(&options), "meta", b"term", Some(&u64::MAX.to_be_bytes()));
     let text = start_error(&options);
     assert!(text.contains(&format!("term {}", u64::MAX)), "{text}");
@@ -452,9 +448,7 @@ fn trailing_slash_in_wal_dir_is_ignored() {
 /// etcd never applies a ConfChangeV2 entry.
 #[test]
 fn conf_change_v2_entry_is_rejected() {
-    let dir = tempfile::tempdir().unwrap();
-    let options = small_options(dir.path(), Release::V3_7);
-    serve_puts(&options, 1);
+    let (_dir, options) = new_directory(Release::V3_7);
     let data = put("k", "v").encode(7, Release::V3_7);
     append(&options, Release::V3_7, EntryKind::ConfChangeV2, &[&data]);
     assert!(start_error(&options).contains("a ConfChangeV2 entry"));
@@ -467,9 +461,7 @@ fn conf_change_v2_entry_is_rejected() {
 fn maximum_revision_or_version_is_rejected() {
     use etcdkit::mvcc::{KeyValue, Revision};
     for (main, version) in [(i64::MAX, 1), (5, i64::MAX)] {
-        let dir = tempfile::tempdir().unwrap();
-        let options = small_options(dir.path(), Release::V3_7);
-        serve_puts(&options, 1);
+        let (_dir, options) = new_directory(Release::V3_7);
         let mut row = Vec::new();
         let key = KeyValue { key: b"k", create: 3, modified: main, version, ..KeyValue::default() };
         key.encode(&mut row);
@@ -488,9 +480,7 @@ fn learner(id: u64) -> Vec<u8> {
 /// The database may have applied an entry above the commit index in the WAL.
 #[test]
 fn applied_member_above_the_commit_index_is_not_a_disagreement() {
-    let dir = tempfile::tempdir().unwrap();
-    let options = small_options(dir.path(), Release::V3_7);
-    serve_puts(&options, 1);
+    let (_dir, options) = new_directory(Release::V3_7);
     let change = learner(9);
     let index = write(&options, Release::V3_7, EntryKind::ConfChange, &[&change], false);
     let member = br#"{"id":9,"peerURLs":["http://9"],"isLearner":true}"#;
@@ -545,9 +535,7 @@ fn entries_beyond_the_database_include_uncommitted_ones() {
 /// A huge sparse file must not be read into memory.
 #[test]
 fn sparse_snap_and_wal_files_are_rejected_without_being_read() {
-    let dir = tempfile::tempdir().unwrap();
-    let options = small_options(dir.path(), Release::V3_7);
-    serve_puts(&options, 1);
+    let (_dir, options) = new_directory(Release::V3_7);
     let sparse = |path: &Path, from: u64, length: u64| {
         let file = std::fs::OpenOptions::new().create(true).write(true).truncate(false).open(path);
         let file = file.unwrap();

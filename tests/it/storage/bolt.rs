@@ -15,7 +15,8 @@ pub(crate) fn fixture(name: &str) -> std::path::PathBuf {
 
 type Rows = Vec<(Vec<u8>, Vec<u8>)>;
 
-fn forward(bucket: &Bucket<'_>) -> Result<Rows, Error> {
+/// Returns the keys and values of a bucket, in key order.
+pub(crate) fn forward(bucket: &Bucket<'_>) -> Result<Rows, Error> {
     let mut rows = Rows::new();
     let mut cursor = bucket.cursor();
     cursor.first()?;

@@ -18,7 +18,7 @@ use serde_json::Value;
 
 use crate::live::scenarios::each_fixture;
 use crate::server::node::put;
-use crate::server::recover::{db_of, segment, serve_puts, small_options};
+use crate::server::recover::{db_of, new_directory, segment, serve_puts, small_options};
 use crate::support::fixtures;
 use crate::support::sandbox;
 
@@ -171,9 +171,7 @@ fn truncated_earlier_segment_fails_the_replay() {
 /// The torn entry has the index of an earlier entry, and must not replace it.
 #[test]
 fn torn_tail_is_reported_and_not_applied() {
-    let dir = tempfile::tempdir().unwrap();
-    let options = small_options(dir.path(), Release::V3_7);
-    serve_puts(&options, 1);
+    let (_dir, options) = new_directory(Release::V3_7);
     let early = std::fs::read(db_of(&options)).unwrap();
     let last = serve_puts(&options, 2);
     std::fs::write(db_of(&options), early).unwrap();
@@ -199,9 +197,7 @@ fn torn_tail_is_reported_and_not_applied() {
 /// Only the voter knows which later entries are committed.
 #[test]
 fn non_voter_replays_only_committed_entries() {
-    let dir = tempfile::tempdir().unwrap();
-    let options = small_options(dir.path(), Release::V3_7);
-    serve_puts(&options, 1);
+    let (_dir, options) = new_directory(Release::V3_7);
     let conf = |kind, node_id, context: &[u8]| {
         ConfChange { id: 0, kind, node_id, context }.encode(Release::V3_7)
     };
@@ -224,9 +220,7 @@ fn non_voter_replays_only_committed_entries() {
 #[test]
 fn lease_checkpoints_are_stored_only_since_3_6() {
     for (release, stored) in [(Release::V3_5, false), (Release::V3_7, true)] {
-        let dir = tempfile::tempdir().unwrap();
-        let options = small_options(dir.path(), release);
-        serve_puts(&options, 1);
+        let (_dir, options) = new_directory(release);
         let grant = InternalRaftRequest {
             lease_grant: Some(LeaseGrantRequest { ttl: 900, id: 5 }),
             ..InternalRaftRequest::default()

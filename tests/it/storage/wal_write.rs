@@ -27,7 +27,7 @@ fn metadata() -> Metadata {
     Metadata { node_id: 7, cluster_id: 9 }
 }
 
-fn state(term: u64, vote: u64, commit: u64) -> HardState {
+pub(crate) fn state(term: u64, vote: u64, commit: u64) -> HardState {
     HardState { term: Some(term), vote: Some(vote), commit: Some(commit) }
 }
 

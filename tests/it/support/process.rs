@@ -38,6 +38,15 @@ pub(crate) fn eventually(condition: &str, mut check: impl FnMut() -> bool) {
     poll(Duration::from_millis(100), condition, || check().then_some(()));
 }
 
+/// Like [`eventually`], but does not block the runtime.
+pub(crate) async fn until(condition: &str, mut check: impl AsyncFnMut() -> bool) {
+    let deadline = Instant::now() + Duration::from_secs(120);
+    while !check().await {
+        assert!(Instant::now() < deadline, "timed out waiting until {condition}");
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
+}
+
 #[track_caller]
 fn poll<T>(interval: Duration, condition: &str, mut check: impl FnMut() -> Option<T>) -> T {
     let deadline = Instant::now() + Duration::from_secs(120);

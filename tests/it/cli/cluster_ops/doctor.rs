@@ -37,8 +37,7 @@ async fn wait_for(cluster: &Cluster, members: &[usize], condition: fn(&StatusRes
 
 /// Starts three members, and waits until each knows the others' client URLs.
 async fn start(binary: &std::path::Path, flags: &[&str]) -> Cluster {
-    let cluster = Cluster::start(binary, 3, flags);
-    cluster.ready().await;
+    let cluster = Cluster::start(binary, 3, flags).await;
     wait_for(&cluster, &[0, 1, 2], |status| status.leader != 0).await;
     catch_up(&cluster).await;
     cluster

@@ -5,7 +5,6 @@ use std::path::Path;
 use std::process::Stdio;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
 
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::*;
@@ -16,7 +15,7 @@ use rustix::process::Signal;
 use super::commands::{call, call_in, header, ranged, unexpected};
 use crate::cli::ctl::harness::command_as;
 use crate::support::fake_server::{Exchange, FakeServer, rejected_watch};
-use crate::support::process::send_signal;
+use crate::support::process::{send_signal, until};
 
 /// Starts a mirror source with `keys` keys. `size` gives the length of each value. The server
 /// cancels every watch.
@@ -333,9 +332,7 @@ async fn unused_signals_are_ignored() {
     let mut command = command_as("ekctl");
     command.args(["watch", "k", &format!("--endpoints={}", fake.address)]);
     let mut child = command.spawn().unwrap();
-    while fake.count("/Watch") == 0 {
-        tokio::time::sleep(Duration::from_millis(5)).await;
-    }
+    until("the watch starts", async || fake.count("/Watch") > 0).await;
     let unused = [
         Signal::USR1,
         Signal::USR2,
@@ -422,9 +419,7 @@ async fn second_interrupt_ends_a_lock_immediately() {
         let _out = out.await.unwrap().unwrap();
         let before = fake.count("DeleteRange");
         send_signal(&child, Signal::INT);
-        while fake.count("DeleteRange") == before {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
+        until("the unlock starts", async || fake.count("DeleteRange") > before).await;
         send_signal(&child, Signal::INT);
         let status = tokio::task::spawn_blocking(move || child.wait().unwrap()).await.unwrap();
         assert_eq!(status.code(), Some(130), "{name}");

@@ -318,8 +318,7 @@ async fn record(mut exchange: Exchange, to: SocketAddr, calls: Arc<Mutex<VecDequ
 /// Records every command with etcdctl and a real server.
 async fn record_all(binary: &Path) {
     for (name, lines) in FILES {
-        let cluster = Cluster::start(binary, 1, &[]);
-        cluster.ready().await;
+        let cluster = Cluster::start(binary, 1, &[]).await;
         let real: SocketAddr = cluster.endpoint(0).parse().unwrap();
         let calls: Arc<Mutex<VecDeque<Call>>> = Arc::default();
         let seen = calls.clone();

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::harness::*;
-use crate::server::recover::{db_of, serve_puts, set, small_options};
+use crate::server::recover::{db_of, new_directory, serve_puts, set};
 use crate::support::etcd;
 use crate::support::fixtures::read_fixture;
 use crate::support::process::wait_until;
@@ -135,9 +135,7 @@ fn lease_expiry_is_permitted_and_survives_a_replay() {
 
 #[test]
 fn damaged_user_record_blocks_the_start_only_with_auth_enabled() {
-    let directory = TempDir::new().unwrap();
-    let options = small_options(directory.path(), etcdkit::pb::write::Release::V3_7);
-    serve_puts(&options, 1);
+    let (directory, options) = new_directory(etcdkit::pb::write::Release::V3_7);
     set(&db_of(&options), "authUsers", b"root", Some(b"\xff"));
     serve_puts(&options, 1);
     set(&db_of(&options), "auth", b"authEnabled", Some(&[1]));
