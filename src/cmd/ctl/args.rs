@@ -8,7 +8,7 @@ use tokio::time::Instant;
 
 use super::failure::Failure;
 use super::session::{Session, complain};
-use crate::client::{self, Session as Lease};
+use crate::client::{self, RecipeError, Session as Lease};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::{Exit, Voice};
 use crate::pb::etcdserverpb::LeaseGrantRequest;
@@ -64,6 +64,14 @@ pub(crate) async fn grant_ordered_lease(
                 return Err(session.failed("Lease/LeaseGrant", &session.explained(error).await));
             }
         }
+    }
+}
+
+/// Converts an error from a lock or an election.
+pub(crate) fn recipe_failure(error: &RecipeError, session: &Session) -> Failure {
+    match error {
+        RecipeError::Call(error) => session.failed("KV/Txn", error),
+        other => Failure::error(other.to_string()),
     }
 }
 

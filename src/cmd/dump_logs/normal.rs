@@ -39,21 +39,21 @@ pub(super) struct Notes<'a> {
 
 impl Notes<'_> {
     fn warn(&mut self, message: &str, path: &Path) -> Result<(), Failure> {
-        let path = path.to_string_lossy();
         match self.voice {
             Voice::Original => {
-                let path = serde_json::Value::from(path.as_ref());
+                let name = path.file_name().unwrap_or(path.as_os_str());
+                let path = serde_json::Value::from(name.to_string_lossy());
                 writeln!(self.out, r#"{{"level":"warn","msg":"{message}","path":{path}}}"#)?;
             }
-            Voice::Ours => writeln!(self.errors, "ek-dump-logs: note: {path}: {message}")?,
+            Voice::Ours => {
+                writeln!(self.errors, "ek-dump-logs: note: {}: {message}", path.display())?
+            }
         }
         Ok(())
     }
 
     fn snapshots(&mut self, found: &Found) -> Result<(), Failure> {
         for path in &found.unexpected {
-            let name = Path::new(path.file_name().unwrap_or(path.as_os_str()));
-            let path = if self.voice == Voice::Original { name } else { path };
             self.warn("found unexpected non-snap file; skipping", path)?;
         }
         for skipped in &found.skipped {
@@ -73,8 +73,6 @@ impl Notes<'_> {
 
     pub(super) fn segments(&mut self, ignored: &[std::path::PathBuf]) -> Result<(), Failure> {
         for path in ignored {
-            let name = Path::new(path.file_name().unwrap_or(path.as_os_str()));
-            let path = if self.voice == Voice::Original { name } else { path };
             self.warn("ignored file in WAL directory", path)?;
         }
         Ok(())

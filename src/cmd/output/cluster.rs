@@ -36,9 +36,7 @@ impl Show for AlarmResponse {
 
     fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
-            if let Some(header) = &self.header {
-                object.object("header", |object| json::header(header, object))?;
-            }
+            object.header(self.header.as_ref())?;
             object.list("alarms", &self.alarms, |out, alarm| {
                 json::object(out, |object| {
                     object.uint("memberID", alarm.member_id)?;

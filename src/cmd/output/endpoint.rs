@@ -212,9 +212,7 @@ fn draw_statuses(list: &Statuses, draw: table::Draw, out: &mut dyn Write) -> io:
 }
 
 fn json_status(response: &StatusResponse, object: &mut json::Object<'_>) -> io::Result<()> {
-    if let Some(header) = &response.header {
-        object.object("header", |object| json::header(header, object))?;
-    }
+    object.header(response.header.as_ref())?;
     object.text("version", &response.version)?;
     object.int("dbSize", response.db_size)?;
     object.uint("leader", response.leader)?;
@@ -265,9 +263,7 @@ impl Show for Hashes {
             json::object(out, |object| {
                 object.always_text("Endpoint", &each.endpoint)?;
                 object.object("HashKV", |object| {
-                    if let Some(header) = &each.response.header {
-                        object.object("header", |object| json::header(header, object))?;
-                    }
+                    object.header(each.response.header.as_ref())?;
                     object.uint("hash", u64::from(each.response.hash))?;
                     object.int("compact_revision", each.response.compact_revision)?;
                     object.int("hash_revision", each.response.hash_revision)

@@ -87,6 +87,11 @@ impl<'w> Object<'w> {
         object(self.member(name)?, fill)
     }
 
+    /// Writes the member `header`, if the response has one.
+    pub(crate) fn header(&mut self, value: Option<&ResponseHeader>) -> io::Result<()> {
+        value.map_or(Ok(()), |value| self.object("header", |object| header(value, object)))
+    }
+
     /// Writes a list member, unless the list is empty.
     pub fn list<T>(
         &mut self,

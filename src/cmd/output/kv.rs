@@ -8,7 +8,7 @@ use super::super::quote::quote;
 use super::{Look, Show, ShowError, WITH_FIELDS, fields, json};
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{
-    DeleteRangeResponse, PutResponse, RangeResponse, ResponseHeader, TxnResponse, WatchResponse,
+    DeleteRangeResponse, PutResponse, RangeResponse, TxnResponse, WatchResponse,
 };
 use crate::pb::mvccpb::{Event, KeyValue};
 
@@ -81,13 +81,6 @@ pub fn fields_pair(
     fields::lease(out, &format!("{prefix}Lease"), pair.lease, look)
 }
 
-fn json_header(header: Option<&ResponseHeader>, object: &mut json::Object<'_>) -> io::Result<()> {
-    match header {
-        Some(header) => object.object("header", |object| json::header(header, object)),
-        None => Ok(()),
-    }
-}
-
 pub(super) const PAIR_HEADINGS: &[&str] =
     &["key", "value", "create revision", "mod revision", "version", "lease"];
 
@@ -137,7 +130,7 @@ impl Show for RangeResponse {
 
     fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
-            json_header(self.header.as_ref(), object)?;
+            object.header(self.header.as_ref())?;
             object.list("kvs", &self.kvs, |out, pair| json_pair(pair, out))?;
             object.flag("more", self.more)?;
             object.int("count", self.count)
@@ -168,7 +161,7 @@ impl Show for PutResponse {
 
     fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
-            json_header(self.header.as_ref(), object)?;
+            object.header(self.header.as_ref())?;
             match &self.prev_kv {
                 Some(pair) => json_pair(pair, object.member("prev_kv")?),
                 None => Ok(()),
@@ -196,7 +189,7 @@ impl Show for DeleteRangeResponse {
 
     fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
-            json_header(self.header.as_ref(), object)?;
+            object.header(self.header.as_ref())?;
             object.int("deleted", self.deleted)?;
             object.list("prev_kvs", &self.prev_kvs, |out, pair| json_pair(pair, out))
         })
@@ -233,7 +226,7 @@ impl Show for TxnResponse {
 
     fn json(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
-            json_header(self.header.as_ref(), object)?;
+            object.header(self.header.as_ref())?;
             object.flag("succeeded", self.succeeded)?;
             object.list("responses", &self.responses, |out, response| {
                 json::object(out, |object| {

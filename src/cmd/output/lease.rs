@@ -86,10 +86,7 @@ impl Show for Revoked {
     }
 
     fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        json::object(out, |object| match &self.response.header {
-            Some(header) => object.object("header", |object| json::header(header, object)),
-            None => Ok(()),
-        })
+        json::object(out, |object| object.header(self.response.header.as_ref()))
     }
 
     fn fields(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {

@@ -41,9 +41,8 @@ fn json_answer(
                 object.int("revision", header.revision)?;
                 object.uint("raft_term", header.raft_term)
             })?,
-            Some(header) => object.object("header", |object| json::header(header, object))?,
             None if look.hex => object.member("header")?.write_all(b"null")?,
-            None => {}
+            _ => object.header(header)?,
         }
         match added {
             Some(Some(member)) => json_member(member, look, object.member("member")?)?,

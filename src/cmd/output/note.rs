@@ -53,9 +53,7 @@ impl<M: Noted, L: AsRef<[u8]>> Show for Note<'_, M, L> {
 /// Writes a response as a JSON object, with the header first.
 pub(super) fn headed<M: Headed>(message: &M, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
     let mut object = json::Object::open(out)?;
-    if let Some(header) = message.header() {
-        object.object("header", |object| json::header(header, object))?;
-    }
+    object.header(message.header())?;
     message.members(&mut object)?;
     object.close()
 }

@@ -41,13 +41,6 @@ header_alone! {
     AuthUserRevokeRoleResponse
 }
 
-fn json_header(header: Option<&ResponseHeader>, object: &mut json::Object<'_>) -> io::Result<()> {
-    match header {
-        Some(header) => object.object("header", |object| json::header(header, object)),
-        None => Ok(()),
-    }
-}
-
 impl Show for AuthStatusResponse {
     const FORMATS: &'static [Format] = COMMON;
 
@@ -58,7 +51,7 @@ impl Show for AuthStatusResponse {
 
     fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
-            json_header(self.header.as_ref(), object)?;
+            object.header(self.header.as_ref())?;
             object.flag("enabled", self.enabled)?;
             object.uint("authRevision", self.auth_revision)
         })
@@ -130,7 +123,7 @@ impl Show for RoleView<'_> {
 
     fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
-            json_header(self.response.header.as_ref(), object)?;
+            object.header(self.response.header.as_ref())?;
             object.list("perm", &self.response.perm, |out, permission| {
                 json::object(out, |object| {
                     object.int("permType", i64::from(permission.perm_type))?;
@@ -168,7 +161,7 @@ impl Show for AuthRoleListResponse {
 
     fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
-            json_header(self.header.as_ref(), object)?;
+            object.header(self.header.as_ref())?;
             object.texts("roles", &self.roles)
         })
     }
@@ -207,7 +200,7 @@ impl Show for UserView<'_> {
 
     fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
-            json_header(self.response.header.as_ref(), object)?;
+            object.header(self.response.header.as_ref())?;
             object.texts("roles", &self.response.roles)
         })
     }
@@ -226,7 +219,7 @@ impl Show for AuthUserListResponse {
 
     fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
-            json_header(self.header.as_ref(), object)?;
+            object.header(self.header.as_ref())?;
             object.texts("users", &self.users)
         })
     }

@@ -212,17 +212,11 @@ impl Show for Answer {
             Kind::Segment => "wal",
             Kind::Snap => "snap",
         };
-        json::text(object.member("kind")?, kind.as_bytes())?;
-        let verdict = report.verdict().verdict_name();
-        json::text(object.member("verdict")?, verdict.as_bytes())?;
+        object.always_text("kind", kind)?;
+        object.always_text("verdict", report.verdict().verdict_name())?;
         object.always_flag("live", report.live)?;
-        let findings = object.member("findings")?;
-        findings.write_all(b"[")?;
-        for (place, finding) in report.findings.iter().enumerate() {
-            if place > 0 {
-                findings.write_all(b",")?;
-            }
-            let mut one = json::Object::open(findings)?;
+        json::list(object.member("findings")?, &report.findings, |out, finding| {
+            let mut one = json::Object::open(out)?;
             json::text(one.member("severity")?, finding.severity.word().as_bytes())?;
             json::text(one.member("file")?, finding.file.as_os_str().as_encoded_bytes())?;
             let Place { byte, page, element, entry } = finding.place;
@@ -234,9 +228,8 @@ impl Show for Answer {
                 }
             }
             json::text(one.member("what")?, finding.what.as_bytes())?;
-            one.close()?;
-        }
-        findings.write_all(b"]")?;
+            one.close()
+        })?;
         if let Some(facts) = &report.database {
             let mut one = json::Object::open(object.member("database")?)?;
             one.always_flag("complete", facts.exact)?;

@@ -4,9 +4,9 @@ use std::ffi::OsString;
 use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
-use crate::client::{Election, Observer, RecipeError, Session as Lease};
+use crate::client::{Election, Observer, Session as Lease};
 use crate::cmd::Voice;
-use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, report_failed_revoke};
+use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, report_failed_revoke};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
@@ -98,7 +98,7 @@ async fn lead(
     tokio::select! {
         biased;
         elected = election.campaign(proposal) => {
-            elected.map_err(|error| failed(&error, session))?;
+            elected.map_err(|error| recipe_failure(&error, session))?;
         }
         () = stop.wanted() => {
             // If this fails, the key is deleted when the lease ends.
@@ -114,18 +114,11 @@ async fn lead(
         biased;
         () = stop.wanted() => {
             let resigned = stop.clean_up(election.resign()).await?;
-            resigned.map_err(|error| failed(&error, session))
+            resigned.map_err(|error| recipe_failure(&error, session))
         }
         gone = lease.gone() => Err(match session.voice {
             Voice::Original => Failure::error("elect: session expired"),
             Voice::Ours => Failure::error(format!("lost leadership: {gone}")),
         }),
-    }
-}
-
-fn failed(error: &RecipeError, session: &Session) -> Failure {
-    match error {
-        RecipeError::Call(error) => session.failed("KV/Txn", error),
-        other => Failure::error(other.to_string()),
     }
 }

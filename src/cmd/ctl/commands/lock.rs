@@ -12,7 +12,7 @@ use tokio::time::{Instant, timeout_at};
 use crate::client::{Mutex, RecipeError, Session as Lease};
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::compat::go_flags::GoDuration;
-use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, report_failed_revoke};
+use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, report_failed_revoke};
 use crate::cmd::ctl::exec;
 use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::log::Field;
@@ -146,7 +146,7 @@ async fn with_lease(
             }
         } => match locked {
             Err(RecipeError::Locked) => return Err(timeout_failure(args, Instant::now(), session).await),
-            locked => locked.map_err(|error| lock_failure(&error, session))?,
+            locked => locked.map_err(|error| recipe_failure(&error, session))?,
         },
         () = stop.wanted() => {
             // If this fails, the key is deleted when the lease ends.
@@ -223,14 +223,7 @@ async fn limit(by: Option<Instant>) -> Instant {
 }
 
 async fn unlock(mutex: &mut Mutex, session: &Session) -> Result<(), Failure> {
-    mutex.unlock().await.map(|_| ()).map_err(|error| lock_failure(&error, session))
-}
-
-fn lock_failure(error: &RecipeError, session: &Session) -> Failure {
-    match error {
-        RecipeError::Call(error) => session.failed("KV/Txn", error),
-        other => Failure::error(other.to_string()),
-    }
+    mutex.unlock().await.map(|_| ()).map_err(|error| recipe_failure(&error, session))
 }
 
 /// Builds the error for an expired `--wait`. It is a conflict only if the holder can be identified.
