@@ -77,6 +77,14 @@ impl Input {
         self.scratch.is_some()
     }
 
+    /// Returns the name to show for `path`, if it is in the temporary copy.
+    pub(crate) fn name_of(&self, path: &Path) -> Option<PathBuf> {
+        let inner = path.strip_prefix(&self.path).ok().filter(|_| self.is_unpacked())?;
+        let mut name = PathBuf::from(&self.name);
+        name.extend(inner);
+        Some(name)
+    }
+
     /// Replaces the temporary path in a message with the input's name.
     pub(crate) fn display(&self, text: &str) -> String {
         match self.scratch {

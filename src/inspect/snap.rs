@@ -23,10 +23,12 @@ pub(crate) struct SnapReport {
 }
 
 impl SnapReport {
+    /// Reads the file at `path`, which the report calls `name`.
+    ///
     /// Fails only if the file cannot be read or its outer message cannot be decoded.
-    pub(crate) fn read(path: &Path, no_mmap: bool) -> Result<Self, snap::Error> {
+    pub(crate) fn read(path: &Path, name: &Path, no_mmap: bool) -> Result<Self, snap::Error> {
         let file = disk::open_read_only(path)?;
-        let (snap, mut errors) = Snap::decode_leniently(&*disk::image(path, &file, no_mmap)?)?;
+        let (snap, mut errors) = Snap::decode_leniently(&*disk::image(name, &file, no_mmap)?)?;
         let computed_crc = match errors.first() {
             Some(snap::Error::Crc { computed, .. }) => *computed,
             _ => snap.crc,
@@ -119,7 +121,7 @@ impl SnapListing {
     /// Classifies a `.snap` file and adds it to the listing. Files must be added newest first.
     fn add_snap(&mut self, path: &Path, opening: &Opening) {
         let mut file = SnapFile::new(path, FileStatus::Damaged);
-        match SnapReport::read(path, opening.no_mmap) {
+        match SnapReport::read(path, path, opening.no_mmap) {
             Err(error) => file.error = Some(error.to_string()),
             Ok(SnapReport { snap, computed_crc, has_metadata, errors, .. }) => {
                 file.error = errors.first().map(ToString::to_string);

@@ -162,9 +162,7 @@ impl Job {
 
     /// Returns the path of the database for use in output.
     pub(super) fn shown_path(&self) -> PathBuf {
-        match &self.input {
-            Some(input) if input.is_unpacked() => self.display(self.path.display()).into(),
-            _ => self.path.clone(),
-        }
+        let name = self.input.as_ref().and_then(|input| input.name_of(&self.path));
+        name.unwrap_or_else(|| self.path.clone())
     }
 }

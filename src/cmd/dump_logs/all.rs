@@ -45,7 +45,7 @@ pub(super) fn dump(
 ) -> Result<Exit, Failure> {
     let listing = paths.list_wal()?;
     let log = Log::open_all(&listing, options.no_mmap).map_err(Failure::Open)?;
-    Notes { voice: Voice::Ours, out, errors }.segments(&log.ignored)?;
+    Notes { voice: Voice::Ours, paths, out, errors }.segments(&log.ignored)?;
     let report = log.survey();
     let types = entry_types(options, voice, errors)?;
     let mut all = All {

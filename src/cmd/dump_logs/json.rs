@@ -35,7 +35,7 @@ pub(super) fn dump(
 ) -> Result<Exit, Failure> {
     // Send notes to stderr in both modes, so that stdout has only these objects.
     let opened = {
-        let mut notes = Notes { voice: Voice::Ours, out, errors };
+        let mut notes = Notes { voice: Voice::Ours, paths, out, errors };
         open(options, paths, &mut notes, false)?
     };
     let (log, summary) = (&opened.log, &opened.summary);

@@ -1,6 +1,6 @@
 //! The default output: the starting snapshot, the WAL metadata, and one line per entry.
 
-use std::io::Write;
+use std::io::{self, Write};
 use std::path::Path;
 use std::time::SystemTime;
 
@@ -33,11 +33,17 @@ pub(super) struct Opened {
 /// Prints warnings: as JSON on stdout in compatibility mode, and on stderr in native mode.
 pub(super) struct Notes<'a> {
     pub(super) voice: Voice,
+    pub(super) paths: &'a Paths,
     pub(super) out: &'a mut dyn Write,
     pub(super) errors: &'a mut dyn Write,
 }
 
 impl Notes<'_> {
+    /// Prints a note on stderr.
+    fn note(&mut self, message: impl ToString) -> io::Result<()> {
+        writeln!(self.errors, "ek-dump-logs: note: {}", self.paths.display(message))
+    }
+
     fn warn(&mut self, message: &str, path: &Path) -> Result<(), Failure> {
         match self.voice {
             Voice::Original => {
@@ -45,9 +51,7 @@ impl Notes<'_> {
                 let path = serde_json::Value::from(name.to_string_lossy());
                 writeln!(self.out, r#"{{"level":"warn","msg":"{message}","path":{path}}}"#)?;
             }
-            Voice::Ours => {
-                writeln!(self.errors, "ek-dump-logs: note: {}: {message}", path.display())?
-            }
+            Voice::Ours => self.note(format_args!("{}: {message}", path.display()))?,
         }
         Ok(())
     }
@@ -57,16 +61,11 @@ impl Notes<'_> {
             self.warn("found unexpected non-snap file; skipping", path)?;
         }
         for skipped in &found.skipped {
-            let error = &skipped.error;
-            writeln!(
-                self.errors,
-                "{}",
-                match self.voice {
-                    Voice::Original =>
-                        fatal(&format!("skipped a snapshot: {error}")).trim_end().to_owned(),
-                    Voice::Ours => format!("ek-dump-logs: note: skipped a snapshot: {error}"),
-                }
-            )?;
+            let message = format!("skipped a snapshot: {}", skipped.error);
+            match self.voice {
+                Voice::Original => writeln!(self.errors, "{}", fatal(&message).trim_end())?,
+                Voice::Ours => self.note(message)?,
+            }
         }
         Ok(())
     }
@@ -82,19 +81,15 @@ impl Notes<'_> {
     fn limits(&mut self, log: &Log, summary: &Summary) -> Result<(), Failure> {
         for absent in &summary.absent {
             let (first, last) = (absent.start(), absent.end());
-            writeln!(
-                self.errors,
-                "ek-dump-logs: note: entries {first} to {last} are not in the log: a snapshot from \
+            self.note(format_args!(
+                "entries {first} to {last} are not in the log: a snapshot from \
                  the leader replaced them"
-            )?;
+            ))?;
         }
         if let (Voice::Ours, Some(torn)) = (self.voice, &summary.torn) {
             let (file, offset) = (log.file(torn.at).display(), torn.at.offset);
             let what = crate::inspect::logs::describe(&torn.kind);
-            writeln!(
-                self.errors,
-                "ek-dump-logs: note: {file}: byte {offset}: the log ends here: {what}"
-            )?;
+            self.note(format_args!("{file}: byte {offset}: the log ends here: {what}"))?;
         }
         Ok(())
     }
@@ -192,11 +187,10 @@ pub(super) fn open(
     notes.limits(&log, &summary)?;
     if native && options.entry_type.is_some() && options.start_index.is_none() && start.index > 0 {
         let index = start.index;
-        writeln!(
-            notes.errors,
-            "ek-dump-logs: note: entries up to {index} precede the snapshot and were skipped; \
+        notes.note(format_args!(
+            "entries up to {index} precede the snapshot and were skipped; \
                  use --from 1 or --all to include them"
-        )?;
+        ))?;
     }
     Ok(Opened { snapshot, log, summary, chosen_by })
 }
@@ -217,11 +211,10 @@ fn open_segment(
         writeln!(notes.out, "Start dumping log entries from index {start}.")?;
     }
     if lowest < first {
-        writeln!(
-            notes.errors,
-            "ek-dump-logs: note: this segment also rewrites the log from entry {lowest}; --all \
+        notes.note(format_args!(
+            "this segment also rewrites the log from entry {lowest}; --all \
              shows those entries"
-        )?;
+        ))?;
     }
     notes.limits(&log, &summary)?;
     Ok(Opened { snapshot: None, log, summary, chosen_by })
@@ -249,10 +242,7 @@ fn open_from_first_segment(
         Err(failure) if paths.snap.is_none() => return Err(failure),
         Err(failure) => {
             let (what, _) = failure.ours();
-            writeln!(
-                notes.errors,
-                "ek-dump-logs: note: entries before the newest snapshot were skipped: {what}"
-            )?;
+            notes.note(format_args!("entries before the newest snapshot were skipped: {what}"))?;
             return Ok(None);
         }
     };
@@ -302,7 +292,7 @@ impl Opened {
         const MAX_NOTES: usize = 10;
         let found = self.findings(options, paths);
         for finding in found.iter().take(MAX_NOTES) {
-            writeln!(errors, "ek-dump-logs: note: {finding}")?;
+            writeln!(errors, "ek-dump-logs: note: {}", paths.display(finding))?;
         }
         if let more @ 1.. = found.len().saturating_sub(MAX_NOTES) {
             writeln!(errors, "ek-dump-logs: note: {more} more findings; --all lists them")?;
@@ -378,7 +368,7 @@ pub(super) fn dump(
     out: &mut dyn Write,
     errors: &mut dyn Write,
 ) -> Result<Exit, Failure> {
-    let opened = open(options, paths, &mut Notes { voice, out, errors }, true)?;
+    let opened = open(options, paths, &mut Notes { voice, paths, out, errors }, true)?;
     let Opened { log, summary, .. } = &opened;
     let metadata = summary.metadata.unwrap_or_default();
     let state = &summary.hard_state;

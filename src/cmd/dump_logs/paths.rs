@@ -5,6 +5,8 @@ use std::path::{Path, PathBuf};
 use super::args::Options;
 use super::errors::Failure;
 use crate::cmd::Voice;
+use crate::cmd::input::Opened;
+use crate::cmd::output::legible;
 use crate::inspect;
 use crate::inspect::logs::{Listing, Log};
 
@@ -14,11 +16,23 @@ pub(super) struct Paths {
     pub(super) wal: PathBuf,
     /// Whether `wal` is one segment file and not a directory.
     pub(super) is_segment: bool,
+    /// `None` if no input was given, and in compatibility mode, which unpacks nothing.
+    pub(super) input: Option<Opened>,
 }
 
 impl Paths {
-    pub(super) fn segment(file: PathBuf) -> Self {
-        Self { snap: None, wal: file, is_segment: true }
+    /// Limits the input to one segment file.
+    pub(super) fn select_segment(&mut self, file: PathBuf) {
+        (self.snap, self.wal, self.is_segment) = (None, file, true);
+    }
+
+    /// Replaces the temporary path of an unpacked input in `message` with the input's name.
+    pub(super) fn display(&self, message: impl ToString) -> String {
+        let message = message.to_string();
+        match &self.input {
+            Some(input) if input.is_unpacked() => legible(&input.display(&message)).into_owned(),
+            _ => message,
+        }
     }
 
     pub(super) fn list_wal(&self) -> Result<Listing, Failure> {
@@ -28,7 +42,7 @@ impl Paths {
         Log::list(&self.wal).map_err(Failure::Open)
     }
 
-    pub(super) fn of(options: &Options, voice: Voice) -> Self {
+    pub(super) fn of(options: &Options, voice: Voice, input: Option<Opened>) -> Self {
         let member = options.data_dir.as_ref().map(|folder| {
             let member = folder.join("member");
             // Native mode also accepts the `member` directory itself.
@@ -41,7 +55,7 @@ impl Paths {
         });
         let below = |name| member.as_ref().map(|member| voice_path(voice, member.join(name)));
         let wal = options.wal_dir.clone().or_else(|| below("wal")).unwrap_or_default();
-        Self { snap: below("snap"), wal, is_segment: false }
+        Self { snap: below("snap"), wal, is_segment: false, input }
     }
 }
 

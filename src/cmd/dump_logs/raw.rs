@@ -43,7 +43,7 @@ pub(super) fn dump(
     let mut say = |what: String| -> Result<(), Failure> {
         let line = match voice {
             Voice::Original => fatal(&what),
-            Voice::Ours => format!("ek-dump-logs: {what}\n"),
+            Voice::Ours => format!("ek-dump-logs: {}\n", paths.display(what)),
         };
         Ok(errors.write_all(line.as_bytes())?)
     };

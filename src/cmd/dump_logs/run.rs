@@ -10,9 +10,8 @@ use super::args::{self, Cli, Format, Options, Parsed};
 use super::errors::Failure;
 use super::terminal::Escaping;
 use super::{Paths, all, json, normal, raw};
-use crate::cmd::input::{self, Opened, Renaming};
 use crate::cmd::output::{self, Look, Show};
-use crate::cmd::{Exit, Output, Progress, Voice, completion};
+use crate::cmd::{Exit, Output, Progress, Voice, completion, input};
 use crate::inspect::logs::Log;
 use crate::inspect::snap::SnapReport;
 use crate::inspect::{PathKind, expect_data_dir};
@@ -37,44 +36,49 @@ pub fn run(args: &[OsString]) -> Exit {
             drop(errors.write_all(stderr.as_bytes()));
             return match out.write_all(stdout.as_bytes()).and_then(|()| out.flush()) {
                 Ok(()) => exit,
-                Err(error) => report_failure(Failure::Output(error), voice, &mut errors),
+                Err(error) => report_failure(Failure::Output(error), voice, None, &mut errors),
             };
         }
     };
-    let mut inputs = Vec::new();
+    let mut input = None;
     if voice == Voice::Ours
         && let Some(path) = &mut options.data_dir
     {
         match input::open(path, &options.input.options(), voice) {
             Ok(opened) => {
                 *path = opened.path().to_owned();
-                inputs.push(opened);
+                input = Some(opened);
             }
-            Err(error) => return report_failure(Failure::Input(error), voice, &mut errors),
+            Err(error) => return report_failure(Failure::Input(error), voice, None, &mut errors),
         }
     }
-    let mut errors = Renaming::new(&mut errors, &inputs, false);
+    let mut paths = Paths::of(&options, voice, input);
     let progress = Progress::while_printing(voice, "reading");
-    let done = dump(&options, voice, &inputs, &mut out, &mut errors);
+    let done = dump(&options, voice, &mut paths, &mut out, &mut errors);
     let done = done.and_then(|exit| out.flush().map(|()| exit).map_err(Failure::Output));
     drop(progress);
-    let exit = done.unwrap_or_else(|failure| {
+    done.unwrap_or_else(|failure| {
         // Print partial results before the error.
         drop(out.flush());
-        report_failure(failure, voice, &mut errors)
-    });
-    drop(errors.finish());
-    exit
+        report_failure(failure, voice, Some(&paths), &mut errors)
+    })
 }
 
-fn report_failure(failure: Failure, voice: Voice, errors: &mut dyn Write) -> Exit {
+fn report_failure(
+    failure: Failure,
+    voice: Voice,
+    paths: Option<&Paths>,
+    errors: &mut dyn Write,
+) -> Exit {
     match failure {
         // Exit as if killed by SIGPIPE.
         Failure::Output(error) if error.kind() == io::ErrorKind::BrokenPipe => {
             Exit::Status(128 + 13)
         }
         failure => {
-            drop(errors.write_all(failure.said(voice).as_bytes()));
+            let message = failure.said(voice);
+            let message = paths.map(|paths| paths.display(&message)).unwrap_or(message);
+            drop(errors.write_all(message.as_bytes()));
             failure.exit()
         }
     }
@@ -83,29 +87,28 @@ fn report_failure(failure: Failure, voice: Voice, errors: &mut dyn Write) -> Exi
 fn dump(
     options: &Options,
     voice: Voice,
-    inputs: &[Opened],
+    paths: &mut Paths,
     out: &mut dyn Write,
     errors: &mut dyn Write,
 ) -> Result<Exit, Failure> {
-    let mut paths = Paths::of(options, voice);
     if let (Voice::Ours, Some(path), None) = (voice, &options.data_dir, &options.wal_dir) {
         match PathKind::of(path).map_err(Failure::What)? {
-            PathKind::Snap(file) => return dump_snap(&file, options, inputs, out),
-            PathKind::Segment(file) if options.start_snap.is_none() => paths = Paths::segment(file),
+            PathKind::Snap(file) => return dump_snap(&file, options, paths, out),
+            PathKind::Segment(file) if options.start_snap.is_none() => paths.select_segment(file),
             _ => drop(expect_data_dir(path).map_err(Failure::What)?),
         }
     }
     if paths.is_segment && !options.all {
-        expect_records(&paths, options)?;
+        expect_records(paths, options)?;
     }
     if options.raw {
-        raw::dump(options, voice, &paths, out, errors)
+        raw::dump(options, voice, paths, out, errors)
     } else if options.all {
-        all::dump(options, voice, &paths, out, errors)
+        all::dump(options, voice, paths, out, errors)
     } else if options.format == Format::Json {
-        json::dump(options, voice, &paths, out, errors)
+        json::dump(options, voice, paths, out, errors)
     } else {
-        normal::dump(options, voice, &paths, out, errors)
+        normal::dump(options, voice, paths, out, errors)
     }
 }
 
@@ -122,18 +125,18 @@ fn expect_records(paths: &Paths, options: &Options) -> Result<(), Failure> {
 fn dump_snap(
     file: &Path,
     options: &Options,
-    inputs: &[Opened],
+    paths: &Paths,
     out: &mut dyn Write,
 ) -> Result<Exit, Failure> {
-    let report = SnapReport::read(file, options.no_mmap).map_err(Failure::Snap)?;
-    let mut out = Renaming::new(out, inputs, options.format == Format::Json);
+    let name = paths.input.as_ref().and_then(|input| input.name_of(file));
+    let report = SnapReport::read(file, name.as_deref().unwrap_or(file), options.no_mmap)
+        .map_err(Failure::Snap)?;
     match options.format {
-        Format::Simple => report.simple(&Look::of(output::Format::Simple), &mut out)?,
+        Format::Simple => report.simple(&Look::of(output::Format::Simple), out)?,
         Format::Json => {
-            report.json(&Look::of(output::Format::Json), &mut out)?;
+            report.json(&Look::of(output::Format::Json), out)?;
             writeln!(out)?;
         }
     }
-    out.finish()?;
     report.errors.into_iter().next().map_or(Ok(Exit::Success), |error| Err(Failure::Snap(error)))
 }

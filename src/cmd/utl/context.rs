@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use super::Failure;
 use crate::cmd::compat::cobra;
-use crate::cmd::input::{self, InputArgs, Opened, Renaming};
+use crate::cmd::input::{self, InputArgs, Opened};
 use crate::cmd::output::{Format, Look, Show, legible};
 use crate::cmd::{Output, Voice};
 use crate::inspect::{self, DataDir, Opening, Unapplied, UnappliedCount};
@@ -72,8 +72,13 @@ impl Context {
 
     /// Returns whether `path` is in the temporary copy of an input.
     pub(super) fn is_unpacked(&self, path: &Path) -> bool {
-        let inputs = self.inputs.borrow();
-        inputs.iter().any(|input| input.is_unpacked() && path.starts_with(input.path()))
+        self.inputs.borrow().iter().any(|input| input.name_of(path).is_some())
+    }
+
+    /// Returns the name to show for `path`, which may be in the temporary copy of an input.
+    pub(super) fn name_of(&self, path: &Path) -> PathBuf {
+        let name = self.inputs.borrow().iter().find_map(|input| input.name_of(path));
+        name.unwrap_or_else(|| path.to_owned())
     }
 
     /// Replaces temporary paths in `text` with the names of their inputs.
@@ -81,17 +86,21 @@ impl Context {
         self.inputs.borrow().iter().fold(text.to_owned(), |text, input| input.display(&text))
     }
 
+    /// Applies [`Context::display`] to the messages of a report, which may quote a reader's error.
+    pub(super) fn name_inputs<'a>(&self, messages: impl IntoIterator<Item = &'a mut String>) {
+        for message in messages {
+            *message = self.display(message);
+        }
+    }
+
     /// Returns the format that `--write-out` names.
     pub(super) fn look(&self) -> Result<Look, Failure> {
         Format::named(&self.write_out).map(Look::of).ok_or(Failure::UnknownFormat)
     }
 
+    /// Prints a report. The caller must have replaced its temporary paths with the inputs' names.
     pub(super) fn show<T: Show>(&mut self, look: &Look, answer: &T) -> Result<(), Failure> {
-        let json = matches!(look.format, Format::Json | Format::Ndjson);
-        let mut out = Renaming::new(&mut self.out, self.inputs.get_mut(), json);
-        let shown = look.show(answer, &mut out);
-        out.finish()?;
-        Ok(shown?)
+        Ok(look.show(answer, &mut self.out)?)
     }
 
     /// Prints a line on stderr.

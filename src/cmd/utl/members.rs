@@ -41,18 +41,30 @@ pub(super) fn run(args: &MembersArgs, context: &mut Context) -> Result<Exit, Fai
         if wal.is_some() {
             return Err(Failure::new("--wal-dir is for a data directory, and the input is a file"));
         }
-        let report = MembersReport::of_file(&path, &context.opening)?;
+        let report = with_names(MembersReport::of_file(&path, &context.opening)?, context);
         context.show(&look, &FileMembers(&report))?;
         if report.database.iter().flat_map(|it| it.members.values()).any(|it| it.is_learner) {
             context.note("note: some etcd releases do not record a promotion in the database, so a learner may be a voter");
         }
         report
     } else {
-        let report = inspect::members(&path, wal, &context.opening)?;
+        let report = with_names(inspect::members(&path, wal, &context.opening)?, context);
         context.show(&look, &report)?;
         report
     };
     Ok(if report.damaged { Exit::Error } else { Exit::Success })
+}
+
+/// Replaces the temporary paths of an unpacked input with its name.
+fn with_names(mut report: MembersReport, context: &Context) -> MembersReport {
+    for source in [&mut report.database, &mut report.snap, &mut report.log] {
+        match source {
+            Ok(membership) => membership.file = context.name_of(&membership.file),
+            Err(error) => *error = context.display(error),
+        }
+    }
+    context.name_inputs(&mut report.left_out);
+    report
 }
 
 fn role(source: &Membership, id: u64) -> &'static str {

@@ -44,12 +44,16 @@ pub(super) fn run(args: &SnapArgs, context: &mut Context) -> Result<Exit, Failur
             let failure = Failure::Args("--data needs a .snap file, not a directory".into());
             return Err(failure.with_hint("omit --data to list the files"));
         }
-        let listing = SnapListing::read(&path, args.wal_dir.as_deref(), &context.opening)?;
+        let mut listing = SnapListing::read(&path, args.wal_dir.as_deref(), &context.opening)?;
+        listing.directory = context.name_of(&listing.directory);
+        context.name_inputs(listing.files.iter_mut().flat_map(|file| &mut file.error));
+        context.name_inputs(listing.records.as_mut().err());
         context.show(&look, &listing)?;
         listing.files.into_iter().filter_map(|file| file.error).collect()
     } else {
         reject_other_files(&path, context)?;
-        let report = SnapReport::read(&path, context.opening.no_mmap).map_err(damaged)?;
+        let name = context.name_of(&path);
+        let report = SnapReport::read(&path, &name, context.opening.no_mmap).map_err(damaged)?;
         if args.data {
             context.out.write_all(report.snap.json())?;
         } else {

@@ -76,9 +76,14 @@ pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Fail
         )));
     }
     let progress = Progress::until_done(context.voice, "verifying");
-    let report = verify(&path, taken_for, args.wal_dir.as_deref(), &context.opening)
+    let mut report = verify(&path, taken_for, args.wal_dir.as_deref(), &context.opening)
         .map_err(Failure::CannotTell)?;
     drop(progress);
+    report.path = context.name_of(&report.path);
+    for finding in &mut report.findings {
+        finding.file = context.name_of(&finding.file);
+        finding.what = context.display(&finding.what);
+    }
     let exit = match report.verdict() {
         Severity::Damaged => Exit::Error,
         Severity::Unread => Exit::CannotTell,

@@ -28,7 +28,7 @@ pub(super) fn run(args: &ChurnArgs, context: &mut Context) -> Result<Exit, Failu
     let progress = Progress::until_done(context.voice, "reading the WAL");
     let mut found = churn(&log, &query, &|done, total| progress.update(done, total));
     drop(progress);
-    found.damage.iter_mut().for_each(|finding| *finding = context.display(finding));
+    context.name_inputs(&mut found.damage);
     format.write(&found, &mut context.out, |found, out| {
         let (first, last) = (found.first_index, found.last_index);
         writeln!(out, "Entries:  {} (index {first} to {last})", found.entries)?;

@@ -102,7 +102,8 @@ fn reset_root(args: &ResetRootArgs, context: &mut Context) -> Result<Exit, Failu
     report.notes.push(
         "root has the new password in this snapshot; apply it with `ekutl snapshot restore`".into(),
     );
-    context.show(&look, &Written::new(out, report))?;
+    let written = Written::new(out, report, context);
+    context.show(&look, &written)?;
     Ok(Exit::Success)
 }
 

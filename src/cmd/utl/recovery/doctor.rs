@@ -7,7 +7,6 @@ use super::common::{self, SourceArgs, abridge, paragraph, section};
 use super::{Context, Exit, Failure};
 use crate::cmd::Progress;
 use crate::cmd::compat::cobra;
-use crate::cmd::input::Renaming;
 use crate::cmd::output::{Format, Look, Show, humanize, legible, table};
 use crate::recovery::{
     ClusterDiagnosis, Diagnosis, EtcdVersion, Start, Step, compare_members, diagnose,
@@ -44,9 +43,11 @@ pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Fail
     let path = args.source.unpack(context)?;
     let archive = context.is_unpacked(&path).then_some(args.source.argument()?);
     let progress = Progress::until_done(context.voice, "diagnosing");
-    let diagnosis =
+    let mut diagnosis =
         diagnose(args.source.input(&path, context), version, archive).map_err(common::failure)?;
     drop(progress);
+    diagnosis.path = context.name_of(&path).display().to_string();
+    context.name_inputs(diagnosis.causes.iter_mut().chain(&mut diagnosis.warnings));
     show(&look, &diagnosis, context)?;
     Ok(match (diagnosis.damaged, diagnosis.start) {
         (false, Start::Starts) => Exit::Success,
@@ -78,8 +79,11 @@ fn compare(
         ));
     }
     let progress = Progress::until_done(context.voice, "comparing");
-    let diagnosis = compare_members(&inputs, version, args.quorum_lost).map_err(common::failure)?;
+    let mut diagnosis =
+        compare_members(&inputs, version, args.quorum_lost).map_err(common::failure)?;
     drop(progress);
+    let causes = diagnosis.members.iter_mut().flat_map(|member| &mut member.causes);
+    context.name_inputs(causes.chain(&mut diagnosis.warnings));
     show(&look, &diagnosis, context)?;
     Ok(match (diagnosis.has_problem(), diagnosis.is_incomplete) {
         (true, _) => Exit::Error,
@@ -101,11 +105,8 @@ fn show(look: &Look, report: &impl Show, context: &mut Context) -> Result<(), Fa
     if !matches!(look.format, Format::Ndjson | Format::Yaml) {
         return context.show(look, report);
     }
-    // Replace temporary paths first, so that YAML quotes the final names.
     let mut json = Vec::new();
-    let mut renaming = Renaming::new(&mut json, context.inputs.get_mut(), true);
-    report.json(look, &mut renaming)?;
-    renaming.finish()?;
+    report.json(look, &mut json)?;
     Ok(look.convert_report(&json, &mut context.out)?)
 }
 

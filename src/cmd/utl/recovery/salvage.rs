@@ -53,7 +53,7 @@ pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Fai
     let report =
         salvage(args.source.input(&path, context), out, &options).map_err(common::failure)?;
     drop(progress);
-    let written = Written::new(out, report);
+    let written = Written::new(out, report, context);
     context.show(&look, &written)?;
     Ok(if written.complete { Exit::Success } else { Exit::Error })
 }
@@ -68,7 +68,8 @@ pub(super) struct Written {
 }
 
 impl Written {
-    pub(super) fn new(out: &Path, report: SalvageReport) -> Self {
+    pub(super) fn new(out: &Path, mut report: SalvageReport, context: &Context) -> Self {
+        context.name_inputs(report.problems.iter_mut().chain(&mut report.notes));
         Self { out: out.display().to_string(), complete: report.is_complete(), report }
     }
 }

@@ -12,6 +12,7 @@ use tar::EntryType;
 use super::sandbox::{FIRST_SEGMENT, SNAPSHOT, Sandbox};
 use crate::support::fixtures::{fixture, read_fixture};
 use crate::support::process::send_signal;
+use crate::support::sandbox::Outcome;
 
 type Files = Vec<(String, Vec<u8>)>;
 
@@ -244,6 +245,39 @@ fn limits_are_enforced_and_adjustable() {
         sandbox.write("input", content);
         sandbox.fails(&format!("ekutl hashkv input {flag} {too_low}"), 1, flag);
         sandbox.succeeds(&format!("ekutl hashkv input {flag} {enough}"));
+    }
+}
+
+/// Reports wrap lines at a space, and escape `&` in JSON. Neither may hide a temporary path.
+#[test]
+fn reports_of_damage_contain_no_temporary_path() {
+    let sandbox = Sandbox::new();
+    let temporary = sandbox.path("tmp/a & b");
+    fs::create_dir(&temporary).unwrap();
+    for damaged in ["/db", ".snap", ".wal"] {
+        let mut files = member_at("member/");
+        for (_, bytes) in files.iter_mut().filter(|(name, _)| name.ends_with(damaged)) {
+            bytes.truncate(301);
+        }
+        files.push(("member/wal/stray.wal".to_owned(), vec![1]));
+        sandbox.write("input", tar(&files));
+        for line in [
+            "ekutl verify input",
+            "ekutl members input",
+            "ekutl snap input",
+            "ekutl doctor input",
+            "ekutl doctor input input",
+            "ekutl salvage input --out out",
+            "ek-dump-logs input",
+        ] {
+            for line in [line, &format!("{line} -w json")] {
+                let output = sandbox.command(line).env("TMPDIR", &temporary).output().unwrap();
+                let Outcome { stdout, stderr, code } = output.into();
+                let text = stdout + &stderr;
+                assert!(code <= 2 && !text.contains("etcdkit-"), "{damaged}: {line}: {text}");
+                let _ = fs::remove_file(sandbox.path("out"));
+            }
+        }
     }
 }
 
