@@ -12,11 +12,10 @@ use std::os::unix::fs::FileExt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::process::Output;
-use std::sync::{Arc, LazyLock, Mutex};
+use std::sync::{LazyLock, Mutex};
 use std::time::Duration;
 
 use bytes::Bytes;
-use etcdkit::disk::{OnDisk, Storage};
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::write::Release;
@@ -26,6 +25,7 @@ use serde_json::{Value, json};
 use tokio::runtime::Runtime;
 
 use crate::support::etcd;
+use crate::support::files::open_wal;
 use crate::support::process::{Server, eventually, free_ports};
 use crate::support::requests::{delete, txn};
 use crate::support::sandbox;
@@ -380,10 +380,7 @@ fn append_checkpoint(version: &str, data_dir: &Path) {
         ..Default::default()
     };
     let data = request.encode_to_vec();
-    let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
-    let options = wal::Options { ahead: wal::Ahead::Never, ..wal::Options::new(release) };
-    let opened = wal::open(&storage, &data_dir.join("member/wal"), Default::default(), 0, &options);
-    let mut writer = opened.unwrap().writer;
+    let mut writer = open_wal(data_dir, release).writer;
     let (term, index) = (writer.encoder().hard_state().term(), writer.encoder().last_index() + 1);
     let entry = wal::Entry { kind: wal::EntryKind::Normal, term, index, data: Some(&data) };
     writer.append([entry], None).unwrap();

@@ -21,7 +21,7 @@ use etcdkit::server::{
 use etcdkit::store::{self, Applied, KeyRange, View};
 use etcdkit::wal;
 
-use crate::support::files::copy_dir;
+use crate::support::files::{copy_dir, open_wal};
 
 /// A minimal range handler that only counts keys.
 pub(crate) fn range(view: &View, request: &RangeRequest) -> Result<RangeResponse, store::Error> {
@@ -306,11 +306,8 @@ fn forced_new_cluster_of_one_member_keeps_its_uncommitted_entries() {
     let last = node.facts().raft_index;
     drop(node);
     running.stop().unwrap();
-    let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
-    let log = options.data_dir.join("member/wal");
     let release = Release::V3_7;
-    let wal_options = wal::Options { ahead: wal::Ahead::Never, ..wal::Options::new(release) };
-    let mut opened = wal::open(&storage, &log, wal::Start::default(), 0, &wal_options).unwrap();
+    let mut opened = open_wal(&options.data_dir, release);
     let data = put("b", "2").encode(77, release);
     let (kind, index) = (wal::EntryKind::Normal, last + 1);
     let entry = wal::Entry { kind, term: 2, index, data: Some(&data) };

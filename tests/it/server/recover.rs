@@ -20,7 +20,7 @@ use etcdkit::wal::{
 use prost::Message;
 
 use crate::server::node::{block_on, options, put, serve};
-use crate::support::files::{copy_dir, files};
+use crate::support::files::{copy_dir, files, open_wal};
 use crate::support::fixtures;
 use crate::support::sandbox;
 
@@ -224,9 +224,7 @@ fn v2_write_after_the_newest_snap_is_rejected() {
     let name = SnapName { term: 2, index };
     let bytes = snap::encode(name, &json, &state, Release::V3_5);
     snap::save(&*disk(), &options.data_dir.join("member/snap"), name, &bytes).unwrap();
-    let wal_options = wal::Options { ahead: wal::Ahead::Never, ..wal::Options::new(Release::V3_5) };
-    let mut opened =
-        wal::open(&disk(), &wal_of(&options), Start::default(), 0, &wal_options).unwrap();
+    let mut opened = open_wal(&options.data_dir, Release::V3_5);
     let mark = SnapshotRecord { index, term: 2, conf_state: Some(state) };
     opened.writer.append_snapshot(&mark).unwrap();
     drop(opened);

@@ -3,22 +3,21 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
-use etcdkit::disk::{OnDisk, Storage};
 use etcdkit::pb::etcdserverpb::{
     InternalRaftRequest, LeaseCheckpoint, LeaseCheckpointRequest, LeaseGrantRequest,
 };
 use etcdkit::pb::leasepb::Lease;
 use etcdkit::pb::write::Release;
 use etcdkit::store::{KeyRange, ReplayError, ReplayOptions, View, replay};
-use etcdkit::wal::{self, ConfChange, ConfChangeType, Entry, EntryKind};
+use etcdkit::wal::{ConfChange, ConfChangeType, Entry, EntryKind};
 use prost::Message;
 use serde_json::Value;
 
 use crate::live::scenarios::each_fixture;
 use crate::server::node::put;
 use crate::server::recover::{db_of, new_directory, segment, serve_puts, small_options};
+use crate::support::files::open_wal;
 use crate::support::fixtures;
 use crate::support::sandbox;
 
@@ -175,10 +174,7 @@ fn torn_tail_is_reported_and_not_applied() {
     let early = std::fs::read(db_of(&options)).unwrap();
     let last = serve_puts(&options, 2);
     std::fs::write(db_of(&options), early).unwrap();
-    let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
-    let how = wal::Options { ahead: wal::Ahead::Never, ..wal::Options::new(Release::V3_7) };
-    let dir = options.data_dir.join("member/wal");
-    let mut opened = wal::open(&storage, &dir, Default::default(), 0, &how).unwrap();
+    let mut opened = open_wal(&options.data_dir, Release::V3_7);
     let data = put("tail", &"v".repeat(2000)).encode(7, Release::V3_7);
     let entry = Entry { kind: EntryKind::Normal, term: 3, index: last, data: Some(&data) };
     let at = usize::try_from(opened.summary.end.offset).unwrap();

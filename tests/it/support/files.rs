@@ -3,6 +3,11 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use etcdkit::disk::{OnDisk, Storage};
+use etcdkit::pb::write::Release;
+use etcdkit::wal;
 
 /// Copies a directory recursively.
 pub(crate) fn copy_dir(from: &Path, to: &Path) {
@@ -37,4 +42,11 @@ pub(crate) fn edit_file(path: &Path, change: impl FnOnce(&mut Vec<u8>)) {
     let mut bytes = fs::read(path).unwrap();
     change(&mut bytes);
     fs::write(path, bytes).unwrap();
+}
+
+/// Opens the WAL of a stopped server for appending.
+pub(crate) fn open_wal(data_dir: &Path, release: Release) -> wal::Opened {
+    let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
+    let options = wal::Options { ahead: wal::Ahead::Never, ..wal::Options::new(release) };
+    wal::open(&storage, &data_dir.join("member/wal"), wal::Start::default(), 0, &options).unwrap()
 }

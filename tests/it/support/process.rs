@@ -107,7 +107,7 @@ pub(crate) struct Server {
 impl Server {
     /// Starts a one-member server on free ports, without waiting until it is ready.
     pub(crate) fn start(binary: &Path, data_dir: &Path, flags: &[&str]) -> Self {
-        let mut command = Command::new(binary);
+        let mut command = sandbox::command(Path::new("."), binary);
         let endpoint = add_member_flags(&mut command, data_dir);
         Self::spawn(command.args(flags), endpoint, data_dir.with_extension("log"))
     }

@@ -5,17 +5,16 @@ use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::os::unix::fs::FileExt;
 use std::path::Path;
-use std::sync::Arc;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use etcdkit::disk::{OnDisk, Storage};
 use etcdkit::pb::etcdserverpb::{InternalRaftRequest, PutRequest, RequestHeader};
 use etcdkit::pb::write::Release;
-use etcdkit::wal::{self, ConfChange, ConfChangeType, Entry, EntryKind};
+use etcdkit::wal::{ConfChange, ConfChangeType, Entry, EntryKind};
 use prost::Message;
 
 use super::sandbox::{FIRST_SEGMENT, Sandbox};
 use crate::support::etcd;
+use crate::support::files::open_wal;
 use crate::support::process::Server;
 use crate::support::sandbox::{EKCTL, EKD, Outcome};
 use crate::support::shell::bash;
@@ -64,10 +63,7 @@ async fn killed(program: &Path) -> Sandbox {
 
 /// Appends entries without a commit index.
 fn append(sandbox: &Sandbox, entries: &[(EntryKind, Vec<u8>)]) {
-    let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
-    let options = wal::Options { ahead: wal::Ahead::Never, ..wal::Options::new(Release::V3_5) };
-    let directory = sandbox.path("input/member/wal");
-    let mut opened = wal::open(&storage, &directory, Default::default(), 0, &options).unwrap();
+    let mut opened = open_wal(&sandbox.path("input"), Release::V3_5);
     let (last, term) = (opened.summary.last_index.unwrap(), opened.summary.hard_state.term());
     let entries = (last + 1..).zip(entries);
     let entries =
