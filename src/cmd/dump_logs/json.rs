@@ -14,8 +14,9 @@
 use std::io::Write;
 
 use crate::cmd::{Exit, Voice};
-use crate::inspect::logs::{ConfChange, Content, Entry, EntryKind, Superseded, each_entry};
-use crate::parallel;
+use crate::inspect::logs::{
+    ConfChange, Content, Entry, EntryKind, Superseded, each_entry, workers,
+};
 use crate::pb::fields::ETCDSERVERPB_INTERNALRAFTREQUEST as REQUEST;
 use crate::pb::json::{base64, string, write};
 
@@ -80,7 +81,7 @@ pub(super) fn dump(
         });
         true
     };
-    each_entry(log, summary, parallel::cores(usize::MAX), line, |block| out.write_all(block))?;
+    each_entry(log, summary, workers(), line, |block| out.write_all(block))?;
     if voice == Voice::Ours {
         out.flush()?;
         opened.note_findings(options, paths, errors)?;

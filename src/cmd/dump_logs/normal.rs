@@ -11,8 +11,7 @@ use crate::inspect::logs::{
     Entry, Fault, Finding, Found, Log, OpenError, Position, ReadAllError, Severity, Snap,
     SnapError, Start, Summary,
 };
-use crate::inspect::logs::{each_entry, find_snapshot};
-use crate::parallel;
+use crate::inspect::logs::{each_entry, find_snapshot, workers};
 use crate::pb::raftpb::ConfState;
 
 use super::args::Options;
@@ -413,7 +412,7 @@ pub(super) fn dump(
             });
             true
         };
-        each_entry(log, summary, parallel::cores(usize::MAX), line, |block| out.write_all(block))?
+        each_entry(log, summary, workers(), line, |block| out.write_all(block))?
     };
     out.write_all(&[b"\nEntry types (", options.types(), b") count is : "].concat())?;
     writeln!(out, "{count}")?;

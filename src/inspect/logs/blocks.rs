@@ -8,6 +8,11 @@ use super::Log;
 /// The limit on formatting threads. More would only wait for the thread that writes the output.
 const MAX_WORKERS: usize = 8;
 
+/// Returns the number of threads that [`each_entry`] can keep busy.
+pub(crate) fn workers() -> usize {
+    parallel::cores(MAX_WORKERS)
+}
+
 /// Formats entries in parallel, and passes the text to `sink` in order.
 ///
 /// Skips entries that a later entry replaced. Returns the number of entries for which `format`

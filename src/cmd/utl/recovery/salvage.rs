@@ -8,10 +8,10 @@ use super::{Context, Exit, Failure};
 use crate::cmd::Progress;
 use crate::cmd::compat::cobra;
 use crate::cmd::output::{Format, Look, Show, legible};
-use crate::mvcc::{End, KeyRange};
 use crate::recovery::{
     KeyList, Revisions, SalvageOptions, SalvageReport, UncommittedWrite, salvage,
 };
+use crate::store::{End, KeyRange};
 
 const MAX_ITEMS: usize = 10;
 

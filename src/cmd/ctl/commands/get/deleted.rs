@@ -3,16 +3,16 @@
 use std::io;
 
 use crate::analysis::{NO_PROGRESS, Selector, Source};
+use crate::client::prefix_end;
 use crate::cmd::analysis::deleted::{DeletedView, warn_compacted};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session, complain};
 use crate::cmd::output::Look;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys, arrange};
 use crate::inspect::{Between, GetRequest, Keys, Order, SortBy};
-use crate::mvcc::range_order::prefix_end;
-use crate::mvcc::{End, KeyRange};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
+use crate::store::{End, KeyRange};
 
 pub(super) fn show(
     range: &RangeRequest,
@@ -53,13 +53,13 @@ pub(super) fn show(
 
 /// Returns the key or the longest prefix that contains the range. The user must be able to read it.
 fn enclosing(RangeRequest { key, range_end, .. }: &RangeRequest) -> Selector {
-    let end = match KeyRange::new(key, range_end).end {
-        End::One => return Selector::key(key),
-        End::Before(end) => Some(end),
-        End::Open => None,
-    };
-    let covers = |prefix: &&[u8]| {
-        prefix_end(prefix).is_none_or(|limit| end.is_some_and(|end| end <= &limit[..]))
+    let end = KeyRange::new(key, range_end).end;
+    if end == End::One {
+        return Selector::key(key);
+    }
+    let covers = |prefix: &&[u8]| match (KeyRange::new(prefix, &prefix_end(prefix)).end, end) {
+        (End::Before(limit), End::Before(end)) => end <= limit,
+        (limit, _) => limit == End::Open,
     };
     let mut prefixes = (1..=key.len()).rev().map(|length| &key[..length]);
     Selector::prefix(prefixes.find(covers).unwrap_or_default())
