@@ -8,6 +8,7 @@
 use bytes::Bytes;
 
 use super::keys::{next_key, prefix_end};
+use crate::mvcc::KeyRange;
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 /// Plans the requests for one range. No request reaches outside that range.
@@ -74,7 +75,7 @@ impl RangeCursor {
 
     /// Returns whether `end` comes before the end of the range. `\0` is the end of all keys.
     fn is_inside(&self, end: &Bytes) -> bool {
-        end != "\0" && (self.rest.range_end == "\0" || *end < self.rest.range_end)
+        end != "\0" && KeyRange::new(b"", &self.rest.range_end).holds(end)
     }
 }
 

@@ -15,7 +15,7 @@ use bytes::Bytes;
 use super::view::{View, WalkOutcome};
 use super::writer::{Txn, Writer};
 use super::{Error, load};
-use crate::mvcc::{KeyRange, KeyValue, OutOfRange};
+use crate::mvcc::{End, KeyRange, KeyValue, OutOfRange};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use crate::pb::etcdserverpb::request_op::Request;
@@ -496,7 +496,9 @@ fn check<'r>(
                     return Err(Refusal::KeyNotFound.into());
                 }
             }
-            Some(Request::RequestDeleteRange(delete)) if *delete.range_end == [0] => {
+            Some(Request::RequestDeleteRange(delete))
+                if KeyRange::new(&delete.key, &delete.range_end).end == End::Open =>
+            {
                 *deleted_from =
                     Some(deleted_from.map_or(&delete.key[..], |from| from.min(&delete.key)));
             }

@@ -14,6 +14,7 @@ use crate::pb::etcdserverpb::{
     AuthUserDeleteResponse, AuthUserGetResponse, AuthUserGrantRoleResponse, AuthUserListResponse,
     AuthUserRevokeRoleResponse, ResponseHeader,
 };
+use crate::store::{End, KeyRange};
 
 macro_rules! header_alone {
     ($($message:ident)*) => { $(
@@ -73,19 +74,11 @@ pub struct RoleView<'a> {
 fn write_range(permission: &Permission, out: &mut dyn Write) -> io::Result<()> {
     let Permission { key, range_end: end, .. } = permission;
     out.write_all(b"\t")?;
-    if end.is_empty() {
-        out.write_all(key)?;
-        return out.write_all(b"\n");
-    }
-    out.write_all(b"[")?;
-    out.write_all(key)?;
-    if end == &b"\0"[..] {
-        out.write_all(b", <open ended>")?;
-    } else {
-        out.write_all(b", ")?;
-        out.write_all(end)?;
-        out.write_all(b")")?;
-    }
+    out.write_all(&match KeyRange::new(key, end).end {
+        End::One => key.to_vec(),
+        End::Open => [b"[", &key[..], b", <open ended>"].concat(),
+        End::Before(end) => [b"[", &key[..], b", ", end, b")"].concat(),
+    })?;
     if !key.is_empty() && prefix_end(key) == end[..] {
         out.write_all(b" (prefix ")?;
         out.write_all(key)?;

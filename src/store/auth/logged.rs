@@ -12,7 +12,7 @@ use super::state::AuthState;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{InternalRaftRequest, TxnRequest};
 use crate::schema::Version;
-use crate::store::{Leases, Op};
+use crate::store::{End, KeyRange, Leases, Op};
 
 /// The bits of a request ID in which etcd stores the high bits of the server's start time.
 const ID_TIME_BITS: u64 = 0xff_ffff << 24;
@@ -175,10 +175,14 @@ fn written_keys(txn: &TxnRequest) -> Vec<String> {
     for op in txn.success.iter().chain(&txn.failure) {
         match &op.request {
             Some(Request::RequestPut(put)) => keys.push(quote(&put.key)),
-            Some(Request::RequestDeleteRange(delete)) => keys.push(match &delete.range_end[..] {
-                [] => quote(&delete.key),
-                end => format!("{} to {}", quote(&delete.key), quote(end)),
-            }),
+            Some(Request::RequestDeleteRange(delete)) => {
+                let start = quote(&delete.key);
+                keys.push(match KeyRange::new(&delete.key, &delete.range_end).end {
+                    End::One => start,
+                    End::Open => format!("{start} and all later keys"),
+                    End::Before(end) => format!("{start} to {}", quote(end)),
+                });
+            }
             Some(Request::RequestTxn(nested)) => keys.extend(written_keys(nested)),
             Some(Request::RequestRange(_)) | None => {}
         }

@@ -16,6 +16,7 @@ use crate::pb::etcdserverpb::{
     AuthRoleGetRequest, AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionResponse,
     AuthRoleListResponse, AuthRoleRevokePermissionRequest, AuthRoleRevokePermissionResponse,
 };
+use crate::store::{End, KeyRange};
 
 #[derive(Debug, clap::Args)]
 pub struct Role {
@@ -205,10 +206,12 @@ fn revoke(args: &RevokeArgs, context: &mut Context) -> Result<(), Failure> {
 /// Returns the message for a revoked permission. `key` is the key as the user typed it.
 fn revoked(role: &str, key: &[u8], end: &[u8]) -> Vec<u8> {
     let of = format!(" is revoked from role {role}");
-    match end {
-        b"" => [b"Permission of key ", key, of.as_bytes()].concat(),
-        b"\0" => [b"Permission of range [", key, b", <open ended>", of.as_bytes()].concat(),
-        end => [b"Permission of range [", key, b", ", end, b")", of.as_bytes()].concat(),
+    match KeyRange::new(key, end).end {
+        End::One => [b"Permission of key ", key, of.as_bytes()].concat(),
+        End::Open => [b"Permission of range [", key, b", <open ended>", of.as_bytes()].concat(),
+        End::Before(end) => {
+            [b"Permission of range [", key, b", ", end, b")", of.as_bytes()].concat()
+        }
     }
 }
 

@@ -17,6 +17,7 @@ use crate::cmd::{Progress, password};
 use crate::pb::authpb::Permission;
 use crate::recovery::auth::{self, AuthListing};
 use crate::store::auth::ROOT;
+use crate::store::{End, KeyRange};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct AuthArgs {
@@ -178,11 +179,11 @@ impl Show for AuthListing {
 
 fn describe_keys(grant: &Permission) -> String {
     let key = grant.key.escape_ascii();
-    match (&grant.key[..], &grant.range_end[..]) {
-        (_, []) => format!("key {key}"),
-        ([] | [0], [0]) => "all keys".to_owned(),
-        (_, [0]) => format!("from {key}"),
-        (start, end) if prefix_end(start) == end => format!("prefix {key}"),
-        (_, end) => format!("range [{key}, {})", end.escape_ascii()),
+    match (&grant.key[..], KeyRange::new(&grant.key, &grant.range_end).end) {
+        (_, End::One) => format!("key {key}"),
+        ([] | [0], End::Open) => "all keys".to_owned(),
+        (_, End::Open) => format!("from {key}"),
+        (start, End::Before(end)) if prefix_end(start) == end => format!("prefix {key}"),
+        (_, End::Before(end)) => format!("range [{key}, {})", end.escape_ascii()),
     }
 }
