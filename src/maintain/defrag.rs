@@ -125,8 +125,9 @@ fn rewrite(
         copy_mode_and_owner(&path, &copy)?;
         let mut bulk = Bulk::new(Arc::clone(&file), reader.page_size());
         bulk.copy(reader.tx())?;
-        // The copy's transaction IDs continue from those of the old file.
-        bulk.finish(reader.tx().meta().txid)?;
+        // The copy's transaction IDs continue from those of the old file. With an even ID, the meta
+        // pages would look like those of a snapshot. See `Metas::copied_pages`.
+        bulk.finish(reader.tx().meta().txid | 1)?;
         // Lock the copy before the rename, so that the database is never unlocked.
         if !file.try_lock(Lock::Database)? {
             return Err(disk::Error::Locked { file: copy.clone() }.into());

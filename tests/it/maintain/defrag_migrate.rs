@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use etcdkit::bolt::{Db, Options, check};
+use etcdkit::bolt::{Db, Options, Reader, check};
 use etcdkit::data_dir::DataDir;
 use etcdkit::disk::simulator::{Fault, Random, Simulator, each_seed};
 use etcdkit::disk::{InMemory, OnDisk, Open, Storage};
@@ -67,6 +67,23 @@ fn defrag_keeps_every_row_and_drops_free_pages() {
     let error =
         defrag(&storage, &DataDir::at(Path::new("e")), Duration::ZERO).unwrap_err().to_string();
     assert_eq!(error, "stat e/member/snap/db: no such file or directory");
+}
+
+#[test]
+fn defragmented_database_does_not_look_like_a_snapshot() {
+    for extra_commits in 0..2 {
+        let (dir, storage) = on_disk(META);
+        let path = dir.path().join("member/snap/db");
+        for _ in 0..extra_commits {
+            let mut db = Db::open(&*storage, &path, &Options::default()).unwrap();
+            let mut tx = db.begin().unwrap();
+            tx.bucket_or_create(b"lease").unwrap();
+            tx.commit().unwrap();
+        }
+        defrag(&storage, &DataDir::at(dir.path()), Duration::ZERO).unwrap();
+        let image = storage.open(&path, Open::Read).unwrap().window(1 << 30).unwrap();
+        assert_eq!(Reader::open(&*image).unwrap().metas().copied_pages(), None);
+    }
 }
 
 /// A server can defragment, and so replace the file, while another process waits for its lock.
