@@ -74,15 +74,22 @@ fn man_pages_describe_every_option_and_have_the_standard_sections() {
 }
 
 #[test]
-fn completions_are_current() {
+fn completions_are_current_and_work_for_an_alias() {
     compare("completions", |folder| {
-        for command in etcdkit::cmd::definitions() {
+        for mut command in etcdkit::cmd::definitions() {
+            let name = command.get_name().to_owned();
+            // Users attach the released function `_NAME` to aliases. It does not run the tool, so
+            // it also works for an alias that starts a container.
+            clap_complete::generate_to(Shell::Bash, &mut command, &name, folder).unwrap();
             for shell in SHELLS {
-                let name = command.get_name();
-                bash(folder, &format!("{name} completion {shell} > {}", shell.file_name(name)));
+                bash(folder, &format!("{name} completion {shell} >> {}", shell.file_name(&name)));
             }
         }
     });
+    let script = "source completions/ekctl.bash; PATH=; complete -p ekctl
+        COMP_WORDS=(e get --keys-o) COMP_CWORD=2; _ekctl e --keys-o get; echo ${COMPREPLY[@]}";
+    let output = bash(Path::new(env!("CARGO_MANIFEST_DIR")), script);
+    assert_eq!(output, "complete -F _ekctl_complete ekctl\n--keys-only\n");
 }
 
 #[test]
