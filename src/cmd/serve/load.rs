@@ -4,6 +4,7 @@ use std::ffi::OsString;
 use std::path::Path;
 
 use super::access_lists::{ACCESS_LISTS, is_text_lost};
+use super::defaults::Defaults;
 use super::flags::{Support, Values};
 use super::{config_file, environment};
 use crate::cmd::config;
@@ -26,6 +27,7 @@ pub(super) fn load(mut values: Values, for_command: bool) -> Result<Values, Stri
         let ignored = LOCATION_FLAGS.map(environment::variable);
         variables.retain(|(name, _)| !ignored.iter().any(|each| name == each.as_str()));
     }
+    let defaults = if for_command { Defaults::default() } else { Defaults::read(&variables)? };
     if !values.is_set("config-file") {
         let named = variables.extract_if(.., |(name, _)| *name == *"ETCD_CONFIG_FILE");
         environment::read(&mut values, named)?;
@@ -37,6 +39,7 @@ pub(super) fn load(mut values: Values, for_command: bool) -> Result<Values, Stri
     if for_command {
         apply_run_defaults(&mut values);
     }
+    defaults.apply(&mut values);
     Ok(values)
 }
 

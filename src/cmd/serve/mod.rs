@@ -13,6 +13,7 @@ mod child;
 mod config_file;
 mod credentials;
 mod data_dir;
+mod defaults;
 mod entry;
 mod environment;
 mod error;

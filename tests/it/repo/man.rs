@@ -243,6 +243,10 @@ fn variables(tool: &str) -> &'static [(&'static str, &'static str)] {
                 "Each of etcd's options has a variable: `ETCD_DATA_DIR` sets `--data-dir`. The \
                  options that only ekd has do not.",
             ),
+            (
+                "EKD_DEFAULT_HOST, EKD_DEFAULT_DATA_DIR",
+                "The IP address to listen on and the data directory, if no other setting names them.",
+            ),
             ("NOTIFY_SOCKET", "The socket on which ekd tells systemd that it is ready."),
             TMPDIR,
         ],

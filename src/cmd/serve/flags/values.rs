@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use super::table::{FLAGS, Flag, Kind, Support, flag};
 use crate::cmd::compat::go_flags::{self, quoted};
 use crate::cmd::serve::access_lists::ACCESS_LISTS;
+use crate::cmd::serve::defaults::Defaults;
 use crate::maintain::PeerUrl;
 use crate::server::FEATURES;
 
@@ -15,6 +16,7 @@ pub(crate) struct Values {
     flags: BTreeMap<&'static str, String>,
     /// The entries of lists from a config file, which may contain commas and spaces.
     exact_lists: BTreeMap<&'static str, Vec<String>>,
+    pub(crate) defaults: Defaults,
     pub(crate) warnings: Vec<String>,
     pub(crate) notes: Vec<String>,
     /// Each `ETCD_` variable that sets no flag, with its warning.

@@ -74,7 +74,8 @@ fn client_urls(values: &Values) -> Result<Vec<String>, &'static str> {
     }
     let port = u16::try_from(values.uint("port")).map_err(|_| "--port must be at most 65535")?;
     let scheme = if super::tls::is_requested(values) { "https" } else { "http" };
-    Ok(vec![format!("{scheme}://127.0.0.1:{port}")])
+    let host = values.defaults.host.unwrap_or(Ipv4Addr::LOCALHOST.into());
+    Ok(vec![format!("{scheme}://{}", SocketAddr::new(host, port))])
 }
 
 /// Returns the address to bind for a validated URL.
