@@ -32,7 +32,13 @@
 //!
 //! # Feature flags
 //!
-//! `test-util` is on by default. It adds a fault-injecting file system and the fuzzing entry points.
+//! All features are on by default. `test-util` adds a fault-injecting file system and the fuzzing
+//! entry points. `browse` and `s3` affect only the command-line tools.
+
+#![cfg_attr(
+    not(all(feature = "browse", feature = "test-util")),
+    allow(dead_code, unused_imports, reason = "the default build reports code that is never used")
+)]
 
 mod analysis;
 mod backup;

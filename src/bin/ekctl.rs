@@ -2,6 +2,14 @@
 
 use std::process::ExitCode;
 
+/// musl's allocator has one lock for all threads.
+#[cfg(target_env = "musl")]
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
+// Makes Cargo link this binary again when its linker script changes.
+const _: &str = include_str!("../../packaging/ekctl.ld");
+
 fn main() -> ExitCode {
     etcdkit::cmd::ctl::main(std::env::args_os())
 }

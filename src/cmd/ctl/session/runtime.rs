@@ -1,6 +1,8 @@
 //! The single-threaded runtime on which commands run.
 
+use std::future::poll_fn;
 use std::ops::Deref;
+use std::pin::{Pin, pin};
 use std::rc::Rc;
 
 use tokio::runtime::Runtime;
@@ -11,11 +13,24 @@ use crate::cmd::ctl::failure::Failure;
 #[derive(Debug)]
 pub(crate) struct CommandRuntime(Option<Runtime>);
 
+impl CommandRuntime {
+    /// Like [`Runtime::block_on`], but compiles tokio's scheduler loop once instead of per caller.
+    pub(crate) fn block_on<F: Future>(&self, work: F) -> F::Output {
+        let (mut work, mut output) = (pin!(work), None);
+        self.block_on_dyn(pin!(poll_fn(|cx| work.as_mut().poll(cx).map(|it| output = Some(it)))));
+        output.expect("the future has completed")
+    }
+
+    fn block_on_dyn(&self, work: Pin<&mut dyn Future<Output = ()>>) {
+        Runtime::block_on(self, work);
+    }
+}
+
 impl Deref for CommandRuntime {
     type Target = Runtime;
 
     fn deref(&self) -> &Runtime {
-        self.0.as_ref().expect("it is there until it is dropped")
+        self.0.as_ref().expect("only `drop` takes the runtime")
     }
 }
 
