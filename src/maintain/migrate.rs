@@ -9,7 +9,6 @@
 //! snapshot record, because the older server must be able to apply them. The rules are those of
 //! etcdutl 3.7.
 
-use std::convert::Infallible;
 use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -291,11 +290,10 @@ impl WalRequirements {
             return Err(MigrateError::NoStart { folder, index });
         }
         let mut requirements = Self::default();
-        let each: Result<(), Infallible> = summary.each_entry(&wal, |entry| {
+        summary.try_each_entry_above::<MigrateError>(&wal, 0, |entry| {
             requirements.entry(entry);
             Ok(())
-        });
-        let Ok(()) = each;
+        })?;
         Ok(requirements)
     }
 

@@ -235,7 +235,7 @@ fn replay_onto(
     let to = roster.replay(&changes, Some(metadata.node_id), commit.max(from), last);
 
     let mut replayer = Replayer::new(loaded, path)?;
-    summary.each_entry_above(&wal, from, |entry| -> Result<(), ReplayError> {
+    summary.try_each_entry_above(&wal, from, |entry| -> Result<(), ReplayError> {
         if entry.index <= to {
             replayer.apply(entry)?;
             replayer.commit_if_due()?;

@@ -3,7 +3,7 @@
 //! ```text
 //!  written    1 2 3 4 5 6 | 4 5 | 5          three leaders, one log
 //!  overwritten      x x x     x              an entry overwrites its index and all above
-//!  the log    1 2 3        4    5
+//!  the log    1 2 3         4     5
 //! ```
 //!
 //! Entries at or below the starting snapshot are skipped. An entry with a repeated index overwrites
@@ -15,6 +15,7 @@
 
 use std::ops::RangeInclusive;
 
+use crate::disk;
 use crate::pb::raftpb::HardState;
 use crate::pb::wire::Bad;
 
@@ -298,15 +299,45 @@ impl Summary {
     }
 
     /// Visits the live entries above `index`, without reading most of the log before them.
+    ///
+    /// The visit ends early, without an error, if the log has become unreadable.
     pub fn each_entry_above<E>(
         &self,
         wal: &Wal,
         index: u64,
-        mut visit: impl FnMut(&Entry<'_>) -> Result<(), E>,
+        visit: impl FnMut(&Entry<'_>) -> Result<(), E>,
     ) -> Result<(), E> {
-        let Some(mark) = self.mark_below(index) else { return Ok(()) };
+        self.visit_above(wal, index, visit).map(drop)
+    }
+
+    /// Like [`Self::each_entry_above`], but fails if the log has become unreadable.
+    pub(crate) fn try_each_entry_above<E: From<disk::Error>>(
+        &self,
+        wal: &Wal,
+        index: u64,
+        visit: impl FnMut(&Entry<'_>) -> Result<(), E>,
+    ) -> Result<(), E> {
+        let Some(at) = self.visit_above(wal, index, visit)? else { return Ok(()) };
+        let problem =
+            format!("byte {}: the file changed or the disk failed during the read", at.offset);
+        let (file, source) = (wal.path(at.segment).to_owned(), std::io::Error::other(problem));
+        Err(disk::Error::Io { file, source }.into())
+    }
+
+    /// Returns the position of the record that could not be read again, if there is one.
+    fn visit_above<E>(
+        &self,
+        wal: &Wal,
+        index: u64,
+        mut visit: impl FnMut(&Entry<'_>) -> Result<(), E>,
+    ) -> Result<Option<Position>, E> {
+        let Some(mark) = self.mark_below(index) else { return Ok(None) };
         let mut cursor = Cursor::unchecked(wal, mark.at);
-        while let Some(Ok(located)) = cursor.next() {
+        while let Some(event) = cursor.next() {
+            let located = match event {
+                Ok(located) => located,
+                Err(Break { at, .. }) => return Ok((at < self.end).then_some(at)),
+            };
             // Stop at `end`. Without checksums, a torn record there could decode as an entry.
             if located.at >= self.end {
                 break;
@@ -314,12 +345,14 @@ impl Summary {
             if located.record.kind != RecordKind::Entry {
                 continue;
             }
-            let Ok(entry) = Entry::decode(located.record.data()) else { return Ok(()) };
+            let Ok(entry) = Entry::decode(located.record.data()) else {
+                return Ok(Some(located.at));
+            };
             if entry.index > index && self.live.contains(located.at, entry.index) {
                 visit(&entry)?;
             }
         }
-        Ok(())
+        Ok(None)
     }
 
     fn mark(&mut self, at: Position) {
@@ -500,6 +533,29 @@ mod tests {
             .collect();
         assert_eq!(live, [true, true, true, false, false, false, true, false, true]);
         assert_eq!((summary.entries, summary.overridden, summary.last_index), (5, 4, Some(5)));
+    }
+
+    #[test]
+    fn second_pass_fails_if_the_log_has_changed() {
+        use crate::disk::{InMemory, Open, Storage};
+        use crate::pb::write::Release;
+        use crate::wal::{self, EntryKind, Options};
+
+        let storage: std::sync::Arc<dyn Storage> = std::sync::Arc::new(InMemory::new());
+        let folder = std::path::Path::new("wal");
+        let options = Options { segment_bytes: 4096, ..Options::new(Release::V3_7) };
+        let metadata = Metadata { node_id: 1, cluster_id: 1 };
+        let mut writer = wal::create(&storage, folder, metadata, &options).unwrap();
+        let entry = |index| Entry { kind: EntryKind::Normal, term: 1, index, data: Some(b"data") };
+        writer.append([entry(1), entry(2)], None).unwrap();
+        drop(writer);
+        let open = || wal::open_read_only_from(&*storage, folder, 0).unwrap();
+        let summary = read_all(&open(), Start::default()).unwrap();
+        let visit = || summary.try_each_entry_above::<disk::Error>(&open(), 0, |_| Ok(()));
+        visit().unwrap();
+        let segment = storage.open(open().path(0), Open::Write).unwrap();
+        segment.write_at(&[0xff; 24], summary.end.offset - 24).unwrap();
+        assert!(visit().unwrap_err().to_string().contains("the file changed"));
     }
 
     #[test]
