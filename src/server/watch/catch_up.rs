@@ -1,13 +1,11 @@
 //! Replays history to watchers that are behind.
 //!
-//! ```text
-//!  groups by revision:   12: {a b}      57: {c}             900: {d e f}       newest 1000
-//!                         |---- rows ---->|
-//!                         a step stops here at the latest, and the two groups merge
-//! ```
 //! Watchers at the same revision form a group that reads history once. Groups take turns, and merge
 //! when they reach the same revision. Each turn is one step, which reads a bounded number of rows.
 //! No view is held between steps.
+//!
+//! For example, take one group at revision 12 and another at 57. A step of the first group never
+//! reads past revision 56, so that the two groups merge at 57.
 
 use std::collections::{BTreeMap, HashMap};
 use std::ops::ControlFlow;
@@ -152,7 +150,7 @@ impl Hub {
                     Event::new(&change, &record, &self.budget)
                 });
                 if watcher.previous {
-                    event.load_previous(view)?;
+                    group.bytes += event.load_previous(view)?;
                 }
                 if watcher.buffered.is_empty() {
                     group.touched.push(slot);

@@ -105,9 +105,11 @@ impl Event {
     }
 
     /// Encodes the event again, with `prev_kv`. The previous value is omitted if it was compacted.
-    pub(super) fn load_previous(&self, view: &View) -> Result<(), Error> {
+    ///
+    /// Returns the number of bytes that this call added to the encoding.
+    pub(super) fn load_previous(&self, view: &View) -> Result<usize, Error> {
         if self.created || self.main < 2 || self.with_previous.get().is_some() {
-            return Ok(());
+            return Ok(0);
         }
         let content = field_content(&self.plain);
         let found = view.get(&self.key, self.main - 1, |previous| {
@@ -124,8 +126,9 @@ impl Event {
             Err(error) => return Err(error),
         };
         self.budget.add(body.len());
+        let added = body.len() - self.plain.len();
         let _first = self.with_previous.set(body);
-        Ok(())
+        Ok(added)
     }
 
     /// Returns the encoded `events` field, including its tag and length.

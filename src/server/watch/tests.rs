@@ -325,6 +325,24 @@ fn watch_below_the_compacted_revision_is_canceled() {
 }
 
 #[test]
+fn catch_up_counts_previous_values_toward_the_response_size() {
+    let mut fixture = Fixture::new(1 << 20);
+    (0..40).for_each(|key| fixture.put(&[b'a', key], &vec![7; 200_000]));
+    (0..40).for_each(|key| fixture.delete(&[b'a', key]));
+    let stream = fixture.hub.open();
+    fixture.create(stream, &WatchCreateRequest { prev_kv: true, ..watch(b"a", b"b", 42) });
+    let mut events = 0;
+    while let Some(response) = {
+        fixture.catch_up();
+        fixture.next(stream)
+    } {
+        assert!(response.encoded_len() < 4 << 20, "gRPC's default limit");
+        events += response.events.len();
+    }
+    assert_eq!(events, 40);
+}
+
+#[test]
 fn stream_can_be_closed_after_a_failed_catch_up() {
     let mut fixture = Fixture::new(1 << 20);
     let stream = fixture.hub.open();
