@@ -347,7 +347,9 @@ impl Defrag {
         let mut bulk = Bulk::new(Arc::clone(&self.file), self.page_size);
         let tx = self.snapshot.tx();
         bulk.copy(tx)?;
-        bulk.finish(tx.meta().txid)?;
+        let pages = bulk.finish(tx.meta().txid)?.hwm.0;
+        // A file that ends at its last page can be mistaken for a snapshot without its SHA-256.
+        self.file.set_length((pages + 1) * u64::from(self.page_size))?;
         Ok(())
     }
 }

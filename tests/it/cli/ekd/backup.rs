@@ -4,6 +4,7 @@ use std::fs;
 use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
+use etcdkit::data_dir::Kind;
 use rustix::process::Signal;
 use sha2::{Digest as _, Sha256};
 
@@ -14,6 +15,27 @@ use crate::support::process::Server;
 
 fn digest(path: &Path) -> Vec<u8> {
     Sha256::digest(fs::read(path).unwrap()).to_vec()
+}
+
+#[test]
+fn database_copied_after_a_defrag_is_not_taken_for_a_snapshot() {
+    let dir = tempfile::tempdir().unwrap();
+    let verify_copy = || {
+        let copy = dir.path().join("copy.db");
+        fs::copy(dir.path().join("data/member/snap/db"), &copy).unwrap();
+        assert!(matches!(Kind::of(&copy).unwrap(), Kind::Database(_)));
+    };
+    // The meta pages of a snapshot and of a database differ by the parity of the transaction ID.
+    for defrags in 1..=4 {
+        let server = start_ekd(dir.path(), &["--data-dir", "data"]);
+        for _ in 0..defrags {
+            server.stdout(&["put", "a", "b"]);
+            server.stdout(&["defrag"]);
+            verify_copy();
+        }
+        server.stop_with(Signal::TERM);
+        verify_copy();
+    }
 }
 
 #[test]
