@@ -20,6 +20,11 @@ pub(crate) trait Store: Sync {
     /// Waits for each update in turn. The first update other than `Lost` is `Reset` or `Fixed`.
     fn updates(&self) -> Box<dyn Iterator<Item = Update> + '_>;
 
+    /// Returns the message to show for one of this store's errors.
+    fn describe(&self, error: &SourceError) -> String {
+        error.to_string()
+    }
+
     /// Ends the updates, and interrupts requests to a server.
     fn close(&self) {}
 }

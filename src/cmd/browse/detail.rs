@@ -76,6 +76,7 @@ impl Renderer {
             _ => self.history(store, subject, &mut out),
         };
         if let Err(error) = result {
+            let error = store.describe(&error);
             out.push(Tone::Warning, &format!("Error: {error}\nPress r to try again."));
         }
         out

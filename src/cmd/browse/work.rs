@@ -96,7 +96,7 @@ impl<'a> Worker<'a> {
         match request {
             Request::List(listing) => {
                 let _order = self.order.lock().unwrap_or_else(PoisonError::into_inner);
-                let page = self.store.list(&listing).map_err(|error| error.to_string());
+                let page = self.store.list(&listing).map_err(|error| self.store.describe(&error));
                 reply(Reply::Listed(listing, page));
             }
             Request::Check(mut listing) => {
@@ -117,7 +117,7 @@ impl<'a> Worker<'a> {
             Request::Find(job) => {
                 let summary =
                     self.store.source().and_then(|source| self.find(&*source, &job, reply));
-                reply(Reply::Finished(job, summary.map_err(|error| error.to_string())));
+                reply(Reply::Finished(job, summary.map_err(|error| self.store.describe(&error))));
             }
         }
         reply(Reply::Idle(lane));

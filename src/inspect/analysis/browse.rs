@@ -1,5 +1,6 @@
 //! Provides the keys of a database file to the terminal browser.
 
+use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
 use super::select::scan_live;
@@ -12,14 +13,17 @@ use crate::pb::mvccpb::KeyValue;
 pub(crate) struct FileStore<'a> {
     rows: &'a Rows<'a>,
     selector: Selector,
+    /// The input's path, which may be temporary, and the name to show for it.
+    names: [String; 2],
     /// The live keys, newest first. Each lookup scans the list, because sorting it by key would
     /// cost as much as many scans.
     keys: OnceLock<Result<KeyList<RowId>, Arc<HistoryError>>>,
 }
 
 impl<'a> FileStore<'a> {
-    pub(crate) fn new(rows: &'a Rows<'a>, selector: Selector) -> Self {
-        Self { rows, selector, keys: OnceLock::new() }
+    pub(crate) fn new(rows: &'a Rows<'a>, selector: Selector, path: &Path, name: &Path) -> Self {
+        let names = [path, name].map(|path| path.display().to_string());
+        Self { rows, selector, names, keys: OnceLock::new() }
     }
 
     fn keys(&self) -> Result<&KeyList<RowId>, SourceError> {
@@ -54,6 +58,11 @@ impl Store for FileStore<'_> {
 
     fn source(&self) -> Result<Box<dyn Source + '_>, SourceError> {
         Ok(Box::new(FileSource::new(self.rows, 0)?))
+    }
+
+    fn describe(&self, error: &SourceError) -> String {
+        let [path, name] = &self.names;
+        error.to_string().replace(path, name)
     }
 
     fn updates(&self) -> Box<dyn Iterator<Item = Update> + '_> {

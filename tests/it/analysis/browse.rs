@@ -155,6 +155,18 @@ fn signals_restore_the_terminal_and_remove_unpacked_files() {
 }
 
 #[test]
+fn errors_name_the_input_instead_of_its_temporary_copy() {
+    let sandbox = Sandbox::new();
+    let mut bytes = fs::read(sandbox.path("k8s.db")).unwrap();
+    let keys: Vec<_> = memchr::memmem::find_iter(&bytes, b"/registry/configmaps/").collect();
+    for at in keys {
+        bytes[at - 2..at].fill(0xff);
+    }
+    fs::write(sandbox.path("bad.zst"), zstd::encode_all(&bytes[..], 1).unwrap()).unwrap();
+    Browser::start(&sandbox, EKUTL, "bad.zst").expect("", &["Error: bad.zst: page"]);
+}
+
+#[test]
 fn truncating_the_file_restores_the_terminal() {
     let sandbox = Sandbox::new();
     let browser = Browser::start(&sandbox, EKUTL, "k8s.db");

@@ -31,13 +31,14 @@ pub(super) fn run(args: &BrowseArgs, context: &mut Context) -> Result<Exit, Fail
     let input = one_input("browse", &inputs)?;
     let mut browser = Browser::new(flags, selector.root()).map_err(Failure::Args)?;
     let path = context.database(input)?;
+    let name = context.name_of(&path);
     let source = args.source.at(&path);
     source.read(args.source.replay.then_some(Purpose::Inspect), context, |database, _| {
         // The screen hides the same warning on stderr.
         browser.notice = source.unapplied(database).as_ref().and_then(describe_unapplied);
         let rows = Rows::open(database)?;
         browser
-            .run(&input.to_string_lossy(), &FileStore::new(&rows, selector))
+            .run(&input.to_string_lossy(), &FileStore::new(&rows, selector, &path, &name))
             .map_err(Failure::new)
     })
 }
