@@ -69,7 +69,10 @@ fn remove_stale(path: &Path) -> io::Result<()> {
     (&file).take(4096).read_to_end(&mut bytes)?;
     let text = String::from_utf8_lossy(&bytes);
     let is_endpoint = text.matches('\n').count() == 1
-        && matches!(text.split_once("://"), Some(("http" | "https" | "unix" | "unixs", _)));
+        && match text.trim_end().split_once("://") {
+            Some(("http" | "https", address)) => address.parse::<std::net::SocketAddr>().is_ok(),
+            other => matches!(other, Some(("unix" | "unixs", _))),
+        };
     if !text.is_empty() && !is_endpoint {
         return Err(foreign());
     }
@@ -149,6 +152,8 @@ mod tests {
         fs::write(&path, "http://127.0.0.1:6\n").unwrap();
         drop(ready);
         assert_eq!(fs::read_to_string(&path).unwrap(), "http://127.0.0.1:6\n");
+        fs::write(&path, "https://example.com/hook\n").unwrap();
+        assert!(ReadyFile::new(path).is_err(), "ekd did not write this URL");
         // A directory is rejected, and a failed write leaves no temporary file.
         let taken = dir.path().join("taken");
         fs::create_dir(&taken).unwrap();
