@@ -8,9 +8,18 @@ use std::net::IpAddr;
 use std::path::PathBuf;
 
 use super::flags::Values;
+use super::settings::is_tls_requested;
 
 const HOST: &str = "EKD_DEFAULT_HOST";
 const DATA_DIR: &str = "EKD_DEFAULT_DATA_DIR";
+/// These flags show that the user expects TLS, but they do not turn it on.
+const TLS_ONLY_FLAGS: [&str; 5] = [
+    "client-cert-file",
+    "client-key-file",
+    "client-crl-file",
+    "client-cert-allowed-cn",
+    "client-cert-allowed-hostname",
+];
 
 /// Replacements for the built-in defaults. Every other source of settings overrides them.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -20,28 +29,47 @@ pub(crate) struct Defaults {
     pub(crate) data_dir: Option<PathBuf>,
 }
 
-impl Defaults {
-    pub(super) fn read(variables: &[(OsString, OsString)]) -> Result<Self, String> {
-        let get = |wanted: &str| {
-            let found = variables.iter().find(|(name, value)| name == wanted && !value.is_empty());
-            found.map(|(_, value)| value)
-        };
-        let parse_host = |value: &OsString| {
-            let text = value.to_string_lossy();
-            text.parse().map_err(|_| format!("{HOST} must be an IP address, found {text:?}"))
-        };
-        let host = get(HOST).map(parse_host).transpose()?;
-        Ok(Self { host, data_dir: get(DATA_DIR).map(PathBuf::from) })
+/// Sets `values.defaults` from `variables`. Call this after every other source has been read.
+pub(super) fn apply(
+    values: &mut Values,
+    variables: &[(OsString, OsString)],
+    has_config_file: bool,
+) -> Result<(), String> {
+    let get = |wanted: &str| {
+        let found = variables.iter().find(|(name, value)| name == wanted && !value.is_empty());
+        found.map(|(_, value)| value)
+    };
+    values.defaults.data_dir = get(DATA_DIR).map(PathBuf::from);
+    let Some(host) = get(HOST).filter(|_| !values.is_set("listen-client-urls")) else {
+        return Ok(());
+    };
+    if let Some(reason) = reason_for_loopback(values, has_config_file) {
+        values.warn(format!("listening on 127.0.0.1 only: {HOST} does not apply {reason}"));
+        return Ok(());
     }
+    let host = host.to_string_lossy();
+    let invalid = |_| format!("{HOST} must be an IP address, found {host:?}");
+    values.defaults.host = Some(host.parse().map_err(invalid)?);
+    // Unlike the default listen URL, `--port` uses TLS if a certificate is configured.
+    if !values.is_set("port") {
+        values.put("port", "2379");
+    }
+    Ok(())
+}
 
-    /// Call this after every other source of settings has been read.
-    pub(super) fn apply(self, values: &mut Values) {
-        // `--port` uses TLS if a certificate is configured. The default listen URL would instead
-        // expose a plaintext port to the network.
-        if self.host.is_some() && !values.is_set("port") && !values.is_set("listen-client-urls") {
-            values.put("port", "2379");
-        }
-        values.defaults = self;
+/// Returns why the default host could expose more than the user intends.
+fn reason_for_loopback(values: &Values, has_config_file: bool) -> Option<&'static str> {
+    let expects_tls = TLS_ONLY_FLAGS.iter().any(|flag| !values.text(flag).is_empty())
+        || values.text("advertise-client-urls").contains("https://");
+    if has_config_file {
+        // The file discards TLS flags and variables, and ignores its own misspelled keys.
+        Some("with a config file; set listen-client-urls in the file")
+    } else if values.boolean("test-controls") {
+        Some("with --test-controls")
+    } else if expects_tls && !is_tls_requested(values) {
+        Some("to TLS settings without a certificate; set --cert-file and --key-file")
+    } else {
+        None
     }
 }
 
@@ -50,15 +78,15 @@ mod tests {
     use super::*;
     use crate::cmd::serve::settings::Settings;
 
-    fn read(host: &str) -> Result<Defaults, String> {
-        Defaults::read(&[(HOST.into(), host.into()), (DATA_DIR.into(), "/image/data".into())])
+    fn read(host: &str, line: &str) -> Result<Values, String> {
+        let variables = [(HOST.into(), host.into()), (DATA_DIR.into(), "/image/data".into())];
+        let mut values = Values::from_line(line);
+        apply(&mut values, &variables, line.contains("--config-file")).map(|()| values)
     }
 
     /// Returns the first listener's URL and the description of the data.
     fn resolve(host: &str, line: &str) -> (String, String) {
-        let mut values = Values::from_line(line);
-        read(host).unwrap().apply(&mut values);
-        let settings = Settings::new(&mut values).unwrap();
+        let settings = Settings::new(&mut read(host, line).unwrap()).unwrap();
         let listener = &settings.listeners[0];
         (format!("{}://{}", listener.scheme(), listener.address), settings.source())
     }
@@ -70,7 +98,7 @@ mod tests {
             ("0.0.0.0", "", "http://0.0.0.0:2379", "/image/data"),
             ("::", "--port=7 --data-dir=mine", "http://[::]:7", "mine"),
             ("0.0.0.0", "--ephemeral", "http://0.0.0.0:2379", "nothing is kept"),
-            ("0.0.0.0", urls, "http://127.0.0.1:7", "/image/data"),
+            ("unused", urls, "http://127.0.0.1:7", "/image/data"),
             ("", "", "http://127.0.0.1:2379", "/image/data"),
         ] {
             assert_eq!(resolve(host, line), (url.to_owned(), source.to_owned()), "{line}");
@@ -83,8 +111,21 @@ mod tests {
     }
 
     #[test]
+    fn server_stays_on_loopback_if_protection_may_be_missing() {
+        for line in [
+            "--config-file=etcd.yml",
+            "--advertise-client-urls=https://etcd:2379",
+            "--client-cert-file=a --client-key-file=b",
+            "--ephemeral --test-controls",
+        ] {
+            assert_eq!(resolve("0.0.0.0", line).0, "http://127.0.0.1:2379", "{line}");
+            assert!(read("0.0.0.0", line).unwrap().warnings[0].contains(HOST), "{line}");
+        }
+    }
+
+    #[test]
     fn host_must_be_an_ip_address() {
-        let error = read("etcd").unwrap_err();
+        let error = read("etcd", "").unwrap_err();
         assert_eq!(error, "EKD_DEFAULT_HOST must be an IP address, found \"etcd\"");
     }
 }

@@ -4,9 +4,8 @@ use std::ffi::OsString;
 use std::path::Path;
 
 use super::access_lists::{ACCESS_LISTS, is_text_lost};
-use super::defaults::Defaults;
 use super::flags::{Support, Values};
-use super::{config_file, environment};
+use super::{config_file, defaults, environment};
 use crate::cmd::config;
 
 /// `ekd run` ignores the variables of these flags, since they may describe a production server.
@@ -27,19 +26,20 @@ pub(super) fn load(mut values: Values, for_command: bool) -> Result<Values, Stri
         let ignored = LOCATION_FLAGS.map(environment::variable);
         variables.retain(|(name, _)| !ignored.iter().any(|each| name == each.as_str()));
     }
-    let defaults = if for_command { Defaults::default() } else { Defaults::read(&variables)? };
     if !values.is_set("config-file") {
         let named = variables.extract_if(.., |(name, _)| *name == *"ETCD_CONFIG_FILE");
         environment::read(&mut values, named)?;
     }
-    match values.path("config-file") {
-        Some(path) => values = from_file(&path, &values, &variables)?,
-        None => environment::read(&mut values, variables)?,
+    let config_file = values.path("config-file");
+    match &config_file {
+        Some(path) => values = from_file(path, &values, &variables)?,
+        None => environment::read(&mut values, variables.clone())?,
     }
     if for_command {
         apply_run_defaults(&mut values);
+    } else {
+        defaults::apply(&mut values, &variables, config_file.is_some())?;
     }
-    defaults.apply(&mut values);
     Ok(values)
 }
 

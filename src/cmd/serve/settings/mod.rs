@@ -15,3 +15,4 @@ mod unused;
 
 pub(super) use build::Settings;
 pub(super) use listeners::Listener;
+pub(super) use tls::is_requested as is_tls_requested;

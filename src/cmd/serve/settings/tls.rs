@@ -29,7 +29,7 @@ enum Identity {
     Mutual { hosts: Vec<String>, years: u64 },
 }
 
-pub(super) fn is_requested(values: &Values) -> bool {
+pub(crate) fn is_requested(values: &Values) -> bool {
     ["cert-file", "key-file", "trusted-ca-file"].iter().any(|flag| values.path(flag).is_some())
         || values.boolean("auto-tls")
         || values.boolean("auto-mtls")
