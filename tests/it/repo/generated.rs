@@ -6,6 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap_complete::{Generator, Shell};
+use regex::{Captures, Regex};
 
 use crate::support::shell::bash;
 
@@ -73,6 +74,15 @@ fn man_pages_describe_every_option_and_have_the_standard_sections() {
     }
 }
 
+/// Merges the adjacent `case` arms that complete a file name. They are most of clap's script.
+fn merge_file_cases(script: &str) -> String {
+    let body = r#"\)\s+COMPREPLY=\(\$\(compgen -f "\$\{cur\}"\)\)\s+return 0\s+;;"#;
+    let run = Regex::new(&format!(r"(?:\s+-[\w-]+{body})+")).unwrap();
+    let separator = Regex::new(&format!(r"{body}\s+")).unwrap();
+    run.replace_all(script, |arms: &Captures<'_>| separator.replace_all(&arms[0], "|").into_owned())
+        .into_owned()
+}
+
 #[test]
 fn completions_are_current_and_work_for_an_alias() {
     compare("completions", |folder| {
@@ -80,7 +90,9 @@ fn completions_are_current_and_work_for_an_alias() {
             let name = command.get_name().to_owned();
             // Users attach the released function `_NAME` to aliases. It does not run the tool, so
             // it also works for an alias that starts a container.
-            clap_complete::generate_to(Shell::Bash, &mut command, &name, folder).unwrap();
+            let file =
+                clap_complete::generate_to(Shell::Bash, &mut command, &name, folder).unwrap();
+            fs::write(&file, merge_file_cases(&fs::read_to_string(&file).unwrap())).unwrap();
             for shell in SHELLS {
                 bash(folder, &format!("{name} completion {shell} >> {}", shell.file_name(&name)));
             }
