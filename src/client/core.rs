@@ -40,7 +40,7 @@ pub(super) struct Core {
     pub(super) config: Arc<Config>,
     pub(super) balancer: Arc<Balancer>,
     pub(super) login: Login,
-    /// Endpoints chosen with [`Client::at`] that are not in the balancer's list.
+    /// The channels created after startup, by [`Client::at`] or a change of the endpoint list.
     named: Mutex<Vec<Arc<Channel>>>,
     pub(super) hubs: Hubs,
     pub(super) keeper: Keeper,

@@ -37,7 +37,7 @@ pub enum KeepAliveError {
     /// The lease expired or was revoked.
     #[error("lease {0:016x} expired or revoked")]
     Expired(i64),
-    /// No server responded for a whole TTL, so the lease must be treated as expired.
+    /// No server responded within the TTL or the first timeout, so the lease must be treated as expired.
     #[error("lease {id:016x} may have expired: no answer for {} ms{}", .silent.as_millis(), failure_suffix(.failures))]
     Unanswered { id: i64, silent: Duration, failures: Vec<Failure> },
     /// The keepalive stream failed permanently.

@@ -201,7 +201,7 @@ fn finish(committer: &mut Committer, done: DefragThread) -> Result<(), Error> {
             Ok(new) => committer.take_over(defrag, new),
             Err(error) => {
                 committer.abandon_defrag(&defrag)?;
-                // Only the copy failed. The database is intact, so the thread continues.
+                // Only the copy failed. The database is intact, so the commit thread keeps running.
                 drop(reply.send(Err(error)));
                 return Ok(());
             }

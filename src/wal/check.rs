@@ -361,7 +361,7 @@ impl<'a> Walk<'a> {
             RecordKind::Entry => Entry::decode(located.record.data()).ok(),
             _ => None,
         };
-        // A hard state marks the end of a synced batch only if that batch has an entry. A hard
+        // A hard state counts as the end of a synced batch only if it follows an entry. A hard
         // state that only advances the commit index is buffered, and is written at the front of the
         // next batch.
         let follows_entry = self.report.beyond.is_some()

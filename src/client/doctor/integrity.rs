@@ -95,9 +95,9 @@ fn undecided(survey: &Survey) -> Finding {
     )
 }
 
-/// Reports the CORRUPT alarm. The advice follows the data comparison, because the alarm can name
-/// the wrong member: etcd's periodic check blames any follower that differs from the leader, even
-/// if the leader is corrupt.
+/// Reports the CORRUPT alarm. The advice is based on the data comparison, because the alarm can
+/// name the wrong member: etcd's periodic check blames any follower that differs from the leader,
+/// even if the leader is corrupt.
 pub(super) fn corrupt_alarm(survey: &Survey) -> Option<Finding> {
     let alarmed = survey.alarmed("CORRUPT");
     alarmed.first()?;

@@ -50,7 +50,7 @@ fn format_block(
     let mut count = 0;
     let mut cursor = Cursor::unchecked(&log.wal, start.at);
     while let Some(event) = cursor.next() {
-        // `Log::summarize` read this range without error, so an error means that the file changed.
+        // `Log::summarize` read this range before. An error means a changed file or a disk fault.
         let Ok(located) = event else { break };
         if located.at >= end {
             break;

@@ -33,8 +33,8 @@ impl SortedLeaves {
 }
 
 impl Index {
-    /// Joins ascending key ranges into one index. `relink` converts each entry's `link` to its
-    /// final position in the history.
+    /// Joins ascending key ranges into one index. Each entry's `link` is a provisional position in
+    /// the store's revision history. `relink` maps that position to the final one.
     pub(in crate::store) fn from_sorted(
         ranges: Vec<SortedLeaves>,
         relink: impl Fn(u64) -> u64,

@@ -31,7 +31,7 @@ pub enum Fault {
     EmptySegment,
     /// The segments with sequence numbers `first` to `last` are missing.
     MissingSegments { first: u64, last: u64 },
-    /// Every segment begins with a length field of 0, and no record follows.
+    /// The WAL has no records: the first length field of each segment is 0.
     NoRecord,
     /// Two segments have the same sequence number.
     SameSequence { other: SegmentName },

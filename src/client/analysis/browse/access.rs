@@ -10,8 +10,8 @@ use crate::tls::{common_name, read_certificates};
 
 /// Fails unless the cluster responds and the user may read all selected keys.
 ///
-/// The selector may include OpenShift's prefixes by default. If the user may not read such a
-/// prefix, the check still passes, and the returned selector omits the prefix.
+/// Some prefixes are in the selector only because the cluster might be OpenShift. If the user lacks
+/// permission for one of them, the check still passes, and the returned selector omits that prefix.
 pub(crate) async fn check_access(client: &Client, selector: &Selector) -> Result<Selector, Error> {
     let scopes = readable_scopes(client, selector).await?;
     for scope in &scopes {
