@@ -161,13 +161,16 @@ fn head(out: &mut Vec<u8>, kind: &str, segment: &str, offset: Option<u64>) {
 
 fn body(out: &mut Vec<u8>, shape: Option<Shape>, entry: &Entry<'_>) {
     let data = entry.data();
-    match shape {
-        Some(Shape::Request) if data.is_empty() => out.extend_from_slice(br#","request":null"#),
-        Some(Shape::Request) => {
+    let change = matches!(shape, Some(Shape::ConfigChange)).then(|| ConfChange::decode(data));
+    match (shape, change) {
+        (Some(Shape::Request), _) if data.is_empty() => {
+            out.extend_from_slice(br#","request":null"#)
+        }
+        (Some(Shape::Request), _) => {
             out.extend_from_slice(br#","request":"#);
             write(out, &REQUEST, data);
         }
-        Some(Shape::V2) => {
+        (Some(Shape::V2), _) => {
             let request = V2Request::of(data);
             for (name, value) in [
                 (r#","v2":{"method":"#, request.method),
@@ -179,7 +182,7 @@ fn body(out: &mut Vec<u8>, shape: Option<Shape>, entry: &Entry<'_>) {
             }
             out.push(b'}');
         }
-        Some(Shape::ConfigChange) if let Ok(change) = ConfChange::decode(data) => {
+        (_, Some(Ok(change))) => {
             let (method, id) = (method(change.kind), change.node_id);
             let text = format!(r#","conf_change":{{"method":"{method}","id":"{id:x}","context":"#);
             out.extend_from_slice(text.as_bytes());
