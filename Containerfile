@@ -1,23 +1,9 @@
-# The five tools, also under etcd's names. docs/container.md explains how to build and run the image.
+# The five tools, also under etcd's names. Run `packaging/build rootfs` first; see docs/container.md.
 
-# `prebuilt` uses the output of `packaging/build rootfs`. `source` compiles inside a container.
-ARG ORIGIN=prebuilt
-ARG RUST_IMAGE=rust:1-bookworm
-
-FROM ${RUST_IMAGE} AS build
-RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates musl-tools python3
-WORKDIR /src
-COPY . .
-RUN packaging/build rootfs && mkdir /rootfs && tar -xpf "target/image/$(dpkg --print-architecture).tar" -C /rootfs
-
-FROM scratch AS source
-COPY --from=build /rootfs/ /
-
-FROM scratch AS prebuilt
+FROM scratch
 ARG TARGETARCH
 ADD target/image/${TARGETARCH}.tar /
 
-FROM ${ORIGIN}
 LABEL org.opencontainers.image.title="etcdkit" \
       org.opencontainers.image.description="A single-node etcd server, with client and offline tools" \
       org.opencontainers.image.licenses="Apache-2.0"
