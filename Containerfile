@@ -7,9 +7,10 @@ ADD target/image/${TARGETARCH}.tar /
 LABEL org.opencontainers.image.title="etcdkit" \
       org.opencontainers.image.description="A single-node etcd server, with client and offline tools" \
       org.opencontainers.image.licenses="Apache-2.0"
-# These defaults yield to etcd's flags and ETCD_* variables.
-ENV PATH=/usr/local/bin EKD_DEFAULT_HOST=0.0.0.0 EKD_DEFAULT_DATA_DIR=/var/lib/etcd
+# This default yields to etcd's flags and ETCD_* variables.
+ENV PATH=/usr/local/bin EKD_DEFAULT_HOST=0.0.0.0
 USER 65532:65532
+# As in etcd's image, the default data directory is <name>.etcd in here.
 WORKDIR /var/lib/etcd
 # /tmp is a volume so that temporary servers and unpacked backups work with a read-only root.
 VOLUME ["/var/lib/etcd", "/tmp"]

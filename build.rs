@@ -40,7 +40,11 @@ fn tune_ekctl_link(out: &Path) -> Result<(), Box<dyn std::error::Error>> {
     }
     let (target, flags) = (env::var("TARGET")?, env::var("CARGO_ENCODED_RUSTFLAGS")?);
     let is_native = target == env::var("HOST")?;
-    let mut options = vec![format!("-T{}/packaging/ekctl.ld", env::var("CARGO_MANIFEST_DIR")?)];
+    // If the checkout moves, Cargo updates only the cached paths that are inside `OUT_DIR`.
+    println!("cargo:rerun-if-changed=packaging/ekctl.ld");
+    let script = out.join("ekctl.ld");
+    std::fs::write(&script, std::fs::read("packaging/ekctl.ld")?)?;
+    let mut options = vec![format!("-T{}", script.display())];
     if is_native {
         options.push("-Wl,-z,pack-relative-relocs".to_owned());
     }

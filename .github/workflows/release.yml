@@ -43,7 +43,8 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - run: sudo apt-get update && sudo apt-get install -y buildah jq musl-tools python3-venv runc umoci
+      # The runner's Docker provides runc. Ubuntu's runc package would remove Docker.
+      - run: sudo apt-get update && sudo apt-get install -y buildah jq musl-tools python3-venv umoci
       - run: packaging/build
       - run: sudo packaging/test
       - name: Save the image

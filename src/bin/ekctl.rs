@@ -7,9 +7,6 @@ use std::process::ExitCode;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-// Makes Cargo link this binary again when its linker script changes.
-const _: &str = include_str!("../../packaging/ekctl.ld");
-
 fn main() -> ExitCode {
     etcdkit::cmd::ctl::main(std::env::args_os())
 }

@@ -29,8 +29,7 @@ ekd takes etcd's flags and uses etcd's data directory format. Each etcd flag can
 environment: --data-dir is ETCD_DATA_DIR. With --config-file, the file replaces etcd's flags and \
 variables. The flag names of etcd 3.4 to 3.6 are accepted too.
 
-EKD_DEFAULT_HOST and EKD_DEFAULT_DATA_DIR replace the default listen address and data directory. \
-The container image sets both.";
+EKD_DEFAULT_HOST replaces 127.0.0.1 as the default listen address. The container image sets it.";
 
 const EXAMPLES: &str = "Examples:
   ekd --data-dir /var/lib/etcd

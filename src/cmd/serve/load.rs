@@ -5,7 +5,7 @@ use std::path::Path;
 
 use super::access_lists::{ACCESS_LISTS, is_text_lost};
 use super::flags::{Support, Values};
-use super::{config_file, defaults, environment};
+use super::{config_file, default_host, environment};
 use crate::cmd::config;
 
 /// `ekd run` ignores the variables of these flags, since they may describe a production server.
@@ -33,12 +33,12 @@ pub(super) fn load(mut values: Values, for_command: bool) -> Result<Values, Stri
     let config_file = values.path("config-file");
     match &config_file {
         Some(path) => values = from_file(path, &values, &variables)?,
-        None => environment::read(&mut values, variables.clone())?,
+        None => environment::read(&mut values, variables)?,
     }
     if for_command {
         apply_run_defaults(&mut values);
-    } else {
-        defaults::apply(&mut values, &variables, config_file.is_some())?;
+    } else if let Some(host) = config::variable(default_host::VARIABLE) {
+        default_host::apply(&mut values, &host.to_string_lossy(), config_file.is_some())?;
     }
     Ok(values)
 }

@@ -13,7 +13,7 @@ mod child;
 mod config_file;
 mod credentials;
 mod data_dir;
-mod defaults;
+mod default_host;
 mod entry;
 mod environment;
 mod error;

@@ -21,8 +21,8 @@ const MAX_STEP_ROWS: usize = 2000;
 const MAX_STEP_BYTES: usize = 1 << 20;
 /// The maximum number of revisions in one response. The value is etcd's.
 const MAX_REVISIONS: u32 = 1000;
-/// The bounds on how many bytes of events a group buffers before sending them. The maximum stays
-/// below gRPC's default message limit of 4 MiB.
+/// The bounds on how many bytes of events a group buffers before sending them. The maximum is
+/// below gRPC's default message limit of 4 MiB, but a response can exceed it by one revision.
 const MAX_BUFFERED_BYTES: usize = 3 << 20;
 const MIN_BUFFERED_BYTES: usize = 256 << 10;
 

@@ -244,8 +244,8 @@ fn variables(tool: &str) -> &'static [(&'static str, &'static str)] {
                  options that only ekd has do not.",
             ),
             (
-                "EKD_DEFAULT_HOST, EKD_DEFAULT_DATA_DIR",
-                "The IP address to listen on and the data directory, if no other setting names them.",
+                "EKD_DEFAULT_HOST",
+                "The IP address to listen on, unless `--listen-client-urls` is set.",
             ),
             ("NOTIFY_SOCKET", "The socket on which ekd tells systemd that it is ready."),
             TMPDIR,

@@ -1,12 +1,12 @@
 //! The validated flag values, wherever they came from.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
 use super::table::{FLAGS, Flag, Kind, Support, flag};
 use crate::cmd::compat::go_flags::{self, quoted};
 use crate::cmd::serve::access_lists::ACCESS_LISTS;
-use crate::cmd::serve::defaults::Defaults;
 use crate::maintain::PeerUrl;
 use crate::server::FEATURES;
 
@@ -16,7 +16,8 @@ pub(crate) struct Values {
     flags: BTreeMap<&'static str, String>,
     /// The entries of lists from a config file, which may contain commas and spaces.
     exact_lists: BTreeMap<&'static str, Vec<String>>,
-    pub(crate) defaults: Defaults,
+    /// The address that `--port` listens on, instead of 127.0.0.1.
+    pub(crate) default_host: Option<IpAddr>,
     pub(crate) warnings: Vec<String>,
     pub(crate) notes: Vec<String>,
     /// Each `ETCD_` variable that sets no flag, with its warning.

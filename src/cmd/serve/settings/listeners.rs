@@ -74,7 +74,7 @@ fn client_urls(values: &Values) -> Result<Vec<String>, &'static str> {
     }
     let port = u16::try_from(values.uint("port")).map_err(|_| "--port must be at most 65535")?;
     let scheme = if super::tls::is_requested(values) { "https" } else { "http" };
-    let host = values.defaults.host.unwrap_or(Ipv4Addr::LOCALHOST.into());
+    let host = values.default_host.unwrap_or(Ipv4Addr::LOCALHOST.into());
     Ok(vec![format!("{scheme}://{}", SocketAddr::new(host, port))])
 }
 

@@ -18,9 +18,9 @@ pub(super) fn options(values: &Values) -> Result<Options, String> {
     if from && values.boolean("memory-mlock") {
         return Err("--from reads the backup in place; remove --memory-mlock".to_owned());
     }
-    let data_dir = (values.path("data-dir").or_else(|| values.defaults.data_dir.clone()))
-        .unwrap_or_else(|| format!("{}.etcd", values.text("name")).into());
-    let mut options = Options::new(data_dir, server::read::range);
+    let default = || format!("{}.etcd", values.text("name")).into();
+    let mut options =
+        Options::new(values.path("data-dir").unwrap_or_else(default), server::read::range);
     if from || ephemeral {
         options.minimize_preallocation();
     }

@@ -1,0 +1,107 @@
+//! `EKD_DEFAULT_HOST`, which changes the default listen address in a container image.
+//!
+//! An image cannot use etcd's flags or variables for this. Setting both a flag and its variable is
+//! an error, so either choice would conflict with the settings of some users.
+
+use super::flags::Values;
+use super::settings::is_tls_requested;
+
+pub(super) const VARIABLE: &str = "EKD_DEFAULT_HOST";
+/// Setting one of these flags, even to an empty value, shows that the user expects TLS.
+const TLS_FLAGS: [&str; 11] = [
+    "cert-file",
+    "key-file",
+    "trusted-ca-file",
+    "client-cert-file",
+    "client-key-file",
+    "client-crl-file",
+    "client-cert-allowed-cn",
+    "client-cert-allowed-hostname",
+    "cipher-suites",
+    "tls-min-version",
+    "tls-max-version",
+];
+
+/// Makes `host` the default address. Call this after every source of settings has been read.
+pub(super) fn apply(values: &mut Values, host: &str, has_config_file: bool) -> Result<(), String> {
+    if values.is_set("listen-client-urls") {
+        return Ok(());
+    }
+    if let Some(reason) = reason_for_loopback(values, has_config_file) {
+        values.warn(format!("listening on 127.0.0.1 only: {VARIABLE} does not apply {reason}"));
+        return Ok(());
+    }
+    let invalid = |_| format!("{VARIABLE} must be an IP address, found {host:?}");
+    values.default_host = Some(host.parse().map_err(invalid)?);
+    // Unlike the default listen URL, `--port` uses TLS if a certificate is configured.
+    if !values.is_set("port") {
+        values.put("port", "2379");
+    }
+    Ok(())
+}
+
+/// Returns why the default host could expose more than the user intends.
+fn reason_for_loopback(values: &Values, has_config_file: bool) -> Option<&'static str> {
+    let expects_tls = TLS_FLAGS.iter().any(|flag| values.is_set(flag))
+        || values.text("advertise-client-urls").contains("https://");
+    if has_config_file {
+        // The file discards TLS flags and variables, and ignores its own misspelled keys.
+        Some("with a config file; set listen-client-urls in the file")
+    } else if values.boolean("test-controls") {
+        Some("with --test-controls")
+    } else if expects_tls && !is_tls_requested(values) {
+        Some("to TLS settings without a certificate; set --cert-file and --key-file")
+    } else {
+        None
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cmd::serve::settings::Settings;
+
+    fn read(host: &str, line: &str) -> Result<Values, String> {
+        let mut values = Values::from_line(line);
+        apply(&mut values, host, line.contains("--config-file")).map(|()| values)
+    }
+
+    fn listen_url(host: &str, line: &str) -> String {
+        let settings = Settings::new(&mut read(host, line).unwrap()).unwrap();
+        let listener = &settings.listeners[0];
+        format!("{}://{}", listener.scheme(), listener.address)
+    }
+
+    #[test]
+    fn flags_override_the_default_without_a_conflict() {
+        let urls = "--listen-client-urls=http://127.0.0.1:7 --advertise-client-urls=http://a:7";
+        for (host, line, url) in [
+            ("0.0.0.0", "", "http://0.0.0.0:2379"),
+            ("0.0.0.0", "--auto-tls", "https://0.0.0.0:2379"),
+            ("::", "--port=7", "http://[::]:7"),
+            ("unused", urls, "http://127.0.0.1:7"),
+        ] {
+            assert_eq!(listen_url(host, line), url, "{line}");
+        }
+    }
+
+    #[test]
+    fn server_stays_on_loopback_if_protection_may_be_missing() {
+        for line in [
+            "--config-file=etcd.yml",
+            "--advertise-client-urls=https://etcd:2379",
+            "--client-cert-file=a --client-key-file=b",
+            "--cert-file= --key-file=",
+            "--ephemeral --test-controls",
+        ] {
+            assert_eq!(listen_url("0.0.0.0", line), "http://127.0.0.1:2379", "{line}");
+            assert!(read("0.0.0.0", line).unwrap().warnings[0].contains(VARIABLE), "{line}");
+        }
+    }
+
+    #[test]
+    fn host_must_be_an_ip_address() {
+        let error = read("etcd", "").unwrap_err();
+        assert_eq!(error, "EKD_DEFAULT_HOST must be an IP address, found \"etcd\"");
+    }
+}
