@@ -1,10 +1,6 @@
 //! Runs and supervises the command of `ekd run`.
-//!
-//! A child inherits the server's blocked signals. Unblocking them around the spawn would let a
-//! signal kill the server and orphan the child. So the child is `ekd` again, which unblocks the
-//! signals and then execs the command.
 
-use std::ffi::{OsStr, OsString};
+use std::ffi::OsString;
 use std::io;
 use std::os::unix::process::{CommandExt as _, ExitStatusExt as _};
 use std::process::{Command, ExitStatus};
@@ -22,30 +18,24 @@ use super::signals::Event;
 pub(super) const ENDPOINT_VARIABLES: [&str; 4] =
     ["ETCDCTL_ENDPOINTS", "ETCD_ENDPOINTS", "ETCD_ENDPOINT", "EKD_ENDPOINT"];
 
-/// The hidden first argument that makes `ekd` exec the remaining ones.
-pub(super) const EXEC_FLAG: &str = "--become-the-command";
-
 /// How long the command has between SIGTERM and SIGKILL after the server fails.
 pub(super) const KILL_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Starts the command and returns its PID. Its exit is sent to `events`.
+#[expect(unsafe_code, reason = "only pre_exec can change the signal mask of one child")]
 pub(super) fn spawn(
     command: &[OsString],
     endpoint: &str,
     credentials: &Credentials,
     events: Sender<Event>,
 ) -> Result<u32, Error> {
-    let spawned = std::env::current_exe().and_then(|ekd| {
-        let mut child = Command::new(ekd);
-        credentials.pass_to(&mut child);
-        child
-            .arg(EXEC_FLAG)
-            .args(command)
-            .envs(ENDPOINT_VARIABLES.map(|name| (name, endpoint)))
-            .spawn()
-    });
-    let program = command.first().cloned().unwrap_or_default().into();
-    let mut child = spawned.map_err(|source| Error::Command { program, source })?;
+    let program = command.first().cloned().unwrap_or_default();
+    let mut child = Command::new(&program);
+    credentials.pass_to(&mut child);
+    child.args(command.iter().skip(1)).envs(ENDPOINT_VARIABLES.map(|name| (name, endpoint)));
+    // SAFETY: `reset_inherited_state` only makes system calls. It does not allocate or take locks.
+    let spawned = unsafe { child.pre_exec(reset_inherited_state) }.spawn();
+    let mut child = spawned.map_err(|source| Error::Command { program: program.into(), source })?;
     let pid = child.id();
     let wait = move || {
         if let Ok(status) = child.wait() {
@@ -56,15 +46,13 @@ pub(super) fn spawn(
     Ok(pid)
 }
 
-/// Replaces this process with the command. Returns only on failure.
-pub(super) fn exec(program: &OsStr, args: &[OsString]) -> io::Error {
-    if let Err(error) = SigSet::all().thread_unblock() {
-        return error.into();
-    }
-    // The allocator disabled huge pages, and the command would inherit that.
+/// Runs in the child before `exec`, and undoes the server's settings that the command would inherit.
+fn reset_inherited_state() -> io::Result<()> {
+    // The allocator disabled huge pages.
     #[cfg(target_os = "linux")]
     let _ = rustix::thread::disable_transparent_huge_pages(false);
-    Command::new(program).args(args).exec()
+    // Unblocking the signals in the parent instead would let one kill the server and orphan the child.
+    Ok(SigSet::all().thread_unblock()?)
 }
 
 /// Forwards signals until the command exits. Returns its status, or `None` if the server failed.

@@ -10,7 +10,7 @@ use super::flags::{self, Parsed, Values};
 use super::log::{self, Log};
 use super::process::{self, Ended, Plan};
 use super::settings::Settings;
-use super::{child, help, load, signals};
+use super::{help, load, signals};
 use crate::cmd::compat::go_error;
 use crate::cmd::{Exit, Output, Voice, completion};
 use crate::server;
@@ -24,13 +24,7 @@ pub fn main(args: impl Iterator<Item = OsString>) -> ExitCode {
 pub fn main_with(mut args: impl Iterator<Item = OsString>, on_ready: fn()) -> ExitCode {
     let program = args.next().unwrap_or_default();
     let as_etcd = Path::new(&program).file_name() == Some(OsStr::new("etcd"));
-    let exit = match &args.collect::<Vec<_>>()[..] {
-        [flag, program, args @ ..] if flag == child::EXEC_FLAG => {
-            report_exec_failure(Path::new(program), &child::exec(program, args))
-        }
-        args => run(args, as_etcd, on_ready).unwrap_or_else(|exit| exit),
-    };
-    exit.into()
+    run(&args.collect::<Vec<_>>(), as_etcd, on_ready).unwrap_or_else(|exit| exit).into()
 }
 
 fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
