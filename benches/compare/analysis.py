@@ -1,4 +1,4 @@
-"""Times `ekutl top`, `diff` and `grep` on databases of growing size."""
+"""Times the offline commands and the start of `ekd` on databases of growing size."""
 
 import argparse
 import shutil
@@ -47,6 +47,9 @@ def main() -> None:
     commands = {
         BASELINE: ["bash", "-o", "pipefail", "-c", pipe, args.etcd.resolve() / "etcd-dump-db"],
         "grep": [ekutl, "grep", PATTERN, "a.db"],
+        "verify": [ekutl, "verify", "a.db"],
+        "report": [ekutl, "report", "a.db", "--out", "-"],
+        "ekd --from": [ekutl.with_name("ekd"), "run", "--from", "a.db", "--", "true"],
     }
     for suffix, program in (("", ekutl), (", before", args.before)):
         if program:
