@@ -1,4 +1,4 @@
-//! The client's auth token. One caller logs in, and concurrent callers share the result.
+//! Obtains and renews the client's auth token. Concurrent callers share one login.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -20,7 +20,8 @@ pub(crate) const MAX_LOGIN_ATTEMPTS: u32 = 3;
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Token {
     pub(crate) value: Option<HeaderValue>,
-    /// The number of logins so far.
+    /// The number of logins completed when this token was stored. A newer token has a higher
+    /// number.
     pub(crate) generation: u64,
 }
 
@@ -46,7 +47,7 @@ pub enum LoggedIn {
 pub(crate) struct Login {
     credentials: Option<(String, String)>,
     token: Mutex<Token>,
-    /// Held while one caller logs in; the others wait for it and use its token.
+    /// Held during a login. Other callers that need a login wait for this lock and reuse the token.
     gate: tokio::sync::Mutex<()>,
     timeout: Option<Duration>,
 }

@@ -9,7 +9,8 @@ use super::transport::endpoint::Endpoint;
 use super::{Client, Error};
 use crate::pb::etcdserverpb::{Member, MemberListRequest, ResponseHeader, StatusResponse};
 
-/// The timeout for probing a member's advertised URLs if a client endpoint reaches the member.
+/// The timeout for probing a member's advertised URLs when one of the client's endpoints already
+/// reaches the member. It is short, because that endpoint can serve as a fallback.
 const OPTIONAL_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// An endpoint, and its reply to a status request.
@@ -48,15 +49,16 @@ fn describe<'m>(members: impl IntoIterator<Item = &'m Member>) -> String {
     members.into_iter().map(describe).collect::<Vec<_>>().join(", ")
 }
 
-/// The members of the cluster behind a client's endpoints.
+/// The members of the cluster that a client's endpoints belong to.
 #[derive(Debug)]
 pub(crate) struct Topology {
     pub(super) cluster_id: u64,
     /// In name order.
     pub(crate) members: Vec<Member>,
-    /// Why the member list is unavailable. `members` then covers only the client's endpoints.
+    /// The error from `MemberList`, if it failed. `members` then holds only the members that
+    /// responded at the client's endpoints.
     pub(crate) list_error: Option<Error>,
-    /// The client's own endpoints.
+    /// The endpoints that the client was configured with, and the status reply of each.
     pub(super) seeds: Vec<Probe>,
 }
 
@@ -99,7 +101,8 @@ impl Topology {
     /// Prefers a URL that only this member advertises. Any other address is only a fallback,
     /// because it may be a load balancer that picks a different member next time.
     pub(crate) async fn locate(&self, client: &Client, member: &Member) -> Location {
-        // If all endpoints use TLS, skip plaintext URLs, which would expose credentials and data.
+        // If all of the client's endpoints use TLS, skip the member's plaintext URLs, which would
+        // expose credentials and data.
         let is_tls = |url: &str| Endpoint::parse(url, client.core.config.tls.is_set()).tls;
         let allows_plaintext = self.seeds.iter().any(|(seed, _)| !is_tls(seed));
         let urls = member.client_ur_ls.iter().filter(|url| allows_plaintext || is_tls(url));

@@ -1,4 +1,4 @@
-//! Fetches a member's `/metrics` page over a connection of its own.
+//! Fetches a member's `/metrics` page over a new HTTP connection, separate from the gRPC one.
 
 use std::pin::pin;
 

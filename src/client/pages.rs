@@ -71,7 +71,8 @@ impl Client {
 
     /// Reads a range, and also returns a handle to the member that served it.
     ///
-    /// That member has the reply's revision, so further reads at that revision can be serializable.
+    /// That member has already applied the reply's revision. Further reads at that revision can
+    /// therefore be serializable if they use the returned handle.
     pub async fn range_with_member(
         &self,
         request: &RangeRequest,
@@ -107,7 +108,8 @@ impl Pages {
         let page = match self.ahead.take() {
             Some(ahead) => ahead.await.unwrap_or(Err(Error::Closed)),
             None => self.client.range_with_member(&self.page()).await.map(|(page, member)| {
-                // Stay on this member, because the others may not have this revision yet.
+                // Read later pages from the same member. A serializable read on another member
+                // would fail if that member has not applied this revision yet.
                 if self.request.serializable {
                     self.client = member;
                 }
@@ -154,7 +156,7 @@ impl Pages {
         self.client.core.balancer.shared.tasks.spawn(async move {
             let page = tokio::select! {
                 page = rest.take(&client, limit) => page,
-                // `Pages` was dropped. Cancel the request, which would keep the client alive.
+                // `Pages` was dropped. Cancel the request, or it would keep the client alive.
                 () = sender.closed() => return,
             };
             let _ = sender.send(page);
@@ -167,8 +169,8 @@ impl Pages {
 #[derive(Debug)]
 struct Rest {
     cursor: RangeCursor,
-    /// The keys that were fetched but not yet returned. `count` is the number of all remaining
-    /// keys, and `more` comes from the last reply.
+    /// `kvs` holds the keys that were fetched but not yet returned. `count` is the number of keys
+    /// not yet returned, fetched or not. `more` comes from the last reply.
     read: RangeResponse,
 }
 

@@ -1,9 +1,9 @@
 //! Reads a range in key order, in time linear in the number of keys.
 //!
-//! etcd counts the keys up to `range_end` on every request, whatever the limit. Paging toward a
-//! fixed end is therefore quadratic. The cursor limits each request to a window: the keys that
-//! share a prefix with the next unread key. After reading a whole window, the cursor shortens the
-//! prefix, which widens the next window.
+//! etcd counts all keys up to `range_end` on every request, whatever the limit. Paging with a fixed
+//! `range_end` therefore takes quadratic time. The cursor avoids this by restricting each request
+//! to a window: the keys that share a prefix with the next unread key. After reading a whole
+//! window, the cursor shortens the prefix, which widens the next window.
 
 use bytes::Bytes;
 
@@ -34,16 +34,16 @@ impl RangeCursor {
         (!self.is_done).then(|| RangeRequest { limit, range_end, ..self.rest.clone() })
     }
 
-    /// Moves past the keys in `reply`. If the range names no revision, later requests use the
-    /// revision of the first reply.
+    /// Moves past the keys in `reply`. If the original request has no revision, later requests use
+    /// the revision of the first reply.
     pub(super) fn advance(&mut self, reply: &RangeResponse) {
         if self.rest.revision <= 0 {
             self.rest.revision = reply.header.map_or(0, |header| header.revision);
         }
         if let (true, Some(first), Some(last)) = (reply.more, reply.kvs.first(), reply.kvs.last()) {
             (self.rest.key, self.step) = (next_key(&last.key), 0);
-            // Narrow the window only if etcd counted many keys. Counting a few thousand costs less
-            // than the extra requests that widen the window again.
+            // Narrow the window only if etcd counted many keys. Counting a few thousand keys costs
+            // less than the extra requests needed to widen the window again.
             if reply.count > 4 * reply.kvs.len().max(1000) as i64 {
                 let shared = first.key.iter().zip(&last.key).take_while(|(a, b)| a == b).count();
                 self.set_window(shared);
@@ -57,7 +57,7 @@ impl RangeCursor {
         }
     }
 
-    /// Skips the remaining keys that start with `prefix`. The last key read must start with it too.
+    /// Skips the remaining keys under `prefix`. The last key read must be under that prefix.
     pub(super) fn skip_prefix(&mut self, prefix: &[u8]) {
         let end = prefix_end(prefix);
         if !self.is_inside(&end) {

@@ -13,10 +13,12 @@ pub(crate) const RETRY_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Repeats `change` until it succeeds, fails permanently or reaches `deadline`.
 ///
-/// Raft drops a change without a reply during an election, or while another change is pending. A
-/// change can also succeed without a reply. After an unanswered attempt, this function therefore
-/// passes the member list to `applied`. If the list shows the change, `applied` must build the
-/// reply that was lost. Retrying is safe, because etcd rejects a change that it has already made.
+/// An attempt that gets no reply may or may not have been applied. Raft silently drops a change
+/// during an election or while another change is pending, but a reply can also be lost. After such
+/// an attempt, this function passes the member list to `applied`. If the list shows the change,
+/// `applied` must return a substitute for the lost reply.
+///
+/// Retrying is safe, because etcd rejects a change that it has already made.
 pub(crate) async fn retry<T>(
     client: &Client,
     deadline: Instant,
@@ -45,8 +47,8 @@ pub(crate) async fn retry<T>(
 
 /// Promotes a learner. The request goes directly to the leader if the leader is reachable.
 ///
-/// In older etcd releases, a follower forwards the request without the caller's credentials, and
-/// the request times out.
+/// This avoids a bug in older etcd releases: a follower forwards the request without the caller's
+/// credentials, and the request times out.
 pub(crate) async fn promote(client: &Client, id: u64) -> Result<MemberPromoteResponse, Error> {
     let leader = leader_endpoint(client).await.map(|endpoint| client.at(&endpoint));
     leader.as_ref().unwrap_or(client).member_promote(MemberPromoteRequest { id }).await

@@ -128,7 +128,7 @@ impl Client {
         self.core.set_endpoints(endpoints);
     }
 
-    /// Replaces the endpoint list with the members' client URLs, and returns it.
+    /// Replaces the endpoint list with the members' client URLs, and returns the new list.
     ///
     /// The new list omits learners, and members that have not started. If no member remains, the
     /// list is unchanged.
@@ -198,7 +198,8 @@ impl Client {
         }
         let id = request.id;
         match self.call(request).await {
-            // The client chose this random ID, so an earlier attempt must have created the lease.
+            // The ID is random, so an existing lease with this ID must come from an earlier attempt
+            // of this call.
             Err(error) if chosen && error.is_text(rpc_errors::LEASE_EXISTS) => {
                 let found =
                     self.lease_time_to_live(LeaseTimeToLiveRequest { id, keys: false }).await?;

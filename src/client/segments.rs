@@ -16,8 +16,8 @@ pub(crate) struct Segments {
 }
 
 impl Client {
-    /// Lists about `limit` children of `prefix`. The listing skips the keys below each child, reads
-    /// no values and needs no quorum.
+    /// Lists the direct children of `prefix`, and stops after the page that reaches `limit` names.
+    /// The listing reads no values and needs no quorum.
     pub(crate) async fn next_segments(
         &self,
         prefix: &[u8],

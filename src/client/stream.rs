@@ -1,4 +1,4 @@
-//! Server streams: snapshots, streamed ranges and election observers.
+//! The server-streaming RPCs: `Snapshot`, `RangeStream` and `Observe`.
 
 use std::fmt;
 use std::sync::{Arc, Mutex, PoisonError};

@@ -7,7 +7,7 @@ use super::survey::{State, Survey};
 
 const QUOTA_WARNING_PERCENT: i64 = 80;
 const QUOTA_ERROR_PERCENT: i64 = 95;
-/// Less free space than this does not justify the pause that defragmentation causes.
+/// Defragmentation pauses a member, so it is advised only if it releases at least this much.
 const MIN_RECLAIMABLE_BYTES: i64 = 100_000_000;
 /// etcd's default request size limit, 1.5 MiB.
 const MAX_REQUEST_BYTES: i64 = 3 << 19;
@@ -23,7 +23,7 @@ pub(crate) fn fits(size: i64, quota: i64) -> bool {
 enum Need {
     Nothing,
     Defragmentation,
-    /// The member does not report its quota.
+    /// The need cannot be determined, because the member does not report its quota.
     Unknown,
     Compaction,
 }
@@ -75,7 +75,8 @@ pub(super) fn fragmentation(survey: &Survey) -> Finding {
     let finding = finding(Severity::Warning, message);
     let mut voters = survey.responding_voters();
     voters.retain(|member| member.state.as_ref().ok().and_then(free).is_some());
-    // Advise no defragmentation if the data is in doubt: free pages may hold the last good copy.
+    // If the members may hold different data, do not advise defragmentation: the free pages may
+    // hold the last good copy.
     if voters.is_empty() || survey.data_is_in_doubt() {
         return finding;
     }
@@ -92,7 +93,8 @@ pub(super) fn nospace_alarm(survey: &Survey) -> Option<Finding> {
 
 fn make_room(finding: Finding, survey: &Survey) -> Finding {
     let voters = survey.responding_voters();
-    // Compaction would destroy evidence, and disarming would clear a CORRUPT alarm as well.
+    // If the members may hold different data, suggest no commands. Compaction would discard the
+    // history that shows the difference, and disarming would also clear a CORRUPT alarm.
     if survey.data_is_in_doubt() {
         return finding.hint("the members may hold different data, so resolve that first");
     }
@@ -104,9 +106,10 @@ fn make_room(finding: Finding, survey: &Survey) -> Finding {
     let disarm = survey.has_alarm("NOSPACE").then(|| Command::new(Fix::DisarmAlarms, &voters));
     let defragment = || [Command::new(Fix::Defragment, &voters)].into_iter().chain(disarm.clone());
     let revision = states().map(State::revision).max().unwrap_or(0);
-    // Skip a compaction that is already done, because etcd would reject it. A member should finish
-    // compacting before it is defragmented, but the command waits only for the member that receives
-    // it. Send it to the member that is defragmented first.
+    // Skip a compaction that is already done, because etcd would reject it.
+    //
+    // A member should finish compacting before it is defragmented. The compact command waits only
+    // for the member that receives it, so send it to the member that is defragmented first.
     let compact = states()
         .all(|state| state.compact_revision < revision)
         .then(|| Command::new(Fix::Compact { revision }, &voters[..1]));

@@ -1,4 +1,5 @@
-//! Splits changes into batches, in the order and with the pauses that Kubernetes needs.
+//! Splits changes into batches. Kubernetes objects come last, in a safe order for a restore, with
+//! pauses that let the Kubernetes garbage collector catch up.
 
 use std::mem;
 use std::time::Duration;
@@ -12,7 +13,7 @@ use crate::kubernetes::in_restore_order;
 const PAUSE: Duration = Duration::from_secs(2);
 
 pub(super) struct Batches<S> {
-    /// `None` marks a pause.
+    /// The changes in write order. A `None` item marks a pause.
     steps: S,
     dry_run: bool,
     must_pause: bool,
@@ -29,7 +30,8 @@ pub(super) fn batches<E, I: Iterator<Item = Result<Change, E>>>(
 }
 
 impl<E, S: Iterator<Item = Result<Option<Change>, E>>> Batches<S> {
-    /// Returns the next batch, which is empty at the end. Write the previous batch first.
+    /// Returns the next batch, or an empty one at the end. The caller must have written the
+    /// previous batch, because a pause counts from this call.
     pub(super) async fn next(&mut self) -> Result<Vec<Change>, E> {
         loop {
             if mem::take(&mut self.must_pause) && !self.dry_run {

@@ -1,4 +1,4 @@
-//! One conditional change of a key.
+//! A put, delete or move of one key that applies only if the key has not changed since it was read.
 
 use bytes::Bytes;
 
@@ -32,14 +32,15 @@ pub(crate) struct Change {
     pub(crate) action: i32,
     #[prost(bytes = "bytes", tag = "2")]
     pub(crate) key: Bytes,
-    /// The mod revision that the key must have. 0 means that it must be absent.
+    /// The mod revision that the key must have. 0 means that the key must be absent.
     #[prost(int64, tag = "3")]
     pub(crate) revision: i64,
     #[prost(bytes = "bytes", tag = "4")]
     pub(crate) value: Bytes,
     #[prost(int64, tag = "5")]
     pub(crate) lease: i64,
-    /// The key that a move deletes in the same transaction. Only `key` and `mod_revision` are set.
+    /// The source key of a move, which is deleted in the same transaction. Only its `key` and
+    /// `mod_revision` fields are set.
     #[prost(message, optional, tag = "6")]
     pub(crate) source: Option<KeyValue>,
 }
@@ -75,7 +76,8 @@ impl Change {
         [(&self.key, self.revision)].into_iter().chain(source)
     }
 
-    /// Returns whether the change is already applied. `current` has one entry per key of `guards`.
+    /// Returns whether the change is already applied. `current` holds the current state of each key
+    /// that `guards` returns, in the same order.
     pub(super) fn is_done(&self, current: &[Option<KeyValue>]) -> bool {
         match current {
             [None] => self.action() == Action::Delete,

@@ -1,4 +1,4 @@
-//! Plans a copy or a move.
+//! Plans the changes that copy or move a key, or all keys under a prefix.
 
 use super::{Action, Change, Cutoff, EditError, Plan};
 use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Selector, Source, join};
@@ -17,7 +17,7 @@ pub(crate) struct CopyOptions<'a> {
 }
 
 impl CopyOptions<'_> {
-    /// Returns the source and the destination.
+    /// Returns the selectors for `from` and `to`, in that order.
     pub(crate) fn selectors(&self) -> [Selector; 2] {
         [self.from, self.to]
             .map(|name| if self.prefix { Selector::prefix(name) } else { Selector::key(name) })

@@ -25,7 +25,8 @@ pub(crate) struct ImportOptions {
     pub(crate) ignore_leases: bool,
 }
 
-/// Imports all keys, and counts them in `report.summary`. A dry run also lists them in `report`.
+/// Imports all keys, and counts the results in `report.summary`. A dry run also adds each change to
+/// `report`.
 ///
 /// After an error, the summary covers the keys whose result is known.
 pub(crate) async fn import(
@@ -107,7 +108,8 @@ impl Importer<'_> {
         let mut done = |change: Change| match change.action() {
             Action::TooLarge => oversized.push(change),
             Action::Modified => again.push(change),
-            // A short lease can expire during a long import.
+            // A short lease can expire during a long import. Remove the lease from the cache, so
+            // that the next attempt grants it or looks it up again.
             Action::Expired => {
                 self.leases.remove(&change.lease);
                 again.push(change);
@@ -121,7 +123,8 @@ impl Importer<'_> {
         Ok(again)
     }
 
-    /// Writes a value with a plain put, because a transaction would exceed the request size limit.
+    /// Writes a value that is too large for a transaction with a plain put, which is slightly
+    /// smaller. Requires `overwrite`, because a put cannot check for a concurrent write.
     async fn put_unconditionally(&mut self, mut change: Change) -> Result<(), EditError> {
         let too_large = EditError::TooLarge { key: change.key.clone(), bytes: change.value.len() };
         if !self.options.overwrite {
@@ -135,8 +138,10 @@ impl Importer<'_> {
         Ok(())
     }
 
-    /// Returns whether keys can be attached to lease `id`. A file written by `get` has no TTLs, so
-    /// its leases must still exist in the cluster.
+    /// Returns whether keys can be attached to lease `id`.
+    ///
+    /// The import can grant a lease only if the file has its TTL. The output of `get` has no TTLs,
+    /// so its leases must still exist in the cluster.
     async fn is_available(&mut self, id: i64) -> Result<bool, Error> {
         if id == 0 || !matches!(self.file, KeyFile::Get(_)) {
             return Ok(id == 0 || self.file.ttl(id).is_some());

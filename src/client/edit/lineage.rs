@@ -1,7 +1,7 @@
 //! Tests whether a backup is an earlier state of a cluster.
 //!
-//! The test compares key revisions, because a snapshot has no cluster ID, and a restore changes the
-//! member IDs.
+//! The test compares the revisions of keys. IDs cannot be used: a snapshot has no cluster ID, and a
+//! restore changes the member IDs.
 
 use bytes::Bytes;
 
@@ -19,7 +19,8 @@ pub(crate) enum Lineage {
 }
 
 impl Lineage {
-    /// Compares a key in the cluster with the same key in a backup of `revision`.
+    /// Updates the verdict from one key. `current` is the key in the cluster, and `past` is the
+    /// same key in the backup, which was taken at `revision`.
     pub(super) fn observe(&mut self, revision: i64, past: Option<&KeyValue>, current: &KeyValue) {
         if current.create_revision > revision || matches!(self, Self::Diverged(_)) {
             return;

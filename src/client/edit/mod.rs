@@ -1,7 +1,8 @@
 //! Changes many keys without overwriting what other clients write.
 //!
-//! `copy` and `revert` read one revision and produce a [`Plan`]. Each [`Change`] records the mod
-//! revisions that it expects, and the [`Writer`] applies it only if the keys still have them.
+//! `copy` and `revert` read the cluster at one revision and produce a [`Plan`]. Each [`Change`]
+//! records the mod revisions of its keys. The [`Writer`] applies a change only if those revisions
+//! are still current.
 
 mod batches;
 mod change;

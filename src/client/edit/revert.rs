@@ -13,7 +13,7 @@ pub(crate) struct RevertOptions<'a> {
     pub(crate) cutoff: Option<&'a Cutoff>,
 }
 
-/// A plan, and the facts that help to detect a wrong target.
+/// A revert plan, with the evidence that the caller uses to detect a wrong backup or revision.
 #[derive(Default)]
 pub(crate) struct Revert {
     pub(crate) plan: Plan,

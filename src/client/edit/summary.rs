@@ -19,7 +19,8 @@ pub(crate) struct Summary {
     /// Keys that were deleted, including the source keys of a move.
     pub(crate) deleted: u64,
     pub(crate) too_large: u64,
-    /// Up to `LISTED_KEYS` skipped changes per counter above, without their values.
+    /// The first `LISTED_KEYS` changes counted in each of `conflicts`, `expired` and `too_large`,
+    /// without their values.
     #[serde(skip)]
     pub(crate) first_skipped: Vec<Change>,
 }

@@ -1,7 +1,8 @@
 //! Writes conditional changes in transactions that fit the server's limits.
 //!
 //! If a comparison fails or a reply is lost, the writer reads the keys of that transaction. It
-//! resends a change only if its keys are unmodified, and never updates the expected revisions.
+//! resends only the changes whose keys are unmodified. It never updates a change's expected
+//! revisions, because that would overwrite another client's write.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -20,7 +21,7 @@ use crate::pb::mvccpb::KeyValue;
 const MAX_OPERATIONS: usize = 128;
 const MAX_BYTES: usize = 1 << 20;
 const TOO_MANY_OPERATIONS: &str = "too many operations in txn request";
-/// The first retry delay. It doubles with each retry, so that the total outlasts an election.
+/// The first retry delay. The delay doubles with each retry, so the retries outlast an election.
 const FIRST_PAUSE: Duration = Duration::from_millis(100);
 const MAX_RETRIES: u32 = 5;
 
@@ -39,7 +40,7 @@ pub(super) fn next_batch<E>(
 
 pub(crate) struct Writer<'a> {
     client: &'a Client,
-    /// The limits shrink when the server rejects a transaction.
+    /// This limit and `max_bytes` shrink when the server rejects a transaction for exceeding them.
     max_operations: usize,
     max_bytes: usize,
     /// The revision of the last reply, or 0 before the first.
@@ -70,7 +71,8 @@ impl<'a> Writer<'a> {
         let (mut queue, skipped): (VecDeque<_>, _) = changes.into_iter().partition(Change::writes);
         skipped.into_iter().for_each(&mut *done);
         if let (0, Some(first)) = (self.revision, queue.front()) {
-            // After a lost reply, `unapplied` searches the keys' history from this revision.
+            // Get the current revision before the first write. If a reply is lost, `unapplied`
+            // searches the keys' history from this revision on.
             let range =
                 RangeRequest { key: first.key.clone(), count_only: true, ..Default::default() };
             self.revision = self.client.range(range).await?.header.unwrap_or_default().revision;
@@ -88,8 +90,8 @@ impl<'a> Writer<'a> {
                     part.drain(..).for_each(&mut *done);
                     max_changes = max_changes.saturating_mul(2);
                 }
-                // An earlier attempt at this transaction may have been applied late, and made the
-                // comparison fail. A change that is already done therefore counts as written.
+                // The comparison may have failed because an earlier attempt was applied late. After
+                // a retry, a change that is already applied therefore counts as written.
                 Ok(_) if self.retries > 0 => part = self.untouched(part, done).await?,
                 Ok(_) => part = self.untouched(part, &mut |it| done(not_written(it))).await?,
                 Err(error) if error.is_text(TOO_MANY_OPERATIONS) && length > 1 => {
@@ -106,7 +108,8 @@ impl<'a> Writer<'a> {
                 },
                 Err(error) => {
                     self.pause(error.clone()).await?;
-                    // If this read fails too, return the write's error, which has the outcome.
+                    // If the check fails too, return the transaction's error, because that error
+                    // says whether the write may have been applied.
                     part = self.unapplied(part, done).await.map_err(|_| error)?;
                 }
             }
@@ -154,10 +157,11 @@ impl<'a> Writer<'a> {
 
     /// Like [`Writer::untouched`], after a transaction whose outcome is unknown.
     ///
-    /// If all remaining changes create keys, absent keys do not prove that the transaction failed:
-    /// another client may have deleted them since, and a retry would undo that deletion. This
-    /// function therefore skips each key that may have existed in the meantime. It stops at the
-    /// first key that was absent throughout, which proves that the transaction did not apply.
+    /// If every remaining change creates a key, finding the keys absent does not prove that the
+    /// transaction failed. Another client may have deleted them since, and a retry would undo that
+    /// deletion. This function therefore checks each key's history, and skips the change if the key
+    /// may have existed. One key that was absent throughout proves that the transaction was not
+    /// applied, and ends the search.
     async fn unapplied(
         &mut self,
         changes: Vec<Change>,
@@ -220,8 +224,8 @@ impl<'a> Writer<'a> {
         Ok(pairs)
     }
 
-    /// Waits before a retry, or returns `error` if it is permanent, the retries are used up, or the
-    /// cluster has never replied.
+    /// Waits before a retry. Returns `error` instead if the error is permanent, the retries are
+    /// used up, or the cluster has never replied.
     async fn pause(&mut self, error: Error) -> Result<(), Error> {
         let is_transient = error.is_transient()
             || error.is_text(TOO_MANY)

@@ -1,8 +1,11 @@
 //! The tower service that carries tonic's requests over one HTTP/2 connection.
 //!
-//! tonic's own transport cannot say whether a failed request reached the server. This transport
-//! records when the request is sent, and recognizes GOAWAY and REFUSED_STREAM. A server's error
-//! status is returned as an `AttemptError`, so callers can tell it from tonic's decoding errors.
+//! tonic's own transport does not report whether a failed request reached the server. This
+//! transport records when the request is sent. It also recognizes GOAWAY and REFUSED_STREAM, with
+//! which a server reports that it did not process a request.
+//!
+//! A server's error status is returned as an `AttemptError`, so that callers can distinguish it
+//! from tonic's decoding errors.
 
 use std::future::poll_fn;
 use std::pin::Pin;
@@ -62,7 +65,7 @@ impl H2Transport {
         let _ = sent_at.set(Instant::now());
 
         // Keep sending the request body while waiting for the response headers. On a stream, etcd
-        // sends the headers only with its first reply, so it must receive a request first.
+        // sends the headers with its first reply, which cannot come before the first request.
         let response = poll_fn(|cx| {
             upload.advance(cx);
             Pin::new(&mut response).poll(cx)
@@ -79,7 +82,7 @@ impl H2Transport {
     }
 }
 
-/// The request body. Polling the reply also sends the body, so no separate task is needed.
+/// The request body. It is sent whenever the reply is polled, so no separate task is needed.
 #[derive(Debug)]
 struct Upload {
     body: Option<tonic::body::Body>,
@@ -170,7 +173,7 @@ impl Body for ReplyBody {
 /// Rejects data after the first message of a unary reply, which tonic would discard silently.
 #[derive(Debug, Default)]
 struct SingleMessage {
-    /// The compression flag and the big-endian length.
+    /// The gRPC message prefix: a compression flag, then the length as a big-endian `u32`.
     prefix: [u8; 5],
     received: usize,
 }

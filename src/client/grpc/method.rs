@@ -1,6 +1,8 @@
-//! The table of RPCs: each one's generated client, retry class and eligible members.
+//! The table of RPCs. Each entry names the generated client to call, and says whether the RPC is
+//! safe to retry and which members can serve it.
 //!
-//! The retry class can depend on the request. For example, a read-only transaction is repeatable.
+//! These properties can depend on the request. For example, a transaction is safe to retry if it
+//! only reads.
 
 use futures_util::future::BoxFuture;
 use futures_util::stream::Stream;
@@ -22,7 +24,7 @@ use crate::pb::etcdserverpb::request_op::Request as Op;
 use crate::pb::etcdserverpb::*;
 use crate::pb::{v3electionpb, v3lockpb};
 
-/// What the layers need to know about an RPC.
+/// The properties of an RPC that control routing and retries.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Method {
     pub(crate) path: &'static str,
@@ -82,7 +84,7 @@ const WRITE: Method = Method {
 };
 const READ: Method = Method { repeatable: true, writes: false, ..WRITE };
 const IDEMPOTENT: Method = Method { repeatable: true, ..WRITE };
-/// A read that a member serves from its own state.
+/// A read that a member serves from its local state, without a leader.
 const LOCAL: Method = Method { leader: false, ..READ };
 
 /// Starts one call of a generated client.

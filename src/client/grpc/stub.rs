@@ -1,4 +1,4 @@
-//! What a generated client needs for one attempt: a connection and request metadata.
+//! The connection and request metadata that a generated tonic client uses for one attempt.
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -20,7 +20,7 @@ const AGENT: &str = concat!("etcdkit/", env!("CARGO_PKG_VERSION"));
 /// The largest `grpc-timeout` that is sent. tonic panics on values that it cannot encode.
 const MAX_TIMEOUT: Duration = Duration::from_secs(99_999_999);
 
-/// The target and the settings of one attempt.
+/// The connection, token and settings of one attempt.
 #[derive(Debug, Clone)]
 pub(crate) struct Stub {
     pub(crate) channel: Arc<Channel>,

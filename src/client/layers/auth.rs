@@ -20,7 +20,8 @@ pub(crate) trait TokenSource: Clone + Send + Sync + 'static {
     ) -> impl Future<Output = Result<Token, Error>> + Send;
 }
 
-/// Resolves a request's [`TokenChoice`]. If the login fails, the request is not sent.
+/// Attaches the token that a request's [`TokenChoice`] selects. If that needs a login and the login
+/// fails, the request is not sent.
 #[derive(Debug, Clone)]
 pub(crate) struct Auth<S, T> {
     pub(crate) inner: S,

@@ -15,7 +15,8 @@ use crate::client::transport::dial::Peer;
 
 /// One call, shared by all its attempts.
 ///
-/// This record outlives a timed-out call's future, so the error can still report a write's outcome.
+/// A timeout drops the call's future but not this record, so the timeout error can still say
+/// whether a write may have been applied.
 #[derive(Debug)]
 pub(crate) struct Call {
     pub(crate) method: Method,
@@ -46,7 +47,7 @@ pub(crate) struct Request {
 /// Which token the auth layer attaches.
 #[derive(Debug, Clone)]
 pub(crate) enum TokenChoice {
-    /// The client's token. The first call logs in.
+    /// The client's current token. If the client has not logged in yet, it logs in first.
     Current,
     /// A token that is newer than the given one, which a server rejected.
     NewerThan(Token),
@@ -75,7 +76,7 @@ pub(crate) struct Routed {
 pub(crate) enum LayerError {
     /// An attempt was made and failed.
     Attempt(Box<FailedAttempt>),
-    /// No endpoint could be connected.
+    /// The client could not connect to any endpoint.
     Unreachable(Vec<Failure>),
     /// The login failed, or the client was closed.
     Aborted(Error),
@@ -159,8 +160,8 @@ impl Call {
         {
             maybe_applied |= self.method.writes;
             let endpoint = &channel.endpoint.text;
-            // If this attempt ran for less than half of the call, report the endpoint's earlier
-            // failure instead of the timeout.
+            // If this attempt ran for less than half of the call's duration, an earlier failure of
+            // the same endpoint explains the timeout better. Report that failure instead.
             let cut_short = waited < after / 2;
             failures.retain(|failure| {
                 failure.endpoint != *endpoint

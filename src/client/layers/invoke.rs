@@ -50,8 +50,9 @@ impl Invoke {
     async fn run(self, request: Routed) -> Result<AnyReply, AttemptError> {
         let Routed { call, token, channel, conn } = request;
         let method = call.method;
-        // A write waits for the server's SETTINGS frame, because a write sent to a silent peer
-        // would have an unknown outcome. A read waits only if `wait_for_ready` is set.
+        // On a new connection, a write waits for the server's SETTINGS frame. A write sent to a
+        // peer that never responds would have an unknown outcome. A read waits only if
+        // `wait_for_ready` is set.
         let needs_settings = method.writes || !method.repeatable || call.route.wait;
         if needs_settings && conn.health() == Health::Fresh {
             conn.established().await.map_err(AttemptError::unsent)?;
@@ -67,7 +68,8 @@ impl Invoke {
             max_reply: self.max_reply,
             unary: method.shape == Shape::Unary,
         });
-        // Abandon only repeatable calls. Other calls keep waiting, to learn their outcome.
+        // If the connection stops responding, abandon the attempt only if the call is safe to
+        // retry. Other calls keep waiting, because only the reply shows whether they were applied.
         let mut may_abandon = false;
         let mut unresponsive = pin!(conn.unresponsive(was_suspect));
         loop {

@@ -1,4 +1,4 @@
-//! The layer that repeats failed attempts. [`retry_policy`] decides which ones.
+//! The layer that retries failed attempts. [`retry_policy`] decides which failures are retried.
 
 use std::sync::Arc;
 use std::task::{Context, Poll};
@@ -18,12 +18,12 @@ use crate::client::login::MAX_LOGIN_ATTEMPTS;
 use crate::client::rpc_errors;
 use crate::client::transport::conn::Broken;
 
-/// A write is retried only if at least this much time remains after its backoff delay. A later
-/// retry would probably time out, which would leave the outcome unknown. If the call's timeout is
-/// under one second, the margin is a tenth of the timeout.
+/// The time that must remain before the deadline for a write to be retried. With less time, the
+/// retry would probably time out and leave the outcome unknown. If the call's timeout is under one
+/// second, a tenth of the timeout is used instead.
 const WRITE_MARGIN: Duration = Duration::from_millis(100);
 
-/// Retries within the limits of a [`Config`].
+/// Retries a call, with the attempt limit and the backoff from its [`Config`].
 #[derive(Debug, Clone)]
 pub(crate) struct Retry<S> {
     pub(crate) inner: S,
@@ -122,14 +122,16 @@ impl Counts {
         if error.server_message() != Some(rpc_errors::NO_LEADER) {
             return delay;
         }
-        // An election takes a second or more, so the delay after "no leader" grows, up to 500 ms.
+        // An election takes a second or more, so each "no leader" error lengthens the delay, up to
+        // 500 ms.
         let grown =
             config.backoff.as_secs_f64() * 1.5f64.powi(self.no_leader.min(40).cast_signed());
         self.no_leader += 1;
         delay.max(Some(Duration::from_secs_f64(grown.min(0.5) * (0.75 + 0.25 * fastrand::f64()))))
     }
 
-    /// Runs [`Config::retried`] if a unary attempt reached an HTTP/2 server, as clientv3 does.
+    /// Calls the [`Config::retried`] callback. Like clientv3, reports only unary attempts that
+    /// reached an HTTP/2 server.
     fn report(&mut self, config: &Config, call: &Call, failed: &FailedAttempt) {
         let Some(callback) = &config.retried else { return };
         let reached_server = matches!(
@@ -145,7 +147,8 @@ impl Counts {
     }
 }
 
-/// Sleeps before a retry. Fails at the deadline if too little time remains to retry a write.
+/// Sleeps before a retry. If too little time then remains to retry a write, waits for the deadline
+/// and returns a timeout error.
 async fn wait(call: &Call, delay: Duration) -> Result<(), Error> {
     sleep(delay).await;
     if let Some(deadline) = call.deadline

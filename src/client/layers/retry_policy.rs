@@ -14,9 +14,12 @@
 //!
 //! A request is repeatable if applying it twice is harmless.
 //!
-//! The policy differs from clientv3 on purpose. clientv3 resends a write after `Canceled`,
-//! `DeadlineExceeded` and two obsolete gRPC messages, which can apply the write twice. clientv3
-//! also fails on "too many requests" from one lagging member, even if the others would accept.
+//! The policy differs from clientv3 on purpose:
+//!
+//! - clientv3 resends a write after `Canceled`, `DeadlineExceeded` and two obsolete gRPC error
+//!   messages. That can apply the write twice.
+//! - clientv3 fails if one lagging member returns "too many requests", even if the other members
+//!   would accept the request.
 
 use crate::client::error::{Code, Outcome, Status};
 use crate::client::grpc::error::AttemptError;
@@ -34,7 +37,7 @@ pub(crate) enum Decision {
     LogIn,
     /// The endpoint is a learner. Retry on another.
     Learner,
-    /// Retry on an endpoint that this call has not tried yet.
+    /// The endpoint returned "too many requests". Retry on one that this call has not tried yet.
     Overloaded,
     /// Fail with this outcome.
     Return(Outcome),
@@ -88,7 +91,8 @@ fn decide_status(method: Method, status: &Status, facts: CallFacts, outcome: Out
         rpc_errors::INVALID_TOKEN | rpc_errors::NO_USER if facts.can_log_in => {
             return Decision::LogIn;
         }
-        // A client that authenticates by certificate has no token, so it only retries.
+        // A client that authenticates by certificate has no token to renew, so it retries without
+        // logging in.
         rpc_errors::OLD_REVISION | rpc_errors::OLD_HEADER => {
             return if facts.can_log_in { Decision::LogIn } else { Decision::Retry };
         }
@@ -105,8 +109,8 @@ fn decide_status(method: Method, status: &Status, facts: CallFacts, outcome: Out
         Some(known) => known.code == Code::Unavailable && known.text != "unhealthy cluster",
         None => match status.code {
             Code::Unavailable | Code::Canceled | Code::DeadlineExceeded => true,
-            // A deposed leader reports "not a primary lessor" with this code. Servers before 3.5
-            // also use it for timeouts.
+            // A former leader returns "not a primary lessor" with the code `Unknown`. Servers
+            // before 3.5 also use that code for timeouts.
             Code::Unknown => matches!(
                 rpc_errors::bare(&status.message),
                 "context deadline exceeded" | "not a primary lessor" | "context canceled"

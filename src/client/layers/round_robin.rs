@@ -48,8 +48,8 @@ where
             };
             let error = match inner.oneshot(routed).await {
                 Ok(response) => {
-                    // A success proves that the member is a voter, with two exceptions: methods
-                    // that learners also serve, and duplex streams, which open without a reply.
+                    // A success proves that the member is a voter, unless learners also serve the
+                    // method. A duplex stream proves nothing, because it opens before any reply.
                     if !call.method.learner && call.method.shape != Shape::Duplex {
                         channel.set_learner(false);
                     }

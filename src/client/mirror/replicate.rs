@@ -22,12 +22,14 @@ pub(crate) struct MirrorOptions<'a> {
     pub(crate) destination_prefix: &'a [u8],
     /// The first revision to copy. With 0 or 1, the existing keys are copied first.
     pub(crate) start_revision: i64,
-    /// The maximum number of operations per transaction. With 0, existing keys are copied one at a
-    /// time, and each later revision is sent whole unless the destination rejects it as too large.
+    /// The maximum number of operations per transaction. If it is 0, existing keys are copied one
+    /// at a time, and the changes of each later revision are sent in one transaction. `retry` can
+    /// still split that transaction.
     pub(crate) max_txn_ops: usize,
     /// Whether existing keys are copied in transactions, instead of one put per key.
     pub(crate) batch_existing: bool,
-    /// Whether to wait for an unavailable destination, and to split batches that it rejects.
+    /// Whether to wait for an unavailable destination, and to split a batch that the destination
+    /// rejects as too large.
     pub(crate) retry: bool,
 }
 
@@ -49,7 +51,8 @@ pub(crate) struct Mirror<'a> {
     destination: &'a Client,
     options: MirrorOptions<'a>,
     on_outage: &'a dyn Fn(&Error),
-    /// Lowered when the destination rejects a transaction for having too many operations.
+    /// Starts as `options.max_txn_ops`, and shrinks when the destination rejects a transaction for
+    /// having too many operations.
     max_txn_ops: Cell<usize>,
     copied: Cell<u64>,
 }
@@ -156,8 +159,8 @@ impl<'a> Mirror<'a> {
         Ok(())
     }
 
-    /// Sends a batch. With `retry`, resends it during an outage even if the outcome is unknown,
-    /// because applying a batch twice leaves the same keys and values.
+    /// Sends a batch. With `retry`, resends it until an outage ends. That is safe even if the
+    /// outcome is unknown, because applying a batch twice leaves the same keys and values.
     async fn send_with_retry(&self, ops: &[Request]) -> Result<(), Error> {
         let mut reported = false;
         while let Err(error) = self.send(ops).await {

@@ -10,7 +10,7 @@ use crate::pb::etcdserverpb::{RangeRequest, WatchCreateRequest};
 /// The page size that clientv3 uses.
 const PAGE_KEYS: i64 = 1000;
 
-/// A consistent copy of a prefix, followed by every later change.
+/// Reads the keys under a prefix at one revision, and then watches every later change.
 ///
 /// Read [`base`](Self::base) to its end, and then follow [`updates`](Self::updates). Another
 /// process can resume either phase with [`base_from`](Self::base_from) or

@@ -12,8 +12,9 @@ pub(crate) enum Compression {
 
 /// An encoder that writes its trailer only in [`finish`](Self::finish).
 ///
-/// `GzEncoder` writes its trailer on drop, which would make a failed download look complete. The
-/// encoders therefore write to a buffer instead of directly to the output.
+/// `GzEncoder` writes its trailer on drop, which would make a failed download look complete. Each
+/// encoder therefore writes to a buffer, and only `write` and `finish` copy that buffer to the
+/// output.
 pub(super) enum Encoder {
     Plain,
     Gzip(Box<GzEncoder<Vec<u8>>>),

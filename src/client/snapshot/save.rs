@@ -35,7 +35,8 @@ pub struct Saved {
     pub bytes: u64,
     /// The server's storage version. Empty before etcd 3.6.
     pub version: String,
-    /// Why the directory could not be synced. If set, a power loss may remove the file.
+    /// The error from the fsync of the parent directory, if it failed. A power loss may then remove
+    /// the saved file.
     pub unsynced: Option<String>,
 }
 
