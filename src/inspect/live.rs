@@ -1,19 +1,23 @@
 //! Reads one commit of a database while a server keeps writing to it.
 //!
-//! bbolt never modifies a page in place. However, transaction `t + 1` frees pages of `t`, and
-//! `t + 2` can reuse them. A reader without a lock can therefore trust the pages of `t` only until
-//! `t + 1` commits, which on a busy server takes 100 ms or less.
+//! bbolt never modifies a page in place. However, transaction `t + 1` frees pages of transaction
+//! `t`, and `t + 2` can reuse them. A reader without a lock can therefore trust the pages of `t`
+//! only until `t + 1` commits. A busy server commits at least every 100 ms.
 //!
 //! Almost all of a database is the `key` bucket. The server only appends to that bucket, so a
 //! write replaces just the pages on the tree's right edge:
 //!
 //! ```text
-//!                  [root]            [..] volatile: copied to memory between two commits,
-//!               /     |    \              together with the meta pages and the other buckets
+//!                  [root]
+//!               /     |    \
 //!        subtree  subtree  [branch]
-//!                          /     \   the rest is sealed: it stays in place until a compaction
+//!                          /     \
 //!                       leaf    [leaf]
 //! ```
+//!
+//! The pages in brackets are *volatile*, as are the meta pages, the freelist and all other buckets.
+//! The reader copies the volatile pages to memory between two commits. The remaining subtrees are
+//! *sealed*: they stay in place until a compaction.
 //!
 //! The copied pages, laid over the file, are an exact image of one commit. A compaction records its
 //! revision before it deletes a row, so the reader can check afterwards that no compaction ran
@@ -35,15 +39,17 @@ use crate::schema::Bucket;
 
 /// The maximum number of attempts to read the whole database.
 pub(super) const MAX_ATTEMPTS: u32 = 5;
-/// The maximum number of attempts at a short read. An attempt fails if a commit overlaps it.
+/// The maximum number of attempts in `between_commits`. An attempt fails if a commit overlaps it.
 const MAX_SHORT_ATTEMPTS: u32 = 1000;
 const MAX_VOLATILE_BYTES: usize = 256 << 20;
 const MAX_TREE_DEPTH: usize = 64;
 const COMPACTION_TIMEOUT: Duration = Duration::from_secs(120);
-/// etcd's commit interval is not a multiple of this delay, so retries do not keep hitting commits.
+/// The delay between checks for the end of a compaction. etcd's commit interval is not a multiple
+/// of this delay, so the checks do not keep coinciding with commits.
 const RETRY_DELAY: Duration = Duration::from_millis(30);
 
-/// Retries `read` until the commit stays intact for a whole attempt, and returns that result.
+/// Calls `read` on the latest commit. Retries if the server may have overwritten that commit's
+/// pages during the call.
 pub(super) fn read_consistently<T, E: From<OpenError>>(
     path: &Path,
     opening: &Opening,
@@ -74,8 +80,8 @@ fn wait_for_compaction(path: &Path, deadline: Instant) -> Result<(), OpenError> 
     }
 }
 
-/// Repeats a short read until no commit overlaps it. Returns the meta pages and the result of
-/// `read`, which is `None` for a damaged database.
+/// Repeats `read`, which must be quick, until no commit overlaps it. Returns the meta pages and the
+/// result of `read`. That result is `None` if the database is too damaged to open.
 fn between_commits<T>(
     path: &Path,
     file: &File,
@@ -162,8 +168,8 @@ impl VolatilePages {
         Some(pages)
     }
 
-    /// Copies a page. Returns `None` if the size limit is exceeded, or if the page was already
-    /// copied, which stops a cycle in a damaged tree.
+    /// Copies a page. Returns `None` if the size limit is exceeded or the page was already copied.
+    /// The second check stops a cycle in a damaged tree.
     fn keep(&mut self, page: &Page<'_>) -> Option<()> {
         self.size += page.bytes().len();
         let is_new = self.by_offset.insert(page.offset(), page.bytes().to_vec()).is_none();
@@ -188,7 +194,7 @@ fn reaches(tx: &Tx<'_>, key: &[u8], target: Pgid) -> bool {
     std::iter::successors(key_root(tx), child).take(MAX_TREE_DEPTH).any(|id| id == target)
 }
 
-/// The image of one commit. A read is valid only if the commit is still intact after the read.
+/// The image of one commit. Data read from it is valid only if `is_intact` returns true afterwards.
 pub(super) struct PinnedCommit {
     file: Lockable,
     image: Box<dyn Image>,

@@ -1,9 +1,16 @@
-//! The connection state of one endpoint. It connects on first use, and again after a failure.
+//! Manages the connection to one endpoint. A channel dials on first use and after a failure.
 //!
 //! ```text
-//!  New ──▶ Connecting ──▶ Ready ──lost──▶ Failed ──▶ Connecting ...
-//!               └──refused, timed out──────▲   (pauses grow 100 ms x 1.6^n up to 10 s)
+//!                              dial succeeds
+//!  New ──▶ Connecting ─────────────────────────▶ Ready
+//!            ▲    │                                │
+//!     redial │    │ dial fails                     │ connection is lost
+//!            │    ▼                                │
+//!            Failed ◀──────────────────────────────┘
 //! ```
+//!
+//! A lost connection can be redialed at once. After `n` failed dials in a row, the backoff is
+//! 100 ms * 1.6^n, capped at 10 s, with 20% jitter.
 
 use std::pin::pin;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -40,7 +47,7 @@ pub(crate) struct Channel {
     state: Mutex<State>,
     /// The total number of failed dials.
     failed_dials: AtomicU64,
-    /// When the member's learner status was last reported or checked. `None` for a voter.
+    /// When the learner status was last reported or checked. `None` if not known to be a learner.
     learner: Mutex<Option<Instant>>,
     shared: Arc<Dialing>,
 }
@@ -125,7 +132,7 @@ impl Channel {
             State::Ready(conn) if conn.health() == Health::Suspect && conn.is_established() => {
                 View::Suspect(conn.clone())
             }
-            // The connection never responded or has just died. `run` records the failure shortly.
+            // The connection never responded or has just died. `run` will record the failure.
             State::Ready(_) => View::Connecting { first: false },
             State::Failed { again, at, .. } => View::Failed { again: *again, at: *at },
         }
@@ -224,8 +231,9 @@ impl Channel {
                     }
                 };
                 let silent = matches!(cause, Cause::Silent(_));
-                // A close before the server's first byte counts as a failed dial. If the server was
-                // only shutting down, the diagnosis may be wrong, but the next dial corrects it.
+                // A close before the server's first byte counts as a failed dial. A server that was
+                // only shutting down may be misdiagnosed here. The next dial replaces that
+                // diagnosis.
                 let closed_early = !spoke && !silent;
                 if closed_early && matches!(cause, Cause::Lost(_)) {
                     cause = self.diagnose_early_close(cause, wants_client_certificate).await;
@@ -248,8 +256,8 @@ impl Channel {
     /// Finds out why a server closed the connection before sending anything.
     async fn diagnose_early_close(&self, cause: Cause, wants_client_certificate: bool) -> Cause {
         if self.endpoint.tls {
-            // If the server requested a client certificate, assume that it rejected the client's
-            // answer. The server's TLS alert would confirm this, but the alert is lost if the
+            // If the server requested a client certificate, assume that the certificate was missing
+            // or rejected. The server's TLS alert would confirm this, but the alert is lost if the
             // client sent more data before the server closed the socket.
             let given = self.shared.trust.has_certificate();
             let text = if given { HUNG_UP_ON_IT } else { HUNG_UP };
@@ -287,7 +295,7 @@ impl Channel {
         }
     }
 
-    /// Drops the connection, which closes after its last call.
+    /// Releases the connection, which closes when its last call in flight ends.
     pub(crate) fn release(&self) {
         let ready = matches!(&*self.state(), State::Ready(_));
         if ready {

@@ -1,16 +1,19 @@
 //! One HTTP/2 connection and its health.
 //!
 //! ```text
-//!             first byte           a ping is unanswered for `patience`
-//!  Fresh ────────────────▶ Live ◀──────▶ Suspect
-//!    │                      │   any byte   │
-//!    └──────────────────────┴──────────────┴──▶ Dead   closed, broken or silent for too long
+//! Fresh   ──▶ Live      the server sends its first bytes
+//! Fresh   ──▶ Suspect   nothing arrives within `patience` (at most half the connect timeout)
+//! Live    ──▶ Suspect   nothing arrives for `patience` after a ping
+//! Suspect ──▶ Live      the server sends any bytes
+//! any     ──▶ Dead      the connection closes, fails, or hits the connect or keepalive timeout
 //! ```
 //!
-//! On a `Fresh` connection, a read is sent at once, but a write waits for the server's SETTINGS
-//! frame. When a connection becomes `Suspect`, its reads and watches move to another endpoint. A
-//! write in flight keeps waiting, because its reply may only be late, and giving up would leave its
-//! outcome unknown. `patience` is the timeout in `Config::patience`.
+//! `patience` is the timeout in `Config::patience`.
+//!
+//! On a `Fresh` connection, a read-only call is sent at once, but a write waits for the server's
+//! SETTINGS frame. When a connection becomes `Suspect`, its read-only calls and watches move to
+//! another endpoint. A write in flight keeps waiting, because its reply may only be late, and
+//! giving up would leave its outcome unknown.
 
 use std::io;
 use std::pin::{Pin, pin};
@@ -48,7 +51,7 @@ pub(crate) enum Health {
     Dead,
 }
 
-/// The sending side of a connection. Dropping the last reference closes it.
+/// The sending side of a connection. Dropping the last reference closes the connection.
 #[derive(Debug)]
 pub(crate) struct Conn {
     sender: SendRequest<Bytes>,
@@ -61,10 +64,10 @@ pub(crate) struct Conn {
 #[derive(Debug)]
 struct Shared {
     health: watch::Sender<Health>,
-    /// Wakes the driver to send a ping. A call signals it after waiting `patience` for a reply.
+    /// Wakes the driver to send a ping. Signaled when a call has waited `patience` for a reply.
     probe: Notify,
     created: Instant,
-    /// The time of the last read, in microseconds after `created`. 0 means never.
+    /// When the server's bytes last arrived, in microseconds after `created`. 0 means never.
     last_read: AtomicU64,
     /// The number of active calls and streams.
     busy: AtomicUsize,
@@ -98,7 +101,7 @@ pub(crate) struct Broken {
     pub(crate) unprocessed: bool,
 }
 
-/// Starts HTTP/2 on a stream. The connection makes progress only while the driver runs.
+/// Starts HTTP/2 on a stream. The connection makes progress only while `Driver::run` is polled.
 pub(crate) async fn open(stream: Stream, times: Times) -> Result<(Conn, Driver), Cause> {
     let shared = Arc::new(Shared {
         health: watch::Sender::new(Health::Fresh),
@@ -256,7 +259,7 @@ impl Shared {
         let cause = match (self.end.get(), error.get_io()) {
             _ if unprocessed => Cause::Unprocessed(error.to_string()),
             _ if reset.is_some() => Cause::Reset(format!("{:?}", reset.unwrap_or(Reason::CANCEL))),
-            // A recorded protocol or TLS error is more specific than h2's.
+            // Prefer a recorded protocol or TLS error, which is more specific than the `h2` error.
             (Some(cause), _) => cause.clone(),
             (None, Some(io)) => Cause::Lost(lost_text(io)),
             (None, None) => Cause::Lost(error.to_string()),
@@ -359,8 +362,9 @@ enum Check {
     Dead,
 }
 
-/// If the connection is waiting for the server's first frame or for a ping reply, returns the start
-/// time of that wait, the `Suspect` timeout and the `Dead` timeout.
+/// Describes the current wait for the server's first frame or for a ping reply, if there is one.
+/// Returns when the wait began, and the timeouts after which the connection is `Suspect` and
+/// `Dead`.
 fn awaited_reply(
     shared: &Shared,
     times: &Times,
@@ -388,7 +392,7 @@ fn next_check(shared: &Shared, times: &Times, ping: Option<Instant>) -> Instant 
     }
     match (times.keepalive, shared.last_read()) {
         (Some(keep), Some(read)) => {
-            // Check an idle connection again later instead of pinging it.
+            // An idle connection needs no ping now, so schedule another check.
             let next = read + keep.pace();
             if next <= Instant::now() && !wants_ping(shared, &keep) {
                 Instant::now() + keep.pace()

@@ -91,7 +91,7 @@ pub(crate) async fn dial(endpoint: &Endpoint, dialing: &Dialing) -> Result<Strea
         .map_err(|_| Cause::Tls(format!("{name:?} is not a valid server name")))?;
     let handshake = TlsConnector::from(settings).connect(name, stream);
     match timeout_at(by, handshake).await {
-        // The handshake may have timed out because a plaintext server is waiting for more input.
+        // One possible cause is a plaintext server that is waiting for more input.
         Err(_) => Err(Cause::Silent(limit)),
         Ok(Err(error)) => match handshake_cause(&error) {
             // A plaintext etcd closes the connection when it receives a TLS hello.
@@ -138,7 +138,8 @@ async fn socket(
 /// The message for a server that closes the connection without a TLS alert.
 const CLOSED: &str = "it closed the connection during the handshake";
 
-// Adding a `Cause` variant would break the public API, so this case is detected by its message.
+// A handshake that the server closed is recognized by its message, because a new `Cause` variant
+// would break the public API.
 impl Cause {
     /// Returns whether the server closed the connection during the TLS handshake.
     pub(crate) fn is_closed_handshake(&self) -> bool {
@@ -201,7 +202,7 @@ async fn tcp(host: &str, port: u16, by: Instant, limit: Duration) -> Result<TcpS
     let socket = timeout_at(by, connect_any(addresses)).await;
     let socket =
         socket.map_err(|_| Cause::ConnectTimedOut(limit))?.map_err(|error| socket_cause(&error))?;
-    // The option only lowers latency, so a failure to set it is harmless.
+    // `TCP_NODELAY` only lowers latency, so a failure to set it is harmless.
     let _ = socket.set_nodelay(true);
     Ok(socket)
 }

@@ -36,7 +36,7 @@ pub(crate) enum Target {
         port: u16,
     },
     Unix(PathBuf),
-    /// An invalid address and its error. As in etcdctl, the error is reported at dial time.
+    /// The error message for an invalid address. As in etcdctl, it is reported at dial time.
     Bad(String),
 }
 

@@ -68,7 +68,7 @@ impl Proxy {
         if self.url.is_empty() || self.bypasses(host.trim_end_matches('.'), port) {
             return Ok(None);
         }
-        // The messages omit the URL because it may hold a password.
+        // The error messages omit the URL, which may contain a password.
         let invalid =
             |reason| Cause::Socket(format!("{ERROR_PREFIX}URL {reason}; use http://HOST:PORT"));
         let matcher = Matcher::builder().https(&self.url).build();
@@ -77,7 +77,8 @@ impl Proxy {
         let (uri, authorization) = (proxy.uri(), proxy.basic_auth().cloned());
         let default_port = match uri.scheme_str() {
             Some("http") => 80,
-            // Accept `https` but use plain TCP, as etcdctl does: grpc-go ignores the scheme.
+            // Accept `https` but use plain TCP. etcdctl does the same, because grpc-go ignores
+            // the scheme.
             Some("https") if authorization.is_none() => 443,
             Some("https") => {
                 return Err(invalid("has a password, and TLS to a proxy is unsupported"));

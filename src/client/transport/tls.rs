@@ -133,7 +133,7 @@ impl ResolvesClientCert for RequestRecorder {
     }
 }
 
-/// Returns a configuration that only tests whether a server uses TLS.
+/// Returns a configuration for probing whether a server uses TLS. It verifies no certificate.
 pub(crate) fn probing() -> Result<Arc<ClientConfig>, ConfigError> {
     Trust::new(Tls { skip_verify: true, ..Tls::default() }).settings()
 }
@@ -175,14 +175,15 @@ fn client_certificate_problem(alert: AlertDescription) -> Option<&'static str> {
         // Without a certificate, the client gets either this alert or a connection reset. Report
         // the same message in both cases.
         AlertDescription::CertificateRequired => HUNG_UP,
-        // `DecryptError` means that the issuer has a trusted CA's name but a different key.
+        // `DecryptError` means that the client certificate's issuer has the same name as a trusted
+        // CA but a different key.
         AlertDescription::UnknownCA | AlertDescription::DecryptError => {
             "the server does not trust the CA that signed it"
         }
         AlertDescription::CertificateExpired => "it has expired or is not valid yet",
         AlertDescription::CertificateRevoked => "it is revoked",
         AlertDescription::UnsupportedCertificate => "it is not valid for client authentication",
-        // Go sends `BadCertificate` for most faults, so the alert does not reveal the reason.
+        // Go sends `BadCertificate` for most certificate errors, so the alert gives no reason.
         AlertDescription::BadCertificate
         | AlertDescription::CertificateUnknown
         | AlertDescription::AccessDenied => "the server's log has the reason",

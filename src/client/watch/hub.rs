@@ -1,9 +1,13 @@
 //! The task that multiplexes watches on one stream, and reopens the stream when it fails.
 //!
+//! Each watch is in one of four states:
+//!
 //! ```text
-//!  Waiting ──create──▶ Creating ──created──▶ Live(id) ──queue is full──▶ Parked
-//!     ▲                    │                    │                          │
-//!     └──── stream failed ──────────────────────┴────── queue is empty ────┘
+//! Waiting        ──▶ Creating   the hub sends the create request
+//! Creating       ──▶ Live(id)   the server confirms the watch
+//! Live           ──▶ Parked     the watch's queue is full, so the hub cancels it on the server
+//! Parked         ──▶ Waiting    the reader has emptied the queue
+//! Creating, Live ──▶ Waiting    the stream fails
 //! ```
 //!
 //! Each create request carries a watch ID, which etcd 3.4 and later echo. Rejections carry the ID
@@ -34,8 +38,8 @@ use crate::pb::etcdserverpb::{
     WatchCancelRequest, WatchCreateRequest, WatchProgressRequest, WatchRequest, WatchResponse,
 };
 
-/// A watch whose queue exceeds this many bytes is parked: it is canceled on the server until the
-/// reader has emptied the queue.
+/// A watch whose queue exceeds this many bytes is parked: the hub cancels the watch on the server,
+/// and creates it again once the reader has emptied the queue.
 const MAX_QUEUED: usize = 32 << 20;
 
 /// The maximum number of unanswered create requests.
@@ -55,11 +59,11 @@ struct Watch {
     track: Track,
     queue: Queue,
     gauge: Arc<Gauge>,
-    /// Receives the result of the first creation. `None` afterwards.
+    /// Reports the result of the watch's first creation to the caller. `None` once reported.
     done: Option<Done>,
     wait: bool,
     at: State,
-    /// The watch was denied once, and is being retried with a new token.
+    /// Whether the watch got "permission denied" once and is being retried with a new token.
     retried_denial: bool,
 }
 
@@ -93,7 +97,7 @@ pub(super) struct Hub {
     ids: HashMap<i64, u64>,
     breaks: u32,
     logins: u32,
-    /// Whether to replace the token `used` before opening the next stream.
+    /// Whether to log in again before opening the next stream, to replace the token in `used`.
     log_in: bool,
     used: Token,
     /// The watches to create, in order.
@@ -104,7 +108,7 @@ enum Step {
     Command(Option<Command>),
     Message(Result<Option<WatchResponse>, AttemptError>),
     Opened(Result<Duplex<WatchRequest>, Error>),
-    /// A create request has gone unanswered for `patience`.
+    /// A create request has gone unanswered for `Config::patience`.
     Quiet,
 }
 
@@ -231,9 +235,10 @@ impl Hub {
                 {
                     watch.at = State::Waiting;
                     self.waiting.push_back(id);
-                    // A progress notification still in flight may be newer than the events that the
-                    // parked watch missed, so the reader would wrongly conclude that it is up to
-                    // date. If this is the only watch, reopen the stream to prevent that.
+                    // A progress notification that is still in flight may be newer than the events
+                    // that the watch missed while parked. The reader would then wrongly conclude
+                    // that it is up to date. If this is the only watch, reopen the stream to
+                    // discard any such notification.
                     self.stream.take_if(|_| self.watches.len() == 1);
                 }
             }
@@ -250,7 +255,7 @@ impl Hub {
                 self.ids.remove(&server_id);
                 self.send_cancel(server_id);
             }
-            // The server's ID is not known yet, so `created` cancels the watch later.
+            // The server's watch ID is not known yet. `created` sends the cancel request later.
             State::Creating => {
                 for (_, each) in self.creating.iter_mut().filter(|(_, each)| *each == Some(id)) {
                     *each = None;
@@ -302,7 +307,8 @@ impl Hub {
         if !error.is_transient() {
             return self.fail_all(&error);
         }
-        // A watch that was never created fails now, unless it asked to wait for a connection.
+        // A watch that was never created fails now, unless its caller chose to wait for a
+        // connection.
         let fails_fast = |watch: &Watch| watch.done.is_some() && !watch.wait;
         let fails_fast: Vec<_> =
             self.watches.iter().filter(|(_, watch)| fails_fast(watch)).map(|(id, _)| *id).collect();
@@ -437,9 +443,9 @@ impl Hub {
         }
         let status = status_of(&reply.cancel_reason);
         let text = rpc_errors::bare(&status.message).to_owned();
-        // Before 3.6, etcd reports an unknown token or an outdated JWT as "permission denied", so
-        // retry once with a new token. If the token is not a JWT, retry only a watch that the
-        // server has accepted before.
+        // Before 3.6, etcd reports an unknown token or an outdated JWT as "permission denied".
+        // Retry once with a new token if the token is a JWT, or if the server has accepted this
+        // watch before.
         let may_be_stale = watch.done.is_none() || self.used.is_jwt();
         let stale = text == rpc_errors::DENIED && may_be_stale && !watch.retried_denial;
         watch.retried_denial |= stale;

@@ -1,8 +1,8 @@
 //! Watches that resume after a connection failure.
 //!
-//! A hub task multiplexes watches on one stream, and tracks where each must resume. If a watch has
-//! no start revision, the client first tries to read the store's revision. The watch can then
-//! resume without a gap even before its first event.
+//! A background task, the hub, multiplexes watches on one stream and tracks the revision at which
+//! each must resume. If a watch has no start revision, the client first tries to read the store's
+//! revision. The watch can then resume without a gap even if it has received no event yet.
 
 mod hub;
 mod pinned;

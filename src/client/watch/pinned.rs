@@ -10,7 +10,7 @@ use crate::client::{Client, Error};
 use crate::pb::etcdserverpb::watch_request::RequestUnion;
 use crate::pb::etcdserverpb::{WatchCreateRequest, WatchRequest, WatchResponse};
 
-/// Identifies one connection, and so one server process.
+/// Identifies one connection. Equal IDs imply the same server process.
 #[derive(Clone)]
 pub(crate) struct ConnectionId(Arc<Conn>);
 

@@ -1,9 +1,13 @@
 //! Tracks what one watcher has received, and where it resumes after a reconnect.
 //!
-//! An event below revision `floor` is a duplicate and is dropped. A reconnected watch starts at
-//! revision `resume`. A progress notification never advances `floor`, and advances `resume` only if
-//! it is addressed to this watcher. A notification to the whole stream is not trusted: in etcd
-//! releases older than 3.4.25 and 3.5.8, it can overtake events.
+//! `Track` keeps two revisions:
+//!
+//! - `floor`: an event below this revision is a duplicate and is dropped. Only events advance it.
+//! - `resume`: the watch restarts at this revision after a reconnect. Events advance it, and so do
+//!   progress notifications that are addressed to this watcher.
+//!
+//! A progress notification to the whole stream advances neither, because it can overtake events in
+//! etcd releases older than 3.4.25 and 3.5.8.
 
 use crate::pb::etcdserverpb::{WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::Event;
@@ -59,7 +63,8 @@ impl Track {
 
     pub(super) fn created(&mut self, reply: &WatchResponse) {
         if !self.created && self.resume == 0 {
-            // Resume at the header's revision, not after it: that revision's events may still come.
+            // Resume at the header's revision, not after it, because the server may still send that
+            // revision's events.
             self.resume = reply.header.as_ref().map_or(0, |header| header.revision);
         }
         self.created = true;

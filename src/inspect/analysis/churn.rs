@@ -46,7 +46,7 @@ pub(crate) fn open_wal(path: &Path, no_mmap: bool) -> Result<Log, OpenWalError> 
     Ok(Log::open_all(&listing, no_mmap)?)
 }
 
-/// Counts every intact entry that a later leader did not replace.
+/// Counts the writes in every intact entry, except entries that a later leader replaced.
 pub(crate) fn churn(log: &Log, query: &Query, progress: OnProgress<'_>) -> WalChurn {
     let survey = log.survey();
     let mut counter = ChurnCounter::new(query);
@@ -95,8 +95,10 @@ fn count_request(request: &InternalRaftRequest, counter: &mut ChurnCounter<'_>) 
     }
 }
 
-/// Counts the writes of the first branch that has any, because the WAL does not record which branch
-/// ran. Returns whether a branch was counted. The decoder's nesting limit bounds the recursion.
+/// Counts the writes of a transaction. Returns whether any were counted.
+///
+/// The WAL does not record which branch ran, so this function counts the first branch that has
+/// writes. The protobuf decoder's nesting limit bounds the recursion.
 fn count_txn(txn: &TxnRequest, counter: &mut ChurnCounter<'_>) -> bool {
     count_branch(&txn.success, counter)
         || (!txn.compare.is_empty() && count_branch(&txn.failure, counter))

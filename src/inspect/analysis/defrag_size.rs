@@ -15,7 +15,8 @@ use crate::schema::Bucket;
 const HEADER: u64 = 16;
 /// The size of a branch element with a revision as its key.
 const BRANCH_ELEMENT: u64 = HEADER + Revision::LENGTH as u64;
-/// Two meta pages, the root bucket, and the pages that the first commit frees.
+/// The pages that every defragmented file has: two meta pages, the root bucket, and the pages that
+/// the first commit frees.
 const FIXED_PAGES: u64 = 5;
 
 /// Simulates how defragmentation packs one bucket, and counts the pages.

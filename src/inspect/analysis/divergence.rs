@@ -1,14 +1,13 @@
 //! Finds the first revision at which two members disagree.
 //!
-//! ```text
-//!              later compaction          lower current revision
-//!  ------------------|--------------------------|------------------
-//!   the resulting     every row must be equal     one member is
-//!   keys must match                               merely ahead
-//! ```
+//! | revisions | what must match |
+//! |---|---|
+//! | up to the higher of the two compact revisions | the keys as of that revision |
+//! | from there to the lower of the two current revisions | every row |
+//! | after that | nothing, because one member is only ahead |
 //!
-//! Healthy members can hold different rows up to the later of their compact revisions, because one
-//! member may not have applied or finished that compaction.
+//! Healthy members can hold different rows in the first range, because one member may not have
+//! applied or finished the other's compaction.
 
 use std::ops::RangeInclusive;
 
@@ -51,8 +50,8 @@ pub(crate) fn divergence(
         return Ok(Divergence::Unknown);
     }
     let mut cursors = sides.map(|side| Cursor::new(side.rows));
-    // Up to `compacted`, only the resulting keys must match. Compare the rows first, because that
-    // needs no index and equal rows imply equal keys.
+    // Only the keys as of revision `compacted` must match, not the rows up to it. Compare those
+    // rows first anyway: that needs no index, and equal rows imply equal keys.
     if first_unequal_row(&mut cursors, selector, 0..=compacted)?.is_some()
         && let Some((revision, key)) = first_unequal_key(sides, selector, compacted)?
     {
@@ -118,7 +117,7 @@ fn first_unequal_key(
 struct Cursor<'r> {
     rows: &'r Rows<'r>,
     next_part: usize,
-    /// The remaining pages of the current part, newest first. The cursor is on the last page.
+    /// The unread leaves of part `next_part - 1`, newest first. The cursor is on the last one.
     pages: Vec<Page<'r>>,
     element: usize,
 }

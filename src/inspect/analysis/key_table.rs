@@ -1,11 +1,12 @@
-//! Keeps state for each key of a database without copying the keys.
+//! A hash table that holds state for each key of a database without copying the keys.
 
 use super::{RowId, Rows};
 use crate::analysis::{HashIndex, OnProgress};
 use crate::inspect::HistoryError;
 use crate::inspect::keyspace::history::Row;
 
-/// Maps keys to values. It reads keys from the file, so memory use does not depend on key length.
+/// Maps each key to a `V`. The table stores row IDs and reads the keys from the file, so its memory
+/// use does not depend on key length.
 pub(super) struct KeyTable<'r, V> {
     rows: &'r Rows<'r>,
     index: HashIndex,
@@ -37,7 +38,7 @@ impl<'r, V: Default> KeyTable<'r, V> {
         })
     }
 
-    /// Returns the value for a row's key, and whether this is the first row of that key.
+    /// Returns the `V` for a row's key, and whether this call added the key to the table.
     pub(super) fn entry(&mut self, row: &Row<'_>) -> Result<(&mut V, bool), HistoryError> {
         self.hashed_entry(row, self.index.hash(row.kv.key))
     }
@@ -56,7 +57,7 @@ impl<'r, V: Default> KeyTable<'r, V> {
         Ok((&mut self.entries[number].1, found.is_none()))
     }
 
-    /// Returns the row that added a key to the table, and the key's value.
+    /// Returns the row that added `key` to the table, and the key's `V`.
     pub(super) fn get_mut(
         &mut self,
         key: &[u8],
@@ -65,7 +66,7 @@ impl<'r, V: Default> KeyTable<'r, V> {
         Ok(self.find(hash, key)?.map(|number| &mut self.entries[number]))
     }
 
-    /// Returns the row that added each key and the key's value, in insertion order.
+    /// Returns the row that added each key and the key's `V`, in insertion order.
     pub(super) fn into_entries(self) -> Vec<(RowId, V)> {
         self.entries
     }

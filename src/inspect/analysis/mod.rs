@@ -1,7 +1,7 @@
 //! Analyzes database files and WALs: space, writes, history, differences and exports.
 //!
-//! The readers scan the `key` bucket from its newest row to its oldest, so the first row of a key
-//! is its current state. They keep row IDs and read values from the file only when needed.
+//! Most analyses scan the `key` bucket from its newest row to its oldest, so the first row seen for
+//! a key is that key's current state. They keep row IDs and read values only when needed.
 
 #[cfg(feature = "browse")]
 mod browse;

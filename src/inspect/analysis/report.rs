@@ -78,8 +78,8 @@ fn truncate_keys<T>(rows: &mut Vec<T>, key_length: fn(&T) -> usize) {
 fn summarize(mut top: Top, delimiter: u8) -> Overview {
     let prefixes = std::mem::take(&mut top.usage.all_groups);
     let all = Selector::all();
-    // Add up the totals of each prefix instead of visiting every key. A prefix lacks the Kubernetes
-    // object's name, but it still contains the resource and the namespace.
+    // Sum the per-prefix totals instead of visiting every key. The prefix of a Kubernetes key is
+    // enough for this, because it contains the resource and the namespace.
     let [resources, namespaces] = [Grouping::Resource, Grouping::Namespace].map(|grouping| {
         let mut groups = KeyMap::<Usage>::default();
         for (prefix, usage) in prefixes.iter() {

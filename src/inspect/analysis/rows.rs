@@ -91,7 +91,7 @@ impl<'i> Rows<'i> {
     ) -> Result<(), HistoryError> {
         let mut newer = None;
         let mut visit_page = |page: &Page<'_>| {
-            // Touching each row first lets the CPU overlap their cache misses.
+            // Load one byte of each row before decoding, so that the CPU overlaps the cache misses.
             let first_byte = |element| page.leaf(element).ok()?.value.first().copied();
             std::hint::black_box((0..page.count()).filter_map(first_byte).fold(0, |a, b| a ^ b));
             let mut rows = Vec::with_capacity(page.count());
@@ -144,7 +144,8 @@ impl<'i> Rows<'i> {
     }
 }
 
-/// Returns whether a row is a put, excluding the keyless row of `snapshot restore --bump-revision`.
+/// Returns whether a row is a put. `snapshot restore --bump-revision` adds a row with an empty key,
+/// which does not count.
 pub(super) fn is_put(row: &Row<'_>) -> bool {
     !row.row.tombstone && !row.kv.key.is_empty()
 }

@@ -46,8 +46,8 @@ pub(crate) struct DeletedKeys<R = RowId> {
 /// The state of a key during a scan from its newest row to its oldest.
 #[derive(Debug, Clone, Copy, Default)]
 enum Trail {
-    /// The scan ignores the key's older rows, because the key is live or because those rows precede
-    /// an earlier deletion.
+    /// The scan ignores the key's older rows. Either the key is live, or the scan has reached the
+    /// key's previous deletion.
     #[default]
     Closed,
     DeletedAt(i64),
@@ -115,7 +115,7 @@ pub(crate) fn arrange<R: Copy, E>(
     let mut sorted = Vec::new();
     for (key, position) in all.keys.iter().zip(0..) {
         let pair = load(&key.last_value)?;
-        // A revision of 0 means that the revision is unknown, so it passes every filter.
+        // A revision of 0 is unknown, and passes every filter.
         if (pair.create_revision == 0 || request.created.contains(pair.create_revision))
             && (pair.mod_revision == 0 || request.modified.contains(pair.mod_revision))
         {

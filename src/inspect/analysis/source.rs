@@ -1,4 +1,4 @@
-//! A database file as a [`Source`].
+//! Implements [`Source`] for a database file, so that queries can run without a server.
 
 use std::collections::HashMap;
 use std::sync::OnceLock;
@@ -14,7 +14,8 @@ use crate::parallel;
 use crate::pb::mvccpb::KeyValue;
 use crate::schema::{Bucket, Row};
 
-/// The number of rows in a batch that is matched in parallel. Progress is reported between batches.
+/// How many rows are tested against a predicate in one parallel batch. Progress is reported between
+/// batches.
 const MATCH_BATCH: usize = 1 << 15;
 
 impl From<HistoryError> for SourceError {
@@ -23,7 +24,7 @@ impl From<HistoryError> for SourceError {
     }
 }
 
-/// A file at one revision. Each query scans the file once, and loads values only on demand.
+/// A database file at one revision. Each query scans the file once and loads values on demand.
 #[derive(Debug)]
 pub(crate) struct FileSource<'r> {
     pub(crate) rows: &'r Rows<'r>,

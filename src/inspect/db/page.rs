@@ -21,7 +21,7 @@ pub enum PageError {
 }
 
 impl PageError {
-    /// Converts this to an error with the file, the offset, and the expected and actual values.
+    /// Returns an error that also gives the file, the offset, and the expected and actual values.
     pub fn placed(self, reader: &Reader<'_>, id: Pgid) -> bolt::Error {
         let (offset, size) = (reader.offset(id), u64::from(reader.page_size()));
         let fault = match self {
@@ -55,8 +55,8 @@ pub fn read_page<'i>(reader: &Reader<'i>, id: Pgid) -> Result<Page<'i>, PageErro
         return Err(PageError::Id { expected: id, found: header.id });
     }
     let (overflow, hwm) = (header.overflow, reader.tx().meta().hwm);
-    // As in bbolt, a nonzero overflow count must be below the high-water mark minus 3, which
-    // accounts for the two meta pages and this page.
+    // As in bbolt, a nonzero overflow count must be below the high-water mark minus 3. The 3 stands
+    // for the two meta pages and this page.
     if u64::from(overflow) >= hwm.0.saturating_sub(3) && overflow > 0 {
         return Err(PageError::Overflow { overflow, hwm });
     }

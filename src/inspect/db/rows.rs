@@ -21,7 +21,7 @@ pub struct RowPlace {
     pub inline: bool,
 }
 
-/// A top-level bucket that can locate its rows.
+/// A top-level bucket, with what is needed to find the file location of each row.
 #[derive(Debug)]
 pub struct Rows<'i> {
     pub bucket: Bucket<'i>,
@@ -121,9 +121,10 @@ impl<'b, 'i> OrderCheck<'b, 'i> {
     }
 }
 
-/// Returns the key that a walk visits just before the parts in `range`, or an empty key.
+/// Returns the key that comes just before the leaves in `range` when walking in `direction`.
+/// Returns an empty key if there is none.
 fn key_before(parts: &Parts<'_>, direction: Direction, range: &Range<usize>) -> Vec<u8> {
-    // Ignore errors here. If a part is unreadable, the job that formats it reports the error.
+    // Ignore errors here. The job that formats an unreadable leaf reports the error.
     let key_of = |part: usize| {
         let mut cursor = parts.cursor(part);
         match direction {

@@ -82,7 +82,7 @@ fn inline_keys<'i>(tx: &Tx<'i>, page: &Page<'i>) -> Option<Page<'i>> {
     }
 }
 
-/// Scans a leaf, or the page of an inline bucket in the leaf `id`.
+/// Scans `page`, which is either the leaf `id` or an inline bucket stored in that leaf.
 fn scan_leaf<E: From<Error>>(
     reader: &Reader<'_>,
     page: &Page<'_>,

@@ -103,7 +103,7 @@ fn of_bucket(
         for id in leaves.get(range).unwrap_or_default() {
             let page = part.tx.tree_page(*id)?;
             part.page(&page, level)?;
-            // In an unbalanced tree, the page may be a branch, whose leaves were just queued.
+            // In an unbalanced tree, `page` may be a branch. Count the leaves that it just queued.
             while let Some(id) = part.leaves.pop() {
                 let page = part.tx.tree_page(id)?;
                 part.page(&page, part.leaf_level)?;

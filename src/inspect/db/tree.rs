@@ -27,7 +27,7 @@ pub fn buckets<'i>(tx: &Tx<'i>) -> Result<Vec<(Vec<u8>, Bucket<'i>)>, Error> {
     tx.buckets()
 }
 
-/// Looks up a nested bucket. `None` means that it is certainly absent.
+/// Looks up a nested bucket. Returns `None` only after a full scan confirms that it is absent.
 ///
 /// # Errors
 ///
@@ -36,7 +36,7 @@ pub fn bucket<'i>(parent: &Bucket<'i>, name: &[u8]) -> Result<Option<Bucket<'i>>
     bucket_in(parent, name)
 }
 
-/// Looks up a value. `None` means that the key is certainly absent.
+/// Looks up a value. Returns `None` only after a full scan confirms that the key is absent.
 ///
 /// # Errors
 ///
@@ -55,7 +55,7 @@ pub fn value<'i>(bucket: &Bucket<'i>, key: &[u8]) -> Result<Option<Cow<'i, [u8]>
 ///
 /// Fails if a page is damaged or keys are out of order.
 pub fn structure(bucket: &Bucket<'_>, name: &[u8]) -> Result<Node, Error> {
-    // A damaged file can have a cycle of buckets, so the file's size limits the walk.
+    // A damaged file can have a cycle of buckets, so limit the walk in proportion to the file size.
     let mut budget = bucket.tx().pages_at_most().saturating_mul(4);
     walk(bucket, name, MAX_DEPTH, &mut budget)
 }

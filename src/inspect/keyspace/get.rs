@@ -1,10 +1,11 @@
-//! Reads a range of keys at a retained revision, with the result that a server would return.
+//! Reads a range of keys from a database file, and returns the same result as a server would.
 //!
-//! ```text
-//!  rows, newest first -> each wanted key's newest row at the revision -> not a tombstone
-//!     -> counted -> filtered by revisions -> sorted -> limited -> visited, one pair at a time
-//! ```
-//! Only keys and row locations stay in memory. Values are read when they are visited.
+//! 1. Scan the rows, newest first, to find each key's newest row at the requested revision.
+//! 2. Drop the deleted keys and count the rest.
+//! 3. Apply the revision filters, the sort order and the limit.
+//! 4. Pass the pairs to the caller one at a time.
+//!
+//! Only keys and row locations stay in memory. Values are read from the file when needed.
 
 use super::history::{History, HistoryError, Place, Row};
 use crate::inspect::Database;
@@ -148,7 +149,7 @@ struct Hit {
     number: i64,
 }
 
-/// Reads a range of keys at a retained revision.
+/// Reads a range of keys at any revision that has not been compacted.
 ///
 /// # Errors
 ///
@@ -182,7 +183,8 @@ pub fn get<'i>(database: &Database<'i>, request: &GetRequest) -> Result<Found<'i
     })
 }
 
-/// Calls `found` for every live key in the range, with a hit if the key passes the filters.
+/// Calls `found` for every live key in the range. The argument is `None` if the key is only
+/// counted, because of a filter or `count_only`.
 fn collect(
     history: &History<'_>,
     request: &GetRequest,

@@ -1,13 +1,12 @@
 //! Reads the `key` bucket, which holds the history of every user key.
 //!
-//! ```text
-//!  leaf pages, in key order     0      1      2      3     ...
-//!                            +------+------+------+------+
-//!                            | rows | rows | rows | rows |   -> sum: forward, ranges in parallel
-//!                            +------+------+------+------+   <- newest: backward, on one thread
-//! ```
-//! A backward walk meets the newest row of each user key first, so it can find the live keys and
-//! the rows that HashKV includes. To remember a key, the walk stores only an eight-byte location.
+//! Each row of the bucket is one revision of one user key, and rows are sorted by revision. The
+//! bucket is read in parts. A part is one leaf page, unless the tree is unbalanced.
+//!
+//! - `History::sum` walks forward. Several threads can each checksum a range of parts.
+//! - `History::newest` and `History::kept` walk backward on one thread. A backward walk meets the
+//!   newest row of each user key first, so it can find the live keys and the rows that HashKV
+//!   includes. To remember a key, the walk stores only an eight-byte location.
 
 use std::ops::Range;
 use std::path::PathBuf;
@@ -167,7 +166,7 @@ impl<'i> History<'i> {
         }
     }
 
-    /// Returns the number of leaves. [`History::sum`] takes a range of indexes below this number.
+    /// Returns the number of parts. [`History::sum`] takes a range of indexes below this number.
     pub(crate) fn leaf_count(&self) -> usize {
         self.leaves.as_ref().map_or(0, Leaves::len)
     }
@@ -251,14 +250,15 @@ impl<'i> History<'i> {
         behind: &mut Option<RowKey>,
     ) -> Result<(), HistoryError> {
         if behind.is_some_and(|behind| row.row >= behind) {
-            // This error points at `row`. A forward walk, as in `first_fault`, points at `behind`.
+            // This error names `row`. For the same two rows, a forward walk such as `first_fault`
+            // names `behind`.
             return Err(self.out_of_order(page, row.place.element, "below", *behind));
         }
         *behind = Some(row.row);
         Ok(())
     }
 
-    /// Visits every row, newest first. `visit` receives the index of the leaf, the row, and whether
+    /// Visits every row, newest first. `visit` receives the index of the part, the row, and whether
     /// the row is its key's newest `wanted` row.
     fn each_back(
         &self,
@@ -335,8 +335,8 @@ impl History<'_> {
 
     /// Finds the newest `wanted` row, and converts it with `make`.
     ///
-    /// The walk continues to the last row of the previous leaf, to detect a leaf that is out of
-    /// order.
+    /// After a match, the walk continues to the last row of the previous leaf. This detects a leaf
+    /// that is out of order.
     pub(crate) fn last_of<T>(
         &self,
         wanted: impl Fn(&Row<'_>) -> bool,
@@ -429,8 +429,9 @@ impl History<'_> {
         Ok(())
     }
 
-    /// Returns the HashKV checksum of the leaves in `range`. Returns `None` if `kept` is missing
-    /// and is needed to decide whether a row is hashed.
+    /// Returns the HashKV checksum of the parts in `range`. Returns `None` if `kept` is `None` and
+    /// the range has a row that compaction may delete, because only `kept` tells whether to hash
+    /// that row.
     pub(crate) fn sum(
         &self,
         range: Range<usize>,
@@ -481,14 +482,15 @@ impl History<'_> {
     }
 }
 
-/// One bit per row, from the last row to the first. A bit is set for each key's newest row up to
-/// the hashed revision, unless that row is a tombstone. At or below the compact revision, HashKV
-/// includes only the rows whose bit is set.
+/// The rows that a compaction would keep, as one bit per row, from the last row to the first.
+///
+/// A bit is set for each key's newest row up to the hashed revision, unless that row is a
+/// tombstone. At or below the compact revision, HashKV includes only the rows whose bit is set.
 #[derive(Debug, Default)]
 pub(crate) struct KeepSet {
     bits: Vec<u64>,
     length: u64,
-    /// For each leaf, the number of rows in it and in later leaves. A final entry holds 0.
+    /// For each part, the number of rows in it and in later parts. A final entry holds 0.
     starts: Vec<u64>,
     pub(super) any: bool,
 }
@@ -506,7 +508,7 @@ impl KeepSet {
         self.any |= keep;
     }
 
-    /// Returns whether HashKV includes row `row` of leaf `part`.
+    /// Returns whether HashKV includes the row at index `row` in `part`.
     fn keeps(&self, part: usize, row: u64) -> bool {
         // etcd hashes every row if its keep set is empty.
         if !self.any {

@@ -67,8 +67,8 @@ impl<'i> Leaves<'i> {
         Ok(page.is_leaf().then_some(page))
     }
 
-    /// Returns the leaves under a part that is a branch page, which happens in an unbalanced tree.
-    /// bbolt reads such trees but never writes them.
+    /// Returns the leaves under a part that is a branch page. Only an unbalanced tree has such a
+    /// part. bbolt reads unbalanced trees but never writes them.
     fn leaves_below(&self, part: usize) -> Result<Vec<Page<'i>>, bolt::Error> {
         let mut pages = Vec::new();
         let mut cursor = self.parts.cursor(part);
