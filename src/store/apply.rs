@@ -1,7 +1,7 @@
 //! Applies puts, deletes, transactions, compactions, lease changes and alarms to the key space.
 //!
-//! A CORRUPT alarm rejects all of these requests except alarms and lease checkpoints. A NOSPACE
-//! alarm rejects puts and lease grants.
+//! A CORRUPT alarm blocks all of these requests except alarm requests and lease checkpoints. A
+//! NOSPACE alarm blocks puts, transactions that contain a put, and lease grants.
 //!
 //! A rejected request must change nothing, and every replay must reject it again. The store cannot
 //! roll back, so a transaction evaluates all comparisons and checks all chosen operations before
@@ -73,7 +73,7 @@ pub enum Applied {
     Elsewhere,
 }
 
-/// The operation in a logged request.
+/// The operation of a request in the WAL.
 #[derive(Debug, Clone, Copy)]
 pub enum Op<'r> {
     Put(&'r PutRequest),
@@ -103,7 +103,7 @@ impl<'r> Op<'r> {
     }
 }
 
-/// A callback that serves the range operations of a transaction. The transaction sets the headers.
+/// A callback that serves the range operations of a transaction. It need not set response headers.
 ///
 /// With `None`, range operations are skipped and their responses stay empty.
 pub type Ranges<'r> =
@@ -473,10 +473,10 @@ pub(crate) fn compare_record(compare: &Compare, record: &KeyValue<'_>) -> bool {
 
 /// Rejects the transaction if any chosen operation would fail. Runs before the first write.
 ///
-/// As in etcd, request validation lets a transaction delete an open-ended range (`range_end` is
-/// `\0`) and then put a key in that range. etcd crashes if that put sets `ignore_value` or
-/// `ignore_lease`, so this function rejects such a transaction. `deleted_from` is the lowest start
-/// key of the open-ended deletes seen so far.
+/// This also rejects a put with `ignore_value` or `ignore_lease` whose key an earlier operation
+/// deleted with an open-ended range (`range_end` is `\0`). Request validation accepts such a
+/// transaction, as etcd's does, and etcd crashes when it applies the put. `deleted_from` is the
+/// lowest start key of the open-ended deletes seen so far.
 fn check<'r>(
     txn: &Txn<'_>,
     request: &'r TxnRequest,

@@ -1,8 +1,9 @@
 //! Iterates over changes in revision order, for watchers.
 //!
 //! ```text
-//!  from ---> database .... | frozen ...... | active ...... revision
-//!            cursor seek     binary search   binary search
+//!   oldest revision -----------------------------------------------> newest revision
+//!  | database               | frozen rows, being committed | active rows, the newest |
+//!  | found by a cursor seek | found by binary search       | found by binary search  |
 //! ```
 //! A watcher that keeps up reads only rows in memory and never touches the file.
 

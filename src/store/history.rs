@@ -1,11 +1,16 @@
 //! Links each row to the previous row of the same key, for reads at older revisions.
 //!
 //! ```text
-//!  position   first        ...                              end
-//!             +------------+------------+------------+------+
-//!             | 4096 Links | 4096 Links | ...        | ...  |   in revision order
-//!             +------------+------------+------------+------+
-//!  index: key "a" -> row 9.0, link 7 -> Link 7: previous row 5.0, link 3 -> Link 3: ...
+//!  History, in revision order. A link's position is its number, which never changes.
+//!    +------------+------------+-----+------------------+
+//!    | 4096 links | 4096 links | ... | up to 4096 links |
+//!    +------------+------------+-----+------------------+
+//!    ^ position `first`                                 ^ position `end()`
+//!
+//!  A key that was put at revisions 2, 5 and 9:
+//!    index entry   newest row 9, link at position 7
+//!    link 7        row 9, previous row 5, previous link at position 3
+//!    link 3        row 5, previous row 2, no previous link
 //! ```
 //! A key's first put has no link, so a key that was written once uses no memory here. Every
 //! tombstone has a link. Links are immutable and are stored in chunks. Compaction drops the oldest

@@ -1,12 +1,14 @@
 //! The live key space: an index in memory, rows in the database file, and batched commits.
 //!
 //! ```text
-//!                 apply thread                                 commit thread
-//!   apply ->  Writer: index, history, active rows  -- Job -->  Committer: the file
-//!                 |                                               |
-//!                 +------- publishes ------> View <---- publishes-+
-//!                                             |
-//!   readers  <------- clone one Arc ----------+
+//!                apply thread                             commit thread
+//!  requests -->  Writer  -------------- Job ----------->  Committer  -->  database file
+//!                (index, history, active rows)                |
+//!                  |                                          |
+//!                  +-- publishes -->  View  <-- publishes ----+
+//!                                      |
+//!                                      v
+//!                            readers, which clone one Arc
 //! ```
 //! Only [`Writer`] changes the key space, and only [`Committer`] changes the file. Readers see a
 //! change once its batch is published as a [`View`]. A later [`Job`] commits the change to the
@@ -16,7 +18,8 @@
 //! A row is one key-value pair of a database bucket. Each put or deletion of a user key adds a row
 //! to the `key` bucket.
 //!
-//! These types have no thread or clock of their own. [`Background`] runs the committer on a thread.
+//! `Writer` and `Committer` start no threads, and `Writer` takes the time as a parameter.
+//! [`Background`] runs the committer on a thread.
 //!
 //! # Invariants
 //!

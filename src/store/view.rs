@@ -107,7 +107,8 @@ pub enum WalkOutcome {
 
 /// Counts the keys of a range at an older revision, in bounded steps.
 ///
-/// It starts from the current count, and corrects for each key changed after the older revision.
+/// The count starts as the number of keys at the view's revision. Each step corrects the count for
+/// keys that changed after the older revision.
 #[derive(Debug)]
 pub struct Counting {
     at: i64,
@@ -530,7 +531,9 @@ impl View {
         Ok(deleted)
     }
 
-    /// Returns whether `row` is in HashKV's keep set: a put that is its key's newest row at `at`.
+    /// Returns whether `row` is in HashKV's keep set, which is etcd's term for the rows that are
+    /// live at revision `at`. A row is live if it is a put and is the newest row of its key as of
+    /// `at`.
     fn keeps(
         &self,
         row: RowKey,

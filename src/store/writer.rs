@@ -28,8 +28,10 @@ use crate::schema::{Bucket, keys};
 /// The total size of pending values that triggers a commit. It bounds memory use for large values.
 pub const BATCH_BYTES: usize = 32 << 20;
 
-/// The minimum and maximum number of keys that one sweep removes from the index. The keys come from
-/// a backlog of keys whose tombstones compaction has deleted.
+/// The minimum and maximum number of keys that one sweep removes from the index.
+///
+/// A deleted key stays in the index until compaction deletes its tombstone. The key then joins a
+/// backlog, from which sweeps remove it.
 ///
 /// A sweep removes an eighth of the backlog, so that sweeps keep up with heavy deletion. The
 /// maximum limits how long a sweep delays a batch of writes.
@@ -166,7 +168,7 @@ impl Writer {
         self.shared.view().frozen.is_some()
     }
 
-    /// Sets the minimum lease TTL in seconds, to which shorter grants are raised. The default is 0.
+    /// Sets the minimum lease TTL in seconds. A shorter grant gets this TTL. The default is 0.
     pub fn set_least_ttl(&mut self, seconds: i64) {
         self.min_lease_ttl = seconds;
     }
@@ -258,8 +260,8 @@ impl Writer {
 
     /// Schedules a compaction at revision `at`.
     ///
-    /// Reads below `at` fail from the next publish on. The committer deletes the obsolete rows
-    /// after it commits the job that records the compaction.
+    /// After the next call to `publish`, reads below `at` fail. The committer deletes the obsolete
+    /// rows after it commits the job that records the compaction.
     ///
     /// # Errors
     /// Fails if `at` is already compacted or is a future revision.
@@ -341,7 +343,7 @@ impl Txn<'_> {
         self.writer.compacted
     }
 
-    /// Returns the revision for reads within the transaction, which see its earlier writes.
+    /// Returns the revision at which the transaction reads. It includes the writes made so far.
     pub fn revision(&self) -> i64 {
         if self.sub == 0 { self.main - 1 } else { self.main }
     }

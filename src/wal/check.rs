@@ -48,8 +48,8 @@ pub struct Report {
     /// The index from which the log should have no gap. This is `first_index`, or the index after
     /// the newest snapshot that was received from a leader.
     pub whole_from: Option<u64>,
-    /// The index and term of the last entry that etcd would read. If the log continues from a later
-    /// snapshot that a leader sent, these are the snapshot's index and term.
+    /// The index and term of the last entry that etcd would read. If a snapshot from a leader
+    /// supersedes that entry, these are the snapshot's index and term.
     pub last: Option<(u64, u64)>,
     /// All snapshot records in the order written, including uncommitted ones.
     pub snapshots: Vec<SnapshotRecord>,
@@ -68,8 +68,8 @@ pub struct Report {
     /// therefore suggests that the next segment is missing. It is not proof, because a copied or
     /// trimmed segment can end in the same way.
     pub follower: Option<SegmentName>,
-    /// The index of the last entry beyond the point where etcd stops reading. That point is a torn
-    /// record, or a length field that is 0 or too large.
+    /// The index of the last entry that etcd would not read. etcd stops reading at a torn record,
+    /// and at a length field that is 0 or too large.
     pub beyond: Option<u64>,
     pub findings: Vec<Finding>,
 }
@@ -90,7 +90,7 @@ pub fn check(wal: &Wal) -> Report {
 struct Walk<'a> {
     wal: &'a Wal,
     report: Report,
-    /// The segment of the previous event.
+    /// The segment of the previous record or break.
     segment: Option<usize>,
     /// The commit index of the hard state that precedes this segment's first entry.
     header_commit: Option<u64>,
@@ -113,8 +113,9 @@ struct Walk<'a> {
     hidden_finding: Option<usize>,
     /// Whether the previous record passed to `unread_record` was a hard state.
     after_state: bool,
-    /// The location of an apparent torn write, and whether a hard state has followed it. An entry
-    /// after that hard state belongs to a later batch, which proves that the torn batch was synced.
+    /// The segment and offset of an apparent torn write, and whether a hard state has followed it.
+    /// An entry after that hard state belongs to a later batch. Such an entry proves that the
+    /// damaged batch had been synced, so the damage is corruption.
     torn: Option<((usize, u64), bool)>,
     /// Whether etcd would have stopped reading by now.
     ended: bool,
@@ -361,9 +362,10 @@ impl<'a> Walk<'a> {
             RecordKind::Entry => Entry::decode(located.record.data()).ok(),
             _ => None,
         };
-        // A hard state counts as the end of a synced batch only if it follows an entry. A hard
-        // state that only advances the commit index is buffered, and is written at the front of the
-        // next batch.
+        // A hard state ends a synced batch only if it follows an entry. Otherwise it may be a
+        // commit index update, which is buffered and written at the front of the next batch.
+        // `follows_entry` is true if an earlier entry was seen after the damage, or if a gap in the
+        // indexes shows that the damage hid one.
         let follows_entry = self.report.beyond.is_some()
             || entry.is_some_and(|entry| entry.index.saturating_sub(1) > self.last_index());
         if let Some(entry) = entry {
@@ -466,9 +468,9 @@ impl<'a> Walk<'a> {
 
     /// Compares the index in a segment's name with its first entry.
     ///
-    /// The entry's index may be lower than the name's, because a new leader can overwrite entries
-    /// just after a rotation. Only uncommitted entries can be overwritten, so the entry must then
-    /// be above the commit index in the segment's header.
+    /// The entry's index may be lower than the index in the name, because a new leader can
+    /// overwrite entries just after a rotation. A leader overwrites only uncommitted entries, so
+    /// the entry's index must then be above `header_commit`.
     fn check_segment_name(&mut self, segment: usize, first: u64) {
         let Some(name) = self.name(segment) else { return };
         let replaced = self.header_commit.is_some_and(|commit| first > commit);

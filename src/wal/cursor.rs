@@ -1,12 +1,15 @@
-//! Walks the records of a log and verifies their rolling checksum.
+//! Walks the records of a log and verifies their running checksum.
 //!
 //! ```text
-//!  chain   0 --crc--> v0 --metadata--> v1 --entry--> v2 ...      v(n+1) = CRC-32C of data, from vn
-//!  file    [crc v0]   [metadata v1]    [entry v2]    ...   next file: [crc vn] ...
+//!  segment 0   [crc: v0] [metadata: v1] [entry: v2] ... [entry: vn]
+//!  segment 1   [crc: vn] [metadata: v(n+1)] ...
+//!
+//!  Each record stores the running checksum. v0 is 0, and each later value is the CRC-32C of the
+//!  record's data, seeded with the previous value. A crc record repeats the previous value.
 //! ```
 //!
 //! A crc record must match the running checksum. While the running checksum is still 0, any crc
-//! record is accepted, because the segments that it covers may have been purged.
+//! record is accepted, because the earlier segments may have been purged.
 //!
 //! Anything unreadable is reported as a [`Break`], and the walk continues if it can. A record with
 //! a wrong checksum yields a break and then the record, marked as unchecked. After damage, a cursor
@@ -128,7 +131,7 @@ enum Chain {
     Ignored,
 }
 
-/// A cached range of a segment. It borrows from a mapped file, and is a copy otherwise.
+/// A cached range of a segment. The bytes are borrowed if the file is mapped, and copied otherwise.
 struct Window<'a> {
     /// The segment that the bytes come from, or `None` if the window is empty.
     segment: Option<&'a Segment>,
@@ -185,7 +188,7 @@ pub struct Cursor<'a> {
     wal: &'a Wal,
     window: Window<'a>,
     at: Position,
-    /// The exclusive upper bound on the index of the segments to read.
+    /// The index of the first segment that the cursor does not read.
     end: usize,
     chain: Chain,
     look_ahead: bool,

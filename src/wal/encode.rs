@@ -1,14 +1,16 @@
 //! Encodes records into checksummed frames, and decides when a segment is full.
 //!
 //! ```text
-//!   Encoder  entries, state ---> Batch: bytes, whether to sync, whether to rotate the segment
-//!                                  |
-//!   Appender                       +--> one write, then one fdatasync or a rotation
+//!   entries, hard state --> Encoder --> Batch --> Appender
+//!
+//!   Batch      the encoded frames, whether to sync, and whether to rotate the segment
+//!   Appender   does one write, and then one fdatasync or a rotation if the batch needs it
 //! ```
 //!
-//! The encoder does no I/O, so a server can encode one batch while the previous batch syncs. The
-//! batch that fills a segment also holds the next segment's header. The header advances the running
-//! checksum, so it must be encoded before the next batch.
+//! The encoder does no I/O, so a caller can encode one batch while the previous batch syncs.
+//!
+//! The batch that fills a segment also holds the next segment's header. The header advances the
+//! running checksum, so it must be encoded before the next batch.
 
 use crate::pb::raftpb::HardState;
 use crate::pb::write::{self, Release};

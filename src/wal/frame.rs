@@ -1,14 +1,15 @@
-//! One frame: a length field, a record, and zeros up to a multiple of 8.
+//! Encodes and decodes frames. A frame is a length field, a record, and padding to a multiple of 8.
 //!
 //! ```text
 //!  offset  0          8                 8+len      8+len+pad
 //!          +----------+-----------------+----------+
 //!          | length   | walpb.Record    | 0 ... 0  |  next frame
 //!          +----------+-----------------+----------+
-//!  length, u64 little-endian; bit ranges are half-open
-//!    0..56   len   bytes of the record, padding not counted
-//!    56..59  pad   0 to 7; bit 63 is set if pad is not 0
-//!  record, protobuf: 1 type, 2 crc (both always written), 3 data (absent where there is none)
+//!  length is a little-endian u64:
+//!    bits 0-55    len, the size of the record without padding
+//!    bits 56-58   pad, 0 to 7
+//!    bit 63       set if pad is not 0
+//!  walpb.Record has the protobuf fields 1 type, 2 crc and 3 data. Only data can be absent.
 //! ```
 //!
 //! A length field of 0 marks preallocated space, and ends the segment. Very old files have unpadded

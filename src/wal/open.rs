@@ -1,12 +1,12 @@
 //! Opens an existing WAL for appending.
 //!
-//! 1. Lock each segment from the starting snapshot on.
+//! 1. Lock the segments that a replay from the starting snapshot needs.
 //! 2. Read the log. Fail if it ends before the last entry that the database has applied.
 //! 3. If the tail is torn, back up the segment and truncate it. Fail if the tail is corrupt.
 //! 4. Rewrite the last segment and fsync it.
 //!
-//! After a failed fsync, the page cache can hold bytes that are not on disk, and that another fsync
-//! alone would not write. Step 4 makes those bytes durable before they are replayed.
+//! After a failed fsync, the page cache can hold bytes that are not on disk. Another fsync writes
+//! those bytes only if they are rewritten first. Step 4 makes them durable before the replay.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -97,7 +97,7 @@ pub fn open_all_read_only(storage: &dyn Storage, folder: &Path) -> Result<Wal, s
     segments_from(storage, folder, None)
 }
 
-/// Opens the segments that a replay after `index` needs, according to their names.
+/// Opens the segments that a replay after `index` needs. The file names determine the selection.
 pub fn open_read_only_from(
     storage: &dyn Storage,
     folder: &Path,
@@ -207,8 +207,8 @@ pub fn open(
         offset: 0,
     };
     if end == 0 {
-        // Restore the missing header. etcd does not restore it, and its log then becomes unreadable
-        // once the older segments are purged.
+        // Restore the missing header. Without it, the log becomes unreadable once the older
+        // segments are purged. etcd does not make this repair.
         let mut header = Vec::new();
         encoder.encode_header(&mut header);
         last.write_at(&header, 0)?;

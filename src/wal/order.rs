@@ -2,8 +2,9 @@
 //! per term.
 //!
 //! ```text
-//!  entries    7/2  8/2  9/3  8/4  9/4        index/term: 8/4 overwrites 8/2 and later entries
-//!  runs       from 7: 2   from 8: 4          the terms of the live entries, run-length encoded
+//!  written, as index/term   7/2  8/2  9/3  8/4  9/4    8/4 overwrites 8/2 and 9/3
+//!  live (not overwritten)   7/2  8/4  9/4
+//!  `Order::runs`            (7, 2)  (8, 4)             term 2 from index 7, term 4 from index 8
 //! ```
 //!
 //! etcd does not check these rules at startup. A member that breaks them contradicts what it told

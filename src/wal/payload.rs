@@ -1,6 +1,7 @@
 //! Decodes the payloads of WAL records.
 //!
 //! ```text
+//!  message    protobuf fields
 //!  metadata   1 NodeID   2 ClusterID
 //!  entry      1 Type     2 Term      3 Index     4 Data
 //!  state      1 term     2 vote      3 commit
@@ -8,9 +9,9 @@
 //!  conf state 1 voters   2 learners  3 voters_outgoing  4 learners_next  5 auto_leave
 //! ```
 //!
-//! A missing field is zero: etcd 3.4 to 3.6 write zeros and 3.7 omits them. prost is not used,
-//! because it copies entry data and rejects some input that etcd accepts (see
-//! [`crate::pb::wire`]).
+//! A missing field counts as zero. etcd 3.4 to 3.6 write an unset field as zero, and 3.7 omits it.
+//! This module does not use prost, because prost copies entry data and rejects some input that etcd
+//! accepts (see [`crate::pb::wire`]).
 
 use crate::pb::raftpb::{ConfState, HardState};
 use crate::pb::wire::{Bad, Wire, conf_state, low_32};

@@ -1,9 +1,9 @@
 //! Preallocates the next segment, alternating between `0.tmp` and `1.tmp`.
 //!
 //! ```text
-//!   begin:  create, lock, fallocate, fsync     the whole segment now reads as zeros
-//!   step:   write zeros over the next chunk, fdatasync, pause        repeated to the end
-//!   take:   at a rotation, even if the steps are unfinished
+//!   begin   create, lock, fallocate and fsync the file, which then reads as zeros
+//!   step    write zeros over the next chunk and fdatasync; repeat, with pauses, to the end
+//!   take    hand the file to the writer at a rotation, even if some steps remain
 //! ```
 //!
 //! A failed preallocation is retried when the segment is needed, because space may be free by

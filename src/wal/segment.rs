@@ -19,8 +19,8 @@ pub enum Error {
     NoSegment { folder: PathBuf },
     #[error("{}: no WAL segment begins at or before index {index}", folder.display())]
     NotFound { folder: PathBuf, index: u64 },
-    /// The sequence numbers have a gap. The replay would have started at index `from` of
-    /// [`Listing::segments`].
+    /// The sequence numbers have a gap. `from` is the position in [`Listing::segments`] of the
+    /// first segment that the replay needs.
     #[error("{}: WAL segments are missing: {after} is followed by {next}", folder.display())]
     Missing { folder: PathBuf, from: usize, after: SegmentName, next: SegmentName },
     #[error(transparent)]

@@ -2,7 +2,7 @@
 
 use super::{Cursor, Entry, Fault, Finding, RecordKind, Severity, Wal, check};
 
-/// Returns a finding if corruption, and not a torn write, ends the log in its last segment.
+/// Returns a finding if a frame in the last segment is damaged by corruption, not by a torn write.
 ///
 /// etcd can mistake a corrupt frame in the last segment for a torn write, and truncate the log.
 /// Truncating at such a frame would discard acknowledged entries.
@@ -25,26 +25,27 @@ pub(crate) fn corrupt_tail(wal: &Wal) -> Option<Finding> {
     if first.severity == Severity::Damaged {
         return Some(first);
     }
-    // The first break looks like a torn write. It is corruption only if a later entry proves that
+    // The first damage looks like a torn write. It is corruption only if a later entry proves that
     // the damaged data had been synced.
     breaks
         .find(|finding| matches!(finding.fault, Fault::Synced { .. }))
         .filter(|_| has_later_batch(wal))
 }
 
-/// Returns whether the first break is followed by the end of a batch and then another entry.
+/// Returns whether the first damaged frame is followed by the end of a batch and another entry.
 ///
 /// A batch consists of entries and then a hard state. The writer syncs a batch before it writes the
-/// next one, so such an entry proves that the data at the break had been synced. A hard state
-/// without entries does not end a batch: it may be a commit index update, which is buffered and
-/// written at the front of the next batch.
+/// next one, so such an entry proves that the damaged frame had been synced. A hard state without
+/// entries does not end a batch: it may be a commit index update, which is buffered and written at
+/// the front of the next batch.
 fn has_later_batch(wal: &Wal) -> bool {
     let (mut last_index, mut broken, mut state_seen, mut entry_seen) = (None, false, false, false);
     let mut cursor = Cursor::looking_ahead(wal);
     while let Some(event) = cursor.next() {
         let Ok(located) = event else {
-            // Forget a hard state unless an entry lies between it and the first break. It may be a
-            // buffered commit index update at the front of the batch that this break damaged.
+            // A hard state just before this damage may be a buffered commit index update at the
+            // front of the damaged batch. Count it as the end of a batch only if an entry was read
+            // between the first damage and that hard state.
             (broken, state_seen) = (true, state_seen && entry_seen);
             continue;
         };

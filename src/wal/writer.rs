@@ -1,11 +1,12 @@
 //! Creates a WAL, appends to it, and rotates and purges its segments.
 //!
 //! ```text
-//!  create   <wal>.tmp/0..0-0..0.wal [crc 0][metadata][snapshot 0,0]
-//!           synced, renamed to <wal>, parent synced
-//!  append   | ... | batch |    one write; fdatasync if it has entries, or a new term or vote
-//!  rotate   | ... | batch |<- truncated here, synced
-//!           0.tmp: [crc][metadata][state] synced, renamed to the segment's name, directory synced
+//!  create   write the first segment in <wal>.tmp: [crc 0][metadata][snapshot at index 0]
+//!           sync it, rename <wal>.tmp to <wal>, and sync the parent directory
+//!  append   write the batch in one call; fdatasync if it has entries, or a new term or vote
+//!  rotate   truncate the full segment after its last batch, and sync it
+//!           write [crc][metadata][state] to the preallocated 0.tmp or 1.tmp, and sync it
+//!           rename that file to the new segment's name, and sync the directory
 //! ```
 //!
 //! A batch that needs a sync is durable when `append` returns. After a write or sync fails, every
@@ -24,7 +25,7 @@ use super::payload::{Entry, Metadata, SnapshotRecord};
 use super::prepare::{Preallocation, Preparer};
 use super::segment::SegmentName;
 
-/// The permission bits of a segment and of the WAL directory.
+/// The permission bits of a segment.
 pub(super) const MODE: u32 = 0o600;
 const DIRECTORY_MODE: u32 = 0o700;
 
@@ -229,8 +230,8 @@ impl Appender {
     }
 }
 
-/// A log that is open for writing. A server [splits](Self::split) it, and runs the encoder and the
-/// appender on separate threads.
+/// A log that is open for writing. A caller can [split](Self::split) it to drive the encoder and
+/// the appender separately.
 #[derive(Debug)]
 pub struct Writer {
     encoder: Encoder,

@@ -157,7 +157,8 @@ impl Response {
         let whole = self.encoded_len();
         let Payload::Events(list) = &mut self.payload else { return None };
         let (from, to) = list.part;
-        // After the first fragment, also count the two bytes of the `fragment` flag.
+        // etcd measures each fragment with the 2-byte `fragment` flag set. Only its first check, on
+        // the unsplit response, omits the flag.
         let whole = if from == 0 { whole } else { whole + 2 };
         if !list.fragments || whole < limit || to - from < 2 {
             return None;

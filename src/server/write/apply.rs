@@ -3,7 +3,8 @@
 //! After a batch, the server publishes the new view, then queues watch events, then sends replies.
 //! A client that has received a reply or an event can therefore read the change.
 //!
-//! [`Applier`] has no thread or clock, so the apply thread, recovery and simulations can share it.
+//! [`Applier`] starts no thread and takes the time as a parameter, so the apply thread, recovery
+//! and simulations can all drive it.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -21,7 +22,8 @@ use crate::server::cluster::members::{Cluster, ClusterRows};
 use crate::server::metrics::Tally;
 use crate::server::state::State;
 
-/// Evaluates a range inside a transaction, without a header. The server uses `read::range`.
+/// Evaluates a range operation of a transaction, and returns a response without a header. The
+/// server uses `read::range`.
 pub type RangeFn = fn(&View, &RangeRequest) -> Result<RangeResponse, store::Error>;
 
 /// The changes that one batch made to the key space.
@@ -211,7 +213,7 @@ impl Applier {
         Arc::new(Changes { view: self.writer.shared().view(), rows })
     }
 
-    /// Applies an entry that the server wrote for itself during startup.
+    /// Applies an entry that the server generated during startup. The entry has no user.
     pub(crate) fn entry(
         &mut self,
         index: u64,

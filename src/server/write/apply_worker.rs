@@ -1,4 +1,6 @@
-//! The apply thread. Between batches it answers queries and schedules commits and disk snapshots.
+//! The apply thread: applies durable batches and delivers their results.
+//!
+//! Between batches, the thread answers queries and schedules database commits and disk snapshots.
 
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError};
@@ -35,7 +37,8 @@ pub(crate) enum SnapshotStage {
     Writing(JoinHandle<Result<Snapshots, Error>>),
 }
 
-/// The period of etcd's version monitor.
+/// The delay before a cluster version change is proposed or retried. etcd checks the cluster
+/// version at the same interval.
 const VERSION_CHECK_INTERVAL: Duration = Duration::from_secs(4);
 
 /// How often to check whether the commit thread has finished its job.

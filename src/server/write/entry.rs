@@ -1,4 +1,4 @@
-//! Decodes a WAL entry from `ekd` or from etcd 3.4 and later into a command.
+//! Decodes a WAL entry into a command. The entry may come from `ekd` or from etcd 3.4 or later.
 //!
 //! Two v2 requests are applied: setting a member's attributes and setting the cluster version. QGET
 //! and SYNC change nothing. Any other v2 request is rejected, because the server preserves the v2

@@ -23,7 +23,7 @@ pub struct Durable {
     pub(crate) proposals: Vec<Proposal>,
 }
 
-/// Appends batches to the WAL. It has no thread or clock, so a simulation can drive it.
+/// Appends batches to the WAL on the caller's thread, so that a simulation can drive it.
 #[derive(Debug)]
 pub struct Persister {
     encoder: Encoder,

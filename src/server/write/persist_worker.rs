@@ -22,8 +22,8 @@ pub(crate) struct PersistThread {
     pub(crate) apply_tx: Sender<ApplyMessage>,
     /// Holds one token per unapplied batch, so its capacity limits the apply thread's backlog.
     pub(crate) in_flight_tx: SyncSender<()>,
-    /// Callers whose proposals were queued when the leader was lost. Their reply channels stay open
-    /// here, so that the callers time out instead of reporting that the server stopped.
+    /// Callers whose proposals were dropped because the cluster has no leader. Their reply channels
+    /// stay open here, so that the callers time out instead of reporting that the server stopped.
     pub(crate) abandoned: Vec<Waiter>,
 }
 
@@ -54,9 +54,9 @@ impl PersistThread {
                 };
                 match message {
                     Some(PersistMessage::Propose(proposal)) => {
-                        // A membership change gets its own batch. Writing a batch commits all of
-                        // it, but this member cannot commit later entries alone if the change adds
-                        // a voter.
+                        // Put a membership change in a batch by itself. Writing a batch commits
+                        // every entry in it. If the change adds a voter, this member must not
+                        // commit the entries after the change without that voter.
                         let is_conf_change = proposal.command.kind() != EntryKind::Normal;
                         if is_conf_change && !batch.is_empty() {
                             deferred = Some(proposal);
@@ -142,7 +142,7 @@ impl PersistThread {
         }
     }
 
-    /// Drops a batch that cannot commit without a leader. As in etcd, its callers time out.
+    /// Drops a batch because the cluster has no leader. As in etcd, the callers time out.
     fn abandon(&mut self, batch: Vec<Proposal>) {
         self.node.state.pending_proposals.fetch_sub(
             batch.iter().filter(|proposal| proposal.waiter.is_some()).count(),

@@ -255,10 +255,10 @@ impl Edit<'_> {
         reject_if(!is_valid_range(permission), AuthError::InvalidManagement)?;
         let Permission { perm_type, key, range_end } = permission;
         let mut permissions = self.state.role(&grant.name)?.key_permission.clone();
-        // Like etcd, compare only with the first permission that has this start key. If its end
-        // differs, add a new permission, even if a later permission has the same range. Overwriting
-        // the later permission could remove access that etcd kept, and a replay would then reject
-        // writes that etcd accepted.
+        // Like etcd, look only at the first permission that has this start key. If its range end
+        // differs, add a new permission, even if a later permission has exactly the requested
+        // range. Updating that later permission instead could remove access that etcd kept. A
+        // replay would then reject writes that etcd accepted.
         match permissions.iter_mut().find(|old| old.key == *key) {
             Some(old) if old.range_end == *range_end => old.perm_type = *perm_type,
             _ => {
@@ -328,12 +328,13 @@ fn without_role(account: &Account, role: &str) -> User {
     user
 }
 
-/// Returns the password hash to store. etcd 3.4 logs the plain password, and 3.5+ logs its hash.
+/// Returns the password hash to store. A WAL entry from etcd 3.4 holds the plaintext password. An
+/// entry from 3.5 or later holds the hash in base64.
 fn logged_hash(password: &str, encoded_hash: &str) -> Result<Bytes, AuthError> {
     let hash = if encoded_hash.is_empty() {
         hash_password(password.as_bytes(), DEFAULT_BCRYPT_COST).ok().map(String::into_bytes)
     } else {
-        // Go's decoder skips line breaks, which the `base64` command inserts.
+        // Like etcd, ignore line breaks. The `base64` command inserts them into long output.
         BASE64_STANDARD.decode(encoded_hash.replace(['\r', '\n'], "")).ok()
     };
     hash.map(Bytes::from).ok_or(AuthError::NoPassword)

@@ -14,10 +14,12 @@ use crate::pb::etcdserverpb::{InternalRaftRequest, TxnRequest};
 use crate::schema::Version;
 use crate::store::{End, KeyRange, Leases, Op};
 
-/// The bits of a request ID in which etcd stores the high bits of the server's start time.
+/// The part of a request ID that holds the top 24 bits of etcd's 40-bit start timestamp.
 const ID_TIME_BITS: u64 = 0xff_ffff << 24;
-/// "ekd" in ASCII. In an ID from etcd, these bits would mean a start time in 2018, before etcd 3.4
-/// was released. etcd's 40-bit timestamp does not reach the same value again until 2053.
+/// The value of `ID_TIME_BITS` that marks a request from `ekd`: "ekd" in ASCII.
+///
+/// An ID from etcd does not have this value. As a timestamp, it means August 2018, before etcd 3.4
+/// was released, and it does not recur until 2053.
 const ID_MARK: u64 = 0x65_6b64 << 24;
 
 /// Marks a request ID as coming from `ekd`.

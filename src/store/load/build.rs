@@ -1,9 +1,12 @@
 //! The second step of a load: sorts each partition, and builds the index and the history.
 //!
+//! The first step, `scan`, reads the `key` bucket in stripes, which are runs of consecutive rows.
+//! It splits the rows of each stripe into partitions, which are ranges of user keys.
+//!
 //! `Entry::link` is a position in the history, but positions are unknown until all partitions are
-//! sorted. Until then, `link` holds the row's ordinal: its number in the `key` bucket. The history
-//! is in bucket order, so [`Positions`] converts an ordinal by counting the earlier rows that have
-//! a link.
+//! sorted. Until then, `link` holds the row's ordinal, which is the number of rows before it in the
+//! `key` bucket. The history has the same order as the bucket, but omits the rows without a link.
+//! [`Positions`] therefore converts an ordinal by counting the earlier rows that have a link.
 
 use super::scan::{Record, Stripe, sort_prefix};
 use crate::parallel;
@@ -18,7 +21,8 @@ pub(super) struct KeySpace {
     pub(super) leased: Vec<(Box<[u8]>, i64)>,
 }
 
-/// Packed records from one stripe, and the ordinal of the stripe's first row.
+/// The packed records that one stripe adds to a partition, and the ordinal of the stripe's first
+/// row.
 type Run = (Vec<u8>, u64);
 
 pub(super) fn build(stripes: Vec<Stripe>) -> KeySpace {
@@ -79,7 +83,8 @@ impl Partition {
     }
 }
 
-/// Returns the records ordered by key and then by revision, with their ordinals in the file.
+/// Returns the records ordered by key and then by revision. Each returned ordinal counts from the
+/// start of the bucket instead of the start of the stripe.
 fn sorted(runs: &[Run]) -> impl Iterator<Item = Record<'_>> {
     let key_of = |packed| Record::split(packed).0;
     let mut order = Vec::new();

@@ -14,9 +14,9 @@ use crate::wal::{Entry, Payload, PayloadError};
 /// Applies changes to keys, leases, alarms and auth. Does not store membership or version changes.
 pub(crate) struct Replayer {
     pub(crate) loaded: Loaded,
-    /// Requests that took effect.
+    /// The number of requests that took effect.
     pub(crate) applied: u64,
-    /// Requests that the server rejected when it applied them.
+    /// The number of requests that the replay rejected.
     pub(crate) refused: u64,
     /// The entries that some etcd patch releases permit and others deny. The caller reports them.
     pub(crate) ambiguous: Vec<(u64, Ambiguity)>,
@@ -76,8 +76,8 @@ impl Replayer {
         self.alarms.allow(op, self.is_3_6()).is_ok()
     }
 
-    /// Returns whether the rules of etcd 3.6 apply. The storage version alone cannot tell, because
-    /// an upgrade raises the cluster version first.
+    /// Returns whether the rules of etcd 3.6 apply. This checks the cluster version too, because an
+    /// upgrade raises the cluster version before the storage version.
     fn is_3_6(&self) -> bool {
         self.stores_checkpoints || self.cluster_version.as_ref().is_some_and(|it| it.minor >= 6)
     }

@@ -53,12 +53,13 @@ pub enum Fault {
     Chain { stored: u32, computed: u32 },
     /// The segment ends inside a record. In the last segment, a crash can cause this.
     Cut { sentence: String },
-    /// An impossible length field. `next_frame` is the offset at which records resume.
+    /// A length field claims `record` bytes, but the file has only `left` more. `next_frame` is the
+    /// offset at which records resume.
     Length { record: u64, left: u64, next_frame: Option<u64> },
     /// A frame does not contain a valid record.
     NotARecord { sentence: String },
-    /// Corruption that looks like a torn write. An entry of a later batch follows the damage, which
-    /// proves that the damaged data had been synced.
+    /// Corruption that looks like a torn write. `entry`, at offset `byte`, follows the damage and
+    /// belongs to a later batch. This proves that the damaged data had been synced.
     Synced { entry: u64, byte: u64 },
     /// Records follow a length field of 0, where etcd stops reading.
     Hidden { next_frame: u64, records: u64, last_entry: Option<u64> },
