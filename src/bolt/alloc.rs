@@ -1,9 +1,9 @@
 //! Allocates pages, and tracks which freed pages readers can still see.
 //!
 //! ```text
-//!  free        merged spans of pages; an allocation takes the smallest span that fits
+//!  free        runs of consecutive pages; an allocation takes the smallest run that fits
 //!  pending     freed by transaction T, and still visible to snapshots before T
-//!  past hwm    never allocated (past the high-water mark); used when no span fits
+//!  past hwm    never allocated (past the high-water mark); used when no run fits
 //! ```
 //! If transaction A allocates a page and transaction T frees it, the snapshots from A to T-1 can
 //! see the page. The page is reused once no reader holds any of those snapshots. If A is unknown,
@@ -27,7 +27,7 @@ impl Run {
     }
 }
 
-/// A freed run that a reader may still see.
+/// A run of pages that a transaction has freed, but that a reader may still see.
 #[derive(Debug, Clone, Copy)]
 struct Pending {
     run: Run,
@@ -38,13 +38,13 @@ struct Pending {
 /// Tracks every page that is not part of the tree.
 #[derive(Debug, Default)]
 pub(super) struct Alloc {
-    /// The length of each free run, by its first page.
+    /// Maps the first page of each run of consecutive free pages to the run's length.
     by_start: BTreeMap<u64, u64>,
     /// The same runs as `(pages, start)`, for best-fit allocation.
     by_size: BTreeSet<(u64, u64)>,
     free: u64,
     pending: BTreeMap<u64, Vec<Pending>>,
-    /// The transaction that allocated each run, by its first page. Open readers that are older than
+    /// Maps the first page of a run to the transaction that allocated the run. Readers older than
     /// that transaction cannot see the run, so they do not delay its reuse. Allocations are
     /// recorded only while a reader older than the last commit is open.
     allocated_by: HashMap<u64, u64>,

@@ -1,7 +1,7 @@
 //! Buckets. A bucket has its own tree, or is stored inline in its parent's leaf element.
 //!
 //! ```text
-//!  value of a leaf element with flag 1
+//!  the value of a leaf element that has the bucket flag (0x01)
 //!  offset  0            8            16
 //!          +------------+------------+------------------------------+
 //!          | root u64   | sequence   | if root is 0: a leaf page    |
@@ -145,13 +145,15 @@ impl<'i> Bucket<'i> {
     }
 }
 
-/// The leaf pages of a bucket in key order.
+/// A bucket split into parts that can be read in parallel. Each part is normally one leaf page, and
+/// the parts are in key order.
 #[derive(Debug)]
 pub struct Parts<'i> {
     bucket: Bucket<'i>,
     /// The root page of each part. It is a leaf unless the tree has uneven depth.
     pages: Vec<Pgid>,
-    /// How many more pages all cursors together may read, so that a walk of a corrupt tree ends.
+    /// The number of pages that the parts' cursors may still read in total. This limit ensures that
+    /// a walk of a corrupt tree ends.
     budget: Arc<AtomicU64>,
 }
 

@@ -1,15 +1,17 @@
 //! Commits a transaction, and initializes a new file.
 //!
 //! ```text
-//!  1  merge small nodes and split large ones, child buckets before the root tree
+//!  1  merge small nodes and split large ones, first in each bucket and then in the root tree
 //!  2  free the pages of a stored freelist; no new freelist is stored
 //!  3  grow the file if the high-water mark has passed its end, fsync
 //!  4  write the new pages in ID order, fdatasync
 //!  5  write meta page (txid mod 2), fdatasync
 //! ```
-//! bbolt uses the same order. Until step 5 is durable, the other meta page is current, and no step
-//! touches its tree. Any failure poisons the database, which then rejects all writes, because a
-//! retried fsync can succeed even though the data was lost. See "Invariants" in
+//! bbolt uses the same order. The previous commit stays current until step 5 is durable, and no
+//! step overwrites that commit's meta page or tree.
+//!
+//! After any failure, the database is poisoned: it rejects all further writes. A retry would be
+//! unsafe, because a second fsync can succeed even though the data was lost. See "Invariants" in
 //! docs/architecture.md.
 
 use super::alloc::Run;

@@ -67,7 +67,8 @@ pub struct Cursor<'i> {
     path: Vec<Frame<'i>>,
     /// The number of pages that the cursor may still read. Each seek resets it.
     pages_left: u64,
-    /// How many more pages the cursors of one `Parts` may read in total. Root pages do not count.
+    /// The number of pages that all cursors of one `Parts` may still read in total. A cursor's root
+    /// page does not count.
     shared_budget: Option<Arc<AtomicU64>>,
 }
 

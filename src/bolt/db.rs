@@ -8,9 +8,10 @@
 //! A snapshot reads the mapped file while later transactions are written. Commits are
 //! copy-on-write, and `alloc` does not reuse a snapshot's pages until the snapshot is dropped.
 //!
-//! A snapshot never reads past the end of the file, because it stays below its own high-water mark
-//! and the file never shrinks. A file that outgrows its memory map gets a new map, and the old map
-//! is released with its last snapshot. See "Mapped files" in docs/architecture.md.
+//! A snapshot never reads past the end of the file, because it reads only pages below its commit's
+//! high-water mark, and the file never shrinks. A file that outgrows its memory map gets a new map.
+//! The old map is released when the last snapshot that uses it is dropped. See "Mapped files" in
+//! docs/architecture.md.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -75,7 +76,8 @@ pub struct Options {
     pub page_size: u32,
     /// The extra bytes to add each time the file grows.
     pub headroom: u64,
-    /// The minimum address space to map, in bytes. The map at least doubles when it is too small.
+    /// The minimum address space to map, in bytes. If the file outgrows the map, the new map is at
+    /// least twice as large.
     pub reserve: u64,
 }
 
@@ -264,8 +266,8 @@ struct Subtree {
 /// Scans every tree to find the free pages. Returns the current meta and an allocator.
 ///
 /// The contents of a stored freelist are ignored, because a wrong entry would let a commit
-/// overwrite live data. The freelist's own pages count as used. The first commit frees them and,
-/// like etcd, stores no new freelist.
+/// overwrite live data. The pages that store the freelist count as used. The first commit frees
+/// them and, like etcd, stores no new freelist.
 ///
 /// Keys that are out of order are an error, because lookups would miss some of them. bbolt also
 /// rejects them when it rebuilds its freelist.
@@ -369,8 +371,8 @@ impl Snapshot {
         self.readers.count()
     }
 
-    /// Returns the two meta pages for a copy of this snapshot. The rest of the copy comes from
-    /// [`Snapshot::image`], starting at page 2.
+    /// Returns the two meta pages that start a file copy of this snapshot. Read the remaining
+    /// pages, from page 2 on, from [`Snapshot::image`].
     pub fn meta_pages(&self) -> [Vec<u8>; 2] {
         [0, 1].map(|id| {
             let mut meta = self.meta;

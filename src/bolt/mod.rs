@@ -5,10 +5,11 @@
 //!   +------+------+--------+------+--------+------------------+
 //!   | meta | meta | branch | leaf | free   | ...              |   unused space follows
 //!   +------+------+--------+------+--------+------------------+
-//!     the valid meta page with the higher transaction ID
-//!        -> the root tree, whose leaves name the buckets
-//!             -> one tree per bucket, whose leaves hold keys and values
 //! ```
+//!
+//! The current meta page is the valid one with the higher transaction ID (txid). It points to the
+//! root tree, whose leaves list the buckets. Each bucket is a tree whose leaves hold its keys and
+//! values.
 //!
 //! To read, open a [`Reader`], take its [`Tx`], look up a [`Bucket`] and move a [`Cursor`] through
 //! it. These types borrow from a [`crate::disk::Image`], so a mapped file is never copied. They

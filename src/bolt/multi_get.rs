@@ -3,9 +3,9 @@
 //! The keys are sorted, and descend the tree in groups that share a page. A key's position within a
 //! page is estimated from the two keys that bound the page in its parent.
 //!
-//! A single lookup stalls on about ten cache misses in a row. To overlap the misses, this module
-//! descends one tree level at a time. It prefetches the page headers of all groups, then the
-//! elements at the estimated positions, and only then searches the pages.
+//! A single lookup stalls on about ten CPU cache misses in a row. To overlap the misses, all groups
+//! descend together, one tree level at a time. At each level, the lookup prefetches all page
+//! headers, then the elements at the estimated positions, and only then searches the pages.
 
 use std::borrow::Cow;
 use std::cmp::Ordering;
@@ -33,8 +33,9 @@ struct Group<'k> {
 impl<'i> Bucket<'i> {
     /// Borrows the values of several keys from a mapped file.
     ///
-    /// The result has one entry per key. An entry is `None` if the value could not be borrowed for
-    /// any reason. Look that key up again with [`Bucket::get`], which gives a definite result.
+    /// The result has one entry per key. `None` does not prove that the key is absent: it is also
+    /// the result for an unmapped file, an inline bucket or an error. Look such a key up again with
+    /// [`Bucket::get`].
     pub fn lend<K: AsRef<[u8]>>(&self, keys: &[K]) -> Vec<Option<&'i [u8]>> {
         // Ignore errors here. The caller gets them when it retries the key with `get`.
         let mut values = self.lend_all(keys).unwrap_or_default();

@@ -2,18 +2,21 @@
 //!
 //! ```text
 //!  Arena       stores the transaction's keys and values: loaded pages, and chunks of new data
-//!  Node        the elements of one page; each refers to the arena, and in a branch also to a child
+//!  Node        the elements of one page, which refer to the arena and, in a branch, to children
 //!  Tree        the loaded nodes of one bucket
 //!
 //!  put, delete   load the path to the leaf, change the leaf, and mark the path as changed
 //!  rebalance     merges the nodes that deletes made too small, from the leaves up
 //!  spill         splits oversized nodes and encodes changed nodes as new pages, from the leaves up
 //! ```
-//! Splits and merges follow bbolt's rules. A node is split only if it has more than 4 elements and
-//! does not fit in a page. The first part takes as many elements as fit in the fill size, which is
-//! the page size times `Tree::fill`. Each side keeps at least two elements. A node is merged if it
-//! shrinks to half the fill size, or to one element (two in a branch). It merges with its left
-//! sibling, or with its right sibling if it is the first child.
+//! Splits and merges follow bbolt's rules. Both use the fill size, which is the page size times
+//! `Tree::fill`.
+//!
+//! A node is split only if it has more than 4 elements and does not fit in a page. The first part
+//! takes as many elements as fit in the fill size. Each part keeps at least two elements.
+//!
+//! A node is merged if it shrinks to half the fill size, or to one element (two in a branch). A
+//! first child merges with its right sibling, and any other node merges with its left sibling.
 //!
 //! Nodes and chunks are never removed during a transaction, so their indices stay valid.
 
@@ -181,7 +184,7 @@ fn size_of_items(items: &[Item]) -> usize {
     PageHeader::SIZE + items.iter().map(size_of).sum::<usize>()
 }
 
-/// The root of a bucket after it has been spilled.
+/// The root of a bucket after `Tree::spill` has encoded the bucket's changed nodes.
 #[derive(Debug)]
 pub(super) enum Spilled {
     Page(Pgid),
@@ -192,7 +195,8 @@ pub(super) enum Spilled {
 /// The encoded pages that a commit will write.
 #[derive(Debug, Default)]
 pub(super) struct Dirty {
-    /// The page contents. Chunks avoid the copying and heap fragmentation of one growing buffer.
+    /// The page contents, in chunks. One growing buffer would need copying, and would fragment the
+    /// heap.
     pub(super) chunks: Vec<Vec<u8>>,
     pub(super) pages: Vec<DirtyPage>,
 }
@@ -289,8 +293,8 @@ impl Tree {
         Ok(node)
     }
 
-    /// Returns the index at which `key` belongs, and whether it exists there. In a branch, the
-    /// index is that of the child that may contain the key.
+    /// In a leaf, returns the index at which `key` belongs, and whether the key exists. In a
+    /// branch, returns the index of the child that may contain the key, and false.
     fn search(&self, bytes: &Arena<'_>, node: u32, key: &[u8]) -> (usize, bool) {
         let node = &self.nodes[node as usize];
         if node.leaf {

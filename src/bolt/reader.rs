@@ -78,11 +78,13 @@ impl Metas {
 impl Metas {
     /// Returns the length of the database in bytes, if the file looks like a snapshot.
     ///
-    /// `snapshot save` and a leader's snapshot transfer write two metas that are equal, except that
-    /// page 0's txid is 1 higher. The metas of a live database describe two commits, so they match
-    /// this pattern only if the last commit changed nothing. Since etcd 3.5, no commit is empty,
-    /// because each commit rewrites the consistent index even if its value is unchanged. A file
-    /// that `Bulk` built with an even txid also matches, until its first commit.
+    /// In a file from `snapshot save` or a leader's snapshot transfer, the two metas are equal,
+    /// except that page 0's txid is 1 higher. A file that `Bulk` built with an even txid also
+    /// matches this pattern, until its first commit.
+    ///
+    /// The metas of a live database describe two different commits, so they match only if the last
+    /// commit changed nothing. That cannot happen since etcd 3.5, which rewrites the consistent
+    /// index in every commit, even if the index is unchanged.
     pub fn copied_pages(&self) -> Option<u64> {
         let [Ok(zero), Ok(one)] = self.pages else { return None };
         let twin = Meta { txid: zero.txid, checksum: zero.checksum, ..one };

@@ -1,4 +1,4 @@
-//! The SHA-256 that follows the database in a saved snapshot.
+//! Reads and computes a snapshot's trailer, the SHA-256 hash that follows the database.
 //!
 //! ```text
 //!  | database: a multiple of 512 bytes | SHA-256 of the database: 32 bytes |

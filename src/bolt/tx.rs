@@ -51,8 +51,8 @@ impl<'i> Tx<'i> {
 
     /// Returns the number of pages that are both below the high-water mark and inside the file.
     ///
-    /// Tree walks derive their limits from this number, so they end despite a cycle or a bad
-    /// high-water mark.
+    /// Tree walks use this number to limit how many pages they read. A walk therefore ends even if
+    /// the tree has a cycle or the high-water mark is corrupt.
     pub fn pages_at_most(&self) -> u64 {
         self.meta.hwm.0.min(self.reader.file_pages())
     }

@@ -1,9 +1,9 @@
-//! Round robin over the usable endpoints.
+//! Chooses the endpoint for each attempt of a call, by round robin over the usable endpoints.
 //!
-//! Each attempt takes the next value of a counter, its ticket. The ticket modulo the number of
-//! usable endpoints selects the endpoint. Dead endpoints are not counted, so their share of the
-//! load is spread evenly. An attempt waits briefly for an endpoint's first connection. Failed
-//! endpoints reconnect in the background while calls go to the others.
+//! Each attempt takes a ticket, which is the next value of a counter. The ticket modulo the number
+//! of usable endpoints selects the endpoint. Failed endpoints are not counted, so their share of
+//! the load is spread evenly over the others. They reconnect in the background. If the selected
+//! endpoint is connecting for the first time, the attempt waits briefly for it.
 
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, RwLock};
@@ -18,8 +18,8 @@ use crate::client::transport::conn::Conn;
 /// How long an attempt waits for its selected endpoint to connect before it tries another.
 const STAGGER: Duration = Duration::from_millis(200);
 
-/// A call without `wait_for_ready` dials each endpoint once before it gives up. A dial that failed
-/// at most this long before the call began counts as that one dial.
+/// A call without `wait_for_ready` dials each endpoint once before it gives up. The call does not
+/// dial an endpoint whose last dial failed less than this long before the call began.
 const RECENT: Duration = Duration::from_millis(50);
 
 #[derive(Debug)]
@@ -36,7 +36,8 @@ pub(crate) struct Route {
     /// Each channel's count of failed dials when the call began.
     dials: Vec<u64>,
     began: Instant,
-    /// The channels on which this call has failed. They are skipped while another one is usable.
+    /// For each channel, whether this call has failed on it. Such a channel is skipped while
+    /// another one is usable.
     avoid: Vec<AtomicBool>,
     /// The call may go to a learner.
     pub(crate) learner: bool,
@@ -186,14 +187,15 @@ impl Balancer {
                 *turn_ends = now + STAGGER;
                 return Step::Wait(Some(*turn_ends));
             }
-            // Poll, because nothing signals when a slow first dial stops being worth waiting for.
+            // Poll, because no notification is sent when a first dial has taken so long that its
+            // endpoint is no longer a candidate.
             return Step::Wait(Some(now + STAGGER));
         }
         self.pick_fallback(route, &views, now)
     }
 
-    /// Chooses the next step when no endpoint is usable. If `route.wait` is false, the call dials
-    /// each endpoint once and then fails.
+    /// Chooses the next step when no endpoint is usable. Without `wait_for_ready` (`route.wait`),
+    /// the call dials each endpoint once and then fails.
     fn pick_fallback(
         &self,
         route: &Route,

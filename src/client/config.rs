@@ -32,7 +32,8 @@ pub struct Config {
     pub tls: Tls,
     /// The credentials.
     pub identity: Identity,
-    /// The timeout for connecting to an endpoint, and for its first HTTP/2 frame. Defaults to 20 s.
+    /// The timeout for connecting to an endpoint, and for receiving the server's first HTTP/2
+    /// frame. Defaults to 20 s.
     ///
     /// Calls use the other endpoints while one is slow to connect.
     pub connect_timeout: Duration,
@@ -48,7 +49,8 @@ pub struct Config {
     pub max_reply: usize,
     /// The maximum number of attempts per call, including the first. Defaults to 100.
     pub max_attempts: u32,
-    /// The delay after every `endpoints.len() / 2 + 1` failed attempts. Defaults to 25 ms.
+    /// The delay between rounds of retries. A round is `endpoints.len() / 2 + 1` failed attempts.
+    /// Defaults to 25 ms.
     pub backoff: Duration,
     /// The fraction by which `backoff` varies at random. Defaults to 0.1.
     pub jitter: f64,
@@ -174,8 +176,8 @@ pub struct Keepalive {
     pub interval: Duration,
     /// How long to wait for a ping's reply before closing. Defaults to 6 s. Zero means 20 s.
     pub timeout: Duration,
-    /// Also ping while no call is active. etcd disconnects idle clients that ping more often than
-    /// every 2 hours.
+    /// Whether to ping even while no call is active. Use this with care, because etcd disconnects
+    /// idle clients that ping more often than every 2 hours.
     pub while_idle: bool,
 }
 

@@ -31,10 +31,10 @@ use super::transport::proxy::Proxy;
 use super::transport::tls::Trust;
 use super::watch::Hubs;
 
-/// The timeout of the calls that the client makes on its own behalf.
+/// The timeout of the client's background calls: member syncs and learner checks.
 const BACKGROUND_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Everything the handles of one client share.
+/// The state that a `Client` shares with its clones, which are called handles.
 #[derive(Debug)]
 pub(super) struct Core {
     pub(super) config: Arc<Config>,
@@ -51,7 +51,7 @@ pub(super) struct Core {
 /// The settings of one handle.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Options {
-    /// The deadline shared by all calls.
+    /// The deadline for all calls made through this handle.
     pub(super) by: Option<Instant>,
     /// The timeout of each call.
     pub(super) within: Option<Duration>,
@@ -157,7 +157,8 @@ impl Core {
         self.execute(Request { call, token }, attempt).await
     }
 
-    /// Opens a bidirectional stream after `delay`. If a token was `rejected`, gets a newer one.
+    /// Opens a bidirectional stream after `delay`. If `rejected` holds a token that the server
+    /// rejected, the stream uses a newer token.
     pub(super) fn open_duplex<R: DuplexRpc>(
         self: Arc<Self>,
         delay: Duration,
@@ -182,8 +183,8 @@ impl Core {
         };
         let deadline = [timeout.map(|time| started + time), options.by].into_iter().flatten().min();
         let require_leader = match options.leader {
-            // A serializable read works without a leader, so it ignores `Config::require_leader`.
-            // Only the handle's option applies to it.
+            // `method.leader` is false for a serializable read, which works without a leader. The
+            // handle's option still applies to such a read, but `Config::require_leader` does not.
             Some(required) => required && (method.leader || method.path == method::RANGE),
             None => method.leader && self.config.require_leader,
         };
@@ -269,8 +270,8 @@ impl Core {
 }
 
 impl Drop for Core {
-    /// Aborts the background tasks. They hold references to the task set that owns them, so the set
-    /// would otherwise never be dropped.
+    /// Aborts the background tasks. The tasks and the task set refer to each other, so neither
+    /// would be dropped otherwise.
     fn drop(&mut self) {
         self.balancer.shared.tasks.stop();
     }

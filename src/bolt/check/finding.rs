@@ -38,11 +38,12 @@ pub enum Problem {
     Meta { fault: MetaFault, page: Range<u64> },
     /// A meta page is valid, except that its page header has the wrong ID or type.
     MetaHeader(PageHeader),
-    /// Meta page 1 is at offset `at`, which contradicts the `claimed` page size.
+    /// Meta page 1 is at offset `at`, but the `claimed` page size puts it elsewhere.
     PageSize { claimed: u32, at: u64 },
     /// The two meta pages declare different page sizes.
     PageSizes { zero: u32, one: u32 },
-    /// The file ends before the high-water mark. `in_use` lists the missing tree pages.
+    /// The file ends before the high-water mark. `in_use` lists the `missing` pages that the tree
+    /// is known to use.
     Short { length: u64, needed: u64, missing: Range<Pgid>, in_use: Vec<Pgid> },
     /// The high-water mark is not above every page in use.
     HighWater { hwm: Pgid, highest: Pgid },

@@ -1,14 +1,15 @@
 //! Checks the page structure of a file, and reports each problem with its location.
 //!
 //! ```text
-//!  metas -> compare the high-water mark with the length of the file
-//!        -> walk from the root, and mark each page so that it is visited only once
-//!             check its ID, flags, element layout, key order and its ancestors' key bounds
-//!        -> compare the freelist with the marked pages
+//!  1  validate both meta pages
+//!  2  walk the tree from the root, and mark each page so that it is visited only once;
+//!     check each page's ID, flags, element layout, key order and key bounds
+//!  3  compare the high-water mark with the length of the file and with the marked pages
+//!  4  compare the freelist with the marked pages
 //! ```
-//! The first walk runs on all cores and stops at the first finding. After a finding, a second walk
-//! runs on one core in key order and lists every finding. A healthy file is therefore checked
-//! quickly, and a damaged file always produces the same list.
+//! Step 2 first runs on all cores, and stops at the first finding. If there is a finding, the walk
+//! runs again on one core in key order, and lists every finding. A healthy file is therefore
+//! checked quickly, and a damaged file always produces the same list.
 
 mod finding;
 mod run;

@@ -66,7 +66,7 @@ pub fn check_below(tx: &Tx<'_>, page: Pgid) -> Result<Vec<Finding>, disk::Error>
 pub struct Reached(Marks);
 
 impl Reached {
-    /// Returns whether page `id` is part of the tree, which excludes the metas and the freelist.
+    /// Returns whether page `id` is part of the tree. The meta pages and the freelist are not.
     pub fn contains(&self, id: Pgid) -> bool {
         self.0.get(id.0) & REACHABLE != 0
     }
@@ -165,8 +165,7 @@ fn check_metas(
 }
 
 /// Checks the file length, the high-water mark and the freelist against the pages that a walk has
-/// marked. `found` holds the walk's findings, which the result lists just before the freelist
-/// findings.
+/// marked. The result includes the walk's findings, `found`, just before the freelist findings.
 fn check_pages(
     tx: &Tx<'_>,
     marks: &Marks,
@@ -266,8 +265,9 @@ fn check_freelist(
             findings.push(Finding { element: Some(index), ..Finding::new(id, at, wrong) });
         }
     }
-    // `Problem::Short` covers the missing pages. Stopping at the end of the file also bounds the
-    // loop if the high-water mark is corrupt.
+    // Find the pages that are neither reachable nor free. Stop at the end of the file, because
+    // `Problem::Short` already reports the missing pages. This also bounds the loop if the
+    // high-water mark is corrupt.
     let present = meta.hwm.0.min(tx.reader().file_pages());
     let mut lost: Option<Range<u64>> = None;
     for page in 2..=present {

@@ -1,4 +1,5 @@
-//! Visits each page once, and checks its elements and the key bounds from its ancestors.
+//! Walks the tree and checks each page once: its header, its elements, and that its keys are within
+//! the bounds that its ancestors set.
 
 use std::cmp::Ordering as Order;
 use std::sync::Arc;
@@ -40,8 +41,8 @@ struct Walk<'w, 'i> {
     tx: &'w Tx<'i>,
     marks: &'w Marks,
     findings: Vec<Finding>,
-    /// If this is `Some`, the walk ends at its first finding. The flag is set once any parallel
-    /// walk has a finding, and the remaining subtrees are then skipped.
+    /// If this is `Some`, the walk ends at its first finding. All parallel walks share the flag. It
+    /// is set at the first finding in any of them, so that the remaining subtrees are skipped.
     stop: Option<&'w AtomicBool>,
 }
 
@@ -356,7 +357,8 @@ impl<'i> Walk<'_, 'i> {
 struct KeyChecker<'p> {
     page_offset: u64,
     bytes: &'p [u8],
-    /// The page offset at which the next key must start. It is unknown after an invalid element.
+    /// The offset within the page at which the next key must start, or `None` after an invalid
+    /// element.
     expected: Option<usize>,
     previous: Option<&'p [u8]>,
     last: Option<usize>,
@@ -416,7 +418,7 @@ impl<'p> KeyChecker<'p> {
             },
             // Compare only the first key with the lower bound, because the other keys of a sorted
             // page are greater. The bound is the parent's key for this page, and the first key must
-            // equal it. A greater first key means that the page was rewritten but not its parent.
+            // equal it. If the first key is greater, the page is newer than its parent.
             None => match task.low.as_ref().map(|low| (low, key.cmp(low))) {
                 Some((low, Order::Less)) => {
                     add(at, Problem::BelowAncestor { key: shorten(key), bound: shorten(low) });

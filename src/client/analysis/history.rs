@@ -35,7 +35,7 @@ pub(super) async fn changes(
             .await?;
     if compacted > 0 {
         // The scan below supplies the state at `compacted`, so drop the events up to that revision.
-        // Such events exist if a compaction ran between the watches of two scopes.
+        // Such events exist if a compaction ran after one scope was replayed and before the next.
         events.retain(|(_, pair)| pair.mod_revision > compacted);
         let mut scan =
             Scan::begin(client, selector, compacted.min(revision), false, NO_PROGRESS).await?;
@@ -137,8 +137,8 @@ pub(super) fn watch_of(scope: &Scope, start_revision: i64) -> WatchCreateRequest
 
 /// Visits the events after the last compaction, in order. Returns the compact revision.
 ///
-/// If `deletions_after` is set, the replay may omit puts. It then starts after that revision or
-/// after the compact revision, whichever is later, and returns the later of the two.
+/// If `deletions_after` is set, puts may be omitted. The replay then starts after the later of
+/// `deletions_after` and the compact revision, and returns that later revision.
 pub(super) async fn replay(
     client: &Client,
     scope: &Scope,
@@ -147,8 +147,9 @@ pub(super) async fn replay(
     deletions_after: Option<i64>,
 ) -> Result<i64, AnalysisError> {
     let everything = Scope::Prefix(Vec::new());
-    // If progress notifications are unreliable, try to watch all keys. Every revision above 1 has
-    // an event on some key, so the replay can end at the event for `last` without a notification.
+    // If progress notifications are unreliable, try to watch all keys instead of only `scope`.
+    // Every revision above 1 has an event on some key, so such a watch is sure to get an event at
+    // `last`, and needs no notification.
     let mut widened = match end {
         End::Revision(last @ 2..) if notifies_early(client).await => {
             end = End::Quiet(last);
@@ -176,7 +177,8 @@ pub(super) async fn replay(
             {
                 compact_revision = compacted;
             }
-            // The user may lack permission to watch all keys, so watch only `scope`.
+            // The watch of all keys was canceled, perhaps for lack of permission. Watch only
+            // `scope`.
             Err(AnalysisError::Watch(WatchError::Canceled { .. }))
                 if !started && widened.is_some() =>
             {

@@ -1,6 +1,6 @@
 //! Analyzes a running cluster.
 //!
-//! The client handle's time limit applies to each request, not to a whole analysis.
+//! The `Client`'s timeout applies to each request, not to a whole analysis.
 
 #[cfg(feature = "browse")]
 pub(crate) mod browse;

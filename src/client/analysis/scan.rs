@@ -15,7 +15,8 @@ const FIRST_PAGE_KEYS: i64 = 100;
 /// so this cap bounds the response if large values follow small ones.
 const MAX_PAGE_VALUES: usize = 1000;
 const MAX_PAGE_KEYS: usize = 10_000;
-/// The keys per page while listing Kubernetes resources. One page can span many small resources.
+/// The key limit of the requests that discover which Kubernetes resources exist. One response can
+/// cover many resources that have few keys.
 const DISCOVERY_KEYS: i64 = 250;
 
 pub(super) fn range_of(scope: &Scope) -> RangeRequest {
@@ -82,7 +83,8 @@ async fn exact_scopes(
     Ok(Scope::disjoint(found))
 }
 
-/// A paged read. No request is pending between pages, so a slow caller causes no timeout.
+/// Reads keys one page at a time. No request is pending between pages, so a slow caller causes no
+/// timeout.
 pub(super) struct Scan<'a> {
     client: &'a Client,
     progress: OnProgress<'a>,
@@ -91,7 +93,7 @@ pub(super) struct Scan<'a> {
     /// The key limit for the next page, or `None` at the start of a range.
     limit: Option<i64>,
     done: u64,
-    /// The number of keys in the ranges that were started.
+    /// The total number of keys in the finished ranges and the current range.
     total: u64,
 }
 

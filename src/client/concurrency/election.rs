@@ -14,7 +14,7 @@ use crate::pb::etcdserverpb::{
 };
 use crate::pb::mvccpb::{KeyValue, event::EventType};
 
-/// A candidate in an election, compatible with clientv3's and with `etcdctl elect`.
+/// A candidate in an election. It is compatible with clientv3's `Election` and `etcdctl elect`.
 #[derive(Debug)]
 pub struct Election {
     session: Session,
@@ -176,7 +176,8 @@ impl Observer {
                 let (header, kv) = self.find().await?;
                 let request = WatchCreateRequest {
                     key: kv.key.clone(),
-                    // Start after the read's revision. The key's `mod_revision` may be compacted.
+                    // Start after the revision of the read, not at the key's `mod_revision`, which
+                    // may have been compacted.
                     start_revision: header.revision + 1,
                     ..Default::default()
                 };
@@ -211,8 +212,8 @@ impl Observer {
         }
     }
 
-    /// Waits for a leader, and returns its key. The header holds the revision at which the key was
-    /// found.
+    /// Waits for a leader, and returns its key and value. The returned header holds the revision at
+    /// which the key was found.
     async fn find(&mut self) -> Result<(ResponseHeader, KeyValue), RecipeError> {
         loop {
             let reply = self.client.range(first_created(&self.prefix)).await?;

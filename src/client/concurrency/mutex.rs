@@ -5,7 +5,7 @@ use bytes::Bytes;
 use super::session::{RecipeError, Session, created_at, first_created, queue};
 use crate::pb::etcdserverpb::{Compare, ResponseHeader};
 
-/// A distributed lock, compatible with clientv3's and with `etcdctl lock`.
+/// A distributed lock. It is compatible with clientv3's `Mutex` and `etcdctl lock`.
 ///
 /// A partitioned holder may not know that its lease has expired. Protect writes to etcd with
 /// [`guard`](Self::guard), and pass [`revision`](Self::revision) to other systems as a fencing
@@ -54,8 +54,8 @@ impl Mutex {
 
     /// Returns a transaction comparison that succeeds while the acquired lock is still held.
     ///
-    /// Call this after [`lock`](Self::lock) has returned. The comparison also succeeds for a handle
-    /// that is still queued.
+    /// Call this only after [`lock`](Self::lock) has returned, because the comparison also succeeds
+    /// for a handle that is still queued.
     pub fn guard(&self) -> Compare {
         // A create revision of 0 would match a missing key. Like clientv3, use -1 instead.
         created_at(&self.key, if self.revision == 0 { -1 } else { self.revision })

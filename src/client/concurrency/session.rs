@@ -33,7 +33,7 @@ pub enum RecipeError {
     /// The watch on another contender failed.
     #[error(transparent)]
     Watch(#[from] WatchError),
-    /// The session's key disappeared during the wait, because its lease ended or it was deleted.
+    /// The session's key disappeared from the queue: the lease ended, or the key was deleted.
     #[error("session is expired")]
     SessionExpired,
     /// `try_lock` found another holder.
@@ -90,7 +90,8 @@ impl Session {
         &self.0.client
     }
 
-    /// Waits until the lease is lost. The session's locks may be lost shortly before this returns.
+    /// Waits until the lease is lost. Another session may acquire this session's locks shortly
+    /// before this returns.
     pub async fn gone(&self) -> KeepAliveError {
         self.0.kept.gone().await
     }
@@ -251,7 +252,7 @@ pub(crate) struct Entered {
     pub(crate) revision: i64,
     /// The session's key, if it already existed.
     pub(crate) existing: Option<KeyValue>,
-    /// The keys that the `also` range returned.
+    /// The result of the `also` range request that was passed to `Session::enter`.
     pub(crate) others: Vec<KeyValue>,
 }
 

@@ -30,7 +30,7 @@ pub(crate) enum DefragError {
 pub(crate) enum Step {
     /// The member was skipped, because learners reject defragmentation.
     Learner,
-    /// The condition was false.
+    /// The member was skipped, because its database does not meet the `Condition`.
     Skipped {
         size: i64,
         in_use: i64,

@@ -6,7 +6,7 @@ pub(crate) fn quorum(voters: usize) -> usize {
     voters / 2 + 1
 }
 
-/// The revision of a member's data after the raft entry `index`.
+/// A member's revision after it has applied the raft entry `index`.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Progress {
     pub(crate) index: u64,
@@ -14,8 +14,8 @@ pub(crate) struct Progress {
 }
 
 impl Progress {
-    /// Returns whether this member's revision trails `other`'s by more than its lag in raft
-    /// entries. Lag cannot explain that, because an entry raises the revision by at most one.
+    /// Returns whether this member is more revisions behind `other` than it is raft entries behind.
+    /// Lag cannot explain such a gap, because an entry raises the revision by at most one.
     pub(crate) fn falls_short_of(self, other: Self) -> bool {
         let lag = other.index.saturating_sub(self.index);
         self.revision.saturating_add_unsigned(lag) < other.revision

@@ -7,7 +7,8 @@ use super::survey::{Member, State, Survey, names};
 use super::{integrity, membership, space};
 use crate::text::count;
 
-/// An apply lag above this many entries is reported. At 5,000, a member rejects writes.
+/// The lag check warns if a member has more than this many committed entries left to apply. At a
+/// lag of 5,000, a member rejects writes.
 pub(super) const MAX_LAG: u64 = 1000;
 const CERTIFICATE_WARNING_DAYS: i64 = 30;
 const MAX_FSYNC_SECONDS: f64 = 0.010;

@@ -27,7 +27,8 @@ pub(super) struct Comparison {
     pub(super) hashes_requested: bool,
     /// Why some voters could not be compared.
     pub(super) obstacle: Option<String>,
-    /// The member IDs `(a, b)` where `a` trails `b` by more revisions than lag can explain.
+    /// The pairs of member IDs `(a, b)` where `a` trails `b` by more revisions than lag can
+    /// explain.
     pub(super) shortfalls: BTreeSet<(u64, u64)>,
 }
 
@@ -68,8 +69,9 @@ impl<'m> Samples<'m> {
 /// replies of the first member, and `high` those of the second.
 ///
 /// A status reply is not atomic: etcd reads the revision first and the indexes later. The raft
-/// index at which the revision was read is therefore between the previous reply's applied index and
-/// the same reply's commit index.
+/// index that belongs to a reply's revision is at least the previous reply's applied index, and at
+/// most the same reply's commit index. To avoid false positives, this uses the lower bound for
+/// `low` and the upper bound for `high`.
 pub(super) fn shortfall(low: &[StatusResponse], high: &[StatusResponse]) -> Option<[Progress; 2]> {
     low.windows(2).find_map(|pair| {
         let low =
@@ -78,7 +80,7 @@ pub(super) fn shortfall(low: &[StatusResponse], high: &[StatusResponse]) -> Opti
             index: reply.raft_index.max(reply.raft_applied_index),
             revision: header(reply).revision,
         });
-        // etcd 3.3 does not report the applied index.
+        // `low.index` is 0 on etcd 3.3, which does not report the applied index.
         Some([low, bounds.find(|high| low.index > 0 && low.falls_short_of(*high))?])
     })
 }
@@ -158,13 +160,14 @@ impl<'a> Run<'a> {
     async fn compare_hashes(&mut self, samples: &[Samples<'a>], round: u32) {
         let pairs = self.open_pairs(samples);
         let common = pairs.iter().map(|[a, b]| a.revision().min(b.revision()));
-        // Even rounds hash the newest common revision, which covers the most data. Odd rounds hash
-        // the oldest, which lagging members also have.
+        // `common` has the newest revision that both members of each pair have. Even rounds hash
+        // the highest of these, which covers the most data. Odd rounds hash the lowest, which
+        // lagging members also have.
         let revision = if round.is_multiple_of(2) { common.max() } else { common.min() };
         let Some(revision) = revision else { return };
-        // If no writes are arriving, request revision 0 (the latest), which etcd always hashes
-        // anew. For an explicit revision that was just compacted, etcd fails or returns a cached
-        // hash.
+        // If no writes are arriving, request revision 0 (the latest), for which etcd always
+        // computes a new hash. An explicit revision is less reliable: if it was just compacted,
+        // etcd fails or returns a cached hash.
         let mut current = pairs.iter().flatten().filter(|samples| samples.revision() >= revision);
         let is_idle = current.all(|samples| samples.is_idle_at(revision));
         let revision = if is_idle { 0 } else { revision };

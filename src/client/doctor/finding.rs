@@ -23,7 +23,7 @@ pub(crate) struct Finding {
     pub(crate) hint: Option<String>,
     /// The commands that carry out the hint. They never remove a member.
     pub(crate) commands: Vec<Command>,
-    /// What to do afterwards, in order.
+    /// The stages that follow the hint and its commands, in order.
     pub(crate) then: Vec<Stage>,
     /// The IDs of the members that the stages in `then` remove.
     pub(crate) removes: Vec<u64>,

@@ -18,8 +18,8 @@ pub(crate) enum Fix {
     MoveLeader {
         to: u64,
     },
-    /// `member` is the member's ID if known, and otherwise its name. With an ID, rerunning the
-    /// command cannot remove a replacement member that has the same name.
+    /// `member` is the member's ID if known, and otherwise its name. The ID is safer, because a
+    /// rerun of the command then cannot remove a replacement member that has the same name.
     Remove {
         member: String,
     },

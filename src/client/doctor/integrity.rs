@@ -111,7 +111,8 @@ pub(super) fn corrupt_alarm(survey: &Survey) -> Option<Finding> {
     let message = format!("CORRUPT: the cluster rejects writes; the alarm names {named}");
     let finding = Finding::new("alarms", Severity::Error, message);
     let (voters, mut suspects) = (survey.responding_voters(), survey.unreachable());
-    // Suspect any learner that the alarm names. It cannot be hashed, and replacing it is safe.
+    // Treat any learner that the alarm names as possibly corrupt. Learners reject `HashKV`, so
+    // their data cannot be checked, and replacing a learner is safe.
     let reachable = survey.reachable().map(|(member, _)| member);
     suspects.extend(reachable.filter(|member| member.is_learner && alarmed.contains(&member.id)));
     let disarm = [Command::new(Fix::DisarmAlarms, &voters)];

@@ -121,7 +121,8 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
     }
 }
 
-/// Adds the stages that replace `targets`. The caller has checked [`Survey::can_spare`].
+/// Adds the stages that replace the members in `targets`. The caller must have checked with
+/// [`Survey::can_spare`] that the cluster has a quorum without them.
 ///
 /// `condition` is a prefix for the first instruction, such as "only if m3 cannot be started, ".
 pub(super) fn replace(
@@ -152,9 +153,9 @@ pub(super) fn replace(
         let down = names(&down);
         finding = finding.then(format!("start or remove {down}, and run `ekctl doctor` again"), []);
     }
-    // etcd allows only one learner by default, so the plan promotes an existing learner before it
-    // adds a new one. Learners are replaced last, because their replacements stay learners and
-    // would block further additions.
+    // etcd allows only one learner by default. If a healthy learner exists, the plan promotes it in
+    // place of a removed voter. Removed learners are replaced last, because their replacements stay
+    // learners and would block further additions.
     let learners = survey.reachable().map(|(member, _)| member).filter(|member| member.is_learner);
     let mut standby = without(learners, targets);
     let mut targets = targets.to_vec();

@@ -1,7 +1,7 @@
 //! Diagnoses a live cluster without changing it.
 //!
-//! [`survey()`] collects facts from all members concurrently. [`diagnose`] turns them into
-//! findings, and does no I/O. The offline doctor shares [`Agreement`] and [`Fix`].
+//! [`survey()`] collects facts from all members concurrently. [`diagnose`] turns the facts into
+//! findings, and does no I/O. The offline `ekutl doctor` also uses [`Agreement`] and [`Fix`].
 //!
 //! The advice follows three rules:
 //!

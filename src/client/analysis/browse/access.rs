@@ -10,12 +10,13 @@ use crate::tls::{common_name, read_certificates};
 
 /// Fails unless the cluster responds and the user may read all selected keys.
 ///
-/// Some prefixes are in the selector only because the cluster might be OpenShift. If the user lacks
-/// permission for one of them, the check still passes, and the returned selector omits that prefix.
+/// A selector can include prefixes that only OpenShift uses, in case the cluster runs OpenShift. If
+/// the user may not read such a prefix, the check still passes, and the returned selector omits it.
 pub(crate) async fn check_access(client: &Client, selector: &Selector) -> Result<Selector, Error> {
     let scopes = readable_scopes(client, selector).await?;
     for scope in &scopes {
-        // Put the read in the branch that never runs, so that etcd only checks its permissions.
+        // A transaction without comparisons never runs its `failure` branch. etcd checks the
+        // permission for a read in that branch, but reads no keys.
         let failure = vec![RequestOp { request: Some(Request::RequestRange(range_of(scope))) }];
         client.txn(TxnRequest { failure, ..TxnRequest::default() }).await?;
     }

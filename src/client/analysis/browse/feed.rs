@@ -1,4 +1,4 @@
-//! Follows the changes of the selected keys.
+//! Watches the selected keys, and reports their changes to the key browser.
 //!
 //! A watch reconnects silently, so a lack of events does not show that the cluster is reachable.
 //! The feed therefore makes a linearizable read each second, as a heartbeat. The revision of that
@@ -40,8 +40,8 @@ pub(super) struct Feed<'a> {
 impl<'a> Feed<'a> {
     pub(super) fn new(client: &Client, selector: &'a Selector) -> Self {
         Self {
-            // Use a separate watch stream, so that the feed's events do not delay the progress
-            // notifications that a history read waits for.
+            // Use a separate watch stream. On a shared stream, the feed's events would delay the
+            // progress notifications that the `history` module waits for.
             client: client.watch_stream(u32::MAX).require_leader(true),
             selector,
             watchers: Vec::new(),
@@ -53,8 +53,8 @@ impl<'a> Feed<'a> {
         }
     }
 
-    /// Returns the next update. Any failure restarts the feed, including a watch that was canceled
-    /// because its unread events were compacted.
+    /// Returns the next update. Any failure restarts the feed. One such failure is a watch that
+    /// etcd canceled because its unread events were compacted.
     pub(super) async fn next(&mut self) -> Update {
         self.try_next().await.unwrap_or_else(|error| {
             self.watchers.clear();

@@ -1,9 +1,12 @@
 //! Lists the direct children of a key prefix, skipping the contents of each subdirectory.
 //!
 //! Skipping a subdirectory takes a new request. etcd counts every key in a request's range,
-//! whatever the limit. If each request ran to the end of the prefix, etcd would count most keys
-//! once per subdirectory. `RangeStream` (etcd 3.7) does not count keys. On older servers, once a
-//! request has counted many keys, later requests are limited to a short key range, the [`Window`].
+//! whatever the request's limit. If each range ran to the end of the prefix, etcd would count most
+//! keys once per subdirectory.
+//!
+//! The lister therefore prefers `RangeStream` (etcd 3.7), which does not count keys. On older
+//! servers, it limits its requests to a short key range, the [`Window`], once a request has made
+//! the server count many keys.
 
 use std::time::{Duration, Instant};
 
@@ -16,7 +19,8 @@ use crate::mvcc::range_order::prefix_end;
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 const PROBE_KEYS: usize = 64;
-/// A request that makes the server count this many keys costs more than a few round trips.
+/// A request is costly if the server counts at least this many keys for it. Counting them takes
+/// longer than a few round trips.
 const COSTLY_KEYS: i64 = 10_000;
 /// After this long, a listing returns a partial page, so that the screen fills gradually.
 const PAGE_TIME: Duration = Duration::from_millis(25);
@@ -25,7 +29,8 @@ const PAGE_TIME: Duration = Duration::from_millis(25);
 const MAX_WINDOW_DEPTH: usize = 48;
 
 /// Limits the range of a request. The range end is the first `depth` bytes of the start key, with
-/// `span` added to the last of those bytes.
+/// `span` added to the last of those bytes. For example, with a `depth` of 7 and a `span` of 1, a
+/// range that starts at `/pods/abc` ends at `/pods/b`.
 #[derive(Debug, Clone, Copy, Default)]
 struct Window {
     /// If this is 0, the window does not limit the range.
@@ -72,7 +77,8 @@ pub(super) struct Lister {
     lacks_streams: bool,
     /// The key at which the next page starts, and the window to resume with.
     resume: Option<(Vec<u8>, Window)>,
-    /// The first key of the last costly request. Its directory is probably large.
+    /// The first key that the last costly request returned. A directory that contains this key is
+    /// probably large, so its listing starts with a short range.
     crowded: Option<Bytes>,
 }
 
@@ -173,8 +179,8 @@ async fn probe(
     client.range(RangeRequest { limit: PROBE_KEYS as i64, ..request }).await
 }
 
-/// Reads at least `PROBE_KEYS` keys if they exist, and then cancels the stream. The request has no
-/// limit, because etcd would count the keys beyond a limit.
+/// Reads at least `PROBE_KEYS` keys if they exist, and then cancels the stream. The request sets no
+/// limit, because a limit would make etcd count the remaining keys.
 async fn read_stream(client: &Client, request: &RangeRequest) -> Result<RangeResponse, Error> {
     let (mut stream, mut reply) = (client.range_stream(request), RangeResponse::default());
     while !reply.more
