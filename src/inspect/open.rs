@@ -113,7 +113,7 @@ pub fn database_path(path: &Path) -> PathBuf {
     }
     match DataDir::open(path) {
         Ok(found) => found.database(),
-        // The database path itself is a directory.
+        // `snap/db` is a directory instead of a file. Keep the path, so that the error names it.
         Err(_) if path.ends_with("snap/db") => path.to_owned(),
         // Return the usual path, so that the caller's error names the missing database file.
         Err(_) => path.join("member").join("snap").join("db"),
@@ -140,7 +140,8 @@ pub fn expect_data_dir(path: &Path) -> Result<DataDir, data_dir::Error> {
 
 /// Returns the SHA-256 at the end of a snapshot.
 ///
-/// A database's length is a multiple of 512, so a remainder of 32 bytes is taken as the hash.
+/// A database's length is a multiple of 512. A file that is 32 bytes longer than such a multiple is
+/// therefore assumed to end with a hash.
 pub fn trailer(image: &dyn Image) -> Result<Option<[u8; 32]>, disk::Error> {
     trailer::read(image)
 }
@@ -152,14 +153,14 @@ pub(crate) fn truncation(file: &Path) -> Option<(u64, u64)> {
     let pages = reader.offset(reader.tx().meta().hwm);
     let hash = if reader.metas().copied_pages().is_some() { trailer::LENGTH } else { 0 };
     let expected = pages.saturating_add(hash);
-    // A file that ends at its last page is a complete database without a hash.
+    // A file that ends exactly after the last page is a complete database without a hash.
     (image.len() < expected && image.len() != pages).then_some((expected, image.len()))
 }
 
 /// Calls `read` on one consistent commit of a database, snapshot or data directory.
 ///
-/// If a server is using the database, `read` may run several times, so it should have no side
-/// effects. If a run may have seen inconsistent pages, its result is discarded.
+/// `read` should have no side effects, because it may run several times if a server is using the
+/// database. The result of a run that may have seen inconsistent pages is discarded.
 ///
 /// # Errors
 ///
@@ -172,7 +173,7 @@ pub fn with_database<T, E: From<OpenError>>(
     with_image(path, opening, |image, live| read(&Database::open(image, live)?))
 }
 
-/// Like [`with_database`], but calls `read` exactly once, so it may print as it goes.
+/// Like [`with_database`], but calls `read` exactly once, so `read` may have side effects.
 ///
 /// A database that is in use is first copied to [`Opening::temporary`].
 pub fn with_steady_database<T, E: From<OpenError>>(
@@ -183,8 +184,8 @@ pub fn with_steady_database<T, E: From<OpenError>>(
     with_steady_image(path, opening, |image, live| read(&Database::open(image, live)?))
 }
 
-/// Like [`with_database`], but passes the raw bytes and whether the file is in use. This works even
-/// if both meta pages are damaged.
+/// Like [`with_database`], but passes `read` the raw bytes and a flag that is true if the file is
+/// in use. This function works even if both meta pages are damaged.
 pub fn with_image<T, E: From<OpenError>>(
     path: &Path,
     opening: &Opening,
@@ -198,7 +199,8 @@ pub fn with_image<T, E: From<OpenError>>(
     read_consistently(&path, opening, |commit| read(commit, true))
 }
 
-/// Like [`with_steady_database`], but passes the raw bytes and whether the file is in use.
+/// Like [`with_steady_database`], but passes `read` the raw bytes and a flag that is true if the
+/// file is in use.
 pub fn with_steady_image<T, E: From<OpenError>>(
     path: &Path,
     opening: &Opening,

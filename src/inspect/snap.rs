@@ -23,7 +23,7 @@ pub(crate) struct SnapReport {
 }
 
 impl SnapReport {
-    /// Reads the file at `path`, which the report calls `name`.
+    /// Reads the file at `path`. The report refers to the file as `name`.
     ///
     /// Fails only if the file cannot be read or its outer message cannot be decoded.
     pub(crate) fn read(path: &Path, name: &Path, no_mmap: bool) -> Result<Self, snap::Error> {
@@ -71,7 +71,7 @@ pub(crate) struct SnapListing {
     pub(crate) directory: PathBuf,
     /// Sorted by name.
     pub(crate) files: Vec<SnapFile>,
-    /// The committed snapshot records of the WAL, oldest first, or why they are unknown.
+    /// The WAL's committed snapshot records, oldest first, or the error from reading the WAL.
     pub(crate) records: Result<Vec<Start>, String>,
 }
 

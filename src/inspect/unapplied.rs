@@ -24,8 +24,8 @@ pub struct Unapplied {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct UnappliedCount {
     pub entries: u64,
-    /// How many of `entries` are known to be committed. The other entries may also have been
-    /// acknowledged to clients, because the commit index reaches the disk after the entries do.
+    /// How many of `entries` are known to be committed. This is a lower bound, because the commit
+    /// index reaches the disk after the entries do. Clients may have had replies for the rest too.
     pub committed: u64,
 }
 
@@ -98,8 +98,8 @@ fn read(
         let (at, record) = (located.at, located.record);
         let bad = |bad: Bad| unreadable(&wal, at, format!("{}: {bad}", record.kind));
         match record.kind {
-            // An entry replaces all earlier entries with the same or a higher index, so the last
-            // entry written ends the log.
+            // A new entry overwrites any entries with the same or a higher index. The log therefore
+            // ends at the entry that was written last, even if an earlier one had a higher index.
             RecordKind::Entry => last = Some(Entry::decode(record.data()).map_err(bad)?.index),
             // A snapshot from a leader extends the log to its index without writing entries.
             RecordKind::Snapshot => {

@@ -1,9 +1,11 @@
 //! Parses and validates `--initial-cluster`, and derives member and cluster IDs as etcd does.
 //!
 //! ```text
-//!  member id   = first 8 bytes, big-endian, of SHA-1( peer URLs sorted, joined ++ token )
-//!  cluster id  = first 8 bytes, big-endian, of SHA-1( member ids ascending, 8 bytes each )
+//!  member ID   SHA-1 of the sorted peer URLs and then the cluster token, without separators
+//!  cluster ID  SHA-1 of the member IDs in ascending order, each as a big-endian u64
 //! ```
+//! An ID is the first 8 bytes of its hash, read as a big-endian u64.
+//!
 //! The checks, their order and their messages match etcd's.
 
 use std::collections::BTreeMap;

@@ -35,6 +35,6 @@ pub use restore::{
     Occupant, Restore, RestoreError, Restored, SEGMENT_BYTES, check_target, restore,
 };
 
-// Earlier names of released items.
+// These aliases keep the names from earlier releases working.
 #[doc(hidden)]
 pub use self::{DiskTimings as Pace, OLDEST_TARGET_VERSION as OLDEST, check_target as check_place};

@@ -2,7 +2,8 @@
 //!
 //! ```text
 //!  1. Copy the snapshot to <data-dir>/member.unfinished/snap/db, and verify its SHA-256.
-//!  2. Replace the members with the n new ones. Set the consistent index to n and the term to 1.
+//!  2. In the copy, replace the old members with the n members of the new cluster.
+//!     Set the consistent index to n and the term to 1.
 //!     With --bump-revision, add an empty row at the new revision and schedule a compaction there.
 //!  3. Write the WAL: n conf changes, a hard state (term 1, vote for the lowest ID, commit n)
 //!     and a snapshot record (index n, term 1). Write the matching .snap file.
@@ -45,7 +46,7 @@ pub struct Restore<'a> {
     pub name: &'a str,
     /// The new cluster. The caller must check it with [`InitialCluster::verify`].
     pub cluster: &'a InitialCluster,
-    /// The cluster token, which gives clusters with the same URLs different IDs.
+    /// The cluster token. Clusters with the same URLs get different IDs if their tokens differ.
     pub token: &'a str,
     /// The data directory, which must be empty or not exist.
     pub data_dir: &'a Path,
@@ -69,8 +70,9 @@ pub struct Restore<'a> {
 pub(crate) struct RestoreOptions {
     /// A database image to restore in place of the file [`Restore::snapshot`]. It has no SHA-256.
     pub(crate) image: Option<Arc<dyn Image>>,
-    /// Whether to treat an existing data directory as a volume prepared for the server. The restore
-    /// then ignores `lost+found` and, if run as root, chowns new files to the directory's owner.
+    /// Whether to treat an existing data directory as a mounted volume. The directory then counts
+    /// as empty if it holds only `lost+found`. A restore that runs as root also chowns the new
+    /// files to the directory's owner.
     pub(crate) adopt_directory: bool,
 }
 
@@ -114,7 +116,7 @@ pub struct Restored {
     pub revision: i64,
 }
 
-/// A restore failed. The messages match etcdutl's where it has the same error.
+/// A restore failed. An error that etcdutl also reports has the same message as in etcdutl.
 #[derive(Debug, thiserror::Error)]
 pub enum RestoreError {
     #[error("data-dir {:?} not empty or could not be read", data_dir.display().to_string())]
@@ -144,7 +146,7 @@ pub enum RestoreError {
     Source(disk::Error),
     #[error("{}: a server has it open", file.display())]
     InUse { file: PathBuf },
-    /// The file is too short to hold anything but a SHA-256.
+    /// The file is no longer than a SHA-256, so it cannot hold a database.
     #[error("{}: expected a snapshot, found {length} bytes", file.display())]
     Short { file: PathBuf, length: u64 },
     #[error("snapshot missing hash but --skip-hash-check=false")]
@@ -309,7 +311,7 @@ fn newest_revision(db: &mut Db, path: &Path) -> Result<Revision, RestoreError> {
     }
 }
 
-/// Writes the new cluster's WAL, and the `.snap` file for its last entry.
+/// Writes the new cluster's WAL, and a `.snap` file at the index of the last WAL entry.
 fn write_wal_and_snap(
     storage: &Arc<dyn Storage>,
     wal_dir: &Path,

@@ -1,14 +1,14 @@
 //! HashKV: the checksum of the key history that etcd uses to compare members.
 //!
-//! ```text
-//!  hash = CRC-32C of "key", then of each row's key and value in file order, except:
-//!      main > rev                                              written after rev
-//!      main <= compact, keep is not empty, row not in keep     compaction may have deleted it
-//!      main == compact, a tombstone                            older etcd releases delete it
-//!  keep = each key's newest row at or before rev, unless that row is a tombstone
-//! ```
-//! `main` is a row's main revision, `rev` is the revision to hash at, and `compact` is the
-//! compaction revision.
+//! The hash is a CRC-32C of the bucket name `key`, followed by the key and value of each row in
+//! revision order. A hash at revision `rev` skips these rows:
+//!
+//! - A row that was written after `rev`.
+//! - A tombstone exactly at the compaction revision, because older etcd releases delete it.
+//! - A row at or below the compaction revision that is not in the `keep` set, because compaction
+//!   may have deleted it. This rule does not apply if the set is empty.
+//!
+//! The `keep` set holds each key's newest row at or before `rev`, unless that row is a tombstone.
 //!
 //! Parts of the history can be hashed separately and combined with [`Checksum::then`].
 

@@ -1,13 +1,18 @@
 //! The key index, which maps each user key to the revisions that changed it.
 //!
 //! ```text
-//!  key "a":   [ 2.0  3.0  5.0t ]   [ 8.0  9.0 ]        t marks a tombstone
+//!  key "a":   [ 2.0  3.0  5.0t ]   [ 8.0  9.0 ]        main.sub; t marks a tombstone
 //!              generation 0         generation 1, still open
-//!  get("a", 4) = 3.0      get("a", 6) = none: between two generations
-//!  keep(4) = 3.0          keep(5) = none      compact(5) leaves [ 5.0t ] [ 8.0 9.0 ]
+//!
+//!  get("a", 4)   returns 3.0
+//!  get("a", 6)   returns nothing, because the key was deleted at 5
+//!  keep(4)       returns 3.0
+//!  keep(5)       returns nothing, because 5.0 is a tombstone
+//!  compact(5)    leaves [ 5.0t ] [ 8.0  9.0 ]
 //! ```
-//! A put starts a generation or extends the open one, and a tombstone closes it. etcd rebuilds this
-//! index at startup from the `key` bucket in file order, and [`KeyIndex::apply`] does the same.
+//! A generation spans a key's life from creation to deletion. A put starts a generation or extends
+//! the open one, and a tombstone closes it. etcd rebuilds this index at startup from the rows of
+//! the `key` bucket in order, and [`KeyIndex::apply`] does the same.
 //!
 //! No generation is empty, revisions increase, and only the last generation can be open.
 
@@ -19,9 +24,10 @@ use super::{KeyValue, Revision, RowKey};
 /// The uncompacted revisions of a key from its creation to its deletion.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Generation {
-    /// The main revision of the first put, or 0 if compaction left only the tombstone.
+    /// The main revision of the put that created the key, or 0 if the index was built after a
+    /// compaction that left only the tombstone.
     pub created: i64,
-    /// The version at the last revision. As in etcd, a tombstone also increments it.
+    /// The key's version after the last revision. As in etcd, a tombstone increments the version.
     pub version: i64,
     /// The revisions in ascending order. If `closed` is true, the last one is the tombstone.
     pub revisions: Vec<Revision>,
@@ -71,7 +77,8 @@ impl KeyIndex {
         let RowKey { revision, tombstone } = row;
         let Some(generations) = self.keys.get_mut(kv.key) else {
             // Compaction may have removed earlier rows, so the create revision and version come
-            // from this row. Like etcd since 3.4.36 and 3.5.18, index even a tombstone here.
+            // from this row. As in etcd since 3.4.36 and 3.5.18, a key is indexed even if its first
+            // row is a tombstone.
             let (created, version) = if tombstone { (0, 1) } else { (kv.create, kv.version) };
             let revisions = vec![revision];
             let first = Generation { created, version, revisions, closed: tombstone };

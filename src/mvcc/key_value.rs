@@ -3,10 +3,10 @@
 //! ```text
 //!  0a len key | 10 create | 18 mod | 20 version | 2a len value | 30 lease
 //! ```
-//! Tags are in hex, and any field may be absent.
+//! Each field starts with a tag byte, shown in hex. Any field may be absent. A tombstone has only
+//! the key. The row that `snapshot restore --bump-revision` adds has no fields.
 //!
-//! Decoding borrows from the row, because commands that scan a database decode millions of rows. A
-//! tombstone has only the key. The row that `snapshot restore --bump-revision` adds has no fields.
+//! Decoding borrows from the row, because commands that scan a database decode millions of rows.
 
 use crate::disk::Fields;
 use crate::pb::wire::Wire;
@@ -138,7 +138,7 @@ impl<'a> KeyValue<'a> {
     /// The fast path for rows as etcd writes them: known fields in order, and no negative numbers.
     #[inline]
     fn decode_in_order(mut rest: &'a [u8]) -> Option<Self> {
-        /// Reads the varint after `tag`, which is a value or a length. An absent field is 0.
+        /// Reads `tag` and the varint after it. Returns 0 if `rest` does not start with `tag`.
         ///
         /// This runs six times per row, so it avoids the offset tracking and error values of
         /// [`Wire`]. It leaves ten-byte varints, such as negative numbers, to the slow path.

@@ -18,7 +18,7 @@ pub struct KeyRow<'k> {
     pub tombstone: bool,
 }
 
-/// The newest rows seen so far.
+/// A table of the newest row that has been added for each key.
 #[derive(Debug)]
 pub struct Newest<S = RandomState> {
     /// Holds `KeyRow::place << 1` for each key, with the low bit set for a tombstone.

@@ -1,4 +1,6 @@
-//! etcd's rules for bounding, filtering and ordering a range, for the server and offline readers.
+//! etcd's rules for bounding, filtering, sorting and limiting the results of a range request.
+//!
+//! The server and the offline commands share these functions.
 
 use std::cmp::Ordering;
 
@@ -17,7 +19,8 @@ pub(crate) fn within(revision: i64, min: i64, max: i64) -> bool {
 
 /// Returns how many keys to examine for a request with this limit.
 ///
-/// Without a filter or an explicit order, etcd reads `limit + 1` keys and sorts only those keys.
+/// If the request has no filter and no sort order, etcd reads only the first `limit + 1` keys. If
+/// such a request has a sort target, etcd sorts only those keys.
 pub(crate) fn scan_limit(limit: i64, ordered_or_filtered: bool) -> u64 {
     if limit > 0 && !ordered_or_filtered { limit.cast_unsigned() + 1 } else { u64::MAX }
 }

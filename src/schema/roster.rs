@@ -12,7 +12,7 @@ use crate::wal::ConfChangeType;
 
 use super::MemberChange;
 
-/// The default of `--max-learners`. In etcd 3.5 and earlier, the limit is fixed.
+/// The default of `--max-learners`. etcd 3.5 and earlier always use this limit.
 pub const MAX_LEARNERS: usize = 1;
 
 /// The reason for which a membership change is rejected.
@@ -106,10 +106,11 @@ pub fn validate_change(
 /// The membership that results from applying a WAL's changes in order.
 ///
 /// The WAL does not record `--max-learners`. The roster assumes a limit of [`MAX_LEARNERS`], or the
-/// highest learner count so far if that is larger. It accepts a learner beyond that limit only if
-/// the database or a `.snap` file lists the learner's ID. A listed ID proves that etcd accepted
-/// this very change, and not a later retry: the ID depends on the time of the request, so a retry
-/// would have a different ID.
+/// highest learner count so far if that is larger.
+///
+/// A learner beyond that limit is accepted only if the database or a `.snap` file lists its ID,
+/// which shows that etcd accepted the change. The listed ID cannot come from a later retry, because
+/// etcd derives a member's ID from the time of the request.
 #[derive(Debug, Clone, Default)]
 pub struct Roster {
     /// Maps each ID to whether the member is a learner, and to its peer URLs.

@@ -1,10 +1,12 @@
-//! Checks the WAL and the `.snap` files of a data directory, alone and against the database.
+//! Checks the WAL and the `.snap` files of a data directory, and compares them with the database.
+//!
+//! The raft indexes in these files must be in this order:
 //!
 //! ```text
-//!  first entry - 1  <=  snapshot index  <=  consistent index  <=  last entry
-//!                       snapshot index  <=  commit            <=  last entry
+//!  first WAL entry - 1  <=  snapshot index  <=  consistent index  <=  last WAL entry
+//!                           snapshot index  <=  commit index      <=  last WAL entry
 //! ```
-//! If these relations do not hold, a server either fails to start or silently skips new writes.
+//! Otherwise a server either fails to start or silently skips new writes.
 
 use std::path::{Path, PathBuf};
 
@@ -160,7 +162,8 @@ impl DirectoryCheck<'_> {
                     let before = self.findings.0.len();
                     match read_snap(&file, true, self.findings) {
                         Ok(Some(snap)) => found.sound.push(snap),
-                        // etcd never generates this file name, so report any damage as a note.
+                        // etcd did not write a file with this name, and sets the file aside at
+                        // startup. Damage in it is therefore only a note.
                         Ok(None) if name.is_none() => {
                             for (finding, _) in &mut self.findings.0[before..] {
                                 finding.severity = Severity::Note;
@@ -199,8 +202,8 @@ impl DirectoryCheck<'_> {
         found
     }
 
-    /// Checks the `.snap.db` files that a leader sent. A server needs such a file only if it
-    /// belongs to the snapshot to start from, and the current database is older than that snapshot.
+    /// Checks the `.snap.db` files that a leader sent. An invalid file is damage only if a server
+    /// needs it: the file has the index of the starting snapshot, and the database is older.
     fn received(&mut self, snaps: &Snaps, facts: &LogFacts, live: bool) {
         let applied = self.database.and_then(|database| database.consistent_index).unwrap_or(0);
         for (index, file) in &snaps.databases {
@@ -260,8 +263,8 @@ impl DirectoryCheck<'_> {
                 return None;
             }
         };
-        // Do not map the segments, because a running server truncates its last segment when it
-        // starts a new one.
+        // Do not mmap the segments. A running server truncates its last segment when it starts a
+        // new one, and reading the truncated part of a mapping raises SIGBUS.
         match Wal::open(&listing, 0..listing.segments.len(), Access::Positioned) {
             Ok(wal) => Some(wal),
             Err(wal::Error::Disk(error)) => {
@@ -275,7 +278,7 @@ impl DirectoryCheck<'_> {
         }
     }
 
-    /// Checks the WAL alone.
+    /// Checks the WAL without comparing it with other files.
     fn log(&mut self, wal: &Wal, live: bool) -> (Report, LogFacts) {
         let mut report = wal::check(wal);
         drop_after_io_error(&mut report);
@@ -437,7 +440,7 @@ impl DirectoryCheck<'_> {
             snaps.start(report, facts.commit).map_or(0, |snap| snap.index)
         };
         let bridged = snaps.databases.iter().any(|(index, _)| *index == Some(snapshot));
-        // `bridged` ignores whether the `.snap.db` file is valid, because `received` checks that.
+        // Any `.snap.db` file with the snapshot's index counts. `received` reports an invalid one.
         if snapshot > applied.unwrap_or(0) && database.complete && !bridged {
             // A 3.4 database may have no consistent index. etcd then treats it as up to date.
             let enough = applied.is_none_or(|applied| start <= applied);
@@ -505,7 +508,8 @@ impl DirectoryCheck<'_> {
             let what = format!("this member ({id:x}) was removed from the cluster");
             self.findings.add(Severity::Note, Cause::MemberRemoved, &db, None, what);
         } else {
-            // For a 3.4 database this is only a note, because a 3.4 restore keeps the old members.
+            // A restore with etcd 3.4 leaves the old cluster's members in the database, so the
+            // mismatch is only a note for a 3.4 database.
             let old = database.storage_version.is_none() && database.term.is_none();
             let severity = if old { Severity::Note } else { Severity::Damaged };
             let what = format!(
@@ -518,7 +522,7 @@ impl DirectoryCheck<'_> {
         false
     }
 
-    /// Checks that the node can start with its voters, and that all sources agree on them.
+    /// Checks the voters that the database, the `.snap` file and the WAL record.
     fn voters(&mut self, directory: &DataDir, report: &Report, facts: &LogFacts, snaps: &Snaps) {
         let (Some(database), Some(metadata)) = (self.database, report.metadata) else { return };
         let snap = snaps.start(report, facts.commit);

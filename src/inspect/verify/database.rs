@@ -161,7 +161,8 @@ fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseF
             if rows.seen.contains(&bucket) {
                 continue;
             }
-            // etcd creates missing buckets, but treats a database without `key` or `meta` as new.
+            // etcd creates any missing bucket, which is usually harmless. Without `key` or `meta`,
+            // however, etcd treats the database as new.
             let vital = matches!(bucket, Bucket::Key | Bucket::Meta);
             let severity = if vital { Severity::Damaged } else { Severity::Note };
             let what = format!("bucket {} is missing", bucket.name());
@@ -212,7 +213,7 @@ fn missing_hash(image: &dyn Image) -> Result<String, VerifyError> {
 /// sparse hole after its last page, because such a file is not a snapshot and may be huge.
 fn hashed_to(image: &dyn Image, length: u64) -> Result<Option<[u8; 32]>, VerifyError> {
     let Ok(reader) = Reader::open(image) else { return Ok(None) };
-    // A bbolt snapshot ends exactly at the high-water mark.
+    // A snapshot's pages end exactly at the high-water mark, so a snapshot has no hole there.
     let end = reader.offset(reader.tx().meta().hwm);
     if end < length && image.data_from(end) != Some(end) {
         return Ok(None);

@@ -41,7 +41,7 @@ pub(crate) enum Cause {
     IndexMissing,
     OtherCluster,
     MemberRemoved,
-    /// The membership prevents etcd 3.x from serving. The range holds the affected minor versions.
+    /// The recorded membership keeps these minor versions of etcd 3 from serving requests.
     Membership(RangeInclusive<i64>),
     /// Any finding that `recovery` does not need to distinguish.
     Other,

@@ -9,7 +9,8 @@
 //! | `.snap` file | checksum and v2 store |
 //! | data directory | all of the above, and that indexes and membership agree between files |
 //!
-//! The database is read first, so a running server's WAL never appears older than its database.
+//! The database is read before the WAL. In the other order, a running server could apply more
+//! entries between the two reads, and the WAL would appear to lack them.
 //!
 //! # Examples
 //!

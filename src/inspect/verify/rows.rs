@@ -26,13 +26,13 @@ struct User {
 /// The facts collected from all rows.
 pub(super) struct Rows<'i> {
     image: &'i dyn Image,
-    /// The location of each key's latest row: the leaf element's offset times two, plus one if the
-    /// row has a lease.
+    /// The location of each key's latest row, as `offset << 1 | has_lease`. `offset` is the file
+    /// offset of the row's leaf element.
     latest: KeySet,
     pub(super) history: History,
     pub(super) meta: Meta,
     pub(super) members: Vec<Member>,
-    /// Whether `members` omits unreadable rows.
+    /// Whether `members` may be incomplete, because its bucket has invalid or unreadable rows.
     pub(super) members_in_part: bool,
     pub(super) removed: Vec<u64>,
     pub(super) seen: BTreeSet<Bucket>,
@@ -153,7 +153,7 @@ impl<'i> Rows<'i> {
         entry: &Entry<'_>,
         cursor: &Cursor<'_>,
     ) -> Result<Option<(Cause, String)>, disk::Error> {
-        // Fast path for bucket `key`, which holds nearly all rows. It skips the lookup by name.
+        // Bucket `key` holds nearly all rows, so bypass `decode`, which looks up the bucket's name.
         if bucket == Bucket::Key
             && let (Ok(row), Ok(kv)) = (RowKey::decode(entry.key), KeyValue::decode(entry.value))
         {

@@ -151,7 +151,8 @@ fn is_named_db(path: &Path) -> bool {
 }
 
 /// Runs the extra checks for a file whose kind was detected from its content. Fails if the file is
-/// not a database. Adds a note for a plain database, because the user may expect a hash.
+/// not a database. Adds a note if the database has no SHA-256, because the user may have mistaken
+/// the file for a saved snapshot.
 fn check_detected_kind(report: &mut Report, findings: &mut Findings) -> Result<(), VerifyError> {
     if report.database.as_ref().is_some_and(|facts| facts.foreign) {
         return Err(VerifyError::Foreign { path: report.path.clone() });

@@ -15,7 +15,7 @@ pub(super) fn segment(
     findings: &mut Findings,
 ) -> Result<Option<LogFacts>, VerifyError> {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
-    // Checks that depend on the file name do not apply to a renamed copy.
+    // A renamed copy has no sequence number, so it is never treated as the first segment.
     let parsed = SegmentName::parse(&name);
     let first = parsed.is_some_and(|name| name.sequence == 0);
     let listing = Listing {
@@ -33,8 +33,8 @@ pub(super) fn segment(
     };
     let mut report = wal::check(&wal);
     drop_after_io_error(&mut report);
-    // Only the first segment must have a snapshot record. A later segment without entries may have
-    // a commit index that refers to an earlier segment.
+    // Drop the findings that are normal for a later segment. Such a segment needs no snapshot
+    // record. If it has no entries, its commit index may refer to an entry in an earlier segment.
     report.findings.retain(|found| match found.fault {
         Fault::NoSnapshotRecord => first,
         Fault::Commit { .. } => first || report.last.is_some(),

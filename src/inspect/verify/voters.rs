@@ -1,14 +1,16 @@
 //! Compares the voters recorded in the database, the `.snap` file and the WAL.
 //!
+//! At startup, each etcd version loads the membership from different sources:
+//!
 //! ```text
-//!                  voters a server starts with           members that it serves
-//!  3.4, 3.5        ConfState of the `.snap`, and log     v2 store of the `.snap`, and log
-//!  3.6             ConfState of the `.snap`, and log     bucket members
-//!  3.7             bucket members                        bucket members
+//!  etcd       source of raft's voters              source of the member list
+//!  3.4, 3.5   ConfState in `.snap`, then the WAL   v2 store in `.snap`, then the WAL
+//!  3.6        ConfState in `.snap`, then the WAL   `members` bucket
+//!  3.7        `members` bucket                     `members` bucket
 //! ```
-//! Each etcd version relies on the sources in its row. It panics or hangs if they list no voter, or
-//! omit the member that owns the directory. Such a problem is reported as damage if it affects the
-//! version that wrote the database, and otherwise as a note.
+//! A server panics or hangs if its sources list no voter, or omit the member that owns the data
+//! directory. Such a problem is reported as damage if it affects the version that wrote the
+//! database, and otherwise as a note.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -25,7 +27,8 @@ type Roles = BTreeMap<u64, bool>;
 pub(super) struct Sources<'s> {
     pub(super) database: &'s DatabaseFacts,
     pub(super) database_file: &'s Path,
-    /// The file that etcd 3.6 and older start from. If there is none, the WAL starts at entry 1.
+    /// The `.snap` file that etcd 3.6 and older start from. If this is `None`, the WAL must start
+    /// at entry 1.
     pub(super) snap: Option<&'s Snap>,
     pub(super) wal: &'s Path,
     /// The WAL's membership changes, without those that a later leader overwrote.
@@ -34,7 +37,7 @@ pub(super) struct Sources<'s> {
     pub(super) own: u64,
 }
 
-/// Checks that the node can start with its voters, and that all sources agree on them.
+/// Checks that a server can start with the recorded voters, and that all sources agree on them.
 pub(super) fn check(sources: &Sources<'_>, found: &mut Findings) {
     sources.database(found);
     sources.configuration(found);
@@ -78,8 +81,8 @@ impl Sources<'_> {
         if newer { Severity::Note } else { Severity::Damaged }
     }
 
-    /// Updates `roles` with the changes whose index is in `from + 1..=to`. Skips those that
-    /// `roster` rejects, because etcd does not pass them to raft.
+    /// Applies the WAL's membership changes after index `from`, up to and including `to`, to
+    /// `roles`. Skips a change that `roster` rejects, because etcd does not pass it to raft.
     fn changed(&self, mut roles: Roles, mut roster: Roster, from: u64, to: u64) -> Roles {
         for change in self.changes.iter().filter(|change| (from + 1..=to).contains(&change.index)) {
             let id = change.node_id;
@@ -92,8 +95,8 @@ impl Sources<'_> {
         roles
     }
 
-    /// Builds the roster that validates the changes after the `.snap` file. The members come from
-    /// the v2 store if it is readable, and otherwise from the conf state.
+    /// Returns the membership as of the `.snap` file, for validating later changes. The members
+    /// come from the v2 store if it is readable, and otherwise from the conf state.
     fn roster(&self, store: Option<&Store>) -> Roster {
         let mut state = self.snap.map(|snap| snap.conf_state.clone()).unwrap_or_default();
         if let Some(store) = store {
@@ -106,7 +109,7 @@ impl Sources<'_> {
         Roster::from_snapshot(&state, store, &self.database.members, &self.database.removed)
     }
 
-    /// Returns whether this member was removed from its cluster, which explains its absence.
+    /// Returns whether member `own` was removed from the cluster. If so, a source may omit it.
     fn own_is_removed(&self) -> bool {
         let gone = |change: &&Change| {
             change.node_id == self.own && change.kind == ConfChangeType::RemoveNode
@@ -131,8 +134,8 @@ impl Sources<'_> {
         }
         let relied_on = self.up_to(6) == Severity::Note;
         if roles.is_empty() && !relied_on {
-            // etcd 3.5 and older can leave the bucket empty. With an empty bucket, etcd 3.6 exits
-            // when it publishes the member's attributes at startup.
+            // An empty bucket can be normal in etcd 3.5 and older. In a 3.6 database it is damage,
+            // because etcd 3.6 exits at startup when it publishes the member's attributes.
             if self.up_to(5) == Severity::Note {
                 let what = "bucket members is empty, so etcd 3.6 and later do not start";
                 found.damaged(Cause::Membership(6..=7), self.database_file, what.to_owned());

@@ -7,10 +7,11 @@ use super::{Restore, RestoreError};
 use crate::bolt::{Reader, trailer};
 use crate::disk::{self, Handle, Image, Lock, Open, Storage};
 
-/// The number of bytes to copy before handing them to the hashing thread.
+/// The number of bytes to copy at a time. The hashing thread is notified after each chunk.
 const COPY_CHUNK: u64 = 4 << 20;
 
-/// The limit on unused bytes to copy after the last page. etcd grows its file 16 MiB at a time.
+/// The maximum number of unused bytes to copy after the last page. etcd grows its file 16 MiB at a
+/// time, so a normal database has fewer unused bytes than this.
 const MAX_UNUSED: u64 = 32 << 20;
 
 pub(super) enum Source {
@@ -43,7 +44,7 @@ fn useful_length(image: &dyn Image) -> Result<u64, RestoreError> {
 
 #[derive(Debug)]
 pub(super) struct SnapshotFile {
-    /// The snapshot. Its shared lock keeps servers from writing to it.
+    /// Holds a shared lock, which keeps servers from writing to the snapshot.
     file: Arc<dyn Handle>,
     /// The offset at which copying stops.
     end: u64,
@@ -91,7 +92,8 @@ impl SnapshotFile {
                     return Err(RestoreError::Source(past_end(&*self.file, at, count, wanted)));
                 }
                 at += count;
-                // A failed send only means that no thread is hashing. Hash errors surface below.
+                // The send fails if no thread is hashing. If the thread stopped on an error, `join`
+                // returns that error below.
                 let _ = copied.send(at);
             }
             drop(copied);

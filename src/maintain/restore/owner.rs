@@ -37,10 +37,11 @@ impl Owner {
         }
     }
 
-    /// Changes the owner of `name` recursively, contents before their directory. The new owner can
-    /// already write to the data directory, and could create links there to files outside the tree.
-    /// This function therefore follows no symlinks, and skips hard-linked files and anything that
-    /// root does not own.
+    /// Changes the owner of `name` recursively. A directory is changed after its contents.
+    ///
+    /// The new owner can already write to the data directory, and could create links there to gain
+    /// ownership of files outside the tree. This function therefore fails on a symlink, and skips
+    /// hard-linked files and anything that root does not own.
     fn change(self, parent: &dyn AsFd, name: impl rustix::path::Arg) -> io::Result<()> {
         let flags = OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC;
         let file = File::from(openat(parent, name, flags, Mode::empty())?);

@@ -1,14 +1,16 @@
 //! Validates, creates and cleans up the target directories of a restore.
 //!
+//! A restore builds its files under these temporary paths:
+//!
 //! ```text
-//!  <data-dir>/member.unfinished/snap/db      locked while the restore runs
-//!                              /wal/         the WAL, by default
+//!  <data-dir>/member.unfinished/snap/db      the database, locked while the restore runs
+//!  <data-dir>/member.unfinished/wal/         the WAL, by default
 //!  <wal-dir>.unfinished/log/                 the WAL, with --wal-dir
 //! ```
 //!
-//! An external WAL directory is renamed into place first, and `member.unfinished` last. A restore
-//! refuses to reuse an existing `.unfinished` directory, so its cleanup never removes the files of
-//! another restore.
+//! At the end, `<wal-dir>.unfinished/log` is renamed to `<wal-dir>`, and then `member.unfinished`
+//! is renamed to `member`. A restore never reuses an existing `.unfinished` directory, so its
+//! cleanup cannot remove the files of another restore.
 
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};

@@ -1,11 +1,13 @@
 //! Replays history to watchers that are behind.
 //!
-//! Watchers at the same revision form a group that reads history once. Groups take turns, and merge
-//! when they reach the same revision. Each turn is one step, which reads a bounded number of rows.
-//! No view is held between steps.
+//! Watchers that need the same revision next form a group, so that history is read once for all of
+//! them. The groups advance in round-robin order, one step at a time. A step reads a bounded number
+//! of rows. No `View` of the store is held between steps.
 //!
-//! For example, take one group at revision 12 and another at 57. A step of the first group never
-//! reads past revision 56, so that the two groups merge at 57.
+//! Groups merge when they reach the same revision. For example, if one group is at revision 12 and
+//! another at 57, a step of the first group stops after revision 56 at the latest.
+//!
+//! A watcher whose send queue is full is parked: it leaves its group until the queue drains.
 
 use std::collections::{BTreeMap, HashMap};
 use std::ops::ControlFlow;
@@ -21,8 +23,9 @@ const MAX_STEP_ROWS: usize = 2000;
 const MAX_STEP_BYTES: usize = 1 << 20;
 /// The maximum number of revisions in one response. The value is etcd's.
 const MAX_REVISIONS: u32 = 1000;
-/// The bounds on how many bytes of events a group buffers before sending them. The maximum is
-/// below gRPC's default message limit of 4 MiB, but a response can exceed it by one revision.
+/// A group sends its buffered events when their size reaches a threshold, which varies between
+/// these bounds with the free memory budget. The maximum is below gRPC's default message limit of
+/// 4 MiB. A revision is never split, so a response can exceed the threshold by one revision.
 const MAX_BUFFERED_BYTES: usize = 3 << 20;
 const MIN_BUFFERED_BYTES: usize = 256 << 10;
 
@@ -34,8 +37,9 @@ pub(super) struct Group {
     pub(super) members: Matcher,
     /// The watchers with buffered events. Some of them may already be canceled.
     touched: Vec<u32>,
-    /// The size of the buffered events, and the most revisions that any watcher has buffered.
+    /// The total size of the buffered events.
     bytes: usize,
+    /// The highest number of revisions that any one watcher has buffered.
     revisions: u32,
 }
 
@@ -166,7 +170,8 @@ impl Hub {
         Ok(reached.unwrap_or_else(|| limit.min(view.revision() + 1)))
     }
 
-    /// Reinserts a group at its new position, or marks its watchers as synced if it has caught up.
+    /// Reinserts a group at its new position. If the group has caught up, its watchers become
+    /// synced instead, and get further events from `Hub::feed`.
     fn reinsert(&mut self, group_id: u32, mut group: Group, view: &View) {
         if group.position > view.revision().max(self.revision) {
             self.flush(group_id, &mut group, view.revision());
@@ -201,7 +206,7 @@ impl Hub {
     }
 
     /// Sends the buffered events. If a watcher's queue is full, its events are dropped and the
-    /// watcher is parked, to read them again later.
+    /// watcher is parked. It reads those events from history again when it resumes.
     fn flush(&mut self, group_id: u32, group: &mut Group, revision: i64) {
         (group.bytes, group.revisions) = (0, 0);
         let mut last: Option<Events> = None;

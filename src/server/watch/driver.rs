@@ -1,4 +1,7 @@
-//! Connects one server thread's `Hub` to applied batches, watch streams and the catch-up task.
+//! Drives the `Hub` that holds the watchers of one server thread.
+//!
+//! The driver opens and closes watch streams, feeds applied writes to the hub, and runs the task
+//! that replays history to watchers that are behind.
 
 use std::cell::{RefCell, RefMut};
 use std::future::poll_fn;
@@ -19,7 +22,7 @@ const MIN_NOTIFY_INTERVAL: Duration = Duration::from_millis(100);
 /// How much a gRPC message may exceed `--max-request-bytes`. The value is etcd's.
 const GRPC_OVERHEAD_BYTES: usize = 512 << 10;
 
-/// Owns the watch hub of one runtime.
+/// Owns the watch hub of one server thread.
 #[derive(Debug)]
 pub struct WatchDriver {
     hub: RefCell<Hub>,
@@ -54,7 +57,7 @@ impl WatchDriver {
     }
 
     pub fn open(&self) -> StreamId {
-        // Subscribe before the stream takes its first view, so that no batch is missed.
+        // Subscribe to applied writes before the stream first reads the store, so none is missed.
         self.interest.set(true);
         self.hub().open()
     }
@@ -84,7 +87,7 @@ impl WatchDriver {
     /// Runs catch-up steps, and yields between them. Returns only if the store cannot be read.
     pub async fn catch_up(&self, node: &Node) -> Result<(), store::Error> {
         loop {
-            // Each step takes a new view, so that old database pages are not pinned.
+            // Take a new view for each step, because a long-lived view pins old database pages.
             if !self.hub().catch_up(&node.view())? {
                 self.wait_behind().await;
             }

@@ -1,11 +1,16 @@
 //! A watch event, encoded once for all its watchers.
 //!
 //! ```text
-//!  WatchResponse   header 0a .. | watch_id 10 .. | fragment 38 01 | events 5a .. 5a .. 5a ..
-//!                  `-- encoded for each watcher -------------'       `- Event::body, shared -'
-//!  an event        5a len ( 08 01 if a deletion | 12 len KeyValue | 1a len previous KeyValue )
+//!  WatchResponse     protobuf bytes, with tags in hex
+//!    header          0a len ...        encoded for each watcher
+//!    watch_id        10 varint         encoded for each watcher
+//!    fragment        38 01             encoded for each watcher
+//!    events          5a len            one per event; shared, see `Event::body`
+//!      type            08 01           only in a deletion
+//!      kv              12 len KeyValue
+//!      prev_kv         1a len KeyValue
 //! ```
-//! For a put, the `KeyValue` is the stored row. For a deletion, it has only the key and revision.
+//! For a put, `kv` is the stored row. For a deletion, `kv` has only the key and the revision.
 
 use std::cell::{Cell, OnceCell};
 use std::rc::Rc;
@@ -72,7 +77,7 @@ pub(super) struct Event {
 const EVENTS: u32 = 11;
 
 impl Event {
-    /// Encodes the event for `change`. `record` is its decoded row.
+    /// Encodes the event for `change`. `record` is the decoded form of `change.record`.
     pub(super) fn new(
         change: &Change<'_>,
         record: &KeyValue<'_>,
@@ -104,9 +109,9 @@ impl Event {
         })
     }
 
-    /// Encodes the event again, with `prev_kv`. The previous value is omitted if it was compacted.
+    /// Builds a second encoding of the event, which includes `prev_kv` unless it was compacted.
     ///
-    /// Returns the number of bytes that this call added to the encoding.
+    /// Returns the number of bytes that `prev_kv` adds, or 0 if that encoding was already built.
     pub(super) fn load_previous(&self, view: &View) -> Result<usize, Error> {
         if self.created || self.main < 2 || self.with_previous.get().is_some() {
             return Ok(0);

@@ -1,11 +1,11 @@
 //! An interval tree that finds the key ranges containing a key.
 //!
 //! ```text
-//!              [c, k)  max_end open
-//!             /             \
-//!     [a, d)  max_end m      [f, ..)  max_end open
+//!                 [c, k) max_end = unbounded
+//!                /      \
+//!  [a, d) max_end = m    [f, unbounded) max_end = unbounded
 //!        \
-//!     [b, m)  max_end m
+//!         [b, m) max_end = m
 //! ```
 //! Nodes are ordered by start, then by end. `max_end` is the largest end in a node's subtree. The
 //! tree is a treap with random priorities, so no insertion order makes it deep. Watchers of the
@@ -88,7 +88,8 @@ impl Intervals {
         0
     }
 
-    /// Removes the watcher at `index`. Returns the watcher that moved to that index, if any.
+    /// Removes the watcher at `index` among those of this range. The last of them moves to `index`
+    /// and is returned, unless it is the one that was removed.
     pub(super) fn remove(&mut self, start: &Rc<[u8]>, end: &UpperBound, index: u32) -> Option<u32> {
         let at = self.find(start, end)?;
         let members = &mut self.node_mut(at).members;

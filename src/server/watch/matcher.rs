@@ -44,7 +44,8 @@ impl Matcher {
         }
     }
 
-    /// Removes the watcher at `index`. Returns the watcher that moved to that index, if any.
+    /// Removes the watcher of `keys` at `index`. If another watcher moves to `index` as a result,
+    /// returns that watcher, so that the caller can update its stored index.
     pub(super) fn remove(&mut self, keys: &Keys, index: u32) -> Option<u32> {
         self.length -= 1;
         let end = match &keys.end {

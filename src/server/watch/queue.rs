@@ -1,8 +1,10 @@
 //! The bounded send queue of one watch stream.
 //!
-//! All queues of a hub share one byte budget. A full queue accepts no events, so its watchers catch
-//! up from history later. A queue always accepts replies, which are the responses without events.
-//! To bound their number, the stream stops reading requests while many replies are queued.
+//! All queues on a server thread share one memory budget. A full queue accepts no events. A watcher
+//! that cannot send is parked until the queue drains, and then catches up from history.
+//!
+//! A response without events is called a reply, and is accepted even by a full queue. To bound the
+//! number of replies, the stream stops reading requests while `MAX_REPLIES` are queued.
 
 use std::collections::VecDeque;
 use std::task::Waker;
@@ -37,8 +39,8 @@ impl SendQueue {
         self.bytes < allowance(budget)
     }
 
-    /// Returns whether parked watchers may resume. The queue must be under half its allowance, so
-    /// that they are not parked again at once.
+    /// Returns whether parked watchers may resume. They wait until the queue is less than half
+    /// full, so that they are not parked again at once.
     pub(super) fn is_drained(&self, budget: &MemoryBudget) -> bool {
         self.bytes < allowance(budget) / 2
     }
