@@ -489,10 +489,16 @@ fn members(version: &'static str, data_dir: &Path) -> Fixture {
     let etcd = start_cluster(version, data_dir, &flags);
     let urls: Vec<_> =
         free_ports(3).iter().map(|port| format!("http://127.0.0.1:{port}")).collect();
+    // Raft drops a change that follows another too closely, and older etcd releases reply before the
+    // next change is safe (etcd issue 15528). `--wait` sends a dropped change again.
+    let change = |line: &str| {
+        let line = format!("member {line} --wait=1m -w=json");
+        let reply = etcd.server.stdout(&line.split(' ').collect::<Vec<_>>());
+        serde_json::from_str::<Value>(&reply).unwrap()
+    };
     let add = |url: &str, is_learner: bool| {
-        let request = MemberAddRequest { peer_ur_ls: vec![url.to_owned()], is_learner };
-        let added = etcd.with_client(async |client| client.member_add(request).await.unwrap());
-        added.member.unwrap().id
+        let added = change(&format!("add new --peer-urls={url} --learner={is_learner}"));
+        added["member"]["ID"].as_u64().unwrap()
     };
     let own_url = etcd.ctl(&["member", "list"])["members"][0]["peerURLs"][0].take();
     let promoted = add(&urls[0], true);
@@ -501,15 +507,11 @@ fn members(version: &'static str, data_dir: &Path) -> Fixture {
     join.extend(["--listen-peer-urls", &urls[0], "--initial-advertise-peer-urls", &urls[0]]);
     let _second =
         Server::start(&etcd::binary(version, "etcd"), &data_dir.with_file_name("m1"), &join);
-    eventually("the learner is promoted", || {
-        let request = MemberPromoteRequest { id: promoted };
+    eventually("the learner has started", || {
         etcd.ctl(&["member", "list"]).to_string().contains("\"m1\"")
-            && etcd.with_client(async |client| client.member_promote(request).await.is_ok())
     });
-    let id = add(&urls[1], false);
-    etcd.with_client(async |client| {
-        client.member_remove(MemberRemoveRequest { id }).await.unwrap()
-    });
+    change(&format!("promote {promoted:x}"));
+    change(&format!("remove {:x}", add(&urls[1], false)));
     add(&urls[2], true);
     write_keys(&etcd, "key");
     etcd.record("members")
