@@ -41,7 +41,7 @@ pub use crate::wal::{
 };
 pub(crate) use crate::wal::{Listing, Payload};
 pub use blocks::each_entry;
-pub(crate) use blocks::workers;
+pub(crate) use blocks::{try_each_entry, workers};
 pub(crate) use superseded::Superseded;
 pub use touches::KeyFilter;
 

@@ -360,11 +360,13 @@ impl WalMembership {
         self.begin(others.into_iter().flatten());
         let commit = summary.hard_state.commit();
         self.membership.index = commit;
-        let each: Result<(), Infallible> = summary.each_entry(&wal, |entry| {
+        let Ok(failed_at) = summary.visit_above::<Infallible>(&wal, 0, |entry| {
             self.entry(entry, entry.index <= commit);
             Ok(())
         });
-        let Ok(()) = each;
+        if let Some(at) = failed_at {
+            return Err(unreadable(&wal, at, wal::REREAD_FAILED.to_owned()));
+        }
         self.membership.removed.sort_unstable();
         Ok(())
     }

@@ -231,7 +231,7 @@ fn replay_onto(
     let commit = summary.hard_state.commit();
     let metadata = summary.metadata.unwrap_or_default();
     let mut roster = roster(directory, &begin, &loaded)?;
-    let changes = LoggedChange::read_after(start.index, &wal, &summary);
+    let changes = LoggedChange::read_after(start.index, &wal, &summary)?;
     let to = roster.replay(&changes, Some(metadata.node_id), commit.max(from), last);
 
     let mut replayer = Replayer::new(loaded, path)?;

@@ -13,6 +13,8 @@
 //! The list of entries is never held in memory. [`Live`] records where the log was truncated, which
 //! is enough to decide whether any given entry is live.
 
+use std::ops::Range;
+
 use std::ops::RangeInclusive;
 
 use crate::disk;
@@ -317,29 +319,40 @@ impl Summary {
         index: u64,
         visit: impl FnMut(&Entry<'_>) -> Result<(), E>,
     ) -> Result<(), E> {
-        let Some(at) = self.visit_above(wal, index, visit)? else { return Ok(()) };
-        let problem =
-            format!("byte {}: the file changed or the disk failed during the read", at.offset);
-        let (file, source) = (wal.path(at.segment).to_owned(), std::io::Error::other(problem));
-        Err(disk::Error::Io { file, source }.into())
+        let failed = self.visit_above(wal, index, visit)?;
+        failed.map_or(Ok(()), |at| Err(reread_error(wal, at).into()))
     }
 
-    /// Returns the position of the record that could not be read again, if there is one.
-    fn visit_above<E>(
+    /// Like [`Self::each_entry_above`], but returns the position of a record that has become
+    /// unreadable.
+    pub(crate) fn visit_above<E>(
         &self,
         wal: &Wal,
         index: u64,
         mut visit: impl FnMut(&Entry<'_>) -> Result<(), E>,
     ) -> Result<Option<Position>, E> {
         let Some(mark) = self.mark_below(index) else { return Ok(None) };
-        let mut cursor = Cursor::unchecked(wal, mark.at);
+        self.visit_between(wal, mark.at..self.end, |entry, _| {
+            if entry.index > index { visit(entry) } else { Ok(()) }
+        })
+    }
+
+    /// Visits the live entries in `range`, which must start at a mark and end at a mark or at the
+    /// end of the log. Returns the position of a record that has become unreadable.
+    pub(crate) fn visit_between<E>(
+        &self,
+        wal: &Wal,
+        range: Range<Position>,
+        mut visit: impl FnMut(&Entry<'_>, Position) -> Result<(), E>,
+    ) -> Result<Option<Position>, E> {
+        let mut cursor = Cursor::unchecked(wal, range.start);
         while let Some(event) = cursor.next() {
             let located = match event {
                 Ok(located) => located,
-                Err(Break { at, .. }) => return Ok((at < self.end).then_some(at)),
+                Err(Break { at, .. }) => return Ok((at < range.end).then_some(at)),
             };
-            // Stop at `end`. Without checksums, a torn record there could decode as an entry.
-            if located.at >= self.end {
+            // Without checksums, a torn record at the end of the log could decode as an entry.
+            if located.at >= range.end {
                 break;
             }
             if located.record.kind != RecordKind::Entry {
@@ -348,8 +361,8 @@ impl Summary {
             let Ok(entry) = Entry::decode(located.record.data()) else {
                 return Ok(Some(located.at));
             };
-            if entry.index > index && self.live.contains(located.at, entry.index) {
-                visit(&entry)?;
+            if self.live.contains(located.at, entry.index) {
+                visit(&entry, located.at)?;
             }
         }
         Ok(None)
@@ -391,6 +404,15 @@ impl Summary {
         self.last_index = Some(index);
         Ok(())
     }
+}
+
+/// Why a record that [`read_all`] accepted cannot be read a second time.
+pub(crate) const REREAD_FAILED: &str = "the file changed or the disk failed during the read";
+
+/// Returns the error for a record that [`read_all`] accepted, but that has become unreadable.
+pub(crate) fn reread_error(wal: &Wal, at: Position) -> disk::Error {
+    let source = std::io::Error::other(format!("byte {}: {REREAD_FAILED}", at.offset));
+    disk::Error::Io { file: wal.path(at.segment).to_owned(), source }
 }
 
 /// Returns the member and cluster ID from the first metadata record with a valid checksum.

@@ -47,6 +47,7 @@ pub use log::{
     Live, ReadAllError, Start, Summary, describe, first_metadata, read_across, read_all,
     valid_snapshots,
 };
+pub(crate) use log::{REREAD_FAILED, reread_error};
 pub use open::{OpenError, open_all_read_only, open_read_only_from, open_read_only_if_exists};
 pub use payload::{
     ConfChange, ConfChangeType, Entry, EntryKind, Metadata, SnapshotRecord, hard_state,

@@ -14,7 +14,7 @@ use std::thread::{Builder, JoinHandle};
 use crate::cmd::compat::go_flags;
 use crate::cmd::number::hex;
 
-use crate::inspect::logs::{Entry, Log, Summary, each_entry};
+use crate::inspect::logs::{Entry, Log, Summary, try_each_entry};
 
 use super::errors::Failure;
 use super::row::{self, Shape};
@@ -99,7 +99,7 @@ impl Decoder {
             true
         };
         let mut ended = false;
-        let count = each_entry(log, summary, 1, rows, |mut block| {
+        let count = try_each_entry(log, summary, 1, rows, |mut block| {
             while let Some((length, rest)) = block.split_first_chunk() {
                 let length = usize::try_from(u64::from_le_bytes(*length)).unwrap_or(0);
                 let (row, rest) = rest.split_at_checked(length).unwrap_or((rest, &[]));

@@ -44,7 +44,7 @@ pub(super) enum Failure {
         index: u64,
         first: u64,
     },
-    /// A segment cannot be opened. The earlier segments have been printed.
+    /// A segment cannot be opened or read. The earlier entries have been printed.
     Unopened(DiskError),
     /// The stream decoder failed. There is a message for each mode.
     Decoder {
@@ -60,6 +60,12 @@ pub(super) enum Failure {
 impl From<io::Error> for Failure {
     fn from(error: io::Error) -> Self {
         Self::Output(error)
+    }
+}
+
+impl From<DiskError> for Failure {
+    fn from(error: DiskError) -> Self {
+        Self::Unopened(error)
     }
 }
 

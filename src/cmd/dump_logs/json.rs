@@ -15,7 +15,7 @@ use std::io::Write;
 
 use crate::cmd::{Exit, Voice};
 use crate::inspect::logs::{
-    ConfChange, Content, Entry, EntryKind, Superseded, each_entry, workers,
+    ConfChange, Content, Entry, EntryKind, Superseded, try_each_entry, workers,
 };
 use crate::pb::fields::ETCDSERVERPB_INTERNALRAFTREQUEST as REQUEST;
 use crate::pb::json::{base64, string, write};
@@ -81,7 +81,9 @@ pub(super) fn dump(
         });
         true
     };
-    each_entry(log, summary, workers(), line, |block| out.write_all(block))?;
+    try_each_entry(log, summary, workers(), line, |block| {
+        out.write_all(block).map_err(Failure::Output)
+    })?;
     if voice == Voice::Ours {
         out.flush()?;
         opened.note_findings(options, paths, errors)?;

@@ -11,7 +11,7 @@ use crate::inspect::logs::{
     Entry, Fault, Finding, Found, Log, OpenError, Position, ReadAllError, Severity, Snap,
     SnapError, Start, Summary,
 };
-use crate::inspect::logs::{each_entry, find_snapshot, workers};
+use crate::inspect::logs::{find_snapshot, try_each_entry, workers};
 use crate::pb::raftpb::ConfState;
 
 use super::args::Options;
@@ -412,7 +412,9 @@ pub(super) fn dump(
             });
             true
         };
-        each_entry(log, summary, workers(), line, |block| out.write_all(block))?
+        try_each_entry(log, summary, workers(), line, |block| {
+            out.write_all(block).map_err(Failure::Output)
+        })?
     };
     out.write_all(&[b"\nEntry types (", options.types(), b") count is : "].concat())?;
     writeln!(out, "{count}")?;

@@ -1,7 +1,9 @@
 //! Formats WAL entries in parallel and emits the text in order.
 
-use crate::parallel;
-use crate::wal::{Cursor, Entry, Position, RecordKind, Summary};
+use std::convert::Infallible;
+
+use crate::wal::{Entry, Position, Summary, reread_error};
+use crate::{disk, parallel};
 
 use super::Log;
 
@@ -15,8 +17,9 @@ pub(crate) fn workers() -> usize {
 
 /// Formats entries in parallel, and passes the text to `sink` in order.
 ///
-/// Skips entries that a later entry replaced. Returns the number of entries for which `format`
-/// returned true. Stops if `sink` fails.
+/// Skips entries that a later entry replaced, and entries that have become unreadable since
+/// `summary` was made. Returns the number of entries for which `format` returned true. Stops if
+/// `sink` fails.
 pub fn each_entry<E>(
     log: &Log,
     summary: &Summary,
@@ -24,44 +27,58 @@ pub fn each_entry<E>(
     format: impl Fn(&Entry<'_>, Position, &mut Vec<u8>) -> bool + Sync,
     sink: impl FnMut(&[u8]) -> Result<(), E>,
 ) -> Result<u64, E> {
+    each_block(log, summary, workers, format, sink, |_| Ok(()))
+}
+
+/// Like [`each_entry`], but fails at the first entry that has become unreadable.
+pub(crate) fn try_each_entry<E: From<disk::Error>>(
+    log: &Log,
+    summary: &Summary,
+    workers: usize,
+    format: impl Fn(&Entry<'_>, Position, &mut Vec<u8>) -> bool + Sync,
+    sink: impl FnMut(&[u8]) -> Result<(), E>,
+) -> Result<u64, E> {
+    each_block(log, summary, workers, format, sink, |at| Err(reread_error(&log.wal, at).into()))
+}
+
+fn each_block<E>(
+    log: &Log,
+    summary: &Summary,
+    workers: usize,
+    format: impl Fn(&Entry<'_>, Position, &mut Vec<u8>) -> bool + Sync,
+    sink: impl FnMut(&[u8]) -> Result<(), E>,
+    on_unreadable: impl Fn(Position) -> Result<(), E>,
+) -> Result<u64, E> {
     let mut total = 0;
     parallel::ordered_output(
         summary.marks.len(),
         workers.min(MAX_WORKERS),
         |block, text, _| format_block(log, summary, block, &format, text),
         sink,
-        |count| {
+        |(count, unreadable)| {
             total += count;
-            Ok(())
+            unreadable.map_or(Ok(()), &on_unreadable)
         },
     )?;
     Ok(total)
 }
 
+/// Returns the number of formatted entries, and the position of an unreadable record if one ended
+/// the block early.
 fn format_block(
     log: &Log,
     summary: &Summary,
     block: usize,
     format: &impl Fn(&Entry<'_>, Position, &mut Vec<u8>) -> bool,
     out: &mut Vec<u8>,
-) -> u64 {
-    let Some(start) = summary.marks.get(block) else { return 0 };
+) -> (u64, Option<Position>) {
+    let Some(start) = summary.marks.get(block) else { return (0, None) };
     let end = summary.marks.get(block + 1).map_or(summary.end, |mark| mark.at);
     let mut count = 0;
-    let mut cursor = Cursor::unchecked(&log.wal, start.at);
-    while let Some(event) = cursor.next() {
-        // `Log::summarize` read this range before. An error means a changed file or a disk fault.
-        let Ok(located) = event else { break };
-        if located.at >= end {
-            break;
-        }
-        if located.record.kind != RecordKind::Entry {
-            continue;
-        }
-        let Ok(entry) = Entry::decode(located.record.data()) else { continue };
-        if summary.live.contains(located.at, entry.index) {
-            count += u64::from(format(&entry, located.at, out));
-        }
-    }
-    count
+    let Ok(unreadable) =
+        summary.visit_between::<Infallible>(&log.wal, start.at..end, |entry, at| {
+            count += u64::from(format(entry, at, out));
+            Ok(())
+        });
+    (count, unreadable)
 }

@@ -7,9 +7,9 @@
 //! committed.
 
 use std::collections::BTreeMap;
-use std::convert::Infallible;
 
 use super::{ChangeRequest, Roster};
+use crate::disk;
 use crate::pb::raftpb::ConfState;
 use crate::schema::{Member, MemberChange};
 use crate::snap::Store;
@@ -42,13 +42,17 @@ impl LoggedChange {
     }
 
     /// Returns the changes after entry `index`.
-    pub(crate) fn read_after(index: u64, wal: &Wal, summary: &Summary) -> Vec<Self> {
+    pub(crate) fn read_after(
+        index: u64,
+        wal: &Wal,
+        summary: &Summary,
+    ) -> Result<Vec<Self>, disk::Error> {
         let mut changes = Vec::new();
-        let Ok(()) = summary.each_entry_above::<Infallible>(wal, index, |entry| {
+        summary.try_each_entry_above::<disk::Error>(wal, index, |entry| {
             changes.extend(Self::decode(entry));
             Ok(())
-        });
-        changes
+        })?;
+        Ok(changes)
     }
 }
 

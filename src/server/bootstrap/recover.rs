@@ -300,7 +300,9 @@ impl Recovery<'_> {
         let mut to = committed.min(last);
         // Both the database and `cluster` reflect the entries up to this index.
         let below = self.from.min(self.base.cluster_at);
-        summary.each_entry_above(&self.opened.wal, below, |entry| {
+        let mut found = below;
+        let unreadable = summary.visit_above(&self.opened.wal, below, |entry| {
+            found = entry.index;
             let voters = cluster.voters().map(|voter| voter.id).chain(assumed_voter);
             if !schema::is_replayed(entry.index, committed, Some(own_id), voters) {
                 return Ok(());
@@ -331,6 +333,9 @@ impl Recovery<'_> {
                 _ => Ok(()),
             }
         })?;
+        if unreadable.is_some() {
+            return Err(Refused::Changed { wal: wal(), last, found });
+        }
         let dir = || self.options.data_dir.clone();
         // An interrupted creation can leave an empty WAL. `run` then writes the first entry.
         let empty = last == 0;
@@ -410,7 +415,7 @@ impl Recovery<'_> {
             // For 3.4 and 3.5, bring the membership from the `.snap` file up to the database's
             // index.
             let rows = &mut ClusterRows { writer: None, release };
-            summary.each_entry_above(&wal, base.cluster_at, |entry| -> Result<(), Error> {
+            summary.try_each_entry_above(&wal, base.cluster_at, |entry| -> Result<(), Error> {
                 if entry.index > from {
                     return Ok(());
                 }
@@ -424,7 +429,7 @@ impl Recovery<'_> {
         let mut doubts = store::AlarmDoubts::default();
         let mut applier = Applier::new(writer, alarms, cluster, apply_options);
         applier.auth = Arc::new(auth);
-        summary.each_entry_above(&wal, from, |entry| -> Result<(), Error> {
+        summary.try_each_entry_above(&wal, from, |entry| -> Result<(), Error> {
             if entry.index > to {
                 return Ok(());
             }
