@@ -374,6 +374,18 @@ impl Bulk {
         Ok(meta)
     }
 
+    /// Like [`Self::finish`], for a file that will replace a member's database.
+    ///
+    /// Adds one unused page, because a file that ends at its last page can be mistaken for a
+    /// snapshot without its SHA-256.
+    pub(crate) fn finish_as_database(self, txid: u64) -> Result<Meta, WriteError> {
+        let handle = Arc::clone(&self.handle);
+        let meta = self.finish(txid)?;
+        handle.set_length((meta.hwm.0 + 1) * u64::from(meta.page_size))?;
+        handle.sync_all()?;
+        Ok(meta)
+    }
+
     /// Returns the number of pages allocated so far, including buffered pages and the meta pages.
     pub fn pages(&self) -> u64 {
         self.next_page

@@ -3,9 +3,9 @@
 //! ```text
 //!  lock db -> copy to db.tmp.defrag -> sync -> lock the copy -> rename -> sync the directory
 //! ```
-//! A crash before the rename leaves the old database, and a temporary file that etcd removes. The
-//! copy gets the mode and owner of the old file. Unlike etcd, this syncs the directory after the
-//! rename.
+//! A crash before the rename leaves the old database and a temporary file, which the next run
+//! removes. The copy gets the mode and owner of the old file. Unlike etcd, this syncs the directory
+//! after the rename.
 
 use std::io::ErrorKind;
 use std::os::unix::fs::{MetadataExt, PermissionsExt, chown};
@@ -125,9 +125,8 @@ fn rewrite(
         copy_mode_and_owner(&path, &copy)?;
         let mut bulk = Bulk::new(Arc::clone(&file), reader.page_size());
         bulk.copy(reader.tx())?;
-        // The copy's transaction IDs continue from those of the old file. With an even ID, the meta
-        // pages would look like those of a snapshot. See `Metas::copied_pages`.
-        bulk.finish(reader.tx().meta().txid | 1)?;
+        // The copy's transaction IDs continue from those of the old file.
+        bulk.finish_as_database(reader.tx().meta().txid)?;
         // Lock the copy before the rename, so that the database is never unlocked.
         if !file.try_lock(Lock::Database)? {
             return Err(disk::Error::Locked { file: copy.clone() }.into());
@@ -151,15 +150,22 @@ fn rewrite(
     Ok(Defragmented { before, after })
 }
 
-/// Gives `file` the mode and owner of `original`, if both are on a real filesystem.
+/// Gives `file` the mode and owner of `original`. Does nothing if `file` is not on a real
+/// filesystem.
 fn copy_mode_and_owner(original: &Path, file: &Path) -> Result<(), disk::Error> {
-    let (Ok(old), Ok(new)) = (std::fs::metadata(original), std::fs::metadata(file)) else {
-        return Ok(());
-    };
     let failed = |operation| {
         let file = file.to_owned();
         move |source| disk::Error::Failed { operation, file, source }
     };
+    let new = match std::fs::metadata(file) {
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(()),
+        found => found.map_err(failed("stat"))?,
+    };
+    let old = std::fs::metadata(original).map_err(|source| disk::Error::Failed {
+        operation: "stat",
+        file: original.to_owned(),
+        source,
+    })?;
     if (old.uid(), old.gid()) != (new.uid(), new.gid()) {
         chown(file, Some(old.uid()), Some(old.gid())).map_err(failed("chown"))?;
     }

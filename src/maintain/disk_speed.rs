@@ -10,7 +10,7 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use crate::disk::{self, OnDisk, Open, Storage};
+use crate::disk::{self, Handle, OnDisk, Open, Storage};
 
 /// The size of the scratch file, which is about that of a WAL segment.
 const FILE_BYTES: u64 = 64 << 20;
@@ -63,7 +63,10 @@ fn measure_on(
     if storage.exists(&path)? {
         return Err(SpeedError::InTheWay(path));
     }
-    let result = time_appends(storage, &path, probe, stop);
+    // If this fails, the file may belong to a concurrent check, and must not be removed.
+    let file = storage.open(&path, Open::New(0o600))?;
+    let result = time_appends(&*file, probe, stop);
+    drop(file);
     let removed = if storage.exists(&path)? { storage.remove(&path) } else { Ok(()) };
     let timings = result?;
     removed?;
@@ -71,12 +74,10 @@ fn measure_on(
 }
 
 fn time_appends(
-    storage: &dyn Storage,
-    path: &Path,
+    file: &dyn Handle,
     probe: Probe,
     stop: &dyn Fn() -> bool,
 ) -> Result<DiskTimings, SpeedError> {
-    let file = storage.open(path, Open::New(0o600))?;
     file.allocate(FILE_BYTES)?;
     file.sync_all()?;
     // Write random bytes, because some disks optimize writes of zeros.

@@ -229,6 +229,11 @@ fn build_plan(
             plan.steps.push(plan.target.clone());
             break;
         }
+        if (from.0, minor) < OLDEST_TARGET_VERSION {
+            plan.obstacles.push(Obstacle::Unsupported { step });
+            plan.steps.push(plan.target.clone());
+            break;
+        }
         plan.steps.push(step);
     }
     if to < from

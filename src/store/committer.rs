@@ -347,9 +347,7 @@ impl Defrag {
         let mut bulk = Bulk::new(Arc::clone(&self.file), self.page_size);
         let tx = self.snapshot.tx();
         bulk.copy(tx)?;
-        let pages = bulk.finish(tx.meta().txid)?.hwm.0;
-        // A file that ends at its last page can be mistaken for a snapshot without its SHA-256.
-        self.file.set_length((pages + 1) * u64::from(self.page_size))?;
+        bulk.finish_as_database(tx.meta().txid)?;
         Ok(())
     }
 }

@@ -4,8 +4,8 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use etcdkit::bolt::{Db, Options, Reader, check};
-use etcdkit::data_dir::DataDir;
+use etcdkit::bolt::{Db, Options, check};
+use etcdkit::data_dir::{DataDir, Kind};
 use etcdkit::disk::simulator::{Fault, Random, Simulator, each_seed};
 use etcdkit::disk::{InMemory, OnDisk, Open, Storage};
 use etcdkit::maintain::{DefragError, MigrateError, defrag, migrate, plan};
@@ -81,8 +81,14 @@ fn defragmented_database_does_not_look_like_a_snapshot() {
             tx.commit().unwrap();
         }
         defrag(&storage, &DataDir::at(dir.path()), Duration::ZERO).unwrap();
-        let image = storage.open(&path, Open::Read).unwrap().window(1 << 30).unwrap();
-        assert_eq!(Reader::open(&*image).unwrap().metas().copied_pages(), None);
+        let copy = dir.path().join("copy.db");
+        // An empty commit leaves two equal meta pages, as in a snapshot.
+        for _ in 0..3 {
+            std::fs::copy(&path, &copy).unwrap();
+            assert!(matches!(Kind::of(&copy).unwrap(), Kind::Database(_)));
+            let options = Options { headroom: 0, ..Options::default() };
+            Db::open(&*storage, &path, &options).unwrap().begin().unwrap().commit().unwrap();
+        }
     }
 }
 
@@ -255,6 +261,8 @@ fn migrate_upgrades_downgrades_and_reports_obstacles() {
     assert!(!migrate(&storage, &directory, &version(6), false, wait).unwrap().changed);
     let error = migrate(&storage, &directory, &version(9), false, wait).unwrap_err().to_string();
     assert_eq!(error, "cannot create migration plan: version \"3.8.0\" is not supported");
+    let error = migrate(&storage, &directory, &version(4), false, wait).unwrap_err().to_string();
+    assert_eq!(error, "cannot create migration plan: version \"3.4.0\" is not supported");
     let error = migrate(&storage, &directory, &Version::new(4, 0, 0), false, wait).unwrap_err();
     let major = "cannot create migration plan: changing major storage version is not supported";
     assert_eq!(error.to_string(), major);
