@@ -185,7 +185,11 @@ impl Core {
         let require_leader = match options.leader {
             // `method.leader` is false for a serializable read, which works without a leader. The
             // handle's option still applies to such a read, but `Config::require_leader` does not.
-            Some(required) => required && (method.leader || method.path == method::RANGE),
+            Some(required) => {
+                required
+                    && (method.leader
+                        || matches!(method.path, method::RANGE | method::RANGE_STREAM))
+            }
             None => method.leader && self.config.require_leader,
         };
         let wait = options.wait.unwrap_or(self.config.wait_for_ready);

@@ -291,7 +291,7 @@ impl Error {
             Self::Unreachable(_) | Self::Lost { .. } => Code::Unavailable,
             Self::Deadline { .. } => Code::DeadlineExceeded,
             Self::RequestTooLarge { .. } => Code::ResourceExhausted,
-            Self::Reply { reason, .. } if reason.starts_with(rpc_errors::TOO_LARGE_REPLY) => {
+            Self::Reply { reason, .. } if reason.starts_with(rpc_errors::MESSAGE_TOO_LARGE) => {
                 Code::ResourceExhausted
             }
             Self::Reply { .. } => Code::Internal,
@@ -360,7 +360,7 @@ impl Error {
             || self.is_text("request is too large")
             || self
                 .status()
-                .is_some_and(|status| status.message.starts_with(rpc_errors::TOO_LARGE_REPLY))
+                .is_some_and(|status| status.message.starts_with(rpc_errors::MESSAGE_TOO_LARGE))
     }
 }
 

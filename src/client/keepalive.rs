@@ -214,6 +214,9 @@ struct Task {
     leases: HashMap<i64, Lease>,
     /// The next renewal or deadline of each lease.
     times: BTreeSet<(Instant, i64)>,
+    /// For each removed lease, the number of its requests that this stream has not answered. Their
+    /// replies must not count for the lease if it is added again.
+    abandoned: HashMap<i64, usize>,
     stream: Option<Duplex<LeaseKeepAliveRequest>>,
     /// A stream that is being opened. The future is stored here so that it survives when a command
     /// or a timer interrupts `step`.
@@ -239,6 +242,7 @@ impl Task {
             commands,
             leases: HashMap::new(),
             times: BTreeSet::new(),
+            abandoned: HashMap::new(),
             stream: None,
             opening: None,
             was_suspect: false,
@@ -349,6 +353,9 @@ impl Task {
     fn remove(&mut self, id: i64) -> Option<Lease> {
         let lease = self.leases.remove(&id)?;
         self.times.remove(&(lease.due.min(lease.deadline), id));
+        if !lease.asked.is_empty() {
+            *self.abandoned.entry(id).or_default() += lease.asked.len();
+        }
         Some(lease)
     }
 
@@ -399,16 +406,21 @@ impl Task {
     fn answer(&mut self, answer: LeaseKeepAliveResponse) {
         (self.breaks, self.logins) = (0, 0);
         let id = answer.id;
+        if let Some(count) = self.abandoned.remove(&id) {
+            self.abandoned.extend((count > 1).then_some((id, count - 1)));
+            return;
+        }
+        let Some(lease) = self.leases.get_mut(&id) else { return };
+        let sent = lease.asked.pop_front();
         if answer.ttl <= 0 {
             return self.end(id, &KeepAliveError::Expired(id));
         }
-        let Some(lease) = self.leases.get_mut(&id) else { return };
         self.times.remove(&(lease.due.min(lease.deadline), id));
         let now = Instant::now();
         // Cap the TTL so that adding it to an `Instant` cannot overflow.
         let ttl = Duration::from_secs(answer.ttl.unsigned_abs().min(1 << 30));
         // Ignore the TTL of an unsolicited reply, which has no send time to measure from.
-        if let Some(sent) = lease.asked.pop_front() {
+        if let Some(sent) = sent {
             lease.due = (sent + ttl / 3).max(now);
             lease.deadline = sent + ttl;
         }
@@ -426,6 +438,7 @@ impl Task {
         self.used = stream.stub.token.clone();
         self.log_in = false;
         self.stream = Some(stream);
+        self.abandoned.clear();
         // Resend unanswered and overdue requests now. The others keep their schedule.
         let now = Instant::now();
         for (id, lease) in &mut self.leases {
@@ -493,22 +506,26 @@ impl Task {
 mod tests {
     use super::*;
 
+    /// Returns a lease that was added at `start`, with nine seconds to live.
+    fn lease(start: Instant, asked: &[Instant]) -> Lease {
+        Lease {
+            listeners: Vec::new(),
+            due: start,
+            asked: asked.iter().copied().collect(),
+            deadline: start + Duration::from_secs(9),
+            silent_since: start,
+            fails_fast: false,
+        }
+    }
+
     /// Each reply sets the deadline from the send time of its own request, not of a later resend.
     #[test]
     fn deadline_counts_from_the_matching_request() {
         let start = Instant::now();
         let second = Duration::from_secs(1);
-        let lease = Lease {
-            listeners: Vec::new(),
-            due: start,
-            asked: [start, start + second / 2].into(),
-            deadline: start + 9 * second,
-            silent_since: start,
-            fails_fast: false,
-        };
         let mut task = Task::new(Weak::new(), mpsc::unbounded_channel().1);
         task.times.insert((start, 7));
-        task.leases.insert(7, lease);
+        task.leases.insert(7, lease(start, &[start, start + second / 2]));
         let answer = LeaseKeepAliveResponse { id: 7, ttl: 60, header: None };
         for sent in [start, start + second / 2] {
             task.answer(answer);
@@ -517,5 +534,24 @@ mod tests {
         task.answer(answer);
         assert_eq!(task.leases[&7].deadline, start + second / 2 + 60 * second, "nothing was asked");
         assert_eq!(task.times.len(), 1);
+    }
+
+    #[test]
+    fn lease_that_is_added_again_ignores_replies_to_its_earlier_requests() {
+        let start = Instant::now();
+        let second = Duration::from_secs(1);
+        let mut task = Task::new(Weak::new(), mpsc::unbounded_channel().1);
+        task.leases.insert(7, lease(start, &[start, start]));
+        task.remove(7);
+        let again = start + 5 * second;
+        task.leases.insert(7, lease(again, &[again]));
+        // The lease expired after the first request, and was then granted again with the same ID.
+        for ttl in [60, 0] {
+            task.answer(LeaseKeepAliveResponse { id: 7, ttl, header: None });
+            assert_eq!(task.leases[&7].deadline, again + 9 * second);
+        }
+        task.answer(LeaseKeepAliveResponse { id: 7, ttl: 30, header: None });
+        assert_eq!(task.leases[&7].deadline, again + 30 * second);
+        assert!(task.abandoned.is_empty());
     }
 }

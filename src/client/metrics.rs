@@ -28,13 +28,15 @@ impl Client {
     /// Returns [`Error::Unreachable`] if the request fails, or if the page is truncated or larger
     /// than 64 MiB.
     pub async fn metrics(&self) -> Result<String, Error> {
+        self.core.open_for_calls()?;
         let channel = match &self.options.named {
             Some(channel) => channel.clone(),
             None => self.core.balancer.channels()[0].clone(),
         };
         let started = Instant::now();
         let page = fetch(&channel.endpoint, &self.core.balancer.shared);
-        let page = match self.limit() {
+        let default = || self.core.config.call_timeout.map(|timeout| started + timeout);
+        let page = match self.limit().or_else(default) {
             Some(deadline) => timeout_at(deadline, page).await,
             None => Ok(page.await),
         };

@@ -140,6 +140,8 @@ impl Pages {
     }
 
     /// Returns the first key and the revision of the next page, from which a new read can resume.
+    ///
+    /// The position does not advance past the last page, so use it only while pages remain.
     pub fn position(&self) -> (&Bytes, i64) {
         (&self.request.key, self.request.revision)
     }

@@ -32,12 +32,13 @@ pub(super) const AUTH_NOT_ENABLED: &str = unprefixed(errors::AUTH_NOT_ENABLED);
 pub(super) const LEASE_NOT_FOUND: &str = unprefixed(errors::LEASE_NOT_FOUND);
 pub(super) const LEASE_EXISTS: &str = unprefixed(errors::LEASE_EXISTS);
 pub(super) const COMPACTED: &str = unprefixed(errors::COMPACTED);
+pub(super) const FUTURE_REVISION: &str = unprefixed(errors::FUTURE_REVISION);
 /// The member's apply backlog is too long, so it rejects the write before proposing it.
 pub(super) const TOO_MANY: &str = unprefixed(errors::TOO_MANY_REQUESTS);
 const NO_SPACE: &str = unprefixed(errors::NO_SPACE);
 pub(super) const DROPPED: &str = "raft proposal dropped";
 /// The start of gRPC's error for a message above the receiver's limit.
-pub(super) const TOO_LARGE_REPLY: &str = "grpc: received message larger than max";
+pub(super) const MESSAGE_TOO_LARGE: &str = "grpc: received message larger than max";
 
 /// Returns a message without etcd's prefix.
 pub(super) fn bare(message: &str) -> &str {
@@ -94,7 +95,7 @@ pub(super) fn write_outcome(code: Code, message: &str, asked_for_leader: bool) -
     match bare(message) {
         text if REJECTED_EARLY.contains(&text) => Outcome::NotApplied,
         // The server checks its size limit before it decodes the request.
-        text if text.starts_with(TOO_LARGE_REPLY) => Outcome::NotApplied,
+        text if text.starts_with(MESSAGE_TOO_LARGE) => Outcome::NotApplied,
         // An old server does not have the method.
         _ if code == Code::Unimplemented => Outcome::NotApplied,
         _ => Outcome::Unknown,
@@ -105,6 +106,7 @@ pub(super) fn write_outcome(code: Code, message: &str, asked_for_leader: bool) -
 const REJECTED_EARLY: &[&str] = &[
     DROPPED,
     OLD_HEADER,
+    unprefixed(errors::MEMBERSHIP_GUARDED),
     unprefixed(errors::PERMISSION_NOT_GIVEN),
     unprefixed(errors::INVALID_CLIENT_API_VERSION),
     unprefixed(errors::VALUE_PROVIDED),
@@ -130,8 +132,7 @@ const INVALID_ARGUMENT: &[&str] = &[
     OLD_REVISION,
 ];
 
-const OUT_OF_RANGE: &[&str] =
-    &[COMPACTED, unprefixed(errors::FUTURE_REVISION), unprefixed(errors::LEASE_TTL)];
+const OUT_OF_RANGE: &[&str] = &[COMPACTED, FUTURE_REVISION, unprefixed(errors::LEASE_TTL)];
 
 const FAILED_PRECONDITION: &[&str] = &[
     LEASE_EXISTS,

@@ -79,3 +79,6 @@ pub(crate) const TIMEOUT_LEADER_FAILURE: &str =
     "etcdserver: request timed out, possibly due to previous leader failure";
 pub(crate) const TIMEOUT_CONNECTION_LOST: &str =
     "etcdserver: request timed out, possibly due to connection lost";
+
+/// Only `ekd` sends this message.
+pub(crate) const MEMBERSHIP_GUARDED: &str = "etcdserver: --guard-membership rejects a second voting member: ekd does not replicate, so it would block all writes";

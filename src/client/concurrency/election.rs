@@ -85,7 +85,9 @@ impl Election {
         match self.if_ours(Op::RequestPut(put)).await? {
             Some(header) => Ok(header),
             None => {
-                (self.entered, self.revision) = (false, 0);
+                // An interrupted campaign has no revision. `resign` must still delete its key.
+                self.entered &= self.revision == 0;
+                self.revision = 0;
                 Err(RecipeError::NotLeader)
             }
         }

@@ -9,6 +9,7 @@ use bytes::Bytes;
 
 use crate::client::error::Error;
 use crate::client::rpc::Client;
+use crate::client::rpc_errors;
 use crate::pb::etcdserverpb::request_op::Request as Op;
 use crate::pb::etcdserverpb::response_op::Response as Reply;
 use crate::pb::etcdserverpb::{
@@ -148,7 +149,14 @@ impl Stm {
             serializable: self.pinned != 0 || !self.isolation.pins(),
             ..Default::default()
         };
-        let reply = self.client.range(request).await?;
+        let reply = match self.client.range(request.clone()).await {
+            // A follower can lag behind the member that served the first read. A linearizable read
+            // waits until the follower has caught up.
+            Err(error) if error.is_text(rpc_errors::FUTURE_REVISION) => {
+                self.client.range(RangeRequest { serializable: false, ..request }).await?
+            }
+            reply => reply?,
+        };
         if self.isolation.pins() && self.pinned == 0 {
             self.pinned = reply.header.as_ref().map_or(0, |header| header.revision);
         }

@@ -42,6 +42,9 @@ impl Condition {
             .ok_or("expected a size or a percentage")?;
         let number: f64 = number.parse().map_err(|_| "expected a number")?;
         let limit = match percent {
+            Some(_) if quantity == Quantity::Size => {
+                return Err("size is always 100% of the file");
+            }
             Some(_) => Limit::Percent(number),
             None => Limit::Bytes(number * unit as f64),
         };
@@ -89,7 +92,9 @@ mod tests {
             let condition = Condition::parse(text).unwrap();
             assert_eq!(condition.holds(&status(size, used)), holds, "{text} of {used}/{size}");
         }
-        for text in ["", "free", "free>", "fee>1MB", "free>1XB", "free=1", ">1", "free>1.2.3MB"] {
+        for text in
+            ["", "free", "free>", "fee>1MB", "free>1XB", "free=1", ">1", "free>1.2.3MB", "size>80%"]
+        {
             assert!(Condition::parse(text).is_err(), "{text}");
         }
     }

@@ -1,4 +1,5 @@
-//! Protects the writes that were made after a dry run, or between two runs of a command.
+//! Implements `--keep-after`, which stops a bulk edit from undoing writes and deletions that are
+//! newer than a given revision.
 
 use std::collections::HashSet;
 

@@ -46,7 +46,10 @@ impl Plan {
         Ok(())
     }
 
-    /// Returns the number of changes, including skipped ones.
+    /// Returns the number of stored changes.
+    ///
+    /// The count includes changes that will not be written, such as those with `Action::Exists`. It
+    /// excludes keys that need no change.
     pub(crate) fn len(&self) -> u64 {
         self.len
     }

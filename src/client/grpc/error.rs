@@ -42,7 +42,7 @@ impl AttemptError {
         let reason = if status.code() == tonic::Code::OutOfRange {
             // Use grpc-go's wording, which scripts match. The size is only in tonic's message text.
             let size = message.split(' ').find(|word| word.parse::<u64>().is_ok()).unwrap_or("?");
-            format!("{} ({size} vs. {max_reply})", rpc_errors::TOO_LARGE_REPLY)
+            format!("{} ({size} vs. {max_reply})", rpc_errors::MESSAGE_TOO_LARGE)
         } else if message.starts_with("failed to decode Protobuf") {
             format!("the reply does not decode: {message}")
         } else {

@@ -215,6 +215,7 @@ impl DuplexRpc for LeaseKeepAliveRequest {
 }
 
 pub(crate) const RANGE: &str = "/etcdserverpb.KV/Range";
+pub(crate) const RANGE_STREAM: &str = "/etcdserverpb.KV/RangeStream";
 
 fn range(request: &RangeRequest) -> Method {
     if request.serializable { Method { learner: true, ..LOCAL } } else { READ }

@@ -46,9 +46,7 @@ pub enum Refused {
     #[error("{}", errors::TOO_MANY_LEARNERS)]
     TooManyLearners,
     /// [`Rules::guard`] is set, and the change would add a second voter.
-    #[error(
-        "etcdserver: --guard-membership rejects a second voting member: ekd does not replicate, so it would block all writes"
-    )]
+    #[error("{}", errors::MEMBERSHIP_GUARDED)]
     Guarded,
 }
 

@@ -3,6 +3,7 @@
 pub(crate) mod discovery;
 mod mutex;
 pub(crate) mod retry;
+mod stm;
 pub(crate) mod tls;
 mod transport;
 pub(crate) mod watch;

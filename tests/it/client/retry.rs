@@ -257,6 +257,22 @@ async fn read_is_retried_up_to_max_attempts() {
 }
 
 #[tokio::test]
+async fn serializable_range_stream_can_require_a_leader() {
+    let fake = FakeServer::start(|exchange: Exchange| async move {
+        let count = i64::from(exchange.header("hasleader") == Some("true"));
+        let range_response = Some(RangeResponse { count, ..Default::default() });
+        exchange.answer(&RangeStreamResponse { range_response }).await;
+    })
+    .await;
+    let request = RangeRequest { serializable: true, ..get("k") };
+    for required in [false, true] {
+        let client = client_of(&[fake.endpoint()], |_| {}).require_leader(required);
+        let chunk = client.range_stream(&request).next().await.unwrap().unwrap();
+        assert_eq!(chunk.range_response.unwrap().count, i64::from(required));
+    }
+}
+
+#[tokio::test]
 async fn write_that_requires_a_leader_skips_a_leaderless_member() {
     let leaderless = FakeServer::start(|exchange: Exchange| async move {
         let asked = exchange.header("hasleader") == Some("true");
@@ -715,6 +731,7 @@ async fn resign_deletes_the_key_of_a_canceled_campaign() {
     let campaign = election.campaign(b"v");
     assert!(tokio::time::timeout(Duration::from_millis(300), campaign).await.is_err());
     assert_eq!(fake.count("/Txn"), 1);
+    assert!(matches!(election.proclaim(b"w").await, Err(RecipeError::NotLeader)));
     election.resign().await.unwrap();
     assert_eq!(fake.count("/DeleteRange"), 1);
 }

@@ -135,6 +135,17 @@ async fn oversized_reply_has_the_message_of_grpc_go() {
 }
 
 #[tokio::test]
+async fn metrics_honors_the_call_timeout_and_close() {
+    let server = RawServer::silent().await;
+    let timeout = Some(Duration::from_millis(50));
+    let client = client_of(&[server.endpoint()], |config| config.call_timeout = timeout);
+    let cause = client.metrics().await.unwrap_err().failures().remove(0).cause;
+    assert!(matches!(cause, Cause::Silent(_)), "{cause:?}");
+    client.close();
+    assert!(matches!(client.metrics().await, Err(etcdkit::client::Error::Closed)));
+}
+
+#[tokio::test]
 async fn metrics_page_must_be_complete() {
     let fetch = async |response: &'static str| {
         let server = RawServer::start(move |mut socket| async move {
