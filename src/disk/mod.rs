@@ -37,7 +37,7 @@ pub use positioned::Positioned;
 pub use real::OnDisk;
 #[cfg(feature = "browse")]
 pub(crate) use signals::SignalTrap;
-pub(crate) use signals::TerminationHook;
+pub(crate) use signals::{TerminationHook, enable_termination_as_init};
 pub use signals::{discard_nonfatal_signals, exit_on_sigbus, ignore_signal};
 #[cfg(any(test, feature = "test-util"))]
 pub use simulator::Simulator;

@@ -51,9 +51,39 @@ pub fn discard_nonfatal_signals() {
     }
 }
 
+const TERMINATION_SIGNALS: [Signal; 3] = [Signal::SIGINT, Signal::SIGTERM, Signal::SIGHUP];
+
+/// Makes SIGINT, SIGTERM and SIGHUP end the process even if it is PID 1.
+///
+/// The kernel discards a signal to a container's first process if the signal has no handler.
+pub(crate) fn enable_termination_as_init() {
+    for signal in TERMINATION_SIGNALS {
+        if std::process::id() == 1 && is_default(signal) {
+            let _ = set_handler(signal, default_handler(signal));
+        }
+    }
+}
+
+/// Returns the handler that gives `signal` its usual effect in this process.
+fn default_handler(signal: Signal) -> SigHandler {
+    if std::process::id() == 1 && TERMINATION_SIGNALS.contains(&signal) {
+        SigHandler::Handler(terminate)
+    } else {
+        SigHandler::SigDfl
+    }
+}
+
+extern "C" fn terminate(signal: libc::c_int) {
+    // tokio's handler calls the handler that it replaced. The command then stops by itself.
+    if current_handler(signal) == Some(terminate as *const () as libc::sighandler_t) {
+        // Safety: `_exit` is async-signal-safe.
+        unsafe { libc::_exit(128 + signal) };
+    }
+}
+
 /// Ignores a signal or restores its default action. Returns whether it was ignored before.
 pub fn ignore_signal(signal: Signal, ignore: bool) -> bool {
-    let handler = if ignore { SigHandler::SigIgn } else { SigHandler::SigDfl };
+    let handler = if ignore { SigHandler::SigIgn } else { default_handler(signal) };
     set_handler(signal, handler).is_ok_and(|before| matches!(before.handler(), SigHandler::SigIgn))
 }
 
@@ -78,7 +108,7 @@ impl TerminationHook {
             unsafe { libc::write(WAKE_FD.load(Ordering::Acquire), number.as_ptr().cast(), 1) };
         }
         let started = *STARTED.get_or_init(|| start_cleanup_thread(cleanup).is_ok());
-        let mut signals = vec![Signal::SIGINT, Signal::SIGTERM, Signal::SIGHUP];
+        let mut signals = TERMINATION_SIGNALS.to_vec();
         signals.retain(|&signal| {
             started && is_default(signal) && set_handler(signal, SigHandler::Handler(wake)).is_ok()
         });
@@ -89,17 +119,23 @@ impl TerminationHook {
 impl Drop for TerminationHook {
     fn drop(&mut self) {
         for &signal in &self.signals {
-            let _ = set_handler(signal, SigHandler::SigDfl);
+            let _ = set_handler(signal, default_handler(signal));
         }
     }
 }
 
 fn is_default(signal: Signal) -> bool {
+    let defaults = [libc::SIG_DFL, terminate as *const () as libc::sighandler_t];
+    current_handler(signal as libc::c_int).is_some_and(|handler| defaults.contains(&handler))
+}
+
+/// This function is async-signal-safe.
+fn current_handler(signal: libc::c_int) -> Option<libc::sighandler_t> {
     // Safety: all zeros is a valid `sigaction`, and a null action only queries the current one.
     unsafe {
         let mut current: libc::sigaction = std::mem::zeroed();
-        libc::sigaction(signal as libc::c_int, std::ptr::null(), &raw mut current) == 0
-            && current.sa_sigaction == libc::SIG_DFL
+        (libc::sigaction(signal, std::ptr::null(), &raw mut current) == 0)
+            .then_some(current.sa_sigaction)
     }
 }
 
