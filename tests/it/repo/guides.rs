@@ -58,14 +58,26 @@ fn guide_commands_run() {
     guides.iter().for_each(|guide| run_page(guide));
 }
 
+/// Returns whether `page` has a heading with this anchor, by GitHub's rules.
+fn has_anchor(page: &Path, anchor: &str) -> bool {
+    let text = fs::read_to_string(page).unwrap();
+    text.lines().filter(|line| line.starts_with('#')).any(|heading| {
+        let title = heading.trim_start_matches('#').trim().to_lowercase().replace(' ', "-");
+        title.chars().filter(|c| c.is_alphanumeric() || "-_".contains(*c)).eq(anchor.chars())
+    })
+}
+
 #[test]
 fn relative_links_resolve() {
     let mut broken = Vec::new();
     for page in ["", "docs", "docs/guides", "docs/formats"].into_iter().flat_map(pages) {
         for link in fs::read_to_string(&page).unwrap().split("](").skip(1) {
-            let target = link.split([')', '#']).next().unwrap();
-            if !target.contains("://") && !page.parent().unwrap().join(target).exists() {
-                broken.push(format!("{}: {target}", page.display()));
+            let link = link.split(')').next().unwrap();
+            let (file, anchor) = link.split_once('#').unwrap_or((link, ""));
+            let target = if file.is_empty() { page.clone() } else { page.with_file_name(file) };
+            let resolves = || target.exists() && (anchor.is_empty() || has_anchor(&target, anchor));
+            if !link.contains("://") && !resolves() {
+                broken.push(format!("{}: {link}", page.display()));
             }
         }
     }
