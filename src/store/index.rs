@@ -30,7 +30,8 @@ pub(super) struct Entry {
     pub(super) created: i64,
     /// The key's version. A tombstone also increments it.
     pub(super) version: i64,
-    /// The position of this row's link in the history, or [`Entry::NO_LINK`] if it has none.
+    /// The position of the `history::Link` that points from this row to the key's previous row, or
+    /// [`Entry::NO_LINK`] if there is no such `Link`.
     pub(super) link: u64,
 }
 

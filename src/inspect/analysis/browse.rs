@@ -13,7 +13,7 @@ use crate::pb::mvccpb::KeyValue;
 pub(crate) struct FileStore<'a> {
     rows: &'a Rows<'a>,
     selector: Selector,
-    /// The input's path, which may be temporary, and the name to show for it.
+    /// The file's path and the name that errors show for it. They differ for an unpacked archive.
     names: [String; 2],
     /// The live keys, newest first. Each lookup scans the list, because sorting it by key would
     /// cost as much as many scans.

@@ -198,7 +198,10 @@ impl LogFacts {
 pub struct Report {
     pub path: PathBuf,
     pub kind: Kind,
-    /// The file is a plain database that is not named `db`, so it has no SHA-256 to check.
+    /// The file was detected as a plain database, so it has no SHA-256 to check.
+    ///
+    /// This is false if the file is named `db` or the caller specified its kind, because the user
+    /// expects no hash in those cases.
     pub without_hash: bool,
     /// Another process has the database open for writing.
     pub live: bool,

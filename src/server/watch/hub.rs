@@ -1,14 +1,14 @@
 //! The watchers of one runtime.
 //!
-//! ```text
-//!            create                       behind the newest revision
-//!              |--------------------------------.
-//!              v                                v
-//!   synced: served by `feed`          groups: served by `catch_up`, from history
-//!              |        ^                  |          ^
-//!     queue full        `-- caught up -----|          | queue drained
-//!              `------> parked: waits at a revision --'
-//! ```
+//! | State of a watcher | Served by | Next state |
+//! |---|---|---|
+//! | synced | `feed` | parked, if the stream's queue is full |
+//! | in a group | `catch_up` | synced, once it has caught up; parked, if the queue is full |
+//! | parked | nothing | in a group, once the queue has drained |
+//!
+//! A new watcher joins a group if its start revision has already been written. Otherwise it is
+//! synced.
+//!
 //! A watcher that falls behind stores only the revision to resume from. If that revision is
 //! compacted, the watcher is canceled. Otherwise it receives every event exactly once. The events
 //! of one revision are always queued together.
@@ -350,7 +350,8 @@ impl Hub {
     /// Sends each synced watcher the events that occurred since the previous `feed`.
     ///
     /// While there are watchers, call this with the view of each batch that changes keys. One call
-    /// may cover several batches, but it silently skips events whose rows compaction has deleted.
+    /// can cover several batches. However, if a compaction has already deleted rows of those
+    /// batches, their events are lost and no error is returned.
     ///
     /// Fails if the store cannot be read. Delivery may then be partial, so all streams must end.
     pub fn feed(&mut self, view: &View) -> Result<(), Error> {

@@ -123,7 +123,8 @@ impl Boundaries {
 
 /// Reads every row of the `key` bucket. The stripes are in revision order.
 pub(super) fn scan(bucket: &bolt::Bucket<'_>) -> Result<Vec<Stripe>, Error> {
-    // A `Parts` allows only enough page reads for one full scan, so sampling needs its own.
+    // Each `Parts` limits how many pages its cursors may read. Sampling uses a separate `Parts`,
+    // so that its reads do not count against the limit of the full scan.
     let boundaries = Boundaries::from_sample(sample(&bucket.parts()?));
     let leaves = bucket.parts()?;
     let read = |range: Range<usize>| {

@@ -13,7 +13,10 @@ pub(super) fn options(values: &Values) -> Result<Options, String> {
     let directory = ["data-dir", "wal-dir"].into_iter().find(|flag| values.is_set(flag));
     if let Some(directory) = directory.filter(|_| from || ephemeral) {
         let flag = if ephemeral { "--ephemeral" } else { "--from" };
-        return Err(format!("{flag} uses a temporary directory; remove --{directory}"));
+        let variable = directory.to_uppercase().replace('-', "_");
+        return Err(format!(
+            "{flag} uses a temporary directory; remove --{directory} or ETCD_{variable}"
+        ));
     }
     if from && values.boolean("memory-mlock") {
         return Err("--from reads the backup in place; remove --memory-mlock".to_owned());

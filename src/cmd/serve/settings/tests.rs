@@ -168,7 +168,10 @@ fn invalid_configurations_are_rejected() {
             "--port=1 --client-cert-auth",
             "TLS key/cert (--cert-file, --key-file) must be provided for client url https://127.0.0.1:1 with HTTPS scheme",
         ),
-        ("--ephemeral --data-dir=x", "--ephemeral uses a temporary directory; remove --data-dir"),
+        (
+            "--ephemeral --data-dir=x",
+            "--ephemeral uses a temporary directory; remove --data-dir or ETCD_DATA_DIR",
+        ),
     ] {
         assert_eq!(build(line).unwrap_err(), want);
     }
