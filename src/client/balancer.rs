@@ -18,8 +18,8 @@ use crate::client::transport::conn::Conn;
 /// How long an attempt waits for its selected endpoint to connect before it tries another.
 const STAGGER: Duration = Duration::from_millis(200);
 
-/// A call without `wait_for_ready` dials each endpoint once before it gives up. The call does not
-/// dial an endpoint whose last dial failed less than this long before the call began.
+/// A call without `wait_for_ready` dials each endpoint once before it gives up. A dial that failed
+/// less than this long before the call began counts as the call's dial of that endpoint.
 const RECENT: Duration = Duration::from_millis(50);
 
 #[derive(Debug)]

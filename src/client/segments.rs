@@ -17,7 +17,8 @@ pub(crate) struct Segments {
 
 impl Client {
     /// Lists the direct children of `prefix`, and stops after the page that reaches `limit` names.
-    /// The listing reads no values and needs no quorum.
+    /// Each page starts after all keys below the previous child. The listing reads no values and
+    /// needs no quorum.
     pub(crate) async fn next_segments(
         &self,
         prefix: &[u8],

@@ -81,7 +81,8 @@ fn wait_for_compaction(path: &Path, deadline: Instant) -> Result<(), OpenError> 
 }
 
 /// Repeats `read`, which must be quick, until no commit overlaps it. Returns the meta pages and the
-/// result of `read`. That result is `None` if the database is too damaged to open.
+/// result of `read`. If the database is too damaged to open, the result is `None` and `read` is not
+/// called.
 fn between_commits<T>(
     path: &Path,
     file: &File,

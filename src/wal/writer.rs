@@ -9,6 +9,9 @@
 //!           rename that file to the new segment's name, and sync the directory
 //! ```
 //!
+//! If the WAL directory already exists, `create` keeps it, because it may be a mount point or a
+//! link. `create` then writes the segment there under a temporary name, and renames the file.
+//!
 //! A batch that needs a sync is durable when `append` returns. After a write or sync fails, every
 //! later append or flush returns that first error. The next `open` rewrites the last segment.
 

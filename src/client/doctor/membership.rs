@@ -153,9 +153,9 @@ pub(super) fn replace(
         let down = names(&down);
         finding = finding.then(format!("start or remove {down}, and run `ekctl doctor` again"), []);
     }
-    // etcd allows only one learner by default. If a healthy learner exists, the plan promotes it in
-    // place of a removed voter. Removed learners are replaced last, because their replacements stay
-    // learners and would block further additions.
+    // etcd allows only one learner by default. If a reachable learner stays in the cluster, the
+    // plan promotes it in place of a removed voter before it adds a new learner. Removed learners
+    // are replaced last, because their replacements stay learners and would block more additions.
     let learners = survey.reachable().map(|(member, _)| member).filter(|member| member.is_learner);
     let mut standby = without(learners, targets);
     let mut targets = targets.to_vec();

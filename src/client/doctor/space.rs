@@ -7,7 +7,8 @@ use super::survey::{State, Survey};
 
 const QUOTA_WARNING_PERCENT: i64 = 80;
 const QUOTA_ERROR_PERCENT: i64 = 95;
-/// Defragmentation pauses a member, so it is advised only if it releases at least this much.
+/// The fragmentation check reports a member only if it can release at least this much. A smaller
+/// gain does not justify the pause that defragmentation causes.
 const MIN_RECLAIMABLE_BYTES: i64 = 100_000_000;
 /// etcd's default request size limit, 1.5 MiB.
 const MAX_REQUEST_BYTES: i64 = 3 << 19;

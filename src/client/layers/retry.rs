@@ -18,9 +18,9 @@ use crate::client::login::MAX_LOGIN_ATTEMPTS;
 use crate::client::rpc_errors;
 use crate::client::transport::conn::Broken;
 
-/// The time that must remain before the deadline for a write to be retried. With less time, the
-/// retry would probably time out and leave the outcome unknown. If the call's timeout is under one
-/// second, a tenth of the timeout is used instead.
+/// A write is retried only if this much time remains between the end of the backoff delay and the
+/// deadline. With less time, the retry would probably time out and leave the outcome unknown. If
+/// the call's timeout is under one second, a tenth of the timeout is used instead.
 const WRITE_MARGIN: Duration = Duration::from_millis(100);
 
 /// Retries a call, with the attempt limit and the backoff from its [`Config`].

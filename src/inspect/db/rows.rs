@@ -121,10 +121,10 @@ impl<'b, 'i> OrderCheck<'b, 'i> {
     }
 }
 
-/// Returns the key that comes just before the leaves in `range` when walking in `direction`.
+/// Returns the key that comes just before the parts in `range` when walking in `direction`.
 /// Returns an empty key if there is none.
 fn key_before(parts: &Parts<'_>, direction: Direction, range: &Range<usize>) -> Vec<u8> {
-    // Ignore errors here. The job that formats an unreadable leaf reports the error.
+    // Ignore errors here. The job that formats an unreadable part reports the error.
     let key_of = |part: usize| {
         let mut cursor = parts.cursor(part);
         match direction {

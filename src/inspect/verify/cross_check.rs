@@ -162,8 +162,8 @@ impl DirectoryCheck<'_> {
                     let before = self.findings.0.len();
                     match read_snap(&file, true, self.findings) {
                         Ok(Some(snap)) => found.sound.push(snap),
-                        // etcd did not write a file with this name, and sets the file aside at
-                        // startup. Damage in it is therefore only a note.
+                        // etcd never generates this file name, and skips a `.snap` file that it
+                        // cannot read. Damage in this file is therefore only a note.
                         Ok(None) if name.is_none() => {
                             for (finding, _) in &mut self.findings.0[before..] {
                                 finding.severity = Severity::Note;

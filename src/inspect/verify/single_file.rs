@@ -15,7 +15,8 @@ pub(super) fn segment(
     findings: &mut Findings,
 ) -> Result<Option<LogFacts>, VerifyError> {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
-    // A renamed copy has no sequence number, so it is never treated as the first segment.
+    // The checks that depend on the file name do not apply to a renamed copy. For example, such a
+    // copy is never treated as the first segment.
     let parsed = SegmentName::parse(&name);
     let first = parsed.is_some_and(|name| name.sequence == 0);
     let listing = Listing {

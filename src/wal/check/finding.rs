@@ -53,8 +53,8 @@ pub enum Fault {
     Chain { stored: u32, computed: u32 },
     /// The segment ends inside a record. In the last segment, a crash can cause this.
     Cut { sentence: String },
-    /// A length field claims `record` bytes, but the file has only `left` more. `next_frame` is the
-    /// offset at which records resume.
+    /// A length field claims a record of `record` bytes. With its padding, that record does not fit
+    /// in the `left` bytes that remain. `next_frame` is the offset at which records resume.
     Length { record: u64, left: u64, next_frame: Option<u64> },
     /// A frame does not contain a valid record.
     NotARecord { sentence: String },
