@@ -168,8 +168,7 @@ impl DirectoryCheck<'_> {
                             for (finding, _) in &mut self.findings.0[before..] {
                                 finding.severity = Severity::Note;
                                 finding.what.push_str(
-                                    " (etcd never uses this name, so the file is set aside at the \
-                                     next start)",
+                                    " (etcd never uses this name, and does not need the file)",
                                 );
                             }
                         }

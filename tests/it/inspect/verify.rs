@@ -326,7 +326,7 @@ fn inaccessible_file_is_unread_instead_of_damaged() {
 fn stray_snap_file_is_reported() {
     let copy = DataCopy::of("data-3.6");
     fs::write(copy.path("member/snap/foo.snap"), "").unwrap();
-    assert_found(&copy.verify(), Severity::Note, &["foo.snap", "empty", "set aside"]);
+    assert_found(&copy.verify(), Severity::Note, &["foo.snap", "empty", "does not need the file"]);
     // A server would start from the file if it held a valid snapshot.
     fs::copy(copy.path(NEWEST_SNAP), copy.path("member/snap/foo.snap")).unwrap();
     assert_found(&copy.verify(), Severity::Damaged, &["foo.snap", "do not match the file name"]);
