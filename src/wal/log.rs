@@ -13,9 +13,7 @@
 //! The list of entries is never held in memory. [`Live`] records where the log was truncated, which
 //! is enough to decide whether any given entry is live.
 
-use std::ops::Range;
-
-use std::ops::RangeInclusive;
+use std::ops::{Range, RangeInclusive};
 
 use crate::disk;
 use crate::pb::raftpb::HardState;
@@ -111,6 +109,8 @@ pub struct Summary {
     pub end: Position,
     /// Positions from which to reread the log: each segment's start, and about one per 256 KiB.
     pub marks: Vec<Mark>,
+    /// Each move to another segment: the end of one segment's records, and the next position read.
+    jumps: Vec<(Position, Position)>,
 }
 
 /// The minimum distance in bytes between two marks in a segment.
@@ -203,6 +203,7 @@ fn read(
                 break;
             }
             Some(Err(stop)) if stop.ends_quietly() => {
+                summary.note_jump(position, stop.at);
                 summary.end = stop.at;
                 summary.torn = Some(stop);
                 break;
@@ -212,6 +213,7 @@ fn read(
         };
         let (at, record) = (located.at, located.record);
         summary.crc = record.crc;
+        summary.note_jump(position, at);
         summary.mark(at);
         let payload = |bad| ReadAllError::Payload { at, kind: record.kind, bad };
         match record.kind {
@@ -346,15 +348,19 @@ impl Summary {
         mut visit: impl FnMut(&Entry<'_>, Position) -> Result<(), E>,
     ) -> Result<Option<Position>, E> {
         let mut cursor = Cursor::unchecked(wal, range.start);
-        while let Some(event) = cursor.next() {
-            let located = match event {
-                Ok(located) => located,
-                Err(Break { at, .. }) => return Ok((at < range.end).then_some(at)),
-            };
+        while cursor.position() < range.end {
+            let from = cursor.position();
+            let Some(event) = cursor.next() else { return Ok(Some(from)) };
+            let at = event.as_ref().map_or_else(|stop| stop.at, |located| located.at);
+            // A length of zero ends a segment, so the cursor skips records that have become zeros.
+            if at.segment != from.segment && !self.jumps.contains(&(from, at)) {
+                return Ok(Some(from));
+            }
             // Without checksums, a torn record at the end of the log could decode as an entry.
-            if located.at >= range.end {
+            if at >= range.end {
                 break;
             }
+            let Ok(located) = event else { return Ok(Some(at)) };
             if located.record.kind != RecordKind::Entry {
                 continue;
             }
@@ -366,6 +372,12 @@ impl Summary {
             }
         }
         Ok(None)
+    }
+
+    fn note_jump(&mut self, from: Position, to: Position) {
+        if from.segment != to.segment {
+            self.jumps.push((from, to));
+        }
     }
 
     fn mark(&mut self, at: Position) {
@@ -569,15 +581,33 @@ mod tests {
         let metadata = Metadata { node_id: 1, cluster_id: 1 };
         let mut writer = wal::create(&storage, folder, metadata, &options).unwrap();
         let entry = |index| Entry { kind: EntryKind::Normal, term: 1, index, data: Some(b"data") };
-        writer.append([entry(1), entry(2)], None).unwrap();
+        for index in 1..=400 {
+            writer.append([entry(index)], None).unwrap();
+        }
         drop(writer);
         let open = || wal::open_read_only_from(&*storage, folder, 0).unwrap();
         let summary = read_all(&open(), Start::default()).unwrap();
+        assert!(summary.end.segment >= 2);
+        let mut positions = Vec::new();
+        let unreadable =
+            summary.visit_between(&open(), summary.marks[0].at..summary.end, |_, at| {
+                positions.push(at);
+                Ok::<_, ()>(())
+            });
+        assert_eq!((unreadable, positions.len()), (Ok(None), 400));
+
         let visit = || summary.try_each_entry_above::<disk::Error>(&open(), 0, |_| Ok(()));
+        for at in positions.into_iter().chain(summary.marks.iter().map(|mark| mark.at)) {
+            let segment = storage.open(open().path(at.segment), Open::Write).unwrap();
+            let mut length = [0; 8];
+            segment.read_at(&mut length, at.offset).unwrap();
+            for damage in [0xff, 0] {
+                segment.write_at(&[damage; 8], at.offset).unwrap();
+                assert!(visit().unwrap_err().to_string().contains("the file changed"), "{at:?}");
+            }
+            segment.write_at(&length, at.offset).unwrap();
+        }
         visit().unwrap();
-        let segment = storage.open(open().path(0), Open::Write).unwrap();
-        segment.write_at(&[0xff; 24], summary.end.offset - 24).unwrap();
-        assert!(visit().unwrap_err().to_string().contains("the file changed"));
     }
 
     #[test]
