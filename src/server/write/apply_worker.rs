@@ -28,6 +28,8 @@ pub(crate) struct ApplyThread {
     pub(crate) snapshot: SnapshotStage,
     /// The next cluster version to propose, and the time at which to propose it.
     pub(crate) next_version: Option<(Instant, Version)>,
+    /// Whether a version change needs a snapshot. One that is already in progress is too old.
+    pub(crate) force_snapshot: bool,
 }
 
 pub(crate) enum SnapshotStage {
@@ -161,9 +163,7 @@ impl ApplyThread {
                     tracing::info!(cluster_version = target.to_string(), "{text}");
                 }
                 self.next_version = None;
-                if let Some(snapshots) = &mut self.snapshots {
-                    snapshots.force();
-                }
+                self.force_snapshot = true;
             }
             (None, None) => {}
             (Some(target), Some((at, last))) if *last == target => {
@@ -185,6 +185,9 @@ impl ApplyThread {
             SnapshotStage::None => {
                 let applied = self.applier.writer.applied();
                 let Some(snapshots) = &mut self.snapshots else { return Ok(()) };
+                if std::mem::take(&mut self.force_snapshot) {
+                    snapshots.force();
+                }
                 if snapshots.due(applied.0) && self.freeze()? {
                     let Some(snapshots) = &mut self.snapshots else { return Ok(()) };
                     let (forced, last, count) = snapshots.because();
@@ -228,6 +231,10 @@ impl ApplyThread {
             }
             SnapshotStage::Writing(thread) if thread.is_finished() => {
                 self.snapshots = Some(join_snapshot_thread(thread)?);
+                // Start a forced snapshot now, because an idle server does not call this again.
+                if self.force_snapshot {
+                    self.step_snapshot()?;
+                }
             }
             SnapshotStage::Writing(thread) => self.snapshot = SnapshotStage::Writing(thread),
         }

@@ -62,6 +62,7 @@ impl Parts {
             snapshots: Some(snapshots),
             snapshot: SnapshotStage::None,
             next_version: None,
+            force_snapshot: false,
         };
         let spawn = |name: &'static str, run: Box<dyn FnOnce() + Send>| {
             let (state, apply_tx) = (Arc::clone(&node.state), node.apply_tx.clone());
