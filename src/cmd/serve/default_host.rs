@@ -7,7 +7,8 @@ use super::flags::Values;
 use super::settings::is_tls_requested;
 
 pub(super) const VARIABLE: &str = "EKD_DEFAULT_HOST";
-/// Setting one of these flags, even to an empty value, shows that the user expects TLS.
+/// Setting one of these flags or its variable, even to an empty value, shows that the user expects
+/// TLS.
 const TLS_FLAGS: [&str; 11] = [
     "cert-file",
     "key-file",
@@ -42,7 +43,8 @@ pub(super) fn apply(values: &mut Values, host: &str, has_config_file: bool) -> R
 
 /// Returns why the default host could expose more than the user intends.
 fn reason_for_loopback(values: &Values, has_config_file: bool) -> Option<&'static str> {
-    let expects_tls = TLS_FLAGS.iter().any(|flag| values.is_set(flag))
+    let is_present = |flag| values.is_set(flag) || values.empty_variables.contains(&flag);
+    let expects_tls = TLS_FLAGS.into_iter().any(is_present)
         || values.text("advertise-client-urls").contains("https://");
     if has_config_file {
         // The file discards TLS flags and variables, and ignores its own misspelled keys.
@@ -96,6 +98,16 @@ mod tests {
         ] {
             assert_eq!(listen_url("0.0.0.0", line), "http://127.0.0.1:2379", "{line}");
             assert!(read("0.0.0.0", line).unwrap().warnings[0].contains(VARIABLE), "{line}");
+        }
+    }
+
+    #[test]
+    fn empty_tls_variable_keeps_the_server_on_loopback() {
+        for (name, is_exposed) in [("ETCD_CERT_FILE", false), ("ETCD_NAME", true)] {
+            let mut values = Values::default();
+            crate::cmd::serve::environment::read(&mut values, [(name.into(), "".into())]).unwrap();
+            apply(&mut values, "0.0.0.0", false).unwrap();
+            assert_eq!(values.default_host.is_some(), is_exposed, "{name}");
         }
     }
 

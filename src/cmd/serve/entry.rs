@@ -22,6 +22,7 @@ pub fn main(args: impl Iterator<Item = OsString>) -> ExitCode {
 
 /// Like [`main`], and calls `on_ready` once the server accepts requests.
 pub fn main_with(mut args: impl Iterator<Item = OsString>, on_ready: fn()) -> ExitCode {
+    crate::inspect::enable_termination_as_init();
     let program = args.next().unwrap_or_default();
     let as_etcd = Path::new(&program).file_name() == Some(OsStr::new("etcd"));
     run(&args.collect::<Vec<_>>(), as_etcd, on_ready).unwrap_or_else(|exit| exit).into()

@@ -74,7 +74,10 @@ fn set(values: &mut Values, name: &str, flag: &'static Flag, raw: &[u8]) -> Resu
     }
     let invalid = |error| format!("invalid value {} for {name}: {error}", quoted(raw));
     match values.unquote(name, flag.name, raw).map_err(invalid)? {
-        "" => Ok(()),
+        "" => {
+            values.empty_variables.push(flag.name);
+            Ok(())
+        }
         _ if values.is_set(flag.name) => Err(format!(
             "conflicting environment variable is shadowed by corresponding command-line flag (either unset environment variable or disable flag): {name}"
         )),
