@@ -14,7 +14,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use super::cursor::{Cursor, Entry};
-use super::page::{Fault, Page, PageHeader, Pgid, part};
+use super::page::{Fault, Kind, Page, PageHeader, Pgid, part};
 use super::reader::Error;
 use super::tx::Tx;
 use crate::disk::Fields;
@@ -65,7 +65,7 @@ impl<'i> Bucket<'i> {
         let offset = page.offset() + (start + BUCKET_HEADER) as u64;
         let inline = Page::tree(header, offset, Pgid(0), inline)?;
         if !inline.is_leaf() {
-            return Err(Fault::Flags { found: header.flags });
+            return Err(Fault::Kind { expected: "leaf", found: Kind::Branch });
         }
         Ok(Self::new(tx, Root::Inline(inline), sequence))
     }

@@ -431,7 +431,8 @@ impl Tree {
         if depth >= DEPTH || self.nodes.len() as u64 > max_pages.saturating_add(1) {
             let (id, reader) =
                 (here.from.map_or(Pgid(0), |run| Pgid(run.start)), bytes.tx.reader());
-            return Err(reader.corrupt(reader.offset(id), id, &Fault::Depth));
+            let fault = if depth >= DEPTH { Fault::Depth } else { Fault::Repeated };
+            return Err(reader.corrupt(reader.offset(id), id, &fault));
         }
         for index in 0..here.items.len() {
             let child = self.child(bytes, node, index)?;

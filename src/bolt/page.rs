@@ -3,7 +3,7 @@
 //! ```text
 //!  offset  0        8       10      12         16                16+16*count
 //!          +--------+-------+-------+----------+-----------------+----------------------+
-//!          | id     | flags | count | overflow | count elements  | keys, values; or ids |
+//!          | id     | flags | count | overflow | count elements  | keys and values      |
 //!          +--------+-------+-------+----------+-----------------+----------------------+
 //!  all little-endian; flags is exactly one of
 //!    0x01  branch      0x02  leaf      0x04  meta      0x10  freelist
@@ -16,8 +16,10 @@
 //!  branch element          0  pos   u32
 //!                          4  ksize u32
 //!                          8  child u64   page id
-//!  freelist                u64 page IDs; if count is 0xffff, the first u64 is the real count
 //! ```
+//! A freelist page has no element table. Its u64 page IDs start at offset 16. If `count` is 0xffff,
+//! the u64 at offset 16 is the real count, and the IDs follow it.
+//!
 //! [`Page::tree`] checks that the element table fits in the page. The bounds of each key and value
 //! are checked when the element is accessed.
 

@@ -129,7 +129,7 @@ fn is_default(signal: Signal) -> bool {
     current_handler(signal as libc::c_int).is_some_and(|handler| defaults.contains(&handler))
 }
 
-/// This function is async-signal-safe.
+/// Returns the installed handler of `signal`. This function is async-signal-safe.
 fn current_handler(signal: libc::c_int) -> Option<libc::sighandler_t> {
     // Safety: all zeros is a valid `sigaction`, and a null action only queries the current one.
     unsafe {

@@ -153,12 +153,15 @@ fn rewrite(
 /// Gives `file` the mode and owner of `original`. Does nothing if `file` is not on a real
 /// filesystem.
 fn copy_mode_and_owner(original: &Path, file: &Path) -> Result<(), disk::Error> {
+    const UNREACHABLE: [ErrorKind; 3] =
+        [ErrorKind::NotFound, ErrorKind::PermissionDenied, ErrorKind::NotADirectory];
     let failed = |operation| {
         let file = file.to_owned();
         move |source| disk::Error::Failed { operation, file, source }
     };
     let new = match std::fs::metadata(file) {
-        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(()),
+        // The caller has just created `file`, so these errors mean that its storage is simulated.
+        Err(error) if UNREACHABLE.contains(&error.kind()) => return Ok(()),
         found => found.map_err(failed("stat"))?,
     };
     let old = std::fs::metadata(original).map_err(|source| disk::Error::Failed {

@@ -63,7 +63,7 @@ fn measure_on(
     if storage.exists(&path)? {
         return Err(SpeedError::InTheWay(path));
     }
-    // If this fails, the file may belong to a concurrent check, and must not be removed.
+    // If `open` fails, the file may belong to a concurrent check, and must not be removed.
     let file = storage.open(&path, Open::New(0o600))?;
     let result = time_appends(&*file, probe, stop);
     drop(file);

@@ -64,14 +64,15 @@ mod tests {
         for text in ["3.6.0", "3.8.0-alpha.0", "3.5.1+git", "3.5.1-rc.1+git-12"] {
             assert_eq!(Version::parse(text).unwrap().to_string(), text);
         }
-        assert_eq!(Version::parse("03.6.0"), Some(Version::new(3, 6, 0)));
+        for text in ["03.6.0", "3.6.0-"] {
+            assert_eq!(Version::parse(text), Some(Version::new(3, 6, 0)));
+        }
     }
 
     #[test]
     fn invalid_versions_are_rejected() {
-        for text in ["", "3.6", "3.6.0.1", "3.x.0", "v3.6.0", "3.6.0-", "3.6.0-a_b", "3..0"] {
-            let parsed = Version::parse(text);
-            assert!(parsed.is_none() || text == "3.6.0-", "{text}: {parsed:?}");
+        for text in ["", "3.6", "3.6.0.1", "3.x.0", "v3.6.0", "3.6.0-a_b", "3..0"] {
+            assert_eq!(Version::parse(text), None, "{text}");
         }
     }
 }

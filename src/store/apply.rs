@@ -473,10 +473,11 @@ pub(crate) fn compare_record(compare: &Compare, record: &KeyValue<'_>) -> bool {
 
 /// Rejects the transaction if any chosen operation would fail. Runs before the first write.
 ///
-/// This also rejects a put with `ignore_value` or `ignore_lease` whose key an earlier operation
-/// deleted with an open-ended range (`range_end` is `\0`). Request validation accepts such a
-/// transaction, as etcd's does, and etcd crashes when it applies the put. `deleted_from` is the
-/// lowest start key of the open-ended deletes seen so far.
+/// A put with `ignore_value` or `ignore_lease` needs its key to exist. An earlier operation can
+/// delete that key with an open-ended range (`range_end` is `\0`). Request validation does not
+/// detect this conflict, and etcd crashes when it applies the put. This function rejects it.
+///
+/// `deleted_from` is the lowest start key of the open-ended deletes seen so far.
 fn check<'r>(
     txn: &Txn<'_>,
     request: &'r TxnRequest,

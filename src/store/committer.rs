@@ -165,7 +165,7 @@ impl Committer {
         self.compaction.is_some() || !self.scheduled.is_empty()
     }
 
-    /// Deletes one batch of compacted rows. Returns the compaction's revision after its last batch.
+    /// Deletes one batch of compacted rows. Returns the compacted revision if no batch remains.
     pub fn compact(&mut self) -> Result<Option<i64>, Error> {
         if self.compaction.is_none() {
             let Some(at) = self.scheduled.pop_front() else { return Ok(None) };

@@ -13,7 +13,10 @@
 //! link. `create` then writes the segment there under a temporary name, and renames the file.
 //!
 //! A batch that needs a sync is durable when `append` returns. After a write or sync fails, every
-//! later append or flush returns that first error. The next `open` rewrites the last segment.
+//! later append or flush returns that first error.
+//!
+//! A failed fsync can leave bytes in the page cache that are not on disk. To make them durable,
+//! `wal::open` writes the last segment's records again, unchanged, and syncs the file.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

@@ -85,7 +85,8 @@ impl Election {
         match self.if_ours(Op::RequestPut(put)).await? {
             Some(header) => Ok(header),
             None => {
-                // An interrupted campaign has no revision. `resign` must still delete its key.
+                // If `revision` is 0, an interrupted campaign may have created the key. Keep
+                // `entered` in that case, so that `resign` deletes the key.
                 self.entered &= self.revision == 0;
                 self.revision = 0;
                 Err(RecipeError::NotLeader)

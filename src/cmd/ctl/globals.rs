@@ -27,7 +27,7 @@ pub struct Globals {
     /// Print keys, values and IDs in hexadecimal
     #[arg(long, global = true, hide_short_help = true)]
     pub hex: bool,
-    /// Time limit for logging in; if given, also for connecting (otherwise 20s)
+    /// Time limit for logging in. If you set it, it also replaces the 20s limit for connecting
     #[arg(
         long,
         global = true,
@@ -45,7 +45,7 @@ pub struct Globals {
         hide_short_help = true
     )]
     pub command_timeout: GoDuration,
-    /// Idle time before the client pings the server; at least 10s is used, and 0 disables pings
+    /// Idle time before a ping. Values below 10s count as 10s, and 0 disables pings
     #[arg(
         long,
         global = true,

@@ -88,8 +88,8 @@ impl Intervals {
         0
     }
 
-    /// Removes the watcher at `index` among those of this range. The last of them moves to `index`
-    /// and is returned, unless it is the one that was removed.
+    /// Removes the watcher at `index` from the range's list, as `Vec::swap_remove` does. Returns
+    /// the watcher that moved to `index`, if one did.
     pub(super) fn remove(&mut self, start: &Rc<[u8]>, end: &UpperBound, index: u32) -> Option<u32> {
         let at = self.find(start, end)?;
         let members = &mut self.node_mut(at).members;

@@ -132,7 +132,7 @@ impl WriteRequest {
         }
     }
 
-    /// Encodes the data of the WAL entry as etcd `release` would, with `id` in its header.
+    /// Encodes the data of the WAL entry as the given etcd release would, with `id` in its header.
     ///
     /// The result is empty only for [`ClusterChange::Nothing`].
     pub fn encode(&self, id: u64, release: Release) -> Vec<u8> {

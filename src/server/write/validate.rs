@@ -113,8 +113,8 @@ pub(crate) fn lease_revoke(request: LeaseRevokeRequest) -> Validated {
     Validated(WriteRequest::LeaseRevoke(request).into())
 }
 
-/// Validates an alarm request, so that the WAL never gets an entry that would crash etcd `release`
-/// during a replay.
+/// Validates an alarm request, so that the WAL never gets an entry that would crash the given
+/// etcd release during a replay.
 ///
 /// Returns `None` if the caller should report success without writing a WAL entry.
 pub(crate) fn alarm(request: AlarmRequest, release: Release) -> Result<Option<Validated>, Refused> {
