@@ -179,7 +179,8 @@ impl ApplyThread {
         }
     }
 
-    /// Starts a disk snapshot if one is due, or advances the one in progress. Never blocks.
+    /// Starts a disk snapshot if one is due, or advances the one in progress. Blocks only to start
+    /// a forced snapshot.
     fn step_snapshot(&mut self) -> Result<(), Error> {
         match std::mem::replace(&mut self.snapshot, SnapshotStage::None) {
             SnapshotStage::None => {
@@ -187,8 +188,11 @@ impl ApplyThread {
                 let Some(snapshots) = &mut self.snapshots else { return Ok(()) };
                 if std::mem::take(&mut self.force_snapshot) {
                     snapshots.force();
+                    // Wait for a running commit, so that the snapshot begins in this call. An idle
+                    // or stopping server would not try again.
+                    self.commit_all()?;
                 }
-                if snapshots.due(applied.0) && self.freeze()? {
+                if self.snapshots.as_ref().is_some_and(|it| it.due(applied.0)) && self.freeze()? {
                     let Some(snapshots) = &mut self.snapshots else { return Ok(()) };
                     let (forced, last, count) = snapshots.because();
                     tracing::info!(
