@@ -109,7 +109,8 @@ pub struct Summary {
     pub end: Position,
     /// Positions from which to reread the log: each segment's start, and about one per 256 KiB.
     pub marks: Vec<Mark>,
-    /// Each move to another segment: the end of one segment's records, and the next position read.
+    /// Where the first pass changed segments. Each pair holds the end of one segment's records and
+    /// the next position that was read. A second pass must change segments at the same places.
     jumps: Vec<(Position, Position)>,
 }
 
@@ -608,6 +609,9 @@ mod tests {
             segment.write_at(&length, at.offset).unwrap();
         }
         visit().unwrap();
+        let segment = storage.open(open().path(summary.end.segment), Open::Write).unwrap();
+        segment.write_at(&[0xff; 24], summary.end.offset - 24).unwrap();
+        assert!(visit().unwrap_err().to_string().contains("the file changed"));
     }
 
     #[test]
