@@ -407,7 +407,9 @@ impl Task {
         (self.breaks, self.logins) = (0, 0);
         let id = answer.id;
         if let Some(count) = self.abandoned.remove(&id) {
-            self.abandoned.extend((count > 1).then_some((id, count - 1)));
+            if count > 1 {
+                self.abandoned.insert(id, count - 1);
+            }
             return;
         }
         let Some(lease) = self.leases.get_mut(&id) else { return };

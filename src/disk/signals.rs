@@ -57,8 +57,11 @@ const TERMINATION_SIGNALS: [Signal; 3] = [Signal::SIGINT, Signal::SIGTERM, Signa
 ///
 /// The kernel discards a signal to a container's first process if the signal has no handler.
 pub(crate) fn enable_termination_as_init() {
+    if std::process::id() != 1 {
+        return;
+    }
     for signal in TERMINATION_SIGNALS {
-        if std::process::id() == 1 && is_default(signal) {
+        if is_default(signal) {
             let _ = set_handler(signal, default_handler(signal));
         }
     }
@@ -74,7 +77,8 @@ fn default_handler(signal: Signal) -> SigHandler {
 }
 
 extern "C" fn terminate(signal: libc::c_int) {
-    // tokio's handler calls the handler that it replaced. The command then stops by itself.
+    // If a command has installed a tokio handler, that handler calls this function too. Do not exit
+    // then, because the command shuts down by itself.
     if current_handler(signal) == Some(terminate as *const () as libc::sighandler_t) {
         // Safety: `_exit` is async-signal-safe.
         unsafe { libc::_exit(128 + signal) };

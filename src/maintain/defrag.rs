@@ -153,25 +153,22 @@ fn rewrite(
 /// Gives `file` the mode and owner of `original`. Does nothing if `file` is not on a real
 /// filesystem.
 fn copy_mode_and_owner(original: &Path, file: &Path) -> Result<(), disk::Error> {
-    const UNREACHABLE: [ErrorKind; 3] =
-        [ErrorKind::NotFound, ErrorKind::PermissionDenied, ErrorKind::NotADirectory];
-    let failed = |operation| {
+    use ErrorKind::{NotADirectory, NotFound, PermissionDenied};
+    let failed = |operation, file: &Path| {
         let file = file.to_owned();
         move |source| disk::Error::Failed { operation, file, source }
     };
     let new = match std::fs::metadata(file) {
         // The caller has just created `file`, so these errors mean that its storage is simulated.
-        Err(error) if UNREACHABLE.contains(&error.kind()) => return Ok(()),
-        found => found.map_err(failed("stat"))?,
+        Err(error) if matches!(error.kind(), NotFound | PermissionDenied | NotADirectory) => {
+            return Ok(());
+        }
+        found => found.map_err(failed("stat", file))?,
     };
-    let old = std::fs::metadata(original).map_err(|source| disk::Error::Failed {
-        operation: "stat",
-        file: original.to_owned(),
-        source,
-    })?;
+    let old = std::fs::metadata(original).map_err(failed("stat", original))?;
     if (old.uid(), old.gid()) != (new.uid(), new.gid()) {
-        chown(file, Some(old.uid()), Some(old.gid())).map_err(failed("chown"))?;
+        chown(file, Some(old.uid()), Some(old.gid())).map_err(failed("chown", file))?;
     }
     let mode = std::fs::Permissions::from_mode(old.permissions().mode() & 0o7777);
-    std::fs::set_permissions(file, mode).map_err(failed("chmod"))
+    std::fs::set_permissions(file, mode).map_err(failed("chmod", file))
 }

@@ -222,14 +222,10 @@ fn build_plan(
         let step = Version::new(from.0, minor, 0);
         // As in etcdutl, a step up or down requires the higher of its two versions to be supported.
         let higher = previous.max(minor);
-        if (from.0, higher) > NEWEST_VERSION {
+        let is_too_new = (from.0, higher) > NEWEST_VERSION;
+        if is_too_new || (from.0, minor) < OLDEST_TARGET_VERSION {
             // Plan no further steps. A forced migration goes straight to the target.
-            let step = Version::new(from.0, higher, 0);
-            plan.obstacles.push(Obstacle::Unsupported { step });
-            plan.steps.push(plan.target.clone());
-            break;
-        }
-        if (from.0, minor) < OLDEST_TARGET_VERSION {
+            let step = if is_too_new { Version::new(from.0, higher, 0) } else { step };
             plan.obstacles.push(Obstacle::Unsupported { step });
             plan.steps.push(plan.target.clone());
             break;

@@ -122,7 +122,7 @@ impl<'b, 'i> OrderCheck<'b, 'i> {
 }
 
 /// Returns the key that comes just before the parts in `range` when walking in `direction`.
-/// Returns an empty key if there is none.
+/// The result is empty if no key precedes those parts.
 fn key_before(parts: &Parts<'_>, direction: Direction, range: &Range<usize>) -> Vec<u8> {
     // Ignore errors here. The job that formats an unreadable part reports the error.
     let key_of = |part: usize| {

@@ -28,7 +28,8 @@ pub(crate) struct ApplyThread {
     pub(crate) snapshot: SnapshotStage,
     /// The next cluster version to propose, and the time at which to propose it.
     pub(crate) next_version: Option<(Instant, Version)>,
-    /// Whether a version change needs a snapshot. One that is already in progress is too old.
+    /// Whether a version change still needs a snapshot. A snapshot that began before the change
+    /// does not count.
     pub(crate) force_snapshot: bool,
 }
 

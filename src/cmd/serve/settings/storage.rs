@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::cmd::compat::go_flags::{self, GoDuration, quoted};
+use crate::cmd::serve::environment;
 use crate::cmd::serve::flags::Values;
 use crate::server::{self, Options, QUOTA, Retention};
 use crate::store::Pace;
@@ -13,9 +14,9 @@ pub(super) fn options(values: &Values) -> Result<Options, String> {
     let directory = ["data-dir", "wal-dir"].into_iter().find(|flag| values.is_set(flag));
     if let Some(directory) = directory.filter(|_| from || ephemeral) {
         let flag = if ephemeral { "--ephemeral" } else { "--from" };
-        let variable = directory.to_uppercase().replace('-', "_");
+        let variable = environment::variable(directory);
         return Err(format!(
-            "{flag} uses a temporary directory; remove --{directory} or ETCD_{variable}"
+            "{flag} uses a temporary directory; remove --{directory} or {variable}"
         ));
     }
     if from && values.boolean("memory-mlock") {
