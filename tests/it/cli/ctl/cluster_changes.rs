@@ -299,8 +299,10 @@ async fn server_that_closes_connections_is_logged_as_one_attempt() {
     let endpoints = format!("--endpoints={}", listener.local_addr().unwrap());
     std::thread::spawn(move || {
         for socket in listener.incoming() {
-            // Read the client's preface, so that closing the socket does not send a reset.
-            let _ = socket.unwrap().read(&mut [0; 4096]);
+            // Closing a socket with unread bytes would send a reset, so close only the write half.
+            let mut socket = socket.unwrap();
+            let _ = socket.shutdown(std::net::Shutdown::Write);
+            let _ = socket.read_to_end(&mut Vec::new());
         }
     });
     let run = |name: &'static str, args: &'static [&'static str]| {
