@@ -56,6 +56,8 @@ pub(super) enum PersistMessage {
     Propose(Proposal),
     /// Appends the record of a durable `.snap` file to the WAL, then purges old files.
     RecordSnapshot(SnapshotRecord, Purge),
+    /// Passes a message to the apply thread, after the batches of all earlier proposals.
+    Forward(ApplyMessage),
     Stop,
 }
 
@@ -64,6 +66,8 @@ pub(super) enum ApplyMessage {
     Query(Box<dyn FnOnce(&mut Applier) + Send>),
     /// Commits everything applied so far to the database, then replies.
     Commit(oneshot::Sender<()>),
+    /// Begins shutdown. Applies the queued proposals, then continues as `FinishSnapshots`.
+    Drain(SyncSender<()>),
     /// Finishes any disk snapshot in progress, disables further snapshots, then replies.
     FinishSnapshots(SyncSender<()>),
     Stop,

@@ -163,6 +163,7 @@ pub(crate) fn create(
         cluster_id,
         release,
         snapshot: 0,
+        force_snapshot: false,
         v2_store: None,
     })
 }

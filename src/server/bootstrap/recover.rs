@@ -9,6 +9,7 @@
 //! If the database is older than the newest snapshot record, recovery validates the leader's
 //! `<index>.snap.db` and replaces the database with it. Recovery keeps the storage version as is.
 
+mod downgrade;
 mod error;
 mod release;
 mod replay;
@@ -444,8 +445,11 @@ impl Recovery<'_> {
         if let Some(warning) = doubts.warning() {
             tracing::warn!("{warning}");
         }
-        drop(wal);
         let reached = applier.writer.applied().0;
+        let unsnapshotted = base.start.index + 1..=reached;
+        let force_snapshot =
+            downgrade::lacks_snapshot(&wal, &summary, unsnapshotted, applier.cluster())?;
+        drop(wal);
         if to > from && reached != to {
             let wal = paths.wal.clone();
             return Err(Refused::Changed { wal, last: to, found: reached }.into());
@@ -467,6 +471,7 @@ impl Recovery<'_> {
             cluster_id: metadata.cluster_id,
             release,
             snapshot: base.start.index,
+            force_snapshot,
             v2_store: base.v2_store,
         })
     }

@@ -256,12 +256,16 @@ pub(crate) fn start_with_auth(
         cluster_id,
         release,
         snapshot,
+        force_snapshot,
         v2_store,
     } = opened;
     applier.writer.set_pace(options.pace);
     committer.set_pace(options.pace);
     let (count, keep) = (options.snapshot_count, options.max_snapshots);
-    let snapshots = Snapshots::new(release, paths, count, keep, snapshot, v2_store.as_ref());
+    let mut snapshots = Snapshots::new(release, paths, count, keep, snapshot, v2_store.as_ref());
+    if force_snapshot {
+        snapshots.force();
+    }
     let (encoder, appender) = log.split();
     let term = encoder.hard_state().term().max(applier.writer.applied().1) + 1;
     let shared = applier.writer.shared();
@@ -295,6 +299,8 @@ pub(crate) struct OpenedDir {
     pub(crate) release: Release,
     /// The index of the last disk snapshot, or 0 if there is none.
     pub(crate) snapshot: u64,
+    /// Whether the previous run stopped before it wrote the snapshot that follows a downgrade.
+    pub(crate) force_snapshot: bool,
     /// For 3.4 and 3.5, the `.snap` file whose v2 store is carried over into new snapshots.
     pub(crate) v2_store: Option<Snap>,
 }

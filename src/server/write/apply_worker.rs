@@ -31,6 +31,8 @@ pub(crate) struct ApplyThread {
     /// Whether a version change still needs a snapshot. A snapshot that began before the change
     /// does not count.
     pub(crate) force_snapshot: bool,
+    /// Whether shutdown has begun. No further version change is proposed.
+    pub(crate) stopping: bool,
 }
 
 pub(crate) enum SnapshotStage {
@@ -98,6 +100,13 @@ impl ApplyThread {
                 Ok(ApplyMessage::Commit(reply)) => {
                     self.commit_all()?;
                     let _ = reply.send(());
+                }
+                Ok(ApplyMessage::Drain(reply)) => {
+                    // A queued version change still needs its snapshot, so snapshots stay enabled
+                    // until the persist thread has passed on every queued proposal.
+                    self.stopping = true;
+                    let finish = ApplyMessage::FinishSnapshots(reply);
+                    let _ = self.node.persist_tx.send(PersistMessage::Forward(finish));
                 }
                 Ok(ApplyMessage::FinishSnapshots(reply)) => {
                     while !matches!(self.snapshot, SnapshotStage::None) {
@@ -171,7 +180,9 @@ impl ApplyThread {
                 if *at <= Instant::now() {
                     let change = ClusterChange::Version(target.clone());
                     self.next_version = Some((Instant::now() + VERSION_CHECK_INTERVAL, target));
-                    self.propose(WriteRequest::Cluster(Box::new(change)));
+                    if !self.stopping {
+                        self.propose(WriteRequest::Cluster(Box::new(change)));
+                    }
                 }
             }
             (Some(target), _) => {
@@ -184,30 +195,7 @@ impl ApplyThread {
     /// a forced snapshot.
     fn step_snapshot(&mut self) -> Result<(), Error> {
         match std::mem::replace(&mut self.snapshot, SnapshotStage::None) {
-            SnapshotStage::None => {
-                let applied = self.applier.writer.applied();
-                let Some(snapshots) = &mut self.snapshots else { return Ok(()) };
-                if std::mem::take(&mut self.force_snapshot) {
-                    snapshots.force();
-                    // Wait for a running commit, so that the snapshot begins in this call. An idle
-                    // or stopping server would not try again.
-                    self.commit_all()?;
-                }
-                if self.snapshots.as_ref().is_some_and(|it| it.due(applied.0)) && self.freeze()? {
-                    let Some(snapshots) = &mut self.snapshots else { return Ok(()) };
-                    let (forced, last, count) = snapshots.because();
-                    tracing::info!(
-                        local_member_id = format!("{:x}", self.node.state.member),
-                        local_member_applied_index = applied.0,
-                        local_member_snapshot_index = last,
-                        local_member_snapshot_count = count,
-                        snapshot_forced = forced,
-                        "triggering snapshot"
-                    );
-                    let pending = snapshots.begin(applied, self.applier.cluster());
-                    self.snapshot = SnapshotStage::Committing(Box::new(pending));
-                }
-            }
+            SnapshotStage::None => self.begin_snapshot()?,
             SnapshotStage::Committing(pending) if self.applier.writer.commits() => {
                 self.background.check()?;
                 self.snapshot = SnapshotStage::Committing(pending);
@@ -238,10 +226,42 @@ impl ApplyThread {
                 self.snapshots = Some(join_snapshot_thread(thread)?);
                 // Start a forced snapshot now, because an idle server does not call this again.
                 if self.force_snapshot {
-                    self.step_snapshot()?;
+                    self.begin_snapshot()?;
                 }
             }
             SnapshotStage::Writing(thread) => self.snapshot = SnapshotStage::Writing(thread),
+        }
+        Ok(())
+    }
+
+    /// Begins a snapshot if one is due.
+    fn begin_snapshot(&mut self) -> Result<(), store::Error> {
+        let applied = self.applier.writer.applied();
+        let Some(snapshots) = &mut self.snapshots else { return Ok(()) };
+        if std::mem::take(&mut self.force_snapshot) {
+            snapshots.force();
+        }
+        if !snapshots.due(applied.0) {
+            return Ok(());
+        }
+        let (forced, last, count) = snapshots.because();
+        if forced {
+            // Wait for a running commit, because an idle or stopping server would not try again.
+            self.freeze_when_idle()?;
+        } else if !self.freeze()? {
+            return Ok(());
+        }
+        tracing::info!(
+            local_member_id = format!("{:x}", self.node.state.member),
+            local_member_applied_index = applied.0,
+            local_member_snapshot_index = last,
+            local_member_snapshot_count = count,
+            snapshot_forced = forced,
+            "triggering snapshot"
+        );
+        if let Some(snapshots) = &mut self.snapshots {
+            let pending = snapshots.begin(applied, self.applier.cluster());
+            self.snapshot = SnapshotStage::Committing(Box::new(pending));
         }
         Ok(())
     }
@@ -263,11 +283,17 @@ impl ApplyThread {
         }
     }
 
-    /// Waits until everything applied is committed to the database.
-    fn commit_all(&mut self) -> Result<(), store::Error> {
+    /// Waits for the running commit, and then sends the buffered rows to the commit thread.
+    fn freeze_when_idle(&mut self) -> Result<(), store::Error> {
         while !self.freeze()? {
             std::thread::sleep(POLL_INTERVAL);
         }
+        Ok(())
+    }
+
+    /// Waits until everything applied is committed to the database.
+    fn commit_all(&mut self) -> Result<(), store::Error> {
+        self.freeze_when_idle()?;
         while self.applier.writer.commits() {
             self.background.check()?;
             std::thread::sleep(POLL_INTERVAL);

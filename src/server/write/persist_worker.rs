@@ -42,7 +42,8 @@ impl PersistThread {
         let mut previous_len = 0;
         loop {
             let mut batch = Vec::with_capacity(previous_len);
-            let (mut bytes, mut has_conf_change, mut mark) = (0, false, None);
+            let (mut bytes, mut has_conf_change) = (0, false);
+            let (mut mark, mut forward) = (None, None);
             let stop = loop {
                 let message = match deferred.take() {
                     Some(proposal) => Some(PersistMessage::Propose(proposal)),
@@ -74,6 +75,10 @@ impl PersistThread {
                     }
                     Some(PersistMessage::RecordSnapshot(record, purge)) => {
                         mark = Some((record, purge));
+                        break false;
+                    }
+                    Some(PersistMessage::Forward(message)) => {
+                        forward = Some(message);
                         break false;
                     }
                     Some(PersistMessage::Stop) | None => break true,
@@ -109,6 +114,10 @@ impl PersistThread {
             }
             if let Some((record, purge)) = mark {
                 self.mark(&record, &purge)?;
+            }
+            if let Some(message) = forward {
+                // Sending fails only if the apply thread has stopped and has already reported why.
+                let _ = self.apply_tx.send(message);
             }
             if stop {
                 return Ok(());

@@ -63,6 +63,7 @@ impl Parts {
             snapshot: SnapshotStage::None,
             next_version: None,
             force_snapshot: false,
+            stopping: false,
         };
         let spawn = |name: &'static str, run: Box<dyn FnOnce() + Send>| {
             let (state, apply_tx) = (Arc::clone(&node.state), node.apply_tx.clone());
@@ -93,9 +94,9 @@ impl Running {
             }
             serving
         });
-        // A snapshot in progress must queue its WAL record before the persist thread stops.
+        // The last snapshot must queue its WAL record before the persist thread stops.
         let (reply, finished) = mpsc::sync_channel(1);
-        if node.apply_tx.send(ApplyMessage::FinishSnapshots(reply)).is_ok() {
+        if node.apply_tx.send(ApplyMessage::Drain(reply)).is_ok() {
             let _ = finished.recv();
         }
         // Sending fails only if the persist thread has stopped and has already reported why.

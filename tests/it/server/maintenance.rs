@@ -1,18 +1,11 @@
 //! The Cluster, Maintenance and Health services over gRPC. The expected values come from etcd 3.7.
 
-use std::path::Path;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::time::Duration;
-
 use etcdkit::client::Code;
-use etcdkit::disk::InMemory;
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::write::Release;
 use prost::Message;
 use sha2::{Digest as _, Sha256};
 
-use crate::support::faulty_fs::{Action, FaultInjector, with_faults};
 use crate::support::in_memory::InMemoryServer;
 use crate::support::process::until;
 use crate::support::requests::put;
@@ -377,44 +370,6 @@ async fn canceled_downgrade_restores_the_storage_version() {
     storage("3.7.0").await;
     let text = "etcdserver: invalid downgrade target version";
     assert_error(downgrade(1, "3.5").await, Code::InvalidArgument, text);
-    server.stop();
-}
-
-/// Counts the `.snap` files that are written, and holds each until it is released.
-#[derive(Debug, Default)]
-struct SlowSnapshots {
-    begun: AtomicUsize,
-    released: AtomicBool,
-}
-
-impl FaultInjector for SlowSnapshots {
-    fn sync(&self, path: &Path) -> Action {
-        if path.to_string_lossy().contains("snap/tmp-") {
-            self.begun.fetch_add(1, Ordering::SeqCst);
-            while !self.released.load(Ordering::SeqCst) {
-                std::thread::sleep(Duration::from_millis(5));
-            }
-        }
-        Action::Through
-    }
-}
-
-#[tokio::test]
-async fn downgrade_during_a_snapshot_forces_another() {
-    let slow = Arc::new(SlowSnapshots::default());
-    let storage = with_faults(Arc::new(InMemory::default()), slow.clone());
-    let server = InMemoryServer::start_on(storage, |options, _| options.snapshot_count = Some(20));
-    let conn = connect(server.address).await;
-    let begun = || slow.begun.load(Ordering::SeqCst);
-    for _ in 0..21 {
-        unary::<PutResponse>(&conn, "KV/Put", &put("a", "1")).await.unwrap();
-    }
-    until("a snapshot is being written", async || begun() == 1).await;
-    let request = DowngradeRequest { action: 1, version: "3.6".to_owned() };
-    unary::<DowngradeResponse>(&conn, "Maintenance/Downgrade", &request).await.unwrap();
-    until("the version changes", async || status(&conn).await.storage_version == "3.6.0").await;
-    slow.released.store(true, Ordering::SeqCst);
-    until("a second snapshot is written", async || begun() == 2).await;
     server.stop();
 }
 

@@ -3,6 +3,7 @@
 pub(crate) mod auth;
 pub(crate) mod concurrency;
 pub(crate) mod controls;
+pub(crate) mod downgrade;
 pub(crate) mod embedded;
 pub(crate) mod gateway;
 pub(crate) mod kv;
