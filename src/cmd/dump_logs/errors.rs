@@ -44,8 +44,10 @@ pub(super) enum Failure {
         index: u64,
         first: u64,
     },
-    /// A segment cannot be opened or read. The earlier entries have been printed.
+    /// A segment cannot be opened. The earlier entries have been printed.
     Unopened(DiskError),
+    /// A segment became unreadable after it was validated. The earlier entries have been printed.
+    Unreadable(DiskError),
     /// The stream decoder failed. There is a message for each mode.
     Decoder {
         original: String,
@@ -65,7 +67,7 @@ impl From<io::Error> for Failure {
 
 impl From<DiskError> for Failure {
     fn from(error: DiskError) -> Self {
-        Self::Unopened(error)
+        Self::Unreadable(error)
     }
 }
 
@@ -111,6 +113,7 @@ impl Failure {
                 Self::Open(OpenError::NotFound { folder, index }).original()
             }
             Self::Unopened(error) => fatal(&format!("Error: Reading failed: {}", go_disk(error))),
+            Self::Unreadable(error) => fatal(&format!("Failed reading WAL: {error}")),
             Self::Read { error: ReadAllError::Payload { bad, kind, .. }, .. } => {
                 // etcd-dump-logs panics in `pbutil.MustUnmarshal`. The stack trace is omitted.
                 format!("panic: unmarshal should never fail ({})\n", go_payload(bad, *kind))
@@ -154,9 +157,9 @@ impl Failure {
                 format!("{}: {source}", folder.display()),
                 Some("if the WAL is stored elsewhere, use --wal-dir"),
             ),
-            Self::Open(OpenError::Disk(error)) | Self::Unopened(error) => {
-                (error.to_string(), AROUND)
-            }
+            Self::Open(OpenError::Disk(error))
+            | Self::Unopened(error)
+            | Self::Unreadable(error) => (error.to_string(), AROUND),
             Self::Open(error) => (error.to_string(), None),
             Self::Before { folder, index, first } => (
                 format!(
