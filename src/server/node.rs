@@ -66,7 +66,7 @@ pub(super) enum ApplyMessage {
     Query(Box<dyn FnOnce(&mut Applier) + Send>),
     /// Commits everything applied so far to the database, then replies.
     Commit(oneshot::Sender<()>),
-    /// Begins shutdown. Applies the queued proposals, then continues as `FinishSnapshots`.
+    /// Begins shutdown. Queues `FinishSnapshots` behind all pending proposals.
     Drain(SyncSender<()>),
     /// Finishes any disk snapshot in progress, disables further snapshots, then replies.
     FinishSnapshots(SyncSender<()>),

@@ -299,7 +299,7 @@ pub(crate) struct OpenedDir {
     pub(crate) release: Release,
     /// The index of the last disk snapshot, or 0 if there is none.
     pub(crate) snapshot: u64,
-    /// Whether the previous run stopped before it wrote the snapshot that follows a downgrade.
+    /// Whether the previous run may have stopped before the snapshot that follows a downgrade.
     pub(crate) force_snapshot: bool,
     /// For 3.4 and 3.5, the `.snap` file whose v2 store is carried over into new snapshots.
     pub(crate) v2_store: Option<Snap>,

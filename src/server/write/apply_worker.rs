@@ -78,6 +78,9 @@ impl ApplyThread {
     }
 
     fn serve(&mut self) -> Result<(), Error> {
+        // Recovery can leave a version change or a snapshot due, with no message to trigger it.
+        self.update_cluster_version();
+        self.step_snapshot()?;
         loop {
             let message = match self.timeout(Instant::now()) {
                 None => self.apply_rx.recv().map_err(|_| RecvTimeoutError::Disconnected),
@@ -86,7 +89,9 @@ impl ApplyThread {
             match message {
                 Ok(ApplyMessage::Batch(batch)) => {
                     let started = Instant::now();
+                    let version = self.applier.cluster().version().cloned();
                     let mut stepped = self.applier.step(batch, &self.node.state, started)?;
+                    self.force_snapshot |= self.applier.cluster().version() != version.as_ref();
                     self.record_latency(started.elapsed(), &stepped);
                     let wanted = std::mem::take(&mut stepped.proposals);
                     if let Some(before) = stepped.compacted_before {
@@ -160,7 +165,7 @@ impl ApplyThread {
     /// Moves the cluster version toward its target after a downgrade is enabled or canceled.
     ///
     /// As in etcd, the change is proposed after a delay, and the storage version follows the
-    /// cluster version. A disk snapshot is forced once the new version is applied.
+    /// cluster version.
     fn update_cluster_version(&mut self) {
         let cluster = self.applier.cluster();
         match (downgrade::target_version(cluster, self.node.state.release), &self.next_version) {
@@ -173,7 +178,6 @@ impl ApplyThread {
                     tracing::info!(cluster_version = target.to_string(), "{text}");
                 }
                 self.next_version = None;
-                self.force_snapshot = true;
             }
             (None, None) => {}
             (Some(target), Some((at, last))) if *last == target => {

@@ -14,7 +14,7 @@ use etcdkit::server::{
 };
 use etcdkit::wal;
 
-use crate::server::node::{block_on, put};
+use crate::server::node::{block_on, put, serve};
 use crate::server::recover::{disk, new_directory, serve_puts, wal_of};
 use crate::support::faulty_fs::{Action, FaultInjector, is_wal, with_faults};
 use crate::support::process::eventually;
@@ -62,6 +62,14 @@ fn last_snapshot(options: &Options) -> u64 {
     wal::valid_snapshots(&wal).unwrap().last().unwrap().index
 }
 
+fn wait_for_snap_file(options: &Options, index: u64) {
+    let suffix = format!("{index:016x}.snap");
+    eventually("an idle server writes the snapshot", || {
+        let names = std::fs::read_dir(options.data_dir.join("member/snap")).unwrap();
+        names.map(|it| it.unwrap().file_name()).any(|it| it.to_string_lossy().ends_with(&suffix))
+    });
+}
+
 fn enable_downgrade(node: &Node) {
     block_on(node.downgrade(Downgrade::Enable("3.6".into()))).unwrap();
 }
@@ -85,11 +93,7 @@ fn downgrade_during_a_snapshot_forces_another() {
     eventually("the version changes", || is_downgraded(&node));
     gate.set_closed(false);
     let index = node.facts().raft_index;
-    eventually("an idle server writes the snapshot", || {
-        let names = std::fs::read_dir(options.data_dir.join("member/snap")).unwrap();
-        let suffix = format!("{index:016x}.snap");
-        names.map(|it| it.unwrap().file_name()).any(|it| it.to_string_lossy().ends_with(&suffix))
-    });
+    wait_for_snap_file(&options, index);
     running.stop().unwrap();
     assert_eq!(last_snapshot(&options), index);
 }
@@ -109,6 +113,23 @@ fn version_change_that_is_queued_at_shutdown_gets_its_snapshot() {
     gate.set_closed(false);
     stopping.join().unwrap().unwrap();
     assert!(is_downgraded(&node));
+    assert_eq!(last_snapshot(&options), node.facts().raft_index);
+}
+
+/// This order occurs if the version is proposed while the cancellation is being written.
+#[test]
+fn version_change_after_a_cancellation_gets_its_snapshot() {
+    let (_dir, options) = new_directory(Release::V3_7);
+    let (node, running) = serve(&options);
+    let target = Version::new(3, 6, 0);
+    for change in [
+        ClusterChange::Downgrade(Some(target.clone())),
+        ClusterChange::Downgrade(None),
+        ClusterChange::Version(target),
+    ] {
+        block_on(node.propose(WriteRequest::Cluster(Box::new(change)))).unwrap();
+    }
+    running.stop().unwrap();
     assert_eq!(last_snapshot(&options), node.facts().raft_index);
 }
 
@@ -148,6 +169,19 @@ fn restart_writes_the_snapshot_that_a_crash_prevented() {
             assert_eq!(last_snapshot(&options), snapshot, "one snapshot is enough: {case}");
         }
     }
+}
+
+/// The defragmentation commits all rows, so no commit timer wakes the apply thread.
+#[test]
+fn idle_server_writes_the_missing_snapshot_after_a_startup_defragmentation() {
+    let (_dir, mut options) = new_directory(Release::V3_7);
+    let target = Version::new(3, 6, 0);
+    let changes = [ClusterChange::Downgrade(Some(target.clone())), ClusterChange::Version(target)];
+    apply_and_crash(&options, &changes, true);
+    options.defrag_from = Some(0);
+    let (node, running) = serve(&options);
+    wait_for_snap_file(&options, node.facts().raft_index);
+    running.stop().unwrap();
 }
 
 /// The entry that enables the downgrade is then older than the snapshot.

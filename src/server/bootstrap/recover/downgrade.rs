@@ -1,8 +1,8 @@
 //! Detects a downgrade that still needs its disk snapshot.
 //!
-//! etcd reads the cluster version of the last snapshot and of every later WAL entry. It panics with
-//! `invalid downgrade` if one of them is above its own version. A snapshot must therefore follow
-//! the entry that lowers the version.
+//! An older etcd can fail with `invalid downgrade` if it finds the newer cluster version in the
+//! last snapshot or in a later WAL entry. A snapshot must therefore follow the entry that lowers
+//! the version.
 
 use std::ops::RangeInclusive;
 
