@@ -168,7 +168,9 @@ async fn with_lease(
         ];
         context.out.flush()?;
         let ended = run_watching(command, &variables, lease, session).await;
-        // Discard earlier signals, which were meant for the command.
+        // Discard earlier signals, which were meant for the command. Yielding lets the runtime
+        // deliver a pending one to the old listener.
+        tokio::task::yield_now().await;
         let mut stop = Stop::listen()?;
         let unlocked = stop.clean_up(unlock(&mut mutex, session)).await?;
         return match ended {
