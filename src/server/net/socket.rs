@@ -288,8 +288,10 @@ mod tests {
     fn stale_socket_file_is_replaced() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("s");
-        // The standard library leaves the socket file behind.
-        drop(UnixListener::bind(&path).unwrap());
+        // This socket never listens, so it refuses connections even if a child process inherits it.
+        let stale = net::socket(AddressFamily::UNIX, SocketType::STREAM, None).unwrap();
+        net::bind(&stale, &SocketAddrUnix::new(&path).unwrap()).unwrap();
+        drop(stale);
         let socket = bind_unix(&path).unwrap();
         UnixStream::connect(&path).unwrap();
         drop(socket);

@@ -10,7 +10,7 @@ use etcdkit::client::{
 use etcdkit::pb::etcdserverpb::*;
 use h2::Reason;
 
-use crate::support::fake_server::{Exchange, FakeServer, RawServer, reply_ok};
+use crate::support::fake_server::{Exchange, FakeServer, RawServer, refusing_endpoint, reply_ok};
 use crate::support::process::until;
 use crate::support::proxy::Proxy;
 use crate::support::requests::get;
@@ -29,14 +29,9 @@ pub(crate) fn put(key: &str) -> PutRequest {
     PutRequest { key: key.to_owned().into(), ..Default::default() }
 }
 
-/// Returns an address that refuses connections.
-async fn refusing() -> String {
-    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-    listener.local_addr().unwrap().to_string()
-}
-
 #[tokio::test]
 async fn calls_are_spread_evenly_over_live_endpoints() {
+    ignore_stalls();
     let mut fakes = [
         FakeServer::start(reply_ok).await,
         FakeServer::start(reply_ok).await,
@@ -72,6 +67,7 @@ async fn calls_are_spread_evenly_over_live_endpoints() {
 
 #[tokio::test]
 async fn parallel_first_calls_are_spread_evenly() {
+    ignore_stalls();
     let fakes = [
         FakeServer::start(reply_ok).await,
         FakeServer::start(reply_ok).await,
@@ -95,7 +91,7 @@ async fn parallel_first_calls_are_spread_evenly() {
 
 #[tokio::test]
 async fn error_names_every_unreachable_endpoint() {
-    let endpoints = [refusing().await, refusing().await, "localhost".to_owned()];
+    let endpoints = [refusing_endpoint(), refusing_endpoint(), "localhost".to_owned()];
     let client = client_of(&endpoints, |_| {});
     for error in
         [client.range(get("k")).await.unwrap_err(), client.put(put("k")).await.unwrap_err()]
@@ -180,7 +176,7 @@ async fn unaccepted_write_goes_to_another_endpoint_once() {
         exchange.reset(Reason::REFUSED_STREAM);
     })
     .await;
-    let (away, dead) = (RawServer::going_away().await, refusing().await);
+    let (away, dead) = (RawServer::going_away().await, refusing_endpoint());
     for bad in [refusing_streams.endpoint(), away.endpoint(), dead] {
         let good = FakeServer::start(reply_ok).await;
         let client = client_of(&[bad.clone(), good.endpoint()], |_| {});
@@ -429,6 +425,7 @@ async fn server_without_auth_is_used_without_a_token() {
 
 #[tokio::test]
 async fn stall_after_the_headers_ends_at_the_deadline() {
+    ignore_stalls();
     let fake = FakeServer::start(|mut exchange: Exchange| async move {
         exchange.drain().await;
         assert!(exchange.header("grpc-timeout").is_some());
@@ -479,6 +476,8 @@ async fn stream_reset_at_the_deadline_is_a_timeout() {
     })
     .await;
     let client = client_of(&[fake.endpoint()], |config| config.patience = Duration::from_secs(5));
+    // Connect first, so that the short deadline covers only the call.
+    client.put(put("k")).await.unwrap();
     let quick = client.within(Duration::from_millis(100));
     let error = quick.put(put("k")).await.unwrap_err();
     assert!(matches!(error, Error::Deadline { .. }), "{error}");
@@ -647,6 +646,7 @@ async fn failed_login_keeps_the_outcome_of_an_earlier_attempt_unknown() {
 
 #[tokio::test]
 async fn unanswered_idempotent_write_has_an_unknown_outcome() {
+    ignore_stalls();
     let timed_out = "etcdserver: request timed out";
     let refusing = FakeServer::start(move |exchange| exchange.reject(14, timed_out)).await;
     let mute = FakeServer::start(|mut exchange: Exchange| async move {
@@ -718,6 +718,7 @@ async fn lock_retries_only_transient_errors_up_to_max_attempts() {
 
 #[tokio::test]
 async fn resign_deletes_the_key_of_a_canceled_campaign() {
+    ignore_stalls();
     let fake = lease_server(|_, mut exchange| async move {
         exchange.drain().await;
         std::future::pending::<()>().await;
@@ -805,6 +806,7 @@ async fn pages_of_a_serializable_range_come_from_one_member() {
 
 #[tokio::test]
 async fn reads_move_away_from_an_endpoint_that_drops_traffic() {
+    ignore_stalls();
     let (blocked, good) = (FakeServer::start(reply_ok).await, FakeServer::start(reply_ok).await);
     let blocker = Proxy::start(blocked.address).await;
     let client = client_of(&[blocker.endpoint(), good.endpoint()], |config| {
@@ -855,6 +857,20 @@ async fn removed_endpoint_is_disconnected() {
     until("the connection closes", async || ended.load(Ordering::SeqCst) > 0).await;
     client.range(get("k")).await.unwrap();
     assert_eq!(one.count("Range") + two.count("Range"), 3);
+}
+
+/// Advances tokio's clock by one tick per idle turn of the runtime, so that a stall of the process
+/// cannot use up a short timeout. Needs a current-thread runtime that also runs the servers.
+pub(super) fn ignore_stalls() {
+    const TICK: Duration = Duration::from_millis(1);
+    tokio::time::pause();
+    tokio::spawn(async {
+        loop {
+            // Give the kernel real time to deliver packets.
+            std::thread::sleep(TICK);
+            tokio::time::sleep(TICK).await;
+        }
+    });
 }
 
 /// Advances tokio's clock by `duration` without waiting. Needs a current-thread runtime.

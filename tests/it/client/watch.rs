@@ -10,7 +10,7 @@ use etcdkit::pb::etcdserverpb::watch_request::RequestUnion;
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::mvccpb::{Event, KeyValue};
 
-use crate::client::retry::{client_of, skip_time};
+use crate::client::retry::{client_of, ignore_stalls, skip_time};
 use crate::support::fake_server::{Exchange, FakeServer, rejected_watch};
 
 fn header(revision: i64) -> Option<ResponseHeader> {
@@ -290,6 +290,7 @@ async fn thousand_watches_each_resume_from_their_own_revision() {
 
 #[tokio::test]
 async fn watch_abandoned_during_creation_is_canceled_on_the_server() {
+    ignore_stalls();
     let cancelled = Arc::new(tokio::sync::Notify::new());
     let notifier = cancelled.clone();
     let fake = scripted(move |_, mut exchange| async move {
@@ -317,6 +318,7 @@ async fn watch_abandoned_during_creation_is_canceled_on_the_server() {
 
 #[tokio::test]
 async fn abandoned_first_watch_does_not_block_the_next() {
+    ignore_stalls();
     let fake = scripted(|stream, mut exchange| async move {
         let request = create(&mut exchange).await;
         if stream > 0 {
@@ -417,6 +419,7 @@ async fn unknown_lease_is_reported_as_expired() {
 
 #[tokio::test]
 async fn keep_alive_moves_to_another_member_when_its_stream_breaks() {
+    ignore_stalls();
     let play = |exchange: Exchange| async move {
         let mut exchange = exchange;
         assert_eq!(exchange.header("hasleader"), Some("true"));

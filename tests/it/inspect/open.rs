@@ -152,7 +152,8 @@ fn lock_timeout_reports_the_locked_file() {
         result.unwrap_err().to_string(),
         format!("{}: locked by another process", path.display())
     );
-    drop(writer);
+    // Closing the file is not enough, because another test's child process may have inherited it.
+    flock(&writer.file, FlockOperation::Unlock).unwrap();
     assert_eq!(with_database(&path, &opening, |db| read_number(db, Duration::ZERO)).unwrap(), 0);
 }
 

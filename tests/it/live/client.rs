@@ -16,7 +16,7 @@ use rustix::process::Signal;
 use crate::support::etcd;
 use crate::support::process::{Server, free_ports, send_signal, until};
 use crate::support::proxy::Proxy;
-use crate::support::requests::{get, put, watch};
+use crate::support::requests::{get, put, txn, watch};
 use crate::support::sandbox;
 
 /// An etcd cluster on loopback. Dropping it kills the members and deletes their data.
@@ -33,10 +33,10 @@ pub(crate) struct Cluster {
 }
 
 impl Cluster {
-    /// Starts a cluster, and waits until it accepts a write.
+    /// Starts a cluster, and waits until every member has applied a write.
     pub(crate) async fn start(binary: &Path, size: usize, extra: &[&str]) -> Self {
         let cluster = Self::spawn(binary, size, extra);
-        cluster.ready().await;
+        cluster.all_ready().await;
         cluster
     }
 
@@ -59,7 +59,7 @@ impl Cluster {
         for at in 0..size {
             cluster.run(at);
         }
-        cluster.ready().await;
+        cluster.all_ready().await;
         cluster
     }
 
@@ -165,6 +165,16 @@ impl Cluster {
         Client::new(config).unwrap()
     }
 
+    /// Waits until every member has applied a write. A quorum can commit one before the last member
+    /// has joined.
+    async fn all_ready(&self) {
+        self.ready().await;
+        for endpoint in self.endpoints() {
+            let member = self.client().at(&endpoint).within(Duration::from_secs(10));
+            until("the member serves", async || member.range(get("ready")).await.is_ok()).await;
+        }
+    }
+
     /// Waits until the cluster accepts a write.
     pub(crate) async fn ready(&self) {
         let client = self.client().wait_for_ready(true).within(Duration::from_secs(30));
@@ -239,18 +249,16 @@ async fn watch_sees_every_put_once_while_members_restart() {
         let writer = client.clone();
         let writing = tokio::spawn(async move {
             for n in 1..=200u32 {
-                // Write each value exactly once. After an unknown outcome, read it back first.
-                while let Err(error) = writer.put(put("w", &n.to_string())).await {
-                    match error.outcome() {
-                        Outcome::NotApplied => {}
-                        _ => {
-                            let now = writer.range(get("w")).await.unwrap();
-                            if now.kvs.first().is_some_and(|kv| kv.value == n.to_string()) {
-                                break;
-                            }
-                        }
-                    }
-                }
+                // The condition makes a retry safe, even if the first attempt is still in flight.
+                let previous = Compare {
+                    key: "w".into(),
+                    target: compare::CompareTarget::Version.into(),
+                    target_union: Some(compare::TargetUnion::Version(i64::from(n) - 1)),
+                    ..Default::default()
+                };
+                let write = txn([request_op::Request::RequestPut(put("w", &n.to_string()))]);
+                let write = TxnRequest { compare: vec![previous], ..write };
+                while writer.txn(write.clone()).await.is_err() {}
                 tokio::time::sleep(Duration::from_millis(15)).await;
             }
         });
@@ -333,12 +341,13 @@ async fn keep_alive_survives_a_lost_member_and_reports_the_revocation() {
     let binary = etcd::newest();
     let mut cluster = Cluster::start(&binary, 3, &[]).await;
     let client = cluster.client().within(Duration::from_secs(10));
-    let lease = client.lease_grant(LeaseGrantRequest { ttl: 3, id: 0 }).await.unwrap().id;
+    // The TTL must outlast an election with a split vote.
+    let lease = client.lease_grant(LeaseGrantRequest { ttl: 9, id: 0 }).await.unwrap().id;
     let mut kept = client.keep_alive(lease);
-    assert_eq!(kept.next().await.unwrap().ttl, 3);
+    assert_eq!(kept.next().await.unwrap().ttl, 9);
     cluster.kill(1);
     for _ in 0..5 {
-        assert_eq!(kept.next().await.unwrap().ttl, 3);
+        assert_eq!(kept.next().await.unwrap().ttl, 9);
     }
     client.lease_revoke(LeaseRevokeRequest { id: lease }).await.unwrap();
     loop {

@@ -338,10 +338,6 @@ async fn reads_are_spread_evenly_and_survive_a_dead_member() {
 async fn lost_quorum_errors_name_every_endpoint() {
     for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
         let mut cluster = Cluster::start(&binary, 3, &[]).await;
-        // The survivor must have joined and applied the key before it loses its peers.
-        let survivor =
-            client_requiring_leader(&cluster).at(&cluster.endpoint(2)).wait_for_ready(true);
-        survivor.range(get("ready")).await.unwrap();
         cluster.kill(0);
         cluster.kill(1);
         let left = cluster.client().at(&cluster.endpoint(2)).within(Duration::from_secs(5));
@@ -481,7 +477,8 @@ async fn short_lease_survives_its_leader_but_not_the_quorum() {
     for (version, binary) in etcd::servers(&["3.5.1", "3.7.1"]) {
         let mut cluster = Cluster::start(&binary, 3, &[]).await;
         let client = cluster.client().within(Duration::from_secs(10));
-        let lease = client.lease_grant(LeaseGrantRequest { ttl: 3, id: 0 }).await.unwrap().id;
+        // The TTL must outlast an election with a split vote.
+        let lease = client.lease_grant(LeaseGrantRequest { ttl: 9, id: 0 }).await.unwrap().id;
         let owned = PutRequest { lease, ..put("owned", "x") };
         client.put(owned).await.unwrap();
         let mut kept = client.keep_alive(lease);
@@ -489,7 +486,7 @@ async fn short_lease_survives_its_leader_but_not_the_quorum() {
         let leader = leader_of(&cluster, &[0, 1, 2]).await;
         cluster.kill(leader);
         for _ in 0..6 {
-            assert_eq!(kept.next().await.unwrap().ttl, 3, "etcd {version}");
+            assert_eq!(kept.next().await.unwrap().ttl, 9, "etcd {version}");
         }
         assert_eq!(client.range(get("owned")).await.unwrap().kvs.len(), 1);
         // Without a second member there is no quorum, so the lease cannot be renewed.

@@ -764,7 +764,9 @@ fn restore_succeeds_if_no_thread_can_be_started() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
     std::fs::write(dir.join("s.db"), snapshot()).unwrap();
-    std::fs::copy(EKUTL, dir.join("ekutl")).unwrap();
+    // Copy in another process. If another test's child inherited the writable descriptor, `exec`
+    // would fail with ETXTBSY.
+    assert!(sandbox::command(dir, "cp").args([EKUTL, "ekutl"]).status().unwrap().success());
     let mut command = sandbox::command(dir, "sh");
     // bash uses `-u`, and dash uses `-p`.
     let line =

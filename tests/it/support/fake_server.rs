@@ -15,7 +15,7 @@ use h2::{Reason, RecvStream, SendStream};
 use http::{HeaderMap, Response};
 use prost::Message;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
-use tokio::net::{TcpListener, TcpStream, UnixListener};
+use tokio::net::{TcpListener, TcpSocket, TcpStream, UnixListener};
 use tokio::sync::Notify;
 use tokio::task::JoinSet;
 use tokio_rustls::TlsAcceptor;
@@ -368,6 +368,16 @@ impl RawServer {
     pub(crate) fn endpoint(&self) -> String {
         self.address.to_string()
     }
+}
+
+/// Returns an address that refuses connections until the process exits.
+pub(crate) fn refusing_endpoint() -> String {
+    let socket = TcpSocket::new_v4().unwrap();
+    socket.bind(([127, 0, 0, 1], 0).into()).unwrap();
+    let address = socket.local_addr().unwrap();
+    // The socket never listens. It stays open so that no other server gets its port.
+    std::mem::forget(socket);
+    address.to_string()
 }
 
 /// Responds with an empty message, which decodes as any response type.

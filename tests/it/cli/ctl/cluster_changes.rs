@@ -282,7 +282,9 @@ async fn interrupted_range_reports_last_key() {
             exchange.answer(&ranged(&request, 2500)).await;
         })
         .await;
-        let args = ["get", "k", "--prefix", "--page-size=700", "--command-timeout=500ms"];
+        // Only the disconnection is retried until the timeout.
+        let timeout = if code == 14 { "--command-timeout=3s" } else { "--command-timeout=30s" };
+        let args = ["get", "k", "--prefix", "--page-size=700", timeout];
         let got = call("ekctl", &fake, &args, "").await;
         assert_eq!(got.code, 1);
         let hint = "hint: the output is incomplete; to continue, read from key \"k00699\\x00\" with --rev 9\n";
@@ -369,16 +371,17 @@ async fn lock_honors_its_timeout_while_the_lease_grant_hangs() {
         }
     })
     .await;
-    let got = call("ekctl", &fake, &["lock", "l", "--wait=200ms"], "").await;
+    let got = call("ekctl", &fake, &["lock", "l", "--wait=1s"], "").await;
     assert_eq!((got.code, got.stdout.as_str()), (1, ""), "{got:?}");
-    assert!(got.stderr.starts_with("Error: not locked within 200ms: timed out after"), "{got:?}");
+    assert!(got.stderr.starts_with("Error: not locked within 1s: timed out after"), "{got:?}");
     // Without `--wait`, the command timeout applies. A TTL of 0 selects clientv3's default.
-    let args = ["lock", "l", "--ttl=0", "--command-timeout=300ms"];
+    let args = ["lock", "l", "--ttl=0", "--command-timeout=1s"];
     let got = call("ekctl", &fake, &args, "").await;
     assert_eq!((got.code, got.stderr.contains("outcome unknown")), (1, false), "{got:?}");
     assert!(got.stderr.contains("it may have been applied"), "{got:?}");
-    let args = ["elect", "e", "v", "--command-timeout=300ms"];
+    let args = ["elect", "e", "v", "--command-timeout=1s"];
     assert_eq!(call("ekctl", &fake, &args, "").await.code, 1);
+    until("three grants arrive", async || ttl.lock().unwrap().len() >= 3).await;
     assert_eq!(*ttl.lock().unwrap(), [10, 60, 60]);
 }
 

@@ -6,7 +6,7 @@ use etcdkit::pb::etcdserverpb::AuthenticateResponse;
 
 use crate::cli::ctl::harness::command_as;
 use crate::client::tls::{Authority, acceptor, write};
-use crate::support::fake_server::{Exchange, FakeServer, RawServer, reply_ok};
+use crate::support::fake_server::{Exchange, FakeServer, RawServer, refusing_endpoint, reply_ok};
 
 /// Runs a command. Returns stderr without log lines or the address, and the exit code.
 async fn run_masked(name: &'static str, line: &str, endpoint: &str, dir: &Path) -> (String, i32) {
@@ -43,9 +43,6 @@ async fn each_cause_has_its_message_in_both_modes() {
     write(dir.path(), "stranger.crt", &stranger.cert);
     write(dir.path(), "stranger.key", &stranger.key);
     write(dir.path(), "other.key", &other.key);
-    let refused = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let refused_at = refused.local_addr().unwrap().to_string();
-    drop(refused);
     let silent = RawServer::silent().await;
     let pending = FakeServer::start(|exchange: Exchange| async move {
         let _held = exchange;
@@ -77,12 +74,11 @@ async fn each_cause_has_its_message_in_both_modes() {
     let denied = status(7, "etcdserver: permission denied").await;
     let nobody = status(3, "etcdserver: user name is empty").await;
 
-    let quick = "--command-timeout=400ms";
     let late = "Error: context deadline exceeded";
     let table: &[(&str, String, &str, i32, &str, i32)] = &[
         (
             "get k --endpoints=EP",
-            refused_at,
+            refusing_endpoint(),
             "Error: EP: connection refused\nhint: check that etcd is running and that --endpoints has the right port",
             1,
             late,
@@ -251,8 +247,14 @@ async fn each_cause_has_its_message_in_both_modes() {
     ];
     let mut wrong = String::new();
     for (line, endpoint, ours, our_code, theirs, their_code) in table {
-        let line = format!("{line} {quick}");
         for (name, text, code) in [("ekctl", ours, our_code), ("etcdctl", theirs, their_code)] {
+            let timeout = match text {
+                // The request must be sent before the timeout.
+                _ if text.contains("no response") => "2s",
+                _ if text.contains("timed out") || text.contains("deadline exceeded") => "400ms",
+                _ => "30s",
+            };
+            let line = format!("{line} --command-timeout={timeout}");
             let got = run_masked(name, &line, endpoint, dir.path()).await;
             if got != ((*text).to_owned(), *code) {
                 wrong.push_str(&format!(

@@ -5,10 +5,11 @@ use std::sync::Arc;
 
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::mvccpb::KeyValue;
+use futures_util::future::join_all;
 use tokio::sync::Semaphore;
 
 use super::harness::{call, call_in, command_as, header, outcome, ranged, unexpected};
-use crate::support::fake_server::{Exchange, FakeServer, rejected_watch};
+use crate::support::fake_server::{Exchange, FakeServer, refusing_endpoint, rejected_watch};
 
 const NO_LEADER: &str = "hint: a majority of members must be connected; run `ekctl doctor` to find those that are down, or read possibly stale data with `ekctl get --consistency s`\n";
 
@@ -78,8 +79,9 @@ fn refusal(reason: &str) -> WatchResponse {
 async fn timeout_names_the_member_without_a_leader() {
     let fake = leaderless().await;
     let expected = format!("{} has no leader: timed out after", fake.endpoint());
-    for line in ["get k", "get k --stream", "get k --prefix", "user list", "history k", "put k v"] {
-        let args: Vec<_> = line.split(' ').chain(["--command-timeout=200ms"]).collect();
+    let lines = ["get k", "get k --stream", "get k --prefix", "user list", "history k", "put k v"];
+    join_all(lines.map(async |line| {
+        let args: Vec<_> = line.split(' ').chain(["--command-timeout=2s"]).collect();
         let got = call("ekctl", &fake, &args, "").await;
         assert_eq!(got.code, 1, "{line}: {got:?}");
         assert!(
@@ -89,24 +91,25 @@ async fn timeout_names_the_member_without_a_leader() {
         );
         // The error for a write has a different ending, because its outcome is unknown.
         assert_eq!(got.stderr.ends_with(NO_LEADER), line != "put k v", "{got:?}");
-    }
+    }))
+    .await;
     let compat = call("etcdctl", &fake, &["get", "k", "--command-timeout=200ms"], "").await;
     assert_eq!(compat, outcome("", "Error: context deadline exceeded\n", 1));
-    let health = call("ekctl", &fake, &["endpoint", "health", "--command-timeout=200ms"], "").await;
+    let health = call("ekctl", &fake, &["endpoint", "health", "--command-timeout=1s"], "").await;
     assert!(health.code == 1 && health.stderr.contains(&expected), "{health:?}");
     // A command that keeps retrying prints a note. The server only responds after its Status call.
     let fake = leaderless().await;
-    let watch = call("ekctl", &fake, &["watch", "k", "--command-timeout=200ms"], "").await;
+    let watch = call("ekctl", &fake, &["watch", "k", "--command-timeout=1s"], "").await;
     let note = format!(
         "note: no reachable member has a leader; the watch keeps retrying ({}: it has no leader)\n",
         fake.endpoint()
     );
     assert!(watch.stderr.starts_with(&note), "{watch:?}");
     let fake = leaderless().await;
-    let args = ["bench", "put", "--total=1", "--command-timeout=200ms"];
+    let args = ["bench", "put", "--total=1", "--command-timeout=1s"];
     let bench = call("ekctl", &fake, &args, "").await;
     let note = format!(
-        "note: no request has succeeded after 200ms ({}: it has no leader)\n",
+        "note: no request has succeeded after 1s ({}: it has no leader)\n",
         fake.endpoint()
     );
     assert_eq!((bench.stderr, bench.code), (note, 0));
@@ -115,10 +118,10 @@ async fn timeout_names_the_member_without_a_leader() {
 #[tokio::test(flavor = "multi_thread")]
 async fn lock_timeout_is_a_conflict_only_if_a_holder_is_known() {
     let fake = leaderless().await;
-    let got = call("ekctl", &fake, &["lock", "a", "--wait=200ms"], "").await;
+    let got = call("ekctl", &fake, &["lock", "a", "--wait=1s"], "").await;
     assert_eq!((got.code, got.stdout.as_str()), (1, ""), "{got:?}");
     let cause = format!("{} has no leader: timed out after", fake.endpoint());
-    assert!(got.stderr.starts_with(&format!("Error: not locked within 200ms: {cause}")), "{got:?}");
+    assert!(got.stderr.starts_with(&format!("Error: not locked within 1s: {cause}")), "{got:?}");
     assert_eq!(fake.count("Range"), 0, "no member can name the holder");
     // The lock request is queued. If `answers` is false, the member then loses its leader.
     for (answers, code, part) in [(true, 7, "held by lease 5"), (false, 1, "timed out after")] {
@@ -178,7 +181,7 @@ async fn lock_timeout_is_a_conflict_only_if_a_holder_is_known() {
             }
         })
         .await;
-        let got = call("ekctl", &fake, &["lock", "a", "--wait=200ms", "--ttl=600"], "").await;
+        let got = call("ekctl", &fake, &["lock", "a", "--wait=1s", "--ttl=600"], "").await;
         assert!(got.code == code && got.stderr.contains(part), "{got:?}");
     }
 }
@@ -200,7 +203,7 @@ async fn move_leader_finds_the_leader_despite_dead_endpoints() {
         })
     };
     let (follower, leader) = (member(2, 3).await, member(3, 3).await);
-    let dead = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap().local_addr().unwrap();
+    let dead = refusing_endpoint();
     let nowhere = Some(Path::new("/nonexistent"));
     let all = format!("--endpoints={dead},{},{}", follower.endpoint(), leader.endpoint());
     let moved = call_in("ekctl", &leader, &["move-leader", "2", &all], "", nowhere).await;

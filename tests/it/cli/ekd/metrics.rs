@@ -2,18 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::net::TcpListener;
 
 use rustix::process::Signal;
 
 use super::harness::start_ekd;
 use crate::support::fixtures;
-use crate::support::process::wait_until;
+use crate::support::process::{free_ports, wait_until};
 
 #[test]
 fn health_version_and_metrics_are_on_the_client_port_and_on_their_own() {
     let dir = tempfile::tempdir().unwrap();
-    let free = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+    let free = format!("127.0.0.1:{}", free_ports(1)[0]);
     let metrics = format!("--listen-metrics-urls=http://{free}");
     let mut server = start_ekd(dir.path(), &["--ephemeral", &metrics]);
     server.stdout(&["put", "a", "12345"]);
