@@ -59,12 +59,18 @@ pub(super) fn now() -> String {
 
 /// Waits until `list`, which prints a JSON listing, shows that everything so far is stored.
 pub(super) fn wait_for_backup(list: impl Fn() -> String) {
-    let since = chrono::Utc::now();
-    eventually("the backup is up to date", || {
-        let listing: Value = serde_json::from_str(&list()).unwrap_or_default();
-        let time = listing["current_at"].as_str().map(chrono::DateTime::parse_from_rfc3339);
-        time.is_some_and(|time| time.unwrap() > since) && listing["problems"][0].is_null()
-    });
+    let mut since = chrono::Utc::now().fixed_offset();
+    // `current_at` is when a read of the revision ended. The first such read may have begun before
+    // the last write, so wait for a second one.
+    for _ in 0..2 {
+        eventually("the backup is up to date", || {
+            let listing: Value = serde_json::from_str(&list()).unwrap_or_default();
+            let time = listing["current_at"].as_str().map(chrono::DateTime::parse_from_rfc3339);
+            let time = time.map(Result::unwrap);
+            let newer = time.filter(|time| *time > since && listing["problems"][0].is_null());
+            newer.inspect(|time| since = *time).is_some()
+        });
+    }
 }
 
 /// The server's data is in `data`, and the backup is in `b`.

@@ -250,7 +250,7 @@ async fn each_cause_has_its_message_in_both_modes() {
         for (name, text, code) in [("ekctl", ours, our_code), ("etcdctl", theirs, their_code)] {
             let timeout = match text {
                 // The request must be sent before the timeout.
-                _ if text.contains("no response") => "2s",
+                _ if text.contains("no response") => "1500ms",
                 _ if text.contains("timed out") || text.contains("deadline exceeded") => "400ms",
                 _ => "30s",
             };
