@@ -859,7 +859,7 @@ async fn removed_endpoint_is_disconnected() {
     assert_eq!(one.count("Range") + two.count("Range"), 3);
 }
 
-/// Advances tokio's clock by one tick per idle turn of the runtime, so that a stall of the process
+/// Advances tokio's clock in small steps while the runtime is idle, so that a stall of the process
 /// cannot use up a short timeout. Needs a current-thread runtime that also runs the servers.
 pub(super) fn ignore_stalls() {
     const TICK: Duration = Duration::from_millis(1);

@@ -19,6 +19,10 @@ use crate::support::proxy::Proxy;
 use crate::support::requests::{get, put, txn, watch};
 use crate::support::sandbox;
 
+/// A 9-second lease is renewed every 3 seconds. If the leader dies this long after a renewal, the
+/// next renewal meets the election.
+pub(crate) const JUST_BEFORE_RENEWAL: Duration = Duration::from_millis(2500);
+
 /// An etcd cluster on loopback. Dropping it kills the members and deletes their data.
 pub(crate) struct Cluster {
     binary: PathBuf,
@@ -258,7 +262,10 @@ async fn watch_sees_every_put_once_while_members_restart() {
                 };
                 let write = txn([request_op::Request::RequestPut(put("w", &n.to_string()))]);
                 let write = TxnRequest { compare: vec![previous], ..write };
-                while writer.txn(write.clone()).await.is_err() {}
+                let started = std::time::Instant::now();
+                while let Err(error) = writer.txn(write.clone()).await {
+                    assert!(started.elapsed().as_secs() < 120, "cannot write {n}: {error}");
+                }
                 tokio::time::sleep(Duration::from_millis(15)).await;
             }
         });
@@ -345,8 +352,9 @@ async fn keep_alive_survives_a_lost_member_and_reports_the_revocation() {
     let lease = client.lease_grant(LeaseGrantRequest { ttl: 9, id: 0 }).await.unwrap().id;
     let mut kept = client.keep_alive(lease);
     assert_eq!(kept.next().await.unwrap().ttl, 9);
+    tokio::time::sleep(JUST_BEFORE_RENEWAL).await;
     cluster.kill(1);
-    for _ in 0..5 {
+    for _ in 0..4 {
         assert_eq!(kept.next().await.unwrap().ttl, 9);
     }
     client.lease_revoke(LeaseRevokeRequest { id: lease }).await.unwrap();

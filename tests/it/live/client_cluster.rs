@@ -14,7 +14,7 @@ use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
 use crate::client::retry::client_of;
-use crate::live::client::Cluster;
+use crate::live::client::{Cluster, JUST_BEFORE_RENEWAL};
 use crate::support::etcd;
 use crate::support::process::until;
 use crate::support::proxy::Proxy;
@@ -484,8 +484,9 @@ async fn short_lease_survives_its_leader_but_not_the_quorum() {
         let mut kept = client.keep_alive(lease);
         kept.next().await.unwrap();
         let leader = leader_of(&cluster, &[0, 1, 2]).await;
+        tokio::time::sleep(JUST_BEFORE_RENEWAL).await;
         cluster.kill(leader);
-        for _ in 0..6 {
+        for _ in 0..4 {
             assert_eq!(kept.next().await.unwrap().ttl, 9, "etcd {version}");
         }
         assert_eq!(client.range(get("owned")).await.unwrap().kvs.len(), 1);

@@ -89,6 +89,12 @@ async fn command_runs_under_the_lock() {
         assert_eq!(got.code, status, "{got:?}");
     }
     assert_eq!(revoked(), 3);
+    // Stopping ekctl makes the signal and the command's exit arrive together.
+    let script = "kill -STOP $PPID; kill -TERM $PPID; (sleep 0.05; kill -CONT $PPID) & exit 7";
+    for round in 1..=8 {
+        let got = call("ekctl", &fake, &["lock", "l", "--", "sh", "-c", script], "").await;
+        assert_eq!((got.code, revoked()), (7, 3 + round), "{got:?}");
+    }
     assert_eq!(
         call("etcdctl", &fake, &["lock", "l", "/nonexistent"], "").await,
         outcome("", "Error: fork/exec /nonexistent: no such file or directory\n", 1)
