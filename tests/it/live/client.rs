@@ -354,7 +354,7 @@ async fn keep_alive_survives_a_lost_member_and_reports_the_revocation() {
     assert_eq!(kept.next().await.unwrap().ttl, 9);
     tokio::time::sleep(JUST_BEFORE_RENEWAL).await;
     cluster.kill(1);
-    for _ in 0..4 {
+    for _ in 0..5 {
         assert_eq!(kept.next().await.unwrap().ttl, 9);
     }
     client.lease_revoke(LeaseRevokeRequest { id: lease }).await.unwrap();

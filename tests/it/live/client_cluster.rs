@@ -486,7 +486,7 @@ async fn short_lease_survives_its_leader_but_not_the_quorum() {
         let leader = leader_of(&cluster, &[0, 1, 2]).await;
         tokio::time::sleep(JUST_BEFORE_RENEWAL).await;
         cluster.kill(leader);
-        for _ in 0..4 {
+        for _ in 0..6 {
             assert_eq!(kept.next().await.unwrap().ttl, 9, "etcd {version}");
         }
         assert_eq!(client.range(get("owned")).await.unwrap().kvs.len(), 1);

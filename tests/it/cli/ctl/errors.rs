@@ -25,10 +25,8 @@ async fn run_masked(name: &'static str, line: &str, endpoint: &str, dir: &Path) 
     let mut text = text.replace(&dir.display().to_string(), "DIR");
     // Mask durations, which vary between runs.
     for word in text.clone().split([' ', ':', ';']) {
-        if !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_digit()) {
-            for unit in ["ms", "s"] {
-                text = text.replace(&format!(" {word} {unit}"), " N ms");
-            }
+        if word.len() > 1 && word.bytes().all(|byte| byte.is_ascii_digit()) && word != "127" {
+            text = text.replace(&format!(" {word} ms"), " N ms");
         }
     }
     (text, output.status.code().unwrap())
@@ -250,11 +248,13 @@ async fn each_cause_has_its_message_in_both_modes() {
     let mut wrong = String::new();
     for (line, endpoint, ours, our_code, theirs, their_code) in table {
         for (name, text, code) in [("ekctl", ours, our_code), ("etcdctl", theirs, their_code)] {
-            let timeout = match text {
+            let timeout = if text.contains("no response") {
                 // Allow enough time to send the request.
-                _ if text.contains("no response") => "1500ms",
-                _ if text.contains("timed out") || text.contains("deadline exceeded") => "400ms",
-                _ => "30s",
+                "1500ms"
+            } else if text.contains("timed out") || text.contains("deadline exceeded") {
+                "400ms"
+            } else {
+                "30s"
             };
             let line = format!("{line} --command-timeout={timeout}");
             let got = run_masked(name, &line, endpoint, dir.path()).await;
