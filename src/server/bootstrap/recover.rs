@@ -445,11 +445,9 @@ impl Recovery<'_> {
         if let Some(warning) = doubts.warning() {
             tracing::warn!("{warning}");
         }
-        let reached = applier.writer.applied().0;
-        let unsnapshotted = base.start.index + 1..=reached;
-        let force_snapshot =
-            downgrade::lacks_snapshot(&wal, &summary, unsnapshotted, applier.cluster())?;
+        let force_snapshot = downgrade::lacks_snapshot(&wal, &summary, base.start.index, &applier)?;
         drop(wal);
+        let reached = applier.writer.applied().0;
         if to > from && reached != to {
             let wal = paths.wal.clone();
             return Err(Refused::Changed { wal, last: to, found: reached }.into());

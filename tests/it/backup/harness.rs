@@ -66,9 +66,12 @@ pub(super) fn wait_for_backup(list: impl Fn() -> String) {
         eventually("the backup is up to date", || {
             let listing: Value = serde_json::from_str(&list()).unwrap_or_default();
             let time = listing["current_at"].as_str().map(chrono::DateTime::parse_from_rfc3339);
-            let time = time.map(Result::unwrap);
-            let newer = time.filter(|time| *time > since && listing["problems"][0].is_null());
-            newer.inspect(|time| since = *time).is_some()
+            let Some(time) = time.map(Result::unwrap) else { return false };
+            let has_advanced = time > since && listing["problems"][0].is_null();
+            if has_advanced {
+                since = time;
+            }
+            has_advanced
         });
     }
 }

@@ -12,10 +12,9 @@ use etcdkit::schema::Version;
 use etcdkit::server::{
     ClusterChange, Downgrade, Node, Options, Proposal, RunState, Running, WriteRequest, start,
 };
-use etcdkit::wal;
 
 use crate::server::node::{block_on, put, serve};
-use crate::server::recover::{disk, new_directory, serve_puts, wal_of};
+use crate::server::recover::{disk, last_snapshot, new_directory, serve_puts};
 use crate::support::faulty_fs::{Action, FaultInjector, is_wal, with_faults};
 use crate::support::process::eventually;
 
@@ -54,12 +53,6 @@ impl FaultInjector for SyncGate {
         }
         Action::Through
     }
-}
-
-/// Returns the index of the WAL's newest snapshot record.
-fn last_snapshot(options: &Options) -> u64 {
-    let wal = wal::look(&*disk(), &wal_of(options)).unwrap().unwrap();
-    wal::valid_snapshots(&wal).unwrap().last().unwrap().index
 }
 
 fn wait_for_snap_file(options: &Options, index: u64) {

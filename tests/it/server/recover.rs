@@ -61,6 +61,12 @@ pub(crate) fn wal_of(options: &Options) -> PathBuf {
     options.data_dir.join("member/wal")
 }
 
+/// Returns the index of the WAL's newest snapshot record.
+pub(crate) fn last_snapshot(options: &Options) -> u64 {
+    let wal = wal::look(&*disk(), &wal_of(options)).unwrap().unwrap();
+    wal::valid_snapshots(&wal).unwrap().last().unwrap().index
+}
+
 pub(crate) fn segment(options: &Options) -> PathBuf {
     wal_of(options).join("0000000000000000-0000000000000000.wal")
 }
@@ -342,9 +348,7 @@ fn received_database_is_validated_before_it_is_installed() {
     serve_puts(&options, 1);
     let old = std::fs::read(db_of(&options)).unwrap();
     serve_puts(&options, 5);
-    let wal = wal::look(&*disk(), &wal_of(&options)).unwrap().unwrap();
-    let newest = wal::valid_snapshots(&wal).unwrap().last().unwrap().index;
-    drop(wal);
+    let newest = last_snapshot(&options);
     let received = options.data_dir.join(format!("member/snap/{newest:016x}.snap.db"));
     std::fs::rename(db_of(&options), &received).unwrap();
     std::fs::write(db_of(&options), &old).unwrap();

@@ -19,13 +19,7 @@ impl InMemoryServer {
     }
 
     pub(crate) fn start_with(change: impl FnOnce(&mut Options, &mut Listen)) -> Self {
-        Self::start_on(Arc::new(InMemory::default()), change)
-    }
-
-    pub(crate) fn start_on(
-        storage: Arc<dyn Storage>,
-        change: impl FnOnce(&mut Options, &mut Listen),
-    ) -> Self {
+        let storage: Arc<dyn Storage> = Arc::new(InMemory::default());
         let mut options = Options::new("data", server::read::range);
         options.segment_bytes = 1 << 20;
         let any = Address::Tcp("127.0.0.1:0".parse().unwrap());
