@@ -35,13 +35,19 @@ use super::tls;
 use crate::client::config::Keepalive;
 use crate::client::error::Cause;
 
-/// etcd closes a connection after three pings that each come within 5 s of the previous ping.
-const MIN_PING_INTERVAL: Duration = Duration::from_secs(5);
+/// The minimum time from a ping's reply to the next ping.
+///
+/// etcd closes a connection after three pings that each arrive within `--grpc-keepalive-min-time`
+/// of the previous one. That is 5 s by default, and operators set it for grpc-go, whose minimum is
+/// 10 s. Counting from the reply keeps the distance at the server, whatever the network's delay.
+const MIN_PING_INTERVAL: Duration = Duration::from_secs(10);
 
-/// The HTTP/2 flow-control windows. They fit a whole `RangeStream` chunk of up to 3 MiB, so the
-/// server does not stall in the middle of a chunk.
+/// The HTTP/2 flow-control window of a stream. It fits a whole `RangeStream` chunk of up to 3 MiB,
+/// so the server does not stall in the middle of a chunk.
 const STREAM_WINDOW: u32 = 4 << 20;
-const CONNECTION_WINDOW: u32 = 8 << 20;
+/// The largest window that HTTP/2 allows. The stream windows bound the memory, and a smaller
+/// connection window would let a few unread streams block every other reply.
+const CONNECTION_WINDOW: u32 = (1 << 31) - 1;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Health {
@@ -59,6 +65,8 @@ pub(crate) struct Conn {
     pub(crate) peer: Option<Peer>,
     /// The server's leaf certificate in DER, if the connection uses TLS.
     pub(crate) certificate: Option<Vec<u8>>,
+    /// The server's cluster ID, once it was asked. The inner value is `None` if it reported none.
+    cluster: OnceLock<Option<u64>>,
 }
 
 #[derive(Debug)]
@@ -121,7 +129,7 @@ pub(crate) async fn open(stream: Stream, times: Times) -> Result<(Conn, Driver),
         .handshake(stream)
         .await
         .map_err(|error| shared.broken(&error).cause)?;
-    let conn = Conn { sender, shared: shared.clone(), peer, certificate };
+    let conn = Conn { sender, shared: shared.clone(), peer, certificate, cluster: OnceLock::new() };
     Ok((conn, Driver { connection, shared, times }))
 }
 
@@ -149,6 +157,14 @@ impl Conn {
             Health::Suspect | Health::Fresh => self.shared.silence(),
             _ => self.shared.cause(),
         }
+    }
+
+    pub(crate) fn cluster(&self) -> Option<Option<u64>> {
+        self.cluster.get().copied()
+    }
+
+    pub(crate) fn set_cluster(&self, id: Option<u64>) {
+        let _ = self.cluster.set(id);
     }
 
     pub(crate) fn patience(&self) -> Duration {
@@ -305,18 +321,26 @@ impl Driver {
         let mut connection = pin!(connection);
         // Whether a ping is unanswered, and when the last one was sent.
         let (mut waiting, mut pinged) = (false, None::<Instant>);
+        let mut answered = None::<Instant>;
         let cause = loop {
             let wake = next_check(&shared, &times, waiting.then_some(pinged).flatten());
             tokio::select! {
                 biased;
                 end = &mut connection => break match end {
                     Ok(()) => shared.cause(),
-                    Err(error) => shared.broken(&error).cause,
+                    // Calls in flight inherit this cause, and the server may have processed them.
+                    Err(error) => match shared.broken(&error).cause {
+                        Cause::Unprocessed(text) => Cause::Lost(text),
+                        cause => cause,
+                    },
                 },
-                _ = pong(&mut pings), if waiting => waiting = false,
+                _ = pong(&mut pings), if waiting => {
+                    waiting = false;
+                    answered = Some(Instant::now());
+                }
                 () = shared.probe.notified(), if !waiting => {
                     let quiet = shared.last_read().is_some_and(|at| at.elapsed() >= times.patience);
-                    if quiet && pinged.is_none_or(|at| at.elapsed() >= MIN_PING_INTERVAL) {
+                    if quiet && answered.is_none_or(|at| at.elapsed() >= MIN_PING_INTERVAL) {
                         (waiting, pinged) = (ping(&mut pings), Some(Instant::now()));
                     }
                 }
