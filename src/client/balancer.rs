@@ -36,8 +36,8 @@ pub(crate) struct Route {
     /// Each channel's count of failed dials when the call began.
     dials: Vec<u64>,
     began: Instant,
-    /// For each channel, whether this call has failed on it. Such a channel is skipped while
-    /// another one is usable.
+    /// For each channel, whether it is demoted or this call has failed on it. Such a channel is
+    /// skipped while another one is usable.
     avoid: Vec<AtomicBool>,
     /// The call may go to a learner.
     pub(crate) learner: bool,
@@ -56,6 +56,18 @@ impl Route {
         for (other, avoid) in self.channels.iter().zip(&self.avoid) {
             avoid.fetch_or(Arc::ptr_eq(other, channel), Ordering::Relaxed);
         }
+    }
+
+    /// Makes later attempts of this call prefer the endpoints that are not demoted.
+    pub(crate) fn avoid_demoted(&self) {
+        for (channel, avoid) in self.channels.iter().zip(&self.avoid) {
+            avoid.fetch_or(channel.is_demoted(), Ordering::Relaxed);
+        }
+    }
+
+    /// Returns whether every endpoint is known to be a learner.
+    pub(crate) fn has_only_learners(&self) -> bool {
+        self.channels.iter().all(|channel| channel.is_learner())
     }
 
     pub(crate) fn failures(&self) -> Vec<Failure> {
@@ -109,7 +121,7 @@ impl Balancer {
         };
         Route {
             dials: channels.iter().map(|channel| channel.failed_dials()).collect(),
-            avoid: channels.iter().map(|_| AtomicBool::new(false)).collect(),
+            avoid: channels.iter().map(|channel| AtomicBool::new(channel.is_demoted())).collect(),
             began: Instant::now(),
             channels,
             learner,

@@ -1,5 +1,9 @@
 //! Creates a client with settings that are not in `Config`.
 
+use std::sync::Arc;
+
+use super::choice::ClusterPin;
+use super::core::{Core, Options};
 use super::{Client, Config, Error, Proxy};
 
 /// Adds settings to a [`Config`]. Returned by [`Client::builder`].
@@ -9,14 +13,16 @@ use super::{Client, Config, Error, Proxy};
 #[must_use]
 #[non_exhaustive]
 pub struct ClientBuilder {
-    config: Config,
-    proxy: Proxy,
+    pub(super) config: Config,
+    pub(super) proxy: Proxy,
+    pub(super) pin: Option<Arc<ClusterPin>>,
+    pub(super) read_only: Option<Arc<str>>,
 }
 
 impl Client {
     /// Returns a builder for settings that are not in `Config`, such as a proxy.
     pub fn builder(config: Config) -> ClientBuilder {
-        ClientBuilder { config, proxy: Proxy::default() }
+        ClientBuilder { config, proxy: Proxy::default(), pin: None, read_only: None }
     }
 }
 
@@ -26,12 +32,22 @@ impl ClientBuilder {
         Self { proxy, ..self }
     }
 
+    /// Keeps balanced calls within the cluster that most endpoints belong to.
+    pub(crate) fn pin(self, pin: Option<Arc<ClusterPin>>) -> Self {
+        Self { pin, ..self }
+    }
+
+    /// Rejects every change. Errors name `source`, such as `context prod`.
+    pub(crate) fn read_only(self, source: Option<&str>) -> Self {
+        Self { read_only: source.map(Arc::from), ..self }
+    }
+
     /// Creates the client without connecting.
     ///
     /// # Errors
     ///
     /// Fails in the same cases as [`Client::new`].
     pub fn build(self) -> Result<Client, Error> {
-        Client::with_proxy(self.config, self.proxy)
+        Ok(Client { core: Core::new(self)?, options: Options::default() })
     }
 }

@@ -56,8 +56,8 @@ pub struct Config {
     pub jitter: f64,
     /// Whether a call keeps trying when no endpoint accepts a connection. Defaults to `false`.
     pub wait_for_ready: bool,
-    /// Whether calls require a leader. A leaderless member then rejects a call at once, and the
-    /// client retries it on another member.
+    /// Whether calls and logins require a leader. A leaderless member then rejects a call at once,
+    /// and the client retries it on another member.
     ///
     /// Serializable reads are not affected. Defaults to `false`.
     pub require_leader: bool,

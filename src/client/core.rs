@@ -9,6 +9,8 @@ use tokio::time::{Instant, sleep};
 use tower::{ServiceBuilder, ServiceExt};
 
 use super::balancer::Balancer;
+use super::builder::ClientBuilder;
+use super::choice::ClusterPin;
 use super::config::Config;
 use super::error::{ConfigError, Error, Failure};
 use super::grpc::duplex::{Duplex, Opening};
@@ -19,6 +21,8 @@ use super::layers::auth::Auth;
 use super::layers::call::{Call, Request, TokenChoice};
 use super::layers::deadline::Deadline;
 use super::layers::invoke::{AnyReply, Invoke};
+use super::layers::member_check::{MemberCheck, Vote};
+use super::layers::read_only::ReadOnly;
 use super::layers::retry::Retry;
 use super::layers::round_robin::RoundRobin;
 use super::login::{Login, Token};
@@ -27,7 +31,6 @@ use super::tasks::Tasks;
 use super::transport::channel::{Channel, Dialing};
 use super::transport::conn::Times;
 use super::transport::endpoint::Endpoint;
-use super::transport::proxy::Proxy;
 use super::transport::tls::Trust;
 use super::watch::Hubs;
 
@@ -40,6 +43,8 @@ pub(super) struct Core {
     pub(super) config: Arc<Config>,
     pub(super) balancer: Arc<Balancer>,
     pub(super) login: Login,
+    pub(super) pin: Option<Arc<ClusterPin>>,
+    read_only: Option<Arc<str>>,
     /// The channels created after startup, by [`Client::at`] or a change of the endpoint list.
     named: Mutex<Vec<Arc<Channel>>>,
     pub(super) hubs: Hubs,
@@ -63,7 +68,8 @@ pub(super) struct Options {
 }
 
 impl Core {
-    pub(super) fn new(mut config: Config, proxy: Proxy) -> Result<Arc<Self>, ConfigError> {
+    pub(super) fn new(builder: ClientBuilder) -> Result<Arc<Self>, ConfigError> {
+        let ClientBuilder { mut config, proxy, pin, read_only } = builder;
         let texts = config.endpoints.iter().map(|text| text.trim()).filter(|text| !text.is_empty());
         let mut endpoints: Vec<Endpoint> = Vec::new();
         for text in texts {
@@ -100,6 +106,8 @@ impl Core {
             config: Arc::new(config),
             balancer,
             login,
+            pin,
+            read_only,
             named: Mutex::new(Vec::new()),
             hubs: Hubs::default(),
             keeper: Keeper::default(),
@@ -221,10 +229,13 @@ impl Core {
         self.start_member_sync();
         let can_log_in = self.login.can_log_in();
         let stack = ServiceBuilder::new()
+            .layer_fn(|inner| ReadOnly { inner, source: self.read_only.clone() })
             .layer_fn(|inner| Deadline { inner })
             .layer_fn(|inner| Retry { inner, config: self.config.clone(), can_log_in })
+            .layer_fn(|inner| Vote { inner, core: self.clone() })
             .layer_fn(|inner| Auth { inner, tokens: self.clone() })
             .layer_fn(|inner| RoundRobin { inner, balancer: self.balancer.clone() })
+            .layer_fn(|inner| MemberCheck { inner, core: self.clone() })
             .service(invoke);
         Box::pin(stack.oneshot(request))
     }
@@ -267,6 +278,12 @@ impl Core {
         if self.balancer.shared.tasks.is_stopped() { Err(Error::Closed) } else { Ok(()) }
     }
 
+    /// Records that a learner rejected a stream. Returns whether `options` allow no other member.
+    pub(super) fn note_learner(&self, channel: &Channel, options: &Options) -> bool {
+        channel.set_learner(true);
+        self.balancer.route(options.named.as_ref(), false, false).has_only_learners()
+    }
+
     /// Returns the current failure of each endpoint that `options` allow.
     pub(super) fn channel_failures(&self, options: &Options) -> Vec<Failure> {
         self.balancer.route(options.named.as_ref(), true, true).failures()
@@ -288,6 +305,6 @@ mod tests {
     #[test]
     fn a_list_without_an_endpoint_is_refused() {
         let config = Config { endpoints: vec![" ".to_owned()], ..Config::default() };
-        assert_eq!(Core::new(config, Proxy::default()).unwrap_err(), ConfigError::NoEndpoints);
+        assert_eq!(Core::new(Client::builder(config)).unwrap_err(), ConfigError::NoEndpoints);
     }
 }

@@ -240,12 +240,25 @@ pub enum Error {
     /// [`Client::reject_old_cluster`](super::Client::reject_old_cluster) found an old server.
     #[error("{endpoint}: etcd {version} is older than {oldest}")]
     OldCluster { endpoint: String, version: String, oldest: &'static str },
+    /// The endpoints belong to several clusters, and none has the most. Nothing was sent.
+    ///
+    /// Holds each endpoint that responded, with its cluster ID.
+    #[error("the endpoints belong to different clusters: {}", clusters(.0))]
+    MixedClusters(Vec<(String, u64)>),
+    /// The client is read-only, and `method` can change the cluster. Nothing was sent.
+    #[error("{by} is read-only, so the {method} request was not sent")]
+    #[non_exhaustive]
+    ReadOnly { by: String, method: &'static str },
     /// The client was dropped or closed.
     #[error("the client is closed")]
     Closed,
 }
 
 impl Error {
+    pub(super) fn mixed_clusters<'e>(ids: impl Iterator<Item = (&'e str, Option<u64>)>) -> Self {
+        Self::MixedClusters(ids.filter_map(|(endpoint, id)| Some((endpoint.into(), id?))).collect())
+    }
+
     /// Returns whether the failed write took effect.
     pub fn outcome(&self) -> Outcome {
         match self {
@@ -258,6 +271,8 @@ impl Error {
             | Self::RequestTooLarge { .. }
             | Self::Login(_)
             | Self::OldCluster { .. }
+            | Self::MixedClusters(_)
+            | Self::ReadOnly { .. }
             | Self::Closed => Outcome::NotApplied,
         }
     }
@@ -297,7 +312,9 @@ impl Error {
             Self::Reply { .. } => Code::Internal,
             Self::Login(error) => error.code(),
             Self::Config(_) => Code::InvalidArgument,
-            Self::OldCluster { .. } => Code::FailedPrecondition,
+            Self::OldCluster { .. } | Self::MixedClusters(_) | Self::ReadOnly { .. } => {
+                Code::FailedPrecondition
+            }
             Self::Closed => Code::Canceled,
         }
     }
@@ -317,6 +334,8 @@ impl Error {
             Self::Config(_)
             | Self::RequestTooLarge { .. }
             | Self::OldCluster { .. }
+            | Self::MixedClusters(_)
+            | Self::ReadOnly { .. }
             | Self::Closed => Vec::new(),
         }
     }
@@ -340,7 +359,7 @@ impl Error {
                 format!("rpc error: code = {} desc = {reason}", self.code())
             }
             Self::Login(error) => error.upstream_text(),
-            Self::Config(error) => error.to_string(),
+            Self::Config(_) | Self::MixedClusters(_) | Self::ReadOnly { .. } => self.to_string(),
             Self::OldCluster { .. } => "etcdclient: old cluster version".to_owned(),
             Self::Closed => {
                 "rpc error: code = Canceled desc = grpc: the client connection is closing"
@@ -384,6 +403,10 @@ fn seconds(time: &Duration) -> String {
 
 fn names(names: &[String]) -> String {
     if names.is_empty() { "no names".to_owned() } else { names.join(", ") }
+}
+
+fn clusters(ids: &[(String, u64)]) -> String {
+    ids.iter().map(|(endpoint, id)| format!("{endpoint} to {id:x}")).collect::<Vec<_>>().join(", ")
 }
 
 fn dated(date: &Option<String>) -> String {

@@ -13,7 +13,7 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
 
 use super::core::{Core, Options};
-use super::error::{Code, Error, Failure, Outcome, listed};
+use super::error::{Cause, Code, Error, Failure, Outcome, listed};
 use super::grpc::duplex::{Duplex, Opening};
 use super::grpc::error::AttemptError;
 use super::login::{MAX_LOGIN_ATTEMPTS, Token};
@@ -226,6 +226,8 @@ struct Task {
     log_in: bool,
     logins: u32,
     used: Token,
+    /// The server error that ended the last stream, if no reply has arrived since.
+    rejection: Option<Failure>,
 }
 
 enum Step {
@@ -250,6 +252,7 @@ impl Task {
             log_in: false,
             logins: 0,
             used: Token::default(),
+            rejection: None,
         }
     }
 
@@ -373,7 +376,8 @@ impl Task {
                 let silent = lease.silent_since.elapsed();
                 let core = self.core.upgrade();
                 let failures = core.map(|core| core.channel_failures(&Options::default()));
-                let failures = failures.unwrap_or_default();
+                let mut failures = failures.unwrap_or_default();
+                failures.extend(self.rejection.clone());
                 self.end(id, &KeepAliveError::Unanswered { id, silent, failures });
                 continue;
             }
@@ -405,6 +409,7 @@ impl Task {
 
     fn answer(&mut self, answer: LeaseKeepAliveResponse) {
         (self.breaks, self.logins) = (0, 0);
+        self.rejection = None;
         let id = answer.id;
         if let Some(count) = self.abandoned.remove(&id) {
             if count > 1 {
@@ -477,11 +482,18 @@ impl Task {
         self.breaks = self.breaks.saturating_add(1);
         match ended {
             Some(AttemptError::Status(status)) => {
+                let endpoint = stream.stub.channel.endpoint.text.clone();
+                self.rejection = Some(Failure { endpoint, cause: Cause::Status(status.clone()) });
                 let text = rpc_errors::bare(&status.message);
                 let auth = rpc_errors::is_stale_token(text);
                 let can = self.core.upgrade().is_some_and(|core| core.login.can_log_in());
                 if text == rpc_errors::LEARNER {
-                    stream.stub.channel.set_learner(true);
+                    let channel = &stream.stub.channel;
+                    let options = Options::default();
+                    if self.core.upgrade().is_some_and(|core| core.note_learner(channel, &options))
+                    {
+                        self.end_those(&stream.error(AttemptError::Status(status)), |_| true);
+                    }
                 } else if auth && can && self.logins < MAX_LOGIN_ATTEMPTS {
                     self.logins += 1;
                     self.log_in = true;

@@ -96,7 +96,7 @@ impl Login {
         let request = AuthenticateRequest { name: user.clone(), password: password.clone() };
         let own = self.timeout.map(|timeout| Instant::now() + timeout);
         let by = [own, by].into_iter().flatten().min();
-        let options = Options { by, leader: Some(false), ..Options::default() };
+        let options = Options { by, ..Options::default() };
         let value = match core.unary(&options, request, TokenChoice::Fixed(held.clone())).await {
             Ok((reply, _)) => Some(header(&reply.token)?),
             Err(error) if error.is_text(rpc_errors::AUTH_NOT_ENABLED) => None,

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 
+use super::choice::majority;
 use super::transport::endpoint::Endpoint;
 use super::{Client, Error};
 use crate::pb::etcdserverpb::{Member, MemberListRequest, ResponseHeader, StatusResponse};
@@ -49,7 +50,12 @@ fn describe<'m>(members: impl IntoIterator<Item = &'m Member>) -> String {
     members.into_iter().map(describe).collect::<Vec<_>>().join(", ")
 }
 
-/// The members of the cluster that a client's endpoints belong to.
+/// Returns the member's name, or its ID if it has not started.
+pub(super) fn display_name(member: &Member) -> String {
+    if member.name.is_empty() { format!("{:x}", member.id) } else { member.name.clone() }
+}
+
+/// The members of the cluster that most of a client's endpoints belong to.
 #[derive(Debug)]
 pub(crate) struct Topology {
     pub(super) cluster_id: u64,
@@ -60,6 +66,10 @@ pub(crate) struct Topology {
     pub(crate) list_error: Option<Error>,
     /// The endpoints that the client was configured with, and the status reply of each.
     pub(super) seeds: Vec<Probe>,
+    /// The seeds that belong to another cluster.
+    pub(super) foreign: Vec<String>,
+    /// The error for callers that must not guess, if another cluster has as many seeds as this one.
+    pub(crate) tie: Option<Error>,
 }
 
 /// The endpoint that was chosen for a member, and the result of probing it.
@@ -78,14 +88,32 @@ impl Topology {
             (endpoint, status)
         }))
         .await;
+        // A member of another cluster rejects the token, but it tells its cluster without one.
+        let ids = join_all(seeds.iter().map(async |(seed, status)| match status {
+            Ok(status) => Some(header(status).cluster_id),
+            Err(Error::Status { .. }) => client.at(seed).view().await.ok()?.cluster_id,
+            Err(_) => None,
+        }))
+        .await;
+        let ids = || seeds.iter().map(|(seed, _)| seed.as_str()).zip(ids.iter().copied());
+        let cluster = majority(ids().filter_map(|(_, id)| id), None);
+        let cluster_id = cluster.map_or(0, |cluster| cluster.value);
+        let tie = cluster.filter(|cluster| cluster.lead == 0).map(|_| Error::mixed_clusters(ids()));
+        let foreign = ids().filter(|(_, id)| id.is_some_and(|id| id != cluster_id));
+        let foreign = foreign.map(|(seed, _)| seed.to_owned()).collect();
         let mut own: Vec<_> =
             seeds.iter().filter_map(|(seed, status)| Some((seed, status.as_ref().ok()?))).collect();
-        let Some(cluster_id) = own.first().map(|(_, status)| header(status).cluster_id) else {
-            return Err(combined_error(&seeds));
-        };
         own.retain(|(_, status)| header(status).cluster_id == cluster_id);
-        // Ask the most up-to-date voter, whose list is the newest. Learners reject MemberList.
-        own.sort_by_key(|(_, status)| (status.is_learner, Reverse(status.raft_applied_index)));
+        if own.is_empty() {
+            return Err(combined_error(&seeds));
+        }
+        // Ask the most up-to-date voter under the most common leader, whose list is the newest.
+        // Learners reject MemberList.
+        let leaders = own.iter().map(|(_, status)| status.leader).filter(|leader| *leader != 0);
+        let leader = majority(leaders, None).map(|leader| leader.value);
+        own.sort_by_key(|(_, status)| {
+            (status.is_learner, Some(status.leader) != leader, Reverse(status.raft_applied_index))
+        });
         let list = client.at(own[0].0).member_list(MemberListRequest { linearizable: false }).await;
         let (mut members, list_error) = match list {
             Ok(list) => (list.members, None),
@@ -93,7 +121,7 @@ impl Topology {
         };
         members.sort_by(|a, b| (&a.name, a.id).cmp(&(&b.name, b.id)));
         members.dedup_by_key(|member| member.id);
-        Ok(Self { cluster_id, members, list_error, seeds })
+        Ok(Self { cluster_id, members, list_error, seeds, foreign, tie })
     }
 
     /// Finds an endpoint that reaches `member`.
@@ -165,7 +193,7 @@ pub(super) fn header(status: &StatusResponse) -> ResponseHeader {
     status.header.unwrap_or_default()
 }
 
-pub(super) fn same_address(a: &str, b: &str) -> bool {
+pub(crate) fn same_address(a: &str, b: &str) -> bool {
     Endpoint::parse(a, false).target == Endpoint::parse(b, false).target
 }
 

@@ -1,4 +1,4 @@
-//! Fetches a member's `/metrics` page over a new HTTP connection, separate from the gRPC one.
+//! Fetches a member's HTTP pages, such as `/metrics`, over a new HTTP connection, separate from the gRPC one.
 
 use std::pin::pin;
 
@@ -28,13 +28,18 @@ impl Client {
     /// Returns [`Error::Unreachable`] if the request fails, or if the page is truncated or larger
     /// than 64 MiB.
     pub async fn metrics(&self) -> Result<String, Error> {
+        self.http_page("/metrics").await
+    }
+
+    /// Like [`Client::metrics`], for any path.
+    pub(super) async fn http_page(&self, path: &str) -> Result<String, Error> {
         self.core.open_for_calls()?;
         let channel = match &self.options.named {
             Some(channel) => channel.clone(),
             None => self.core.balancer.channels()[0].clone(),
         };
         let started = Instant::now();
-        let page = fetch(&channel.endpoint, &self.core.balancer.shared);
+        let page = fetch(&channel.endpoint, path, &self.core.balancer.shared);
         let default = || self.core.config.call_timeout.map(|timeout| started + timeout);
         let page = match self.limit().or_else(default) {
             Some(deadline) => timeout_at(deadline, page).await,
@@ -48,21 +53,21 @@ impl Client {
 
 /// Fetches the page. TLS endpoints use HTTP/2. Plaintext endpoints use HTTP/1, because etcd routes
 /// plaintext HTTP/2 to its gRPC server.
-async fn fetch(endpoint: &Endpoint, dialing: &Dialing) -> Result<String, Cause> {
+async fn fetch(endpoint: &Endpoint, path: &str, dialing: &Dialing) -> Result<String, Cause> {
     let io = TokioIo::new(dial(endpoint, dialing).await?);
     let request = if endpoint.tls {
-        Request::get(format!("https://{}/metrics", endpoint.authority))
+        Request::get(format!("https://{}{path}", endpoint.authority))
     } else {
-        Request::get("/metrics").header(HOST, endpoint.authority.as_str())
+        Request::get(path).header(HOST, endpoint.authority.as_str())
     };
     let request = request.header(ACCEPT, "text/plain").body(Empty::<Bytes>::new()).map_err(lost)?;
     if endpoint.tls {
         let (mut sender, connection) =
             http2::handshake(TokioExecutor::new(), io).await.map_err(lost)?;
-        drive(connection, read_page(sender.send_request(request))).await
+        drive(connection, read_page(path, sender.send_request(request))).await
     } else {
         let (mut sender, connection) = http1::handshake(io).await.map_err(lost)?;
-        drive(connection, read_page(sender.send_request(request))).await
+        drive(connection, read_page(path, sender.send_request(request))).await
     }
 }
 
@@ -77,21 +82,22 @@ async fn drive<T>(connection: impl Future, exchange: impl Future<Output = T>) ->
 }
 
 async fn read_page(
+    path: &str,
     response: impl Future<Output = hyper::Result<Response<Incoming>>>,
 ) -> Result<String, Cause> {
     let response = response.await.map_err(lost)?;
     if response.status() != StatusCode::OK {
-        return Err(Cause::Protocol(format!("/metrics returned {}", response.status())));
+        return Err(Cause::Protocol(format!("{path} returned {}", response.status())));
     }
     let body = match Limited::new(response.into_body(), MAX_PAGE_MIB << 20).collect().await {
         Ok(body) => body.to_bytes(),
         Err(error) if error.is::<LengthLimitError>() => {
-            return Err(Cause::Protocol(format!("/metrics response exceeds {MAX_PAGE_MIB} MiB")));
+            return Err(Cause::Protocol(format!("{path} response exceeds {MAX_PAGE_MIB} MiB")));
         }
         Err(error) => return Err(lost(error)),
     };
     String::from_utf8(body.into())
-        .map_err(|_| Cause::Protocol("/metrics response is not UTF-8".to_owned()))
+        .map_err(|_| Cause::Protocol(format!("{path} response is not UTF-8")))
 }
 
 fn lost(error: impl std::fmt::Display) -> Cause {

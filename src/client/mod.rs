@@ -50,6 +50,7 @@
 pub(crate) mod analysis;
 mod balancer;
 mod builder;
+pub(crate) mod choice;
 mod concurrency;
 mod config;
 mod core;

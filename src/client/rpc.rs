@@ -58,7 +58,7 @@ impl Client {
 
     #[doc(hidden)]
     pub fn with_proxy(config: Config, proxy: Proxy) -> Result<Self, Error> {
-        Ok(Self { core: Core::new(config, proxy)?, options: Options::default() })
+        Self::builder(config).proxy(proxy).build()
     }
 
     /// Returns a handle whose calls must all finish by `deadline`.

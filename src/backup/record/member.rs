@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use crate::backup::format::{Hash, Mark};
 use crate::backup::{Error, Time};
+use crate::client::choice::Standing;
 use crate::client::{self, Client, ConnectionId, PinnedWatch};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{HashKvRequest, RangeRequest};
@@ -25,11 +26,26 @@ pub(super) struct Member {
 }
 
 impl Member {
-    pub(super) async fn connect(
+    /// Connects to a current voter of the cluster that most endpoints belong to. Successive
+    /// attempts take turns, because a session can also fail for a reason that only it meets.
+    pub(super) async fn choose(
         client: &Client,
-        endpoint: &str,
+        attempt: usize,
         timeout: Duration,
     ) -> Result<Self, Error> {
+        let candidates = client.wait_for_ready(false).within(timeout).choose_member().await?;
+        let current = candidates.iter().filter(|each| each.is_current()).count();
+        let chosen = &candidates[attempt % current.max(1)];
+        match &chosen.standing {
+            Standing::Current => Self::connect(client, &chosen.endpoint, timeout).await,
+            Standing::Unconfirmed(error) | Standing::Unreachable(error) => {
+                Err(error.clone().into())
+            }
+            _ => Err(Error::Member(chosen.doubt().unwrap_or_default())),
+        }
+    }
+
+    async fn connect(client: &Client, endpoint: &str, timeout: Duration) -> Result<Self, Error> {
         let untimed = client.at(endpoint).require_leader(true).wait_for_ready(false);
         let client = untimed.within(timeout);
         client.range(count_at(0)).await?;

@@ -133,10 +133,12 @@ impl Recorder {
     }
 
     async fn retry_sessions(self: &Arc<Self>, client: &Client) -> Result<Recorded, Error> {
-        let (endpoints, mut memory, mut failures) = (client.endpoints(), Memory::default(), 0);
-        for (attempt, endpoint) in endpoints.iter().cycle().enumerate() {
+        let endpoints = client.endpoints();
+        let mut memory = Memory::default();
+        let mut failures = 0;
+        for attempt in 0.. {
             let started = Instant::now();
-            let error = match self.session(client, endpoint, &mut memory).await {
+            let error = match self.session(client, attempt, &mut memory).await {
                 Ok(head) => {
                     return Ok(Recorded { revision: head.state.revision, chain: head.origin.name });
                 }
@@ -167,16 +169,17 @@ impl Recorder {
             )
             .await;
         }
-        unreachable!("a client has at least one endpoint")
+        unreachable!("the attempts never end")
     }
 
     async fn session(
         self: &Arc<Self>,
         client: &Client,
-        endpoint: &str,
+        attempt: usize,
         memory: &mut Memory,
     ) -> Result<Header, Error> {
-        let member = Member::connect(client, endpoint, self.settings.timeout).await?;
+        let member = Member::choose(client, attempt, self.settings.timeout).await?;
+        let endpoint = &member.endpoint;
         let mut head = self.open_chain(&member, memory).await?;
         if memory.cluster_id.replace(member.cluster_id).is_none()
             && !member.has_auth_status()

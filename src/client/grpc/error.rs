@@ -15,6 +15,8 @@ pub(crate) enum AttemptError {
     Broken(Broken),
     /// The client abandoned the attempt because the server stopped responding.
     Unresponsive(Cause),
+    /// The request was not sent, because the member is not part of the client's cluster.
+    Excluded(String),
     /// The reply was invalid or too large. `outcome` applies if the request was a write.
     Reply { reason: String, outcome: Outcome },
 }
@@ -64,6 +66,7 @@ impl AttemptError {
         match self {
             Self::Status(status) => Cause::Status(status.clone()),
             Self::Broken(Broken { cause, .. }) | Self::Unresponsive(cause) => cause.clone(),
+            Self::Excluded(reason) => Cause::Unprocessed(reason.clone()),
             Self::Reply { reason, .. } => Cause::Protocol(reason.clone()),
         }
     }
@@ -74,8 +77,8 @@ impl AttemptError {
         match self {
             Self::Status(status) => Error::Status { endpoint, status, outcome },
             Self::Reply { reason, .. } => Error::Reply { endpoint, reason, outcome },
-            Self::Broken(Broken { cause, .. }) | Self::Unresponsive(cause) => {
-                Error::Lost { failure: Failure { endpoint, cause }, outcome }
+            Self::Broken(_) | Self::Unresponsive(_) | Self::Excluded(_) => {
+                Error::Lost { failure: Failure { endpoint, cause: self.cause() }, outcome }
             }
         }
     }

@@ -39,6 +39,14 @@ pub(crate) struct Method {
     pub(crate) leader: bool,
 }
 
+impl Method {
+    /// Returns whether a read-only client must reject the RPC. A renewal is retried like a read,
+    /// but it extends a lease.
+    pub(crate) fn changes_cluster(self) -> bool {
+        self.writes || self.path == LeaseKeepAliveRequest::METHOD.path
+    }
+}
+
 /// Which sides of an RPC send more than one message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Shape {
@@ -139,7 +147,8 @@ rpcs! {
         "MemberPromote" member_promote(MemberPromoteRequest) -> MemberPromoteResponse, |_| WRITE;
         "MemberList" member_list(MemberListRequest) -> MemberListResponse, |r| if r.linearizable { READ } else { LOCAL };
     service "etcdserverpb.Maintenance" MaintenanceClient:
-        "Alarm" alarm(AlarmRequest) -> AlarmResponse, |r| if r.action() == AlarmAction::Get { LOCAL } else { IDEMPOTENT };
+        // etcd sends even the request that lists alarms through Raft.
+        "Alarm" alarm(AlarmRequest) -> AlarmResponse, |r| if r.action() == AlarmAction::Get { READ } else { IDEMPOTENT };
         "Status" status(StatusRequest) -> StatusResponse, |_| Method { learner: true, ..LOCAL };
         "Defragment" defragment(DefragmentRequest) -> DefragmentResponse, |_| Method { leader: false, ..WRITE };
         "Hash" hash(HashRequest) -> HashResponse, |_| LOCAL;

@@ -63,7 +63,7 @@ pub(crate) struct Authenticated {
 }
 
 /// A request that has its token and its connection.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) struct Routed {
     pub(crate) call: Arc<Call>,
     pub(crate) token: Token,
@@ -78,7 +78,7 @@ pub(crate) enum LayerError {
     Attempt(Box<FailedAttempt>),
     /// The client could not connect to any endpoint.
     Unreachable(Vec<Failure>),
-    /// The login failed, or the client was closed.
+    /// The vote or the login failed, or the client was closed.
     Aborted(Error),
 }
 

@@ -2,10 +2,13 @@
 //!
 //! | layer | job |
 //! |---|---|
+//! | [`read_only`] | Rejects changes if the client is read-only. |
 //! | [`deadline`] | Ends the call on time, and reports whether a write was in flight. |
 //! | [`retry`] | Repeats failed attempts when [`retry_policy`] says that this is safe. |
+//! | [`member_check::Vote`] | Finds the cluster that most endpoints belong to. |
 //! | [`auth`] | Attaches the token, and renews it after a server rejects it. |
 //! | [`round_robin`] | Chooses the endpoint, and marks the endpoints that fail. |
+//! | [`member_check::MemberCheck`] | Skips other clusters, and leaves a member that loses its leader. |
 //! | [`invoke`] | Runs the generated client once. |
 //!
 //! The layers wrap the generated clients, because retries do not work at the HTTP level: the gRPC
@@ -15,6 +18,8 @@ pub(crate) mod auth;
 pub(crate) mod call;
 pub(crate) mod deadline;
 pub(crate) mod invoke;
+pub(crate) mod member_check;
+pub(crate) mod read_only;
 pub(crate) mod retry;
 mod retry_policy;
 pub(crate) mod round_robin;

@@ -122,11 +122,15 @@ impl Counts {
         if error.server_message() != Some(rpc_errors::NO_LEADER) {
             return delay;
         }
-        // An election takes a second or more, so each "no leader" error lengthens the delay, up to
-        // 500 ms.
-        let grown =
-            config.backoff.as_secs_f64() * 1.5f64.powi(self.no_leader.min(40).cast_signed());
+        // One member may be cut off alone, so try the others first.
         self.no_leader += 1;
+        let Some(repeats) = self.no_leader.checked_sub(u32::try_from(total).unwrap_or(u32::MAX))
+        else {
+            return delay;
+        };
+        // An election takes a second or more, so each further error lengthens the delay, up to
+        // 500 ms.
+        let grown = config.backoff.as_secs_f64() * 1.5f64.powi(repeats.min(40).cast_signed());
         delay.max(Some(Duration::from_secs_f64(grown.min(0.5) * (0.75 + 0.25 * fastrand::f64()))))
     }
 

@@ -56,6 +56,7 @@ pub(crate) struct CallFacts {
 pub(crate) fn decide(method: Method, error: &AttemptError, facts: CallFacts) -> Decision {
     match error {
         AttemptError::Broken(broken) if broken.unprocessed => Decision::Resend,
+        AttemptError::Excluded(_) => Decision::Resend,
         AttemptError::Broken(_) | AttemptError::Unresponsive(_) if method.repeatable => {
             Decision::Retry
         }
@@ -73,6 +74,7 @@ pub(crate) fn outcome(method: Method, error: &AttemptError, asked_for_leader: bo
     match error {
         _ if !method.writes => Outcome::NotApplied,
         AttemptError::Broken(broken) if broken.unprocessed => Outcome::NotApplied,
+        AttemptError::Excluded(_) => Outcome::NotApplied,
         AttemptError::Broken(_) | AttemptError::Unresponsive(_) => Outcome::Unknown,
         AttemptError::Reply { outcome, .. } => *outcome,
         AttemptError::Status(status) => {
@@ -153,6 +155,7 @@ mod tests {
         let left = AttemptError::Unresponsive(Cause::Lost("x".to_owned()));
         for (error, read, write) in [
             (broken(true), Resend, Resend),
+            (AttemptError::Excluded("x".to_owned()), Resend, Resend),
             (broken(false), Retry, Return(Unknown)),
             (left, Retry, Return(Unknown)),
             (status(Code::Unauthenticated, "etcdserver: invalid auth token"), LogIn, LogIn),

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 use std::task::{Context, Poll};
+use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use tower::{Service, ServiceExt};
@@ -12,6 +13,9 @@ use crate::client::error::Error;
 use crate::client::grpc::error::AttemptError;
 use crate::client::grpc::method::Shape;
 use crate::client::rpc_errors;
+
+/// How long later calls prefer other endpoints over one that has no leader or is excluded.
+const DEMOTION: Duration = Duration::from_secs(1);
 
 /// Sends each attempt to the next usable endpoint, and reports the result to the [`Balancer`].
 #[derive(Debug, Clone)]
@@ -63,6 +67,10 @@ where
             let message = error.server_message();
             if message == Some(rpc_errors::LEARNER) && call.route.len() > 1 {
                 channel.set_learner(true);
+            }
+            if message == Some(rpc_errors::NO_LEADER) || matches!(error, AttemptError::Excluded(_))
+            {
+                channel.demote(DEMOTION);
             }
             if !message.is_some_and(rpc_errors::is_stale_token) {
                 call.route.avoid(&channel);

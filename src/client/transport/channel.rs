@@ -49,6 +49,8 @@ pub(crate) struct Channel {
     failed_dials: AtomicU64,
     /// When the learner status was last reported or checked. `None` if not known to be a learner.
     learner: Mutex<Option<Instant>>,
+    /// New calls prefer other endpoints until this time.
+    demoted_until: Mutex<Instant>,
     shared: Arc<Dialing>,
 }
 
@@ -114,6 +116,7 @@ impl Channel {
             state: Mutex::new(State::New),
             failed_dials: AtomicU64::new(0),
             learner: Mutex::new(None),
+            demoted_until: Mutex::new(Instant::now()),
             shared,
         })
     }
@@ -168,6 +171,16 @@ impl Channel {
 
     pub(crate) fn failed_dials(&self) -> u64 {
         self.failed_dials.load(Ordering::Acquire)
+    }
+
+    /// Makes new calls prefer other endpoints for at least `time`.
+    pub(crate) fn demote(&self, time: Duration) {
+        let mut until = self.demoted_until.lock().expect("no panic while it is held");
+        *until = (Instant::now() + time).max(*until);
+    }
+
+    pub(crate) fn is_demoted(&self) -> bool {
+        *self.demoted_until.lock().expect("no panic while it is held") > Instant::now()
     }
 
     pub(crate) fn is_learner(&self) -> bool {

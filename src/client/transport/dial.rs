@@ -109,6 +109,15 @@ pub(crate) async fn dial(endpoint: &Endpoint, dialing: &Dialing) -> Result<Strea
     }
 }
 
+/// Opens a connection to `endpoint` and closes it, without a TLS handshake.
+pub(crate) async fn try_connect(
+    endpoint: &Endpoint,
+    proxy: &Proxy,
+    limit: Duration,
+) -> Result<(), Cause> {
+    socket(endpoint, proxy, Instant::now() + limit, limit).await.map(drop)
+}
+
 async fn socket(
     endpoint: &Endpoint,
     proxy: &Proxy,

@@ -85,6 +85,13 @@ impl Endpoint {
             .expect("every part is valid");
         Self { text: text.to_owned(), target, tls, name, authority, origin }
     }
+
+    /// Returns whether the address means the machine on which it is used.
+    pub(crate) fn is_local(&self) -> bool {
+        let Target::Tcp { host, .. } = &self.target else { return true };
+        let is_own = |ip: std::net::IpAddr| ip.is_loopback() || ip.is_unspecified();
+        host.eq_ignore_ascii_case("localhost") || host.parse().is_ok_and(is_own)
+    }
 }
 
 /// Splits off the scheme, which ends in `://`. `unix:` and `unixs:` need no slashes.

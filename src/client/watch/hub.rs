@@ -338,7 +338,14 @@ impl Hub {
                 if rpc_errors::is_stale_token(&text) && self.may_log_in() {
                     self.log_in = true;
                 } else if text == rpc_errors::LEARNER {
-                    stream.stub.channel.set_learner(true);
+                    let channel = &stream.stub.channel;
+                    if self
+                        .core
+                        .upgrade()
+                        .is_some_and(|core| core.note_learner(channel, &self.options))
+                    {
+                        self.fail_all(&stream.error(AttemptError::Status(status)));
+                    }
                 } else if !matches!(
                     status.upstream_code(),
                     Code::Unavailable
@@ -357,7 +364,7 @@ impl Hub {
             Some(AttemptError::Broken(broken)) => {
                 stream.stub.channel.retire(&stream.stub.conn, broken.cause);
             }
-            Some(AttemptError::Unresponsive(_)) | None => {}
+            Some(AttemptError::Unresponsive(_) | AttemptError::Excluded(_)) | None => {}
         }
     }
 

@@ -10,7 +10,7 @@
 //! ```
 //!
 //! Each key is the flag of the same name. Flags and variables take precedence, but they must not
-//! send a context's password to another cluster; see [`apply`].
+//! send a context's password to another cluster; see [`apply`]. Nothing overrides `read-only`.
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -97,6 +97,8 @@ pub(crate) struct ClusterContext {
     pub(crate) max_request_bytes: Option<i64>,
     pub(crate) max_recv_bytes: Option<i64>,
     pub(crate) wait_for_ready: Option<bool>,
+    /// Reject every request that can change the cluster.
+    pub(crate) read_only: Option<bool>,
     pub(crate) auth_jwt_token: Option<String>,
     pub(crate) user: Option<String>,
     /// A file whose first line is the password.
@@ -249,7 +251,7 @@ impl ClusterContext {
     /// Sets the flags that are still unset. Credentials apply together or not at all.
     fn apply(&self, name: &str, inherited: &mut Inherited) -> Result<(), ContextError> {
         let mut settings = self.settings();
-        settings.retain(|flag, _| !flag.starts_with("password"));
+        settings.retain(|flag, _| !flag.starts_with("password") && flag != "read-only");
         if inherited.is_given("user") || inherited.is_given("auth-jwt-token") {
             settings.retain(|flag, _| flag != "user" && flag != "auth-jwt-token");
         } else if self.user.is_some()
@@ -316,6 +318,14 @@ fn values(flags: &Inherited, flag: &str) -> Vec<String> {
     given.flat_map(|given| given.values.iter().map(text)).collect()
 }
 
+/// The effects of a context that are not flags.
+#[derive(Debug, Default)]
+pub(crate) struct Applied {
+    /// One note for each flag or context that is ignored.
+    pub(crate) notes: Vec<String>,
+    pub(crate) read_only: bool,
+}
+
 /// Sets flags from the selected context. `line` has the flags from the command line, and
 /// `inherited` also has those from variables. Two rules keep a context's password from reaching
 /// another cluster:
@@ -324,13 +334,12 @@ fn values(flags: &Inherited, flag: &str) -> Vec<String> {
 ///   with flags that select one, unless they list only the context's own endpoints.
 /// - Any other context is ignored if a flag or variable selects a cluster.
 ///
-/// Returns a note if a flag or the context is ignored. Afterwards, `--context`
-/// names the context that was applied, if any.
+/// Afterwards, `--context` names the context that was applied, if any.
 pub(crate) fn apply(
     inherited: &mut Inherited,
     line: &Inherited,
     may_prompt: bool,
-) -> Result<Vec<String>, ContextError> {
+) -> Result<Applied, ContextError> {
     let name_in = |flags| values(flags, "context").pop().filter(|name| !name.is_empty());
     let (typed, named) = (name_in(line), name_in(inherited));
     if typed.is_none()
@@ -338,17 +347,17 @@ pub(crate) fn apply(
     {
         inherited.given.retain(|given| given.name != "context");
         let overridden = |name| format!("--{flag} overrides context {name}");
-        return Ok(named.map(overridden).into_iter().collect());
+        return Ok(Applied { notes: Vec::from_iter(named.map(overridden)), read_only: false });
     }
     let file = match config_path() {
         Ok(file) => file,
         // A missing home directory is an error only if a context was requested.
-        Err(_) if named.is_none() => return Ok(Vec::new()),
+        Err(_) if named.is_none() => return Ok(Applied::default()),
         Err(error) => return Err(error),
     };
     let contexts = Contexts::read(&file)?;
     let Some((name, context)) = contexts.chosen(named.as_deref(), &file)? else {
-        return Ok(Vec::new());
+        return Ok(Applied::default());
     };
     let mut notes = Vec::new();
     let selects_cluster = !context.endpoints.is_empty() || context.discovery_srv.is_some();
@@ -377,7 +386,7 @@ pub(crate) fn apply(
     // A password command can open a prompt of its own.
     let password_command = context.password_command.clone().filter(|_| may_prompt);
     ClusterContext { password_command, ..context.clone() }.apply(name, inherited)?;
-    Ok(notes)
+    Ok(Applied { notes, read_only: context.read_only == Some(true) })
 }
 
 #[cfg(test)]

@@ -111,7 +111,7 @@ pub(crate) fn bracketed(sentence: &str, text: &str) -> String {
 /// Separates a message from its hint.
 const HINT: &str = "\nhint: ";
 
-pub(crate) const NO_LEADER: &str = "a majority of members must be connected; run `ekctl doctor` to find those that are down, or read possibly stale data with `ekctl get --consistency s`";
+pub(crate) const NO_LEADER: &str = "the member is cut off, or most members are down; list every member in --endpoints, run `ekctl doctor`, or read possibly stale data with `ekctl get --consistency s`";
 
 /// Names the etcd release that added an unimplemented method.
 fn version_hint(text: &str) -> Option<&'static str> {
@@ -125,6 +125,13 @@ fn version_hint(text: &str) -> Option<&'static str> {
 }
 
 fn hint(error: &client::Error) -> Option<&'static str> {
+    match error {
+        client::Error::MixedClusters(_) => return Some("list the endpoints of only one cluster"),
+        client::Error::ReadOnly { .. } => {
+            return Some("to make changes, use --context with a context that is not read-only");
+        }
+        _ => {}
+    }
     let text = error.status().map(|status| status.message.as_str()).unwrap_or_default();
     match text {
         errors::USER_EMPTY => {
@@ -132,7 +139,7 @@ fn hint(error: &client::Error) -> Option<&'static str> {
         }
         errors::NO_SPACE => {
             return Some(
-                "the write may still have been applied; free space with `compaction` and `defrag`, then run `alarm disarm`",
+                "the write may still have been applied; `ekctl doctor` prints the `defrag` command that frees space and clears the alarm",
             );
         }
         errors::NOT_FOR_LEARNER => {

@@ -102,6 +102,10 @@ fn model(name: &str) -> Result<usize, Failure> {
 fn clients(count: usize, context: &mut Context) -> Result<(Session, Vec<Client>), Failure> {
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
+    // A check would otherwise count rejected writes for a minute before it reports them.
+    if let Some(by) = setup.read_only.clone() {
+        return Err(session.failed("KV/Put", &crate::client::Error::ReadOnly { by, method: "Put" }));
+    }
     raise_open_file_limit(count * setup.globals.endpoints.len());
     let mut clients = vec![session.client.clone()];
     while clients.len() < count {

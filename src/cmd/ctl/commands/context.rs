@@ -25,7 +25,7 @@ pub enum ContextCommand {
     /// Save the given connection flags under a name
     #[command(override_usage = "add [options] <name>")]
     #[command(
-        after_long_help = "  ekctl context add prod --endpoints https://etcd-1:2379 --cacert ca.crt\n  ekctl context add lab --endpoints lab:2379 --user root --password-file password.txt"
+        after_long_help = "  ekctl context add prod --endpoints https://etcd-1:2379 --cacert ca.crt --read-only\n  ekctl context add lab --endpoints lab:2379 --user root --password-file password.txt"
     )]
     Add(AddArgs),
     /// Select the context that commands use by default
@@ -63,6 +63,9 @@ pub struct AddArgs {
     /// Allow saving a password or token in plain text (file mode 0600)
     #[arg(long)]
     pub store_password: bool,
+    /// Reject every change to the cluster that is made through this context
+    #[arg(long)]
+    pub(crate) read_only: bool,
     /// Also make it the current context
     #[arg(long = "use")]
     pub make_current: bool,
@@ -87,6 +90,9 @@ pub struct ImportArgs {
     /// Directory where the node's file system is mounted
     #[arg(long, value_name = "string", default_value = "/")]
     pub root: PathBuf,
+    /// Reject every change to the cluster that is made through this context
+    #[arg(long)]
+    pub(crate) read_only: bool,
     /// Also make it the current context
     #[arg(long = "use")]
     pub make_current: bool,
@@ -112,7 +118,7 @@ pub(crate) fn run(command: &ContextCommand, context: &mut Context) -> Result<(),
     match command {
         ContextCommand::Add(args) => {
             let name = name(&args.args)?;
-            let cluster = flags::collect(Some(args), context)?;
+            let cluster = flags::collect(Some(args), args.read_only, context)?;
             if cluster.endpoints.is_empty() && cluster.discovery_srv.is_none() {
                 return Err(Failure::args("context add requires --endpoints or --discovery-srv"));
             }
@@ -159,7 +165,8 @@ pub(crate) fn run(command: &ContextCommand, context: &mut Context) -> Result<(),
         }
         ContextCommand::Import(args) => {
             let distribution = import::Distribution::find(&args.args)?;
-            let cluster = distribution.complete(flags::collect(None, context)?, &args.root)?;
+            let cluster = distribution
+                .complete(flags::collect(None, args.read_only, context)?, &args.root)?;
             let name = if args.name.is_empty() { distribution.name } else { &args.name };
             save(&file, name, cluster, args.force, args.make_current, context)
         }

@@ -6,7 +6,7 @@ use std::ffi::OsString;
 use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
-use crate::client::KeepAliveError;
+use crate::client::{Client, KeepAliveError};
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::compat::go_flags;
 use crate::cmd::ctl::failure::{Failure, bracketed, words};
@@ -167,7 +167,9 @@ fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Fail
     // etcdctl parses the ID after it connects, which decides the error that is reported.
     let request = LeaseTimeToLiveRequest { id: parse_id(&id)?, keys: args.keys };
     let client = session.patient();
-    let call = session.call("Lease/LeaseTimeToLive", client.lease_time_to_live(request));
+    let call = session.call_current("Lease/LeaseTimeToLive", &client, async |member| {
+        member.lease_time_to_live(request).await
+    });
     let response =
         session.block_on(call).map_err(|failure| failure.with_exit(Exit::BadConnection))?;
     context.show(&session.look, &TimeToLive { response, keys: args.keys })
@@ -179,7 +181,7 @@ fn list(context: &mut Context) -> Result<(), Failure> {
     let session = setup.connect(&setup.globals.endpoints)?;
     let client = session.patient();
     let response = session
-        .block_on(session.call("Lease/LeaseLeases", client.lease_leases()))
+        .block_on(session.call_current("Lease/LeaseLeases", &client, Client::lease_leases))
         .map_err(|failure| failure.with_exit(Exit::BadConnection))?;
     context.show(&session.look, &response)
 }

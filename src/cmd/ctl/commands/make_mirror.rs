@@ -6,6 +6,7 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use crate::client::members::same_address;
 use crate::client::mirror::{Mirror, MirrorError, MirrorOptions};
 use crate::client::{self, Identity, Tls, WatchError};
 use crate::cmd::compat::go_flags::quoted;
@@ -73,13 +74,20 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Failur
         ..Tls::default()
     };
     let destination = destination.to_string_lossy().into_owned();
-    let destination = context.destination(destination, tls, identity);
+    let mut destination = context.destination(destination, tls, identity);
+    // etcdctl connects to the destination before it reads the source's settings.
+    let early = (context.voice == Voice::Ours).then(|| context.configure()).transpose()?;
+    if let Some(source) = &early {
+        let is_source = |url: &String| same_address(url, &destination.globals.endpoints[0]);
+        let writes_to_source = source.globals.endpoints.iter().any(is_source);
+        destination.read_only = source.read_only.clone().filter(|_| writes_to_source);
+    }
     // A shared runtime keeps both connections running while either is awaited.
     let runtime = runtime()?;
     let destination =
         destination.anonymous(&destination.globals.endpoints, &runtime, "etcd-client")?;
     destination.log_in()?;
-    let source = context.configure()?;
+    let source = early.map_or_else(|| context.configure(), Ok)?;
     let source = source.anonymous(&source.globals.endpoints, &runtime, "etcd-client")?;
     source.log_in()?;
     if args.no_dest_prefix && !args.dest_prefix.is_empty() {

@@ -237,8 +237,12 @@ fn list(args: &ListArgs, context: &mut Context) -> Result<(), Failure> {
     let session = setup.connect(&setup.globals.endpoints)?;
     let client = session.by(context.deadline());
     let request = MemberListRequest { linearizable };
-    let response =
-        session.block_on(session.call("Cluster/MemberList", client.member_list(request)))?;
+    let list = async |member: &Client| member.member_list(request).await;
+    let response = match linearizable {
+        // etcd 3.4 ignores the request's `linearizable` field.
+        true => session.block_on(session.call_current("Cluster/MemberList", &client, list))?,
+        false => session.block_on(session.call("Cluster/MemberList", list(&client)))?,
+    };
     context.show(&session.look, &response)
 }
 

@@ -3,9 +3,8 @@
 use std::ffi::OsString;
 use std::time::Instant;
 
-use tokio::task::JoinSet;
-
 use crate::client::Client;
+use crate::client::choice::{Candidate, Standing};
 use crate::client::members::Topology;
 use crate::cmd::Voice;
 use crate::cmd::ctl::failure::{Failure, NO_LEADER};
@@ -81,48 +80,51 @@ impl Context {
 
 /// Returns the leader's endpoint and ID. Tries the given endpoints, and then the member list.
 async fn find(session: &Session, by: Instant) -> Result<(String, u64), Failure> {
-    let mut asked = JoinSet::new();
-    let endpoints = session.client.endpoints();
-    for endpoint in endpoints.clone() {
-        let client = session.by(by).at(&endpoint);
-        asked.spawn(async move { (client.status().await, endpoint) });
+    let candidates = session.call("Maintenance/Status", session.by(by).choose_member()).await?;
+    let Some(current) = candidates.first().filter(|best| best.is_current()) else {
+        return Err(no_current_member(session, &candidates));
+    };
+    let client = session.client.within(session.timeout());
+    let member = client.at(&current.endpoint);
+    let leader = session.call("Maintenance/Status", member.status()).await?.leader;
+    let leads = |each: &&Candidate| each.is_current() && each.view.member_id == leader;
+    if let Some(found) = candidates.iter().find(leads) {
+        return Ok((found.endpoint.clone(), leader));
     }
-    let (mut failures, mut leaderless, mut follower) = (Vec::new(), false, None);
-    // A join error can only be a panic, which has already been printed.
-    while let Some(Ok((status, endpoint))) = asked.join_next().await {
-        match status {
-            Ok(status) if status.leader == 0 => leaderless = true,
-            Ok(status) if status.header.unwrap_or_default().member_id == status.leader => {
-                return Ok((endpoint, status.leader));
-            }
-            Ok(status) if status.is_learner => {}
-            Ok(status) => {
-                follower = follower.max(Some((status.raft_term, status.leader, endpoint)))
-            }
-            Err(error) => failures.push(error.to_string()),
-        }
-    }
-    if let Some((_, leader, endpoint)) = follower {
-        session.client.set_endpoints(&[endpoint]);
-        let client = session.client.within(session.timeout());
-        let topology = session.call("Maintenance/Status", Topology::discover(&client)).await?;
-        if let Some(member) = topology.members.iter().find(|member| member.id == leader) {
-            let location = topology.locate(&client, member).await;
-            return location.status.map(|_| (location.endpoint, leader)).map_err(|why| {
-                Failure::error(format!("the leader {leader:x} is unreachable: {why}"))
-                    .hint(session.voice, "add a working address for it to --endpoints")
-            });
-        }
-    }
-    let list = endpoints.join(" ");
-    Err(match failures.is_empty() {
-        _ if leaderless => {
-            Failure::error(format!("there is no leader at [{list}]\nhint: {NO_LEADER}"))
-        }
-        true => Failure::args(format!("no leader endpoint given at [{list}]")),
-        false => Failure::error(format!(
-            "none of the reachable endpoints is the leader ({})",
-            failures.join("; ")
-        )),
+    let responding =
+        candidates.iter().filter(|each| each.is_in_cluster() && each.view.member_id != 0);
+    let responding: Vec<_> = responding.map(|each| each.endpoint.clone()).collect();
+    session.client.set_endpoints(&responding);
+    let topology = session.call("Maintenance/Status", Topology::discover(&client)).await?;
+    let Some(member) = topology.members.iter().find(|member| member.id == leader) else {
+        return Err(no_current_member(session, &candidates));
+    };
+    let location = topology.locate(&client, member).await;
+    location.status.map(|_| (location.endpoint, leader)).map_err(|why| {
+        Failure::error(format!("the leader {leader:x} is unreachable: {why}"))
+            .hint(session.voice, "add a working address for it to --endpoints")
     })
+}
+
+fn no_current_member(session: &Session, candidates: &[Candidate]) -> Failure {
+    let list = session.globals.endpoints.join(" ");
+    let is_leaderless = |each: &Candidate| {
+        matches!(each.standing, Standing::Leaderless) || each.view.leader == Some(0)
+    };
+    if candidates.iter().any(is_leaderless) {
+        return Failure::error(format!("there is no leader at [{list}]\nhint: {NO_LEADER}"));
+    }
+    let failures = candidates.iter().filter_map(|each| match &each.standing {
+        Standing::Unreachable(error) | Standing::Unconfirmed(error) => Some(error.to_string()),
+        Standing::Current | Standing::Learner => None,
+        _ => each.doubt(),
+    });
+    match failures.collect::<Vec<_>>().join("; ") {
+        failures if failures.is_empty() => {
+            Failure::args(format!("no leader endpoint given at [{list}]"))
+        }
+        failures => {
+            Failure::error(format!("none of the reachable endpoints is the leader ({failures})"))
+        }
+    }
 }

@@ -6,6 +6,7 @@ use std::path::Path;
 use std::time::Instant;
 
 use crate::backup::{RemoteFile, is_url};
+use crate::client::choice::{Candidate, Standing};
 use crate::client::snapshot::Compression;
 use crate::client::{self, Client, SaveError, Saved, Saving};
 use crate::cmd::compat::cobra::BEYOND;
@@ -34,6 +35,9 @@ pub struct Snapshot {
 #[derive(Debug, clap::Subcommand)]
 pub enum SnapshotCommand {
     /// Download a member's database and verify its hash
+    ///
+    /// ekctl takes the snapshot from a voter that has every acknowledged write. If no endpoint is
+    /// one, it uses the member with the newest data and prints a warning.
     #[command(override_usage = "save <filename>", after_long_help = EXAMPLES)]
     Save(SaveArgs),
     /// See `ekutl snapshot status`
@@ -135,7 +139,7 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Failure> {
             "{path}: not a regular file\nhint: give a file name, or - to write to stdout"
         )));
     }
-    let saved = if is_url(path) {
+    let Download { saved, warning } = if is_url(path) {
         save_to_url(&session, path, timed, compression)?
     } else {
         download(&session, path, timed, async |client, log| {
@@ -144,7 +148,11 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Failure> {
     };
     if args.json {
         let (path, size, version) = (path.to_string_lossy(), saved.bytes, &saved.version);
-        let result = serde_json::json!({ "path": path, "size_bytes": size, "version": version });
+        let mut result =
+            serde_json::json!({ "path": path, "size_bytes": size, "version": version });
+        if let Some(warning) = warning {
+            result["warning"] = warning.into();
+        }
         writeln!(context.out, "{result}")?;
     } else {
         writeln!(context.out, "Snapshot saved at {}", path.display())?;
@@ -164,7 +172,7 @@ fn save_to_url(
     url: &Path,
     timed: bool,
     compression: Option<Compression>,
-) -> Result<Saved, Failure> {
+) -> Result<Download, Failure> {
     let remote = RemoteFile::new(url, &environment())?
         .ok_or_else(|| Failure::args("the URL must name a file, as in s3://BUCKET/backup.db"))?;
     let directory = std::env::temp_dir();
@@ -208,39 +216,86 @@ fn parse_compression(name: &str) -> Result<Compression, Failure> {
     }
 }
 
-/// Runs `fetch` on each endpoint until one starts to send data.
+struct Download {
+    saved: Saved,
+    /// Why the snapshot may be outdated. It has been printed.
+    warning: Option<String>,
+}
+
+/// Runs `fetch` on the endpoints, best first, until one starts to send data.
 fn download(
     session: &Session,
     path: &Path,
     timed: bool,
     mut fetch: impl AsyncFnMut(&Client, &Log<'_>) -> Result<Saved, SaveError>,
-) -> Result<Saved, Failure> {
-    let endpoints = session.client.endpoints();
-    let mut last = None;
-    for endpoint in &endpoints {
-        let mut client = session.client.at(endpoint);
-        if timed {
-            client = client.within(session.timeout());
+) -> Result<Download, Failure> {
+    let client =
+        if timed { session.client.within(session.timeout()) } else { session.client.clone() };
+    let failed = |error| Failure::with(Exit::Interrupted, explain(error, session.voice));
+    let sources = match session.voice {
+        Voice::Original => {
+            client.endpoints().into_iter().map(|endpoint| (endpoint, None)).collect()
         }
+        Voice::Ours => session
+            .block_on(choose_sources(&client))
+            .map_err(|error| failed(SaveError::Refused(error)))?,
+    };
+    let mut refusal = None;
+    for (endpoint, doubt) in &sources {
         let progress = Progress::until_done(session.voice, "downloading");
         let log = Log { voice: session.voice, endpoint, path, began: Instant::now(), progress };
-        match session.block_on(fetch(&client, &log)) {
-            Ok(saved) => return Ok(saved),
+        match session.block_on(fetch(&client.at(endpoint), &log)) {
+            Ok(saved) => {
+                drop(log);
+                let warning =
+                    doubt.as_ref().map(|doubt| format!("the snapshot may be outdated: {doubt}"));
+                if let Some(warning) = &warning {
+                    complain(&format!("warning: {warning}\nhint: {OUTDATED_HINT}\n"));
+                }
+                return Ok(Download { saved, warning });
+            }
             Err(SaveError::Refused(error)) => {
                 log.refused(session, &error);
-                last = Some(SaveError::Refused(error));
+                refusal.get_or_insert(session.block_on(session.explained(error)));
             }
-            Err(error) => {
-                last = Some(error);
-                break;
-            }
+            Err(error) => return Err(failed(error)),
         }
     }
-    let text = match last {
-        None => "no available endpoints".to_owned(),
-        Some(error) => explain(error, session.voice),
-    };
-    Err(Failure::with(Exit::Interrupted, text))
+    Err(match refusal {
+        Some(error) => failed(SaveError::Refused(error)),
+        None => Failure::with(Exit::Interrupted, "no available endpoints"),
+    })
+}
+
+const OUTDATED_HINT: &str =
+    "if other members are running, list them all in --endpoints; `ekctl doctor` shows their state";
+
+/// Returns the endpoints to try in order, each with the reason why its data may be outdated.
+async fn choose_sources(client: &Client) -> Result<Vec<(String, Option<String>)>, client::Error> {
+    let mut candidates = client.choose_member().await?;
+    // One current endpoint against another: nothing shows which side is the real cluster.
+    let current = candidates.iter().filter(|each| each.is_current()).count();
+    let rivals = candidates.iter().filter(|each| matches!(each.standing, Standing::OtherLeader));
+    let rival =
+        rivals.clone().next().filter(|_| rivals.count() >= current).and_then(Candidate::doubt);
+    candidates.retain(Candidate::is_in_cluster);
+    let errors: Vec<_> = candidates
+        .iter()
+        .filter_map(|each| match &each.standing {
+            Standing::Unreachable(error) => Some(error),
+            _ => None,
+        })
+        .collect();
+    if errors.len() == candidates.len() {
+        return Err(match errors[..] {
+            [only] => only.clone(),
+            _ => client::Error::Unreachable(errors.iter().flat_map(|it| it.failures()).collect()),
+        });
+    }
+    // A member that never responded would block the command, and its cluster is unknown.
+    candidates.retain(|each| !matches!(each.standing, Standing::Silent | Standing::Unreachable(_)));
+    let source = |each: &Candidate| (each.endpoint.clone(), each.doubt().or(rival.clone()));
+    Ok(candidates.iter().map(source).collect())
 }
 
 /// Formats the error. Under etcdctl's name, file errors have Go's form.

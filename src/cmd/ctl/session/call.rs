@@ -5,15 +5,18 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
-use super::CommandRuntime;
 use super::attempt_log::{NEVER_READY, balancer_text, log_attempt, target};
 use super::leader::MIN_PROBE_TIMEOUT;
+use super::{CommandRuntime, complain};
 use crate::client::{self, Cause, Client, LoggedIn};
 use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine, client_warns};
 use crate::cmd::output::Look;
 use crate::cmd::{Exit, Voice};
+
+/// The timeout of a local read after the search for a current member has timed out.
+const LOCAL_READ_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A client and the runtime that drives it.
 #[derive(Debug)]
@@ -95,14 +98,46 @@ impl Session {
         })
     }
 
+    /// Sends a read that etcd answers from a member's local state, however old that is.
+    ///
+    /// Native mode first finds a member that is current. If there is none, it warns.
+    pub(crate) async fn call_current<T>(
+        &self,
+        method: &str,
+        client: &Client,
+        read: impl AsyncFn(&Client) -> Result<T, client::Error>,
+    ) -> Result<T, Failure> {
+        if self.voice == Voice::Original {
+            return self.call(method, read(client)).await;
+        }
+        let current = async {
+            let error = match client.confirm_current().await {
+                Ok(member) => return read(&member).await,
+                Err(error @ client::Error::Deadline { .. }) => self.explained(error).await,
+                Err(error) => return Err(error),
+            };
+            let local = self.client.require_leader(false).within(LOCAL_READ_TIMEOUT);
+            let Ok(reply) = read(&local).await else { return Err(error) };
+            complain(&format!(
+                "warning: this may be outdated, because no leader confirmed it: {error}\n"
+            ));
+            Ok(reply)
+        };
+        self.call(method, current).await
+    }
+
     /// In native mode, adds to a timeout whether the unresponsive member has lost its leader.
     pub(crate) async fn explained(&self, mut error: client::Error) -> client::Error {
-        let client::Error::Deadline { failures, .. } = &mut error else { return error };
+        let inner = match &mut error {
+            client::Error::Login(inner) => inner,
+            other => other,
+        };
+        let client::Error::Deadline { failures, .. } = inner else { return error };
         if self.voice == Voice::Ours {
             for failure in failures {
                 let Cause::Pending(time) = failure.cause else { continue };
                 let client = self.client.at(&failure.endpoint).within(MIN_PROBE_TIMEOUT);
-                if client.status().await.is_ok_and(|status| status.leader == 0) {
+                if client.is_leaderless().await {
                     failure.cause = Cause::Leaderless(time);
                 }
             }

@@ -3,11 +3,13 @@
 use std::ffi::OsString;
 use std::io;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Instant;
 
 use clap::{Args, FromArgMatches};
 
 use super::{Session, Setup, complain, password_file, runtime};
+use crate::client::choice::ClusterPin;
 use crate::client::{self, Identity, Tls};
 use crate::cmd::analysis::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
 use crate::cmd::compat::cobra::Inherited;
@@ -131,11 +133,13 @@ impl Context {
         for issue in config::apply(PREFIX, &mut inherited, known) {
             self.report_variable(&issue)?;
         }
+        let mut is_read_only = false;
         if self.voice == Voice::Ours {
             password_file::apply(&mut inherited, &self.inherited)?;
-            let notes = config::contexts::apply(&mut inherited, &self.inherited, self.may_prompt)
+            let applied = config::contexts::apply(&mut inherited, &self.inherited, self.may_prompt)
                 .map_err(|error| Failure::args(error.to_string()))?;
-            for note in notes {
+            is_read_only = applied.read_only;
+            for note in applied.notes {
                 complain(&format!("note: {note}\n"));
             }
         }
@@ -190,7 +194,10 @@ impl Context {
         let format = named(if decodes { "simple" } else { &globals.write_out })
             .ok_or_else(Failure::unknown_format)?;
         let look = Look { hex: globals.hex, ..Look::of(format) };
-        let mut setup = Setup { voice: self.voice, globals, inherited, look, tls, identity };
+        let read_only = is_read_only.then(|| format!("context {}", globals.context));
+        let pin = self.cluster_pin();
+        let mut setup =
+            Setup { voice: self.voice, globals, inherited, look, tls, identity, pin, read_only };
         if !setup.globals.member.is_empty() {
             setup.globals.endpoints = setup.member_endpoints()?;
             self.started = Instant::now();
@@ -297,7 +304,15 @@ impl Context {
             look: Look::of(Format::Simple),
             tls,
             identity,
+            pin: None,
+            read_only: None,
         }
+    }
+
+    /// In native mode, returns the state that keeps a command's calls within one cluster.
+    fn cluster_pin(&self) -> Option<Arc<ClusterPin>> {
+        let warn = |message: &str| complain(&format!("warning: {message}\n"));
+        (self.voice == Voice::Ours).then(|| ClusterPin::new(warn))
     }
 
     /// Asks for a password on the terminal, or takes a line of stdin.

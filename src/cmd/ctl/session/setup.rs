@@ -8,6 +8,7 @@ use std::sync::atomic::AtomicU32;
 
 use super::attempt_log::{DEFAULT_LOGGER, retry_logger, target};
 use super::{CommandRuntime, Context, Session, complain, runtime};
+use crate::client::choice::ClusterPin;
 use crate::client::{self, Client, Config, Endpoint, Identity, Keepalive, Proxy, Tls};
 use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::compat::go_error;
@@ -29,6 +30,10 @@ pub(crate) struct Setup {
     pub(crate) look: Look,
     pub(super) tls: Tls,
     pub(super) identity: Identity,
+    /// Shared by all clients of the command. `None` in compatibility mode.
+    pub(crate) pin: Option<Arc<ClusterPin>>,
+    /// The name of the read-only context that is in effect, as errors show it.
+    pub(crate) read_only: Option<String>,
 }
 
 impl Setup {
@@ -92,6 +97,8 @@ impl Setup {
         let proxy = Proxy::new(&variable("HTTPS_PROXY"), &variable("NO_PROXY"));
         Client::builder(settings)
             .proxy(proxy)
+            .pin(self.pin.clone())
+            .read_only(self.read_only.as_deref())
             .build()
             .map_err(|error| self.creation_failure(&error))
     }
@@ -186,6 +193,8 @@ impl Setup {
             max_request,
             max_reply,
             wait_for_ready: self.voice == Voice::Original || globals.wait_for_ready,
+            // With one endpoint there is nowhere to move, and the member may find a leader in time.
+            require_leader: self.voice == Voice::Ours && endpoints.len() > 1,
             ..Config::default()
         })
     }

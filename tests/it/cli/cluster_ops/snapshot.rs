@@ -10,7 +10,7 @@ use etcdkit::pb::etcdserverpb::SnapshotResponse;
 use sha2::{Digest, Sha256};
 
 use super::run::{shell, stderr};
-use crate::support::fake_server::{Exchange, FakeServer};
+use crate::support::fake_server::{Exchange, FakeServer, RawServer, refusing_endpoint};
 
 const FORMATS: [&str; 3] = ["", "--compress=gzip", "--compress=zstd"];
 
@@ -162,4 +162,16 @@ async fn running_etcdctl_cannot_publish_an_unfinished_save() {
     assert_eq!(fs::read(&path).unwrap(), b"earlier backup");
     save.await.unwrap();
     assert!(fs::read(&path).unwrap() == snapshot());
+}
+
+#[tokio::test]
+async fn waiting_for_one_endpoint_does_not_block_the_next() {
+    let (frozen, server) = (RawServer::silent().await, serving(snapshot(), 0).await);
+    let directory = tempfile::tempdir().unwrap();
+    for first in [refusing_endpoint(), frozen.endpoint()] {
+        let flags = format!("--wait-for-ready --endpoints={first},{}", server.address);
+        let saved = shell(directory.path(), &format!("ekctl snapshot save - {flags}")).await;
+        assert_eq!((saved.status.code(), stderr(&saved)), (Some(0), ""));
+        assert!(saved.stdout == snapshot());
+    }
 }

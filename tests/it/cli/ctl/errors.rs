@@ -207,7 +207,7 @@ async fn each_cause_has_its_message_in_both_modes() {
         (
             "put k v --endpoints=EP",
             leaderless.endpoint(),
-            "Error: EP: etcdserver: no leader\nhint: a majority of members must be connected; run `ekctl doctor` to find those that are down, or read possibly stale data with `ekctl get --consistency s`",
+            "Error: EP: etcdserver: no leader\nhint: the member is cut off, or most members are down; list every member in --endpoints, run `ekctl doctor`, or read possibly stale data with `ekctl get --consistency s`",
             1,
             "Error: etcdserver: no leader",
             1,
@@ -215,7 +215,7 @@ async fn each_cause_has_its_message_in_both_modes() {
         (
             "put k v --endpoints=EP",
             full.endpoint(),
-            "Error: EP: etcdserver: mvcc: database space exceeded\nhint: the write may still have been applied; free space with `compaction` and `defrag`, then run `alarm disarm`",
+            "Error: EP: etcdserver: mvcc: database space exceeded\nhint: the write may still have been applied; `ekctl doctor` prints the `defrag` command that frees space and clears the alarm",
             1,
             "Error: etcdserver: mvcc: database space exceeded",
             1,

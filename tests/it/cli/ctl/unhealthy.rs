@@ -11,7 +11,7 @@ use tokio::sync::Semaphore;
 use super::harness::{call, call_in, command_as, header, outcome, ranged, unexpected};
 use crate::support::fake_server::{Exchange, FakeServer, refusing_endpoint, rejected_watch};
 
-const NO_LEADER: &str = "hint: a majority of members must be connected; run `ekctl doctor` to find those that are down, or read possibly stale data with `ekctl get --consistency s`\n";
+const NO_LEADER: &str = "hint: the member is cut off, or most members are down; list every member in --endpoints, run `ekctl doctor`, or read possibly stale data with `ekctl get --consistency s`\n";
 
 /// Runs a command as `etcdctl`. Returns stderr with its log lines, and the exit code.
 async fn logged(fake: &FakeServer, line: &str) -> (String, i32) {

@@ -31,7 +31,14 @@ impl Harness {
         let setup = context.configure()?;
         setup.can_show::<Loads>()?;
         let session = setup.connect(&setup.globals.endpoints)?;
-        let endpoints = session.client.endpoints();
+        let mut endpoints = session.client.endpoints();
+        if endpoints.len() > 1 {
+            let choice = session.client.within(session.timeout());
+            let ranked =
+                session.block_on(session.call("Maintenance/Status", choice.choose_member()))?;
+            endpoints
+                .retain(|url| ranked.iter().any(|it| it.endpoint == *url && it.is_in_cluster()));
+        }
         let wanted = usize::try_from(shared.clients).unwrap_or(usize::MAX);
         let connections = usize::try_from(shared.conns).unwrap_or(usize::MAX).min(wanted);
         raise_open_file_limit(connections.saturating_mul(endpoints.len()));

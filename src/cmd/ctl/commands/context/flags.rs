@@ -12,7 +12,11 @@ use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::session::{Context, complain};
 
 /// Collects the connection flags. `add` holds the password options of `context add`.
-pub(super) fn collect(add: Option<&AddArgs>, context: &Context) -> Result<ClusterContext, Failure> {
+pub(super) fn collect(
+    add: Option<&AddArgs>,
+    read_only: bool,
+    context: &Context,
+) -> Result<ClusterContext, Failure> {
     // The pattern is exhaustive, so a new global flag does not compile until it is handled here.
     let Globals {
         endpoints,
@@ -84,6 +88,7 @@ pub(super) fn collect(add: Option<&AddArgs>, context: &Context) -> Result<Cluste
         max_request_bytes: given("max-request-bytes").then_some(*max_request_bytes),
         max_recv_bytes: given("max-recv-bytes").then_some(*max_recv_bytes),
         wait_for_ready: given("wait-for-ready").then_some(*wait_for_ready),
+        read_only: read_only.then_some(true),
         auth_jwt_token: non_empty(auth_jwt_token),
         user: non_empty(user),
         password_file: absolute_file("password-file", password_file.as_deref())?,

@@ -46,7 +46,8 @@ impl Show for List<'_> {
                 object.always_text("name", name)?;
                 object.always_flag("current", Some(*name) == current)?;
                 object.texts("endpoints", &context.endpoints)?;
-                object.text("user", context.user.as_deref().unwrap_or_default())
+                object.text("user", context.user.as_deref().unwrap_or_default())?;
+                object.flag("read_only", context.read_only == Some(true))
             })
         })
     }

@@ -1,0 +1,201 @@
+//! Orders endpoints by what they reported. This file does no I/O.
+
+use std::cmp::Reverse;
+
+use super::probe::View;
+use crate::client::Error;
+use crate::client::members::reason;
+
+/// How far an endpoint can be trusted.
+#[derive(Debug, Clone)]
+pub(crate) enum Standing {
+    /// A voter that served a linearizable read.
+    Current,
+    /// The member responds, and no read has finished.
+    Unchecked,
+    /// The member reports a leader, but its read failed.
+    Unconfirmed(Error),
+    /// A learner serves no linearizable read, so nothing shows that it has caught up.
+    Learner,
+    Leaderless,
+    /// The member serves linearizable reads under another leader than the chosen member. This
+    /// happens after `--force-new-cluster`, which keeps the cluster ID.
+    OtherLeader,
+    /// The endpoint had not responded when the others settled the choice.
+    Silent,
+    Unreachable(Error),
+    /// The member belongs to the cluster with this ID.
+    Foreign(u64),
+}
+
+/// An endpoint and what is known about it.
+#[derive(Debug, Clone)]
+pub(crate) struct Candidate {
+    pub(crate) endpoint: String,
+    pub(crate) standing: Standing,
+    pub(crate) view: View,
+}
+
+impl Candidate {
+    pub(crate) fn is_current(&self) -> bool {
+        matches!(self.standing, Standing::Current)
+    }
+
+    /// Returns whether the endpoint may serve the chosen cluster's data, current or not.
+    pub(crate) fn is_in_cluster(&self) -> bool {
+        !matches!(self.standing, Standing::Foreign(_) | Standing::OtherLeader)
+    }
+
+    /// Describes why the member's data may not be the cluster's current data.
+    pub(crate) fn doubt(&self) -> Option<String> {
+        let problem = match &self.standing {
+            Standing::Current => return None,
+            Standing::Unchecked | Standing::Silent => "did not respond in time".to_owned(),
+            Standing::Unconfirmed(error) => {
+                format!("cannot confirm its data with a leader ({})", reason(error))
+            }
+            Standing::Learner => "is a learner".to_owned(),
+            Standing::Leaderless => "has no leader".to_owned(),
+            Standing::OtherLeader => "follows another leader than the other endpoints".to_owned(),
+            Standing::Unreachable(error) => format!("was unreachable ({})", reason(error)),
+            Standing::Foreign(id) => format!("belongs to another cluster ({id:x})"),
+        };
+        Some(format!("{} {problem}", self.endpoint))
+    }
+
+    /// Returns the term and the leader, unless the member is known to have no leader. Members of
+    /// one cluster agree on this, except for a moment after an election.
+    pub(super) fn leadership(&self) -> Option<(u64, Option<u64>)> {
+        let View { cluster_id, term, leader, .. } = self.view;
+        (cluster_id.is_some() && leader != Some(0)).then_some((term, leader))
+    }
+}
+
+/// The most common value of a list.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::client) struct Majority<T> {
+    /// After a tie, this is the value that comes first.
+    pub(in crate::client) value: T,
+    /// How many more votes it has than the next value. 0 means a tie.
+    pub(in crate::client) lead: usize,
+}
+
+/// Returns the most common value. `preferred` wins a tie, as if it had one more vote.
+pub(in crate::client) fn majority<T: Copy + Eq>(
+    values: impl IntoIterator<Item = T>,
+    preferred: Option<T>,
+) -> Option<Majority<T>> {
+    let mut votes: Vec<(T, usize)> = Vec::new();
+    for value in values {
+        match votes.iter_mut().find(|(other, _)| *other == value) {
+            Some((_, count)) => *count += 1,
+            None => votes.push((value, 1)),
+        }
+    }
+    votes.sort_by_key(|(value, count)| (Reverse(*count), Some(*value) != preferred));
+    let (value, count) = *votes.first()?;
+    let lead = count - votes.get(1).map_or(0, |(_, count)| *count);
+    Some(Majority { value, lead: lead.max(usize::from(Some(value) == preferred)) })
+}
+
+pub(super) fn cluster_majority(
+    candidates: &[Candidate],
+    preferred: Option<u64>,
+) -> Option<Majority<u64>> {
+    majority(candidates.iter().filter_map(|each| each.view.cluster_id), preferred)
+}
+
+/// Marks the endpoints of other clusters, and sorts the rest from most to least trusted. Current
+/// members keep the user's order. Returns the cluster's ID, if any endpoint reported one.
+///
+/// `previous` is the cluster that this client used before. It settles a tie.
+pub(super) fn rank(
+    candidates: &mut [Candidate],
+    previous: Option<u64>,
+) -> Result<Option<u64>, Error> {
+    let cluster = cluster_majority(candidates, previous);
+    if cluster.is_some_and(|cluster| cluster.lead == 0) {
+        let ids = candidates.iter().map(|each| (each.endpoint.as_str(), each.view.cluster_id));
+        return Err(Error::mixed_clusters(ids));
+    }
+    let cluster = cluster.map(|cluster| cluster.value);
+    for candidate in candidates.iter_mut() {
+        if let Some(id) = candidate.view.cluster_id.filter(|id| Some(*id) != cluster) {
+            candidate.standing = Standing::Foreign(id);
+        }
+    }
+    let current = candidates.iter().filter(|each| each.is_current());
+    let chosen = majority(current.filter_map(Candidate::leadership), None).map(|most| most.value);
+    for candidate in candidates.iter_mut().filter(|each| each.is_current()) {
+        if candidate.leadership().is_some_and(|own| Some(own) != chosen) {
+            candidate.standing = Standing::OtherLeader;
+        }
+    }
+    candidates.sort_by_key(|each| match each.standing {
+        Standing::Current => (0, Reverse(0)),
+        // Without proof, the member with the newest data loses the least.
+        Standing::Unchecked
+        | Standing::Unconfirmed(_)
+        | Standing::Learner
+        | Standing::Leaderless => (1, Reverse(each.view.revision)),
+        Standing::Silent => (2, Reverse(0)),
+        Standing::Unreachable(_) => (3, Reverse(0)),
+        Standing::OtherLeader | Standing::Foreign(_) => (4, Reverse(0)),
+    });
+    Ok(cluster)
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use super::*;
+
+    /// Builds one candidate per word: a standing, then digits for the cluster, leader and revision.
+    pub(in crate::client::choice) fn candidates(words: &str) -> Vec<Candidate> {
+        let candidate = |(at, word): (usize, &str)| {
+            let digit =
+                |at: usize| word.chars().nth(at).and_then(|c| c.to_digit(10)).map(u64::from);
+            let standing = match &word[..1] {
+                "c" => Standing::Current,
+                "u" => Standing::Unchecked,
+                "l" => Standing::Learner,
+                "n" => Standing::Leaderless,
+                "s" => Standing::Silent,
+                _ => Standing::Unreachable(Error::Closed),
+            };
+            let revision = digit(3).unwrap_or(0).cast_signed();
+            let view = View { cluster_id: digit(1), leader: digit(2), revision, ..View::default() };
+            Candidate { endpoint: at.to_string(), standing, view }
+        };
+        words.split(' ').enumerate().map(candidate).collect()
+    }
+
+    /// Returns the usable endpoints in order.
+    fn order(words: &str, previous: Option<u64>) -> Result<String, String> {
+        let mut all = candidates(words);
+        rank(&mut all, previous).map_err(|error| error.to_string())?;
+        Ok(all.into_iter().filter(Candidate::is_in_cluster).map(|each| each.endpoint).collect())
+    }
+
+    #[test]
+    fn current_voters_of_the_majority_come_first() {
+        for (words, expected) in [
+            ("c115 c119 c117", "012"),
+            ("n109 c115 c115", "120"),
+            ("l119 x c115", "201"),
+            ("c229 c115 c115", "12"),
+            ("c229 n103 n105", "21"),
+            ("c139 c115 c115", "12"),
+            ("s x n103 l115", "3201"),
+        ] {
+            assert_eq!(order(words, None).unwrap(), expected, "{words}");
+        }
+    }
+
+    #[test]
+    fn tie_is_an_error_unless_the_client_knows_its_cluster() {
+        let expected = "the endpoints belong to different clusters: 0 to 2, 1 to 1";
+        assert_eq!(order("c22 c11 x", None).unwrap_err(), expected);
+        assert_eq!(order("c22 c11 x", Some(1)).unwrap(), "12");
+        assert_eq!(order("c22 c11 c22", Some(1)).unwrap(), "02");
+    }
+}

@@ -1,0 +1,131 @@
+//! The two layers that keep balanced calls on connected members of one cluster.
+//!
+//! Both do nothing unless the client has a [`ClusterPin`] and the call has several endpoints.
+
+use std::sync::Arc;
+use std::task::{Context, Poll};
+
+use futures_util::future::BoxFuture;
+use tokio::time::sleep;
+use tower::{Service, ServiceExt};
+
+use super::call::{Call, LayerError, Request, Routed};
+use super::invoke::Invoke;
+use crate::client::choice::{ClusterPin, ask_leader, ask_view};
+use crate::client::core::{Core, Options};
+use crate::client::error::{Code, Status};
+use crate::client::grpc::error::AttemptError;
+use crate::client::grpc::method::UnaryRpc;
+use crate::client::grpc::stub::Stub;
+use crate::pb::errors;
+use crate::pb::etcdserverpb::StatusRequest;
+
+fn pin_for<'c>(core: &'c Core, call: &Call) -> Option<&'c Arc<ClusterPin>> {
+    core.pin.as_ref().filter(|_| call.route.len() > 1)
+}
+
+/// Lets the endpoints vote on the cluster before the client's first call.
+#[derive(Debug, Clone)]
+pub(crate) struct Vote<S> {
+    pub(crate) inner: S,
+    pub(in crate::client) core: Arc<Core>,
+}
+
+impl<S> Service<Request> for Vote<S>
+where
+    S: Service<Request, Error = LayerError, Future: Send> + Clone + Send + 'static,
+{
+    type Response = S::Response;
+    type Error = LayerError;
+    type Future = BoxFuture<'static, Result<S::Response, LayerError>>;
+
+    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), LayerError>> {
+        Poll::Ready(Ok(()))
+    }
+
+    fn call(&mut self, request: Request) -> Self::Future {
+        let Self { inner, core } = self.clone();
+        Box::pin(async move {
+            let call = &request.call;
+            if let Some(pin) = pin_for(&core, call).filter(|pin| !pin.has_voted()) {
+                // Boxed to keep the future of the common case small.
+                Box::pin(pin.vote(&core, call.deadline)).await.map_err(LayerError::Aborted)?;
+                call.route.avoid_demoted();
+            }
+            inner.oneshot(request).await
+        })
+    }
+}
+
+/// Checks the cluster of each new connection, and abandons a read if its member loses the leader.
+#[derive(Debug, Clone)]
+pub(crate) struct MemberCheck<S> {
+    pub(crate) inner: S,
+    pub(in crate::client) core: Arc<Core>,
+}
+
+impl<S> Service<Routed> for MemberCheck<S>
+where
+    S: Service<Routed, Error = AttemptError, Future: Send, Response: Send> + Clone + Send + 'static,
+{
+    type Response = S::Response;
+    type Error = AttemptError;
+    type Future = BoxFuture<'static, Result<S::Response, AttemptError>>;
+
+    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), AttemptError>> {
+        Poll::Ready(Ok(()))
+    }
+
+    fn call(&mut self, request: Routed) -> Self::Future {
+        let Self { inner, core } = self.clone();
+        Box::pin(async move {
+            let Some(pin) = pin_for(&core, &request.call) else {
+                return inner.oneshot(request).await;
+            };
+            if request.conn.cluster().is_none() {
+                let asked = probe(&core, &request, ask_view).await;
+                asked.map_err(|error| AttemptError::unsent(error.cause()))?;
+            }
+            let admitted =
+                pin.admit(&request.channel.endpoint.text, request.conn.cluster().flatten());
+            admitted.map_err(AttemptError::Excluded)?;
+            // Only its reply shows whether a write was applied, so a write keeps waiting.
+            if !(request.call.require_leader && request.call.method.repeatable) {
+                return inner.oneshot(request).await;
+            }
+            tokio::select! {
+                biased;
+                reply = inner.oneshot(request.clone()) => reply,
+                error = leader_lost(&core, &request) => Err(error),
+            }
+        })
+    }
+}
+
+/// Completes when the member reports that it has no leader. etcd checks the leader requirement of a
+/// unary call only on arrival, so the call itself would wait until its deadline.
+async fn leader_lost(core: &Core, request: &Routed) -> AttemptError {
+    loop {
+        sleep(request.conn.patience()).await;
+        let answer = probe(core, request, |stub| async { Ok(ask_leader(stub).await) }).await;
+        if answer == Ok(Some(false)) {
+            // "no leader" would mean that the request was rejected on arrival.
+            let message = errors::TIMEOUT_LEADER_FAILURE;
+            return AttemptError::Status(Status::new(Code::Unavailable, message));
+        }
+    }
+}
+
+/// Runs `ask` once on the connection of `request`, as a call of its own.
+async fn probe<T, F>(core: &Core, request: &Routed, ask: fn(Stub) -> F) -> Result<T, AttemptError>
+where
+    T: Send + 'static,
+    F: Future<Output = Result<T, tonic::Status>> + Send + 'static,
+{
+    let named = Some(request.channel.clone());
+    let options = Options { named, by: request.call.deadline, ..Options::default() };
+    let call = core.new_call(&options, StatusRequest {}.method());
+    let invoke = Invoke::new(core.config.max_reply, ask);
+    let reply = invoke.oneshot(Routed { call, ..request.clone() }).await?;
+    Ok(*reply.downcast().expect("`Invoke` returns the reply of `ask`"))
+}
