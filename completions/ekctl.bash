@@ -2069,7 +2069,7 @@ _ekctl() {
             return 0
             ;;
         ekctl__subcmd__context__subcmd__add)
-            opts="-w -d -h --password-file --password-command --store-password --use --force --write-out --endpoints --debug --hex --dial-timeout --command-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --insecure-transport --insecure-discovery --insecure-skip-tls-verify --cert --key --cacert --auth-jwt-token --user --password --discovery-srv --discovery-srv-name --context --member --wait-for-ready --help"
+            opts="-w -d -h --password-file --password-command --store-password --read-only --use --force --write-out --endpoints --debug --hex --dial-timeout --command-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --insecure-transport --insecure-discovery --insecure-skip-tls-verify --cert --key --cacert --auth-jwt-token --user --password --discovery-srv --discovery-srv-name --context --member --wait-for-ready --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 3 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -2211,7 +2211,7 @@ _ekctl() {
             return 0
             ;;
         ekctl__subcmd__context__subcmd__import)
-            opts="-w -d -h --name --root --use --force --write-out --endpoints --debug --hex --dial-timeout --command-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --insecure-transport --insecure-discovery --insecure-skip-tls-verify --cert --key --cacert --auth-jwt-token --user --password --password-file --discovery-srv --discovery-srv-name --context --member --wait-for-ready --help"
+            opts="-w -d -h --name --root --read-only --use --force --write-out --endpoints --debug --hex --dial-timeout --command-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --insecure-transport --insecure-discovery --insecure-skip-tls-verify --cert --key --cacert --auth-jwt-token --user --password --password-file --discovery-srv --discovery-srv-name --context --member --wait-for-ready --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 3 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -2391,7 +2391,7 @@ _ekctl() {
             return 0
             ;;
         ekctl__subcmd__defrag)
-            opts="-w -d -h --cluster --if --json --write-out --endpoints --debug --hex --dial-timeout --command-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --insecure-transport --insecure-discovery --insecure-skip-tls-verify --cert --key --cacert --auth-jwt-token --user --password --password-file --discovery-srv --discovery-srv-name --context --member --wait-for-ready --help"
+            opts="-w -d -h --cluster --if --compact --move-leader --disarm --dry-run --json --write-out --endpoints --debug --hex --dial-timeout --command-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --insecure-transport --insecure-discovery --insecure-skip-tls-verify --cert --key --cacert --auth-jwt-token --user --password --password-file --discovery-srv --discovery-srv-name --context --member --wait-for-ready --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -2481,13 +2481,13 @@ _ekctl() {
             return 0
             ;;
         ekctl__subcmd__doctor)
-            opts="-w -d -h --skip-hash --metrics-urls --strict-exit --write-out --endpoints --debug --hex --dial-timeout --command-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --insecure-transport --insecure-discovery --insecure-skip-tls-verify --cert --key --cacert --auth-jwt-token --user --password --password-file --discovery-srv --discovery-srv-name --context --member --wait-for-ready --help"
+            opts="-w -d -h --skip-hash --metrics-urls --etcd-version --strict-exit --write-out --endpoints --debug --hex --dial-timeout --command-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --insecure-transport --insecure-discovery --insecure-skip-tls-verify --cert --key --cacert --auth-jwt-token --user --password --password-file --discovery-srv --discovery-srv-name --context --member --wait-for-ready --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
             fi
             case "${prev}" in
-                --metrics-urls|--write-out|-w|--endpoints|--dial-timeout|--command-timeout|--keepalive-time|--keepalive-timeout|--max-request-bytes|--max-recv-bytes)
+                --metrics-urls|--etcd-version|--write-out|-w|--endpoints|--dial-timeout|--command-timeout|--keepalive-time|--keepalive-timeout|--max-request-bytes|--max-recv-bytes)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;

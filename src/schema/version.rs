@@ -41,6 +41,12 @@ impl Version {
         let (pre_release, build) = (pre_release.to_owned(), build.to_owned());
         Some(Self { major, minor, patch, pre_release, build })
     }
+
+    /// Parses a release as users type it: `3.6`, `3.6.14` or `v3.6.14`.
+    pub(crate) fn parse_release(text: &str) -> Option<Self> {
+        let text = text.strip_prefix('v').unwrap_or(text);
+        Self::parse(text).or_else(|| Self::parse(&format!("{text}.0")))
+    }
 }
 
 impl fmt::Display for Version {

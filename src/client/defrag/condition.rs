@@ -16,6 +16,8 @@ enum Quantity {
     Free,
     Size,
     Used,
+    /// The size of the file, as a percentage of the member's quota.
+    Quota,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -32,7 +34,8 @@ impl Condition {
             "free" => Quantity::Free,
             "size" => Quantity::Size,
             "used" => Quantity::Used,
-            _ => return Err("expected free, size or used"),
+            "quota" => Quantity::Quota,
+            _ => return Err("expected free, size, used or quota"),
         };
         let above = text.as_bytes()[at] == b'>';
         let rest = text[at + 1..].trim();
@@ -46,24 +49,36 @@ impl Condition {
                 return Err("size is always 100% of the file");
             }
             Some(_) => Limit::Percent(number),
+            None if quantity == Quantity::Quota => return Err("quota takes a percentage"),
             None => Limit::Bytes(number * unit as f64),
         };
         Ok(Self { quantity, above, limit })
     }
 
+    pub(super) fn needs_quota(self) -> bool {
+        self.quantity == Quantity::Quota
+    }
+
+    /// Returns whether a compaction can change the result.
+    pub(crate) fn depends_on_use(self) -> bool {
+        matches!(self.quantity, Quantity::Free | Quantity::Used)
+    }
+
+    /// Returns `None` if the condition needs the quota, and `quota` is `None`.
     #[expect(clippy::cast_precision_loss, reason = "sizes of files")]
-    pub(super) fn holds(self, status: &StatusResponse) -> bool {
+    pub(super) fn holds(self, status: &StatusResponse, quota: Option<i64>) -> Option<bool> {
         let (size, used) = (status.db_size as f64, status.db_size_in_use as f64);
-        let value = match self.quantity {
-            Quantity::Free => size - used,
-            Quantity::Size => size,
-            Quantity::Used => used,
+        let (value, whole) = match self.quantity {
+            Quantity::Free => (size - used, size),
+            Quantity::Size => (size, size),
+            Quantity::Used => (used, size),
+            Quantity::Quota => (size, quota? as f64),
         };
         let (value, limit) = match self.limit {
             Limit::Bytes(limit) => (value, limit),
-            Limit::Percent(limit) => (if size > 0.0 { value / size * 100.0 } else { 0.0 }, limit),
+            Limit::Percent(limit) => (if whole > 0.0 { value / whole * 100.0 } else { 0.0 }, limit),
         };
-        if self.above { value > limit } else { value < limit }
+        Some(if self.above { value > limit } else { value < limit })
     }
 }
 
@@ -88,14 +103,27 @@ mod tests {
             ("used<1.5GiB", 2 * gib, gib, true),
             ("size<1t", gib, 0, true),
             ("free>5", 10, 4, true),
+            ("quota>80%", 801, 0, true),
+            ("quota>80%", 800, 800, false),
         ] {
             let condition = Condition::parse(text).unwrap();
-            assert_eq!(condition.holds(&status(size, used)), holds, "{text} of {used}/{size}");
+            let result = condition.holds(&status(size, used), Some(1000));
+            assert_eq!(result, Some(holds), "{text} of {used}/{size}");
         }
-        for text in
-            ["", "free", "free>", "fee>1MB", "free>1XB", "free=1", ">1", "free>1.2.3MB", "size>80%"]
-        {
+        for text in [
+            "",
+            "free",
+            "free>",
+            "fee>1MB",
+            "free>1XB",
+            "free=1",
+            ">1",
+            "free>1.2.3MB",
+            "size>80%",
+            "quota>1GB",
+        ] {
             assert!(Condition::parse(text).is_err(), "{text}");
         }
+        assert_eq!(Condition::parse("quota>1%").unwrap().holds(&status(9, 9), None), None);
     }
 }

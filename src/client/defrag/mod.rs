@@ -1,7 +1,20 @@
-//! Defragments a cluster one member at a time.
+//! Defragments a cluster one member at a time, with the steps around it that clear a NOSPACE alarm.
+//!
+//! ```text
+//! for each member, the leader last:
+//!     compact      wait until this member has deleted the old revisions
+//!     move leader  a leader that is being defragmented stalls the lease renewals of all members
+//!     defragment
+//!     catch up
+//! disarm           only if every member is below its quota
+//! ```
 
 mod condition;
+mod disarm;
+mod leadership;
+mod report;
 mod rolling;
 
 pub(crate) use condition::Condition;
-pub(crate) use rolling::{DefragError, RollingDefrag, Step};
+pub(crate) use report::{DefragError, Event};
+pub(crate) use rolling::{DefragOptions, defragment};

@@ -5,131 +5,210 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
 use super::condition::Condition;
-use crate::client::{Client, Error};
-use crate::pb::etcdserverpb::StatusResponse;
+use super::disarm::{disarm, quota};
+use super::leadership::{is_leader, step_down};
+use super::report::{DefragError, Event, Report};
+use crate::client::members::header;
+use crate::client::{Client, Error, rpc_errors};
+use crate::pb::etcdserverpb::{CompactionRequest, RangeRequest, StatusResponse};
 
 /// A defragmented member has caught up when it lags by at most this many raft entries.
 const MAX_LAG: u64 = 100;
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
-#[derive(Debug, thiserror::Error)]
-pub(crate) enum DefragError {
-    #[error(transparent)]
-    Status(#[from] Error),
-    #[error("the cluster has no leader")]
-    NoLeader,
-    #[error("cannot defragment {endpoint}: {source}")]
-    Defragment { endpoint: String, took: Duration, source: Error },
-    #[error("{endpoint} did not catch up within {} s", CATCH_UP_TIMEOUT.as_secs())]
-    Lagging { endpoint: String },
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct DefragOptions {
+    /// The endpoints are the client URLs of all members.
+    pub(crate) whole_cluster: bool,
+    pub(crate) condition: Option<Condition>,
+    pub(crate) compact: bool,
+    pub(crate) move_leader: bool,
+    pub(crate) disarm: bool,
+    pub(crate) dry_run: bool,
+    /// The timeout of a compaction or a defragmentation. Other requests use the client's timeout.
+    pub(crate) work_timeout: Duration,
 }
 
-/// What happened to one member. Sizes are in bytes.
-#[derive(Debug)]
-pub(crate) enum Step {
-    /// The member was skipped, because learners reject defragmentation.
-    Learner,
-    /// The member was skipped, because its database does not meet the `Condition`.
-    Skipped {
-        size: i64,
-        in_use: i64,
-    },
-    Defragmented {
-        took: Duration,
-        before: i64,
-        after: Option<i64>,
-    },
-}
-
-#[derive(Debug)]
-pub(crate) struct RollingDefrag {
-    client: Client,
-    /// One endpoint per member, in processing order.
-    endpoints: Vec<String>,
-    position: usize,
-    condition: Option<Condition>,
-    whole_cluster: bool,
-    /// The member that must catch up before the next member is defragmented.
-    recovering: Option<String>,
-}
-
-impl RollingDefrag {
-    /// Decides the order in which to defragment `endpoints`. Fails if any of them is unreachable.
-    ///
-    /// With `whole_cluster`, the cluster must have a leader, and each member must catch up before
-    /// the next member is defragmented.
-    pub(crate) async fn plan(
-        client: Client,
-        endpoints: Vec<String>,
-        whole_cluster: bool,
-        condition: Option<Condition>,
-    ) -> Result<Self, DefragError> {
-        let mut members = Vec::new();
-        for endpoint in endpoints {
-            members.push((client.at(&endpoint).status().await?, endpoint));
-        }
-        if whole_cluster && members.iter().any(|(status, _)| status.leader == 0) {
-            return Err(DefragError::NoLeader);
-        }
-        let id = |status: &StatusResponse| status.header.unwrap_or_default().member_id;
-        members.sort_by_key(|(status, _)| (id(status) == status.leader, id(status)));
-        members.dedup_by_key(|(status, _)| id(status));
-        let endpoints = members.into_iter().map(|(_, endpoint)| endpoint).collect();
-        Ok(Self { client, endpoints, position: 0, condition, whole_cluster, recovering: None })
+impl DefragOptions {
+    /// Returns whether the endpoints must be members of one cluster that has a leader.
+    fn needs_cluster(&self) -> bool {
+        self.whole_cluster || self.compact || self.move_leader || self.disarm
     }
+}
 
-    /// Processes the next member and returns its endpoint, or `None` when all are done.
-    pub(crate) async fn next(&mut self) -> Result<Option<(String, Step)>, DefragError> {
-        if let Some(endpoint) = self.recovering.take() {
-            self.wait_for_catch_up(endpoint).await?;
+/// Defragments the members at the client's endpoints. Changes nothing if one is unreachable.
+pub(crate) async fn defragment(
+    client: &Client,
+    options: DefragOptions,
+    report: Report<'_>,
+) -> Result<(), DefragError> {
+    let endpoints = plan(client, &options).await?;
+    let mut run = Run { client, options, report, revision: None, done: Vec::new() };
+    for endpoint in &endpoints {
+        let is_defragmented = run.process(endpoint).await?;
+        if is_defragmented && options.needs_cluster() {
+            wait_for_catch_up(client, endpoint, &endpoints).await?;
         }
-        let Some(endpoint) = self.endpoints.get(self.position).cloned() else { return Ok(None) };
-        self.position += 1;
-        let step = self.defragment(&endpoint).await?;
-        if self.whole_cluster && !matches!(step, Step::Learner) {
-            self.recovering = Some(endpoint.clone());
-        }
-        Ok(Some((endpoint, step)))
     }
+    if options.disarm {
+        disarm(client, options.dry_run, run.report).await?;
+    }
+    Ok(())
+}
 
-    async fn defragment(&self, endpoint: &str) -> Result<Step, DefragError> {
+/// Checks the members, and returns their endpoints in processing order.
+async fn plan(client: &Client, options: &DefragOptions) -> Result<Vec<String>, DefragError> {
+    let mut members = Vec::new();
+    for endpoint in client.endpoints() {
+        members.push((client.at(&endpoint).status().await?, endpoint));
+    }
+    members.sort_by_key(|(status, _)| (is_leader(status), header(status).member_id));
+    if options.needs_cluster() {
+        check_cluster(&members)?;
+    }
+    // Separate clusters can have equal IDs, so only a member list shows that two URLs are one member.
+    if options.whole_cluster {
+        members.dedup_by_key(|(status, _)| header(status).member_id);
+    }
+    let mut alarms = members.iter().flat_map(|(status, _)| &status.errors);
+    if options.compact && alarms.any(|text| text.contains("CORRUPT")) {
+        return Err(DefragError::Corrupt);
+    }
+    Ok(members.into_iter().map(|(_, endpoint)| endpoint).collect())
+}
+
+fn check_cluster(members: &[(StatusResponse, String)]) -> Result<(), DefragError> {
+    let ids =
+        members.iter().map(|(status, endpoint)| (&**endpoint, Some(header(status).cluster_id)));
+    if ids.clone().any(|(_, id)| id != ids.clone().next().and_then(|(_, first)| first)) {
+        return Err(Error::mixed_clusters(ids).into());
+    }
+    match members.iter().find(|(status, _)| status.leader == 0) {
+        None => Ok(()),
+        Some(_) if members.iter().all(|(status, _)| status.leader == 0) => {
+            Err(DefragError::NoLeader)
+        }
+        Some((_, endpoint)) => Err(DefragError::CutOff { endpoint: endpoint.clone() }),
+    }
+}
+
+struct Run<'r> {
+    client: &'r Client,
+    options: DefragOptions,
+    report: Report<'r>,
+    /// The revision to compact to. The first member that needs it chooses it.
+    revision: Option<i64>,
+    /// The IDs of the members that are defragmented.
+    done: Vec<u64>,
+}
+
+impl Run<'_> {
+    /// Takes the steps for one member. Returns whether it was defragmented.
+    async fn process(&mut self, endpoint: &str) -> Result<bool, DefragError> {
         let member = self.client.at(endpoint);
-        let status = member.status().await?;
+        let mut status = member.status().await?;
         if status.is_learner {
-            return Ok(Step::Learner);
+            (self.report)(Event::Learner { endpoint })?;
+            return Ok(false);
         }
-        if self.condition.is_some_and(|condition| !condition.holds(&status)) {
-            return Ok(Step::Skipped { size: status.db_size, in_use: status.db_size_in_use });
+        // Compaction changes only the bytes in use. If the condition rules the member out whatever
+        // those are, the history is kept.
+        let may_hold = self.options.condition.is_some_and(Condition::depends_on_use);
+        if self.options.compact && (may_hold || self.is_selected(endpoint, &status).await?) {
+            self.compact(endpoint).await?;
+            status = member.status().await?;
+        }
+        if !self.is_selected(endpoint, &status).await? {
+            let StatusResponse { db_size: size, db_size_in_use: in_use, .. } = status;
+            (self.report)(Event::Skipped { endpoint, size, in_use })?;
+            return Ok(false);
+        }
+        let DefragOptions { move_leader, dry_run, work_timeout, .. } = self.options;
+        if move_leader {
+            step_down(self.client, endpoint, &self.done, dry_run, self.report).await?;
+        }
+        self.done.push(header(&status).member_id);
+        let before = status.db_size;
+        if dry_run {
+            (self.report)(Event::Defragmented { endpoint, took: None, before, after: None })?;
+            return Ok(false);
         }
         let started = Instant::now();
-        let result = member.defragment().await;
+        let result = member.within(work_timeout).defragment().await;
         let took = started.elapsed();
         if let Err(source) = result {
+            let source = Box::new(source);
             return Err(DefragError::Defragment { endpoint: endpoint.to_owned(), took, source });
         }
         let after = member.status().await.ok().map(|status| status.db_size);
-        Ok(Step::Defragmented { took, before: status.db_size, after })
+        (self.report)(Event::Defragmented { endpoint, took: Some(took), before, after })?;
+        Ok(true)
     }
 
-    async fn wait_for_catch_up(&self, endpoint: String) -> Result<(), DefragError> {
-        let started = Instant::now();
-        while started.elapsed() < CATCH_UP_TIMEOUT {
-            let mut furthest = 0;
-            for other in self.endpoints.iter().filter(|other| **other != endpoint) {
-                if let Ok(status) = self.client.at(other).status().await {
-                    furthest = status.raft_applied_index.max(furthest);
-                }
-            }
-            // Query this member last, so that new writes do not count as lag.
-            if let Ok(status) = self.client.at(&endpoint).status().await
-                && status.leader != 0
-                && furthest.saturating_sub(status.raft_applied_index) <= MAX_LAG
-            {
-                return Ok(());
-            }
-            sleep(POLL_INTERVAL).await;
-        }
-        Err(DefragError::Lagging { endpoint })
+    async fn is_selected(
+        &self,
+        endpoint: &str,
+        status: &StatusResponse,
+    ) -> Result<bool, DefragError> {
+        let Some(condition) = self.options.condition else { return Ok(true) };
+        let quota = match condition.needs_quota() {
+            true => quota(&self.client.at(endpoint), status).await,
+            false => None,
+        };
+        let unknown = || DefragError::UnknownQuota { endpoint: endpoint.to_owned() };
+        condition.holds(status, quota).ok_or_else(unknown)
     }
+
+    /// Returns when the member has deleted the old revisions from its database.
+    ///
+    /// A physical compaction waits only for the member that receives it, so each member gets the
+    /// request. etcd rejects a repeat, but only after that member has finished compacting.
+    async fn compact(&mut self, endpoint: &str) -> Result<(), DefragError> {
+        let failed = |source| DefragError::Compact { endpoint: endpoint.to_owned(), source };
+        let member = self.client.at(endpoint);
+        let is_first = self.revision.is_none();
+        if is_first {
+            let read = RangeRequest { key: "\0".into(), count_only: true, ..Default::default() };
+            let reply = member.range(read).await.map_err(failed)?;
+            self.revision = reply.header.map(|header| header.revision);
+        }
+        let revision = self.revision.unwrap_or_default();
+        if !self.options.dry_run {
+            let request = CompactionRequest { revision, physical: true };
+            match member.within(self.options.work_timeout).compact(request).await {
+                Err(error) if !error.is_text(rpc_errors::COMPACTED) => return Err(failed(error)),
+                _ => {}
+            }
+        }
+        if is_first {
+            (self.report)(Event::Compacted { revision })?;
+        }
+        Ok(())
+    }
+}
+
+async fn wait_for_catch_up(
+    client: &Client,
+    endpoint: &str,
+    all: &[String],
+) -> Result<(), DefragError> {
+    let started = Instant::now();
+    while started.elapsed() < CATCH_UP_TIMEOUT {
+        let mut furthest = 0;
+        for other in all.iter().filter(|other| *other != endpoint) {
+            if let Ok(status) = client.at(other).status().await {
+                furthest = status.raft_applied_index.max(furthest);
+            }
+        }
+        // Query this member last, so that new writes do not count as lag.
+        if let Ok(status) = client.at(endpoint).status().await
+            && status.leader != 0
+            && furthest.saturating_sub(status.raft_applied_index) <= MAX_LAG
+        {
+            return Ok(());
+        }
+        sleep(POLL_INTERVAL).await;
+    }
+    Err(DefragError::Lagging { endpoint: endpoint.to_owned(), after: CATCH_UP_TIMEOUT })
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::finding::{Finding, Severity};
 use super::survey::{Member, State, Survey, names};
-use super::{integrity, membership, space};
+use super::{integrity, membership, peers, space, upgrade};
 use crate::text::count;
 
 /// The lag check warns if a member has more than this many committed entries left to apply. At a
@@ -26,16 +26,19 @@ pub(crate) fn diagnose(survey: &Survey, now: i64) -> Vec<Finding> {
         survey.members.iter().filter(|member| member.is_learner || member.state.is_err()).collect();
     let mut findings = membership::reachability(survey);
     findings.extend([leader(survey), membership::quorum(survey)]);
+    findings.extend(peers::reads(survey));
+    findings.extend([peers::member_lists(survey), peers::peer_urls(survey)]);
     findings.extend([lag(survey), versions(survey)].map(qualify));
     findings.extend([space::quota(survey), space::fragmentation(survey)].map(qualify));
     findings.extend(alarms(survey));
     findings.push(note_unchecked(integrity::hashes(survey), &unhashed));
     findings.extend(certificates(survey, now).into_iter().map(qualify));
     findings.push(qualify(fsync(survey)));
+    findings.extend(survey.upgrade.into_iter().flat_map(|target| upgrade::check(survey, target)));
     findings
 }
 
-fn note_unchecked(mut finding: Finding, members: &[&Member]) -> Finding {
+pub(super) fn note_unchecked(mut finding: Finding, members: &[&Member]) -> Finding {
     if finding.severity == Severity::Ok && !members.is_empty() {
         finding.message += &format!(" (not checked: {})", names(members));
     }

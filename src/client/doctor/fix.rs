@@ -11,6 +11,11 @@ pub(crate) enum Fix {
         revision: i64,
     },
     Defragment,
+    /// A defragmentation that spares the leader, with the optional steps before and after it.
+    Reclaim {
+        compact: bool,
+        disarm: bool,
+    },
     DisarmAlarms,
     Backup {
         file: String,
@@ -49,6 +54,11 @@ impl fmt::Display for Fix {
                 write!(f, "compaction {revision} --physical --command-timeout=10m")
             }
             Self::Defragment => f.write_str("defrag --command-timeout=10m"),
+            Self::Reclaim { compact, disarm } => {
+                let compact = if *compact { " --compact" } else { "" };
+                let disarm = if *disarm { " --disarm" } else { "" };
+                write!(f, "defrag{compact} --move-leader{disarm}")
+            }
             Self::DisarmAlarms => f.write_str("alarm disarm"),
             Self::Backup { file } => write!(f, "snapshot save {}", quote(file)),
             Self::MoveLeader { to } => write!(f, "move-leader {to:x}"),

@@ -12,6 +12,12 @@ pub(super) fn reachability(survey: &Survey) -> Vec<Finding> {
     let mut findings = Vec::new();
     for member in &survey.members {
         let Err(reason) = &member.state else { continue };
+        if member.is_cut_off {
+            let message = format!("{} has no leader, so it cannot check the login", member.name);
+            let hint = "check the network between the peer URLs";
+            findings.push(finding(Severity::Error, message).hint(hint));
+            continue;
+        }
         let hint = if survey.alarmed("CORRUPT").contains(&member.id) {
             "a CORRUPT alarm names it, so read the advice for that alarm before you start it"
         } else if member.has_started {
@@ -27,6 +33,7 @@ pub(super) fn reachability(survey: &Survey) -> Vec<Finding> {
     let down = survey.unreachable();
     if survey.can_spare(&down)
         && !survey.data_is_in_doubt()
+        && !down.iter().any(|member| member.is_cut_off)
         && let Some(last) = findings.pop()
     {
         let condition = format!(

@@ -16,15 +16,19 @@ mod finding;
 mod fix;
 mod integrity;
 mod membership;
+mod peers;
 mod prometheus;
 mod space;
 mod survey;
 #[cfg(test)]
 mod tests;
+mod upgrade;
 
 pub(crate) use agreement::{Agreement, Progress, Relation, quorum};
 pub(crate) use checks::diagnose;
 pub(crate) use finding::{Command, Finding, Severity};
 pub(crate) use fix::{Fix, unique_name};
 pub(crate) use space::fits;
+pub(super) use survey::quota_of;
 pub(crate) use survey::{Member, Survey, SurveyOptions, survey};
+pub(crate) use upgrade::Release;

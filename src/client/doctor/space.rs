@@ -83,7 +83,7 @@ pub(super) fn fragmentation(survey: &Survey) -> Finding {
     }
     finding
         .hint("each member pauses while it is defragmented")
-        .commands([Command::new(Fix::Defragment, &voters)])
+        .commands([Command::new(Fix::Reclaim { compact: false, disarm: false }, &voters)])
 }
 
 pub(super) fn nospace_alarm(survey: &Survey) -> Option<Finding> {
@@ -104,40 +104,31 @@ fn make_room(finding: Finding, survey: &Survey) -> Finding {
             .hint("run `ekctl doctor` again when it can reach a voter that has a leader");
     }
     let states = || voters.iter().filter_map(|member| member.state.as_ref().ok());
-    let disarm = survey.has_alarm("NOSPACE").then(|| Command::new(Fix::DisarmAlarms, &voters));
-    let defragment = || [Command::new(Fix::Defragment, &voters)].into_iter().chain(disarm.clone());
+    let disarm = survey.has_alarm("NOSPACE");
+    let reclaim = |compact| [Command::new(Fix::Reclaim { compact, disarm }, &voters)];
     let revision = states().map(State::revision).max().unwrap_or(0);
-    // Skip a compaction that is already done, because etcd would reject it.
-    //
-    // A member should finish compacting before it is defragmented. The compact command waits only
-    // for the member that receives it, so send it to the member that is defragmented first.
-    let compact = states()
-        .all(|state| state.compact_revision < revision)
-        .then(|| Command::new(Fix::Compact { revision }, &voters[..1]));
-    let finding = match (states().map(need).max().unwrap_or(Need::Nothing), compact) {
-        (Need::Nothing, _) => {
-            finding.hint("the voters have enough room under their quota").commands(disarm.clone())
-        }
+    let has_history = states().all(|state| state.compact_revision < revision);
+    let finding = match (states().map(need).max().unwrap_or(Need::Nothing), has_history) {
+        (Need::Nothing, _) => finding
+            .hint("the voters have enough room under their quota")
+            .commands(disarm.then(|| Command::new(Fix::DisarmAlarms, &voters))),
         (Need::Defragmentation, _) => finding
             .hint("defragmentation frees enough, and discards nothing")
-            .commands(defragment()),
-        (Need::Unknown, Some(compact)) => finding
-            .hint("the quota is unknown, so first try these commands, which discard nothing")
-            .commands(defragment())
-            .then(
-                "only if the database is still full, discard the old revisions",
-                [compact].into_iter().chain(defragment()),
-            ),
-        (Need::Compaction, Some(compact)) => finding
-            .hint("raise --quota-backend-bytes, or discard the old revisions with these commands")
-            .commands([compact].into_iter().chain(defragment()))
+            .commands(reclaim(false)),
+        (Need::Unknown, true) => finding
+            .hint("the quota is unknown, so first try this command, which discards nothing")
+            .commands(reclaim(false))
+            .then("only if the database is still full, discard the old revisions", reclaim(true)),
+        (Need::Compaction, true) => finding
+            .hint("raise --quota-backend-bytes, or discard the old revisions with this command")
+            .commands(reclaim(true))
             .then("run `ekctl doctor` again, to see whether that freed enough", []),
-        (_, None) => finding
+        (_, false) => finding
             .hint(
-                "there are no old revisions; if these commands free too little, raise \
+                "there are no old revisions; if this command frees too little, raise \
                  --quota-backend-bytes, or delete keys (see `ekctl top`) and run doctor again",
             )
-            .commands(defragment()),
+            .commands(reclaim(false)),
     };
     let left_out = survey.members.iter().filter(|member| match &member.state {
         Ok(state) => member.is_learner && need(state) != Need::Nothing,

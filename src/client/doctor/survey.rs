@@ -1,4 +1,4 @@
-//! Collects the state of every member. None of the requests needs a quorum.
+//! Collects the state of every member. Only the linearizable reads need a quorum.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -8,8 +8,10 @@ use futures_util::future::join_all;
 use super::agreement::quorum;
 use super::compare::{Comparison, compare};
 use super::membership::without;
+use super::peers::{self, PeerState};
 use super::prometheus;
-use crate::client::members::{Topology, header, reason, same_address};
+use super::upgrade::{Flags, Release, fetch_flags};
+use crate::client::members::{Topology, display_name, header, reason, same_address};
 use crate::client::{Client, Error};
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
 use crate::tls::{CertificateInfo, read_certificates};
@@ -23,6 +25,7 @@ pub(crate) struct SurveyOptions<'a> {
     pub(crate) compare_hashes: bool,
     /// The URLs of separate `/metrics` listeners (`--listen-metrics-urls`), in any order.
     pub(crate) metrics_urls: &'a [String],
+    pub(crate) upgrade: Option<&'static Release>,
 }
 
 /// What is known about a cluster.
@@ -41,6 +44,8 @@ pub(crate) struct Survey {
     /// The client's own certificates: a description, and the expiry in Unix seconds.
     pub(super) local_certificates: Vec<(&'static str, i64)>,
     pub(super) comparison: Comparison,
+    /// The release that the cluster is to be upgraded to.
+    pub(super) upgrade: Option<&'static Release>,
 }
 
 /// What is known about one member.
@@ -54,6 +59,8 @@ pub(crate) struct Member {
     /// One of the client's own endpoints leads to this member.
     pub(crate) is_seed: bool,
     pub(super) has_started: bool,
+    /// The member runs, but it has no leader and does not accept the login token.
+    pub(super) is_cut_off: bool,
     pub(super) peer_urls: Vec<String>,
     /// The member's state, or why it is unreachable.
     pub(crate) state: Result<State, String>,
@@ -74,6 +81,9 @@ pub(crate) struct State {
     pub(super) metrics_error: Option<String>,
     /// When the server certificate expires, in Unix seconds.
     pub(crate) certificate_expiry: Option<i64>,
+    pub(super) peers: PeerState,
+    /// `None` unless an upgrade is checked.
+    pub(super) flags: Option<Result<Flags, String>>,
 }
 
 impl Survey {
@@ -111,12 +121,14 @@ impl Survey {
         voters
     }
 
-    /// Returns the reachable voters that follow the leader, with the leader last.
+    /// Returns the reachable voters that follow the leader and serve reads, with the leader last.
     pub(super) fn active_voters(&self) -> Vec<&Member> {
         let leader = self.leader().map(|(_, id)| id);
         let mut voters = self.responding_voters();
         voters.retain(|member| {
-            member.state.as_ref().is_ok_and(|state| Some(state.status.leader) == leader)
+            member.state.as_ref().is_ok_and(|state| {
+                Some(state.status.leader) == leader && !matches!(state.peers.read, Some(Err(_)))
+            })
         });
         voters
     }
@@ -151,7 +163,10 @@ impl Survey {
     }
 
     pub(super) fn data_is_in_doubt(&self) -> bool {
-        self.has_diverged() || self.has_alarm("CORRUPT") || !self.unlisted_endpoints.is_empty()
+        self.has_diverged()
+            || self.has_alarm("CORRUPT")
+            || !self.unlisted_endpoints.is_empty()
+            || !peers::list_differences(&self.members).is_empty()
     }
 }
 
@@ -195,13 +210,11 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     let topology = Topology::discover(client).await?;
     let mut members =
         join_all(topology.members.iter().map(|member| locate(client, &topology, member))).await;
-    let (mut failed_endpoints, mut foreign_endpoints) = (Vec::new(), Vec::new());
+    let mut failed_endpoints = Vec::new();
     let mut unlisted_endpoints = Vec::new();
     for (seed, status) in &topology.seeds {
         match status {
-            Ok(status) if header(status).cluster_id != topology.cluster_id => {
-                foreign_endpoints.push(seed.clone());
-            }
+            _ if topology.foreign.contains(seed) => {}
             Ok(status) if members.iter().all(|member| member.id != header(status).member_id) => {
                 unlisted_endpoints.push(seed.clone());
             }
@@ -216,14 +229,16 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     for (url, page) in options.metrics_urls.iter().zip(join_all(fetched).await) {
         pages.extend(page.map_err(|why| failed_endpoints.push(format!("{url}: {why}"))));
     }
-    examine(client, &mut members, &pages).await;
+    examine(client, &mut members, &pages, options.upgrade).await;
+    peers::examine(client, &mut members).await;
     Ok(Survey {
         cluster_id: topology.cluster_id,
         comparison: compare(client, &members, options.compare_hashes).await,
         members,
         member_list_error: topology.list_error.map(|error| error.to_string()),
         failed_endpoints,
-        foreign_endpoints,
+        foreign_endpoints: topology.foreign,
+        upgrade: options.upgrade,
         unlisted_endpoints,
         local_certificates: local_certificates(client),
     })
@@ -231,14 +246,17 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
 
 async fn locate(client: &Client, topology: &Topology, listed: &pb::Member) -> Member {
     let location = topology.locate(client, listed).await;
-    let has_started = !listed.name.is_empty();
+    let is_cut_off = location.status.is_err()
+        && client.peer(&location.endpoint).is_some()
+        && client.at(&location.endpoint).is_leaderless().await;
     Member {
         id: listed.id,
-        name: if has_started { listed.name.clone() } else { format!("{:x}", listed.id) },
+        name: display_name(listed),
         endpoint: location.endpoint,
         is_learner: listed.is_learner,
         is_seed: topology.seeds.iter().any(|seed| topology.reaches(seed, listed)),
-        has_started,
+        has_started: !listed.name.is_empty(),
+        is_cut_off,
         peer_urls: listed.peer_ur_ls.clone(),
         state: location.status.map(|status| State { status, ..State::default() }),
     }
@@ -257,7 +275,12 @@ async fn metrics_page(
 }
 
 /// Fills in the state of the reachable members. `pages` holds prefetched metrics by member ID.
-async fn examine(client: &Client, members: &mut [Member], pages: &BTreeMap<u64, String>) {
+async fn examine(
+    client: &Client,
+    members: &mut [Member],
+    pages: &BTreeMap<u64, String>,
+    upgrade: Option<&Release>,
+) {
     // Request every status again, concurrently. The earlier replies can be far apart in time if a
     // dead member caused a timeout, and the writes in between would look like lag.
     join_all(members.iter_mut().filter(|member| member.state.is_ok()).map(async |member| {
@@ -282,6 +305,9 @@ async fn examine(client: &Client, members: &mut [Member], pages: &BTreeMap<u64, 
             _ => Ok(page),
         });
         read_metrics(page, state);
+        if let Some(target) = upgrade {
+            state.flags = Some(fetch_flags(&client.at(&member.endpoint), target).await);
+        }
     }))
     .await;
 }
@@ -289,13 +315,18 @@ async fn examine(client: &Client, members: &mut [Member], pages: &BTreeMap<u64, 
 fn read_metrics(page: Result<String, String>, state: &mut State) {
     state.metrics_error = page.as_ref().err().cloned();
     let page = page.unwrap_or_default();
-    // The status reply includes the quota since etcd 3.6. Older servers have only the metric.
-    let quota = prometheus::value(&page, QUOTA_METRIC).unwrap_or(0.0) as i64;
-    state.quota = [state.status.db_size_quota, quota].into_iter().find(|quota| *quota > 0);
+    state.quota = quota_of(&state.status, &page);
     state.compact_revision = prometheus::value(&page, COMPACTION_METRIC).unwrap_or(0.0) as i64;
     state.fsync_p99 = prometheus::quantile(&page, FSYNC_METRIC, 0.99);
     state.fsync_count =
         prometheus::value(&page, &format!("{FSYNC_METRIC}_count")).unwrap_or(0.0) as u64;
+}
+
+/// Returns a member's quota. The status reply has it since etcd 3.6, and older servers have only
+/// the metric.
+pub(in crate::client) fn quota_of(status: &StatusResponse, metrics: &str) -> Option<i64> {
+    let metric = prometheus::value(metrics, QUOTA_METRIC).unwrap_or(0.0) as i64;
+    [status.db_size_quota, metric].into_iter().find(|quota| *quota > 0)
 }
 
 fn local_certificates(client: &Client) -> Vec<(&'static str, i64)> {

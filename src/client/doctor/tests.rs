@@ -2,8 +2,8 @@
 
 use super::compare::shortfall;
 use super::survey::State;
-use super::{Finding, Fix, Member, Relation, Severity, Survey, diagnose};
-use crate::pb::etcdserverpb::{ResponseHeader, StatusResponse};
+use super::{Finding, Fix, Member, Relation, Release, Severity, Survey, diagnose};
+use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
 
 const DAY: i64 = 86_400;
 
@@ -36,6 +36,7 @@ fn cluster(data: &str) -> Survey {
             is_learner: kind == 'L',
             is_seed: true,
             has_started: true,
+            is_cut_off: false,
             peer_urls: vec![format!("http://m{id}:2380")],
             state: if kind == '-' { Err("refused".to_owned()) } else { Ok(state) },
         }
@@ -44,6 +45,20 @@ fn cluster(data: &str) -> Survey {
     survey.comparison.hashes_requested = true;
     survey.comparison.obstacle = data.contains('?').then(|| "cannot hash m3: denied".to_owned());
     let hashed = members.filter(|(_, kind)| kind.is_lowercase());
+    let entry = |member: &Member| pb::Member {
+        id: member.id,
+        name: member.name.clone(),
+        peer_ur_ls: member.peer_urls.clone(),
+        is_learner: member.is_learner,
+        ..pb::Member::default()
+    };
+    let list: Vec<_> = survey.members.iter().map(entry).collect();
+    for member in &mut survey.members {
+        let Ok(state) = &mut member.state else { continue };
+        state.peers.connection = Some(Ok(()));
+        state.peers.read = (!member.is_learner).then_some(Ok(()));
+        state.peers.members = (!member.is_learner).then(|| list.clone());
+    }
     for (a, one) in hashed.clone() {
         for (b, other) in hashed.clone().filter(|(b, _)| *b > a) {
             let relation = match one == other {
@@ -75,6 +90,7 @@ fn plan(data: &str, fault: impl Fn(&mut State)) -> String {
     let lines = commands.map(|command| {
         let text = match command.fix {
             Fix::Backup { .. } => "backup".to_owned(),
+            fix @ Fix::Reclaim { .. } => fix.to_string(),
             fix => fix.to_string().split(" --").next().unwrap().replace("member ", ""),
         };
         format!("{text} @{}", command.via.iter().map(u64::to_string).collect::<String>())
@@ -86,7 +102,22 @@ fn plan(data: &str, fault: impl Fn(&mut State)) -> String {
 fn each_fault_has_one_finding() {
     use Severity::{Error, Skipped, Warning};
     assert_eq!(problems(|_| {}), []);
-    let cases: [(Fault, _, _); 11] = [
+    let cases: [(Fault, _, _); 14] = [
+        (
+            |m| m.peers.connection = Some(Err("u: refused".into())),
+            Warning,
+            "URL of m3 (u: refused)",
+        ),
+        (
+            |m| drop(m.peers.members.as_mut().unwrap().remove(0)),
+            Error,
+            "m1 (1) is a voter at http://m1:2380 on m1, m2, but missing on m3",
+        ),
+        (
+            |m| m.peers.members.as_mut().unwrap()[1].peer_ur_ls = vec!["http://old:2380".into()],
+            Error,
+            "m2 (2) is a voter at http://m2:2380 on m1, m2, but a voter at http://old:2380 on m3",
+        ),
         (|m| m.lag = 1001, Warning, "m3 is 1001 entries behind"),
         (|m| m.status.version = "3.6.0".into(), Warning, "3.6.0, 3.7.1"),
         (|m| m.quota = Some(500_000_000), Warning, "m3 uses 80%"),
@@ -119,6 +150,58 @@ fn partitioned_member_does_not_count_toward_the_quorum() {
             "2 of 3 voters are active; one more failure stops the cluster"
         ]
     );
+}
+
+#[test]
+fn member_that_serves_no_read_does_not_count_toward_the_quorum() {
+    let found = problems(|m| m.peers.read = Some(Err("no response within 5 s".into())));
+    let found: Vec<_> = found.iter().map(|found| (found.severity, &*found.message)).collect();
+    assert_eq!(
+        found,
+        [
+            (Severity::Warning, "2 of 3 voters are active; one more failure stops the cluster"),
+            (
+                Severity::Error,
+                "m3 has a leader, but serves no linearizable read: no response within 5 s"
+            ),
+        ]
+    );
+}
+
+#[test]
+fn closed_peer_urls_are_no_fault_if_the_voters_reach_each_other() {
+    for (data, expected) in [("aaa", Severity::Skipped), ("a-", Severity::Warning)] {
+        let mut survey = cluster(data);
+        for state in survey.members.iter_mut().flat_map(|member| &mut member.state) {
+            state.peers.connection = Some(Err("refused".to_owned()));
+        }
+        let found = diagnose(&survey, 0).into_iter().find(|found| found.check == "peer-urls");
+        assert_eq!(found.unwrap().severity, expected, "{data}");
+    }
+}
+
+#[test]
+fn upgrade_needs_a_recent_patch_of_the_previous_minor_version() {
+    for (data, version, target, expected) in [
+        ("aaa", "3.5.32", "3.6", None),
+        ("aaa", "3.6.0", "3.6", None),
+        ("aaa", "3.4.0", "3.5", None),
+        ("aaa", "3.5.31", "3.6", Some("upgrade to 3.5.32 or a later 3.5 release first")),
+        ("aaa", "3.6.10", "3.7", Some("upgrade to 3.6.11 or a later 3.6 release first")),
+        ("aaa", "3.4.45", "3.7", Some("upgrade to 3.5 first")),
+        ("aaa", "3.7.1", "3.6", Some("this is a downgrade")),
+        ("aa-", "3.5.32", "3.6", Some("cannot check m3")),
+    ] {
+        let mut survey = cluster(data);
+        survey.upgrade = Release::parse(target);
+        for state in survey.members.iter_mut().flat_map(|member| &mut member.state) {
+            state.status.version = version.to_owned();
+        }
+        let mut found = diagnose(&survey, 0);
+        found.retain(|found| found.check == "upgrade" && found.severity == Severity::Error);
+        assert_eq!(found.len(), usize::from(expected.is_some()), "{version}: {found:?}");
+        assert!(expected.is_none_or(|text| format!("{found:?}").contains(text)), "{found:?}");
+    }
 }
 
 #[test]
@@ -182,11 +265,11 @@ fn corrupt_alarm_is_cleared_only_when_the_remaining_voters_agree() {
 fn nospace_advice_is_the_least_that_suffices() {
     let cases: [(Fault, _); 5] = [
         (|_| {}, "alarm disarm @231"),
-        (|m| m.quota = Some(400_000_000), "defrag @231, alarm disarm @231"),
-        (|m| m.quota = Some(350_000_000), "compaction 9 @2, defrag @231, alarm disarm @231"),
+        (|m| m.quota = Some(400_000_000), "defrag --move-leader --disarm @231"),
+        (|m| m.quota = Some(350_000_000), "defrag --compact --move-leader --disarm @231"),
         (
             |m| (m.quota, m.compact_revision) = (Some(350_000_000), 9),
-            "defrag @231, alarm disarm @231",
+            "defrag --move-leader --disarm @231",
         ),
         (|m| m.status.errors.push("alarm:CORRUPT".into()), ""),
     ];

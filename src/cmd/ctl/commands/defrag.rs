@@ -8,18 +8,20 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 
-use crate::client::defrag::{Condition, DefragError, RollingDefrag, Step};
+use crate::client::defrag::{Condition, DefragError, DefragOptions, Event, defragment};
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::failure::{Failure, bracketed};
 use crate::cmd::ctl::session::{Context, Session, Setup, complain, runtime};
-use crate::cmd::output::humanize;
+use crate::cmd::output::{humanize, legible};
 use crate::cmd::{Exit, Voice};
 
 #[derive(Debug, clap::Args)]
 #[command(
     override_usage = "defrag",
-    after_long_help = "  ekctl defrag --cluster --command-timeout 5m"
+    after_long_help = "  ekctl defrag --cluster --move-leader --if 'free>30%'
+  # Make a full cluster writable again. This discards the history.
+  ekctl defrag --cluster --compact --move-leader --disarm"
 )]
 pub struct DefragArgs {
     /// Defragment every member of the cluster, one at a time
@@ -28,14 +30,39 @@ pub struct DefragArgs {
     /// Skip members unless a condition holds, such as free>30%
     ///
     /// The condition compares free, size or used with a number of bytes or a percentage of the file:
-    /// free>200MiB, size>1GB, used<50%. Quote it in the shell.
+    /// free>200MiB, size>1GB, used<50%. quota>80% compares the file with the member's quota. Quote
+    /// the condition in the shell.
     #[arg(long = "if", value_name = "string", help_heading = BEYOND)]
     pub only_if: Option<String>,
-    /// Print one JSON object per member instead of text
+    /// First discard all history before the current revision
+    #[arg(long, help_heading = BEYOND)]
+    pub(crate) compact: bool,
+    /// Move the leadership to another voter before the leader is defragmented
+    ///
+    /// Lease renewals stall on all members while the leader is defragmented.
+    #[arg(long, help_heading = BEYOND)]
+    pub(crate) move_leader: bool,
+    /// Finally clear the NOSPACE alarm, if every member is below its quota
+    #[arg(long, help_heading = BEYOND)]
+    pub(crate) disarm: bool,
+    /// Print the steps, and change nothing
+    #[arg(long, help_heading = BEYOND)]
+    pub(crate) dry_run: bool,
+    /// Print one JSON object per step instead of text
     #[arg(long, help_heading = BEYOND)]
     pub(crate) json: bool,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
+}
+
+/// The default timeout of each compaction and defragmentation in a run with further steps. A timeout
+/// would skip the remaining steps, while the member went on working.
+const WORK_TIMEOUT: Duration = Duration::from_secs(600);
+
+impl DefragArgs {
+    fn has_steps(&self) -> bool {
+        self.compact || self.move_leader || self.disarm
+    }
 }
 
 pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Failure> {
@@ -44,7 +71,10 @@ pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Failur
     if setup.voice == Voice::Ours {
         warn_about_directory(args, &setup);
     }
-    if setup.voice == Voice::Ours && (args.cluster || condition.is_some()) {
+    if args.has_steps()
+        || args.dry_run
+        || setup.voice == Voice::Ours && (args.cluster || condition.is_some())
+    {
         return run_rolling(&mut setup, args, condition, context);
     }
     let runtime = runtime()?;
@@ -85,7 +115,7 @@ fn warn_about_directory(args: &DefragArgs, setup: &Setup) {
 fn parse_condition(text: &str) -> Result<Condition, Failure> {
     Condition::parse(text).map_err(|reason| {
         Failure::args(format!(
-            "--if {text:?}: {reason}\nhint: write a condition such as free>200MiB, free>30% or size>1GB"
+            "--if {text:?}: {reason}\nhint: write a condition such as free>200MiB, free>30% or quota>80%"
         ))
     })
 }
@@ -100,57 +130,144 @@ fn run_rolling(
     let endpoints = setup.endpoints(args.cluster, &runtime, context)?;
     let session = setup.anonymous(&endpoints, &runtime, "etcd-client")?;
     let client = session.client.within(session.timeout());
-    let plan = session.block_on(RollingDefrag::plan(client, endpoints, args.cluster, condition));
-    let mut rolling = plan.map_err(|error| {
-        explain(error, &session).map_message(|text| format!("nothing was defragmented: {text}"))
-    })?;
-    let size = |bytes: i64| humanize(bytes.try_into().unwrap_or(0));
-    while let Some((endpoint, step)) =
-        session.block_on(rolling.next()).map_err(|error| explain(error, &session))?
-    {
-        match step {
-            Step::Learner | Step::Skipped { .. } if args.json => {
-                print_json(&endpoint, "skipped", None, &mut context.out)?
-            }
-            Step::Defragmented { took, .. } if args.json => {
-                print_json(&endpoint, "defragmented", Some(took), &mut context.out)?
-            }
-            Step::Learner => {
-                complain(&format!("note: {endpoint}: a learner cannot be defragmented; skipped\n"))
-            }
-            Step::Skipped { size: total, in_use } => {
-                let (used, total) = (size(in_use), size(total));
-                writeln!(context.out, "Skipped etcd member[{endpoint}]. {used} of {total} in use")?;
-                context.out.flush()?;
-            }
-            Step::Defragmented { took, before, after } => {
-                print_finished(&endpoint, took, &mut context.out)?;
-                if let Some(after) = after {
-                    complain(&format!("note: {endpoint}: {} -> {}\n", size(before), size(after)));
-                }
-            }
-        }
+    let is_patient = args.has_steps() && !setup.inherited.is_given("command-timeout");
+    let options = DefragOptions {
+        whole_cluster: args.cluster,
+        condition,
+        compact: args.compact,
+        move_leader: args.move_leader,
+        disarm: args.disarm,
+        dry_run: args.dry_run,
+        work_timeout: if is_patient { WORK_TIMEOUT } else { session.timeout() },
+    };
+    if args.dry_run && args.compact && condition.is_some_and(Condition::depends_on_use) {
+        complain(
+            "note: this plan tests --if before the compaction, and a real run tests it after\n",
+        );
     }
-    Ok(())
+    let mut has_begun = false;
+    let mut report = |event: Event<'_>| {
+        has_begun |= matches!(event, Event::Defragmented { .. });
+        print_event(&event, args, &mut context.out)
+    };
+    let result = session.block_on(defragment(&client, options, &mut report));
+    result.map_err(|error| explain(error, has_begun, &session))
 }
 
-fn explain(error: DefragError, session: &Session) -> Failure {
+fn explain(error: DefragError, has_begun: bool, session: &Session) -> Failure {
     const STOPPED: &str = "note: the remaining members were not defragmented";
     let failed = |method, error| {
         let Err(failure) =
             session.block_on(session.call::<Infallible>(method, async { Err(error) }));
         failure
     };
-    match error {
-        DefragError::Status(error) => failed("Maintenance/Status", error),
+    let hinted = |error: &DefragError, hint| Failure::error(format!("{error}\nhint: {hint}"));
+    let failure = match error {
+        DefragError::Report(error) => return error.into(),
         DefragError::Defragment { endpoint, took, source } => {
-            print_failed(&endpoint, took, &failed("Maintenance/Defragment", source));
+            print_failed(&endpoint, took, &failed("Maintenance/Defragment", *source));
             complain(&format!("{STOPPED}\n"));
-            Failure::Quiet(Exit::Error)
+            return Failure::Quiet(Exit::Error);
         }
-        DefragError::NoLeader => Failure::error(format!("{error}\nhint: run `ekctl doctor`")),
-        DefragError::Lagging { .. } => Failure::error(format!("{error}\n{STOPPED}")),
+        DefragError::Lagging { .. } => return Failure::error(format!("{error}\n{STOPPED}")),
+        DefragError::StillFull { is_learner: true, .. } => {
+            return hinted(
+                &error,
+                "stop the learner, and run `ekutl defrag` on its data directory",
+            );
+        }
+        DefragError::StillFull { .. } => {
+            let hint = "use --cluster and --compact; if that frees too little, delete keys (see \
+                        `ekctl top`) or raise --quota-backend-bytes";
+            return hinted(&error, hint);
+        }
+        DefragError::Request(error) => failed("Maintenance/Status", error),
+        DefragError::Compact { source, .. } => {
+            failed("KV/Compact", source).map_message(|text| format!("cannot compact: {text}"))
+        }
+        DefragError::UnknownQuota { .. } => {
+            hinted(&error, "before 3.6, etcd reports it only at /metrics; use --if 'size>LIMIT'")
+        }
+        DefragError::NoLeader
+        | DefragError::CutOff { .. }
+        | DefragError::Corrupt
+        | DefragError::MoveLeader { .. } => hinted(&error, "run `ekctl doctor`"),
+    };
+    let outcome = if has_begun { "stopped early" } else { "nothing was defragmented" };
+    failure.map_message(|text| format!("{outcome}: {text}"))
+}
+
+fn print_event(event: &Event<'_>, args: &DefragArgs, out: &mut dyn Write) -> std::io::Result<()> {
+    let size = |bytes: i64| humanize(bytes.try_into().unwrap_or(0));
+    let verb = |done, planned| if args.dry_run { planned } else { done };
+    let (line, mut object) = match *event {
+        Event::Learner { endpoint } | Event::Skipped { endpoint, .. } if args.json => {
+            return print_json(endpoint, "skipped", None, out);
+        }
+        Event::Defragmented { endpoint, took: Some(took), .. } if args.json => {
+            return print_json(endpoint, "defragmented", Some(took), out);
+        }
+        Event::Defragmented { endpoint, took: Some(took), before, after } => {
+            print_finished(endpoint, took, out)?;
+            if let Some(after) = after {
+                complain(&format!("note: {endpoint}: {} -> {}\n", size(before), size(after)));
+            }
+            return Ok(());
+        }
+        Event::Learner { endpoint } => {
+            complain(&format!("note: {endpoint}: a learner cannot be defragmented; skipped\n"));
+            return Ok(());
+        }
+        Event::OnlyVoter { endpoint } => {
+            complain(&format!("note: {endpoint} is the only voter, so it stays the leader\n"));
+            return Ok(());
+        }
+        Event::AlarmMayReturn { member, reason } => {
+            complain(&legible(&format!("warning: {member} may raise the alarm again: {reason}\n")));
+            return Ok(());
+        }
+        Event::Skipped { endpoint, size: total, in_use } => {
+            let sizes = format!("{} of {} in use", size(in_use), size(total));
+            writeln!(out, "Skipped etcd member[{endpoint}]. {sizes}")?;
+            return out.flush();
+        }
+        Event::Defragmented { endpoint, before, .. } => (
+            format!("Would defragment etcd member[{endpoint}]. {} on disk", size(before)),
+            json!({ "action": "defragment", "endpoint": endpoint }),
+        ),
+        Event::Compacted { revision } => (
+            format!(
+                "{} the history before revision {revision}",
+                verb("Discarded", "Would discard")
+            ),
+            json!({ "action": "compact", "revision": revision }),
+        ),
+        Event::LeaderMoved { endpoint, to } => (
+            format!(
+                "{} the leadership from etcd member[{endpoint}] to {to}",
+                verb("Moved", "Would move")
+            ),
+            json!({ "action": "move_leader", "endpoint": endpoint, "to": to }),
+        ),
+        Event::Disarmed { alarms } => (
+            match alarms {
+                0 => "No NOSPACE alarm is active".to_owned(),
+                _ => verb(
+                    "Cleared the NOSPACE alarm",
+                    "Would clear the NOSPACE alarm, if every member then has room",
+                )
+                .to_owned(),
+            },
+            json!({ "action": "disarm", "alarms": alarms }),
+        ),
+    };
+    object["status"] = verb("done", "planned").into();
+    if args.json {
+        writeln!(out, "{object}")?
+    } else {
+        writeln!(out, "{}", legible(&line))?
     }
+    out.flush()
 }
 
 fn print_json(

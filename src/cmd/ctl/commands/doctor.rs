@@ -6,7 +6,10 @@ use std::time::UNIX_EPOCH;
 
 use serde_json::{Value, json};
 
-use crate::client::doctor::{self, Command, Finding, Member, Severity, Survey, SurveyOptions};
+use crate::client::choice::ClusterPin;
+use crate::client::doctor::{
+    self, Command, Finding, Member, Release, Severity, Survey, SurveyOptions,
+};
 use crate::cmd::Exit;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::globals::Globals;
@@ -14,13 +17,15 @@ use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{Format, Look, Show, fit, humanize, table};
 
 const DETAILS: &str =
-    "Checks reachability, leadership, quorum, lag, versions, quota use, fragmentation, alarms,
-data hashes, certificate expiry and fsync latency on every member. Changes nothing.
+    "Checks reachability, leadership, quorum, linearizable reads, member lists, peer URLs, lag,
+versions, quota use, fragmentation, alarms, data hashes, certificate expiry and fsync latency
+on every member. Changes nothing.
 
 Exit codes: 0 if no check reports an error, 1 if one does, 2 if no endpoint can be queried.";
 
 const EXAMPLES: &str = "  ekctl doctor --endpoints 10.0.0.1:2379,10.0.0.2:2379
-  ekctl doctor --skip-hash -w json";
+  ekctl doctor --skip-hash -w json
+  ekctl doctor --etcd-version 3.6";
 
 #[derive(Debug, clap::Args)]
 #[command(override_usage = "doctor [options]", after_help = DETAILS, after_long_help = EXAMPLES)]
@@ -31,6 +36,9 @@ pub struct DoctorArgs {
     /// Read metrics from these URLs, for members whose client port does not serve them
     #[arg(long, value_name = "strings")]
     metrics_urls: Vec<String>,
+    /// Also check whether the cluster is ready for an upgrade to this version: 3.5, 3.6 or 3.7
+    #[arg(long, value_name = "string")]
+    etcd_version: Option<String>,
     /// Exit with 1 only for a failed check: with 128 for a usage error, and 2 for other errors
     #[arg(long)]
     strict_exit: bool,
@@ -53,12 +61,22 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Failure> {
             "doctor takes no arguments\nhint: choose a cluster with --endpoints, or check files with `ekutl doctor`",
         ));
     }
-    let setup = context.configure()?;
+    let parse = |text: &String| {
+        Release::parse(text).ok_or_else(|| {
+            Failure::args(format!("--etcd-version must be 3.5, 3.6 or 3.7, found {text:?}"))
+        })
+    };
+    let upgrade = args.etcd_version.as_ref().map(parse).transpose()?;
+    let mut setup = context.configure()?;
+    setup.pin = Some(ClusterPin::for_diagnosis());
     setup.can_show::<Report>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     let client = session.client.within(session.timeout());
-    let options =
-        SurveyOptions { compare_hashes: !args.skip_hash, metrics_urls: &args.metrics_urls };
+    let options = SurveyOptions {
+        compare_hashes: !args.skip_hash,
+        metrics_urls: &args.metrics_urls,
+        upgrade,
+    };
     let survey = session.call("Maintenance/Status", doctor::survey(&client, options));
     let survey = session.block_on(survey).map_err(|failure| {
         let failure = failure.with_exit(Exit::BadConnection);

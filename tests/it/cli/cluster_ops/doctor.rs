@@ -121,7 +121,7 @@ async fn suggested_commands_clear_nospace() {
         let (code, report) = doctor(&flags).await;
         let commands =
             expect(&report, "alarms", "error", "NOSPACE")["commands"].as_array().unwrap();
-        assert_eq!((code, commands.len()), (1, 3), "{report:#}");
+        assert_eq!((code, commands.len()), (1, 1), "{report:#}");
         let directory = tempfile::tempdir().unwrap();
         for command in commands {
             let output = shell(directory.path(), command.as_str().unwrap()).await;
@@ -153,6 +153,7 @@ async fn full_member(cluster_id: u64, exchange: Exchange) {
             let members = vec![member(1, "a\x1b[2J"), member(2, "")];
             exchange.answer(&MemberListResponse { header: None, members }).await;
         }
+        "Range" => exchange.answer(&RangeResponse::default()).await,
         "Authenticate" => exchange.reject(9, "etcdserver: authentication is not enabled").await,
         "metrics" => exchange.plain(200, "etcd_server_quota_backend_bytes 1e+03\n").await,
         other => panic!("unexpected request {other}"),
@@ -177,8 +178,7 @@ async fn report_over_tls_has_usable_commands_and_no_secrets() {
         "error    reachability   2 is unreachable: it was added but has not started\n",
         &format!("{other} belongs to another cluster\n"),
         "uses 99% of its quota\n",
-        &format!("ekctl compaction 42 --physical --command-timeout=10m {flags}"),
-        &format!("ekctl alarm disarm {flags}"),
+        &format!("ekctl defrag --compact --move-leader --disarm {flags}"),
         "ok       certificates   the ",
     ] {
         assert!(text.contains(expected), "{expected:?} is missing from\n{text}");

@@ -1,5 +1,7 @@
-//! Tests of `ekctl doctor` and `ekctl snapshot save`.
+//! Tests of `ekctl doctor`, `defrag`, `snapshot save` and read-only contexts.
 
+mod defrag;
 mod doctor;
+mod read_only;
 mod run;
 mod snapshot;

@@ -1,0 +1,77 @@
+//! The progress and the errors of a rolling defragmentation.
+
+use std::io;
+use std::time::Duration;
+
+use crate::client::Error;
+
+/// Receives each step when it is done. A dry run reports the steps that it would take.
+pub(super) type Report<'r> = &'r mut dyn FnMut(Event<'_>) -> io::Result<()>;
+
+/// One step. Sizes are in bytes.
+#[derive(Debug)]
+pub(crate) enum Event<'e> {
+    /// The member was skipped, because learners reject defragmentation.
+    Learner {
+        endpoint: &'e str,
+    },
+    /// The member was skipped, because its database does not meet the `Condition`.
+    Skipped {
+        endpoint: &'e str,
+        size: i64,
+        in_use: i64,
+    },
+    Compacted {
+        revision: i64,
+    },
+    /// `to` is the name of the new leader.
+    LeaderMoved {
+        endpoint: &'e str,
+        to: &'e str,
+    },
+    /// The member keeps the leadership, because no other member can take it.
+    OnlyVoter {
+        endpoint: &'e str,
+    },
+    /// `took` is `None` in a dry run.
+    Defragmented {
+        endpoint: &'e str,
+        took: Option<Duration>,
+        before: i64,
+        after: Option<i64>,
+    },
+    Disarmed {
+        alarms: usize,
+    },
+    /// The alarm is cleared, but this member may raise it again.
+    AlarmMayReturn {
+        member: &'e str,
+        reason: &'e str,
+    },
+}
+
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum DefragError {
+    #[error(transparent)]
+    Request(#[from] Error),
+    #[error(transparent)]
+    Report(#[from] io::Error),
+    #[error("the cluster has no leader")]
+    NoLeader,
+    #[error("{endpoint} has no leader, although other members have one")]
+    CutOff { endpoint: String },
+    #[error("a CORRUPT alarm is active, and compaction would discard the evidence")]
+    Corrupt,
+    #[error("{endpoint} does not report its quota")]
+    UnknownQuota { endpoint: String },
+    #[error("cannot compact {endpoint}: {source}")]
+    Compact { endpoint: String, source: Error },
+    #[error("cannot move the leadership away from {endpoint}: {reason}")]
+    MoveLeader { endpoint: String, reason: String },
+    #[error("cannot defragment {endpoint}: {source}")]
+    Defragment { endpoint: String, took: Duration, source: Box<Error> },
+    #[error("{endpoint} did not catch up within {} s", after.as_secs())]
+    Lagging { endpoint: String, after: Duration },
+    #[error("the NOSPACE alarm stays active: {member} has {size} bytes, and its quota is {quota}")]
+    StillFull { member: String, is_learner: bool, size: i64, quota: i64 },
+}

@@ -1,0 +1,193 @@
+//! Checks that each voter can reach the leader, and that the members agree on who the members are.
+//!
+//! A status reply proves neither. A follower receives the leader's messages on connections that it
+//! opened itself, so it can keep up while nothing that it sends arrives.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use futures_util::future::join_all;
+
+use super::checks::note_unchecked;
+use super::finding::{Finding, Severity};
+use super::membership::without;
+use super::survey::{Member, Survey, names};
+use crate::client::Client;
+use crate::client::members::{display_name, reason};
+use crate::client::transport::dial::try_connect;
+use crate::client::transport::endpoint::Endpoint;
+use crate::pb::etcdserverpb::{self as pb, MemberListRequest};
+
+/// Lists that differ are requested again after this time, because a change may be in progress.
+const LIST_RETRY_DELAY: Duration = Duration::from_millis(500);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// What one member reports about its peers, and what a connection to its own peer URLs showed.
+#[derive(Debug, Default)]
+pub(super) struct PeerState {
+    /// The result of a linearizable read. `None` for a learner or a member without a leader.
+    pub(super) read: Option<Result<(), String>>,
+    /// The member's own list, if it served the read. The list of any other member may be outdated.
+    pub(super) members: Option<Vec<pb::Member>>,
+    /// Whether a peer URL accepted a connection from this machine. `None` if none was tried.
+    pub(super) connection: Option<Result<(), String>>,
+}
+
+/// Fills in the `PeerState` of the reachable members.
+pub(super) async fn examine(client: &Client, members: &mut [Member]) {
+    let has_peers = members.len() > 1;
+    join_all(members.iter_mut().map(async |member| {
+        let Ok(state) = &mut member.state else { return };
+        if has_peers {
+            state.peers.connection = connect(client, &member.endpoint, &member.peer_urls).await;
+        }
+        if !member.is_learner && state.status.leader != 0 {
+            let read = client.at(&member.endpoint).confirm_current().await;
+            state.peers.read = Some(read.map(drop).map_err(|error| reason(&error)));
+        }
+    }))
+    .await;
+    fetch_lists(client, members).await;
+    if !list_differences(members).is_empty() {
+        tokio::time::sleep(LIST_RETRY_DELAY).await;
+        fetch_lists(client, members).await;
+    }
+}
+
+async fn fetch_lists(client: &Client, members: &mut [Member]) {
+    join_all(members.iter_mut().map(async |member| {
+        let Ok(state) = &mut member.state else { return };
+        if state.peers.read == Some(Ok(())) {
+            let request = MemberListRequest { linearizable: true };
+            let list = client.at(&member.endpoint).member_list(request).await;
+            state.peers.members = list.ok().map(|list| list.members);
+        }
+    }))
+    .await;
+}
+
+/// Connects to the peer URLs of a member, and sends nothing.
+async fn connect(client: &Client, endpoint: &str, urls: &[String]) -> Option<Result<(), String>> {
+    // The loopback address of a remote member would lead to this machine.
+    let is_local = Endpoint::parse(endpoint, false).is_local();
+    let urls = urls.iter().map(|url| Endpoint::parse(url, false));
+    let attempts = urls.filter(|url| is_local || !url.is_local()).map(async |url| {
+        let result = try_connect(&url, &client.core.balancer.shared.proxy, CONNECT_TIMEOUT).await;
+        result.map_err(|cause| format!("{}: {cause}", url.text))
+    });
+    join_all(attempts).await.into_iter().reduce(Result::or)
+}
+
+pub(super) fn reads(survey: &Survey) -> Vec<Finding> {
+    let finding = |severity, message: String| Finding::new("reads", severity, message);
+    let mut findings = Vec::new();
+    for (member, state) in survey.reachable() {
+        let Some(Err(reason)) = &state.peers.read else { continue };
+        let message =
+            format!("{} has a leader, but serves no linearizable read: {reason}", member.name);
+        findings.push(finding(Severity::Error, message).hint(format!(
+            "keep clients away from it; check its disk, and that the other members can reach {}",
+            member.peer_urls.join(", ")
+        )));
+    }
+    if findings.is_empty() {
+        let served = current_voters(survey);
+        let voters = survey.members.iter().filter(|member| !member.is_learner);
+        findings.push(match served[..] {
+            [] => finding(Severity::Skipped, "no reachable voter has a leader".to_owned()),
+            _ => note_unchecked(
+                finding(Severity::Ok, format!("linearizable reads work on {}", names(&served))),
+                &without(voters, &served),
+            ),
+        });
+    }
+    findings
+}
+
+fn current_voters(survey: &Survey) -> Vec<&Member> {
+    let served = survey.reachable().filter(|(_, state)| state.peers.read == Some(Ok(())));
+    served.map(|(member, _)| member).collect()
+}
+
+pub(super) fn member_lists(survey: &Survey) -> Finding {
+    let finding = |severity, message: String| Finding::new("membership", severity, message);
+    let differences = list_differences(&survey.members);
+    if !differences.is_empty() {
+        let message = format!("the member lists differ: {}", differences.join("; "));
+        return finding(Severity::Error, message).hint(
+            "the members may not agree on a quorum, so change no member and continue no upgrade; \
+             `ekutl doctor DATA_DIR` shows what each one has stored",
+        );
+    }
+    let listed = survey.reachable().filter(|(_, state)| state.peers.members.is_some());
+    let listed: Vec<_> = listed.map(|(member, _)| member).collect();
+    if listed.len() < 2 {
+        return finding(Severity::Skipped, "there is no second list to compare with".to_owned());
+    }
+    let message = format!("{} have the same members and peer URLs", names(&listed));
+    note_unchecked(finding(Severity::Ok, message), &without(&survey.members, &listed))
+}
+
+/// Describes each member that the lists disagree on.
+pub(super) fn list_differences(members: &[Member]) -> Vec<String> {
+    let lists = members.iter().filter_map(|member| {
+        Some((member.name.as_str(), member.state.as_ref().ok()?.peers.members.as_ref()?))
+    });
+    let all = lists.clone().flat_map(|(_, list)| list);
+    let subjects: BTreeMap<_, _> = all.map(|member| (member.id, display_name(member))).collect();
+    let mut differences = Vec::new();
+    for (id, name) in subjects {
+        let mut versions: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+        for (holder, list) in lists.clone() {
+            let entry = list.iter().find(|member| member.id == id);
+            versions.entry(describe_entry(entry)).or_default().push(holder);
+        }
+        if versions.len() > 1 {
+            let parts = versions.iter().map(|(what, by)| format!("{what} on {}", by.join(", ")));
+            let parts = parts.collect::<Vec<_>>().join(", but ");
+            differences.push(format!("{name} ({id:x}) is {parts}"));
+        }
+    }
+    differences
+}
+
+fn describe_entry(entry: Option<&pb::Member>) -> String {
+    let Some(member) = entry else { return "missing".to_owned() };
+    let role = if member.is_learner { "learner" } else { "voter" };
+    let urls: BTreeSet<_> = member.peer_ur_ls.iter().map(String::as_str).collect();
+    format!("a {role} at {}", Vec::from_iter(urls).join(" and "))
+}
+
+/// Reports a running member whose recorded peer URL leads nowhere, as after a restore on a new host.
+///
+/// A firewall often keeps this machine from all peer URLs. A failure therefore counts only if
+/// another peer URL works, or if no second voter shows that the members can reach each other.
+pub(super) fn peer_urls(survey: &Survey) -> Finding {
+    let finding = |severity, message: &str| Finding::new("peer-urls", severity, message);
+    let mut open = Vec::new();
+    let mut closed = Vec::new();
+    for (member, state) in survey.reachable() {
+        match &state.peers.connection {
+            Some(Ok(())) => open.push(member),
+            Some(Err(why)) => closed.push(format!("{} ({why})", member.name)),
+            None => {}
+        }
+    }
+    match (open.is_empty(), closed.is_empty()) {
+        _ if survey.members.len() < 2 => finding(Severity::Skipped, "there is no second member"),
+        (false, true) => note_unchecked(
+            finding(Severity::Ok, &format!("{} accept connections", names(&open))),
+            &without(&survey.members, &open),
+        ),
+        (true, is_untried) if is_untried || current_voters(survey).len() > 1 => {
+            finding(Severity::Skipped, "this machine cannot reach the peer URLs")
+        }
+        _ => {
+            let list = closed.join(", ");
+            finding(Severity::Warning, &format!("cannot connect to the peer URL of {list}")).hint(
+                "unless a firewall blocks only this machine, no member can reach it either; if it \
+                 listens elsewhere now, run `ekctl member update NAME --peer-urls URL`",
+            )
+        }
+    }
+}

@@ -1,0 +1,57 @@
+//! `ekctl defrag` against `ekd`. `live::faults::defrag` covers clusters of several members.
+
+use std::path::Path;
+
+use crate::support::process::{Server, start_command};
+use crate::support::sandbox::{self, EKD, Outcome};
+use crate::support::shell::bash_command;
+
+fn start(directory: &Path, flags: &[&str]) -> Server {
+    start_command(sandbox::command(directory, EKD), directory, &[&["--ephemeral"], flags].concat())
+}
+
+fn run(directory: &Path, endpoints: &str, script: &str) -> Outcome {
+    let mut command = bash_command(directory, script);
+    command.env("ETCDCTL_ENDPOINTS", endpoints).env("ETCDCTL_COMMAND_TIMEOUT", "60s");
+    command.output().unwrap().into()
+}
+
+#[test]
+fn separate_clusters_with_equal_ids_are_both_defragmented() {
+    let home = tempfile::tempdir().unwrap();
+    let (one, two) = (start(home.path(), &[]), start(home.path(), &[]));
+    let both = format!("{},{}", one.endpoint, two.endpoint);
+    let lines = run(home.path(), &both, "ekctl defrag --json --if 'size>1'").exits(0).json_lines();
+    let endpoints: Vec<_> = lines.iter().map(|line| line["endpoint"].as_str().unwrap()).collect();
+    assert_eq!(endpoints, [&one.endpoint, &two.endpoint]);
+}
+
+#[test]
+fn alarm_is_cleared_only_when_there_is_room() {
+    let home = tempfile::tempdir().unwrap();
+    let server = start(home.path(), &["--quota-backend-bytes=1000000"]);
+    let run = |script: &str| run(home.path(), &server.endpoint, script);
+    let has_history = || run("ekctl get k --rev 2 --keys-only").code == 0;
+    let has_alarm = || run("ekctl alarm list").ok().contains("NOSPACE");
+
+    run("ekctl put k v; ekctl put k w").ok();
+    let idle = run("ekctl defrag --compact --disarm --if 'quota>80%'").ok();
+    assert!(
+        idle.starts_with("Skipped") && idle.ends_with("No NOSPACE alarm is active\n"),
+        "{idle}"
+    );
+    assert!(has_history());
+
+    run("while head -c 300000 /dev/zero | ekctl put k; do :; done").ok();
+    let plan = run("ekctl defrag --compact --move-leader --disarm --dry-run --json").exits(0);
+    let steps = plan.json_lines();
+    let actions: Vec<_> = steps.iter().map(|step| step["action"].as_str().unwrap()).collect();
+    assert_eq!(actions, ["compact", "defragment", "disarm"]);
+    assert!(steps.iter().all(|step| step["status"] == "planned"));
+    assert!(has_history() && has_alarm());
+
+    let done = run("ekctl defrag --compact --move-leader --disarm").warns("is the only voter");
+    assert!(done.stdout.ends_with("Cleared the NOSPACE alarm\n"), "{done:?}");
+    assert!(!has_history() && !has_alarm());
+    run("ekctl put k v").ok();
+}

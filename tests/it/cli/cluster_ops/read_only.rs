@@ -1,0 +1,102 @@
+//! A read-only context against `ekd`.
+
+use crate::support::process::start_command;
+use crate::support::sandbox::{self, EKD, Outcome};
+use crate::support::shell::bash_command;
+
+const CHANGES: [&str; 38] = [
+    "put a b",
+    "put a b --if-rev 2",
+    "put a b --ttl 60",
+    "del a",
+    "txn <<<$'value(\"a\") = \"1\"\\n\\nget a\\n\\ndel a\\n'",
+    "compaction 2",
+    "cp a c",
+    "mv a c",
+    "revert a --rev 2",
+    "import keys.json",
+    "edit a",
+    "lease grant 60",
+    "lease revoke $LEASE",
+    "lease keep-alive $LEASE",
+    "lease keep-alive --once $LEASE",
+    "lock job true",
+    "elect race me",
+    "user add new:password",
+    "user delete u",
+    "user passwd u --interactive=false <<<password",
+    "user grant-role u r",
+    "role add new",
+    "role delete r",
+    "role grant-permission r read a",
+    "auth enable",
+    "auth disable",
+    "member add m --learner --peer-urls http://127.0.0.1:1",
+    "member remove 1 --wait 1m",
+    "member update 1 --peer-urls http://127.0.0.1:1",
+    "member promote 1",
+    "move-leader 1",
+    "downgrade enable 3.6",
+    "defrag",
+    "defrag --cluster --compact --disarm",
+    "make-mirror --prefix a --dest-prefix copy $ENDPOINT",
+    "bench put --total 3",
+    "check perf",
+    "check datascale",
+];
+
+const READS: [&str; 13] = [
+    "get a",
+    "txn <<<$'value(\"a\") = \"1\"\\n\\nget a\\n\\nget b\\n'",
+    "del a --dry-run",
+    "history a",
+    "export",
+    "lease list",
+    "lease timetolive $LEASE",
+    "member list",
+    "endpoint health",
+    "doctor",
+    "defrag --cluster --compact --move-leader --disarm --dry-run",
+    "snapshot save s.db",
+    "backup run b --once",
+];
+
+#[test]
+fn read_only_context_sends_no_change() {
+    let home = tempfile::tempdir().unwrap();
+    let server = start_command(sandbox::command(home.path(), EKD), home.path(), &["--ephemeral"]);
+    let run = |script: &str| {
+        let script = format!("LEASE=$(cat lease || true); {script}");
+        let mut command = bash_command(home.path(), &script);
+        command.env("ENDPOINT", &server.endpoint).env("EDITOR", "sed -i s/2/3/");
+        Outcome::from(command.output().unwrap())
+    };
+    run("ekctl context add rw --endpoints $ENDPOINT; ekctl put a 1; ekctl put a 2
+         ekctl user add u:password; ekctl role add r; echo '{\"new\": \"key\"}' >keys.json
+         ekctl lease grant 600 | cut -d' ' -f2 >lease
+         ekctl context add prod --read-only --use --endpoints $ENDPOINT --command-timeout 60s")
+    .ok();
+    let state = || {
+        let status = run("ekctl endpoint status -w json").json();
+        status[0]["Status"]["raftIndex"].as_u64().unwrap()
+    };
+    let before = state();
+    for change in CHANGES {
+        let got = run(&format!("ekctl {change}"));
+        let output = format!("{}{}", got.stdout, got.stderr);
+        assert!(got.code != 0 && output.contains("context prod is read-only"), "{change}: {got:?}");
+    }
+    assert_eq!(state(), before);
+    for read in READS {
+        let got = run(&format!("ekctl {read}"));
+        assert_eq!(got.code, 0, "{read}: {got:?}");
+    }
+    let expected = "Error: context prod is read-only, so the Put request was not sent\n\
+                    hint: to make changes, use --context with a context that is not read-only\n";
+    for flags in ["", "--member default", "--context prod --endpoints $ENDPOINT"] {
+        assert_eq!(run(&format!("ekctl put a b {flags}")).exits(1).stderr, expected, "{flags}");
+    }
+    assert!(run("ekctl context show").ok().contains("read-only: true\n"));
+    assert_eq!(run("ekctl context list -w json").json()[0]["read_only"], true);
+    assert_eq!(run("ekctl put a b --context rw").ok(), "OK\n");
+}
