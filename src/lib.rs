@@ -58,6 +58,7 @@ pub mod fuzzing;
 mod input;
 pub mod inspect;
 mod kubernetes;
+mod local_cluster;
 pub mod maintain;
 pub mod mvcc;
 mod parallel;

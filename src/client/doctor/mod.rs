@@ -17,7 +17,7 @@ mod fix;
 mod integrity;
 mod membership;
 mod peers;
-mod prometheus;
+pub(crate) mod prometheus;
 mod space;
 mod survey;
 #[cfg(test)]

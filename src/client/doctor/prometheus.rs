@@ -1,12 +1,12 @@
 //! Reads gauges, histograms and the member ID from a `/metrics` page.
 
 /// Returns the value of the sample `name`.
-pub(super) fn value(page: &str, name: &str) -> Option<f64> {
+pub(crate) fn value(page: &str, name: &str) -> Option<f64> {
     page.lines().find_map(|line| number(line.strip_prefix(name)?.strip_prefix(' ')?))
 }
 
 /// Returns the ID of the member that served the page.
-pub(super) fn member_id(page: &str) -> Option<u64> {
+pub(crate) fn member_id(page: &str) -> Option<u64> {
     let rest = page.lines().find_map(|line| line.strip_prefix("etcd_server_id{server_id=\""))?;
     u64::from_str_radix(rest.split_once('"')?.0, 16).ok()
 }

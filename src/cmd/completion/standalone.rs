@@ -26,9 +26,10 @@ pub(in crate::cmd) fn intercept(
 ) -> Option<Exit> {
     let style = Style::plain(tool);
     if cobra::is_completion_request(args) {
+        // The flags of `ekd` also apply to `ekd run`, but `ekd cluster` has its own.
+        let is_inherited = args.get(1).is_none_or(|command| command != "cluster");
         let root = definition().mut_args(|arg| {
-            // The flags of `ekd` also apply to `ekd run`.
-            let arg = arg.global(true);
+            let arg = arg.global(is_inherited);
             if arg.is_require_equals_set() { arg.value_name("bool") } else { arg }
         });
         return Some(say(&cobra::complete(&root, &style, args, &|_| None)));

@@ -1,38 +1,52 @@
-//! Runs and supervises the command of `ekd run`.
+//! Runs and supervises the command of `ekd run` or `ekd cluster`.
 
 use std::ffi::OsString;
-use std::io;
 use std::os::unix::process::{CommandExt as _, ExitStatusExt as _};
 use std::process::{Command, ExitStatus};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender};
 use std::time::{Duration, Instant};
 
-use nix::sys::signal::{SigSet, Signal, kill};
+use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
 use super::credentials::Credentials;
 use super::error::Error;
 use super::signals::Event;
+use crate::local_cluster::reset_inherited_state;
 
-/// The variables in which clients look for an endpoint.
+/// The variables in which clients look for endpoints. The last two hold only one.
 pub(super) const ENDPOINT_VARIABLES: [&str; 4] =
     ["ETCDCTL_ENDPOINTS", "ETCD_ENDPOINTS", "ETCD_ENDPOINT", "EKD_ENDPOINT"];
+
+/// Inherited variables that would send a client to other servers than those in its endpoints.
+const REDIRECTING_VARIABLES: [&str; 4] =
+    ["ETCDCTL_DISCOVERY_SRV", "ETCDCTL_DISCOVERY_SRV_NAME", "ETCDCTL_CONTEXT", "ETCDCTL_MEMBER"];
 
 /// How long the command has between SIGTERM and SIGKILL after the server fails.
 pub(super) const KILL_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// Builds the command, with the variables that lead a client to `endpoints` and nowhere else.
+pub(super) fn command(
+    words: &[OsString],
+    endpoints: &[&str],
+    credentials: &Credentials,
+) -> Command {
+    let mut command = Command::new(words.first().cloned().unwrap_or_default());
+    command.args(words.iter().skip(1));
+    credentials.pass_to(&mut command);
+    let all = endpoints.join(",");
+    let first = endpoints.first().copied().unwrap_or_default();
+    command.envs(ENDPOINT_VARIABLES.into_iter().zip([&all, &all, first, first]));
+    for name in REDIRECTING_VARIABLES {
+        command.env_remove(name);
+    }
+    command
+}
+
 /// Starts the command and returns its PID. Its exit is sent to `events`.
 #[expect(unsafe_code, reason = "only pre_exec can change the signal mask of one child")]
-pub(super) fn spawn(
-    command: &[OsString],
-    endpoint: &str,
-    credentials: &Credentials,
-    events: Sender<Event>,
-) -> Result<u32, Error> {
-    let program = command.first().cloned().unwrap_or_default();
-    let mut child = Command::new(&program);
-    credentials.pass_to(&mut child);
-    child.args(command.iter().skip(1)).envs(ENDPOINT_VARIABLES.map(|name| (name, endpoint)));
+pub(super) fn spawn(mut child: Command, events: Sender<Event>) -> Result<u32, Error> {
+    let program = child.get_program().to_owned();
     // SAFETY: `reset_inherited_state` only makes system calls. It does not allocate or take locks.
     let spawned = unsafe { child.pre_exec(reset_inherited_state) }.spawn();
     let mut child = spawned.map_err(|source| Error::Command { program: program.into(), source })?;
@@ -44,15 +58,6 @@ pub(super) fn spawn(
     };
     std::thread::Builder::new().name("child".to_owned()).spawn(wait).map_err(Error::Thread)?;
     Ok(pid)
-}
-
-/// Runs in the child before `exec`, and undoes the server's settings that the command would inherit.
-fn reset_inherited_state() -> io::Result<()> {
-    // The allocator disabled huge pages.
-    #[cfg(target_os = "linux")]
-    let _ = rustix::thread::disable_transparent_huge_pages(false);
-    // Unblocking the signals in the parent instead would let one kill the server and orphan the child.
-    Ok(SigSet::all().thread_unblock()?)
 }
 
 /// Forwards signals until the command exits. Returns its status, or `None` if the server failed.
@@ -95,7 +100,7 @@ fn exit_code(status: ExitStatus) -> u8 {
 
 #[cfg(test)]
 mod tests {
-    use std::io::Read as _;
+    use std::io::{self, Read as _};
     use std::process::{Child, Stdio};
     use std::sync::mpsc;
 

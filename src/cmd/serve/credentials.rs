@@ -1,11 +1,12 @@
-//! Passes generated credentials to the command of `ekd run`, or shows them to the user.
+//! Passes generated credentials to the command of `ekd run` or `ekd cluster`, or shows them to the user.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use super::settings::Settings;
+use super::settings::{Settings, TLS_VARIABLES};
 use crate::server::PASSWORD_FILE;
 use crate::shell::quote_path;
+use crate::tls::MutualTlsFiles;
 
 pub(super) struct Credentials {
     /// Variables that name TLS files.
@@ -32,11 +33,26 @@ impl Credentials {
         }
     }
 
+    /// `root` is the absolute path of the cluster's directory.
+    pub(super) fn for_cluster(
+        root: &Path,
+        tls: Option<&MutualTlsFiles>,
+        root_password: Option<String>,
+    ) -> Self {
+        let files = tls.into_iter().flat_map(|tls| [&tls.ca, &tls.client.cert, &tls.client.key]);
+        Self {
+            files: TLS_VARIABLES.into_iter().zip(files.cloned()).collect(),
+            root_password,
+            password_file: root.join(PASSWORD_FILE),
+        }
+    }
+
     pub(super) fn pass_to(&self, command: &mut Command) {
         command.envs(self.files.iter().cloned());
         if let Some(password) = &self.root_password {
             // With an inherited password, clients would read all of ETCDCTL_USER as the name.
-            command.env("ETCDCTL_USER", format!("root:{password}")).env_remove("ETCDCTL_PASSWORD");
+            command.env("ETCDCTL_USER", format!("root:{password}"));
+            command.env_remove("ETCDCTL_PASSWORD").env_remove("ETCDCTL_PASSWORD_FILE");
         }
     }
 
@@ -44,14 +60,23 @@ impl Credentials {
     ///
     /// The text is empty unless a client needs a generated key or password.
     pub(super) fn exports(&self, endpoint: &str) -> String {
-        let has_password = self.root_password.is_some() && self.password_file.exists();
-        if !has_password && !self.files.iter().any(|(name, _)| *name == "ETCDCTL_KEY") {
+        if !self.has_saved_password() && !self.files.iter().any(|(name, _)| *name == "ETCDCTL_KEY")
+        {
             return String::new();
         }
+        self.all_exports(endpoint)
+    }
+
+    fn has_saved_password(&self) -> bool {
+        self.root_password.is_some() && self.password_file.exists()
+    }
+
+    /// Like [`Self::exports`], but always sets at least the endpoints.
+    pub(super) fn all_exports(&self, endpoint: &str) -> String {
         let export = |name, path: &Path| format!("export {name}={}\n", quote_path(path));
         let mut text = export("ETCDCTL_ENDPOINTS", Path::new(endpoint));
         text.extend(self.files.iter().map(|(name, path)| export(name, path)));
-        if has_password {
+        if self.has_saved_password() {
             let file = quote_path(&self.password_file);
             text += &format!("export ETCDCTL_USER=\"root:$(cat {file})\"\n");
         }

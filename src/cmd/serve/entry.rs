@@ -10,7 +10,7 @@ use super::flags::{self, Parsed, Values};
 use super::log::{self, Log};
 use super::process::{self, Ended, Plan};
 use super::settings::Settings;
-use super::{help, load, signals};
+use super::{cluster, help, load, signals};
 use crate::cmd::compat::go_error;
 use crate::cmd::{Exit, Output, Voice, completion};
 use crate::server;
@@ -39,6 +39,9 @@ fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
     if !as_etcd && let Some(exit) = completion::intercept("ekd", help::command, args) {
         return Ok(exit);
     }
+    if !as_etcd && args.first().is_some_and(|first| first == "cluster") {
+        return Ok(cluster::main(&args[1..]));
+    }
     let (args, command) = split_command(args).map_err(usage_error)?;
     let values = match flags::parse(args) {
         Parsed::Values(values) => values,
@@ -47,7 +50,9 @@ fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
         }
         Parsed::ShortHelp if !as_etcd => return Ok(print(help::command().render_help())),
         Parsed::Help | Parsed::ShortHelp => {
-            let mut help = help::command().mut_subcommand("completion", |it| it.hide(as_etcd));
+            let mut help = help::command()
+                .mut_subcommand("cluster", |it| it.hide(as_etcd))
+                .mut_subcommand("completion", |it| it.hide(as_etcd));
             return Ok(print(help.render_long_help()));
         }
         Parsed::Version => return Ok(print(help::version(as_etcd))),
@@ -125,7 +130,7 @@ fn log_configuration(values: &Values) {
 }
 
 /// Raises the soft limit on open files to the hard limit, as Go's runtime does.
-fn raise_file_limit() {
+pub(super) fn raise_file_limit() {
     use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
     /// macOS reports no hard limit, but may reject a soft limit above `OPEN_MAX`.
     const OPEN_MAX: u64 = 10_240;
@@ -162,12 +167,12 @@ fn report_failure(failure: &Error, plain: bool, as_etcd: bool) {
 }
 
 /// Returns the exit status that a shell would.
-fn report_exec_failure(program: &Path, error: &io::Error) -> Exit {
+pub(super) fn report_exec_failure(program: &Path, error: &io::Error) -> Exit {
     print_error(&format!("{}: {}", program.display(), go_error(error)));
     Exit::Status(if error.kind() == io::ErrorKind::NotFound { 127 } else { 126 })
 }
 
-fn usage_error(error: &str) -> Exit {
+pub(super) fn usage_error(error: &str) -> Exit {
     print_error(error);
     Exit::CannotTell
 }
@@ -183,7 +188,7 @@ fn reject(error: String) -> Exit {
     Exit::Error
 }
 
-fn print(text: impl std::fmt::Display) -> Exit {
+pub(super) fn print(text: impl std::fmt::Display) -> Exit {
     let mut out = Output::stdout();
     match write!(out, "{text}").and_then(|()| out.flush()) {
         Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
@@ -194,7 +199,7 @@ fn print(text: impl std::fmt::Display) -> Exit {
     }
 }
 
-fn print_error(text: &str) {
+pub(super) fn print_error(text: &str) {
     let lines: Vec<_> = text.lines().map(log::escape_controls).collect();
     // There is nowhere to report a closed stderr.
     let _ = writeln!(io::stderr(), "ekd: {}", lines.join("\n"));

@@ -7,7 +7,7 @@ use super::data_dir::{is_named_like_seed, suggest_flag};
 use crate::cmd::compat::go_error;
 use crate::server::{self, Address, DirectoryRefused as Refused, FromError};
 use crate::shell::quote_path;
-use crate::{input, tls};
+use crate::{input, local_cluster, tls};
 
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Error {
@@ -32,6 +32,11 @@ pub(super) enum Error {
     TokenKeys(String),
     #[error("--data-dir {} is not a directory", .0.display())]
     NotDirectory(PathBuf),
+    /// A flag of `ekd cluster` is invalid, or two conflict.
+    #[error("{0}")]
+    Flags(String),
+    #[error(transparent)]
+    Cluster(#[from] local_cluster::Error),
     #[error("{0}")]
     Seed(String),
     #[error(
@@ -87,6 +92,7 @@ impl Error {
             ),
             Self::TempDir(_) => Some("set TMPDIR to a writable directory".to_owned()),
             Self::Input(error) => error.hint(),
+            Self::Cluster(error) => error.hint(),
             Self::NotDirectory(path) => suggest_flag(path),
             Self::Data { damaged: Some(path), .. } if is_named_like_seed(path) => {
                 suggest_flag(path)

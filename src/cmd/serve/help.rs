@@ -3,7 +3,8 @@
 use super::flags::{FLAGS, Flag, Kind, Support};
 use crate::server::VERSION;
 
-pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd run [OPTIONS] -- COMMAND...";
+pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd run [OPTIONS] -- COMMAND...\n       \
+                                ekd cluster [OPTIONS] [-- COMMAND...]";
 
 /// The flags that `-h` shows.
 const COMMON: [&str; 14] = [
@@ -61,6 +62,7 @@ pub fn command() -> clap::Command {
         .after_help(EXAMPLES)
         .args(FLAGS.iter().map(argument))
         .subcommand(run_command())
+        .subcommand(super::cluster::command())
         .subcommand(crate::cmd::completion::command("ekd"))
         .disable_help_subcommand(true)
 }
@@ -73,11 +75,11 @@ pub(super) fn run_command() -> clap::Command {
         .arg(command.help("Program to run, and its arguments"))
 }
 
-fn described(name: &'static str, about: &'static str) -> clap::Command {
+pub(super) fn described(name: &'static str, about: &'static str) -> clap::Command {
     clap::Command::new(name).about(about.lines().next().unwrap_or(about)).long_about(about)
 }
 
-fn argument(flag: &'static Flag) -> clap::Arg {
+pub(super) fn argument(flag: &'static Flag) -> clap::Arg {
     let arg = clap::Arg::new(flag.name)
         .long(flag.name)
         .help(flag.help)

@@ -6,10 +6,13 @@
 //!   -> settings   validates the values and builds the server's options
 //!   -> process    binds sockets, opens the data, and serves until a signal or a failure
 //! ```
+//!
+//! `ekd cluster` runs real etcd processes instead. It has its own arguments, in `cluster`.
 
 mod access_lists;
 mod backup;
 mod child;
+mod cluster;
 mod config_file;
 mod credentials;
 mod data_dir;

@@ -89,7 +89,7 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
         on_ready();
         watch_for_failure(serving.node().clone(), sender.clone()).map_err(Error::Thread)?;
         let Some(command) = command else { return wait_for_signal(&serving, &events) };
-        let pid = child::spawn(command, &endpoint, &credentials, sender)?;
+        let pid = child::spawn(child::command(command, &[&endpoint], &credentials), sender)?;
         let status = child::supervise(pid, &events, child::KILL_TIMEOUT);
         status.map(Ended::Child).ok_or_else(|| failure(&serving))
     });
@@ -125,12 +125,15 @@ fn bind(settings: &mut Settings) -> Result<(Vec<Socket>, String), Error> {
 
 /// Creates a private directory for everything temporary, and moves the data directory into it.
 fn temporary_dir(settings: &mut Settings) -> Result<TempDir, Error> {
-    let mode = Permissions::from_mode(0o700);
-    let root = tempfile::Builder::new().prefix("ekd-").permissions(mode).tempdir();
-    let root = root.map_err(Error::TempDir)?;
+    let root = private_temp_dir()?;
     settings.options.data_dir = root.path().join("data");
     DirBuilder::new().mode(0o700).create(&settings.options.data_dir).map_err(Error::TempDir)?;
     Ok(root)
+}
+
+pub(super) fn private_temp_dir() -> Result<TempDir, Error> {
+    let mode = Permissions::from_mode(0o700);
+    tempfile::Builder::new().prefix("ekd-").permissions(mode).tempdir().map_err(Error::TempDir)
 }
 
 fn log_start(settings: &Settings) {

@@ -70,7 +70,10 @@ fn remove_stale(path: &Path) -> io::Result<()> {
     let text = String::from_utf8_lossy(&bytes);
     let is_endpoint = text.matches('\n').count() == 1
         && match text.trim_end().split_once("://") {
-            Some(("http" | "https", address)) => address.parse::<std::net::SocketAddr>().is_ok(),
+            // A cluster writes a list of endpoints.
+            Some(("http" | "https", rest)) => {
+                rest.split(',').next().is_some_and(|it| it.parse::<std::net::SocketAddr>().is_ok())
+            }
             other => matches!(other, Some(("unix" | "unixs", _))),
         };
     if !text.is_empty() && !is_endpoint {

@@ -78,14 +78,7 @@ pub(crate) fn create_seeded(
 
     let password_file = directory.join(PASSWORD_FILE);
     if has_store(&member) {
-        if !(seed.keys.is_empty() && seed.users.is_empty() && seed.roles.is_empty()) {
-            let data_dir = directory.display();
-            tracing::warn!(%data_dir, "the seed is not loaded, because the store already exists");
-        }
-        // Prefer the password file to the seed's password, because the seed may have been edited
-        // since the store was created.
-        let generated = fs::read_to_string(&password_file).map(|text| text.trim_end().to_owned());
-        return Ok(generated.ok().or_else(|| root_password(&seed)));
+        return Ok(existing_root_password(directory, &seed));
     }
     storage.remove_all(&password_file)?;
     if seed.auth && !seed.users.iter().any(|user| user.name == ROOT) {
@@ -111,6 +104,18 @@ pub(crate) fn create_seeded(
     }
     tracing::info!(keys = seed.keys.len(), users = seed.users.len(), "loaded the seed");
     Ok(root_password(&seed))
+}
+
+/// Returns root's password for a store that already exists, and warns that `seed` is not loaded.
+pub(crate) fn existing_root_password(directory: &Path, seed: &Seed) -> Option<String> {
+    if !(seed.keys.is_empty() && seed.users.is_empty() && seed.roles.is_empty()) {
+        let data_dir = directory.display();
+        tracing::warn!(%data_dir, "the seed is not loaded, because the store already exists");
+    }
+    // Prefer the password file to the seed's password, because the seed may have been edited since
+    // the store was created.
+    let generated = fs::read_to_string(directory.join(PASSWORD_FILE));
+    generated.map(|text| text.trim_end().to_owned()).ok().or_else(|| root_password(seed))
 }
 
 fn has_store(member: &Path) -> bool {

@@ -9,7 +9,7 @@ const LAYERS: [&[&str]; 6] = [
     &["bolt", "wal", "snap", "mvcc", "kubernetes", "tls"],
     &["schema", "data_dir", "input", "analysis"],
     &["store", "inspect", "maintain", "client"],
-    &["server", "recovery", "backup"],
+    &["server", "recovery", "backup", "local_cluster"],
     &["cmd"],
 ];
 
@@ -32,6 +32,7 @@ const CMD_MAY_USE: &[&str] = &[
     "analysis",
     "recovery",
     "backup",
+    "local_cluster",
 ];
 
 fn layer(module: &str) -> Option<usize> {

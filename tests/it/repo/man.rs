@@ -247,6 +247,11 @@ fn variables(tool: &str) -> &'static [(&'static str, &'static str)] {
                 "EKD_DEFAULT_HOST",
                 "The IP address to listen on, unless `--listen-client-urls` is set.",
             ),
+            ("EKD_CLUSTER", "The directory of the cluster that `ekd cluster` commands control."),
+            (
+                "XDG_RUNTIME_DIR",
+                "Where `ekd cluster` keeps its control sockets, instead of TMPDIR.",
+            ),
             ("NOTIFY_SOCKET", "The socket on which ekd tells systemd that it is ready."),
             TMPDIR,
         ],

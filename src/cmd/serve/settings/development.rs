@@ -24,7 +24,7 @@ pub(super) fn expand_auto_mtls(values: &mut Values) -> Result<(), String> {
     Ok(())
 }
 
-pub(super) fn check(values: &Values, listeners: &[Listener]) -> Result<(), String> {
+pub(crate) fn check(values: &Values, listeners: &[Listener]) -> Result<(), String> {
     let (seed, from) = (values.path("seed").is_some(), values.path("from").is_some());
     if values.is_set("seed") && !seed {
         return Err("--seed is empty; give it a file or remove it".to_owned());

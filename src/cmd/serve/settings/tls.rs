@@ -12,6 +12,11 @@ use crate::tls::{self, CipherSuite, ClientAuth, KeyPairFiles, MutualTlsFiles, Pr
 /// Where etcd keeps the `--auto-tls` files, below the data directory.
 const SELF_SIGNED_DIR: &str = "fixtures/client";
 
+/// The hosts that every generated server certificate covers.
+pub(crate) const LOOPBACK_HOSTS: [&str; 3] = ["localhost", "127.0.0.1", "::1"];
+/// The variables that give a client the CA, its certificate and its key.
+pub(crate) const TLS_VARIABLES: [&str; 3] = ["ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY"];
+
 /// The configuration that all TLS listeners share.
 #[derive(Debug)]
 pub(crate) struct TlsSettings {
@@ -97,7 +102,7 @@ impl TlsSettings {
                 vec![ca, client.cert, client.key]
             }
         };
-        ["ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY"].into_iter().zip(files).collect()
+        TLS_VARIABLES.into_iter().zip(files).collect()
     }
 }
 
@@ -125,7 +130,7 @@ fn identity(values: &mut Values, listeners: &[Listener]) -> Result<Option<Identi
 
 /// Every name under which a client may reach this server.
 fn hosts(values: &Values, listeners: &[Listener]) -> Vec<String> {
-    let mut hosts = ["localhost", "127.0.0.1", "::1"].map(str::to_owned).to_vec();
+    let mut hosts = LOOPBACK_HOSTS.map(str::to_owned).to_vec();
     for url in values.list("advertise-client-urls").iter().filter(|url| is_tcp(url)) {
         hosts.push(host_and_port(url).0.trim_matches(['[', ']']).to_owned());
     }

@@ -1,6 +1,7 @@
 //! `ekd` as a process.
 
 mod backup;
+mod cluster;
 mod config;
 mod harness;
 mod metrics;

@@ -1,0 +1,123 @@
+//! The control commands: `status`, `kill`, `stop`, `start`, `pause`, `resume`, `isolate` and `heal`.
+
+use std::ffi::{OsStr, OsString};
+use std::io::{self, Write as _};
+use std::path::{Path, PathBuf};
+
+use clap::ArgMatches;
+use clap::error::ErrorKind;
+
+use super::help;
+use super::run::{CLUSTER_VARIABLE, locate_etcd, open_registry, report};
+use crate::cmd::output::table;
+use crate::cmd::serve::entry::{print, usage_error};
+use crate::cmd::{Exit, config};
+use crate::local_cluster::{
+    Action, Connection, Error, MemberStatus, Reply, Request, StartOptions, Status,
+};
+
+pub(super) fn main(name: &OsStr, args: Vec<OsString>) -> Exit {
+    let commands = help::control_commands();
+    let Some(command) = commands.into_iter().find(|command| command.get_name() == name) else {
+        return usage_error("unknown control command");
+    };
+    let name = command.get_name().to_owned();
+    let matches = match command.no_binary_name(true).try_get_matches_from(args) {
+        Ok(matches) => matches,
+        Err(error) if error.kind() == ErrorKind::DisplayHelp => return print(error),
+        Err(error) => return usage_error(error.to_string().trim_start_matches("error: ")),
+    };
+    let is_json = matches.get_one::<String>("write-out").is_some_and(|format| format == "json");
+    let text = send(&name, &matches).and_then(|(request, reply)| {
+        let text = render(&request, &reply, is_json);
+        text.map_err(|source| Error::System { action: "format the status", source })
+    });
+    text.map(print).unwrap_or_else(|error| {
+        report(&error);
+        Exit::Error
+    })
+}
+
+fn send(name: &str, matches: &ArgMatches) -> Result<(Request, Reply), Error> {
+    let action = match name {
+        "kill" => Action::Kill,
+        "stop" => Action::Stop,
+        "start" => Action::Start(start_options(matches)?),
+        "pause" => Action::Pause,
+        "resume" => Action::Resume,
+        "isolate" => Action::Isolate,
+        "heal" => Action::Heal,
+        _ => Action::Status,
+    };
+    let request = match action {
+        Action::Status => Request { action, member: None, wait: false },
+        _ => {
+            let member = matches.get_one::<String>("member").cloned();
+            Request { action, member, wait: !matches.get_flag("no-wait") }
+        }
+    };
+    let inherited = config::variable(CLUSTER_VARIABLE).filter(|path| !path.is_empty());
+    let directory = matches.get_one::<PathBuf>("data-dir").cloned();
+    let connection = match directory.or(inherited.map(PathBuf::from)) {
+        Some(directory) => Connection::to_directory(&directory)?,
+        None => open_registry()?.connect_to_only()?,
+    };
+    let reply = connection.send(&request)?;
+    Ok((request, reply))
+}
+
+fn start_options(matches: &ArgMatches) -> Result<StartOptions, Error> {
+    let etcd = matches.get_one::<String>("etcd").map(|program| locate_etcd(Path::new(program)));
+    let current_dir = std::env::current_dir()
+        .map_err(|source| Error::System { action: "find the current directory", source });
+    Ok(StartOptions {
+        etcd: etcd.transpose()?,
+        flags: matches.get_many::<String>("flags").unwrap_or_default().cloned().collect(),
+        current_dir: current_dir?,
+    })
+}
+
+fn render(request: &Request, reply: &Reply, is_json: bool) -> io::Result<String> {
+    if is_json {
+        return Ok(serde_json::to_string(reply)? + "\n");
+    }
+    let done = match request.action {
+        Action::Status => return render_status(&reply.status),
+        Action::Kill => "killed",
+        Action::Stop => "stopped",
+        Action::Start(_) => "started",
+        Action::Pause => "paused",
+        Action::Resume => "resumed",
+        Action::Isolate => "isolated",
+        Action::Heal => "healed",
+    };
+    let names = if reply.affected.is_empty() { "no member" } else { &reply.affected.join(", ") };
+    Ok(match &reply.status.leader {
+        // Without the wait, the leader may be about to change.
+        _ if !request.wait => format!("{done} {names}\n"),
+        Some(leader) => format!("{done} {names}; the leader is {leader}\n"),
+        None => format!("{done} {names}; the cluster has no leader\n"),
+    })
+}
+
+fn render_status(status: &Status) -> io::Result<String> {
+    let row = |member: &MemberStatus| {
+        let isolated = if member.isolated { ", isolated" } else { "" };
+        vec![
+            member.name.clone(),
+            format!("{}{isolated}", member.state),
+            member.role.clone().unwrap_or_default(),
+            member.revision.map(|revision| revision.to_string()).unwrap_or_default(),
+            member.version.clone(),
+            member.endpoint.clone(),
+        ]
+    };
+    let rows: Vec<_> = status.members.iter().map(row).collect();
+    let mut text = Vec::new();
+    table::list(&mut text, &["NAME", "STATE", "ROLE", "REVISION", "VERSION", "ENDPOINT"], &rows)?;
+    writeln!(text, "data and logs: {}", status.data_dir.display())?;
+    for error in status.members.iter().filter_map(|member| member.error.as_ref()) {
+        writeln!(text, "{error}")?;
+    }
+    Ok(String::from_utf8_lossy(&text).into_owned())
+}

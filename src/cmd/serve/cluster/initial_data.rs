@@ -1,0 +1,134 @@
+//! Gives a new cluster its data, from `--from`, `--seed` or `--auto-auth`.
+
+use std::fs::DirBuilder;
+use std::os::unix::fs::DirBuilderExt as _;
+use std::path::Path;
+
+use super::args::RunArgs;
+use crate::cmd::serve::backup::Backup;
+use crate::cmd::serve::error::Error;
+use crate::cmd::{Progress, Voice};
+use crate::local_cluster::{self, Directory, Etcd, flags};
+use crate::maintain::AtomicFile;
+use crate::server::auth::AuthOptions;
+use crate::server::{self, Options, PASSWORD_FILE, QUOTA};
+
+/// Fails if the cluster's directory is in the backup, which must not be modified.
+pub(super) fn check_paths(backup: &Backup, data_dir: &Path) -> Result<(), Error> {
+    let absolute = std::path::absolute(data_dir).unwrap_or_else(|_| data_dir.to_owned());
+    let existing = absolute.ancestors().find_map(|path| path.canonicalize().ok());
+    match (existing, backup.path.canonicalize()) {
+        (Some(existing), Ok(input)) if existing.starts_with(&input) => Err(Error::Flags(format!(
+            "--data-dir {} is inside --from {}, which must stay unchanged; choose another directory",
+            data_dir.display(),
+            backup.path.display()
+        ))),
+        _ => Ok(()),
+    }
+}
+
+/// Copies the backup into each member of a new cluster. It is unpacked below `scratch`.
+pub(super) fn restore(
+    backup: &Backup,
+    directory: &mut Directory,
+    etcd: &Etcd,
+    etcd_flags: &[String],
+    scratch: &Path,
+) -> Result<(), Error> {
+    let origin = backup.path.canonicalize().unwrap_or_else(|_| backup.path.clone());
+    let origin = origin.display().to_string();
+    if !directory.is_new() {
+        let data_dir = directory.root().display();
+        if directory.origin() != Some(&origin) {
+            return Err(Error::Flags(format!(
+                "{data_dir} already holds a cluster with other data; remove --from, or choose another --data-dir"
+            )));
+        }
+        tracing::warn!(%data_dir, "--from is not loaded again, because the cluster already exists");
+        return Ok(());
+    }
+    let input = backup.unpack(scratch, Voice::Ours)?;
+    let mut options = Options::new(scratch, server::read::range);
+    options.fit_quota_to(input.path());
+    directory.set_origin(origin, options.quota.filter(|quota| *quota > QUOTA));
+    let _progress = Progress::until_done(Voice::Ours, "restoring the members");
+    let warnings = directory.load(input.path(), etcd, etcd_flags).map_err(|error| {
+        use local_cluster::Error::{Damaged, Database, Replay, Restore};
+        let is_damage = matches!(error, Damaged(_) | Database(_) | Replay(_) | Restore(_));
+        let message = input.display(&error.to_string());
+        if is_damage && !server::is_write_error(&error) {
+            return Error::Data { message, damaged: Some(backup.path.clone()) };
+        }
+        local_cluster::Error::Rendered { message, hint: error.hint() }.into()
+    })?;
+    for warning in warnings {
+        tracing::warn!(backup = input.name(), "{}", input.display(&warning));
+    }
+    Ok(())
+}
+
+/// Applies `--seed` and `--auto-auth` to a new cluster. Returns root's password, if it is needed
+/// and known.
+pub(super) fn seed(
+    args: &RunArgs<'_>,
+    directory: &mut Directory,
+    etcd: &Etcd,
+    scratch: &Path,
+) -> Result<Option<String>, Error> {
+    let file = args.values.path("seed");
+    let auto_auth = args.values.boolean("auto-auth");
+    let seed = server::read_seed(file.as_deref(), auto_auth).map_err(Error::Seed)?;
+    let password = match seed {
+        _ if !directory.is_new() => {
+            server::existing_root_password(directory.root(), &seed.unwrap_or_default())
+        }
+        None => return Ok(None),
+        Some(seed) => {
+            let _progress = Progress::until_done(Voice::Ours, "loading the seed");
+            let options = seed_options(&scratch.join("seed"), etcd, &args.etcd_flags);
+            let storage = server::on_disk(false, false);
+            let password = server::create_seeded(&storage, &options, &AuthOptions::default(), seed)
+                .map_err(|error| Error::Seed(error.describe(file.as_deref())))?;
+            directory.load(&options.data_dir, etcd, &args.etcd_flags)?;
+            let is_generated = options.data_dir.join(PASSWORD_FILE).exists();
+            save_password(directory.root(), password.as_deref().filter(|_| is_generated))?;
+            // The whole scratch directory is removed on exit.
+            let _ = std::fs::remove_dir_all(&options.data_dir);
+            password
+        }
+    };
+    if password.is_none() && !auto_auth || directory.auth_enabled() {
+        return Ok(password);
+    }
+    if auto_auth { Err(Error::AuthDisabled) } else { Ok(None) }
+}
+
+/// Returns the options of the server that applies the seed, in the format that `etcd` reads.
+fn seed_options(data_dir: &Path, etcd: &Etcd, etcd_flags: &[String]) -> Options {
+    let limit = |name| flags::value(etcd_flags, name)?.parse::<i64>().ok().filter(|it| *it != 0);
+    let mut options = Options::new(data_dir, server::read::range);
+    options.minimize_preallocation();
+    options.new.release = etcd.release;
+    if let Some(bytes) = limit("quota-backend-bytes") {
+        options.quota = u64::try_from(bytes).ok();
+    }
+    if let Some(bytes) = limit("max-request-bytes").and_then(|bytes| bytes.try_into().ok()) {
+        options.max_request_bytes = bytes;
+    }
+    options
+}
+
+/// Saves a generated password, or removes that of an earlier, unfinished run.
+fn save_password(root: &Path, password: Option<&str>) -> Result<(), Error> {
+    let path = root.join(PASSWORD_FILE);
+    let saved = match password {
+        Some(password) => DirBuilder::new()
+            .recursive(true)
+            .mode(0o700)
+            .create(path.parent().unwrap_or(root))
+            .and_then(|()| AtomicFile::write(&path, password.as_bytes())),
+        None if path.exists() => std::fs::remove_file(&path),
+        None => Ok(()),
+    };
+    Ok(saved.map_err(|source| local_cluster::Error::Io { path, source })?)
+}

@@ -1,0 +1,223 @@
+//! The directory of a cluster.
+//!
+//! ```text
+//!  cluster.json    the members and their ports, for the next run
+//!  cluster.lock    locked while a cluster runs here
+//!  cluster.sock    a link to the control socket
+//!  m0/, m0.log     the data directory and the log of each member
+//! ```
+
+use std::fs::{self, DirBuilder, File, TryLockError};
+use std::io;
+use std::net::TcpListener;
+use std::os::unix::fs::DirBuilderExt as _;
+use std::path::{Path, PathBuf};
+
+use serde::{Deserialize, Serialize};
+
+use super::binary::Etcd;
+use super::data::{Facts, Source, has_data};
+use super::error::Error;
+use super::{flags, ports};
+use crate::disk::AtomicFile;
+use crate::maintain::{InitialCluster, RestoreError};
+
+const DEFAULT_SIZE: usize = 3;
+const LAYOUT_FILE: &str = "cluster.json";
+
+/// How far the creation of the cluster has come.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Stage {
+    /// The initial data is incomplete. The next run starts over.
+    Loading,
+    /// The members have their initial data, if there is any, but have never all been ready.
+    Loaded,
+    Started,
+}
+
+/// The contents of `cluster.json`.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(super) struct Layout {
+    pub(super) stage: Stage,
+    /// The backup that the cluster was created from.
+    origin: Option<String>,
+    /// The default for `--quota-backend-bytes`, if the initial data needs more than etcd's.
+    pub(super) quota_bytes: Option<u64>,
+    pub(super) members: Vec<Seat>,
+}
+
+/// What a member keeps from one run to the next.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(super) struct Seat {
+    pub(super) name: String,
+    pub(super) peer_url: String,
+    pub(super) client_port: Option<u16>,
+    /// Relative to the cluster's directory, unless it is outside of it.
+    pub(super) data_dir: PathBuf,
+}
+
+impl Layout {
+    /// Returns the value of `--initial-cluster`.
+    pub(super) fn initial_cluster(&self) -> String {
+        let pairs = self.members.iter().map(|seat| format!("{}={}", seat.name, seat.peer_url));
+        pairs.collect::<Vec<_>>().join(",")
+    }
+
+    /// Returns false after an interrupted load, and after a first start that stored nothing.
+    fn is_worth_keeping(&self, root: &Path) -> bool {
+        match self.stage {
+            Stage::Loading => false,
+            Stage::Loaded => self.members.iter().any(|seat| has_data(&root.join(&seat.data_dir))),
+            Stage::Started => true,
+        }
+    }
+
+    pub(super) fn save(&self, root: &Path) -> Result<(), Error> {
+        let path = root.join(LAYOUT_FILE);
+        let text = serde_json::to_vec_pretty(self).map_err(io::Error::from);
+        text.and_then(|text| AtomicFile::write(&path, &text)).map_err(Error::at(&path))
+    }
+}
+
+/// A locked cluster directory, with a listener on the peer URL of each member.
+#[derive(Debug)]
+pub(crate) struct Directory {
+    pub(super) root: PathBuf,
+    pub(super) layout: Layout,
+    pub(super) relays: Vec<TcpListener>,
+    pub(super) lock: File,
+}
+
+impl Directory {
+    /// Opens the cluster in `root`, or plans a new one with `size` members.
+    pub(crate) fn open(root: &Path, size: Option<usize>) -> Result<Self, Error> {
+        if has_data(root) || root.join("snap/db").exists() {
+            return Err(Error::ForeignData(root.to_owned()));
+        }
+        DirBuilder::new().recursive(true).mode(0o700).create(root).map_err(Error::at(root))?;
+        let root = fs::canonicalize(root).map_err(Error::at(root))?;
+        let lock = lock(&root)?;
+        let layout = match read_layout(&root)? {
+            Some(layout) if layout.is_worth_keeping(&root) => layout,
+            Some(unfinished) => {
+                remove_members(&root, &unfinished)?;
+                return Self::plan(root, size, lock);
+            }
+            None => return Self::plan(root, size, lock),
+        };
+        let found = layout.members.len();
+        if let Some(wanted) = size.filter(|size| *size != found) {
+            return Err(Error::SizeDiffers { root, found, wanted });
+        }
+        let relays = layout.members.iter().map(|seat| listen(&seat.name, &seat.peer_url));
+        Ok(Self { relays: relays.collect::<Result<_, _>>()?, root, layout, lock })
+    }
+
+    fn plan(root: PathBuf, size: Option<usize>, lock: File) -> Result<Self, Error> {
+        let mut members = Vec::new();
+        let mut relays = Vec::new();
+        for number in 0..size.unwrap_or(DEFAULT_SIZE) {
+            let name = format!("m{number}");
+            if fs::symlink_metadata(root.join(&name)).is_ok() {
+                return Err(Error::ForeignData(root.join(name)));
+            }
+            let relay = ports::listen_on_new_peer_port().map_err(Error::system("open a port"))?;
+            let address = relay.local_addr().map_err(Error::system("open a port"))?;
+            let peer_url = format!("http://{address}");
+            members.push(Seat { data_dir: (&name).into(), name, peer_url, client_port: None });
+            relays.push(relay);
+        }
+        let layout = Layout { stage: Stage::Loading, origin: None, quota_bytes: None, members };
+        Ok(Self { root, layout, relays, lock })
+    }
+
+    /// Returns the canonical path.
+    pub(crate) fn root(&self) -> &Path {
+        &self.root
+    }
+
+    /// Returns whether the cluster has yet to be created.
+    pub(crate) fn is_new(&self) -> bool {
+        self.layout.stage == Stage::Loading
+    }
+
+    /// Returns the backup that the cluster was created from.
+    pub(crate) fn origin(&self) -> Option<&str> {
+        self.layout.origin.as_deref()
+    }
+
+    /// Records the backup that a new cluster is created from, and the quota that it needs.
+    pub(crate) fn set_origin(&mut self, origin: String, quota_bytes: Option<u64>) {
+        self.layout.origin = Some(origin);
+        self.layout.quota_bytes = quota_bytes;
+    }
+
+    /// Gives each member of a new cluster a copy of `input`, which is not modified.
+    ///
+    /// `input` is a snapshot, a database file or a data directory. Returns warnings about it.
+    pub(crate) fn load(
+        &mut self,
+        input: &Path,
+        etcd: &Etcd,
+        etcd_flags: &[String],
+    ) -> Result<Vec<String>, Error> {
+        let source = Source::open(input, etcd)?;
+        let cluster = InitialCluster::parse(&self.layout.initial_cluster())
+            .map_err(|error| Error::Restore(Box::new(RestoreError::Cluster(error))))?;
+        let token = flags::value(etcd_flags, "initial-cluster-token").unwrap_or("etcd-cluster");
+        self.layout.save(&self.root)?;
+        for seat in &self.layout.members {
+            source.restore(&cluster, token, &seat.name, &self.root.join(&seat.data_dir), etcd)?;
+        }
+        Ok(source.warnings())
+    }
+
+    /// Returns whether the stored data has authentication enabled.
+    pub(crate) fn auth_enabled(&self) -> bool {
+        let databases = self.layout.members.iter().map(|seat| self.root.join(&seat.data_dir));
+        databases.filter_map(|path| Facts::of_path(&path).ok()).any(|facts| facts.auth_enabled)
+    }
+}
+
+/// Listens on the advertised peer URL of the member `name`.
+pub(super) fn listen(name: &str, url: &str) -> Result<TcpListener, Error> {
+    let name = name.to_owned();
+    let url = url.to_owned();
+    let Some(address) = ports::peer_address(&url) else {
+        return Err(Error::RemotePeerUrl { name, url });
+    };
+    TcpListener::bind(address).map_err(|source| Error::PeerUrlTaken { name, url, source })
+}
+
+fn lock(root: &Path) -> Result<File, Error> {
+    let path = root.join("cluster.lock");
+    let file = File::create(&path).map_err(Error::at(&path))?;
+    match file.try_lock() {
+        Ok(()) => Ok(file),
+        Err(TryLockError::WouldBlock) => Err(Error::DirectoryInUse(root.to_owned())),
+        Err(TryLockError::Error(source)) => Err(Error::Io { path, source }),
+    }
+}
+
+fn read_layout(root: &Path) -> Result<Option<Layout>, Error> {
+    let path = root.join(LAYOUT_FILE);
+    match fs::read(&path) {
+        Ok(text) => serde_json::from_slice(&text).map_err(io::Error::from),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        Err(error) => Err(error),
+    }
+    .map_err(Error::at(&path))
+}
+
+/// Removes what an unfinished creation left behind. No client has written to this data.
+fn remove_members(root: &Path, unfinished: &Layout) -> Result<(), Error> {
+    for number in 0..unfinished.members.len() {
+        let path = root.join(format!("m{number}"));
+        if path.exists() {
+            fs::remove_dir_all(&path).map_err(Error::at(&path))?;
+        }
+    }
+    let path = root.join(LAYOUT_FILE);
+    fs::remove_file(&path).map_err(Error::at(&path))
+}
