@@ -3,10 +3,14 @@
 //! Each page runs in one shell, in an empty directory, against a new server. `tests/docs/PAGE.sh`
 //! runs first if it exists. Every `$ ` line of a `console` block must exit with 0, or with N if it
 //! ends in `# exit N`. Blocks marked `sh` are not run.
+//!
+//! Blocks marked `console live` need etcd in `PATH`, so only an ignored test runs them. A command in
+//! them can open a shell, which then runs the following lines up to `$ exit`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use crate::support::etcd;
 use crate::support::shell::bash;
 
 fn root() -> &'static Path {
@@ -18,18 +22,21 @@ fn pages(directory: &str) -> Vec<PathBuf> {
     paths.filter(|path| path.extension().is_some_and(|extension| extension == "md")).collect()
 }
 
-fn commands(page: &str) -> Vec<String> {
-    let blocks = page.split("```").filter_map(|block| block.strip_prefix("console\n"));
+fn commands(page: &str, live: bool) -> Vec<String> {
+    let blocks = page.split("```").filter_map(|block| {
+        block.strip_prefix("console\n").or(block.strip_prefix("console live\n").filter(|_| live))
+    });
     let joined = blocks.collect::<String>().replace("\\\n", "");
     joined.lines().filter_map(|line| line.trim_start().strip_prefix("$ ")).map(Into::into).collect()
 }
 
-fn run_page(page: &Path) {
+/// Runs a page's commands. With `etcd`, this includes the live blocks.
+fn run_page(page: &Path, etcd: Option<&Path>) {
     let name = page.file_stem().unwrap().display();
     let setup =
         fs::read_to_string(root().join(format!("tests/docs/{name}.sh"))).unwrap_or_default();
     let mut script = format!("set -e\n{setup}\nset +e\n");
-    let commands = commands(&fs::read_to_string(page).unwrap());
+    let commands = commands(&fs::read_to_string(page).unwrap(), etcd.is_some());
     assert!(!commands.is_empty(), "{name} has no commands");
     for command in commands {
         let code = command.rsplit_once("# exit ").map_or("0", |(_, code)| code);
@@ -41,21 +48,37 @@ fn run_page(page: &Path) {
     let scratch = tempfile::tempdir().unwrap();
     fs::write(scratch.path().join("page.sh"), script).unwrap();
     // Output goes through a file, so that a server left running by a failed page cannot hold the pipe.
-    let run =
-        "mkdir work; cd work; ekd run -- bash ../page.sh >../log 2>&1 || { cat ../log; exit 1; }";
-    bash(scratch.path(), run);
+    let run = match etcd.and_then(Path::parent) {
+        None => "ekd run -- bash ../page.sh".to_owned(),
+        // A nested shell reads on from stdin. The server's data must be old enough for any etcd.
+        Some(bin) => {
+            format!("PATH={bin:?}:$PATH ekd run --from $FIXTURES/data-3.4 -- bash <../page.sh")
+        }
+    };
+    // A failure in a nested shell ends only that shell.
+    let passed = format!("{run} >../log 2>&1 && ! grep -q '^{name}: failed: ' ../log");
+    bash(scratch.path(), &format!("mkdir work; cd work; {passed} || {{ cat ../log; exit 1; }}"));
 }
 
 #[test]
 fn readme_commands_run() {
-    run_page(&root().join("README.md"));
+    run_page(&root().join("README.md"), None);
 }
 
 #[test]
 fn guide_commands_run() {
     let guides = pages("docs/guides");
     assert!(!guides.is_empty());
-    guides.iter().for_each(|guide| run_page(guide));
+    guides.iter().for_each(|guide| run_page(guide, None));
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn rehearsals_run() {
+    let mut pages: Vec<_> = ["docs", "docs/guides"].into_iter().flat_map(pages).collect();
+    pages.retain(|page| fs::read_to_string(page).unwrap().contains("```console live\n"));
+    assert!(!pages.is_empty());
+    pages.iter().for_each(|page| run_page(page, Some(&etcd::newest())));
 }
 
 /// Returns whether `page` has a heading with this anchor, by GitHub's rules.
