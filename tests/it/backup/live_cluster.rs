@@ -121,7 +121,7 @@ fn restores_equal_the_cluster_after_failures() {
     let states = site.runtime.block_on(states).unwrap();
     wait_for_backup(|| site.shell(&list));
     recorder.stop();
-    (0..3).for_each(|at| site.kill(at));
+    site.kill_all(&[0, 1, 2]);
 
     let listing = site.shell(&format!("{exports}ekutl backup verify s3://bucket/b -w json"));
     assert!(listing.contains("compacted") && !listing.contains("history-changed"), "{listing}");

@@ -1,194 +1,27 @@
 //! Tests of the client against real etcd.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use etcdkit::client::{
-    Client, Commit, Config, Election, Error, Identity, Isolation, KeepAliveError, Mutex, Observer,
-    Outcome, RecipeError, Session, Stm, Syncer, WatchError, Watcher, leader, transact,
+    Commit, Election, Error, Identity, Isolation, KeepAliveError, Mutex, Observer, Outcome,
+    RecipeError, Session, Stm, Syncer, WatchError, Watcher, leader, transact,
 };
 use etcdkit::pb::etcdserverpb::*;
 use rustix::process::Signal;
 
+use crate::support::cluster::Cluster;
 use crate::support::etcd;
 use crate::support::process::{Server, free_ports, send_signal, until};
-use crate::support::proxy::Proxy;
 use crate::support::requests::{get, put, txn, watch};
 use crate::support::sandbox;
 
 /// A 9-second lease is renewed every 3 seconds. If the leader dies this long after a renewal, the
 /// next renewal meets the election.
 pub(crate) const JUST_BEFORE_RENEWAL: Duration = Duration::from_millis(2500);
-
-/// An etcd cluster on loopback. Dropping it kills the members and deletes their data.
-pub(crate) struct Cluster {
-    binary: PathBuf,
-    pub(crate) client_ports: Vec<u16>,
-    peer_ports: Vec<u16>,
-    /// A proxy in front of each peer port, if the cluster can be partitioned.
-    pub(crate) proxies: Vec<Proxy>,
-    extra: Vec<String>,
-    members: Vec<Option<Server>>,
-    // Declared last, so that the members exit before their directory is removed.
-    dir: tempfile::TempDir,
-}
-
-impl Cluster {
-    /// Starts a cluster, and waits until every member has applied a write.
-    pub(crate) async fn start(binary: &Path, size: usize, extra: &[&str]) -> Self {
-        let cluster = Self::spawn(binary, size, extra);
-        cluster.all_ready().await;
-        cluster
-    }
-
-    /// Starts a cluster without waiting for it or writing to it.
-    pub(crate) fn spawn(binary: &Path, size: usize, extra: &[&str]) -> Self {
-        let mut cluster = Self::plan(binary, size, extra);
-        for at in 0..size {
-            cluster.run(at);
-        }
-        cluster
-    }
-
-    /// Like [`Cluster::start`], but the members reach each other through proxies.
-    pub(crate) async fn start_with_proxies(binary: &Path, size: usize, extra: &[&str]) -> Self {
-        let mut cluster = Self::plan(binary, size, extra);
-        for at in 0..size {
-            let port = cluster.peer_ports[at];
-            cluster.proxies.push(Proxy::start(([127, 0, 0, 1], port).into()).await);
-        }
-        for at in 0..size {
-            cluster.run(at);
-        }
-        cluster.all_ready().await;
-        cluster
-    }
-
-    fn plan(binary: &Path, size: usize, extra: &[&str]) -> Self {
-        let ports = free_ports(size * 2);
-        Self {
-            binary: binary.to_owned(),
-            dir: tempfile::tempdir().unwrap(),
-            client_ports: ports[..size].to_vec(),
-            peer_ports: ports[size..].to_vec(),
-            proxies: Vec::new(),
-            extra: extra.iter().map(|text| (*text).to_owned()).collect(),
-            members: (0..size).map(|_| None).collect(),
-        }
-    }
-
-    /// Returns the URL at which the other members reach this member.
-    fn peer_url(&self, at: usize) -> String {
-        match self.proxies.get(at) {
-            Some(peer_proxy) => format!("http://{}", peer_proxy.address),
-            None => format!("http://127.0.0.1:{}", self.peer_ports[at]),
-        }
-    }
-
-    /// Isolates a member in both directions if `isolated` is set, and reconnects it otherwise.
-    pub(crate) fn partition(&self, at: usize, id: u64, isolated: bool) {
-        for (other, peer_proxy) in self.proxies.iter().enumerate() {
-            if other == at { peer_proxy.hold(isolated) } else { peer_proxy.cut(id, isolated) }
-        }
-    }
-
-    pub(crate) fn run(&mut self, at: usize) {
-        let peers: Vec<_> = self
-            .peer_ports
-            .iter()
-            .enumerate()
-            .map(|(at, _)| format!("m{at}={}", self.peer_url(at)))
-            .collect();
-        let client = format!("http://127.0.0.1:{}", self.client_ports[at]);
-        let peer = format!("http://127.0.0.1:{}", self.peer_ports[at]);
-        let mut command = sandbox::command(self.dir.path(), &self.binary);
-        command
-            .args(["--name", &format!("m{at}"), "--data-dir"])
-            .arg(self.dir.path().join(format!("m{at}")))
-            .args(["--listen-client-urls", &client, "--advertise-client-urls", &client])
-            .args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls"])
-            .arg(self.peer_url(at))
-            .args(["--initial-cluster", &peers.join(","), "--unsafe-no-fsync"])
-            .args(&self.extra);
-        let log = self.dir.path().join(format!("m{at}.log"));
-        self.members[at] = Some(Server::spawn(&mut command, self.endpoint(at), log));
-    }
-
-    pub(crate) fn endpoint(&self, at: usize) -> String {
-        format!("127.0.0.1:{}", self.client_ports[at])
-    }
-
-    pub(crate) fn endpoints(&self) -> Vec<String> {
-        (0..self.client_ports.len()).map(|at| self.endpoint(at)).collect()
-    }
-
-    pub(crate) fn signal(&self, at: usize, signal: Signal) {
-        send_signal(&self.members[at].as_ref().unwrap().child, signal);
-    }
-
-    /// Adds and starts a learner. Returns its endpoint once it responds.
-    pub(crate) async fn add_learner(&mut self, client: &Client) -> String {
-        let ports = free_ports(2);
-        let peer = format!("http://127.0.0.1:{}", ports[1]);
-        let request = MemberAddRequest { peer_ur_ls: vec![peer], is_learner: true };
-        client.member_add(request).await.unwrap();
-        self.client_ports.push(ports[0]);
-        self.peer_ports.push(ports[1]);
-        self.members.push(None);
-        self.extra.extend(["--initial-cluster-state".to_owned(), "existing".to_owned()]);
-        let at = self.members.len() - 1;
-        self.run(at);
-        let endpoint = self.endpoint(at);
-        let learner = client.at(&endpoint).wait_for_ready(true);
-        until("the learner responds", async || learner.status().await.is_ok()).await;
-        endpoint
-    }
-
-    pub(crate) fn kill(&mut self, at: usize) {
-        self.members[at] = None;
-    }
-
-    /// Returns the end of a member's log if the member has exited by itself.
-    pub(crate) fn exit_log(&mut self, at: usize) -> Option<String> {
-        let member = self.members[at].as_mut()?;
-        member.child.try_wait().unwrap()?;
-        let log = std::fs::read(&member.log).unwrap();
-        Some(String::from_utf8_lossy(&log[log.len().saturating_sub(4000)..]).into_owned())
-    }
-
-    pub(crate) fn client(&self) -> Client {
-        self.client_with(|_| {})
-    }
-
-    pub(crate) fn client_with(&self, change: impl FnOnce(&mut Config)) -> Client {
-        let mut config = Config { endpoints: self.endpoints(), ..Config::default() };
-        change(&mut config);
-        Client::new(config).unwrap()
-    }
-
-    /// Waits until every member has applied a write. A quorum can commit one before the last member
-    /// has joined.
-    async fn all_ready(&self) {
-        self.ready().await;
-        for endpoint in self.endpoints() {
-            let member = self.client().at(&endpoint).within(Duration::from_secs(10));
-            until("the member serves", async || member.range(get("ready")).await.is_ok()).await;
-        }
-    }
-
-    /// Waits until the cluster accepts a write.
-    pub(crate) async fn ready(&self) {
-        let client = self.client().wait_for_ready(true).within(Duration::from_secs(30));
-        let started = std::time::Instant::now();
-        while let Err(error) = client.put(put("ready", "1")).await {
-            assert!(started.elapsed().as_secs() < 120, "the cluster did not start: {error}");
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
-    }
-}
 
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
@@ -243,11 +76,11 @@ fn numbers(range: std::ops::RangeInclusive<u32>) -> Vec<String> {
     range.map(|n| n.to_string()).collect()
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn watch_sees_every_put_once_while_members_restart() {
     for (version, binary) in etcd::servers(&["3.5.1", "3.7.1"]) {
-        let mut cluster = Cluster::start(&binary, 3, &[]).await;
+        let cluster = Cluster::start(&binary, 3, &[]).await;
         let client = cluster.client().within(Duration::from_secs(20)).require_leader(true);
         let mut watcher = client.watch(watch("w", 0)).await.unwrap();
         let writer = client.clone();
@@ -311,10 +144,10 @@ async fn each_watch_through_a_grpc_proxy_gets_its_own_events() {
     let binary = etcd::newest();
     let cluster = Cluster::start(&binary, 1, &[]).await;
     let address = format!("127.0.0.1:{}", free_ports(1)[0]);
-    let mut command = sandbox::command(cluster.dir.path(), &binary);
+    let mut command = sandbox::command(cluster.directory(), &binary);
     command.args(["grpc-proxy", "start", "--endpoints", &cluster.endpoint(0)]);
     command.args(["--listen-addr", &address]);
-    let proxy = Server::spawn(&mut command, address, cluster.dir.path().join("proxy.log"));
+    let proxy = Server::spawn(&mut command, address, cluster.directory().join("proxy.log"));
     let client = cluster.client_with(|config| {
         config.endpoints = vec![proxy.endpoint.clone()];
         config.wait_for_ready = true;
@@ -346,7 +179,7 @@ async fn each_watch_through_a_grpc_proxy_gets_its_own_events() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn keep_alive_survives_a_lost_member_and_reports_the_revocation() {
     let binary = etcd::newest();
-    let mut cluster = Cluster::start(&binary, 3, &[]).await;
+    let cluster = Cluster::start(&binary, 3, &[]).await;
     let client = cluster.client().within(Duration::from_secs(10));
     // The TTL must outlast an election with a split vote.
     let lease = client.lease_grant(LeaseGrantRequest { ttl: 9, id: 0 }).await.unwrap().id;
@@ -372,9 +205,9 @@ async fn keep_alive_survives_a_lost_member_and_reports_the_revocation() {
 /// Asserts that no key is written twice, no acknowledged key is lost and no read fails. Returns the
 /// numbers of puts that were acknowledged, were not applied, and have an unknown outcome.
 async fn puts_and_reads_through(
-    cluster: &mut Cluster,
+    cluster: &Cluster,
     prefix: &'static str,
-    disruption: impl AsyncFnOnce(&mut Cluster),
+    disruption: impl AsyncFnOnce(&Cluster),
 ) -> (u64, u64, u64) {
     let client =
         cluster.client_with(|config| config.require_leader = true).within(Duration::from_secs(30));
@@ -432,8 +265,8 @@ async fn puts_and_reads_through(
 #[ignore = "needs etcd 3.6 or 3.7 in ETCDKIT_LIVE"]
 async fn manual_calls_survive_a_killed_or_frozen_member() {
     for (_, binary) in etcd::servers(&["3.6.14", "3.7.1"]) {
-        let mut cluster = Cluster::start(&binary, 3, &[]).await;
-        let counts = puts_and_reads_through(&mut cluster, "killed", async |cluster| {
+        let cluster = Cluster::start(&binary, 3, &[]).await;
+        let counts = puts_and_reads_through(&cluster, "killed", async |cluster| {
             // Each outage must outlast etcd's election timeout, which runs on the real clock.
             cluster.kill(0);
             tokio::time::sleep(Duration::from_secs(3)).await;
@@ -442,10 +275,10 @@ async fn manual_calls_survive_a_killed_or_frozen_member() {
         })
         .await;
         assert!(counts.0 > 0 && counts.2 <= 2, "killed: {counts:?}");
-        let counts = puts_and_reads_through(&mut cluster, "frozen", async |cluster| {
-            cluster.signal(1, Signal::STOP);
+        let counts = puts_and_reads_through(&cluster, "frozen", async |cluster| {
+            cluster.inject("pause", 1);
             tokio::time::sleep(Duration::from_secs(4)).await;
-            cluster.signal(1, Signal::CONT);
+            cluster.inject("resume", 1);
             tokio::time::sleep(Duration::from_secs(1)).await;
         })
         .await;
@@ -457,9 +290,8 @@ async fn manual_calls_survive_a_killed_or_frozen_member() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn with_two_of_three_killed_only_serializable_reads_are_answered() {
     let binary = etcd::newest();
-    let mut cluster = Cluster::start(&binary, 3, &[]).await;
-    cluster.kill(0);
-    cluster.kill(1);
+    let cluster = Cluster::start(&binary, 3, &[]).await;
+    cluster.kill_all([0, 1]);
     let client =
         cluster.client_with(|config| config.require_leader = true).within(Duration::from_secs(4));
     let stale = RangeRequest { serializable: true, ..get("ready") };
@@ -474,7 +306,7 @@ async fn with_two_of_three_killed_only_serializable_reads_are_answered() {
 
 /// Builds a command for the etcdctl next to `binary`.
 fn etcdctl(binary: &Path, cluster: &Cluster, arguments: &[&str]) -> Command {
-    let mut command = sandbox::command(cluster.dir.path(), binary.with_file_name("etcdctl"));
+    let mut command = sandbox::command(cluster.directory(), binary.with_file_name("etcdctl"));
     command.arg("--endpoints").arg(cluster.endpoints().join(",")).args(arguments);
     command.stdout(Stdio::piped());
     command
@@ -638,7 +470,7 @@ async fn syncer_copies_every_key_once_during_concurrent_writes() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn expired_token_is_renewed_for_calls_and_watches() {
     let binary = etcd::newest();
-    let mut cluster = Cluster::start(&binary, 1, &["--auth-token-ttl", "1"]).await;
+    let cluster = Cluster::start(&binary, 1, &["--auth-token-ttl", "1"]).await;
     let admin = cluster.client().within(Duration::from_secs(10));
     let add =
         AuthUserAddRequest { name: "root".into(), password: "pw".into(), ..Default::default() };
@@ -678,8 +510,8 @@ async fn expired_token_is_renewed_for_calls_and_watches() {
 async fn calls_that_a_learner_rejects_go_to_a_voter() {
     let binary = etcd::newest();
     let mut cluster = Cluster::start(&binary, 1, &[]).await;
-    let client = cluster.client().within(Duration::from_secs(20));
-    let learner = cluster.add_learner(&client).await;
+    let learner = cluster.add_member(true);
+    let learner = cluster.endpoint(learner);
     let both = cluster.client();
     let both = both.within(Duration::from_secs(20));
     for n in 0..6 {

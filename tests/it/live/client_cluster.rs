@@ -9,12 +9,12 @@ use etcdkit::client::{Client, Error, KeepAliveError, Outcome, WatchError, Watche
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::{v3electionpb, v3lockpb};
-use rustix::process::Signal;
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
 use crate::client::retry::client_of;
-use crate::live::client::{Cluster, JUST_BEFORE_RENEWAL};
+use crate::live::client::JUST_BEFORE_RENEWAL;
+use crate::support::cluster::Cluster;
 use crate::support::etcd;
 use crate::support::process::until;
 use crate::support::proxy::Proxy;
@@ -184,7 +184,7 @@ fn print_counts(what: &str, counts: [usize; 3]) {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn put_outcomes_are_accurate_while_a_member_is_killed_or_frozen() {
     for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
-        let mut cluster = Cluster::start(&binary, 3, &[]).await;
+        let cluster = Cluster::start(&binary, 3, &[]).await;
         let client = client_requiring_leader(&cluster);
         for (prefix, leader, killed) in [
             ("killed-leader", true, true),
@@ -199,7 +199,7 @@ async fn put_outcomes_are_accurate_while_a_member_is_killed_or_frozen() {
             if killed {
                 cluster.kill(victim);
             } else {
-                cluster.signal(victim, Signal::STOP);
+                cluster.inject("pause", victim);
             }
             leader_of(&cluster, &others(victim)).await;
             // The client detects a frozen connection by a timeout, shortly after the election.
@@ -212,7 +212,7 @@ async fn put_outcomes_are_accurate_while_a_member_is_killed_or_frozen() {
                 // Every writer may be waiting on the frozen member, so there is no event to wait
                 // for. The member stays frozen to show that new puts avoid it.
                 tokio::time::sleep(4 * PAUSE).await;
-                cluster.signal(victim, Signal::CONT);
+                cluster.inject("resume", victim);
             }
             let all = leader_of(&cluster, &[0, 1, 2]);
             tokio::time::timeout(Duration::from_secs(30), all).await.expect("the member rejoins");
@@ -250,7 +250,7 @@ async fn put_outcomes_are_accurate_while_the_leader_moves() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn partitioned_member_is_avoided() {
     for (version, binary) in etcd::servers(&["3.5.1", "3.7.1"]) {
-        let cluster = Cluster::start_with_proxies(&binary, 3, &[]).await;
+        let cluster = Cluster::start(&binary, 3, &[]).await;
         let client = client_requiring_leader(&cluster);
         for (prefix, leader) in [("cut-follower", false), ("cut-leader", true)] {
             let first = leader_of(&cluster, &[0, 1, 2]).await;
@@ -265,7 +265,7 @@ async fn partitioned_member_is_avoided() {
             }
             let workload = Workload::begin(&client, prefix);
             workload.progress().await;
-            cluster.partition(victim, id, true);
+            cluster.inject("isolate", victim);
             leader_of(&cluster, &others(victim)).await;
             // The isolated member notices the loss of its leader after an election timeout or two.
             let alone = cluster.client().at(&cluster.endpoint(victim)).require_leader(true);
@@ -286,7 +286,7 @@ async fn partitioned_member_is_avoided() {
                 let seen = seen.await.expect("the watch has moved");
                 assert_eq!(seen, (1..=40).map(|n: u32| n.to_string()).collect::<Vec<_>>());
             }
-            cluster.partition(victim, id, false);
+            cluster.inject("heal", victim);
             let all = leader_of(&cluster, &[0, 1, 2]);
             tokio::time::timeout(Duration::from_secs(60), all).await.expect("the member rejoins");
             let counts = workload.end(&client, recovered_at).await;
@@ -299,7 +299,7 @@ async fn partitioned_member_is_avoided() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn reads_are_spread_evenly_and_survive_a_dead_member() {
     for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
-        let mut cluster = Cluster::start(&binary, 3, &[]).await;
+        let cluster = Cluster::start(&binary, 3, &[]).await;
         // A member that is still starting, or that seems silent under load, would lose its turn.
         let client = cluster.client_with(|config| config.patience = Duration::from_secs(20));
         let client = client.within(Duration::from_secs(20));
@@ -337,9 +337,8 @@ async fn reads_are_spread_evenly_and_survive_a_dead_member() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn lost_quorum_errors_name_every_endpoint() {
     for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
-        let mut cluster = Cluster::start(&binary, 3, &[]).await;
-        cluster.kill(0);
-        cluster.kill(1);
+        let cluster = Cluster::start(&binary, 3, &[]).await;
+        cluster.kill_all([0, 1]);
         let left = cluster.client().at(&cluster.endpoint(2)).within(Duration::from_secs(5));
         until("the leader is lost", async || left.status().await.unwrap().leader == 0).await;
         let client = client_requiring_leader(&cluster).within(Duration::from_secs(4));
@@ -393,7 +392,7 @@ async fn watch_moves_away_from_a_frozen_member() {
         client.set_endpoints(&cluster.endpoints());
         writer.put(put(&key, "1")).await.unwrap();
         assert_eq!(values(&mut watcher, 1).await, ["1"]);
-        cluster.signal(victim, Signal::STOP);
+        cluster.inject("pause", victim);
         leader_of(&cluster, &others(victim)).await;
         tokio::time::sleep(2 * PAUSE).await;
         for n in 2..=20u32 {
@@ -402,7 +401,7 @@ async fn watch_moves_away_from_a_frozen_member() {
         let seen = tokio::time::timeout(Duration::from_secs(30), values(&mut watcher, 19)).await;
         let seen = seen.expect("within the time of a keepalive and its answer");
         assert_eq!(seen, (2..=20).map(|n: u32| n.to_string()).collect::<Vec<_>>());
-        cluster.signal(victim, Signal::CONT);
+        cluster.inject("resume", victim);
         leader_of(&cluster, &[0, 1, 2]).await;
     }
 }
@@ -475,7 +474,7 @@ async fn events_of_one_revision_arrive_together_above_the_message_limit() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn short_lease_survives_its_leader_but_not_the_quorum() {
     for (version, binary) in etcd::servers(&["3.5.1", "3.7.1"]) {
-        let mut cluster = Cluster::start(&binary, 3, &[]).await;
+        let cluster = Cluster::start(&binary, 3, &[]).await;
         let client = cluster.client().within(Duration::from_secs(10));
         // The TTL must outlast an election with a split vote.
         let lease = client.lease_grant(LeaseGrantRequest { ttl: 9, id: 0 }).await.unwrap().id;

@@ -12,7 +12,7 @@ use rcgen::DnType;
 
 use crate::client::retry::client_of;
 use crate::client::tls::{Authority, write};
-use crate::live::client::Cluster;
+use crate::support::cluster::Cluster;
 use crate::support::etcd;
 use crate::support::process::{Server, add_member_flags_for};
 use crate::support::requests::{get, put};

@@ -28,8 +28,8 @@ use etcdkit::pb::etcdserverpb::watch_request::RequestUnion;
 use etcdkit::pb::etcdserverpb::*;
 use prost::Message;
 
-use crate::live::client::Cluster;
 use crate::server::watch::Stream;
+use crate::support::cluster::Cluster;
 use crate::support::etcd;
 use crate::support::in_memory::InMemoryServer;
 use crate::support::random_requests::{Requests, STREAMS};
@@ -277,21 +277,11 @@ struct Difference {
     crash: bool,
 }
 
-/// Waits until etcd responds. A connection opened during its startup may hang.
-async fn ready(cluster: &Cluster) {
-    for _ in 0..100 {
-        let client = cluster.client().wait_for_ready(true);
-        let status = client.status();
-        if let Ok(Ok(_)) = tokio::time::timeout(Duration::from_secs(1), status).await {
-            return;
-        }
-    }
-    panic!("etcd does not answer");
-}
+const ETCD_FLAGS: [&str; 2] = ["--unsafe-no-fsync", "--bcrypt-cost=4"];
 
 impl Difference {
     /// Replaces etcd's response with the end of its log, if etcd has exited.
-    fn with_crash_log(mut self, cluster: &mut Cluster) -> Self {
+    fn with_crash_log(mut self, cluster: &Cluster) -> Self {
         if let Some(log) = cluster.exit_log(0) {
             self.theirs = format!("etcd ended: {log}");
             self.crash = true;
@@ -310,9 +300,8 @@ struct Pair {
 
 impl Pair {
     async fn start(etcd: &Path) -> (Self, InMemoryServer, Cluster) {
-        let cluster = Cluster::spawn(etcd, 1, &["--bcrypt-cost=4"]);
+        let cluster = Cluster::launch(etcd, 1, &ETCD_FLAGS);
         let server = InMemoryServer::start();
-        ready(&cluster).await;
         let theirs = cluster.endpoint(0).parse().unwrap();
         let ours = Side::new(server.address).await;
         let theirs = Side::new(theirs).await;
@@ -364,7 +353,7 @@ impl Pair {
 
 /// Runs `steps` on new servers, and returns the first difference.
 async fn play(etcd: &Path, steps: &[Step]) -> Option<Difference> {
-    let (mut pair, server, mut cluster) = Pair::start(etcd).await;
+    let (mut pair, server, cluster) = Pair::start(etcd).await;
     let mut found = None;
     for (at, step) in steps.iter().enumerate() {
         if let Err(difference) = pair.step(at, step).await {
@@ -377,7 +366,7 @@ async fn play(etcd: &Path, steps: &[Step]) -> Option<Difference> {
     }
     drop(pair);
     server.stop();
-    found.map(|difference| difference.with_crash_log(&mut cluster))
+    found.map(|difference| difference.with_crash_log(&cluster))
 }
 
 /// Generates and runs the requests for a seed. Returns them with the first difference.
@@ -388,7 +377,7 @@ async fn explore(
     newest: bool,
     auth: bool,
 ) -> (Vec<Step>, Option<Difference>) {
-    let (mut pair, server, mut cluster) = Pair::start(etcd).await;
+    let (mut pair, server, cluster) = Pair::start(etcd).await;
     let mut requests = Requests { random: Random::new(seed), revision: 1, newest, auth };
     let mut steps = Vec::new();
     let mut found = None;
@@ -421,7 +410,7 @@ async fn explore(
     }
     drop(pair);
     server.stop();
-    (steps, found.map(|difference| difference.with_crash_log(&mut cluster)))
+    (steps, found.map(|difference| difference.with_crash_log(&cluster)))
 }
 
 /// Removes ever smaller runs of steps while a difference remains.
@@ -456,8 +445,7 @@ async fn shrink(
 
 /// Runs `steps` on etcd, and returns them with its responses in the file format above.
 async fn record(etcd: &Path, steps: &[Step], about: &str) -> String {
-    let cluster = Cluster::spawn(etcd, 1, &["--bcrypt-cost=4"]);
-    ready(&cluster).await;
+    let cluster = Cluster::launch(etcd, 1, &ETCD_FLAGS);
     let side = Side::new(cluster.endpoint(0).parse().unwrap()).await;
     let mut out = format!("# {about}\n");
     for step in steps {

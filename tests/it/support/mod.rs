@@ -1,6 +1,7 @@
 //! Helpers shared by the integration tests.
 
 pub(crate) mod bolt_builder;
+pub(crate) mod cluster;
 pub(crate) mod etcd;
 pub(crate) mod fake_server;
 pub(crate) mod faulty_fs;

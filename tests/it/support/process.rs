@@ -17,10 +17,11 @@ use super::requests;
 use super::sandbox::{self, EKCTL, Outcome};
 
 /// Returns unused ports below the ephemeral range, so that no outgoing connection takes one while
-/// its member is down. Each port is handed out once per process.
+/// its member is down. Each port is handed out once per process. `ekd cluster` takes its peer ports
+/// from 20000 upwards.
 pub(crate) fn free_ports(count: usize) -> Vec<u16> {
     static NEXT: LazyLock<AtomicU16> =
-        LazyLock::new(|| AtomicU16::new(fastrand::u16(10_000..28_000)));
+        LazyLock::new(|| AtomicU16::new(fastrand::u16(10_000..17_000)));
     let candidates = std::iter::repeat_with(|| NEXT.fetch_add(1, Ordering::Relaxed));
     candidates.filter(|port| TcpListener::bind(("127.0.0.1", *port)).is_ok()).take(count).collect()
 }

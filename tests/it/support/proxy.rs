@@ -1,6 +1,5 @@
-//! A TCP proxy that simulates network partitions.
+//! A TCP proxy that holds or closes the connections of a client.
 
-use std::collections::HashSet;
 use std::net::SocketAddr;
 
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
@@ -15,14 +14,6 @@ struct Rule {
     held: bool,
     /// Existing and new connections are closed.
     closed: bool,
-    /// The hex IDs of the etcd members whose connections are held.
-    cut: HashSet<String>,
-}
-
-impl Rule {
-    fn passes(&self, from: &str) -> bool {
-        !self.held && !self.cut.contains(from)
-    }
 }
 
 /// A proxy for one address. Dropping it stops the proxy.
@@ -63,45 +54,20 @@ impl Proxy {
     pub(crate) fn close(&self, closed: bool) {
         self.rule.send_modify(|rule| rule.closed = closed);
     }
-
-    /// Pauses or resumes forwarding on the connections that member `id` opened.
-    pub(crate) fn cut(&self, id: u64, cut: bool) {
-        self.rule.send_modify(|rule| {
-            let id = format!("{id:x}");
-            if cut {
-                rule.cut.insert(id)
-            } else {
-                rule.cut.remove(&id)
-            };
-        });
-    }
 }
 
-async fn proxy_connection(mut from: TcpStream, to: SocketAddr, mut rule: watch::Receiver<Rule>) {
+async fn proxy_connection(from: TcpStream, to: SocketAddr, rule: watch::Receiver<Rule>) {
     if rule.borrow().closed {
         return;
     }
     let Ok(server) = TcpStream::connect(to).await else { return };
-    // A peer request names its sender in a header. Client connections have no sender.
-    let mut first = vec![0; 4096];
-    let read = tokio::select! {
-        read = from.read(&mut first) => read.unwrap_or(0),
-        _ = rule.wait_for(|rule| rule.closed) => return,
-    };
-    first.truncate(read);
-    let sender = sender_of(&first);
     let (from_read, from_write) = from.into_split();
-    let (to_read, mut to_write) = server.into_split();
+    let (to_read, to_write) = server.into_split();
     let mut closing = rule.clone();
     let forward = async {
-        // The result of `wait_for` holds a lock, so it must be dropped at once.
-        let open = rule.wait_for(|rule| rule.passes(&sender)).await.is_ok();
-        if !open || to_write.write_all(&first).await.is_err() {
-            return;
-        }
         tokio::join!(
-            pump(from_read, to_write, rule.clone(), &sender),
-            pump(to_read, from_write, rule.clone(), &sender),
+            pump(from_read, to_write, rule.clone()),
+            pump(to_read, from_write, rule.clone()),
         );
     };
     tokio::select! {
@@ -110,18 +76,10 @@ async fn proxy_connection(mut from: TcpStream, to: SocketAddr, mut rule: watch::
     }
 }
 
-fn sender_of(request: &[u8]) -> String {
-    let text = String::from_utf8_lossy(request);
-    let lines = text.lines().filter_map(|line| line.split_once(": "));
-    let mut ids = lines.filter(|(name, _)| name.eq_ignore_ascii_case("x-server-from"));
-    ids.next().map(|(_, id)| id.trim().to_owned()).unwrap_or_default()
-}
-
 async fn pump(
     mut from: impl AsyncRead + Unpin,
     mut to: impl AsyncWrite + Unpin,
     mut rule: watch::Receiver<Rule>,
-    sender: &str,
 ) {
     let mut buffer = vec![0; 16 << 10];
     while let Ok(read) = from.read(&mut buffer).await {
@@ -129,7 +87,8 @@ async fn pump(
             let _ = to.shutdown().await;
             return;
         }
-        let open = rule.wait_for(|rule| rule.passes(sender)).await.is_ok();
+        // The result of `wait_for` holds a lock, so it must be dropped at once.
+        let open = rule.wait_for(|rule| !rule.held).await.is_ok();
         if !open || to.write_all(&buffer[..read]).await.is_err() {
             return;
         }

@@ -3,12 +3,11 @@
 use std::time::Duration;
 
 use etcdkit::pb::etcdserverpb::*;
-use rustix::process::Signal;
 use serde_json::Value;
 
 use super::run::{shell, stderr};
 use crate::client::tls::{Authority, acceptor, write};
-use crate::live::client::Cluster;
+use crate::support::cluster::Cluster;
 use crate::support::etcd::servers;
 use crate::support::fake_server::{Exchange, FakeServer};
 
@@ -66,7 +65,7 @@ fn expect<'a>(report: &'a Value, check: &str, status: &str, text: &str) -> &'a V
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn dead_members_do_not_hide_the_rest() {
     for (_, binary) in servers(&VERSIONS) {
-        let mut cluster = start(&binary, &[]).await;
+        let cluster = start(&binary, &[]).await;
         let (code, report) = doctor(&format!("--endpoints={}", cluster.endpoint(0))).await;
         assert_eq!(code, 0, "{report:#}");
         expect(&report, "reachability", "ok", "3 of 3");
@@ -77,7 +76,7 @@ async fn dead_members_do_not_hide_the_rest() {
         let (victim, survivor) = ((leader + 1) % 3, (leader + 2) % 3);
 
         let all = format!("--endpoints={} --command-timeout=3s", cluster.endpoints().join(","));
-        cluster.signal(victim, Signal::STOP);
+        cluster.inject("pause", victim);
         let frozen = doctor(&all).await;
         cluster.kill(victim);
         for ((code, report), reason) in

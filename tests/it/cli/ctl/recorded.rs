@@ -27,7 +27,7 @@ use std::sync::{Arc, Mutex};
 use bytes::{BufMut, Bytes, BytesMut};
 use http::Request;
 
-use crate::live::client::Cluster;
+use crate::support::cluster::Cluster;
 use crate::support::etcd;
 use crate::support::fake_server::{Exchange, FakeServer};
 use crate::support::sandbox::{self, EKCTL};

@@ -6,7 +6,7 @@ use etcdkit::pb::etcdserverpb::PutRequest;
 use futures_util::future::join_all;
 
 use super::site::{assert_has, each_version};
-use crate::support::process::{eventually, free_ports};
+use crate::support::process::eventually;
 
 const ZERO_METAS: &str = "dd if=/dev/zero bs=4096 count=2 conv=notrunc";
 
@@ -105,8 +105,7 @@ fn lost_quorum_keeps_the_writes_that_only_damaged_members_have() {
         site.launch(&[]);
         site.stop(&[2]);
         site.write();
-        site.kill(0);
-        site.kill(1);
+        site.kill_all(&[0, 1]);
         assert_has(&site.expect(0, "ekutl doctor m2 m1"), "Keep m1");
         site.shell("rm -r m0/member/wal m0/member/snap/db m1/member/snap/db");
         let report = site.expect(1, "ekutl doctor m0 m1 m2");
@@ -196,8 +195,7 @@ fn both_doctors_report_a_split_by_force_new_cluster() {
         site.stop(&[0, 1]);
         for at in [1, 2] {
             // The sides must not reach each other, or one learns of its removal and exits.
-            site.flags[at]
-                .push(format!("--listen-peer-urls=http://127.0.0.1:{}", free_ports(1)[0]));
+            site.cluster().inject("isolate", at);
             site.flags[at].push("--force-new-cluster".to_owned());
             site.start(at);
             eventually("it leads", || site.status(at).leader == site.id(at));

@@ -102,12 +102,20 @@ fn interrupted_replacement_is_finished() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn full_cluster_behind_a_load_balancer_is_compacted() {
     each_version(|site| {
+        site.launch(&["--quota-backend-bytes=2000000"]);
         // A second listener of m0 stands in for the load balancer.
         let shared = format!("http://127.0.0.1:{}", free_ports(1)[0]);
         let urls = [0, 1, 2].map(|at| format!("{},{shared}", site.url(at)));
         site.flags = urls.each_ref().map(|urls| vec![format!("--advertise-client-urls={urls}")]);
         site.flags[0].push(format!("--listen-client-urls={}", urls[0]));
-        site.launch(&["--quota-backend-bytes=2000000"]);
+        site.stop(&[0, 1, 2]);
+        (0..3).for_each(|at| site.start(at));
+        eventually("the members have published their URLs", || {
+            let list = site.shell(&format!("ekctl member list --endpoints {shared} || true"));
+            list.matches(&shared).count() == 3
+        });
+        site.settle();
+        site.lead(0);
         site.fill();
         let report = site.expect(1, &format!("ekctl doctor --endpoints {shared}"));
         assert!(!report.contains(&shared), "{report}");
@@ -123,7 +131,7 @@ fn raised_quota_keeps_the_history() {
         site.launch(&["--quota-backend-bytes=2000000"]);
         site.fill();
         site.stop(&[0, 1, 2]);
-        site.flags = Default::default();
+        site.flags.fill(vec!["--quota-backend-bytes=0".to_owned()]);
         (0..3).for_each(|at| site.start(at));
         site.settle();
         let report = site.doctor(1, 0);

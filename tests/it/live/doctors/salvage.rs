@@ -81,7 +81,7 @@ fn damaged_member_is_recovered_exactly_and_runs_on_etcd() {
         churn(site, 3);
         site.write();
         let truth = site.shell(&format!("{ctl} {keys}"));
-        (0..3).for_each(|at| site.kill(at));
+        site.kill_all(&[0, 1, 2]);
 
         site.expect(0, "ekutl salvage m1 --include-uncommitted --out healthy.db");
         site.shell("dd if=/dev/zero of=m2/member/snap/db bs=4096 count=30 conv=notrunc");

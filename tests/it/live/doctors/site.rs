@@ -1,4 +1,4 @@
-//! A cluster of three real members in one directory, which can follow the advice of the doctors.
+//! Damages a [`Cluster`] of three members, follows the advice of the doctors, and checks the result.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -10,9 +10,9 @@ use etcdkit::pb::etcdserverpb::*;
 use tokio::runtime::Runtime;
 
 use crate::server::recover::set;
+use crate::support::cluster::Cluster;
 use crate::support::etcd::servers;
-use crate::support::process::{Server, eventually, free_ports};
-use crate::support::sandbox;
+use crate::support::process::eventually;
 use crate::support::shell::bash;
 
 /// Runs `test` on a new, unstarted site for each installed etcd version. The tests mostly wait for
@@ -37,11 +37,9 @@ pub(crate) fn assert_has(text: &str, part: &str) {
 pub(crate) struct Site {
     version: &'static str,
     binary: PathBuf,
-    // Declared before `directory`, so that the members exit before it is removed.
-    members: [Option<Server>; 3],
-    directory: tempfile::TempDir,
-    ports: Vec<u16>,
-    /// Extra flags of each member.
+    cluster: Option<Cluster>,
+    is_running: [bool; 3],
+    /// Extra flags for the next starts of each member.
     pub(super) flags: [Vec<String>; 3],
     pub(crate) runtime: Runtime,
     /// Every acknowledged key under `/kept/`.
@@ -56,9 +54,8 @@ impl Site {
         Self {
             version,
             binary,
-            directory: tempfile::tempdir().unwrap(),
-            ports: free_ports(6),
-            members: Default::default(),
+            cluster: None,
+            is_running: [true; 3],
             flags: Default::default(),
             runtime: Runtime::new().unwrap(),
             keys: BTreeMap::new(),
@@ -69,13 +66,14 @@ impl Site {
 
     /// Starts all members with `flags` added, makes m0 the leader and writes some keys.
     pub(crate) fn launch(&mut self, flags: &[&str]) {
-        for at in 0..3 {
-            self.flags[at].extend(flags.iter().map(|flag| flag.to_string()));
-            self.start(at);
-        }
+        self.cluster = Some(Cluster::launch(&self.binary, 3, flags));
         self.settle();
         self.lead(0);
         self.write();
+    }
+
+    pub(super) fn cluster(&self) -> &Cluster {
+        self.cluster.as_ref().expect("the site has been launched")
     }
 
     pub(crate) fn lead(&self, at: usize) {
@@ -86,42 +84,40 @@ impl Site {
     }
 
     pub(crate) fn path(&self, name: &str) -> PathBuf {
-        self.directory.path().join(name)
+        self.cluster().directory().join(name)
     }
 
     pub(crate) fn url(&self, at: usize) -> String {
-        format!("http://127.0.0.1:{}", self.ports[at])
+        self.cluster().url(at)
     }
 
     pub(super) fn peer_url(&self, at: usize) -> String {
-        self.url(at + 3)
+        self.cluster().peer_url(at)
     }
 
     pub(crate) fn start(&mut self, at: usize) {
-        let peers = [0, 1, 2].map(|at| format!("m{at}={}", self.peer_url(at))).join(",");
-        let own = self.peer_url(at);
-        let settings = format!(
-            "ETCD_NAME=m{at}\nETCD_INITIAL_CLUSTER={peers}\nETCD_INITIAL_ADVERTISE_PEER_URLS={own}"
-        );
-        self.start_with(at, &settings);
+        self.start_with(at, "");
     }
 
     /// Starts a member with settings in the format that `member add` prints.
     pub(super) fn start_with(&mut self, at: usize, settings: &str) {
-        assert!(self.members[at].is_none(), "m{at} is running");
-        let settings = settings.lines().filter_map(|line| line.split_once('='));
-        let mut command = sandbox::command(self.directory.path(), &self.binary);
-        command
-            .envs(settings.map(|(name, value)| (name, value.trim_matches('"'))))
-            .args(["--data-dir", &format!("m{at}"), "--listen-peer-urls", &self.peer_url(at)])
-            .args(["--listen-client-urls", &self.url(at), "--advertise-client-urls", &self.url(at)])
-            .args(&self.flags[at]);
-        let log = self.path(&format!("m{at}.log"));
-        self.members[at] = Some(Server::spawn(&mut command, self.url(at), log));
+        let settings =
+            settings.lines().filter_map(|line| line.strip_prefix("ETCD_")?.split_once('='));
+        let flags = settings.map(|(name, value)| {
+            format!("--{}={}", name.to_lowercase().replace('_', "-"), value.trim_matches('"'))
+        });
+        let flags: Vec<_> = flags.chain(self.flags[at].iter().cloned()).collect();
+        self.cluster().run_with(at, &flags.iter().map(String::as_str).collect::<Vec<_>>());
+        self.is_running[at] = true;
     }
 
     pub(crate) fn kill(&mut self, at: usize) {
-        self.members[at] = None;
+        self.kill_all(&[at]);
+    }
+
+    pub(crate) fn kill_all(&mut self, members: &[usize]) {
+        self.cluster().kill_all(members.iter().copied());
+        members.iter().for_each(|at| self.is_running[*at] = false);
     }
 
     /// Kills members after they commit their databases, which the Hash RPC forces.
@@ -129,7 +125,7 @@ impl Site {
         for at in members {
             self.runtime.block_on(self.client(*at).hash()).unwrap();
         }
-        members.iter().for_each(|at| self.kill(*at));
+        self.kill_all(members);
     }
 
     /// Copies the data directory of an idle member.
@@ -139,13 +135,12 @@ impl Site {
     }
 
     pub(super) fn wait_for_exit(&mut self, at: usize) {
-        let child = &mut self.members[at].as_mut().unwrap().child;
-        eventually("the member exits", || child.try_wait().unwrap().is_some());
-        self.members[at] = None;
+        eventually("the member exits", || self.cluster().exit_log(at).is_some());
+        self.is_running[at] = false;
     }
 
     fn running(&self) -> impl Iterator<Item = usize> {
-        (0..3).filter(|at| self.members[*at].is_some())
+        (0..3).filter(|at| self.is_running[*at])
     }
 
     pub(crate) fn client(&self, at: usize) -> Client {
@@ -255,7 +250,7 @@ impl Site {
     }
 
     pub(crate) fn shell(&self, line: &str) -> String {
-        bash(self.directory.path(), line)
+        bash(self.cluster().directory(), line)
     }
 
     /// Runs a command that must exit with `code`, and returns all its output.
