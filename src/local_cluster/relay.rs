@@ -32,8 +32,8 @@ pub(super) type BoxError = Box<dyn std::error::Error + Send + Sync>;
 /// How to reach a member, and whether it may be reached.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Route {
-    /// The port on which the member itself listens for peers.
-    pub(super) port: u16,
+    /// The port on which the member itself listens for peers, or `None` to refuse requests.
+    pub(super) port: Option<u16>,
     pub(super) id: Option<u64>,
     pub(super) isolated: bool,
 }
@@ -51,16 +51,16 @@ struct Gate {
 
 impl Gate {
     /// Waits until neither member is isolated, and returns the destination's port.
-    async fn open(mut self) -> u16 {
+    async fn open(mut self) -> Option<u16> {
         let is_open = |routes: &Routes| {
             !routes.iter().any(|(name, route)| {
                 let is_sender = self.sender.is_some() && route.id == self.sender;
                 route.isolated && (is_sender || **name == *self.destination)
             })
         };
-        // The wait fails only when the cluster is gone, and then no port is right.
-        let routes = self.routes.wait_for(is_open).await.ok();
-        routes.and_then(|routes| Some(routes.get(&*self.destination)?.port)).unwrap_or(0)
+        // The wait fails only when the cluster is gone.
+        let routes = self.routes.wait_for(is_open).await.ok()?;
+        routes.get(&*self.destination)?.port
     }
 
     fn hold(self, body: Incoming) -> Body {
@@ -85,7 +85,7 @@ impl Link {
     async fn forward(&mut self, request: Request<Incoming>) -> Result<Response<Body>, BoxError> {
         // etcd's health probes have no header, but share connections with requests that do.
         self.gate.sender = sender(&request).or(self.gate.sender);
-        let port = self.gate.clone().open().await;
+        let port = self.gate.clone().open().await.ok_or("the member has not started")?;
         let is_usable = match &mut self.upstream {
             Some(upstream) => upstream.ready().await.is_ok(),
             None => false,
@@ -158,7 +158,7 @@ mod tests {
     async fn start() -> (u16, watch::Sender<Routes>) {
         let member = TcpListener::bind(loopback(0)).await.unwrap();
         let relay = TcpListener::bind(loopback(0)).await.unwrap();
-        let port = member.local_addr().unwrap().port();
+        let port = Some(member.local_addr().unwrap().port());
         let routes = [("a", A), ("b", B), ("c", 0xc)]
             .map(|(name, id)| (name.to_owned(), Route { port, id: Some(id), isolated: false }));
         let routes = watch::Sender::new(Routes::from(routes));

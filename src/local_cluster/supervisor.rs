@@ -92,8 +92,10 @@ impl Supervisor {
 
     /// Adds or replaces a member, and tells the relays.
     pub(super) fn store(&self, member: &Member) {
-        let route =
-            Route { port: member.peer_port.number, id: member.id, isolated: member.isolated };
+        // A new member asks each peer for the membership before it serves its own. Members that start
+        // together would wait a second for each other, so the relay refuses until the ID is known.
+        let port = member.id.map(|_| member.peer_port.number);
+        let route = Route { port, id: member.id, isolated: member.isolated };
         self.routes.send_modify(|routes| {
             routes.insert(member.name.clone(), route);
         });
