@@ -63,7 +63,7 @@ def by_hand(etcd: Path, directory: Path) -> float:
 
 def with_ekd(ekd: Path, etcd: Path, directory: Path) -> float:
     start = time.perf_counter()
-    argv = [ekd, "cluster", f"--size={SIZE}", f"--etcd={etcd}", f"--data-dir={directory}", "--", "echo"]
+    argv = [str(ekd), "cluster", f"--size={SIZE}", f"--etcd={etcd}", f"--data-dir={directory}", "--", "echo"]
     with subprocess.Popen(argv, stdout=subprocess.PIPE, env=ENVIRONMENT) as process:
         if not process.stdout or not process.stdout.readline():
             raise SystemExit("ekd cluster did not start")
