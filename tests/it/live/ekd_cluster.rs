@@ -24,6 +24,7 @@ const PRELUDE: &str = r#"
 field() { ekd cluster status -w json | jq -r ".members[] | select(.name == \"$1\") | .$2"; }
 on() { ETCDCTL_ENDPOINTS=$(field $1 endpoint) ekctl --command-timeout 30s "${@:2}"; }
 export -f field on
+export ETCDCTL_DIAL_TIMEOUT=30s
 "#;
 
 /// A user with an empty directory, and with one version of etcd in `PATH`.
