@@ -28,6 +28,8 @@ pub(super) struct Foreign {
     prefixes: &'static [&'static [u8]],
     pub(super) description: &'static str,
     pub(super) hint: &'static str,
+    /// The file can hold a backup that this program cannot read.
+    pub(super) may_be_backup: bool,
 }
 
 const FAILED_DOWNLOAD: &str =
@@ -38,51 +40,61 @@ static FOREIGN: [Foreign; 10] = [
         prefixes: &[b"<!doctype html", b"<html", b"<head", b"<body", b"<a href", b"<!--"],
         description: "an HTML page, not etcd data",
         hint: FAILED_DOWNLOAD,
+        may_be_backup: false,
     },
     Foreign {
         prefixes: &[b"<?xml", b"<error"],
         description: "an XML document, not etcd data",
         hint: FAILED_DOWNLOAD,
+        may_be_backup: false,
     },
     Foreign {
         prefixes: &[b"{\"", b"{ \"", b"{\n ", b"{\r\n"],
         description: "a JSON document, not a snapshot",
         hint: "load an export with `ekctl import`; if it is an error response, repeat the download",
+        may_be_backup: false,
     },
     Foreign {
         prefixes: &[b"[{\"etcdEvent\""],
         description: "a Gardener delta, which holds only the events after a full snapshot",
         hint: "read the Full-* file, or apply the deltas with Gardener's `etcdbrctl restore`",
+        may_be_backup: false,
     },
     Foreign {
         prefixes: &[b"version https://git-lfs."],
         description: "a Git LFS pointer, not etcd data",
         hint: "run `git lfs pull` to fetch the file",
+        may_be_backup: true,
     },
     Foreign {
         prefixes: &[b"SQLite format 3\0"],
         description: "a SQLite database, not etcd data",
         hint: "k3s uses SQLite unless it runs with --cluster-init; open this file with `sqlite3`",
+        may_be_backup: false,
     },
     Foreign {
         prefixes: &[b"age-encryption.org/", b"-----BEGIN AGE", b"-----BEGIN PGP", b"Salted__"],
         description: "encrypted",
         hint: "decrypt it into a pipe, and pass `-` as the file name",
+        may_be_backup: true,
     },
     Foreign {
         prefixes: &[b"BZh"],
         description: "compressed with bzip2, which is not supported",
         hint: "pipe it through `bzip2 -dc`, and pass `-` as the file name",
+        may_be_backup: true,
     },
     Foreign {
         prefixes: &[b"\x04\x22\x4d\x18"],
         description: "compressed with LZ4, which is not supported",
         hint: "pipe it through `lz4 -dc`, and pass `-` as the file name",
+        may_be_backup: true,
     },
     Foreign {
         prefixes: &[b"7z\xbc\xaf\x27\x1c"],
         description: "a 7-Zip archive, which is not supported",
         hint: "unpack it with `7z x` first",
+        may_be_backup: true,
     },
 ];
 
@@ -90,6 +102,7 @@ static BIG_ENDIAN: Foreign = Foreign {
     prefixes: &[],
     description: "a big-endian database, which is not supported",
     hint: "start etcd on it on a big-endian machine such as s390x, then run `ekctl export`",
+    may_be_backup: true,
 };
 
 impl Format {

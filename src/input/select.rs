@@ -17,11 +17,20 @@ use crate::{snap, wal};
 enum Rank {
     /// A data directory, or a database that may be compressed.
     Backup,
+    /// An archive, or a backup that is damaged or in an unsupported format.
     Archive,
     /// A WAL segment or `.snap` file outside a data directory.
     RaftFile,
     Other,
 }
+
+/// The depth to which the subdirectories of a backup directory are searched.
+const MAX_DEPTH: usize = 8;
+/// The endings of backups that may not be recognizable by their content.
+const BACKUP_SUFFIXES: [&str; 13] = [
+    ".db", ".gz", ".tgz", ".zst", ".xz", ".zip", ".tar", ".bz2", ".lz4", ".7z", ".age", ".gpg",
+    ".enc",
+];
 
 /// Returns the only best candidate under `selection`, relative to the archive's root.
 ///
@@ -43,6 +52,12 @@ pub(super) fn choose(
             None => (rank(&archive.root.join(file)), file.as_path()),
         };
         ranked.entry(rank).or_default().insert(path);
+    }
+    if let Some(backups) = ranked.get(&Rank::Backup).or(ranked.get(&Rank::Archive)) {
+        let is_rival = |path: &&Path| may_be_backup(&archive.root.join(path));
+        let rivals: Vec<_> = ranked.values().flatten().copied().filter(is_rival).collect();
+        let all = backups.iter().copied().chain(rivals).collect();
+        ranked.insert(Rank::Backup, all);
     }
     let best = ranked.pop_first().filter(|(rank, paths)| *rank != Rank::Other || paths.len() == 1);
     let candidates: Vec<&Path> = best.into_iter().flat_map(|(_, paths)| paths).collect();
@@ -79,27 +94,41 @@ pub(super) fn snapshot_in(directory: &Path) -> Result<Option<PathBuf>, ErrorKind
     if files.iter().any(is_server_file) {
         return Ok(None);
     }
-    // A `.part` file is an unfinished download.
-    files.retain(|file| file.extension().is_none_or(|end| end != "part") && may_be_backup(file));
-    if !files.iter().any(|file| file.is_file() && rank(file) == Rank::Backup) {
+    files.retain(|file| file.is_file() && may_be_backup(file));
+    if !files.iter().any(|file| rank(file) == Rank::Backup) {
         return Ok(None);
     }
+    add_nested_backups(directory, 0, &mut files);
     files.sort();
     if files.len() > 1 { Err(ErrorKind::SeveralSnapshots(files)) } else { Ok(files.pop()) }
 }
 
-/// Archives and damaged files count, because an older snapshot must not be read in their place.
-fn may_be_backup(path: &Path) -> bool {
-    if !path.is_file() {
-        return path.join("member").is_dir();
+/// Adds the data directories and the possible backups in the subdirectories of `directory`.
+fn add_nested_backups(directory: &Path, depth: usize, found: &mut Vec<PathBuf>) {
+    for path in names_in(directory).map(|name| directory.join(name)) {
+        if path.join("member").is_dir() || depth > 0 && path.is_file() && may_be_backup(&path) {
+            found.push(path);
+        } else if path.is_dir() && !path.is_symlink() && depth < MAX_DEPTH {
+            add_nested_backups(&path, depth + 1, found);
+        }
     }
-    let name = path.file_name().unwrap_or_default().to_string_lossy();
-    // OpenShift stores its static pods in an archive next to the snapshot.
-    if name.starts_with("static_kuberesources") || gardener::is_delta(path) {
+}
+
+/// Archives and unreadable files count, because an older snapshot must not be read in their place.
+fn may_be_backup(file: &Path) -> bool {
+    let name = file.file_name().unwrap_or_default().to_string_lossy();
+    // OpenShift stores its static pods in an archive next to the snapshot. A `.part` file is an
+    // unfinished download.
+    if name.starts_with("static_kuberesources")
+        || name.ends_with(".part")
+        || gardener::is_delta(file)
+        || !file.is_file()
+    {
         return false;
     }
-    [".db", ".gz", ".tgz", ".zst", ".xz", ".zip", ".tar"].iter().any(|end| name.ends_with(end))
-        || rank(path) <= Rank::Archive
+    // A support bundle has rotated logs, which are compressed too.
+    BACKUP_SUFFIXES.iter().any(|end| name.ends_with(end)) && !name.contains(".log")
+        || rank(file) <= Rank::Archive
 }
 
 /// Returns the entries of the directory that holds `file`.
@@ -141,6 +170,7 @@ fn rank(file: &Path) -> Rank {
     let format = File::open(file).and_then(decompress).and_then(peek).map(|(format, _)| format);
     match format {
         Ok(Format::Database) => Rank::Backup,
+        Ok(Format::Foreign(foreign)) if foreign.may_be_backup => Rank::Archive,
         Ok(Format::Foreign(_)) => Rank::Other,
         Ok(Format::Other) if is_raft_file(file) => Rank::RaftFile,
         // A database with both meta pages damaged is recognizable only by its name.

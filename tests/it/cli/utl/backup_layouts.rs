@@ -44,11 +44,37 @@ fn older_snapshot_never_stands_in_for_a_packed_or_damaged_backup() {
         ("b.zst", ": >all/b.zst"),
         ("b.db", "echo '<html>' >all/b.db"),
         ("b.etcd", "mkdir -p all/b.etcd/member"),
+        ("b", "echo BZh9 >all/b"),
+        ("b.db.gpg", "echo binary >all/b.db.gpg"),
+        ("new/b.db", "mkdir all/new; cp input all/new/b.db"),
     ] {
         let sandbox = prepare(&format!("mkdir all; cp input all/a.db; {script}"));
         let list = format!("\n  all/a.db\n  all/{name}\n");
         sandbox.fails("ekutl snapshot restore all --data-dir out", 1, &list);
     }
+}
+
+#[test]
+fn archive_with_a_plain_and_a_packed_backup_lists_both() {
+    for script in ["tar -czf all/b input", "echo BZh9 >all/b"] {
+        let sandbox =
+            prepare(&format!("mkdir all; cp input all/a.db; {script}; tar -cf all.tar all"));
+        sandbox.fails(
+            "ekutl snapshot restore all.tar --data-dir out",
+            1,
+            "\n  all/a.db\n  all/b\n",
+        );
+        sandbox.succeeds("ekutl hashkv all.tar --archive-path all/a.db");
+    }
+}
+
+#[test]
+fn static_pods_and_logs_in_an_archive_are_not_backups() {
+    let sandbox = prepare(
+        "mkdir all; cp input all/a.db; echo a >a; gzip -c a >all/etcd.log.1.gz
+         tar -czf all/static_kuberesources_1.tar.gz a; tar -cf all.tar all",
+    );
+    sandbox.succeeds("ekutl hashkv all.tar");
 }
 
 #[test]
