@@ -25,6 +25,9 @@ _ekutl() {
             ekutl,browse)
                 cmd="ekutl__subcmd__browse"
                 ;;
+            ekutl,check)
+                cmd="ekutl__subcmd__check"
+                ;;
             ekutl,churn)
                 cmd="ekutl__subcmd__churn"
                 ;;
@@ -139,6 +142,18 @@ _ekutl() {
             ekutl__subcmd__backup__subcmd__help,verify)
                 cmd="ekutl__subcmd__backup__subcmd__help__subcmd__verify"
                 ;;
+            ekutl__subcmd__check,help)
+                cmd="ekutl__subcmd__check__subcmd__help"
+                ;;
+            ekutl__subcmd__check,v2store)
+                cmd="ekutl__subcmd__check__subcmd__v2store"
+                ;;
+            ekutl__subcmd__check__subcmd__help,help)
+                cmd="ekutl__subcmd__check__subcmd__help__subcmd__help"
+                ;;
+            ekutl__subcmd__check__subcmd__help,v2store)
+                cmd="ekutl__subcmd__check__subcmd__help__subcmd__v2store"
+                ;;
             ekutl__subcmd__help,auth)
                 cmd="ekutl__subcmd__help__subcmd__auth"
                 ;;
@@ -147,6 +162,9 @@ _ekutl() {
                 ;;
             ekutl__subcmd__help,browse)
                 cmd="ekutl__subcmd__help__subcmd__browse"
+                ;;
+            ekutl__subcmd__help,check)
+                cmd="ekutl__subcmd__help__subcmd__check"
                 ;;
             ekutl__subcmd__help,churn)
                 cmd="ekutl__subcmd__help__subcmd__churn"
@@ -232,6 +250,9 @@ _ekutl() {
             ekutl__subcmd__help__subcmd__backup,verify)
                 cmd="ekutl__subcmd__help__subcmd__backup__subcmd__verify"
                 ;;
+            ekutl__subcmd__help__subcmd__check,v2store)
+                cmd="ekutl__subcmd__help__subcmd__check__subcmd__v2store"
+                ;;
             ekutl__subcmd__help__subcmd__k8s,audit)
                 cmd="ekutl__subcmd__help__subcmd__k8s__subcmd__audit"
                 ;;
@@ -296,7 +317,7 @@ _ekutl() {
 
     case "${cmd}" in
         ekutl)
-            opts="-w -h -V --timeout --write-out --no-mmap --strict-exit --archive-path --max-unpacked-size --max-archive-entries --help --version snapshot backup defrag hashkv migrate members snap verify get browse tree grep top churn history diff export report k8s doctor salvage auth version completion help"
+            opts="-w -h -V --timeout --write-out --no-mmap --strict-exit --archive-path --max-unpacked-size --max-archive-entries --help --version snapshot backup check defrag hashkv migrate members snap verify get browse tree grep top churn history diff export report k8s doctor salvage auth version completion help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 1 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -615,6 +636,91 @@ _ekutl() {
             COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
             return 0
             ;;
+        ekutl__subcmd__check)
+            opts="-w -h --timeout --write-out --no-mmap --strict-exit --archive-path --max-unpacked-size --max-archive-entries --help v2store help"
+            if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
+                COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+                return 0
+            fi
+            case "${prev}" in
+                --timeout|--write-out|-w|--archive-path|--max-unpacked-size|--max-archive-entries)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                *)
+                    COMPREPLY=()
+                    ;;
+            esac
+            COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+            return 0
+            ;;
+        ekutl__subcmd__check__subcmd__help)
+            opts="v2store help"
+            if [[ ${cur} == -* || ${COMP_CWORD} -eq 3 ]] ; then
+                COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+                return 0
+            fi
+            case "${prev}" in
+                *)
+                    COMPREPLY=()
+                    ;;
+            esac
+            COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+            return 0
+            ;;
+        ekutl__subcmd__check__subcmd__help__subcmd__help)
+            opts=""
+            if [[ ${cur} == -* || ${COMP_CWORD} -eq 4 ]] ; then
+                COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+                return 0
+            fi
+            case "${prev}" in
+                *)
+                    COMPREPLY=()
+                    ;;
+            esac
+            COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+            return 0
+            ;;
+        ekutl__subcmd__check__subcmd__help__subcmd__v2store)
+            opts=""
+            if [[ ${cur} == -* || ${COMP_CWORD} -eq 4 ]] ; then
+                COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+                return 0
+            fi
+            case "${prev}" in
+                *)
+                    COMPREPLY=()
+                    ;;
+            esac
+            COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+            return 0
+            ;;
+        ekutl__subcmd__check__subcmd__v2store)
+            opts="-w -h --data-dir --wal-dir --timeout --write-out --no-mmap --strict-exit --archive-path --max-unpacked-size --max-archive-entries --help"
+            if [[ ${cur} == -* || ${COMP_CWORD} -eq 3 ]] ; then
+                COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+                return 0
+            fi
+            case "${prev}" in
+                --data-dir)
+                    COMPREPLY=()
+                    if [[ "${BASH_VERSINFO[0]}" -ge 4 ]]; then
+                        compopt -o plusdirs
+                    fi
+                    return 0
+                    ;;
+                --wal-dir|--timeout|--write-out|-w|--archive-path|--max-unpacked-size|--max-archive-entries)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                *)
+                    COMPREPLY=()
+                    ;;
+            esac
+            COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+            return 0
+            ;;
         ekutl__subcmd__churn)
             opts="-w -h --by --prefix --exact-key --namespace --resource --k8s-root --depth --delimiter --limit --data-dir --timeout --write-out --no-mmap --strict-exit --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
@@ -793,7 +899,7 @@ _ekutl() {
             return 0
             ;;
         ekutl__subcmd__help)
-            opts="snapshot backup defrag hashkv migrate members snap verify get browse tree grep top churn history diff export report k8s doctor salvage auth version completion help"
+            opts="snapshot backup check defrag hashkv migrate members snap verify get browse tree grep top churn history diff export report k8s doctor salvage auth version completion help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -921,6 +1027,34 @@ _ekutl() {
         ekutl__subcmd__help__subcmd__browse)
             opts=""
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 3 ]] ; then
+                COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+                return 0
+            fi
+            case "${prev}" in
+                *)
+                    COMPREPLY=()
+                    ;;
+            esac
+            COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+            return 0
+            ;;
+        ekutl__subcmd__help__subcmd__check)
+            opts="v2store"
+            if [[ ${cur} == -* || ${COMP_CWORD} -eq 3 ]] ; then
+                COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+                return 0
+            fi
+            case "${prev}" in
+                *)
+                    COMPREPLY=()
+                    ;;
+            esac
+            COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+            return 0
+            ;;
+        ekutl__subcmd__help__subcmd__check__subcmd__v2store)
+            opts=""
+            if [[ ${cur} == -* || ${COMP_CWORD} -eq 4 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
             fi
@@ -1543,13 +1677,13 @@ _ekutl() {
             return 0
             ;;
         ekutl__subcmd__salvage)
-            opts="-w -h --out --base --include-uncommitted --to-rev --wal-dir --data-dir --timeout --write-out --no-mmap --strict-exit --archive-path --max-unpacked-size --max-archive-entries --help"
+            opts="-w -h --out --base --include-uncommitted --to-rev --etcd-version --wal-dir --data-dir --timeout --write-out --no-mmap --strict-exit --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
             fi
             case "${prev}" in
-                --out|--base|--to-rev|--wal-dir|--data-dir|--timeout|--write-out|-w|--archive-path|--max-unpacked-size|--max-archive-entries)
+                --out|--base|--to-rev|--etcd-version|--wal-dir|--data-dir|--timeout|--write-out|-w|--archive-path|--max-unpacked-size|--max-archive-entries)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;

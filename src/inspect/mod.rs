@@ -1,7 +1,7 @@
 //! Reads etcd snapshots and data directories without a server.
 //!
 //! Nothing in this module modifies its input. A path can name a snapshot, a `db` file or a data
-//! directory of etcd 3.4 to 3.7, and the server may be running.
+//! directory of etcd 3.4 to 3.8, and the server may be running.
 //!
 //! | Task | Start with |
 //! |---|---|

@@ -89,7 +89,8 @@ pub(crate) fn reset_root(
             return Err(Error::Incomplete(problem.clone()));
         }
         let mut root = ensure_root(buckets);
-        (root.password, root.options) = (hash.into(), Some(UserAddOptions { no_password: false }));
+        (root.password, root.options) =
+            (hash.clone().into(), Some(UserAddOptions { no_password: false }));
         buckets.set(Bucket::AuthUsers, ROOT.as_bytes(), root.encode_to_vec());
         // As with any password change, a new auth revision makes earlier JWTs outdated.
         let revision = buckets.auth_revision() + 1;

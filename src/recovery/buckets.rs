@@ -4,10 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use prost::Message;
 
-use crate::inspect::verify::{NEWEST, OLDEST};
 use crate::mvcc::Revision;
 use crate::pb::{authpb, leasepb};
-use crate::schema::{self, Bucket, Member, Meta, Row, Version, keys};
+use crate::schema::{self, Bucket, Member, Meta, Row, Support, Version, keys};
 
 /// The buckets that hold the auth flag, the users and the roles.
 pub(super) const AUTH: [Bucket; 3] = [Bucket::Auth, Bucket::AuthUsers, Bucket::AuthRoles];
@@ -171,12 +170,8 @@ pub(super) fn is_valid(bucket: Bucket, key: &[u8], value: &[u8]) -> bool {
         }
         Ok(Row::Role(role)) => role.name == key && role.encoded_len() == value.len(),
         Ok(Row::Member(id, member)) => id == member.id,
-        Ok(Row::ClusterVersion(version)) => {
-            ((3, 0)..=NEWEST).contains(&(version.major, version.minor))
-        }
-        Ok(Row::StorageVersion(version)) => {
-            (OLDEST..=NEWEST).contains(&(version.major, version.minor))
-        }
+        Ok(Row::ClusterVersion(version)) => version.support() != Support::Invalid,
+        Ok(Row::StorageVersion(version)) => version.storage_support() != Support::Invalid,
         Ok(Row::ScheduledCompact(mark) | Row::FinishedCompact(mark)) => {
             mark.revision.main < Revision::LAST / 2
         }

@@ -54,6 +54,8 @@ pub(crate) enum Error {
     NoWal(PathBuf),
     #[error("cannot make a complete copy of the input: {0}")]
     Incomplete(String),
+    #[error("cannot check for v2 content: {0}")]
+    Unchecked(String),
 }
 
 impl Error {
@@ -63,7 +65,9 @@ impl Error {
             Self::OutputExists(_) | Self::OutputInsideInput(_) | Self::Output { .. } => {
                 "choose another path with --out"
             }
-            Self::NoAuthData(_) | Self::Replay { .. } => "run `ekutl doctor` on it",
+            Self::NoAuthData(_) | Self::Replay { .. } | Self::Unchecked(_) => {
+                "run `ekutl doctor` on it"
+            }
             Self::NoWal(_) => "pass the data directory of a member, such as /var/lib/etcd",
             Self::Changed(_) => "stop etcd and try again",
             Self::NothingRecovered(_) => "add a backup or another member's data with --base",

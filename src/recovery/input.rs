@@ -37,28 +37,28 @@ impl Input<'_> {
         read: impl FnOnce(&dyn Image, Option<Log>) -> Result<T, Error>,
     ) -> Result<T, Error> {
         let Some(directory) = self.directory()? else {
-            return self.with_image(self.path, |image| read(image, None));
+            return self.with_image(self.path, |image, _| read(image, None));
         };
-        self.with_image(&self.newest_database(&directory)?, |image| {
-            read(image, Some(Log::read(&directory, self.opening.no_mmap)?))
+        self.with_image(&self.newest_database(&directory)?, |image, is_live| {
+            read(image, Some(Log::read(&directory, self.opening.no_mmap, is_live)?))
         })
     }
 
     fn with_image<T>(
         &self,
         file: &Path,
-        read: impl FnOnce(&dyn Image) -> Result<T, Error>,
+        read: impl FnOnce(&dyn Image, bool) -> Result<T, Error>,
     ) -> Result<T, Error> {
         if matches!(file.try_exists(), Ok(false)) {
-            return read(&Memory { name: file.to_owned(), content: Vec::new() });
+            return read(&Memory { name: file.to_owned(), content: Vec::new() }, false);
         }
-        with_steady_image(file, self.opening, |image, _| read(image))
+        with_steady_image(file, self.opening, read)
     }
 
     /// Returns `db`, unless the leader sent a newer database that is not installed yet.
     fn newest_database(&self, directory: &DataDir) -> Result<PathBuf, Error> {
         let index = |file: &Path| {
-            self.with_image(file, |image| Ok(read_buckets(image).meta().consistent_index))
+            self.with_image(file, |image, _| Ok(read_buckets(image).meta().consistent_index))
         };
         let mut newest = directory.database();
         for (file, kind) in snap::list(&directory.snap()).unwrap_or_default() {

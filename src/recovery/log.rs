@@ -2,18 +2,24 @@
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
+use std::time::Duration;
 
 use super::buckets::Buckets;
 use super::{Error, requests};
 use crate::data_dir::DataDir;
+use crate::inspect::verify::LostEnd;
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::pb::raftpb::ConfState;
 use crate::schema::{Bucket, LoggedChange, Roster, Row};
 use crate::snap::{self, FileKind, Snap, SnapName};
 use crate::wal::{
     self, Access, Break, BreakKind, Cursor, Entry, EntryKind, Listing, Located, Metadata, Position,
-    RecordKind, SnapshotRecord, Wal,
+    RecordKind, SegmentName, SnapshotRecord, Wal,
 };
+
+/// The waits before the end of a running member's WAL is read again.
+const REREAD_PAUSES: [Duration; 3] =
+    [Duration::from_millis(10), Duration::from_millis(100), Duration::from_millis(500)];
 
 /// What follows the last valid entry.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -64,7 +70,10 @@ pub(super) struct Summary {
     /// The cluster may have been restored from a snapshot, whose keys are not in the WAL.
     restored: bool,
     /// The highest index in the name of a `.snap` file.
-    newest_snap_file: u64,
+    pub(super) newest_snap_file: u64,
+    lost_end: Option<LostEnd>,
+    /// The segment and the offset of the first unreadable record in the last segment.
+    first_break: Option<(SegmentName, u64)>,
     snapshots: Vec<SnapshotRecord>,
     changes: Vec<LoggedChange>,
     /// The entries that `--force-new-cluster` overwrote.
@@ -75,24 +84,32 @@ pub(super) struct Summary {
 
 impl Log {
     /// Scans the WAL of a data directory. A missing WAL has no entries and a damaged tail.
-    pub(super) fn read(directory: &DataDir, no_mmap: bool) -> Result<Self, Error> {
-        let access = if no_mmap { Access::Positioned } else { Access::Mapped };
-        let wal = match Listing::read(directory.wal()) {
-            Ok(listing) => Wal::open_each(&listing, access),
-            Err(wal::Error::Folder { folder, source })
-                if source.kind() != std::io::ErrorKind::NotFound =>
-            {
-                return Err(Error::Read { path: folder, source });
-            }
-            Err(_) => Wal::new(Vec::new()),
-        };
-        let mut summary = Summary::scan(&wal);
-        for (_, kind) in snap::list(&directory.snap()).unwrap_or_default() {
+    ///
+    /// With `is_live`, a server may be appending to the last segment.
+    pub(super) fn read(directory: &DataDir, no_mmap: bool, is_live: bool) -> Result<Self, Error> {
+        // A server writes a `.snap` file after its entry, so list the files first.
+        let snap_files = snap::list(&directory.snap()).unwrap_or_default();
+        // A server truncates the segment that it closes, which would break a mapping.
+        let access = if no_mmap || is_live { Access::Positioned } else { Access::Mapped };
+        let mut wal = open(directory, access)?;
+        let mut summary = Summary::scan(&wal, None);
+        for pause in REREAD_PAUSES.into_iter().filter(|_| is_live) {
+            // A record that the server was writing is whole by now. Real damage stays.
+            let Some(until) = summary.first_break else { break };
+            std::thread::sleep(pause);
+            wal = open(directory, access)?;
+            summary = Summary::scan(&wal, Some(until));
+        }
+        for (_, kind) in &snap_files {
             if let FileKind::Snap(Some(name)) = kind {
                 summary.restored |= name.term == 1;
                 summary.newest_snap_file = summary.newest_snap_file.max(name.index);
             }
         }
+        summary.closed &= !is_live;
+        let snapshots = summary.snapshots.iter().map(|record| record.index);
+        let last = snapshots.fold(summary.last_index(), u64::max);
+        summary.lost_end = LostEnd::find(&wal, summary.closed, last, &snap_files);
         let snap = summary.snapshot().and_then(|&SnapshotRecord { term, index, .. }| {
             Snap::read(&directory.snap().join(SnapName { term, index }.to_string())).ok()
         });
@@ -142,6 +159,8 @@ impl Log {
             format!("the WAL ends at entry {last}, but entry {known} was committed")
         } else if summary.tail == Tail::Damaged || suspicious {
             format!("the WAL is damaged after entry {last}")
+        } else if let Some(end) = summary.lost_end {
+            end.to_string()
         } else if summary.closed && applied.is_none() {
             format!("a WAL segment may be missing after entry {last}")
         } else {
@@ -261,6 +280,18 @@ impl Log {
     }
 }
 
+fn open(directory: &DataDir, access: Access) -> Result<Wal, Error> {
+    match Listing::read(directory.wal()) {
+        Ok(listing) => Ok(Wal::open_each(&listing, access)),
+        Err(wal::Error::Folder { folder, source })
+            if source.kind() != std::io::ErrorKind::NotFound =>
+        {
+            Err(Error::Read { path: folder, source })
+        }
+        Err(_) => Ok(Wal::new(Vec::new())),
+    }
+}
+
 /// Advances to the entry at `at` and visits it. Returns false if the cursor does not get there.
 fn read_on(
     cursor: &mut Cursor<'_>,
@@ -279,11 +310,18 @@ fn read_on(
 }
 
 impl Summary {
-    fn scan(wal: &Wal) -> Self {
+    /// Stops early after the record at `until`, if that and all before it in its segment are valid.
+    fn scan(wal: &Wal, until: Option<(SegmentName, u64)>) -> Self {
         let (mut summary, mut end) = (Self::default(), None);
         let count = wal.segments().len();
         let mut cursor = Cursor::looking_ahead(wal);
+        let place = |at: Position| wal.segments().get(at.segment).map(|one| (one.name, at.offset));
         while let Some(event) = cursor.next() {
+            if let Err(stop) = &event
+                && stop.at.segment + 1 == count
+            {
+                summary.first_break = summary.first_break.or(place(stop.at));
+            }
             match event {
                 // The preceding break accounts for a record whose checksum was not confirmed.
                 Ok(located) if !located.checked => {}
@@ -291,6 +329,12 @@ impl Summary {
                     end = Some((located.at.segment, located.at.offset + located.length));
                     if summary.record(&located).is_none() {
                         summary.mark(Tail::Damaged);
+                    }
+                    if summary.first_break.is_none()
+                        && until.is_some()
+                        && place(located.at) == until
+                    {
+                        return summary;
                     }
                 }
                 Err(stop) if stop.at.segment + 1 == count && is_torn(&stop) => {

@@ -1,5 +1,6 @@
 //! Diagnoses damaged data directories and recovers their data.
 //!
+//! - [`assess()`] decides whether a database and its WAL are sound.
 //! - [`diagnose`] predicts whether etcd starts, and recommends what to do.
 //! - [`salvage()`] writes everything that is recoverable to a new snapshot.
 //! - [`with_wal_history`] finds the writes that compaction removed from the database.
@@ -8,6 +9,7 @@
 //! The `database` and `log` readers continue past damage and record what they skipped. Nothing
 //! here modifies its input.
 
+mod assess;
 pub(crate) mod auth;
 mod buckets;
 mod database;
@@ -27,12 +29,14 @@ mod tests;
 mod timeline;
 mod wal_history;
 
+pub(crate) use assess::{Depth, assess};
 pub(crate) use doctor::{
-    ClusterDiagnosis, Diagnosis, EtcdVersion, Start, Step, compare_members, diagnose,
+    ClusterDiagnosis, Diagnosis, EtcdVersion, REVISION_BUMP, Start, Step, V2Content,
+    compare_members, diagnose,
 };
 pub(crate) use error::Error;
 pub(crate) use input::Input;
 pub(crate) use salvage::{
-    KeyList, Revisions, SalvageOptions, SalvageReport, UncommittedWrite, salvage,
+    KeyList, ListedKey, Revisions, SalvageOptions, SalvageReport, UncommittedWrite, salvage,
 };
 pub(crate) use wal_history::{WalHistory, with_wal_history};

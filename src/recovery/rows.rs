@@ -8,6 +8,7 @@ use prost::encoding::encoded_len_varint;
 
 use super::Error;
 use crate::disk::{Image, Window};
+use crate::inspect::verify::Zeros;
 use crate::mvcc::{KeyValue, Revision, RowKey};
 
 /// A revision below all rows.
@@ -107,6 +108,15 @@ impl Row {
         self.source != Source::DamagedPage && self.length > 0
     }
 
+    /// Examines the zeros in the row's value.
+    pub(super) fn zeros(&self, kv: &KeyValue<'_>) -> Zeros {
+        // The position of a row from the WAL says nothing about disk sectors.
+        match self.file {
+            SPILL => Zeros::Harmless,
+            _ => Zeros::of(kv, self.offset + u64::from(self.length)),
+        }
+    }
+
     /// Returns the lowest revision after this row.
     pub(super) fn successor(&self) -> Revision {
         Revision::new(self.main, i64::from(self.sub) + 1)
@@ -185,6 +195,10 @@ impl Table<'_> {
         let bytes = self.bytes(row)?;
         let changed = |_| Error::Changed(self.file(row).path().to_owned());
         KeyValue::decode(&bytes).map(visit).map_err(changed)
+    }
+
+    pub(super) fn has_zeroed_sectors(&self, row: &Row) -> Result<bool, Error> {
+        self.read(row, |kv| row.zeros(&kv).is_suspect())
     }
 
     /// Returns the number of rows with a revision of at most `main`.

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 
+use super::database::Distrust;
 use super::sources::Sources;
 use super::timeline::{Journal, KeyId, Origin, Outcome, Replay, ValueCache, solve};
 use super::{Error, Input};
@@ -43,12 +44,10 @@ pub(crate) fn with_wal_history<T>(
     if input.directory()?.is_none() {
         return Err(Error::NoWal(input.path.to_owned()));
     }
-    Sources::open(input, &[], |sources| {
-        let journal = Journal::read(&sources, &input.opening.temporary)?;
+    Sources::open(input, &[], Distrust::None, |sources| {
+        let journal = Journal::read(&sources, &input.opening.temporary, None)?;
         let timeline = solve(&journal)?;
-        let disagrees = timeline.disputed_entries.is_some()
-            || !timeline.misplaced_trees.is_empty()
-            || !timeline.replay.findings.overruled.is_empty();
+        let disagrees = !timeline.differences()?.is_empty();
         let mut warnings = sources.problems.clone();
         warnings.extend(sources.end_problem.clone());
         for (applies, warning) in [

@@ -1,4 +1,4 @@
-//! Typed keys and values for the buckets of etcd 3.4 to 3.7.
+//! Typed keys and values for the buckets of etcd 3.4 to 3.8.
 //!
 //! ```text
 //!  bucket           key                       value                     Row
@@ -35,3 +35,4 @@ pub use roster::{ChangeRequest, MAX_LEARNERS, Membership, Refusal, Roster, valid
 #[doc(hidden)]
 pub use roster::{ChangeRequest as Asked, Membership as Standing, validate_change as judge};
 pub use version::Version;
+pub(crate) use version::{NEWEST_MINOR, Support};

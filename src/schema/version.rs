@@ -14,7 +14,35 @@ pub struct Version {
     pub build: String,
 }
 
+/// The newest minor version of etcd 3 whose files the offline tools know.
+pub(crate) const NEWEST_MINOR: i64 = 8;
+
+/// How far the offline tools know a stored version.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Support {
+    Known,
+    /// A later release, whose files may differ in any way.
+    Unknown,
+    /// No release has this version, so the row is corrupt.
+    Invalid,
+}
+
 impl Version {
+    /// Classifies a cluster version.
+    pub(crate) fn support(&self) -> Support {
+        match (self.major, self.minor) {
+            (3, 0..=NEWEST_MINOR) => Support::Known,
+            // One changed byte gives a current minor version under another major version.
+            (..3, _) | (_, ..0 | 4..=NEWEST_MINOR) => Support::Invalid,
+            _ => Support::Unknown,
+        }
+    }
+
+    /// Classifies a storage version. etcd rejects one below 3.5.
+    pub(crate) fn storage_support(&self) -> Support {
+        if (self.major, self.minor) < (3, 5) { Support::Invalid } else { self.support() }
+    }
+
     pub fn new(major: i64, minor: i64, patch: i64) -> Self {
         Self { major, minor, patch, pre_release: String::new(), build: String::new() }
     }
@@ -73,6 +101,14 @@ mod tests {
         for text in ["03.6.0", "3.6.0-"] {
             assert_eq!(Version::parse(text), Some(Version::new(3, 6, 0)));
         }
+    }
+
+    #[test]
+    fn later_versions_are_unknown_and_not_invalid() {
+        let support = |text| Version::parse(text).unwrap().storage_support();
+        assert_eq!(["3.5.0", "3.8.0"].map(support), [Support::Known; 2]);
+        assert_eq!(["3.9.0", "3.14.0", "4.0.0"].map(support), [Support::Unknown; 3]);
+        assert_eq!(["3.4.0", "2.9.0", "7.6.0"].map(support), [Support::Invalid; 3]);
     }
 
     #[test]

@@ -119,6 +119,23 @@ pub struct Store {
 }
 
 impl Store {
+    /// Returns the paths that keep etcd 3.6 from starting, without their descendants.
+    ///
+    /// These are the keys and directories of users, such as `/1/app`, and the v2 accounts, such as
+    /// `/2/users/root`. etcd does not see a hidden node, whose name starts with `_`.
+    pub(crate) fn custom_content(&self) -> Vec<String> {
+        let is_custom = |path: &&String| {
+            let names: Vec<_> = path.split('/').skip(1).collect();
+            let is_listed = match names[..] {
+                ["0", ..] | ["2", _] => false,
+                ["2", _, _] | [_, _] => true,
+                _ => false,
+            };
+            is_listed && !names.iter().any(|name| name.starts_with('_'))
+        };
+        self.user_keys.iter().map(|key| &key.path).filter(is_custom).cloned().collect()
+    }
+
     /// Decodes the JSON that begins at byte `at` of `file`.
     pub(super) fn decode(file: &Path, at: u64, json: &[u8]) -> Result<Self, Corrupt> {
         let corrupt = |offset, expected: &str, found| Corrupt {
@@ -254,6 +271,21 @@ mod tests {
         assert_eq!(keys, [("/1/dir", true), ("/1/dir/k", false)]);
         assert_eq!(store.user_keys[1].expires.as_deref(), Some("2031-02-03T04:05:06Z"));
         assert_eq!(store.user_keys[0].expires, None);
+    }
+
+    #[test]
+    fn custom_content_is_what_etcd_rejects() {
+        let key = |path: &str| Key {
+            path: path.to_owned(),
+            value: String::new(),
+            modified_index: 1,
+            expires: None,
+            is_directory: true,
+        };
+        let rejected = ["/1/empty", "/2/users/root"];
+        let accepted = ["/0/other", "/1/_hidden", "/1/_hidden/key", "/2/enabled", "/2/roles"];
+        let user_keys = rejected.into_iter().chain(accepted).map(key).collect();
+        assert_eq!(Store { user_keys, ..Store::default() }.custom_content(), rejected);
     }
 
     #[test]

@@ -69,6 +69,7 @@ pub(super) enum Command {
             ekutl get /app/color '/var/backups/etcd@2m ago'"
     )]
     Backup(super::backup::BackupArgs),
+    Check(super::check::CheckArgs),
     Defrag(defrag::DefragArgs),
     Hashkv(hashkv::HashkvArgs),
     Migrate(migrate::MigrateArgs),
@@ -112,7 +113,7 @@ pub const STYLE: Style = Style {
             "Analyze",
             &["browse", "tree", "grep", "top", "churn", "history", "diff", "export", "report"],
         ),
-        ("Restore and maintain", &["snapshot", "backup", "defrag", "migrate"]),
+        ("Restore and maintain", &["snapshot", "backup", "defrag", "migrate", "check"]),
         ("Recover", &["doctor", "salvage", "auth", "k8s"]),
     ],
     help_footer: "",
@@ -166,6 +167,8 @@ pub const STYLE: Style = Style {
         ("backup verify", "timeout", Here::Says(NO_EFFECT)),
         ("backup prune", "write-out", Here::Formats(&["json", "simple"])),
         ("backup prune", "timeout", Here::Says(NO_EFFECT)),
+        ("v2store", "write-out", Here::Says(NO_EFFECT)),
+        ("v2store", "timeout", Here::Says(READER_TIMEOUT)),
         ("defrag", "write-out", Here::Says(NO_EFFECT)),
         ("version", "write-out", Here::Says(NO_EFFECT)),
         ("completion", "write-out", Here::Says(NO_EFFECT)),

@@ -4,6 +4,7 @@
 
 mod analysis;
 mod backup;
+mod check;
 mod cli;
 mod context;
 mod defrag;

@@ -8,7 +8,8 @@ use super::super::output::{Format, Look, Show, json, legible};
 use super::{Context, Failure};
 use crate::cmd::compat::cobra;
 use crate::cmd::{Exit, Progress};
-use crate::inspect::verify::{As, DatabaseFacts, Kind, LogFacts, Place, Report, Severity, verify};
+use crate::inspect::verify::{As, DatabaseFacts, Kind, LogFacts, Place, Report, Severity};
+use crate::recovery::{Depth, Input, assess};
 use crate::text;
 
 /// Check a snapshot, data directory, .wal or .snap file for damage
@@ -76,9 +77,11 @@ pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Fail
         )));
     }
     let progress = Progress::until_done(context.voice, "verifying");
-    let mut report = verify(&path, taken_for, args.wal_dir.as_deref(), &context.opening)
-        .map_err(Failure::CannotTell)?;
+    let input = Input { path: &path, wal_dir: args.wal_dir.as_deref(), opening: &context.opening };
+    let assessment = assess(input, taken_for, Depth::AsNeeded).map_err(Failure::CannotTell)?;
     drop(progress);
+    let unread = assessment.unread_files();
+    let mut report = assessment.report;
     report.path = context.name_of(&report.path);
     for finding in &mut report.findings {
         finding.file = context.name_of(&finding.file);
@@ -89,13 +92,15 @@ pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Fail
         Severity::Unread => Exit::CannotTell,
         Severity::Torn | Severity::Note => Exit::Success,
     };
-    context.show(&look, &Answer { report, all: args.all })?;
+    context.show(&look, &Answer { report, unread, all: args.all })?;
     Ok(exit)
 }
 
 /// A report, and whether to print all of its findings.
 struct Answer {
     report: Report,
+    /// The number of files that could not be read.
+    unread: usize,
     all: bool,
 }
 
@@ -111,13 +116,12 @@ impl Answer {
                  applied data is lost"
                     .into()
             }
-            Severity::Unread => {
-                format!("cannot tell: not read: {}", unread(count(Severity::Unread)))
-            }
+            Severity::Unread if self.unread == 0 => "cannot tell".into(),
+            Severity::Unread => format!("cannot tell: not read: {}", unread(self.unread)),
             Severity::Damaged => {
                 let findings =
                     format!("damaged: {}", text::count(count(Severity::Damaged) as u64, "finding"));
-                match count(Severity::Unread) {
+                match self.unread {
                     0 => findings,
                     many => format!("{findings}, and not read: {}", unread(many)),
                 }

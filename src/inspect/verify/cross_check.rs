@@ -14,13 +14,13 @@ use super::findings::{Cause, Findings};
 use super::run::is_missing;
 use super::single_file::read_snap;
 use super::voters::{self, Sources};
-use super::{DatabaseFacts, LogFacts, Place, Severity};
+use super::{DatabaseFacts, LogFacts, LostEnd, Place, Severity};
 use crate::bolt::check;
 use crate::data_dir::DataDir;
 use crate::disk;
 use crate::schema::Bucket;
 use crate::snap::{self, FileKind, Snap};
-use crate::wal::{self, Access, Fault, Listing, Report, SnapshotRecord, Wal};
+use crate::wal::{self, Access, Entry, Fault, Listing, Report, SnapshotRecord, Wal};
 
 /// Facts about the files that a server reads at startup.
 #[derive(Debug)]
@@ -29,8 +29,8 @@ pub(crate) struct StartFiles {
     pub(crate) member_id: Option<u64>,
     /// The index of the `.snap` file that etcd 3.6 and older start from, or 0.
     pub(crate) snap_index: u64,
-    /// The number of v2 keys in that file.
-    pub(crate) v2_keys: usize,
+    /// The paths in that file's v2 store that etcd 3.6 rejects.
+    pub(crate) v2_content: Vec<String>,
     /// The indexes of the `.snap.db` files.
     pub(crate) received: Vec<u64>,
     pub(crate) segments: Vec<wal::SegmentName>,
@@ -44,20 +44,44 @@ struct DirectoryCheck<'r> {
     segments: Vec<PathBuf>,
 }
 
-/// Checks the WAL and the `.snap` files. Returns `None` if the WAL cannot be opened.
-///
-/// An unreadable file is reported, and the checks that depend on it are skipped.
-pub(super) fn check(
-    directory: &DataDir,
-    database: Option<&DatabaseFacts>,
-    live: bool,
-    findings: &mut Findings,
-) -> Option<(LogFacts, StartFiles)> {
-    let database_file = directory.database();
-    let mut walk = DirectoryCheck { findings, database, database_file, segments: Vec::new() };
-    let snaps = walk.snap_directory(&directory.snap(), live);
-    let wal = walk.open(directory.wal())?;
-    Some(walk.all(directory, &wal, &snaps, live))
+/// The WAL and the `.snap` files, each checked on its own.
+pub(super) struct RaftFiles {
+    snaps: Snaps,
+    wal: Wal,
+    report: Report,
+    facts: LogFacts,
+}
+
+impl RaftFiles {
+    /// Returns `None` if the WAL cannot be opened. An unreadable file is reported, and the checks
+    /// that depend on it are skipped.
+    pub(super) fn read(
+        directory: &DataDir,
+        live: bool,
+        findings: &mut Findings,
+        visit: &mut dyn FnMut(&Entry<'_>),
+    ) -> Option<Self> {
+        let database_file = directory.database();
+        let mut walk =
+            DirectoryCheck { findings, database: None, database_file, segments: Vec::new() };
+        let snaps = walk.snap_directory(&directory.snap(), live);
+        let wal = walk.open(directory.wal())?;
+        let (report, facts) = walk.log(&wal, live, visit);
+        Some(Self { snaps, wal, report, facts })
+    }
+
+    /// Compares all files with each other.
+    pub(super) fn compare(
+        self,
+        directory: &DataDir,
+        database: Option<&DatabaseFacts>,
+        live: bool,
+        findings: &mut Findings,
+    ) -> (LogFacts, StartFiles) {
+        let segments = self.wal.segments().iter().map(|one| one.path().to_owned()).collect();
+        let database_file = directory.database();
+        DirectoryCheck { findings, database, database_file, segments }.all(directory, self, live)
+    }
 }
 
 pub(super) fn is_io_error(finding: &wal::Finding) -> bool {
@@ -85,6 +109,8 @@ struct Snaps {
     databases: Vec<(Option<u64>, PathBuf)>,
     /// Whether the directory or a file in it could not be read.
     unread: bool,
+    /// All files in the directory.
+    files: Vec<(PathBuf, FileKind)>,
 }
 
 impl Snaps {
@@ -107,22 +133,14 @@ fn is_gone(file: &Path, live: bool) -> bool {
 }
 
 impl DirectoryCheck<'_> {
-    /// Checks the WAL, then compares all files with each other.
-    fn all(
-        &mut self,
-        directory: &DataDir,
-        wal: &Wal,
-        snaps: &Snaps,
-        live: bool,
-    ) -> (LogFacts, StartFiles) {
-        let (report, facts) = self.log(wal, live);
+    fn all(&mut self, directory: &DataDir, raft: RaftFiles, live: bool) -> (LogFacts, StartFiles) {
+        let RaftFiles { ref snaps, ref wal, report, facts } = raft;
         let start = snaps.start(&report, facts.commit);
         let store = start.and_then(|snap| snap.store().ok());
-        let is_data = |key: &&snap::Key| !key.is_directory;
         let files = StartFiles {
             member_id: report.metadata.map(|metadata| metadata.node_id),
             snap_index: start.map_or(0, |snap| snap.index),
-            v2_keys: store.map_or(0, |store| store.user_keys.iter().filter(is_data).count()),
+            v2_content: store.map(|store| store.custom_content()).unwrap_or_default(),
             received: snaps.databases.iter().filter_map(|(index, _)| *index).collect(),
             segments: wal.segments().iter().map(|segment| segment.name).collect(),
         };
@@ -132,6 +150,9 @@ impl DirectoryCheck<'_> {
         self.snapshots(directory, &report, snaps, facts.commit, live);
         self.received(snaps, &facts, live);
         self.indexes(directory, &report, &facts, live);
+        if !live {
+            self.wal_end(wal, &report, &facts, snaps);
+        }
         if !live && !snaps.unread {
             self.recovery(directory, &report, &facts, snaps);
         }
@@ -156,6 +177,7 @@ impl DirectoryCheck<'_> {
                 return found;
             }
         };
+        found.files.clone_from(&files);
         for (file, kind) in files {
             match kind {
                 FileKind::Snap(name) => {
@@ -278,8 +300,13 @@ impl DirectoryCheck<'_> {
     }
 
     /// Checks the WAL without comparing it with other files.
-    fn log(&mut self, wal: &Wal, live: bool) -> (Report, LogFacts) {
-        let mut report = wal::check(wal);
+    fn log(
+        &mut self,
+        wal: &Wal,
+        live: bool,
+        visit: &mut dyn FnMut(&Entry<'_>),
+    ) -> (Report, LogFacts) {
+        let mut report = wal::check_with(wal, visit);
         drop_after_io_error(&mut report);
         self.segments = wal.segments().iter().map(|segment| segment.path().to_owned()).collect();
         let last = self.segments.last().cloned();
@@ -420,6 +447,24 @@ impl DirectoryCheck<'_> {
             );
             let file = self.segments.last().map_or(directory.wal(), PathBuf::as_path).to_owned();
             self.findings.damaged(Cause::NoHardState, &file, what);
+        }
+    }
+
+    /// Reports a lost end of the WAL, unless a damaged record or the database already shows it.
+    fn wal_end(&mut self, wal: &Wal, report: &Report, facts: &LogFacts, snaps: &Snaps) {
+        let snapshots = report.snapshots.iter().map(|record| record.index);
+        let last = snapshots.chain(facts.last_index).max().unwrap_or(0);
+        let applied = self.database.and_then(|database| database.consistent_index);
+        if facts.exact
+            && applied <= Some(last)
+            && let Some(end) = LostEnd::find(wal, report.follower.is_some(), last, &snaps.files)
+            && let Some(file) = self.segments.last()
+        {
+            let (severity, conclusion) = match end.is_certain() {
+                true => (Severity::Damaged, "the last segment is missing"),
+                false => (Severity::Unread, "later entries are missing, or etcd crashed just then"),
+            };
+            self.findings.add(severity, Cause::WalEnd, file, None, format!("{end}: {conclusion}"));
         }
     }
 
@@ -616,7 +661,9 @@ mod tests {
                 Memory { name: "1.wal".into(), content: content[..frame(frame(0))].to_vec() };
             let next = Segment::new(SegmentName { sequence: 1, index: 719 }, Box::new(file));
             let wal = Wal::new(vec![segment, next]);
-            let (facts, _) = walk.all(&directory, &wal, &Snaps::default(), false);
+            let (report, facts) = walk.log(&wal, false, &mut |_| {});
+            let raft = RaftFiles { snaps: Snaps::default(), wal, report, facts };
+            let (facts, _) = walk.all(&directory, raft, false);
             let findings: Vec<_> = findings.0.into_iter().map(|(finding, _)| finding).collect();
             let messages: Vec<_> = findings.iter().map(ToString::to_string).collect();
             assert_eq!(messages.len(), 1, "{end}: {messages:#?}");

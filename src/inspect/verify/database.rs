@@ -8,13 +8,7 @@ use crate::bolt::{self, MetaFault, Reader};
 use crate::disk::Image;
 use crate::inspect::{OpenError, trailer};
 use crate::mvcc::RowKey;
-use crate::schema::{Bucket, StorageVersion};
-
-/// The newest supported storage version and cluster version.
-pub(crate) const NEWEST: (i64, i64) = (3, 7);
-
-/// The oldest storage version that etcd 3.6 and 3.7 can migrate from.
-pub(crate) const OLDEST: (i64, i64) = (3, 5);
+use crate::schema::{Bucket, NEWEST_MINOR, StorageVersion, Support, Version};
 
 pub(super) fn check(
     image: &dyn Image,
@@ -109,18 +103,9 @@ fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseF
     facts.removed.clone_from(&rows.removed);
 
     if let StorageVersion::Stored(version) = rows.meta.version() {
-        let (known, (major, minor)) = ((version.major, version.minor), NEWEST);
-        let what = if known > NEWEST {
-            Some(format!("is newer than any known version ({major}.{minor})"))
-        } else if known < OLDEST {
-            let (from, to) = OLDEST;
-            Some(format!("is not between {from}.{to} and {major}.{minor}, so etcd rejects it"))
-        } else {
-            None
-        };
-        if let Some(what) = what {
-            let what = format!("bucket meta: storageVersion {version} {what}");
-            find(Severity::Damaged, Cause::Version, Place::UNKNOWN, what);
+        if let Some((cause, what)) = version_problem(&version, version.storage_support()) {
+            let what = format!("bucket meta: storageVersion {what}");
+            find(Severity::Damaged, cause, Place::UNKNOWN, what);
         }
         facts.storage_version = Some(version);
     }
@@ -154,7 +139,8 @@ fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseF
         _ => {}
     }
     if facts.complete {
-        for loss in rows.history.lost(facts.compacted.unwrap_or(0)) {
+        let outdated = rows.history.outdated(finished.min(scheduled).unwrap_or(0));
+        for loss in rows.history.lost(facts.compacted.unwrap_or(0)).into_iter().chain(outdated) {
             find(Severity::Damaged, Cause::Inconsistent(Bucket::Key), loss.byte.into(), loss.what);
         }
         for bucket in Bucket::ALL {
@@ -178,6 +164,20 @@ fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseF
         );
     }
     Ok(facts)
+}
+
+/// Describes a version that is not a known one.
+pub(super) fn version_problem(version: &Version, support: Support) -> Option<(Cause, String)> {
+    let newer = format!("{version} is newer than any known version (3.{NEWEST_MINOR})");
+    Some(match support {
+        Support::Known => return None,
+        Support::Unknown => (Cause::UnknownVersion, newer + ", so use a newer etcdkit"),
+        Support::Invalid if version.major > 3 => (Cause::Version, newer + ", so etcd rejects it"),
+        Support::Invalid => (
+            Cause::Version,
+            format!("{version} is not between 3.5 and 3.{NEWEST_MINOR}, so etcd rejects it"),
+        ),
+    })
 }
 
 /// Explains why a snapshot has no SHA-256.

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use super::{Finding, Place, Severity};
 use crate::bolt::check::Problem;
+use crate::mvcc::Revision;
 use crate::schema::Bucket;
 use crate::wal::Fault;
 
@@ -23,6 +24,16 @@ pub(crate) enum Cause {
     MissingBucket(Bucket),
     /// No supported release accepts the storage version or the cluster version.
     Version,
+    /// The data is from a later release, so its content cannot be judged.
+    UnknownVersion,
+    /// Disk sectors inside the current value with this revision read as zeros.
+    ZeroedValue(Revision),
+    /// The root page of bucket `key` is outdated, so the tree does not reach all rows.
+    StaleRoot,
+    /// The database does not hold what the WAL's entries wrote.
+    DiffersFromWal,
+    /// Entries may be missing after the WAL's last valid record.
+    WalEnd,
     WalMissing,
     Wal(Fault),
     NoWalMetadata,
@@ -45,6 +56,13 @@ pub(crate) enum Cause {
     Membership(RangeInclusive<i64>),
     /// Any finding that `recovery` does not need to distinguish.
     Other,
+}
+
+impl Cause {
+    /// Returns whether a finding with the severity `Unread` is a doubt about readable files.
+    pub(crate) fn is_doubt(&self) -> bool {
+        matches!(self, Self::UnknownVersion | Self::WalEnd | Self::DiffersFromWal)
+    }
 }
 
 /// Findings in the order in which they were made.
@@ -72,6 +90,28 @@ impl Findings {
     /// Adds a note that concerns a whole file.
     pub(super) fn note(&mut self, file: &Path, what: String) {
         self.add(Severity::Note, Cause::Other, file, None, what);
+    }
+
+    /// If the data is from an unknown release, turns each finding about its content into a doubt.
+    /// A wrong checksum or a broken page is damage in any release.
+    pub(super) fn allow_for_unknown_version(&mut self) {
+        if !self.0.iter().any(|(_, cause)| *cause == Cause::UnknownVersion) {
+            return;
+        }
+        for (finding, cause) in &mut self.0 {
+            let is_physical = match cause {
+                Cause::Wal(Fault::Request { .. } | Fault::Unserved { .. })
+                | Cause::Wal(Fault::EntryType { .. } | Fault::UnknownType { .. }) => false,
+                Cause::Wal(_) | Cause::WalMissing | Cause::SnapshotHash | Cause::Structure(_) => {
+                    true
+                }
+                _ => false,
+            };
+            if finding.severity == Severity::Damaged && !is_physical {
+                finding.severity = Severity::Unread;
+                *cause = Cause::UnknownVersion;
+            }
+        }
     }
 
     /// Adds a finding for a file that could not be read.

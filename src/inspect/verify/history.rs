@@ -50,6 +50,8 @@ pub(super) struct History {
     /// The last update or deletion of a key that has no earlier row.
     orphan: Option<(Revision, Option<u64>)>,
     orphan_key: Vec<u8>,
+    /// The lowest revision whose compaction removes a row, with the row that shows this.
+    removable: Option<(i64, Revision, Option<u64>)>,
 }
 
 impl History {
@@ -86,9 +88,24 @@ impl History {
             self.orphan_key.clear();
             self.orphan_key.extend_from_slice(kv.key);
         }
+        if self.removable.is_none() && (before.is_some() || row.tombstone) {
+            // Newer releases keep the tombstones of the compacted revision itself.
+            self.removable = Some((at.main.saturating_add(before.is_none().into()), at, byte));
+        }
         self.live_keys += u64::from(!row.tombstone);
         self.live_keys -= u64::from(matches!(before, Some(Previous::Put { .. })));
         if row.tombstone { wrong } else { wrong.or_else(|| check_put(at, kv, before)) }
+    }
+
+    /// Reports a row that a finished compaction must have removed. Its page is an old copy.
+    pub(super) fn outdated(&self, finished: i64) -> Option<Loss> {
+        let (_, at, byte) = self.removable.filter(|(revision, ..)| *revision <= finished)?;
+        let what = format!(
+            "bucket key, revision {}/{}: this key has a row that the compaction at {finished} \
+             removed, so a page is outdated",
+            at.main, at.sub
+        );
+        Some(Loss { byte, what })
     }
 
     /// Reports rows that are missing above the compacted revision. Only the last revision gap and
@@ -269,6 +286,17 @@ mod tests {
         assert!(gone[0].contains("revision 5/0, key \"c\": expected an earlier row"), "{gone:?}");
         let gone = lost(&[(3, 0, "b", 1), (4, 0, "a", 0)], 3);
         assert!(gone[0].contains("revision 4/0, key \"a\": expected an earlier row"), "{gone:?}");
+    }
+
+    #[test]
+    fn row_that_compaction_removed_is_outdated() {
+        let mut updated = Checker::default();
+        updated.take(row(2, false), &kv(2, 2, 1), None);
+        updated.take(row(5, false), &kv(2, 5, 2), None);
+        assert_eq!([4, 5].map(|finished| updated.0.outdated(finished).is_some()), [false, true]);
+        let mut deleted = Checker::default();
+        deleted.take(row(5, true), &kv(0, 0, 0), None);
+        assert_eq!([5, 6].map(|finished| deleted.0.outdated(finished).is_some()), [false, true]);
     }
 
     #[test]

@@ -9,8 +9,11 @@
 //! | `.snap` file | checksum and v2 store |
 //! | data directory | all of the above, and that indexes and membership agree between files |
 //!
-//! The database is read before the WAL. In the other order, a running server could apply more
-//! entries between the two reads, and the WAL would appear to lack them.
+//! `ekutl verify` adds two checks that need the recovery code: it looks for an outdated root page,
+//! and compares the rows with their WAL entries.
+//!
+//! The database of a running server is copied before the WAL is read. In the other order, the server
+//! could apply more entries between the two reads, and the WAL would appear to lack them.
 //!
 //! # Examples
 //!
@@ -36,10 +39,13 @@ mod rows;
 mod run;
 mod single_file;
 mod voters;
+mod wal_end;
+mod zeros;
 
 pub(crate) use cross_check::StartFiles;
-pub(crate) use database::{NEWEST, OLDEST};
 pub(crate) use findings::Cause;
 pub use report::{As, DatabaseFacts, Finding, Kind, LogFacts, Place, Report, Severity};
-pub(crate) use run::{Examination, examine};
+pub(crate) use run::{Examination, Witness, examine};
 pub use run::{VerifyError, verify};
+pub(crate) use wal_end::LostEnd;
+pub(crate) use zeros::{ZeroScan, Zeros};

@@ -14,7 +14,7 @@ pub enum Severity {
     Note,
     /// A crash interrupted the last write. A server repairs this at its next start.
     Torn,
-    /// The file could not be read, so its state is unknown.
+    /// The state of the file is unknown: it could not be read, or the evidence is inconclusive.
     Unread,
     /// Data is corrupt or missing.
     Damaged,

@@ -2,12 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::database::NEWEST;
+use super::database::version_problem;
 use super::history::{History, Previous, is_revision_bump};
+use super::zeros::{ZeroScan, Zeros};
 use super::{Cause, Place, Severity};
 use crate::bolt::{self, Cursor, Entry, Tx};
 use crate::disk::{self, Image};
-use crate::mvcc::{KeySet, KeyValue, RowKey};
+use crate::mvcc::{KeySet, KeyValue, Revision, RowKey};
 use crate::pb::wire::Wire;
 use crate::schema::{Bucket, Member, Meta, Row, decode};
 
@@ -30,6 +31,8 @@ pub(super) struct Rows<'i> {
     /// offset of the row's leaf element.
     latest: KeySet,
     pub(super) history: History,
+    /// The revision and the offset of each suspect value.
+    zeros: ZeroScan<(Revision, u64)>,
     pub(super) meta: Meta,
     pub(super) members: Vec<Member>,
     /// Whether `members` may be incomplete, because its bucket has invalid or unreadable rows.
@@ -52,6 +55,7 @@ impl<'i> Rows<'i> {
             image,
             latest: KeySet::new(image.len().saturating_mul(2)),
             history: History::default(),
+            zeros: ZeroScan::new(),
             meta: Meta::default(),
             members: Vec::new(),
             members_in_part: false,
@@ -106,6 +110,7 @@ impl<'i> Rows<'i> {
             report_read_error(&error.into(), find);
         }
         self.auth(find);
+        self.zeroed_values(find);
         complete
     }
 
@@ -157,18 +162,27 @@ impl<'i> Rows<'i> {
         if bucket == Bucket::Key
             && let (Ok(row), Ok(kv)) = (RowKey::decode(entry.key), KeyValue::decode(entry.value))
         {
+            if let Some((_, start)) = cursor.place() {
+                let zeros = Zeros::of(&kv, start + entry.value.len() as u64);
+                self.zeros.take(kv.key, zeros, (row.revision, start));
+            }
             let problem = self.key_value(row, &kv, cursor)?;
             return Ok(problem.map(|what| (Cause::Inconsistent(bucket), what)));
         }
         let checked = if bucket == Bucket::Meta {
             self.meta.take(entry.key, entry.value).map(Ok)
         } else {
-            decode(bucket.name().as_bytes(), entry.key, entry.value)
-                .map(|row| self.other_row(row, entry, cursor.place()))
+            let row = decode(bucket.name().as_bytes(), entry.key, entry.value);
+            if let Ok(Row::ClusterVersion(version)) = &row {
+                let problem = version_problem(version, version.support());
+                return Ok(problem.map(|(cause, what)| {
+                    (cause, format!("bucket cluster: clusterVersion {what}"))
+                }));
+            }
+            row.map(|row| self.other_row(row, entry, cursor.place()))
         };
         Ok(match checked {
             Ok(Ok(())) => None,
-            Ok(Err(what)) if bucket == Bucket::Cluster => Some((Cause::Version, what)),
             Ok(Err(what)) => Some((Cause::Inconsistent(bucket), what)),
             Err(error) => Some((Cause::Undecodable(bucket), error.to_string())),
         })
@@ -229,16 +243,9 @@ impl<'i> Rows<'i> {
                 self.roles.insert(entry.key.to_vec());
                 check_name("authRoles", "role", entry.key, &role.name)?;
             }
-            Row::ClusterVersion(version) if (version.major, version.minor) > NEWEST => {
-                return Err(format!(
-                    "bucket cluster: clusterVersion {version} is newer than any known version \
-                     ({}.{}), so etcd 3.6 and later reject it",
-                    NEWEST.0, NEWEST.1
-                ));
-            }
-            Row::ClusterVersion(_) => {}
             Row::AuthEnabled(enabled) => self.auth_enabled = enabled,
             Row::Alarm(_)
+            | Row::ClusterVersion(_)
             | Row::KeyValue(..)
             | Row::AuthRevision(_)
             | Row::Downgrade(_)
@@ -281,6 +288,18 @@ impl<'i> Rows<'i> {
             find(Severity::Note, Cause::Other, Place::UNKNOWN, what);
         }
         Ok(())
+    }
+
+    fn zeroed_values(&self, find: &mut Find<'_>) {
+        for (key, &(revision, byte)) in self.zeros.damaged() {
+            let what = format!(
+                "bucket key, revision {}/{}, key \"{}\": disk sectors of the value read as zeros",
+                revision.main,
+                revision.sub,
+                key.escape_ascii()
+            );
+            find(Severity::Damaged, Cause::ZeroedValue(revision), Place::byte(byte), what);
+        }
     }
 
     fn auth(&self, find: &mut Find<'_>) {

@@ -2,11 +2,13 @@
 
 use std::path::{Path, PathBuf};
 
-use super::cross_check::{self, StartFiles};
+use super::cross_check::{RaftFiles, StartFiles};
 use super::findings::{Cause, Findings};
-use super::{As, DatabaseFacts, Kind, Report, database, single_file};
-use crate::data_dir;
+use super::{As, DatabaseFacts, Finding, Kind, Report, Severity, database, single_file};
+use crate::data_dir::{self, DataDir};
+use crate::disk::Image;
 use crate::inspect::{OpenError, Opening, with_steady_image};
+use crate::wal::Entry;
 
 /// An error that prevents verification. Damage is a finding, not an error.
 #[derive(Debug, thiserror::Error)]
@@ -58,6 +60,40 @@ pub(crate) struct Examination {
     pub(crate) start_files: Option<StartFiles>,
 }
 
+impl Examination {
+    pub(crate) fn findings(&self) -> impl Iterator<Item = (&Finding, &Cause)> {
+        self.report.findings.iter().zip(&self.causes)
+    }
+
+    /// Returns the number of files that could not be read.
+    pub(crate) fn unread_files(&self) -> usize {
+        let unread = self.findings().filter(|(finding, _)| finding.severity == Severity::Unread);
+        unread.filter(|(_, cause)| !cause.is_doubt()).count()
+    }
+
+    pub(crate) fn add(&mut self, finding: Finding, cause: Cause) {
+        self.report.findings.push(finding);
+        self.causes.push(cause);
+    }
+
+    pub(crate) fn retain(&mut self, keep: impl Fn(&Cause) -> bool) {
+        let mut causes = self.causes.iter();
+        self.report.findings.retain(|_| causes.next().is_some_and(&keep));
+        self.causes.retain(keep);
+    }
+}
+
+/// Sees the files while they are verified, so that a further check need not read them again.
+pub(crate) trait Witness: Send {
+    /// Takes each valid WAL entry in the order written, including those that were overwritten.
+    fn entry(&mut self, _entry: &Entry<'_>) {}
+
+    /// Takes the database, after the last entry.
+    fn database(&mut self, _image: &dyn Image, _facts: &DatabaseFacts) {}
+}
+
+impl Witness for () {}
+
 /// Verifies a data directory, database, snapshot, WAL segment or `.snap` file.
 ///
 /// `taken_for` overrides the detected kind of a file. `wal` is the WAL directory, if it is outside
@@ -72,7 +108,7 @@ pub fn verify(
     wal: Option<&Path>,
     opening: &Opening,
 ) -> Result<Report, VerifyError> {
-    Ok(examine(path, taken_for, wal, opening)?.report)
+    Ok(examine(path, taken_for, wal, opening, &mut ())?.report)
 }
 
 /// Runs the same checks as [`verify`], and keeps the details.
@@ -81,6 +117,7 @@ pub(crate) fn examine(
     taken_for: Option<As>,
     wal: Option<&Path>,
     opening: &Opening,
+    witness: &mut dyn Witness,
 ) -> Result<Examination, VerifyError> {
     let found = data_dir::Kind::of(path)?;
     let kind = match (&found, taken_for) {
@@ -105,44 +142,74 @@ pub(crate) fn examine(
         (Kind::Snap, _) => single_file::snap(path, &mut findings)?,
         (_, data_dir::Kind::DataDir(directory)) => {
             let directory = directory.with_wal_in(wal);
-            let file = directory.database();
-            if is_missing(&file).is_ok_and(|missing| missing) {
-                let what = "expected the database, found no such file";
-                findings.damaged(Cause::DatabaseMissing, &file, what.into());
-            } else {
-                match check_database(&file, opening, &mut report, &mut findings) {
-                    // Record an I/O error as a finding, so that the other files are still checked.
-                    Err(error) if error.is_io() => findings.unread(&file, &error),
-                    other => other?,
-                }
-            }
+            let raft = read_directory(&directory, opening, &mut report, &mut findings, witness)?;
             let facts = report.database.as_ref();
-            (report.log, start_files) =
-                cross_check::check(&directory, facts, report.live, &mut findings).unzip();
+            (report.log, start_files) = raft
+                .map(|raft| raft.compare(&directory, facts, report.live, &mut findings))
+                .unzip();
         }
         _ => {
-            check_database(path, opening, &mut report, &mut findings)?;
+            with_steady_image(path, opening, |image, live| {
+                let facts = database::check(image, kind, &mut findings)?;
+                witness.database(image, &facts);
+                report.database = Some(facts);
+                report.live = live;
+                Ok::<_, VerifyError>(())
+            })?;
             if taken_for.is_none() && !is_named_db(path) {
                 check_detected_kind(&mut report, &mut findings)?;
             }
         }
     }
+    findings.allow_for_unknown_version();
     let causes;
     (report.findings, causes) = findings.0.into_iter().unzip();
     Ok(Examination { report, causes, start_files })
 }
 
-fn check_database(
-    file: &Path,
+/// Checks the database on this thread, and the other files on a second one.
+fn read_directory(
+    directory: &DataDir,
     opening: &Opening,
     report: &mut Report,
     findings: &mut Findings,
-) -> Result<(), VerifyError> {
-    with_steady_image(file, opening, |image, live| {
-        report.database = Some(database::check(image, report.kind, findings)?);
-        report.live = live;
-        Ok(())
-    })
+    witness: &mut dyn Witness,
+) -> Result<Option<RaftFiles>, VerifyError> {
+    let read_raft = |live, witness: &mut dyn Witness| {
+        let mut found = Findings::default();
+        let files = RaftFiles::read(directory, live, &mut found, &mut |entry| witness.entry(entry));
+        (files, found)
+    };
+    let file = directory.database();
+    let mut raft = None;
+    if is_missing(&file).is_ok_and(|missing| missing) {
+        let what = "expected the database, found no such file";
+        findings.damaged(Cause::DatabaseMissing, &file, what.into());
+    } else {
+        let checked = with_steady_image(&file, opening, |image, live| {
+            report.live = live;
+            let facts = std::thread::scope(|scope| {
+                let builder = std::thread::Builder::new();
+                let thread = builder.spawn_scoped(scope, || read_raft(live, witness));
+                let facts = database::check(image, Kind::DataDir, findings);
+                raft = thread.ok().map(|thread| {
+                    thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+                });
+                facts
+            })?;
+            raft.get_or_insert_with(|| read_raft(live, witness));
+            witness.database(image, &facts);
+            Ok::<_, VerifyError>(facts)
+        });
+        match checked {
+            // Record an I/O error as a finding, so that the other files are still checked.
+            Err(error) if error.is_io() => findings.unread(&file, &error),
+            other => report.database = Some(other?),
+        }
+    }
+    let (files, mut found) = raft.unwrap_or_else(|| read_raft(report.live, witness));
+    findings.0.append(&mut found.0);
+    Ok(files)
 }
 
 fn is_named_db(path: &Path) -> bool {

@@ -6,7 +6,7 @@
 //!  etcd       source of raft's voters              source of the member list
 //!  3.4, 3.5   ConfState in `.snap`, then the WAL   v2 store in `.snap`, then the WAL
 //!  3.6        ConfState in `.snap`, then the WAL   `members` bucket
-//!  3.7        `members` bucket                     `members` bucket
+//!  3.7, 3.8   `members` bucket                     `members` bucket
 //! ```
 //! A server panics or hangs if its sources list no voter, or omit the member that owns the data
 //! directory. Such a problem is reported as damage if it affects the version that wrote the
@@ -17,7 +17,7 @@ use std::path::Path;
 
 use super::findings::{Cause, Findings};
 use super::{DatabaseFacts, Severity};
-use crate::schema::{LoggedChange, Membership, Roster};
+use crate::schema::{LoggedChange, Membership, NEWEST_MINOR, Roster};
 use crate::snap::{Snap, Store};
 use crate::wal::{Change, ConfChangeType};
 
@@ -138,14 +138,18 @@ impl Sources<'_> {
             // because etcd 3.6 exits at startup when it publishes the member's attributes.
             if self.up_to(5) == Severity::Note {
                 let what = "bucket members is empty, so etcd 3.6 and later do not start";
-                found.damaged(Cause::Membership(6..=7), self.database_file, what.to_owned());
+                found.damaged(
+                    Cause::Membership(6..=NEWEST_MINOR),
+                    self.database_file,
+                    what.to_owned(),
+                );
             }
             return;
         }
         let severity = if relied_on { Severity::Damaged } else { Severity::Note };
         let what =
             format!("bucket members has no voter ({}), so etcd 3.7 does not start", names(&roles));
-        found.add(severity, Cause::Membership(7..=7), self.database_file, None, what);
+        found.add(severity, Cause::Membership(7..=NEWEST_MINOR), self.database_file, None, what);
     }
 
     /// Checks the conf state. etcd 3.6 and older hang if it lacks a voter or lacks this member.

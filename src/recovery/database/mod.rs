@@ -11,10 +11,10 @@ mod orphans;
 mod pages;
 mod read;
 mod roots;
+mod stale;
 mod tree;
-mod zeros;
 
-pub(super) use read::{Database, MAX_TREES};
+pub(super) use read::{Database, Distrust, MAX_TREES};
 pub(super) use roots::read_buckets;
+pub(super) use stale::{Reach, examine_last_commit};
 pub(super) use tree::{Loss, Tree};
-pub(super) use zeros::has_zeroed_sectors;

@@ -11,6 +11,8 @@ use crate::recovery::span::{Span, union};
 const MAX_CARVED_PAGES: u64 = 16_384;
 /// This many consecutive pages without a page header or a row have probably lost leaves.
 const LARGE_DAMAGE_PAGES: u64 = 16;
+/// More pages than any database has. The limit keeps products of counts in range.
+const MAX_PAGES: u64 = 1 << 30;
 
 #[derive(Default)]
 pub(super) struct Orphans {
@@ -22,6 +24,9 @@ pub(super) struct Orphans {
     pub(super) spanned: Vec<Span>,
     /// The file is truncated, or has a large unreadable area.
     pub(super) has_large_damage: bool,
+    /// The pages that are cut off or hold nothing recognizable, and all others.
+    pub(super) unreadable_pages: u64,
+    pub(super) readable_pages: u64,
 }
 
 impl Orphans {
@@ -32,6 +37,12 @@ impl Orphans {
         let (mut rows, mut leaf, mut end) = (Vec::new(), Vec::new(), 0);
         // The first and the last revision of each leaf.
         let (mut firsts, mut lasts) = (Vec::new(), Vec::new());
+        // Without a meta page, the last page that has a header marks the end of the database.
+        let total = match pages.high_water_mark {
+            0 => pages.ids().filter(|id| pages.has_header(*id)).last().map_or(0, |id| id.0),
+            mark => mark.min(MAX_PAGES),
+        };
+        let mut empty = 0;
         let is_unused = |id: u64| used.get(id as usize) == Some(&false);
         for id in pages.ids() {
             if id.0 < end || !is_unused(id.0) {
@@ -58,9 +69,15 @@ impl Orphans {
                 found.has_large_damage |= count >= LARGE_DAMAGE_PAGES
                     && rows.len() == before
                     && pages.has_header(Pgid(id.0 + count));
+                if rows.len() == before {
+                    let first = id.0 + u64::from(pages.has_header(id));
+                    empty += (id.0 + count).min(total).saturating_sub(first);
+                }
             }
             end = id.0 + count;
         }
+        found.unreadable_pages = empty + total.saturating_sub(pages.count());
+        found.readable_pages = total.saturating_sub(found.unreadable_pages);
         rows.sort_unstable_by_key(|row| (row.main, row.sub, row.source));
         found.spanned = union(
             firsts.iter().zip(&lasts).map(|(first, last)| Span::new(first.main + 1, last.main - 1)),

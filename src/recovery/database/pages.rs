@@ -23,6 +23,8 @@ pub(super) struct Pages<'i> {
     pub(super) tx: Tx<'i>,
     /// The root pages that valid meta pages name, newest first.
     pub(super) meta_roots: Vec<Pgid>,
+    /// The number of pages that the newest valid meta page counts, or 0.
+    pub(super) high_water_mark: u64,
 }
 
 impl<'i> Pages<'i> {
@@ -38,7 +40,8 @@ impl<'i> Pages<'i> {
             None => check::guess_page_size(image).map_or(USUAL_PAGE_SIZE, |(size, _)| size),
         };
         let meta_roots = metas.iter().map(|meta| meta.root).collect();
-        Self { tx: Tx::without_meta(image, page_size), meta_roots }
+        let high_water_mark = metas.first().map_or(0, |meta| meta.hwm.0);
+        Self { tx: Tx::without_meta(image, page_size), meta_roots, high_water_mark }
     }
 
     pub(super) fn count(&self) -> u64 {

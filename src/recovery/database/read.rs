@@ -8,12 +8,21 @@ use super::roots::{orphaned_commits, read_commits};
 use super::tree::{Loss, Tree, Walk};
 use crate::disk::Image;
 use crate::recovery::buckets::Buckets;
-use crate::recovery::rows::{END, Holes, Row, START, Source, merge};
+use crate::recovery::rows::{Holes, Row, Source, merge};
 use crate::recovery::span::Span;
 use crate::schema::Bucket;
 
 /// The most trees that one file contributes.
 pub(in crate::recovery) const MAX_TREES: usize = 3;
+
+/// Which trees may lead to pages from other commits. Their leaves count only as free pages.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::recovery) enum Distrust {
+    None,
+    /// Those that are damaged, or that are not from the last commit.
+    Damaged,
+    All,
+}
 
 /// Everything that is readable in one database file.
 pub(in crate::recovery) struct Database {
@@ -43,9 +52,14 @@ impl Database {
         Self { rows, trees, buckets, losses, free_rows, spanned, is_current: false, damaged: true }
     }
 
-    pub(in crate::recovery) fn read(image: &dyn Image) -> Self {
+    pub(in crate::recovery) fn read(image: &dyn Image, distrust: Distrust) -> Self {
         let pages = Pages::open(image);
         let (mut walks, buckets) = walk_commits(&pages);
+        for walk in &mut walks {
+            if distrust >= if walk.tree.is_intact { Distrust::All } else { Distrust::Damaged } {
+                walk.discard();
+            }
+        }
         let mut found = Self { buckets, ..Self::lost() };
         let mut holes = Holes::default();
         if let Some(newest) = walks.first_mut() {
@@ -59,7 +73,7 @@ impl Database {
             }
         } else {
             found.buckets.damaged.extend(Bucket::ALL);
-            found.losses.push(Loss { rows: START..END, leaves: None });
+            found.losses.push(Loss::ALL);
             holes.add_after(0);
         }
         let mut used = vec![false; pages.count() as usize];
@@ -99,6 +113,15 @@ impl Database {
         }
         self.spanned = orphans.spanned;
         merge(&mut self.rows, orphans.rows);
+        // Below a lost branch, assume that the unreadable pages held as many rows as the others.
+        let expected = (self.rows.len() as u64 * orphans.unreadable_pages)
+            .checked_div(orphans.readable_pages)
+            .filter(|_| !self.rows.is_empty());
+        let counted: u64 = self.losses.iter().filter_map(|loss| loss.estimate).sum();
+        let open = self.losses.iter().filter(|loss| loss.estimate.is_none()).count() as u64;
+        for loss in self.losses.iter_mut().filter(|loss| loss.estimate.is_none()) {
+            loss.estimate = expected.map(|rows| rows.saturating_sub(counted) / open);
+        }
     }
 }
 

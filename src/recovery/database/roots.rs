@@ -26,7 +26,7 @@ pub(super) struct Commit<'i> {
 }
 
 impl<'i> Commit<'i> {
-    fn read(pages: &Pages<'i>, root: Pgid) -> Self {
+    pub(super) fn read(pages: &Pages<'i>, root: Pgid) -> Self {
         let mut commit = Self {
             has_meta_page: pages.meta_roots.contains(&root),
             is_last: matches!(pages.meta_roots[..], [last, _] if last == root),
@@ -63,7 +63,12 @@ impl<'i> Commit<'i> {
     }
 
     /// Adds the rows of `bucket` that `into` lacks. Returns whether the bucket is intact.
-    fn copy_bucket(&self, pages: &Pages<'i>, bucket: Bucket, into: &mut Buckets) -> bool {
+    pub(super) fn copy_bucket(
+        &self,
+        pages: &Pages<'i>,
+        bucket: Bucket,
+        into: &mut Buckets,
+    ) -> bool {
         let Some(root) = self.buckets.get(&bucket) else {
             // An unknown bucket may be this one with a corrupt name.
             return self.has_meta_page && !self.damaged && self.unknown.is_empty();

@@ -4,10 +4,12 @@ use std::ops::Range;
 
 use super::pages::{Pages, Step};
 use super::roots::Commit;
+use super::stale::{Reach, RootState, first_row, root_state};
 use crate::bolt::{Page, Root};
 use crate::mvcc::{Revision, RowKey};
 use crate::recovery::buckets::Buckets;
-use crate::recovery::rows::{END, Holes, Row, START, Source, gaps};
+use crate::recovery::links::{Links, link};
+use crate::recovery::rows::{END, Holes, Row, START, Source, Table, gaps};
 use crate::recovery::span::{Span, union};
 use crate::schema::Bucket;
 
@@ -52,6 +54,12 @@ pub(in crate::recovery) struct Loss {
     pub(in crate::recovery) rows: Range<Revision>,
     /// The number of leaves that are gone, if it is known.
     pub(in crate::recovery) leaves: Option<u64>,
+    /// About how many rows are gone with them, if anything suggests a number.
+    pub(in crate::recovery) estimate: Option<u64>,
+}
+
+impl Loss {
+    pub(super) const ALL: Self = Self { rows: START..END, leaves: None, estimate: None };
 }
 
 /// A tree with its rows.
@@ -78,26 +86,57 @@ impl Walk {
     ) -> Option<Self> {
         let root = commit.buckets.get(&Bucket::Key)?;
         let mut used = vec![false; pages.count() as usize];
-        let (mut rows, mut losses) = read_rows(pages, root, &mut used);
+        let (mut rows, mut losses, has_misplaced_page) = read_rows(pages, root, &[], &mut used);
         let buckets = commit.read_buckets(pages, fallback);
         let (meta, mut compacted) = (buckets.meta(), buckets.compacted());
         let meta_is_intact = buckets.are_intact(&[Bucket::Meta]);
 
-        let is_short =
-            rows.last().is_some_and(|row| row.main < compacted) && has_later_rows(pages, &buckets);
-        let is_one_leaf = matches!(root, Root::Page(id) if used.get(id.0 as usize) == Some(&true));
-        if is_short && is_one_leaf {
-            // The root page holds an old leaf. Its rows are no better than those of a free page.
-            (rows, losses) = (Vec::new(), vec![Loss { rows: START..END, leaves: None }]);
+        let finished = meta.finished_compact.map_or(0, |mark| mark.revision.main.min(compacted));
+        let is_old_tombstone = |row: &Row| row.tombstone && row.main < finished;
+        // A leaf that holds a compacted row is an old copy, and may lack rows too. Finding all such
+        // rows takes another pass, so that needs a first sign of stale pages.
+        if meta_is_intact && (has_misplaced_page || rows.iter().any(is_old_tombstone)) {
+            let next = links(pages, &rows).map(|links| links.next).unwrap_or_default();
+            let is_compacted = |(row, next): &(&Row, u32)| {
+                is_old_tombstone(row)
+                    || rows.get(*next as usize).is_some_and(|next| next.main <= finished)
+            };
+            let old = rows.iter().zip(next).filter(is_compacted).map(|(row, _)| row.revision());
+            let old: Vec<_> = old.collect();
             used.fill(false);
+            (rows, losses, _) = read_rows(pages, root, &old, &mut used);
         }
+        let reach = Reach {
+            revision: rows.last().map_or(1, |row| row.main),
+            rows: rows.len() as u64,
+            pages: used.iter().filter(|used| **used).count() as u64,
+        };
+        // The rows after a lost page are unknown, so such a tree may end anywhere.
+        let is_cut = losses.last().is_some_and(|loss| loss.rows.end == END) && !has_misplaced_page;
+        let state = match is_cut || !meta_is_intact {
+            true => RootState::Unknown,
+            false => root_state(pages, commit, &buckets, reach),
+        };
         let mut holes = Holes::default();
-        holes.add(rows.last().filter(|_| is_short).map(|row| row.successor()..END));
         holes.add(losses.iter().map(|loss| loss.rows.clone()));
         let gaps = gaps(&rows, compacted);
         // The row after a gap is suspect too, because its own revision may be corrupt.
         holes.add(gaps.iter().map(|gap| gap.start..Revision::new(gap.end.main, gap.end.sub + 1)));
-        if (may_be_stale || is_short || !gaps.is_empty()) && is_subtree(pages, root, &used) {
+        // A mass deletion also leaves a small tree, so that alone is no sign of damage.
+        let is_suspect = || {
+            let is_short =
+                rows.last().is_some_and(|row| row.main < compacted) && !losses.is_empty();
+            let lacks_predecessor = || {
+                losses.is_empty()
+                    && links(pages, &rows).is_none_or(|links| links.last_break > compacted)
+            };
+            may_be_stale
+                || is_short
+                || !gaps.is_empty()
+                || state == RootState::Unknown && (has_misplaced_page || lacks_predecessor())
+        };
+        let is_stale = matches!(state, RootState::Stale(_));
+        if !is_stale && reach.pages * 2 < pages.count() && is_subtree(pages, root) && is_suspect() {
             let first = rows.first().map_or(END, Row::revision);
             holes.add([START..first, rows.last().map_or(END, Row::successor)..END]);
         }
@@ -115,29 +154,54 @@ impl Walk {
             revision: if holes.is_open_ended() { Span::at_least(last) } else { Span::one(last) },
             lost: union(holes.0.iter().map(Span::overlapping).chain([Span::at_least(last + 1)])),
             compacted,
-            finished: meta
-                .finished_compact
-                .filter(|_| !is_short)
-                .map_or(0, |mark| mark.revision.main.min(compacted)),
+            finished,
             is_intact: commit.is_last && !damaged,
             checksummed: false,
             file: 0,
         };
-        Some(Self { tree, rows, holes, losses, is_last: commit.is_last, damaged, used })
+        let mut walk = Self { tree, rows, holes, losses, is_last: commit.is_last, damaged, used };
+        if is_stale {
+            walk.discard();
+        }
+        Some(walk)
+    }
+
+    /// Forgets bucket `key`, as if its root were zeroed. A scan then finds the leaves again.
+    pub(super) fn discard(&mut self) {
+        self.rows = Vec::new();
+        self.holes = Holes(vec![START..END]);
+        self.losses = vec![Loss::ALL];
+        self.used.fill(false);
+        self.damaged = true;
+        self.tree.revision = Span::at_least(self.tree.buckets.compacted().max(1));
+        self.tree.lost = vec![Span::at_least(0)];
+        self.tree.is_intact = false;
     }
 }
 
-/// Returns the rows of the intact leaves, and the ranges of the other pages.
-fn read_rows<'i>(pages: &Pages<'i>, root: &Root<'i>, used: &mut [bool]) -> (Vec<Row>, Vec<Loss>) {
+/// Returns the rows of the intact leaves, the ranges of the other pages, and whether one of those
+/// is a valid page that belongs elsewhere. A leaf with one of the sorted `rejected` rows counts as lost.
+fn read_rows<'i>(
+    pages: &Pages<'i>,
+    root: &Root<'i>,
+    rejected: &[Revision],
+    used: &mut [bool],
+) -> (Vec<Row>, Vec<Loss>, bool) {
     let (mut rows, mut leaf, mut next) = (Vec::new(), Vec::new(), START);
     // Each lost range with the depths of its pages.
     let (mut lost, mut depths, mut leaf_depth) = (Vec::new(), Vec::new(), None);
+    let mut has_misplaced_page = false;
+    let mut leaf_count = 0;
     pages.walk(root, &mut |step, depth| {
+        has_misplaced_page |= matches!(step, Step::Lost(_, Some(page)) if page.is_well_formed());
         let Step::Leaf(page) = step else { return depths.push(depth) };
         leaf_depth = Some(depth);
-        if leaf_rows(page, Source::Tree, next, &mut leaf).is_none() {
+        if leaf_rows(page, Source::Tree, next, &mut leaf).is_none()
+            || leaf.iter().any(|row| rejected.binary_search(&row.revision()).is_ok())
+        {
             return depths.push(depth);
         }
+        leaf_count += 1;
         let id = page.id().0 as usize;
         if let Some(used) = used.get_mut(id..=id + page.header().overflow as usize) {
             used.fill(true);
@@ -153,47 +217,35 @@ fn read_rows<'i>(pages: &Pages<'i>, root: &Root<'i>, used: &mut [bool]) -> (Vec<
     if !depths.is_empty() {
         lost.push((next..END, depths));
     }
+    let row_count = rows.len() as u64;
     let losses = lost.into_iter().map(|(rows, depths)| {
         let only_leaves = depths.iter().all(|depth| Some(*depth) == leaf_depth);
-        Loss { rows, leaves: only_leaves.then_some(depths.len() as u64) }
+        let leaves = only_leaves.then_some(depths.len() as u64);
+        let estimate = leaves.and_then(|leaves| (leaves * row_count).checked_div(leaf_count));
+        Loss { rows, leaves, estimate }
     });
-    (rows, losses.collect())
+    (rows, losses.collect(), has_misplaced_page)
 }
 
-/// Returns whether any leaf in the file has a row that the last compaction must have kept.
-fn has_later_rows(pages: &Pages<'_>, buckets: &Buckets) -> bool {
-    // Before 3.6, etcd may remove the tombstones of the compacted revision itself.
-    let (compacted, keeps_tombstones) =
-        (buckets.compacted(), buckets.meta().storage_version.is_some());
-    let is_kept = |row: &Row| {
-        row.main > compacted || row.main == compacted && (keeps_tombstones || !row.tombstone)
-    };
-    let mut rows = Vec::new();
-    pages.ids().filter_map(|id| pages.get(id)).any(|page| {
-        page.is_leaf()
-            && leaf_rows(&page, Source::OrphanPage, START, &mut rows).is_some()
-            && rows.iter().any(is_kept)
-    })
+fn links(pages: &Pages<'_>, rows: &[Row]) -> Option<Links> {
+    let table = Table { rows: Vec::new(), files: vec![pages.tx.reader().image()], spill: None };
+    link(&table, rows).ok()
 }
 
-/// Returns whether the page at `root` was probably reused for a small part of a later tree.
-fn is_subtree(pages: &Pages<'_>, root: &Root<'_>, used: &[bool]) -> bool {
+/// Returns whether another branch page starts before the page at `root`, or has it as a child.
+fn is_subtree(pages: &Pages<'_>, root: &Root<'_>) -> bool {
     let Root::Page(id) = root else { return false };
-    let first_row = |page: &Page<'_>| Some(RowKey::decode(page.key(0)?).ok()?.revision);
     let Some(root) = pages.get(*id) else { return false };
-    let branches = pages.ids().filter_map(|id| pages.get(id)).filter(|page| !page.is_leaf());
+    let mut branches = pages.ids().filter_map(|id| pages.get(id)).filter(|page| !page.is_leaf());
     let contains_root = |page: &Page<'_>| {
         (0..page.count()).any(|index| {
             page.branch(index)
                 .is_ok_and(|child| child.child == *id && Some(child.key) == root.key(0))
         })
     };
-    let is_small = used.iter().filter(|used| **used).count() * 2 < used.len();
-    is_small
-        && branches.into_iter().any(|page| {
-            first_row(&page).is_some()
-                && (first_row(&page) < first_row(&root) || contains_root(&page))
-        })
+    branches.any(|page| {
+        first_row(&page).is_some() && (first_row(&page) < first_row(&root) || contains_root(&page))
+    })
 }
 
 /// Fills `rows` with the rows of a leaf. Returns `None` unless all are valid and ascend from `next`.

@@ -44,6 +44,23 @@ pub(super) fn recover(subject: &Subject<'_>) -> Vec<Step> {
     ]
 }
 
+/// Recommends what to do if the WAL may have lost its end, but the files do not prove that.
+pub(super) fn find_wal_end(subject: &Subject<'_>) -> Step {
+    let otherwise = match subject.evidence.other_voters().is_empty() {
+        true => "If this is the original, etcd probably crashed there, and you can start it.",
+        false => {
+            "Otherwise, compare the members with `ekutl doctor DIR DIR...` before you start it."
+        }
+    };
+    Step::new(
+        format!(
+            "If this directory is a copy, copy it again with all WAL segments while etcd is \
+             stopped. {otherwise}"
+        ),
+        [],
+    )
+}
+
 pub(super) fn set_snap_files_aside(subject: &Subject<'_>) -> Step {
     let mut files: Vec<_> = subject.evidence.damage().map(|(finding, _)| &finding.file).collect();
     files.dedup();
@@ -66,8 +83,10 @@ fn replace(subject: &Subject<'_>, condition: &str) -> Step {
     }
     let ekctl = subject.ekctl(&others);
     let description = format!(
-        "{condition}, replace this member, which loses no data. Stop it, and run these commands \
-         with your TLS flags.{}",
+        "{condition}, replace this member. Stop it, and run these commands with your TLS flags, \
+         each only if the previous one succeeded. No data is lost if `ekctl endpoint status` shows \
+         a raft index of at least {} on the others. Keep the old files until you have checked.{}",
+        evidence.wal.highest_committed,
         subject.learner_note()
     );
     let step = subject.rejoin(Step::new(description, [subject.remove(&ekctl)]), ".damaged", &ekctl);

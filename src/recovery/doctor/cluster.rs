@@ -12,7 +12,7 @@ use super::divergence::DataComparison;
 use super::evidence::{Removal, fill_in};
 use super::steps::{Step, Subject};
 use super::{Diagnosis, EtcdVersion, Start};
-use crate::inspect::verify::Severity;
+use crate::inspect::verify::{Cause, Severity};
 use crate::recovery::{Error, Input};
 use crate::shell::quote_path;
 
@@ -124,9 +124,13 @@ pub(crate) fn compare_members(
             .to_owned();
     } else if result.members.iter().any(|member| member.state == State::Unreadable) {
         result.is_incomplete = true;
-        result.summary = "Cannot tell which to keep: some files could not be read. Run as etcd's \
-            user, or leave that directory out."
-            .to_owned();
+        let reason = match subjects.iter().any(|subject| subject.evidence.has_unread_file) {
+            true => {
+                "some files could not be read. Run as etcd's user, or leave that directory out."
+            }
+            false => "the data is from an unknown etcd version. Use a newer etcdkit.",
+        };
+        result.summary = format!("Cannot tell which to keep: {reason}");
     } else {
         decide(&mut result, &subjects, quorum_lost);
     }
@@ -166,7 +170,8 @@ fn mark_outdated_copies(members: &mut [MemberReport]) {
     }
 }
 
-/// Gives every member the newest membership. One that was down does not know of its own removal.
+/// Gives every member the newest membership, and any sign that the cluster uses auth. A member that
+/// was down does not know of its own removal.
 fn share_membership(subjects: &mut [Subject<'_>]) {
     let mut all: Vec<_> = subjects.iter_mut().map(|subject| &mut subject.evidence).collect();
     all.sort_by_key(|evidence| {
@@ -181,7 +186,11 @@ fn share_membership(subjects: &mut [Subject<'_>]) {
         members.entry(*id).and_modify(|member| fill_in(member, other));
     }
     let removed: BTreeSet<_> = all.iter().flat_map(|evidence| evidence.removed.clone()).collect();
+    let uses_auth = all.iter().any(|evidence| evidence.buckets.auth_enabled());
     for evidence in all {
+        if uses_auth {
+            evidence.buckets.set_auth_enabled(true);
+        }
         if let Some(current) = evidence.own_id.and_then(|id| members.get(&id)) {
             let older = std::mem::replace(&mut evidence.own_facts, current.clone());
             fill_in(&mut evidence.own_facts, &older);
@@ -209,10 +218,14 @@ fn report(subject: &Subject<'_>, diagnosis: Diagnosis) -> MemberReport {
     let facts = evidence.report.database.as_ref();
     let is_harmless = evidence.only_snap_files_damaged() && diagnosis.start == Start::Starts;
     let state = match evidence.report.verdict() {
-        Severity::Unread => State::Unreadable,
+        Severity::Unread if evidence.has_unread_file || evidence.has(&Cause::UnknownVersion) => {
+            State::Unreadable
+        }
         Severity::Damaged if !is_harmless => State::Damaged,
         _ if evidence.removal() == Some(Removal::Committed) => State::Removed,
-        _ if diagnosis.damaged || diagnosis.start != Start::Starts => State::Blocked,
+        _ if diagnosis.damaged || diagnosis.is_inconclusive || diagnosis.start != Start::Starts => {
+            State::Blocked
+        }
         _ => State::Sound,
     };
     MemberReport {
@@ -287,16 +300,23 @@ fn decide(result: &mut ClusterDiagnosis, subjects: &[Subject<'_>], quorum_lost: 
         ));
     }
     let newer = newer.clone().find(|(_, member)| member.state == State::Damaged);
-    result.keep = Some(best.path.clone());
+    result.keep = (best.state != State::Damaged || ranked.len() == 1).then(|| best.path.clone());
     result.summary = match (best.state, newer) {
+        (State::Damaged, _) if ranked.len() == 1 => {
+            format!("Keep {}: it is damaged, but it is the only directory.", best.path)
+        }
         (State::Damaged, _) => {
-            format!("Keep {}: no directory is intact, and it has the newest log.", best.path)
+            "Keep all directories: none is intact, and each may have data that the others lack."
+                .to_owned()
         }
         (_, Some((_, other))) => format!(
             "Keep {}: it has the newest intact data. The damaged {} has a newer log, so do not \
              delete it.",
             best.path, other.path
         ),
+        _ if keeper.evidence.report.verdict() == Severity::Unread => {
+            format!("Keep {}, but run `ekutl doctor` on it alone: it may be incomplete.", best.path)
+        }
         _ if ranked.len() == 1 => format!("Keep {}: its data is intact.", best.path),
         _ => format!("Keep {}: no other intact directory has newer data.", best.path),
     };
@@ -307,5 +327,6 @@ fn decide(result: &mut ClusterDiagnosis, subjects: &[Subject<'_>], quorum_lost: 
         voters,
         is_compared: !result.is_incomplete,
     };
+    result.differences.extend(planner.lagging_quorum());
     result.steps = planner.plan(quorum_lost, &mut result.warnings);
 }

@@ -7,6 +7,7 @@ use super::evidence::Removal;
 use super::steps::{Identity, Step, Subject};
 use crate::client::doctor::{Fix, quorum};
 use crate::pb::etcdserverpb::AlarmType;
+use crate::recovery::sources::MAX_BASES;
 
 pub(super) struct Planner<'a> {
     /// The inputs, best first.
@@ -40,6 +41,12 @@ impl<'a> Planner<'a> {
             warnings.push(format!("not examined, and possibly newer: {}", self.names(&absent)));
         }
         let needed = quorum(self.voters.len());
+        if self.lagging_quorum().is_some() {
+            return vec![self.rebuild(
+                "Do not start the members, because they could discard acknowledged writes. Rebuild \
+                 the cluster from the newest data.",
+            )];
+        }
         if quorum_lost && usable.len() >= needed {
             warnings.push(format!(
                 "a rebuild is unnecessary if you can start {}, which is a quorum",
@@ -54,6 +61,34 @@ impl<'a> Planner<'a> {
             steps.push(self.rebuild("Only if the quorum is lost for good, rebuild the cluster."));
         }
         steps
+    }
+
+    /// Describes a quorum of startable members that lacks a committed entry.
+    ///
+    /// Raft rules that out, but restoring members from disk snapshots does not. Such a quorum
+    /// elects a leader and overwrites the entry everywhere.
+    pub(super) fn lagging_quorum(&self) -> Option<String> {
+        let trusted = self.ranked.iter().filter(|(_, state)| *state != State::Diverged);
+        let (newest, _) = trusted.max_by_key(|(one, _)| one.evidence.wal.highest_committed)?;
+        let index = newest.evidence.wal.highest_committed;
+        let is_behind = |id: &u64| match self.input_of(*id) {
+            Some((subject, State::Sound | State::Blocked)) => {
+                let wal = &subject.evidence.wal;
+                // A longer log from an earlier term has another entry at that index.
+                wal.committed < index
+                    && (wal.last_index < index
+                        || wal.last_term < newest.evidence.wal.committed_term)
+            }
+            _ => false,
+        };
+        let behind: Vec<_> = self.voters.iter().copied().filter(is_behind).collect();
+        (behind.len() >= quorum(self.voters.len())).then(|| {
+            format!(
+                "{} shows that entry {index} was committed, but a quorum lacks it: {}",
+                newest.path().display(),
+                self.names(&behind)
+            )
+        })
     }
 
     /// Returns the best input of a member, outdated copies aside.
@@ -74,8 +109,15 @@ impl<'a> Planner<'a> {
         let running = [usable, absent].concat();
         let facts: Vec<_> = running.iter().filter_map(|id| evidence.members.get(id)).collect();
         let ekctl = self.keeper.ekctl(&facts) + " --wait-for-ready";
+        let outcome = match absent {
+            [] => " without loss.".to_owned(),
+            _ => format!(
+                ". Nothing is lost if {} still has its own, current data, which was not examined.",
+                self.names(absent)
+            ),
+        };
         let mut description = format!(
-            "Start {} with the existing data. A quorum of {} recovers the cluster without loss.",
+            "Start {} with the existing data. A quorum of {} recovers the cluster{outcome}",
             self.names(&running),
             quorum(self.voters.len())
         );
@@ -139,12 +181,19 @@ impl<'a> Planner<'a> {
     fn rebuild(&self, introduction: &str) -> Step {
         let (keeper, evidence) = (self.keeper, &self.keeper.evidence);
         let is_source = |subject: &Subject<'_>| std::ptr::eq(subject, self.source);
-        let bases: Vec<_> = match self.ranked.first() {
-            Some((_, State::Damaged)) => {
-                let damaged = self.ranked.iter().filter(|(_, state)| *state == State::Damaged);
-                damaged.map(|(subject, _)| *subject).filter(|subject| !is_source(subject)).collect()
-            }
-            _ => Vec::from_iter((!is_source(keeper)).then_some(keeper)),
+        let is_whole =
+            |(subject, state): &(&Subject<'_>, State)| is_source(subject) && *state == State::Sound;
+        // Any other directory may have the only copy of what the source has lost.
+        let useful = self.ranked.iter().filter(|(subject, state)| {
+            let evidence = &subject.evidence;
+            let has_pages =
+                evidence.report.database.as_ref().is_some_and(|facts| facts.revisions > 0);
+            let has_data = has_pages || evidence.wal.last_index > 0;
+            has_data && *state != State::Diverged && !is_source(subject)
+        });
+        let bases: Vec<_> = match self.ranked.iter().any(is_whole) {
+            true => Vec::new(),
+            false => useful.map(|(subject, _)| *subject).take(MAX_BASES).collect(),
         };
         let description = format!(
             "{introduction} Stop every member, and make sure that none restarts with its old \

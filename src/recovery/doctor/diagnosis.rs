@@ -42,6 +42,9 @@ pub(crate) struct Diagnosis {
     pub(crate) damaged: bool,
     #[serde(skip)]
     pub(crate) is_directory: bool,
+    /// The assessment neither passed nor found damage.
+    #[serde(skip)]
+    pub(crate) is_inconclusive: bool,
 }
 
 /// Diagnoses `input` for one etcd version, by default the version that wrote it.
@@ -57,7 +60,8 @@ pub(crate) fn diagnose(
 
 pub(super) fn assess(subject: &Subject<'_>, version: Option<EtcdVersion>) -> Diagnosis {
     let Subject { evidence, input, .. } = subject;
-    let is_assumed = version.is_none() && evidence.required_version().is_none();
+    let is_unknown = evidence.has(&Cause::UnknownVersion);
+    let is_assumed = version.is_none() && evidence.required_version().is_none() && !is_unknown;
     let version = version.unwrap_or_else(|| evidence.written_by());
     let boot = Boot::new(evidence, version);
     let mut causes = Vec::new();
@@ -73,7 +77,7 @@ pub(super) fn assess(subject: &Subject<'_>, version: Option<EtcdVersion>) -> Dia
     let by_findings = worst(&causes);
     // After a fatal finding, a blocker is usually just its consequence.
     let blockers = if by_findings == Start::Starts { boot.blockers() } else { Vec::new() };
-    causes.extend(blockers.iter().map(|blocker| (Start::Fails, blocker.reason.clone())));
+    causes.extend(blockers.iter().map(|blocker| (blocker.effect, blocker.reason.clone())));
     causes.extend(removal_cause(evidence));
     let start = worst(&causes);
     causes.sort_by_key(|cause| Reverse(cause.0));
@@ -90,14 +94,16 @@ pub(super) fn assess(subject: &Subject<'_>, version: Option<EtcdVersion>) -> Dia
         ));
     }
     let mut steps: Vec<_> = blockers.iter().map(|blocker| Step::new(&blocker.remedy, [])).collect();
-    if by_findings == Start::Unknown {
+    if evidence.has_unread_file {
         steps.push(Step::new(
             "Make all files readable, for example by running as etcd's user, and try again.",
             [],
         ));
     }
     let removal = evidence.removal().filter(|_| !evidence.other_voters().is_empty());
-    if let Some(removal) = removal {
+    if is_unknown {
+        steps.push(Step::new("Keep the files unchanged, and check them with a newer etcdkit.", []));
+    } else if let Some(removal) = removal {
         steps = vec![advice::add_again(subject, removal)];
         if damaged && removal != Removal::Committed {
             steps.extend(advice::recover(subject));
@@ -106,6 +112,9 @@ pub(super) fn assess(subject: &Subject<'_>, version: Option<EtcdVersion>) -> Dia
         steps.push(advice::set_snap_files_aside(subject));
     } else if damaged || by_findings >= Start::Hangs || evidence.removal().is_some() {
         steps.extend(advice::recover(subject));
+    } else if verdict == Severity::Unread {
+        // The remaining advice discards pages or history, so it needs a passed assessment.
+        steps.extend(evidence.has(&Cause::WalEnd).then(|| advice::find_wal_end(subject)));
     } else if alarms.contains(&AlarmType::Corrupt) {
         steps.extend(advice::resolve_corruption(subject));
     } else if alarms.contains(&AlarmType::Nospace) {
@@ -124,10 +133,15 @@ pub(super) fn assess(subject: &Subject<'_>, version: Option<EtcdVersion>) -> Dia
         size_bytes,
         free_bytes,
         alarms: alarms.iter().map(AlarmType::as_str_name).collect(),
-        upgrade_blockers: if damaged { Vec::new() } else { upgrade_blockers(evidence, version) },
+        upgrade_blockers: if damaged || is_unknown {
+            Vec::new()
+        } else {
+            upgrade_blockers(evidence, version)
+        },
         warnings,
         steps,
         damaged,
+        is_inconclusive: verdict == Severity::Unread,
         is_directory: evidence.directory.is_some(),
     }
 }
@@ -223,7 +237,7 @@ fn warnings(evidence: &Evidence, alarms: &[AlarmType]) -> Vec<String> {
 fn upgrade_blockers(evidence: &Evidence, current: EtcdVersion) -> Vec<String> {
     let mut seen = Boot::new(evidence, current).blockers();
     let mut lines = Vec::new();
-    for version in (current.0 + 1..=EtcdVersion::NEWEST.0).map(EtcdVersion) {
+    for version in current.later() {
         let boot = Boot::new(evidence, version);
         for blocker in boot.blockers() {
             if !seen.contains(&blocker) {
@@ -234,13 +248,19 @@ fn upgrade_blockers(evidence: &Evidence, current: EtcdVersion) -> Vec<String> {
                 seen.push(blocker);
             }
         }
-        let applies_from_here = |cause: &Cause| matches!(cause, Cause::Membership(minors) if *minors.start() == version.0);
+        let applies_from_here = |cause: &Cause| matches!(cause, Cause::Membership(minors) if *minors.start() == version.minor());
         lines.extend(
             evidence
                 .findings()
                 .filter(|(_, cause)| applies_from_here(cause))
                 .map(|(finding, _)| finding.what.clone()),
         );
+    }
+    let newest = current.later().last().unwrap_or(current);
+    if let Some(zombies) =
+        Boot::new(evidence, newest).zombies().filter(|found| !found.prevent_quorum)
+    {
+        lines.push(format!("{}. {}", zombies.reason, zombies.remedy));
     }
     lines.extend(
         evidence.disagreements.iter().map(|text| format!("the files disagree about {text}")),
@@ -255,6 +275,9 @@ fn risk(evidence: &Evidence) -> String {
         Cause::Structure(Problem::Short { in_use, .. }) => !in_use.is_empty(),
         Cause::Structure(_)
         | Cause::DatabaseMissing
+        | Cause::StaleRoot
+        | Cause::ZeroedValue(_)
+        | Cause::DiffersFromWal
         | Cause::Undecodable(_)
         | Cause::Inconsistent(_)
         | Cause::MissingBucket(_) => true,
@@ -267,7 +290,10 @@ fn risk(evidence: &Evidence) -> String {
         Severity::Torn => {
             "None. etcd discards the incomplete last write, which it never acknowledged."
         }
-        Severity::Unread => "Unknown, because some files could not be read.",
+        Severity::Unread if evidence.has_unread_file => {
+            "Unknown, because some files could not be read."
+        }
+        Severity::Unread => "Unknown.",
         _ if evidence.only_snap_files_damaged() => "None. A .snap file holds no v3 keys.",
         _ if has(|cause| *cause == Cause::OtherCluster) => {
             "All keys: either the database or the WAL does not belong to this member."
@@ -285,6 +311,10 @@ fn risk(evidence: &Evidence) -> String {
         }) =>
         {
             "All keys, except those whose last write is still in a WAL."
+        }
+        _ if has(|cause| *cause == Cause::StaleRoot) => {
+            "Most keys. Their pages are probably still in the file, where salvage finds them. \
+             Starting etcd or defragmenting destroys them."
         }
         _ if database_is_damaged && evidence.directory.is_some() => {
             "The data in the damaged part of the database. The WAL can replace only some of it."

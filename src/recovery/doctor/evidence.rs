@@ -6,18 +6,20 @@ use super::EtcdVersion;
 use super::wal_content::WalContent;
 use crate::bolt::Metas;
 use crate::data_dir::DataDir;
-use crate::inspect::verify::{Cause, Examination, Finding, Report, Severity, StartFiles, examine};
+use crate::inspect::verify::{Cause, Examination, Finding, Report, Severity, StartFiles};
 use crate::inspect::{self, MemberFacts, MembersReport};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::database::read_buckets;
-use crate::recovery::{Error, Input};
-use crate::schema::{Bucket, Row};
+use crate::recovery::salvage::infer_auth_flag;
+use crate::recovery::{Depth, Error, Input, assess};
+use crate::schema::{Bucket, Row, Support};
 
 pub(super) struct Evidence {
     pub(super) report: Report,
     causes: Vec<Cause>,
+    pub(super) has_unread_file: bool,
     pub(super) directory: Option<DataDir>,
     pub(super) start_files: Option<StartFiles>,
     pub(super) buckets: Buckets,
@@ -44,24 +46,27 @@ pub(super) enum Removal {
 }
 
 impl Evidence {
-    pub(super) fn gather(input: Input<'_>) -> Result<Self, Error> {
+    pub(super) fn gather(input: Input<'_>, depth: Depth) -> Result<Self, Error> {
         let directory = input.directory()?;
-        let Examination { report, causes, start_files } =
-            examine(input.path, None, input.wal_dir, input.opening)?;
+        let assessment = assess(input, None, depth)?;
+        let has_unread_file = assessment.unread_files() > 0;
+        let Examination { report, causes, start_files } = assessment;
         let content = input.open(|image, log| {
-            let buckets = read_buckets(image);
+            let mut buckets = read_buckets(image);
             let applied = buckets.meta().consistent_index;
-            let wal = log.map(|log| WalContent::read(&log, applied)).transpose()?;
+            infer_auth_flag(&mut buckets, log.as_slice())?;
+            let wal = log.map(|log| WalContent::read(&log, &buckets, applied)).transpose()?;
             let page_size = Metas::read(image)?.page_size.map_or(0, u64::from);
             Ok((buckets, page_size, wal.unwrap_or_default()))
         });
         // The report already names a file that cannot be read.
-        let unread = report.findings.iter().any(|finding| finding.severity == Severity::Unread);
-        let (buckets, page_size, wal) = if unread { content.unwrap_or_default() } else { content? };
+        let (buckets, page_size, wal) =
+            if has_unread_file { content.unwrap_or_default() } else { content? };
         let mut evidence = Self {
             own_id: wal.writer.map(|writer| writer.node_id),
             report,
             causes,
+            has_unread_file,
             directory,
             start_files,
             buckets,
@@ -114,6 +119,20 @@ impl Evidence {
 
     pub(super) fn damage(&self) -> impl Iterator<Item = (&Finding, &Cause)> {
         self.findings().filter(|(finding, _)| finding.severity == Severity::Damaged)
+    }
+
+    pub(super) fn has(&self, cause: &Cause) -> bool {
+        self.causes.contains(cause)
+    }
+
+    /// Returns the stored version that is newer than any known one.
+    pub(super) fn unknown_version(&self) -> Option<EtcdVersion> {
+        let storage = self.buckets.meta().storage_version.and_then(Result::ok);
+        let versions = storage.into_iter().chain(self.buckets.cluster_version());
+        versions
+            .filter(|one| one.support() == Support::Unknown)
+            .map(|one| EtcdVersion::new(one.major, one.minor))
+            .max()
     }
 
     /// Returns whether there is damage, and all of it is in `.snap` files.
@@ -181,11 +200,13 @@ impl Evidence {
     /// Returns the etcd version that most likely wrote the data.
     pub(super) fn written_by(&self) -> EtcdVersion {
         let meta = self.buckets.meta();
-        self.required_version().unwrap_or(match (meta.consistent_index, meta.term) {
-            (Some(_), None) => EtcdVersion(4),
-            (_, Some(_)) => EtcdVersion(5),
-            (None, None) => EtcdVersion::NEWEST,
-        })
+        self.unknown_version().or(self.required_version()).unwrap_or(
+            match (meta.consistent_index, meta.term) {
+                (Some(_), None) => EtcdVersion::new(3, 4),
+                (_, Some(_)) => EtcdVersion::new(3, 5),
+                (None, None) => EtcdVersion::ASSUMED,
+            },
+        )
     }
 }
 

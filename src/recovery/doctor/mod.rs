@@ -1,4 +1,4 @@
-//! Turns the findings of `verify` into a prediction, a risk assessment and commands to run.
+//! Turns an assessment into a prediction, a risk assessment and commands to run.
 //!
 //! [`diagnose`] looks at one input. [`compare_members`] looks at several members of one cluster.
 
@@ -10,9 +10,11 @@ mod divergence;
 mod evidence;
 mod start;
 mod steps;
+mod v2;
 mod wal_content;
 
 pub(crate) use cluster::{ClusterDiagnosis, compare_members};
 pub(crate) use diagnosis::{Diagnosis, diagnose};
 pub(crate) use start::{EtcdVersion, Start};
-pub(crate) use steps::Step;
+pub(crate) use steps::{REVISION_BUMP, Step};
+pub(crate) use v2::V2Content;

@@ -8,34 +8,52 @@ use std::fmt;
 use serde::{Serialize, Serializer};
 
 use super::evidence::Evidence;
+use super::v2;
 use crate::bolt::check::Problem;
-use crate::inspect::verify::{self, Cause, Finding, Severity};
-use crate::schema::{Bucket, MAX_LEARNERS, Version};
+use crate::client::doctor::quorum;
+use crate::inspect::verify::{Cause, Finding, Severity};
+use crate::schema::{Bucket, MAX_LEARNERS, NEWEST_MINOR, Support, Version};
 use crate::wal::Fault;
 
-/// A supported minor version of etcd 3.
+/// A minor version of etcd.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct EtcdVersion(pub(super) i64);
+pub(crate) struct EtcdVersion {
+    major: i64,
+    minor: i64,
+}
 
 impl EtcdVersion {
-    pub(super) const NEWEST: Self = Self(verify::NEWEST.1);
+    /// The version for data that records none.
+    pub(super) const ASSUMED: Self = Self::new(3, 7);
 
-    /// Parses `3.6`, `3.6.14` or `v3.6.14`.
+    pub(super) const fn new(major: i64, minor: i64) -> Self {
+        Self { major, minor }
+    }
+
+    /// Parses a supported version: `3.6`, `3.6.14` or `v3.6.14`.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let text = text.strip_prefix('v').unwrap_or(text);
         Self::of(&Version::parse(text).or_else(|| Version::parse(&format!("{text}.0")))?)
     }
 
     pub(super) fn of(version: &Version) -> Option<Self> {
-        ((3, 4)..=verify::NEWEST)
-            .contains(&(version.major, version.minor))
-            .then_some(Self(version.minor))
+        (version.support() == Support::Known && version.minor >= 4)
+            .then_some(Self::new(version.major, version.minor))
+    }
+
+    /// Returns the supported versions after this one.
+    pub(super) fn later(self) -> impl Iterator<Item = Self> {
+        (4..=NEWEST_MINOR).map(|minor| Self::new(3, minor)).filter(move |other| *other > self)
+    }
+
+    pub(super) fn minor(self) -> i64 {
+        self.minor
     }
 }
 
 impl fmt::Display for EtcdVersion {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "3.{}", self.0)
+        write!(f, "{}.{}", self.major, self.minor)
     }
 }
 
@@ -63,6 +81,15 @@ pub(crate) enum Start {
 pub(super) struct Blocker {
     pub(super) reason: String,
     pub(super) remedy: String,
+    pub(super) effect: Start,
+}
+
+/// Members that only the database lists.
+pub(super) struct Zombies {
+    /// The real voters are too few to outvote them.
+    pub(super) prevent_quorum: bool,
+    pub(super) reason: String,
+    pub(super) remedy: String,
 }
 
 /// One etcd version starting on the data.
@@ -74,7 +101,7 @@ pub(super) struct Boot<'e> {
 }
 
 impl<'e> Boot<'e> {
-    pub(super) fn new(evidence: &'e Evidence, EtcdVersion(minor): EtcdVersion) -> Self {
+    pub(super) fn new(evidence: &'e Evidence, EtcdVersion { minor, .. }: EtcdVersion) -> Self {
         // etcd 3.7 needs only the snapshot record in the WAL. Older versions need its `.snap` file.
         let snapshot = match (&evidence.report.log, &evidence.start_files) {
             (Some(log), _) if minor >= 7 => log.snapshot_index,
@@ -87,7 +114,9 @@ impl<'e> Boot<'e> {
     /// Returns how a finding affects this start.
     pub(super) fn effect(&self, finding: &Finding, cause: &Cause) -> Start {
         let (minor, damaged) = (self.minor, finding.severity == Severity::Damaged);
+        let has_peers = !self.evidence.other_voters().is_empty();
         let fails = match cause {
+            Cause::WalEnd | Cause::DiffersFromWal => false,
             _ if finding.severity == Severity::Unread => return Start::Unknown,
             Cause::Membership(minors) => minors.contains(&minor),
             Cause::MemberRemoved => true,
@@ -95,8 +124,15 @@ impl<'e> Boot<'e> {
             // The election and each attempt to publish the member add one entry. etcd makes three
             // attempts within 15 seconds, and serves once one of them is past the index.
             Cause::IndexBeyondWal(..=3) => false,
+            // The peers know that this member has already been bootstrapped.
+            Cause::WalMissing if has_peers => true,
+            // A new leader sends the missing entries. One that remembers them as stored does not.
+            Cause::IndexBeyondWal(_) if has_peers => return Start::Unknown,
+            Cause::NoHardState if has_peers && minor <= 6 => return Start::Unknown,
             Cause::IndexBeyondWal(_) | Cause::WalMissing => return Start::Hangs,
             Cause::NoHardState if minor <= 6 => return Start::Hangs,
+            Cause::UnknownVersion => return Start::Unknown,
+            Cause::ZeroedValue(_) | Cause::StaleRoot => false,
             Cause::SnapshotHash | Cause::NoWalMetadata | Cause::ReceivedDatabase => true,
             Cause::DatabaseMissing => minor <= 5 || self.database_is_behind(),
             Cause::Structure(wrong) => self.rejects_page(wrong),
@@ -191,12 +227,55 @@ impl<'e> Boot<'e> {
         by_entries.max(by_name) > Some(self.snapshot) && !report.live
     }
 
+    /// Finds the voters in the database that raft does not know.
+    ///
+    /// A restore by etcd 3.4 leaves the old cluster's members there. etcd 3.6 lists them again, and
+    /// etcd 3.7 waits for their votes.
+    pub(super) fn zombies(&self) -> Option<Zombies> {
+        const RESTORE: &str = "save a snapshot and restore every member from it with `ekutl \
+            snapshot restore`, which drops them.";
+        let evidence = self.evidence;
+        // A later entry may remove a stored member, and the WAL may not record that it added one.
+        let is_explained = |id| evidence.wal.late_changes.contains(&id);
+        let stored =
+            evidence.buckets.members().filter(|one| !one.is_learner && !is_explained(one.id));
+        let ids: Vec<_> = stored
+            .filter(|member| !evidence.members.contains_key(&member.id))
+            .map(|member| format!("{:x}", member.id))
+            .collect();
+        let real = evidence.voters().len();
+        if ids.is_empty() || real == 0 || self.minor < 6 {
+            return None;
+        }
+        Some(Zombies {
+            prevent_quorum: self.minor >= 7 && real < quorum(real + ids.len()),
+            reason: format!(
+                "the database lists voters that are not in the cluster ({}), and etcd 3.7 counts \
+                 them toward its quorum",
+                ids.join(", ")
+            ),
+            // etcd 3.5 removes the members that its v2 store lacks, but 3.6 copies them there.
+            remedy: match evidence.written_by().minor {
+                ..=5 => format!(
+                    "If etcd 3.6 has never run on this data, restart every member on 3.5.26 or a \
+                     later 3.5 release, which removes them. Otherwise, {RESTORE}"
+                ),
+                _ => format!("While the cluster runs etcd 3.6, {RESTORE}"),
+            },
+        })
+    }
+
     /// Returns the reasons, other than findings, why this version does not start.
     pub(super) fn blockers(&self) -> Vec<Blocker> {
         let Self { evidence, minor, snapshot } = *self;
         let mut blockers = Vec::new();
-        let mut block = |reason: String, remedy: String| blockers.push(Blocker { reason, remedy });
-        if let Some(required) = evidence.required_version().filter(|version| version.0 > minor) {
+        if let Some(Zombies { prevent_quorum: true, reason, remedy }) = self.zombies() {
+            blockers.push(Blocker { reason, remedy, effect: Start::Hangs });
+        }
+        let mut block =
+            |reason, remedy| blockers.push(Blocker { reason, remedy, effect: Start::Fails });
+        if let Some(required) = evidence.required_version().filter(|version| version.minor > minor)
+        {
             block(
                 format!(
                     "the storage or cluster version is {required}, which is newer than 3.{minor}"
@@ -209,7 +288,7 @@ impl<'e> Boot<'e> {
         }
         let Some(files) = &evidence.start_files else { return blockers };
         let take_snapshot = format!(
-            "Run etcd {} once with --snapshot-count=1, so that it writes a new snapshot.",
+            "Run etcd {} once with --snapshot-count=1 and write a key, so that it takes a snapshot.",
             evidence.written_by()
         );
         let v2_entry =
@@ -220,13 +299,8 @@ impl<'e> Boot<'e> {
                 take_snapshot.clone(),
             );
         }
-        if minor == 6 && files.v2_keys > 0 {
-            block(
-                format!("the v2 store holds user data (keys: {})", files.v2_keys),
-                "Copy the v2 keys to v3 and delete them while the cluster runs etcd 3.5. `ekutl \
-                 snap` lists them."
-                    .to_owned(),
-            );
+        if minor == 6 && !files.v2_content.is_empty() {
+            block(v2::describe(&files.v2_content), v2::remedy(&files.v2_content));
         }
         let learners = evidence.buckets.members().filter(|member| member.is_learner).count();
         let actual = evidence.members.values().filter(|member| member.is_learner).count();

@@ -8,11 +8,11 @@ use super::evidence::Evidence;
 use crate::client::doctor::{Fix, unique_name};
 use crate::disk::{parent_of, with_suffix};
 use crate::inspect::MemberFacts;
-use crate::recovery::{Error, Input};
+use crate::recovery::{Depth, Error, Input};
 use crate::shell::{quote, quote_path};
 
 /// More revisions than a cluster that takes 1,000 writes per second uses in a week.
-const REVISION_BUMP: u64 = 1_000_000_000;
+pub(crate) const REVISION_BUMP: u64 = 1_000_000_000;
 
 /// An instruction, with the shell commands that follow it.
 #[derive(Debug, Serialize)]
@@ -91,7 +91,7 @@ pub(super) struct Subject<'a> {
 
 impl<'a> Subject<'a> {
     pub(super) fn read(input: Input<'a>, archive: Option<&'a Path>) -> Result<Self, Error> {
-        Ok(Self { evidence: Evidence::gather(input)?, input, archive })
+        Ok(Self { evidence: Evidence::gather(input, Depth::Full)?, input, archive })
     }
 
     /// Returns the path that the user gave.
@@ -139,6 +139,7 @@ impl<'a> Subject<'a> {
     /// Continues `step` by moving the member's files aside and adding it again.
     pub(super) fn rejoin(&self, mut step: Step, suffix: &str, ekctl: &str) -> Step {
         if let (Some(directory), None) = (&self.evidence.directory, self.archive) {
+            step.description += &self.access_note();
             step.commands.push(rename(parent_of(&directory.snap()), &self.sibling(suffix)));
             step.commands.extend(self.input.wal_dir.map(|wal| rename(wal, &unused(wal, suffix))));
         } else {
@@ -165,7 +166,7 @@ impl<'a> Subject<'a> {
 
         let mut restore = format!("ekutl snapshot restore {snapshot} --data-dir {restored}");
         let Identity { name, peer_urls, is_known, .. } = self.identity();
-        let mut description = description.to_owned();
+        let mut description = description.to_owned() + &self.access_note();
         if is_known || has_peers {
             let members: Vec<_> = peer_urls.split(',').map(|url| format!("{name}={url}")).collect();
             let [name, members, urls] =
@@ -192,17 +193,43 @@ impl<'a> Subject<'a> {
             .then(Step::new(format!("Start {server} with --data-dir {restored}{without_wal}."), []))
     }
 
-    /// Returns an unused path next to the input, but outside any `member` directory.
+    /// Returns an unused path for a new file or directory, outside any `member` directory.
     fn sibling(&self, suffix: &str) -> PathBuf {
+        unused(&self.stem(), suffix)
+    }
+
+    /// Returns the path that new names are derived from. They are next to the input if possible.
+    fn stem(&self) -> PathBuf {
         let path = self.path();
         if !path.is_file() && !path.is_dir() || path.ends_with("snap/db") {
-            return unused(Path::new("etcd"), suffix);
+            return PathBuf::from("etcd");
         }
-        match (path.file_name(), path.canonicalize()) {
-            (None, Ok(absolute)) => unused(&absolute, suffix),
-            _ => unused(path, suffix),
+        let path = match (path.file_name(), path.canonicalize()) {
+            (None, Ok(absolute)) => absolute,
+            _ => path.to_owned(),
+        };
+        // etcd's user often owns /var/lib/etcd, but not /var/lib.
+        if !is_writable(parent_of(&path)) && path.join("member").is_dir() && is_writable(&path) {
+            return path.join("etcd");
+        }
+        path
+    }
+
+    /// Returns a sentence about the rights that the commands need, or nothing.
+    fn access_note(&self) -> String {
+        let stem = self.stem();
+        match parent_of(&stem) {
+            directory if is_writable(directory) => String::new(),
+            directory => format!(
+                " The commands need write access to {}, so run them as root or change their paths.",
+                directory.display()
+            ),
         }
     }
+}
+
+fn is_writable(directory: &Path) -> bool {
+    rustix::fs::access(directory, rustix::fs::Access::WRITE_OK).is_ok()
 }
 
 /// Appends `suffix` to the file name, and also a number if that path exists.

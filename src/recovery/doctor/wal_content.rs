@@ -3,6 +3,7 @@
 use crate::inspect::MemberFacts;
 use crate::pb::etcdserverpb::AlarmRequest;
 use crate::recovery::Error;
+use crate::recovery::buckets::Buckets;
 use crate::recovery::log::Log;
 use crate::schema::{self, Version};
 use crate::snap::Attributes;
@@ -18,6 +19,10 @@ pub(super) struct WalContent {
     pub(super) last_index: u64,
     /// The last index that this member knows to be committed.
     pub(super) committed: u64,
+    /// The highest index that any file shows to be committed, even if the entry is lost.
+    pub(super) highest_committed: u64,
+    /// The term of the last committed entry that the files still have.
+    pub(super) committed_term: u64,
     /// The entries run without a gap from the cluster's creation past the database's index.
     pub(super) is_full_history: bool,
     /// Why entries may be missing from the end, given that the input is damaged.
@@ -29,6 +34,8 @@ pub(super) struct WalContent {
     pub(super) cluster_version: Option<Version>,
     /// The index of the entry that removes the writer from the cluster.
     pub(super) own_removal: Option<u64>,
+    /// The members that change after the database's index or the WAL's commit index.
+    pub(super) late_changes: Vec<u64>,
     /// The writer's name and peer URLs, which the other files forget when it is removed.
     pub(super) own_facts: MemberFacts,
     /// The committed alarm requests that the database has not applied.
@@ -36,7 +43,7 @@ pub(super) struct WalContent {
 }
 
 impl WalContent {
-    pub(super) fn read(log: &Log, applied: Option<u64>) -> Result<Self, Error> {
+    pub(super) fn read(log: &Log, buckets: &Buckets, applied: Option<u64>) -> Result<Self, Error> {
         let last = log.last_index();
         let mut content = Self {
             writer: log.summary.metadata,
@@ -45,9 +52,17 @@ impl WalContent {
             committed: log.summary.commit.max(applied.unwrap_or(0)),
             is_full_history: log.initial_run_end() == Some(last) && Some(last) >= applied,
             end_problem: log.end_problem(applied, true),
+            committed_term: buckets.meta().term.filter(|_| applied > Some(last)).unwrap_or(0),
             ..Self::default()
         };
+        let settled = log.summary.commit.min(applied.unwrap_or(0));
+        let late = log.changes().iter().filter(|change| change.index > settled);
+        content.late_changes = late.map(|change| change.node).collect();
+        content.highest_committed = content.committed.max(log.summary.newest_snap_file);
         log.each_entry(0..=last, |entry| {
+            if entry.index <= content.committed {
+                content.committed_term = content.committed_term.max(entry.term);
+            }
             match entry.kind {
                 EntryKind::ConfChange => content.read_change(entry),
                 _ => content.read_request(entry, applied.unwrap_or(0)),

@@ -5,9 +5,11 @@
 
 use std::collections::BTreeSet;
 
-use super::SalvageReport;
+use super::report::Weight;
+use super::{SalvageReport, estimate};
+use crate::inspect::verify::{ZeroScan, Zeros};
 use crate::recovery::Error;
-use crate::recovery::database::has_zeroed_sectors;
+use crate::recovery::database::Loss;
 use crate::recovery::links::{NEVER, link};
 use crate::recovery::rows::{Status, Table, gaps};
 use crate::recovery::span::Span;
@@ -16,10 +18,12 @@ use crate::recovery::span::Span;
 /// that live keys use.
 pub(super) fn settle(
     table: &mut Table<'_>,
+    losses: &[Loss],
     inexact_through: i64,
     report: &mut SalvageReport,
 ) -> Result<BTreeSet<i64>, Error> {
     let links = link(table, &table.rows)?;
+    report.estimated_lost_keys = estimate::lost_keys(losses, &table.rows, &links.next, report);
     let mut compacted = report.compacted.max(inexact_through).max(links.last_break);
     if let Some(gap) = gaps(&table.rows, compacted).last() {
         compacted = Span::overlapping(gap).high;
@@ -30,12 +34,14 @@ pub(super) fn settle(
     }
     if compacted > report.compacted {
         report.compacted = compacted;
-        report.problems.push(format!(
+        report.add_problem(Weight::History, format!(
             "the history up to revision {compacted} is incomplete, so the snapshot is compacted \
              there"
         ));
     }
-    let (mut kept, mut leases, mut zeroed) = (0, BTreeSet::new(), 0);
+    let mut kept = 0;
+    let mut leases = BTreeSet::new();
+    let mut scan = ZeroScan::new();
     for (number, next) in links.next.into_iter().enumerate() {
         let row = table.rows[number];
         if next != NEVER && table.rows[next as usize].main <= compacted
@@ -47,22 +53,25 @@ pub(super) fn settle(
         table.rows[kept] = row;
         kept += 1;
         report.rows.add(row.source, row.status == Status::Confirmed);
-        if next != NEVER || row.tombstone || row.length == 0 {
-            continue;
-        }
-        report.keys += 1;
-        let is_zeroed = row.status != Status::Confirmed && has_zeroed_sectors(table, &row)?;
-        zeroed += u64::from(is_zeroed);
+        let is_current = next == NEVER && !row.tombstone && row.length > 0;
+        report.keys += u64::from(is_current);
         table.read(&row, |kv| {
-            leases.extend((kv.lease != 0).then_some(kv.lease));
-            if is_zeroed {
-                report.uncertain_keys.add(kv.key, row.main);
-            }
+            leases.extend((is_current && kv.lease != 0).then_some(kv.lease));
+            let zeros = match row.zeros(&kv) {
+                zeros if zeros.is_suspect() && row.status == Status::Confirmed => Zeros::Harmless,
+                zeros => zeros,
+            };
+            scan.take(kv.key, zeros, row.main);
         })?;
     }
     table.rows.truncate(kept);
+    scan.damaged().for_each(|(key, revision)| report.uncertain_keys.add(key, *revision));
+    let zeroed = scan.damaged().count();
     if zeroed > 0 {
-        report.problems.push(format!("values in which disk sectors read as zeros: {zeroed}"));
+        report.add_problem(
+            Weight::Keys,
+            format!("values in which disk sectors read as zeros: {zeroed}"),
+        );
     }
     Ok(leases)
 }

@@ -1,12 +1,15 @@
 //! States each reason why a result is not complete.
 
+use std::path::PathBuf;
+
+use super::report::Weight;
 use super::{Revisions, SalvageOptions, SalvageReport};
 use crate::inspect::trailer;
-use crate::inspect::verify::{Severity, verify};
+use crate::inspect::verify::Severity;
 use crate::recovery::sources::Sources;
 use crate::recovery::span::union;
 use crate::recovery::timeline::Timeline;
-use crate::recovery::{Error, Input};
+use crate::recovery::{Depth, Error, Input, assess};
 
 /// Reports where the sources contradict each other, and which revisions none of them proves.
 pub(super) fn of_timeline(timeline: &Timeline<'_>, report: &mut SalvageReport) {
@@ -15,27 +18,33 @@ pub(super) fn of_timeline(timeline: &Timeline<'_>, report: &mut SalvageReport) {
     for tree in timeline.misplaced_trees.iter().map(|tree| &sources.trees[*tree]) {
         // The root of an old commit can name pages that were reused since.
         let is_expected = replay.checksummed && !tree.is_intact;
-        let list = if is_expected { &mut report.notes } else { &mut report.problems };
-        list.push(format!(
+        let text = format!(
             "{} claims revision {} at WAL entry {}, which contradicts the other sources, so that \
              index was ignored",
             sources.table.files[usize::from(tree.file)].path().display(),
             tree.revision.low,
             tree.index.unwrap_or(0)
-        ));
+        );
+        if is_expected {
+            report.notes.push(text)
+        } else {
+            report.add_problem(Weight::Conflict, text)
+        }
     }
     if let (Some((first, last)), []) = (timeline.disputed_entries, &timeline.misplaced_trees[..]) {
-        report.problems.push(format!(
+        report.add_problem(Weight::Conflict, format!(
             "the database disagrees with WAL entries between {first} and {last}, and its rows were \
              kept; to use only the WAL, salvage a copy of the directory without member/snap/db, \
              with --base if you have a backup"
         ));
     }
-    report.problems.extend(replay.ambiguous_permissions());
+    for text in replay.ambiguous_permissions() {
+        report.add_problem(Weight::Keys, text);
+    }
     if findings.rewritten > 0 {
-        report.problems.push(
-            "the database has other writes than the WAL at some revisions; the WAL was preferred"
-                .into(),
+        report.add_problem(
+            Weight::Conflict,
+            "the database has other writes than the WAL at some revisions; the WAL was preferred",
         );
     }
     if !findings.buckets.is_empty() {
@@ -44,32 +53,39 @@ pub(super) fn of_timeline(timeline: &Timeline<'_>, report: &mut SalvageReport) {
         if replay.checksummed && sources.table.files.len() == 1 {
             report.notes.push(format!("{message}; the WAL was preferred"));
         } else {
-            report.problems.push(message);
+            report.add_problem(Weight::Metadata, message);
         }
     }
     let pieces = replay.unproven_revisions().flat_map(|span| replay.journal.coverage.pieces(span));
     let lost = union(pieces.filter(|piece| piece.1 > replay.now.low).map(|piece| piece.0));
     report.unverified_revisions = lost.into_iter().map(Revisions::from).collect();
     if !report.unverified_revisions.is_empty() {
-        report.problems.push(
+        report.add_problem(
+            Weight::Loss,
             "writes in the unverified revisions may be lost, so keys may be missing or outdated, \
-             and deleted keys may be present"
-                .into(),
+             and deleted keys may be present; a key that no source has cannot be named",
         );
     }
 }
 
 /// Reports the key lists that need a review.
 pub(super) fn of_key_lists(report: &mut SalvageReport) {
-    for (list, what) in [
-        (&report.uncertain_keys, "keys that may be wrong"),
-        (&report.missing_keys, "keys that may be missing"),
-        (&report.renumbered_keys, "keys with an estimated revision or version"),
+    let deleted = report.missing_keys.probably_deleted;
+    for (weight, count, what) in [
+        (Weight::Keys, report.uncertain_keys.count, "keys that may be wrong"),
+        (Weight::Keys, report.missing_keys.count - deleted, "keys that may be missing"),
+        (Weight::History, deleted, "keys that were left out because they were probably deleted"),
+        (
+            Weight::History,
+            report.renumbered_keys.count,
+            "keys with an estimated revision or version",
+        ),
     ] {
-        if list.count > 0 {
-            report.problems.push(format!("{what}: {}", list.count));
+        if count > 0 {
+            report.add_problem(weight, format!("{what}: {count}"));
         }
     }
+    report.needs_bump |= report.renumbered_keys.count > 0;
 }
 
 /// Reports the bases that may be from another history. That matters only if one was needed.
@@ -83,34 +99,69 @@ pub(super) fn of_bases(
         && sources.newest_tree() == Some(0)
         && sources.logs.all.len() <= 1
         && report.rows.base + report.corrected_keys.count == 0;
-    let list = if is_unused { &mut report.notes } else { &mut report.problems };
-    list.extend_from_slice(&sources.unconfirmed_bases);
+    for text in sources.unconfirmed_bases.iter().cloned() {
+        if is_unused { report.notes.push(text) } else { report.add_problem(Weight::Conflict, text) }
+    }
+}
+
+/// Says which backup would confirm the result, and why the given ones do not.
+fn describe_needed_base(sources: &Sources<'_>, bases: &[PathBuf]) -> Option<String> {
+    let start = sources.logs.run_start(sources.logs.last_index())?;
+    let ends = bases.iter().zip(1..).filter_map(|(base, file)| {
+        let trees = sources.trees.iter().filter(|tree| tree.file == file);
+        let (index, revision) =
+            trees.filter_map(|tree| Some((tree.index?, tree.revision.low))).max()?;
+        let base = base.display();
+        (index + 1 < start)
+            .then(|| format!("{base} ends at entry {index} (revision {revision}), and "))
+    });
+    let ends: String = ends.collect();
+    let kind = if ends.is_empty() { "a backup" } else { "a newer backup" };
+    Some(format!(
+        "{ends}the WAL is unbroken from entry {start}, so {kind} from after that entry can confirm it"
+    ))
 }
 
 /// Reports damage in an input whose result depends on data without a checksum.
 pub(super) fn of_unconfirmed(
     input: Input<'_>,
     sources: &Sources<'_>,
+    bases: &[PathBuf],
     report: &mut SalvageReport,
 ) -> Result<(), Error> {
     if sources.damaged || report.corrected_keys.count > 0 {
-        let cause =
-            if sources.damaged { "the database is damaged" } else { "the sources disagree" };
-        report.problems.push(format!(
-            "{cause}, and no checksum covers all of the result; a backup that the WAL reaches back \
-             to can confirm it (--base)"
-        ));
+        let cause = match sources.damaged {
+            true if sources.table.files[0].is_empty() => "the database is missing",
+            true => "the database is damaged",
+            false => "the sources disagree",
+        };
+        let mut text = format!("{cause}, and no checksum covers all of the result");
+        // If only the end of the WAL is in doubt, an older backup cannot help.
+        report.needs_base = !sources.logs.starts_empty()
+            && sources.trees.iter().all(|tree| {
+                let reached = sources.logs.run_start(sources.logs.last_index());
+                !tree.checksummed
+                    || reached.is_none()
+                    || tree.index.map(|index| index + 1) < reached
+            });
+        if let Some(advice) = describe_needed_base(sources, bases).filter(|_| report.needs_base) {
+            text = format!("{text}; {advice} (--base)");
+        }
+        report.add_problem(Weight::Unconfirmed, text);
     }
     if !report.is_complete() {
         return Ok(());
     }
-    let findings = verify(input.path, None, input.wal_dir, input.opening)?.findings;
+    let findings = assess(input, None, Depth::Never)?.report.findings;
     if let Some(finding) = findings.iter().find(|finding| finding.severity >= Severity::Unread) {
-        let (file, what) = (finding.file.display(), &finding.what);
-        report.problems.push(format!(
-            "nothing is known to be lost, but the input is damaged and no checksum covers all of \
-             the result ({file}: {what})"
-        ));
+        let file = finding.file.display();
+        let state = if finding.severity == Severity::Damaged { "damaged" } else { "in doubt" };
+        let text = format!(
+            "nothing is known to be lost, but the input is {state} and no checksum covers all of \
+             the result ({file}: {})",
+            finding.what
+        );
+        report.add_problem(Weight::Unconfirmed, text);
     } else if trailer(sources.table.files[0])?.is_none()
         && sources.table.files.len() == 1
         && report.rows.confirmed_by_wal < report.rows.total

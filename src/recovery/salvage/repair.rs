@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use prost::Message;
 
 use super::SalvageReport;
+use super::report::Weight;
 use crate::pb::authpb::User;
 use crate::recovery::Error;
 use crate::recovery::buckets::Buckets;
@@ -87,7 +88,8 @@ pub(super) fn repair_auth(
 ) -> Result<(), Error> {
     infer_auth_flag(buckets, logs)?;
     if buckets.auth_is_damaged() {
-        report.problems.push(if buckets.auth_enabled() {
+        let weight = if buckets.auth_enabled() { Weight::Metadata } else { Weight::Exposure };
+        report.add_problem(weight, if buckets.auth_enabled() {
             "the auth data is damaged; auth is enabled in the snapshot, but users and roles may be \
              missing or outdated, so review them with `ekutl auth show`"
                 .to_owned()
@@ -101,7 +103,8 @@ pub(super) fn repair_auth(
     let is_root = |user: &User| user.name == ROOT && user.roles.iter().any(|role| role == ROOT);
     if buckets.auth_enabled() && !buckets.users().iter().any(is_root) {
         ensure_root(buckets);
-        report.problems.push(
+        report.add_problem(
+            Weight::Metadata,
             "the root user was damaged and has been recreated; set its password with `ekutl auth \
              reset-root`"
                 .to_owned(),
@@ -118,7 +121,10 @@ pub(super) fn repair_auth(
         let lost: Vec<_> = user.roles.extract_if(.., |role| !exists(role)).collect();
         if !lost.is_empty() {
             let (name, lost) = (user.name.escape_ascii(), lost.join(", "));
-            report.problems.push(format!("user {name} lost roles that no longer exist: {lost}"));
+            report.add_problem(
+                Weight::Metadata,
+                format!("user {name} lost roles that no longer exist: {lost}"),
+            );
             buckets.set(Bucket::AuthUsers, &user.name, user.encode_to_vec());
         }
     }

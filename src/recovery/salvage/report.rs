@@ -22,6 +22,8 @@ pub(crate) struct SalvageReport {
     /// The compacted revision of the snapshot, or 0.
     pub(crate) compacted: i64,
     pub(crate) keys: u64,
+    /// About how many keys the snapshot lacks, up to its revision. `None` if that is unknown.
+    pub(crate) estimated_lost_keys: Option<u64>,
     pub(crate) leases: usize,
     pub(crate) users: usize,
     pub(crate) roles: usize,
@@ -42,14 +44,51 @@ pub(crate) struct SalvageReport {
     /// Keys with the right value, whose revision or version is an estimate.
     pub(crate) renumbered_keys: KeyList,
     pub(crate) uncommitted_writes: UncommittedWrites,
-    /// The reasons why the result is partial or unverified.
+    /// The reasons why the result is partial or unverified, the most important first.
     pub(crate) problems: Vec<String>,
     pub(crate) notes: Vec<String>,
+    /// Writes after the snapshot's revision may be missing.
+    #[serde(skip)]
+    pub(crate) may_end_early: bool,
+    /// Clients may have seen revisions that the snapshot lacks or numbers differently.
+    #[serde(skip)]
+    pub(crate) needs_bump: bool,
+    /// A backup that the WAL reaches back to would improve or confirm the result.
+    #[serde(skip)]
+    pub(crate) needs_base: bool,
+    /// The weight of each problem.
+    #[serde(skip)]
+    weights: Vec<Weight>,
+}
+
+/// How much a problem matters, from most to least.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Weight {
+    /// The restored cluster may be open to anyone.
+    Exposure,
+    /// Writes are missing, and their keys cannot be named.
+    Loss,
+    /// The sources contradict each other.
+    Conflict,
+    /// Named keys may be wrong.
+    Keys,
+    /// Leases, users or roles may be wrong.
+    Metadata,
+    /// Old revisions or the numbering are not exact.
+    History,
+    /// Nothing is known to be wrong, but no checksum shows that.
+    Unconfirmed,
 }
 
 impl SalvageReport {
     pub(crate) fn is_complete(&self) -> bool {
         self.problems.is_empty()
+    }
+
+    pub(super) fn add_problem(&mut self, weight: Weight, text: impl Into<String>) {
+        let at = self.weights.partition_point(|other| *other <= weight);
+        self.weights.insert(at, weight);
+        self.problems.insert(at, text.into());
     }
 }
 
@@ -104,6 +143,9 @@ impl From<Span> for Revisions {
 pub(crate) struct KeyList {
     pub(crate) count: u64,
     pub(crate) keys: Vec<ListedKey>,
+    /// The number of keys that are marked as probably deleted.
+    #[serde(skip)]
+    pub(crate) probably_deleted: u64,
     #[serde(skip)]
     hashes: HashSet<u64>,
 }
@@ -113,17 +155,25 @@ pub(crate) struct ListedKey {
     #[serde(serialize_with = "as_base64")]
     pub(crate) key: Vec<u8>,
     pub(crate) revision: i64,
+    /// The key is missing, but most likely because a client deleted it.
+    #[serde(rename = "probablyDeleted", skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_probably_deleted: bool,
 }
 
 impl KeyList {
     /// Adds a key unless the list has it.
     pub(super) fn add(&mut self, key: &[u8], revision: i64) {
+        self.add_marked(key, revision, false);
+    }
+
+    pub(super) fn add_marked(&mut self, key: &[u8], revision: i64, is_probably_deleted: bool) {
         if !self.hashes.insert(self.hashes.hasher().hash_one(key)) {
             return;
         }
         self.count += 1;
+        self.probably_deleted += u64::from(is_probably_deleted);
         if self.keys.len() < MAX_LISTED_KEYS {
-            self.keys.push(ListedKey { key: key.to_vec(), revision });
+            self.keys.push(ListedKey { key: key.to_vec(), revision, is_probably_deleted });
         }
     }
 }

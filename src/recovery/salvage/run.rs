@@ -3,15 +3,17 @@
 use std::path::{Path, PathBuf};
 
 use super::assemble::Assembly;
+use super::report::Weight;
 use super::{Revisions, SalvageReport, history, output, problems, repair, uncommitted, verdict};
 use crate::disk::parent_of;
 use crate::recovery::buckets::Buckets;
+use crate::recovery::database::Distrust;
 use crate::recovery::rows::gaps;
 use crate::recovery::sources::Sources;
 use crate::recovery::span::{Span, UNBOUNDED, union};
 use crate::recovery::timeline::{Journal, Replay, Timeline, solve};
 use crate::recovery::{Error, Input};
-use crate::schema::Bucket;
+use crate::schema::{Bucket, Support, Version};
 
 #[derive(Debug, Default)]
 pub(crate) struct SalvageOptions {
@@ -21,7 +23,20 @@ pub(crate) struct SalvageOptions {
     /// going back in time never restores a revoked permission.
     pub(crate) to_revision: Option<i64>,
     pub(crate) include_uncommitted: bool,
+    /// The patch release that wrote the WAL. A few permission checks depend on it.
+    pub(crate) etcd_version: Option<Version>,
 }
+
+impl SalvageOptions {
+    /// Parses a patch release such as `3.6.14` or `v3.6.14`.
+    pub(crate) fn parse_release(text: &str) -> Option<Version> {
+        let version = Version::parse(text.strip_prefix('v').unwrap_or(text))?;
+        (version.support() == Support::Known && version.minor >= 4).then_some(version)
+    }
+}
+
+/// Decides whether a reading of the sources is good enough to be written.
+type Accept = fn(&Timeline<'_>) -> bool;
 
 /// Writes everything that is recoverable from `input` to a new snapshot at `out`.
 pub(crate) fn salvage(
@@ -37,53 +52,95 @@ pub(in crate::recovery) fn salvage_with(
     input: Input<'_>,
     out: &Path,
     options: &SalvageOptions,
-    edit: impl FnOnce(&mut Buckets, &SalvageReport) -> Result<(), Error>,
+    edit: impl Fn(&mut Buckets, &SalvageReport) -> Result<(), Error>,
 ) -> Result<SalvageReport, Error> {
     let bases = options.bases.iter().map(|path| Input { path, wal_dir: None, ..input });
     for source in [input].into_iter().chain(bases) {
         output::check_destination(out, source.directory()?.as_ref())?;
     }
-    Sources::open(input, &options.bases, |mut sources| {
-        let mut report = start_report(input, &mut sources, options)?;
-        let Recovered { assembly, mut buckets, checksummed } =
-            recover(&sources, options, parent_of(out), &mut report)?;
-        let inexact_through = assembly.inexact_through;
-        assembly.apply(&mut sources.table);
-        let leases = history::settle(&mut sources.table, inexact_through, &mut report)?;
-        if sources.table.rows.is_empty()
-            && !report.unverified_revisions.is_empty()
-            && sources.damaged
-        {
-            return Err(Error::NothingRecovered(input.path.to_owned()));
+    let attempt = |distrust, accept: Accept| {
+        Sources::open(input, &options.bases, distrust, |sources| {
+            salvage_sources(input, sources, out, options, accept, &edit)
+        })
+    };
+    let is_settled =
+        |found: &Timeline<'_>| !found.doubts_damaged_trees && !found.may_waste_a_backup();
+    if let Some(report) = attempt(Distrust::None, is_settled)? {
+        return Ok(report);
+    }
+    // A tree can mix pages from several commits. If the WAL contradicts it, its rows may still agree
+    // without it. If they do not, the tree was not the reason. Only an exact replay replaces a tree
+    // that shows no damage.
+    let retries: [(Distrust, Accept); 2] = [
+        (Distrust::Damaged, |found| {
+            found.disputed_entries.is_none() && !found.may_waste_a_backup()
+        }),
+        (Distrust::All, |found| found.disputed_entries.is_none() && found.replay.checksummed),
+    ];
+    for (distrust, accept) in retries {
+        match attempt(distrust, accept) {
+            Ok(Some(report)) => return Ok(report),
+            Ok(None) | Err(Error::OtherHistory { .. } | Error::NothingRecovered(_)) => {}
+            Err(error) => return Err(error),
         }
-        buckets.set_compacted(report.compacted);
-        problems::of_key_lists(&mut report);
-        problems::of_bases(&sources, options, &mut report);
-        if buckets.damaged.contains(&Bucket::Lease) {
-            report.problems.push(
-                "the lease data is incomplete, so leases may be missing or have another TTL".into(),
-            );
+    }
+    Ok(attempt(Distrust::None, |_| true)?.expect("every timeline is accepted"))
+}
+
+/// Writes the snapshot, or returns `None` if `accept` rejects the timeline.
+fn salvage_sources(
+    input: Input<'_>,
+    mut sources: Sources<'_>,
+    out: &Path,
+    options: &SalvageOptions,
+    accept: Accept,
+    edit: &impl Fn(&mut Buckets, &SalvageReport) -> Result<(), Error>,
+) -> Result<Option<SalvageReport>, Error> {
+    let mut report = start_report(input, &mut sources, options)?;
+    let Recovered { assembly, mut buckets, checksummed } = {
+        let scratch = parent_of(out);
+        let journal = Journal::read(&sources, scratch, options.etcd_version.clone())?;
+        let timeline = solve(&journal)?;
+        if !accept(&timeline) {
+            return Ok(None);
         }
-        if !checksummed {
-            problems::of_unconfirmed(input, &sources, &mut report)?;
-        }
-        let logs = &sources.logs.all;
-        if options.to_revision.is_some() || !report.is_complete() {
-            repair::restore_leases(&mut buckets, leases, logs, &mut report)?;
-        }
-        if sources.buckets.auth_enabled() && buckets.auth_is_damaged() {
-            buckets.set_auth_enabled(true);
-        }
-        repair::repair_auth(&mut buckets, logs, &mut report)?;
-        repair::repair_metadata(&mut buckets, sources.last_index, &mut report);
-        edit(&mut buckets, &report)?;
-        [report.leases, report.users, report.roles] =
-            [Bucket::Lease, Bucket::AuthUsers, Bucket::AuthRoles]
-                .map(|bucket| buckets.get(bucket).len());
-        report.auth_enabled = buckets.auth_enabled();
-        output::write_snapshot(&sources.table, &buckets, out)?;
-        Ok(report)
-    })
+        recover(timeline, options, scratch, &mut report)?
+    };
+    let inexact_through = assembly.inexact_through;
+    assembly.apply(&mut sources.table);
+    let leases =
+        history::settle(&mut sources.table, &sources.losses, inexact_through, &mut report)?;
+    if sources.table.rows.is_empty() && !report.unverified_revisions.is_empty() && sources.damaged {
+        return Err(Error::NothingRecovered(input.path.to_owned()));
+    }
+    buckets.set_compacted(report.compacted);
+    problems::of_key_lists(&mut report);
+    problems::of_bases(&sources, options, &mut report);
+    if buckets.damaged.contains(&Bucket::Lease) {
+        report.add_problem(
+            Weight::Metadata,
+            "the lease data is incomplete, so leases may be missing or have another TTL",
+        );
+    }
+    if !checksummed {
+        problems::of_unconfirmed(input, &sources, &options.bases, &mut report)?;
+    }
+    let logs = &sources.logs.all;
+    if options.to_revision.is_some() || !report.is_complete() {
+        repair::restore_leases(&mut buckets, leases, logs, &mut report)?;
+    }
+    if sources.buckets.auth_enabled() && buckets.auth_is_damaged() {
+        buckets.set_auth_enabled(true);
+    }
+    repair::repair_auth(&mut buckets, logs, &mut report)?;
+    repair::repair_metadata(&mut buckets, sources.last_index, &mut report);
+    edit(&mut buckets, &report)?;
+    [report.leases, report.users, report.roles] =
+        [Bucket::Lease, Bucket::AuthUsers, Bucket::AuthRoles]
+            .map(|bucket| buckets.get(bucket).len());
+    report.auth_enabled = buckets.auth_enabled();
+    output::write_snapshot(&sources.table, &buckets, out)?;
+    Ok(Some(report))
 }
 
 /// Reports what is known before the replay, and decides about the uncommitted entries.
@@ -92,8 +149,11 @@ fn start_report(
     sources: &mut Sources<'_>,
     options: &SalvageOptions,
 ) -> Result<SalvageReport, Error> {
-    let (problems, notes) = (sources.problems.clone(), sources.notes.clone());
-    let mut report = SalvageReport { problems, notes, ..SalvageReport::default() };
+    let mut report = SalvageReport::default();
+    report.notes.clone_from(&sources.notes);
+    for text in &sources.problems {
+        report.add_problem(Weight::Conflict, text);
+    }
     if input.path.ends_with("snap/db") {
         report.notes.push(
             "the WAL was not read; pass the data directory to include the writes in it".into(),
@@ -107,11 +167,14 @@ fn start_report(
         report.uncommitted_writes.included = true;
         sources.include_uncommitted();
     } else if let count @ 1.. = report.uncommitted_writes.count {
-        report.problems.push(format!(
-            "writes left out because the cluster is not known to have committed them: {count}; \
+        report.add_problem(
+            Weight::Loss,
+            format!(
+                "writes left out because the cluster is not known to have committed them: {count}; \
              they may have been acknowledged, so pass --include-uncommitted if no other member has \
              newer data"
-        ));
+            ),
+        );
     }
     Ok(report)
 }
@@ -123,22 +186,23 @@ struct Recovered {
     checksummed: bool,
 }
 
-/// Replays the WAL, and decides the state of every key.
+/// Decides the state of every key.
 fn recover(
-    sources: &Sources<'_>,
+    mut timeline: Timeline<'_>,
     options: &SalvageOptions,
     scratch: &Path,
     report: &mut SalvageReport,
 ) -> Result<Recovered, Error> {
-    let journal = Journal::read(sources, scratch)?;
-    let mut timeline = solve(&journal)?;
+    let sources = timeline.replay.journal.sources;
     check_bases(&timeline, &options.bases)?;
     let (buckets, checksummed) = (timeline.replay.buckets(), timeline.replay.checksummed);
     let left_out = report.uncommitted_writes.count > 0 && !options.include_uncommitted;
     if options.to_revision.is_some()
         || left_out
+        || sources.end_problem.is_some()
         || timeline.replay.now.high > timeline.replay.revision()
     {
+        report.needs_bump = true;
         report.notes.push(
             "clients may have seen a higher revision; if they cache or watch keys, as Kubernetes \
              does, restore with --bump-revision and --mark-compacted"
@@ -154,7 +218,12 @@ fn recover(
             }
             timeline = timeline.rewind(revision)?;
         }
-        None => report.problems.extend(sources.end_problem.clone()),
+        None => {
+            report.may_end_early = left_out || sources.end_problem.is_some();
+            if let Some(text) = &sources.end_problem {
+                report.add_problem(Weight::Loss, text);
+            }
+        }
     }
     let replay = &timeline.replay;
     report.revision = replay.revision();

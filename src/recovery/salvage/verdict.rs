@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, HashSet};
 
 use super::SalvageReport;
 use crate::recovery::Error;
-use crate::recovery::database::has_zeroed_sectors;
 use crate::recovery::links::{NEVER, link};
 use crate::recovery::rows::{Source, gaps};
 use crate::recovery::span::{Span, UNBOUNDED};
@@ -25,13 +24,17 @@ pub(super) struct Verdict {
     /// `None` if no request affects the key.
     pub(super) key: Option<KeyId>,
     pub(super) state: KeyState,
+    /// A source has the key, but it was probably deleted since.
+    is_implausible: bool,
 }
 
 /// Returns a verdict for each key of the journal, in order, and then those for other keys.
 pub(super) fn decide(replay: &Replay<'_>) -> Result<Vec<Verdict>, Error> {
     let (sources, keys) = (replay.journal.sources, &replay.journal.keys);
-    let mut verdicts: Vec<_> =
-        keys.all().map(|key| Verdict { key: Some(key), state: replay.state(key) }).collect();
+    let mut verdicts: Vec<_> = keys
+        .all()
+        .map(|key| Verdict { key: Some(key), state: replay.state(key), is_implausible: false })
+        .collect();
     let rows = &sources.table.rows[..sources.table.count_through(replay.now.low)];
     let newest = sources.newest_tree().map_or(0, |number| 1 << number);
     let needs_verdict = |number: usize| {
@@ -46,7 +49,11 @@ pub(super) fn decide(replay: &Replay<'_>) -> Result<Vec<Verdict>, Error> {
     if (0..rows.len()).any(needs_verdict) {
         let links = link(&sources.table, rows)?;
         let last = (0..rows.len()).filter(|row| links.next[*row] == NEVER && needs_verdict(*row));
-        verdicts.extend(last.map(|row| Verdict { key: None, state: replay.state_of_row(row) }));
+        verdicts.extend(last.map(|row| Verdict {
+            key: None,
+            state: replay.state_of_row(row),
+            is_implausible: false,
+        }));
     }
     drop_implausible(replay, &mut verdicts)?;
     Ok(verdicts)
@@ -108,7 +115,9 @@ fn drop_implausible(replay: &Replay<'_>, verdicts: &mut [Verdict]) -> Result<(),
         }
     }
     for number in dropped {
-        let Verdict { key, state } = &mut verdicts[number];
+        let Verdict { key, state, is_implausible } = &mut verdicts[number];
+        // If the end of the WAL is lost, the input's rows may come from several moments.
+        *is_implausible = sources.end_problem.is_none();
         // A guessed put may simply have failed, which leaves the input's row current.
         let earlier = key.map(|key| replay.state_without_guess(key));
         let earlier = earlier.filter(|earlier| matches!(earlier.origin, Origin::Row(row) if sources.table.rows[row].file == 0));
@@ -134,7 +143,12 @@ pub(super) fn name_keys(
     let missing = gaps(&table.rows, 0).last().map_or(0, |gap| gap.end.main);
     let last_loss = missing.max(sources.buckets.compacted() + 1);
     let free_pages_are_recent = free_pages_are_recent(replay)?;
-    for Verdict { key, state } in verdicts {
+    // Whether the last request for each key is a delete.
+    let mut ends_in_delete = vec![false; keys.all().len()];
+    for write in &replay.writes {
+        ends_in_delete[write.key.index()] = write.record.is_none();
+    }
+    for Verdict { key, state, is_implausible } in verdicts {
         let is_disputed = key.is_some_and(|key| timeline.disputed_keys.contains(&key));
         let (revision, row) = match state.origin {
             Origin::None => (0, None),
@@ -164,9 +178,15 @@ pub(super) fn name_keys(
             _ if state.exists && is_renumbered => &mut report.renumbered_keys,
             _ => continue,
         };
+        let is_deleted = !state.exists
+            && !is_disputed
+            && state.is_questioned
+            && (*is_implausible || key.is_some_and(|key| ends_in_delete[key.index()]));
         match (key, row) {
-            (Some(key), _) => list.add(keys.name(*key), revision),
-            (None, Some(row)) => table.read(row, |kv| list.add(kv.key, revision))?,
+            (Some(key), _) => list.add_marked(keys.name(*key), revision, is_deleted),
+            (None, Some(row)) => {
+                table.read(row, |kv| list.add_marked(kv.key, revision, is_deleted))?
+            }
             (None, None) => {}
         }
     }
@@ -201,7 +221,7 @@ fn name_differing_rows(replay: &Replay<'_>, report: &mut SalvageReport) -> Resul
         let is_settled = findings.confirmed[number]
             || findings.overruled.contains(&number)
             || !dropped.is_evidence()
-            || has_zeroed_sectors(table, dropped)?;
+            || table.has_zeroed_sectors(dropped)?;
         let list = if is_settled { &mut report.corrected_keys } else { &mut report.uncertain_keys };
         for row in [kept, dropped] {
             table.read(row, |kv| list.add(kv.key, row.main))?;

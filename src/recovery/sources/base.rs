@@ -5,9 +5,10 @@ use super::lineage::{Fit, member_ids, removed_ids};
 use super::overlap::Overlap;
 use super::{Coverage, Logs, Sources};
 use crate::bolt::trailer;
+use crate::client::doctor::quorum;
 use crate::recovery::Error;
 use crate::recovery::buckets::Buckets;
-use crate::recovery::database::{Database, Tree};
+use crate::recovery::database::{Database, Distrust, Tree};
 use crate::recovery::log::Log;
 use crate::recovery::rows::{Source, Table};
 use crate::wal::ConfChangeType;
@@ -23,9 +24,14 @@ enum Relation {
 }
 
 impl<'i> Sources<'i> {
-    pub(super) fn add_base(&mut self, (path, image, log): Opened<'i>) -> Result<(), Error> {
+    pub(super) fn add_base(
+        &mut self,
+        (path, image, log): Opened<'i>,
+        distrust: Distrust,
+    ) -> Result<(), Error> {
         let reject = |reason: String| Error::OtherHistory { base: path.to_owned(), reason };
-        let (mut base, log) = (Database::read(image), log.filter(|log| log.last_index() > 0));
+        let mut base = Database::read(image, distrust.min(Distrust::Damaged));
+        let log = log.filter(|log| log.last_index() > 0);
         if base.trees.is_empty() && base.rows.is_empty() && log.is_none() {
             return Err(Error::EmptyBase(path.to_owned()));
         }
@@ -67,8 +73,16 @@ impl<'i> Sources<'i> {
                 self.last_index = before.max(index.unwrap_or(0));
                 if let Some(log) = log {
                     let own_end = self.logs.all.iter().map(Log::last_index).max().unwrap_or(0);
-                    if log.last_index() > own_end && log.last_index() >= self.last_index {
-                        self.end_problem = log.end_problem(index, base.damaged);
+                    let end_problem = log.end_problem(index, base.damaged);
+                    let is_longest =
+                        log.last_index() > own_end && log.last_index() >= self.last_index;
+                    if is_longest {
+                        self.is_open_ended = end_problem.is_some();
+                    }
+                    if end_problem.is_none() {
+                        self.note_whole_log(&log, &base.buckets);
+                    } else if is_longest {
+                        self.end_problem = end_problem;
                     }
                     self.add_log(log, &base.buckets);
                 }
@@ -91,6 +105,25 @@ impl<'i> Sources<'i> {
             self.buckets = self.trees[newest].buckets.clone();
         }
         Ok(())
+    }
+
+    /// Records a base's WAL that has its end, and drops the doubt about the last writes if it can.
+    ///
+    /// One whole WAL may belong to a member that lagged behind. An acknowledged write is in the
+    /// WALs of a quorum, so it is found only if the other voters cannot form one.
+    fn note_whole_log(&mut self, log: &Log, buckets: &Buckets) {
+        let voters = log.voters(buckets);
+        self.whole_logs.extend(log.summary.metadata.map(|metadata| metadata.node_id));
+        let others = voters.difference(&self.whole_logs).count();
+        let ends =
+            self.logs.all.iter().map(|log| log.summary.commit.max(log.summary.newest_snap_file));
+        let known = ends.fold(self.last_index, u64::max);
+        let reaches_end = log.last_index().max(self.logs.last_index()) >= known;
+        // The only voter has no peer, so a base is just a copy from an unknown time.
+        if voters.len() > 1 && others < quorum(voters.len()) && reaches_end {
+            self.end_problem = None;
+            self.is_open_ended = false;
+        }
     }
 
     /// Relates the base whose newest tree has the number `first`.

@@ -8,7 +8,7 @@ use super::Logs;
 use super::lineage::member_ids;
 use crate::disk::Image;
 use crate::recovery::buckets::Buckets;
-use crate::recovery::database::{Database, Loss, MAX_TREES, Tree};
+use crate::recovery::database::{Database, Distrust, Loss, MAX_TREES, Tree};
 use crate::recovery::log::{Log, Tail};
 use crate::recovery::requests::{Access, each_access};
 use crate::recovery::rows::{Row, Table};
@@ -33,6 +33,9 @@ pub(in crate::recovery) struct Sources<'i> {
     pub(in crate::recovery) last_index: u64,
     /// Why there may have been writes after that entry.
     pub(in crate::recovery) end_problem: Option<String>,
+    /// The sources may hold rows from after that entry. Unlike `end_problem`, this depends only on
+    /// the longest WAL.
+    pub(in crate::recovery) is_open_ended: bool,
     /// The log and the indexes of the entries that are not known to be committed.
     pub(in crate::recovery) uncommitted: Option<(usize, RangeInclusive<u64>)>,
     /// Each row that was kept, with a different copy that another source has.
@@ -48,6 +51,8 @@ pub(in crate::recovery) struct Sources<'i> {
     pub(in crate::recovery) unconfirmed_bases: Vec<String>,
     /// The ID of every member that a source mentions.
     pub(super) members: BTreeSet<u64>,
+    /// The members whose WAL shows no sign of a lost end.
+    pub(super) whole_logs: BTreeSet<u64>,
 }
 
 /// The path, database and WAL of one source.
@@ -59,6 +64,7 @@ impl<'i> Sources<'i> {
     pub(in crate::recovery) fn open<T>(
         input: Input<'_>,
         bases: &[PathBuf],
+        distrust: Distrust,
         read: impl FnOnce(Sources<'_>) -> Result<T, Error>,
     ) -> Result<T, Error> {
         if bases.len() > MAX_BASES {
@@ -66,9 +72,9 @@ impl<'i> Sources<'i> {
         }
         input.open(|image, log| {
             let combine: Reader<'_, T> = Box::new(|bases| {
-                let mut sources = Sources::new(image, log)?;
+                let mut sources = Sources::new(image, log, distrust)?;
                 for base in bases {
-                    sources.add_base(base)?;
+                    sources.add_base(base, distrust)?;
                 }
                 sources.find_uncommitted()?;
                 read(sources)
@@ -97,8 +103,9 @@ impl<'i> Sources<'i> {
         (0..self.trees.len()).rev().max_by_key(rank)
     }
 
-    fn new(image: &'i dyn Image, mut log: Option<Log>) -> Result<Self, Error> {
-        let (mut database, mut problems) = (Database::read(image), Vec::new());
+    fn new(image: &'i dyn Image, mut log: Option<Log>, distrust: Distrust) -> Result<Self, Error> {
+        let mut database = Database::read(image, distrust);
+        let mut problems = Vec::new();
         if let Some(other) = log.take_if(|log| is_other_cluster(&database, log)) {
             let mismatch = "the database and the WAL come from different clusters";
             let mut has_keys = false;
@@ -130,6 +137,7 @@ impl<'i> Sources<'i> {
                  missing"
                     .to_owned()
             }),
+            is_open_ended: !is_current,
             uncommitted: None,
             conflicts: Vec::new(),
             damaged,
@@ -140,6 +148,7 @@ impl<'i> Sources<'i> {
             notes: Vec::new(),
             unconfirmed_bases: Vec::new(),
             members: member_ids(&buckets),
+            whole_logs: BTreeSet::new(),
         };
         if let Some(log) = log {
             if let voters @ 2.. = log.voters(&buckets).len() {
@@ -151,6 +160,9 @@ impl<'i> Sources<'i> {
                 sources.notes.push("the last WAL record is incomplete and was discarded".into());
             }
             sources.end_problem = log.end_problem(index, damaged);
+            sources.is_open_ended = sources.end_problem.is_some();
+            let writer = log.summary.metadata.filter(|_| sources.end_problem.is_none());
+            sources.whole_logs.extend(writer.map(|metadata| metadata.node_id));
             sources.add_log(log, &buckets);
         }
         Ok(sources)
@@ -202,7 +214,7 @@ impl<'i> Sources<'i> {
             // A later leader has replaced the uncommitted entries of earlier terms.
             && term.is_none_or(|term| term <= log.summary.term)
             && self.logs.compare(log, self.last_index..=self.last_index)?.is_ok()
-&& (term.is_some() || self.logs.last_index() == self.last_index || self.ends_like(log)?)
+            && (term.is_some() || self.logs.last_index() == self.last_index || self.ends_like(log)?)
         {
             self.uncommitted = Some((number, self.last_index + 1..=log.last_index()));
         }

@@ -66,7 +66,7 @@ impl Logs {
     }
 
     /// Returns the first index of the consecutive entries that end at `index`.
-    pub(super) fn run_start(&self, index: u64) -> Option<u64> {
+    pub(in crate::recovery) fn run_start(&self, index: u64) -> Option<u64> {
         let mut start = index + 1;
         for (range, _) in self.pieces.iter().rev() {
             if range.contains(&(start - 1)) {

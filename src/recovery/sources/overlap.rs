@@ -2,7 +2,6 @@
 
 use super::Coverage;
 use crate::recovery::Error;
-use crate::recovery::database::has_zeroed_sectors;
 use crate::recovery::links::{NEVER, link};
 use crate::recovery::rows::{Row, Table, merge};
 
@@ -160,7 +159,7 @@ impl Overlap {
         }
         let rank = |row: &Row| {
             let checksummed = coverage.select(row.trees).any(|tree| tree.checksummed);
-            let is_plausible = row.is_evidence() && !has_zeroed_sectors(table, row)?;
+            let is_plausible = row.is_evidence() && !table.has_zeroed_sectors(row)?;
             Ok::<_, Error>((is_plausible, checksummed, row.trees != 0))
         };
         let (old_rank, new_rank) = (rank(&old)?, rank(&new)?);

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::fs;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -10,6 +11,7 @@ use prost::Message;
 use sha2::{Digest, Sha256};
 
 use super::model::{Commit, Keys, Model, keys_of};
+use crate::bolt::{Reader, Root};
 use crate::disk::{Memory, OnDisk, Storage, Unsynced};
 use crate::inspect::Opening;
 use crate::inspect::verify::{Severity, verify};
@@ -17,8 +19,8 @@ use crate::pb::mvccpb::KeyValue;
 use crate::pb::raftpb::{ConfState, HardState};
 use crate::pb::write::Release;
 use crate::recovery::buckets::Buckets;
-use crate::recovery::database::Database;
-use crate::recovery::{Error, Input, SalvageOptions, SalvageReport, salvage};
+use crate::recovery::database::{Database, Distrust};
+use crate::recovery::{Depth, Error, Input, SalvageOptions, SalvageReport, assess, salvage};
 use crate::wal::{self, Metadata, SnapshotRecord};
 
 pub(super) const DB: &str = "data/member/snap/db";
@@ -54,22 +56,22 @@ impl<'m> Case<'m> {
         let case = Self { directory: tempfile::tempdir().unwrap(), model, commit, logged };
         fs::create_dir_all(case.path("data/member/snap")).unwrap();
         fs::write(case.path(DB), &commit.file).unwrap();
-        case.write_wal();
+        case.write_wal(model.last().index);
         case
     }
 
-    fn write_wal(&self) {
+    fn write_wal(&self, end: u64) {
         let storage: Arc<dyn Storage> = Arc::new(Unsynced(OnDisk::default()));
         let options = wal::Options { segment_bytes: 1 << 19, ..wal::Options::new(Release::V3_7) };
         let metadata = Metadata { node_id: 1, cluster_id: 1 };
         let mut log =
             wal::create(&storage, &self.path("data/member/wal"), metadata, &options).unwrap();
-        for index in 1..=self.model.last().index {
+        for index in 1..=end {
             let entry = self.model.entry(index);
             let state = HardState { term: Some(entry.term), vote: Some(1), commit: Some(index) };
             if self.logged.contains(&index) {
                 log.append([entry], Some(state)).unwrap();
-            } else if self.logged.contains(&(index + 1)) || index == self.model.last().index {
+            } else if self.logged.contains(&(index + 1)) || index == end {
                 let conf_state = Some(ConfState { voters: vec![1], ..ConfState::default() });
                 log.append_snapshot(&SnapshotRecord { index, term: 2, conf_state }).unwrap();
                 log.append([], Some(state)).unwrap();
@@ -109,6 +111,52 @@ impl<'m> Case<'m> {
             }
         }
         fs::write(self.path(DB), file).unwrap();
+    }
+
+    /// Gives parts of the database the content that they had at an earlier commit.
+    pub(super) fn revert_pages(&self, random: &mut Rng) {
+        let mut file = self.commit.file.clone();
+        let commits = &self.model.commits;
+        let count = commits.partition_point(|commit| commit.index < self.commit.index);
+        let old = &commits[random.usize(..count.max(1))].file;
+        let mut revert = |pages: Range<usize>| {
+            let bytes = pages.start * PAGE..(pages.end * PAGE).min(old.len()).min(file.len());
+            if !bytes.is_empty() {
+                file[bytes.clone()].copy_from_slice(&old[bytes]);
+            }
+        };
+        let page = random.usize(2..old.len() / PAGE);
+        match (random.u8(..3), key_root(&self.commit.file)) {
+            // The disk lost the write of the root, which every commit makes.
+            (0, Some(root)) => revert(root..root + 1),
+            // `cp` read the start of the file before its end.
+            (1, _) => revert(0..page),
+            _ => revert(page..page + random.usize(1..4)),
+        }
+        fs::write(self.path(DB), file).unwrap();
+    }
+
+    /// Replaces the database with an earlier commit, or the WAL with an earlier copy, or both.
+    pub(super) fn mix_moments(&mut self, random: &mut Rng) {
+        let kind = random.u8(..3);
+        if kind != 0 {
+            self.commit = &self.model.commits[random.usize(..self.model.commits.len())];
+            fs::write(self.path(DB), &self.commit.file).unwrap();
+        }
+        if kind != 1 && self.commit.index > 3 {
+            // A WAL that ends after the database's index is just an earlier state of the member.
+            let end = random.u64(2..self.commit.index);
+            self.logged.retain(|index| *index <= end);
+            fs::remove_dir_all(self.path("data/member/wal")).unwrap();
+            self.write_wal(end);
+        }
+    }
+
+    /// Returns the findings of an assessment that are more than notes.
+    pub(super) fn assess(&self, depth: Depth) -> Vec<String> {
+        let report = self.with_input("data", |input| assess(input, None, depth)).unwrap().report;
+        let findings = report.findings.iter().filter(|finding| finding.severity > Severity::Note);
+        findings.map(|finding| finding.what.clone()).collect()
     }
 
     /// Flips a bit in the key or the value of a stored row. Returns false if there is no such row.
@@ -172,9 +220,21 @@ impl Salvaged {
     }
 }
 
+/// Returns the root page of bucket `key`, unless the bucket is inline.
+fn key_root(file: &[u8]) -> Option<usize> {
+    let image = Memory { name: Path::new("db").into(), content: file.to_vec() };
+    match Reader::open(&image).unwrap().tx().bucket(b"key").unwrap()?.root() {
+        Root::Page(id) => Some(id.0 as usize),
+        Root::Inline(_) => None,
+    }
+}
+
 /// Reads an intact database.
 pub(super) fn read(file: &[u8]) -> (Database, Vec<KeyValue>) {
-    let database = Database::read(&Memory { name: Path::new("db").into(), content: file.to_vec() });
+    let database = Database::read(
+        &Memory { name: Path::new("db").into(), content: file.to_vec() },
+        Distrust::None,
+    );
     let rows = database.rows.iter().map(|row| KeyValue {
         mod_revision: row.main,
         ..KeyValue::decode(&file[row.offset as usize..][..row.length as usize]).unwrap()

@@ -10,8 +10,9 @@ use fastrand::Rng;
 use super::case::{Case, DB, Salvaged, read};
 use super::model::{Keys, Model, keys_of};
 use crate::analysis::Selector;
+use crate::pb::mvccpb::KeyValue;
 use crate::recovery::buckets::AUTH;
-use crate::recovery::{Error, SalvageOptions, WalHistory, with_wal_history};
+use crate::recovery::{Depth, Error, SalvageOptions, WalHistory, with_wal_history};
 use crate::schema::Bucket;
 
 /// Declares a quick and a long test for each check.
@@ -38,8 +39,20 @@ invariants! {
     every_wrong_key_is_reported,
     another_source_never_replaces_a_current_row,
     disagreement_is_reported,
+    stale_pages_never_pass_unnoticed,
+    files_from_different_moments_never_pass_unnoticed,
+    changed_value_far_into_the_wal_is_found,
     backup_of_another_history_never_gives_a_complete_wrong_result,
     wal_history_has_every_logged_put_and_proves_only_real_changes,
+}
+
+#[test]
+fn inputs_depend_only_on_the_seed() {
+    let files = |seed| {
+        let model = Model::run(&mut Rng::with_seed(seed));
+        model.commits.into_iter().map(|commit| commit.file).collect::<Vec<_>>()
+    };
+    assert!((0..5).all(|seed| files(seed) == files(seed)));
 }
 
 fn for_each_case(seeds: Range<u64>, check: fn(&mut Case<'_>, &mut Rng)) {
@@ -126,6 +139,7 @@ fn random_backup(case: &Case<'_>, random: &mut Rng) -> SalvageOptions {
 }
 
 fn healthy_input_comes_out_unchanged(case: &mut Case<'_>, random: &mut Rng) {
+    assert_eq!(case.assess(Depth::Full), [""; 0]);
     for options in [SalvageOptions::default(), random_backup(case, random)] {
         let result = case.salvage("data", &options).unwrap();
         assert_complete(case.model, &result);
@@ -204,6 +218,53 @@ fn disagreement_is_reported(case: &mut Case<'_>, random: &mut Rng) {
     let is_corrected =
         result.report.corrected_keys.keys.iter().any(|listed| listed.key == pair.key);
     assert!(is_corrected || result.names(&pair.key), "{:?}", pair.key);
+}
+
+/// Checks that a passed assessment and a complete salvage both mean that every key is right.
+#[track_caller]
+fn assert_no_silent_loss(case: &Case<'_>) {
+    let findings = case.assess(Depth::Full);
+    let result = salvage_damaged(case, "data", &SalvageOptions::default());
+    if findings.is_empty() || result.as_ref().is_some_and(|result| result.report.is_complete()) {
+        assert_complete(case.model, &result.unwrap());
+    }
+}
+
+fn stale_pages_never_pass_unnoticed(case: &mut Case<'_>, random: &mut Rng) {
+    case.revert_pages(random);
+    assert_no_silent_loss(case);
+    let model = case.model;
+    let commit = model.commits.iter().find(|commit| case.reaches(commit.index)).unwrap();
+    let options = SalvageOptions { bases: case.backup(commit), ..SalvageOptions::default() };
+    assert_exact(model, &case.salvage("data", &options).unwrap(), model.last().revision);
+}
+
+fn files_from_different_moments_never_pass_unnoticed(case: &mut Case<'_>, random: &mut Rng) {
+    case.mix_moments(random);
+    assert_no_silent_loss(case);
+    if let Some(result) = salvage_damaged(case, "data", &SalvageOptions::default()) {
+        assert_reported(case, &result, case.model.last().revision);
+    }
+}
+
+fn changed_value_far_into_the_wal_is_found(case: &mut Case<'_>, random: &mut Rng) {
+    const EARLIER_PUTS: usize = 12;
+    let model = case.model;
+    let stored = model.keys_at(case.commit.revision);
+    let start = (1..).find(|index| case.reaches(*index)).unwrap();
+    let events = model.events.iter().filter(|event| event.index > start);
+    let rows = events.map(|event| &event.pair).filter(|pair| stored.get(&pair.key) == Some(pair));
+    // A put with `ignore_value` does not log the value.
+    let is_logged = |pair: &&KeyValue| pair.version == 1;
+    let Some(pair) = random.choice(rows.skip(EARLIER_PUTS).filter(is_logged).collect::<Vec<_>>())
+    else {
+        return;
+    };
+    assert!(case.flip_bit(pair, random));
+    assert_ne!(case.assess(Depth::AsNeeded), [""; 0], "{:?}", pair.key);
+    let result = case.salvage("data", &SalvageOptions::default()).unwrap();
+    let is_right = result.keys.get(&pair.key) == model.keys_at(i64::MAX).get(&pair.key);
+    assert!(is_right || result.names(&pair.key), "{:?}: {:?}", pair.key, result.report.problems);
 }
 
 fn backup_of_another_history_never_gives_a_complete_wrong_result(

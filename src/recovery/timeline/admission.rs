@@ -46,6 +46,7 @@ pub(super) struct Restricted {
 /// Converts the verdict on a step, and adds it to `ambiguous` if it is not proven.
 pub(super) fn belief_in(
     verdict: Verdict,
+    release: Option<&Version>,
     step: usize,
     ambiguous: &mut Vec<(usize, Ambiguity)>,
 ) -> Belief {
@@ -53,6 +54,9 @@ pub(super) fn belief_in(
         Verdict::Allowed => Belief::TRUE,
         Verdict::Denied => Belief::FALSE,
         Verdict::DependsOnPatch(ambiguity) => {
+            if let Some(is_allowed) = release.and_then(|release| ambiguity.outcome_in(release)) {
+                return Belief::proven(is_allowed);
+            }
             let likely = ambiguity.is_applied();
             ambiguous.push((step, ambiguity));
             Belief::guess(likely, Doubt::Rules)
@@ -103,7 +107,7 @@ pub(super) fn evaluate(journal: &Journal<'_>, scratch: &Path) -> Result<Admissio
     let mut result = walker.result;
     result.gates.push(Belief::TRUE);
     // The lost end of the WAL may have enabled auth, and only a current tree would show that.
-    let is_outdated = sources.end_problem.is_some() && sources.buckets.auth_is_damaged();
+    let is_outdated = sources.is_open_ended && sources.buckets.auth_is_damaged();
     if !walker.auth.known || is_outdated {
         result.buckets.damaged.insert(Bucket::Auth);
     }
@@ -184,9 +188,13 @@ impl Walker<'_, '_> {
                 if let Some(request) = requests::decode(entry) {
                     self.may_evade_checks(&request, &Verdict::Allowed)?;
                 }
+                let release = self.journal.release.as_ref();
                 let store = self.store()?;
                 store.apply(entry)?;
-                if let Some((_, ambiguity)) = store.replayer.ambiguous.pop() {
+                if let Some((_, ambiguity)) = store.replayer.ambiguous.pop()
+                    && release.and_then(|release| ambiguity.outcome_in(release))
+                        != Some(ambiguity.is_applied())
+                {
                     self.result.ambiguous.push((self.position(), ambiguity));
                     (self.auth.known, self.checksummed) = (false, false);
                 }
@@ -304,7 +312,8 @@ impl Walker<'_, '_> {
         };
         self.shared_auth = Some(Arc::clone(&auth));
         let verdict = auth.check_logged(self.version.as_ref(), request, None);
-        let verdict = belief_in(verdict, position, &mut self.result.ambiguous);
+        let verdict =
+            belief_in(verdict, self.journal.release.as_ref(), position, &mut self.result.ambiguous);
         let is_restricted =
             auth.check_range(identity.as_ref(), Access::Write, KeyRange::all()).is_err();
         let mut uses_lease = request.lease_revoke.is_some();

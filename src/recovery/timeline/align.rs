@@ -18,6 +18,8 @@ use crate::recovery::span::Span;
 
 /// The number of consecutive rows that must match before a row counts as written by the WAL.
 const MIN_STREAK: usize = 3;
+/// The number of matching puts that repeated requests do not produce by chance.
+pub(super) const MIN_MATCHES: usize = 8;
 
 /// The rows that an operation can write.
 #[derive(Hash)]
@@ -217,6 +219,25 @@ impl<'j, 's> Aligner<'j, 's> {
             start = first;
         }
         bounds.propagate();
+    }
+
+    /// Returns whether an entry that can have the revision of a row has its content.
+    fn has_writer(&self, row: usize, bounds: &Bounds) -> bool {
+        let steps = bounds.writers(self.journal.sources.table.rows[row].main);
+        self.writers(row, steps, bounds).is_some()
+    }
+
+    /// Returns the number of revisions whose first row matches an entry.
+    pub(super) fn count_matches(&self, bounds: &Bounds) -> usize {
+        self.samples(bounds).filter(|(row, _)| self.has_writer(*row, bounds)).count()
+    }
+
+    /// Returns whether the puts just before a row match their entries, so that the WAL has
+    /// certainly begun by then. A few of them may be corrupt too.
+    pub(super) fn follows_matches(&self, row: usize, bounds: &Bounds) -> bool {
+        let rows = &self.journal.sources.table.rows;
+        let puts = (0..row).rev().filter(|row| !rows[*row].tombstone).take(MIN_MATCHES * 3 / 2);
+        puts.filter(|row| self.has_writer(*row, bounds)).count() >= MIN_MATCHES
     }
 
     /// Returns whether the WAL covers the revision of a row, but no entry can have written it.

@@ -27,6 +27,9 @@ pub(super) struct Estimates {
 
 impl Estimates {
     /// A few swaps fail on conflicts. After one wrong guess, however, all estimates are off.
+    ///
+    /// The limits assume that conflicts cause fewer than a quarter of all swaps to fail, and never
+    /// four in a row. They choose only between two guesses, so they affect no proven result.
     pub(super) fn are_off(&self) -> bool {
         self.misses * 3 > self.hits || self.longest_streak > 3
     }

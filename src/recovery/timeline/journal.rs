@@ -14,6 +14,7 @@ use crate::recovery::Error;
 use crate::recovery::database::Tree;
 use crate::recovery::sources::{Coverage, Sources};
 use crate::recovery::span::UNBOUNDED;
+use crate::schema::Version;
 use crate::wal::Payload;
 
 pub(super) struct Step {
@@ -54,6 +55,8 @@ pub(in crate::recovery) struct Journal<'s> {
     pub(super) lease_steps: HashMap<i64, Vec<usize>>,
     pub(super) admission: Admission,
     pub(super) discarded: Vec<Discarded>,
+    /// The patch release that applied the entries, if the user has named it.
+    pub(super) release: Option<Version>,
 }
 
 impl<'s> Journal<'s> {
@@ -61,6 +64,7 @@ impl<'s> Journal<'s> {
     pub(in crate::recovery) fn read(
         sources: &'s Sources<'s>,
         scratch: &Path,
+        release: Option<Version>,
     ) -> Result<Self, Error> {
         let mut converter = Converter::default();
         let (steps, discarded) = read_steps(sources, &mut converter)?;
@@ -85,6 +89,7 @@ impl<'s> Journal<'s> {
             lease_steps,
             admission: Admission::default(),
             discarded,
+            release,
         };
         for (number, tree) in sources.trees.iter().enumerate() {
             let Some(index) = tree.index else { continue };
@@ -173,6 +178,6 @@ fn read_steps(
         Ok(())
     })?;
     skip(&mut steps, last, sources.last_index);
-    steps.push(gap(u64::MAX, if sources.end_problem.is_some() { UNBOUNDED } else { 0 }));
+    steps.push(gap(u64::MAX, if sources.is_open_ended { UNBOUNDED } else { 0 }));
     Ok((steps, discarded))
 }

@@ -210,7 +210,8 @@ impl<'j> Replay<'j> {
         let open = self.ambiguous.iter().filter(move |(step, _)| *step >= first);
         let open: BTreeMap<_, _> = open.map(|(step, ambiguity)| (step, ambiguity)).collect();
         open.into_iter().map(|(step, ambiguity)| {
-            format!("WAL entry {}: {ambiguity}", self.journal.steps[*step].index)
+            let index = self.journal.steps[*step].index;
+            format!("WAL entry {index}: {ambiguity}; --etcd-version can settle this")
         })
     }
 

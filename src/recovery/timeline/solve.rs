@@ -5,11 +5,12 @@
 
 use std::collections::BTreeSet;
 
-use super::align::{Aligner, Anchors};
+use super::align::{Aligner, Anchors, MIN_MATCHES};
 use super::bounds::{Bounds, Open};
 use super::deduce::use_final_states;
+use super::journal::Checkpoint;
 use super::replay::Settings;
-use super::request::Action;
+use super::request::{Action, Op, digest};
 use super::{Journal, KeyId, Replay};
 use crate::recovery::Error;
 use crate::recovery::span::Span;
@@ -31,9 +32,19 @@ pub(in crate::recovery) struct Timeline<'j> {
     pub(in crate::recovery) disputed_entries: Option<(u64, u64)>,
     /// The trees whose index does not match their revision.
     pub(in crate::recovery) misplaced_trees: Vec<usize>,
+    /// The WAL contradicts the rows, and a damaged tree may be the reason.
+    pub(in crate::recovery) doubts_damaged_trees: bool,
 }
 
 impl<'j> Timeline<'j> {
+    /// Returns whether a tree with a wrong index may have kept a checksummed base from being used.
+    pub(in crate::recovery) fn may_waste_a_backup(&self) -> bool {
+        let trees = &self.replay.journal.sources.trees;
+        !self.misplaced_trees.is_empty()
+            && !self.replay.checksummed
+            && trees.iter().any(|tree| tree.checksummed)
+    }
+
     /// Replays again, up to `revision`.
     pub(in crate::recovery) fn rewind(self, revision: i64) -> Result<Self, Error> {
         let Replay { journal, bounds, settings, findings, .. } = { self.replay };
@@ -54,6 +65,10 @@ pub(in crate::recovery) fn solve<'j>(journal: &'j Journal<'j>) -> Result<Timelin
         solver.find_unexplained(&mut timeline.replay);
     }
     timeline.replay.findings.buckets.extend(&journal.admission.differences);
+    let is_misplaced =
+        || !timeline.misplaced_trees.is_empty() || solver.damaged_tree_is_ahead(&timeline.replay);
+    timeline.doubts_damaged_trees = journal.sources.trees.iter().any(|tree| !tree.is_intact)
+        && (timeline.disputed_entries.is_some() || !timeline.replay.checksummed && is_misplaced());
     Ok(timeline)
 }
 
@@ -64,25 +79,12 @@ struct Solver<'j> {
 
 impl<'j> Solver<'j> {
     fn search(&self) -> Result<Timeline<'j>, Error> {
-        let rows = &self.journal.sources.table.rows;
-        for anchors in [Anchors::Any, Anchors::Strong] {
-            let (bounds, misplaced) = self.initial_bounds(None, Open::default());
-            let replay = self.converge(bounds, Settings::default(), anchors)?;
-            // `Anchors::Any` can mistake a failed repetition of a request for the original.
-            let is_trusted = anchors == Anchors::Strong
-                || replay
-                    .findings
-                    .overruled
-                    .iter()
-                    .all(|row| rows[*row].length >= MIN_DISTINCT_BYTES);
-            let is_shifted = !misplaced.is_empty() && replay.findings.rewritten > 0;
-            if is_trusted && !is_shifted && agrees(&replay) {
-                return Ok(self.finish(replay, misplaced, []));
-            }
+        if let Some(timeline) = self.with_all_trees()? {
+            return Ok(timeline);
         }
         for point in self.journal.checkpoints.iter().rev() {
             let (mut bounds, mut misplaced) =
-                self.initial_bounds(Some(point.number), Open::default());
+                self.initial_bounds(&|other| other.number == point.number, Open::default());
             self.aligner.align(&mut bounds, Anchors::Any);
             let settings = Settings { ignored_tree: Some(point.number), ..Settings::default() };
             let replay = self.converge(bounds, settings, Anchors::Any)?;
@@ -101,7 +103,7 @@ impl<'j> Solver<'j> {
             }
         }
         // The rows may go on after the WAL has ended.
-        let (bounds, misplaced) = self.initial_bounds(None, Open { start: false, end: true });
+        let (bounds, misplaced) = self.initial_bounds(&|_| false, Open { start: false, end: true });
         if self.journal.sources.damaged {
             let replay = self.converge(bounds, Settings::default(), Anchors::Strong)?;
             if agrees(&replay) {
@@ -111,9 +113,83 @@ impl<'j> Solver<'j> {
         self.prefer_rows()
     }
 
+    /// Looks for a reading in which every tree is where its index says.
+    fn with_all_trees(&self) -> Result<Option<Timeline<'j>>, Error> {
+        let rows = &self.journal.sources.table.rows;
+        let mut established = BTreeSet::<usize>::new();
+        for anchors in [Anchors::Any, Anchors::Strong] {
+            let (bounds, misplaced) = self.initial_bounds(&|_| false, Open::default());
+            let mut replay = self.converge(bounds, Settings::default(), anchors)?;
+            // `Anchors::Any` can mistake a failed repetition of a request for the original.
+            let is_established = |row: &usize| self.aligner.follows_matches(*row, &replay.bounds);
+            let is_trusted = anchors == Anchors::Strong
+                || replay
+                    .findings
+                    .overruled
+                    .iter()
+                    .all(|row| rows[*row].length >= MIN_DISTINCT_BYTES || is_established(row));
+            let is_shifted = !misplaced.is_empty() && replay.findings.rewritten > 0;
+            if is_trusted && !is_shifted && agrees(&replay) {
+                // This reading may agree only because it proves less than the previous one.
+                let findings = &mut replay.findings;
+                established
+                    .retain(|row| !findings.confirmed[*row] && !findings.overruled.contains(row));
+                findings.disputed_rows.extend(&established);
+                let mut timeline = self.finish(replay, misplaced, []);
+                for row in established {
+                    timeline
+                        .disputed_keys
+                        .extend(self.keys_with_value_of(row, &timeline.replay.bounds)?);
+                }
+                return Ok(Some(timeline));
+            }
+            let differing = replay.findings.overruled.union(&replay.findings.disputed_rows);
+            let is_unlogged = |row: &usize| self.aligner.is_unexplained(*row, &replay.bounds);
+            established = differing.copied().filter(is_unlogged).filter(is_established).collect();
+        }
+        Ok(None)
+    }
+
+    /// Returns the keys that can have got the value of a row at its revision. If the key of the row
+    /// is corrupt, one of these is the real one.
+    fn keys_with_value_of(&self, row: usize, bounds: &Bounds) -> Result<Vec<KeyId>, Error> {
+        let table = &self.journal.sources.table;
+        let value = table.read(&table.rows[row], |kv| digest(kv.value))?;
+        let mut keys = Vec::new();
+        for step in bounds.writers(table.rows[row].main) {
+            let Action::Write(op) = &self.journal.steps[step].action else { continue };
+            op.each_leaf(&mut |leaf| match leaf {
+                Op::Put(put) if put.digest == value => keys.push(put.key),
+                _ => {}
+            });
+        }
+        Ok(keys)
+    }
+
+    /// Returns whether many more rows match the WAL if the damaged trees do not fix its position.
+    ///
+    /// An old root can lead to pages that now hold later rows. Its index then places those rows
+    /// before their own entries. Nothing disagrees, because the entries just seem to repeat them.
+    fn damaged_tree_is_ahead(&self, replay: &Replay<'_>) -> bool {
+        let points = &self.journal.checkpoints;
+        let is_damaged = |point: &Checkpoint<'_>| !point.tree.is_intact;
+        let last = self.journal.steps.len() - 1;
+        if !points.iter().any(|point| is_damaged(point) && point.position < last) {
+            return false;
+        }
+        let (mut bounds, _) = self.initial_bounds(&is_damaged, Open::default());
+        self.aligner.align(&mut bounds, Anchors::Any);
+        let is_ahead =
+            |point: &Checkpoint<'_>| point.tree.revision.low > bounds.at[point.position].high;
+        points.iter().any(|point| is_damaged(point) && is_ahead(point))
+            && self.aligner.count_matches(&bounds)
+                >= self.aligner.count_matches(&replay.bounds) + MIN_MATCHES
+    }
+
     /// Aligns the rows first, and distrusts every step that contradicts them.
     fn prefer_rows(&self) -> Result<Timeline<'j>, Error> {
-        let (mut bounds, misplaced) = self.initial_bounds(None, Open { start: true, end: false });
+        let (mut bounds, misplaced) =
+            self.initial_bounds(&|_| false, Open { start: true, end: false });
         self.aligner.align(&mut bounds, Anchors::Any);
         let mut settings = Settings { prefer_trees: true, ..Settings::default() };
         let (mut reported, mut round) = (BTreeSet::new(), 0);
@@ -147,7 +223,11 @@ impl<'j> Solver<'j> {
     }
 
     /// Returns the bounds that the trees give, and the trees that contradict the others.
-    fn initial_bounds(&self, ignored: Option<usize>, open: Open) -> (Bounds, Vec<usize>) {
+    fn initial_bounds(
+        &self,
+        ignored: &dyn Fn(&Checkpoint<'_>) -> bool,
+        open: Open,
+    ) -> (Bounds, Vec<usize>) {
         let (journal, sources) = (self.journal, self.journal.sources);
         let (mut bounds, mut misplaced) = (Bounds::new(journal, open), Vec::new());
         let last_row = sources.table.rows.iter().rfind(|row| row.is_evidence() || row.length == 0);
@@ -156,7 +236,7 @@ impl<'j> Solver<'j> {
             return self.initial_bounds(ignored, Open { end: true, ..open });
         }
         let mut points: Vec<_> =
-            journal.checkpoints.iter().filter(|point| Some(point.number) != ignored).collect();
+            journal.checkpoints.iter().filter(|point| !ignored(point)).collect();
         points.sort_by_key(|point| (!point.tree.checksummed, point.number));
         for point in points {
             if !bounds.restrict(point.position, point.tree.revision) {
@@ -243,7 +323,13 @@ impl<'j> Solver<'j> {
                     .map(|write| write.key),
             );
         }
-        Timeline { replay, disputed_keys, disputed_entries, misplaced_trees }
+        Timeline {
+            replay,
+            disputed_keys,
+            disputed_entries,
+            misplaced_trees,
+            doubts_damaged_trees: false,
+        }
     }
 }
 

@@ -35,10 +35,12 @@ impl Replay<'_> {
         op: &Op,
         aligner: &Aligner<'_, '_>,
     ) -> Result<bool, Error> {
+        // A step that contradicted the rows in an earlier pass proves nothing in this one.
         let is_disputed = self.settings.disputed.contains(&step);
         let distrust = if is_disputed { Doubt::Unknown } else { Doubt::None };
         let mut leaves = Vec::new();
         self.choose(step, op, (Belief::TRUE, 0), distrust, &mut leaves)?;
+        // etcd rejects the whole request if any operation on the chosen path is invalid.
         let mut accepted = self.journal.admission.gates[step].and(self.may_use_leases(step, op)?);
         let mut writes = Belief::FALSE;
         for leaf in &leaves {
@@ -48,6 +50,7 @@ impl Replay<'_> {
         accepted = accepted.doubted(distrust);
         writes = writes.and(accepted).doubted(distrust);
 
+        // A proven outcome must fit the bounds. A guess leaves them as they are.
         let room = self.bounds.room(step);
         let adds = if writes.is_proven() { Span::one(writes.likely.into()) } else { room };
         if adds.intersect(room).is_empty() {
@@ -60,6 +63,7 @@ impl Replay<'_> {
         if adds.low > 0 && !is_disputed {
             // The revisions show that the step wrote, so it was accepted.
             accepted = Belief::TRUE;
+            // If only one branch can write, the comparisons chose that one.
             let mut branches =
                 leaves.iter().filter(|leaf| leaf.writes != Belief::FALSE).map(|leaf| leaf.branch);
             if let Some(only) =
@@ -69,6 +73,7 @@ impl Replay<'_> {
                 leaves.iter_mut().for_each(|leaf| leaf.reached = Belief::TRUE);
             }
         }
+        // With `--to-rev`, the step may lie beyond the wanted revision.
         if self.bounds.at[step + 1].high > self.limit() {
             accepted = accepted.and(Belief::guess(self.revision() < self.limit(), Doubt::Unknown));
         }
@@ -80,6 +85,7 @@ impl Replay<'_> {
             if let Op::Delete(Target::Lease(lease)) = leaf.op {
                 self.leases.revoke(*lease, runs, adds.high == 0 && leaf.writes == Belief::TRUE);
             }
+            // An operation that cannot have run, or that has no room for a row, changes nothing.
             is_whole &= match leaf.op {
                 _ if runs == Belief::FALSE || adds.high == 0 && runs != Belief::TRUE => true,
                 Op::Put(put) => self.put(step, put, runs)?,
@@ -87,6 +93,7 @@ impl Replay<'_> {
                 Op::Read(_) | Op::Txn(_) => true,
             };
         }
+        // Only proven writes with an exact revision can be compared with the stored rows.
         let all_proven = self.writes[first..].iter().all(|write| write.outcome == Outcome::Proven);
         let revision = self.bounds.written(step, step).exact().filter(|_| adds.low > 0);
         self.checksummed &= !is_disputed && (adds.high == 0 || is_whole && revision.is_some());
@@ -190,7 +197,8 @@ impl Replay<'_> {
                 let leases = store::Leases::with_key(lease, journal.keys.name(key));
                 let verdict =
                     user.auth.check_logged(user.version.as_ref(), &request, Some(&leases));
-                let verdict = belief_in(verdict, step, &mut self.ambiguous);
+                let verdict =
+                    belief_in(verdict, journal.release.as_ref(), step, &mut self.ambiguous);
                 allowed = allowed.and(existence(key, &state).not().or(verdict));
             }
         }

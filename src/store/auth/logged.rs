@@ -95,6 +95,15 @@ impl Ambiguity {
     pub(crate) fn is_applied(&self) -> bool {
         matches!(self.rule, Rule::TxnPutOptions | Rule::OutdatedRoot)
     }
+
+    /// Returns whether a patch release allows the request, or `None` if that release does not
+    /// belong to the cluster version at which the request was logged.
+    pub(crate) fn outcome_in(&self, release: &Version) -> Option<bool> {
+        let (minor, patch) = self.release;
+        let has_change = release.patch >= i64::from(patch);
+        ((release.major, release.minor) == (3, minor))
+            .then_some(has_change == (self.rule == Rule::OutdatedRoot))
+    }
 }
 
 impl fmt::Display for Ambiguity {

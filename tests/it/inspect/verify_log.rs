@@ -50,13 +50,13 @@ fn message(fields: &[Field<'_>]) -> Vec<u8> {
     out
 }
 
-fn entry(kind: u64, term: u64, index: u64, data: &[u8]) -> Record {
+pub(crate) fn entry(kind: u64, term: u64, index: u64, data: &[u8]) -> Record {
     use Field::{Bytes, Number};
     let data = message(&[Number(1, kind), Number(2, term), Number(3, index), Bytes(4, data)]);
     Record { kind: 2, data }
 }
 
-fn state(term: u64, vote: u64, commit: u64) -> Record {
+pub(crate) fn state(term: u64, vote: u64, commit: u64) -> Record {
     use Field::Number;
     Record { kind: 3, data: message(&[Number(1, term), Number(2, vote), Number(3, commit)]) }
 }
@@ -331,12 +331,12 @@ fn zero_consistent_index_with_applied_rows_is_reported() {
     changed.assert_found(Severity::Damaged, &[DB, "consistent_index", "found 0", "a second time"]);
 }
 
-/// etcd 3.6 and 3.7 panic with "server version is lower than determined cluster version".
+/// A later release can have written this, so it is not damage.
 #[test]
 fn future_cluster_version_is_reported() {
     let changed = RewrittenWal::of("data-3.7", |_| ());
     changed.edit_db(b"clusterVersion3.7.0", b"clusterVersion3.9.0");
-    changed.assert_found(Severity::Damaged, &[DB, "byte ", "clusterVersion 3.9.0 is newer"]);
+    changed.assert_found(Severity::Unread, &[DB, "byte ", "clusterVersion 3.9.0 is newer"]);
 }
 
 /// Every release starts. It looks the user up by the row's key, and shows the name in the value.
@@ -652,13 +652,19 @@ fn membership_changes_in_the_wal_decide_the_voters() {
 /// 3.4.0. They start on 3.5.0.
 #[test]
 fn unsupported_storage_version_is_reported() {
-    for (version, damaged) in
-        [("2.7.0", true), ("3.4.0", true), ("3.8.0", true), ("4.0.0", true), ("3.5.0", false)]
-    {
+    for (version, verdict) in [
+        ("2.7.0", Some(Severity::Damaged)),
+        ("3.4.0", Some(Severity::Damaged)),
+        ("7.6.0", Some(Severity::Damaged)),
+        ("3.9.0", Some(Severity::Unread)),
+        ("4.0.0", Some(Severity::Unread)),
+        ("3.5.0", None),
+        ("3.8.0", None),
+    ] {
         let changed = RewrittenWal::of("data-3.6", |_| ());
         changed.edit_db(b"storageVersion3.6.0", format!("storageVersion{version}").as_bytes());
-        if damaged {
-            changed.assert_found(Severity::Damaged, &[DB, &format!("storageVersion {version}")]);
+        if let Some(verdict) = verdict {
+            changed.assert_found(verdict, &[DB, &format!("storageVersion {version}")]);
         } else {
             assert_eq!(changed.verify().findings, [], "{version}");
         }

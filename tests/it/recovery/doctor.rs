@@ -156,3 +156,22 @@ fn index_just_beyond_the_wal_only_delays_the_start() {
         assert!(report["steps"][0].to_string().contains("ekutl salvage"), "{report}");
     }
 }
+
+#[test]
+fn commands_work_for_an_owner_who_cannot_write_to_the_parent() {
+    let work = Workspace::fixture("data-3.6");
+    work.edit(DB, |db| db[..2 * PAGE].fill(0));
+    // Without this capability, root has the rights of an ordinary owner.
+    let owner = match rustix::process::geteuid().is_root() {
+        true => "setpriv --bounding-set -dac_override",
+        false => "",
+    };
+    work.expect(0, "mkdir lib; mv data lib/etcd; chmod 555 lib");
+    let diagnosis = work.json(1, &format!("{owner} ekutl doctor lib/etcd"));
+    let outcomes =
+        commands(&diagnosis, 0).into_iter().map(|line| work.run(&format!("{owner} {line}")));
+    let codes: Vec<_> = outcomes.map(|outcome| outcome.code).collect();
+    work.expect(0, "chmod 755 lib");
+    assert_eq!(codes, [0, 0], "{diagnosis}");
+    work.expect(0, "ekutl verify lib/etcd/etcd.restored");
+}

@@ -1,13 +1,117 @@
 //! `ekutl doctor` on members of a cluster. `live::doctors` runs the advice on real etcd.
 
 use etcdkit::inspect::{Opening, members};
-use etcdkit::pb::etcdserverpb::{AlarmMember, AlarmType};
+use etcdkit::pb::etcdserverpb::{
+    AlarmMember, AlarmType, InternalRaftRequest, Metadata, RequestHeader,
+};
+use etcdkit::wal::Entry;
 use prost::Message;
 use serde_json::{Value, json};
 
 use super::workspace::{DB, Workspace};
+use crate::inspect::verify_log::{entry, state};
 use crate::server::recover::set;
+use crate::support::files::copy_dir;
 use crate::support::fixtures::fixture;
+use crate::support::requests;
+
+/// Creates the voters `a`, `b` and `c`. Each has committed this many puts that `data` lacks.
+fn three_voters(extra_puts: [u64; 3], user: &str) -> Workspace {
+    let work = Workspace::fixture("data-3.5");
+    let listed = members(&work.path("data"), None, &Opening::default()).unwrap().log.unwrap();
+    let voters = listed.members.iter().filter(|(_, member)| !member.is_learner);
+    for (((id, _), name), count) in voters.zip(["a", "b", "c"]).zip(extra_puts) {
+        let member = work.rewritten(|records| {
+            let metadata = records.iter_mut().find(|record| record.kind == 1).unwrap();
+            let old = Metadata::decode(&metadata.data[..]).unwrap();
+            metadata.data = Metadata { node_id: Some(*id), ..old }.encode_to_vec();
+            let last = records.iter().rfind(|record| record.kind == 2).unwrap();
+            let Entry { term, index, .. } = Entry::decode(&last.data).unwrap();
+            for index in index + 1..=index + count {
+                let request = InternalRaftRequest {
+                    header: Some(RequestHeader { id: 1, username: user.into(), auth_revision: 0 }),
+                    put: Some(requests::put(&format!("/acknowledged/{index}"), "x")),
+                    ..Default::default()
+                };
+                records.push(entry(0, term + 1, index, &request.encode_to_vec()));
+                records.push(state(term + 1, *id, index));
+            }
+        });
+        copy_dir(&member.path("data"), &work.path(name));
+    }
+    work
+}
+
+/// Runs the first command of a report, and counts the extra puts in the snapshot that it writes.
+fn salvaged_puts(work: &Workspace, report: &Value) -> usize {
+    let command = report["steps"][0]["commands"][0].as_str().unwrap();
+    assert!(command.starts_with("ekutl salvage") && work.run(command).code <= 1, "{report}");
+    let keys = work.expect(0, "ekutl get /acknowledged/ --prefix *.salvaged.db").stdout;
+    keys.matches("/acknowledged/").count()
+}
+
+#[test]
+fn quorum_that_lacks_committed_entries_is_not_started() {
+    for damage in ["true", "truncate -s 8192 c/member/snap/db"] {
+        let work = three_voters([0, 0, 5], "");
+        let report = work.json(1, &format!("{damage}; ekutl doctor a b c"));
+        assert!(report["differences"].to_string().contains("a quorum lacks it"), "{report}");
+        assert!(!report.to_string().contains("without loss"), "{report}");
+        assert_eq!(salvaged_puts(&work, &report), 5);
+    }
+}
+
+#[test]
+fn one_lagging_member_loses_nothing() {
+    let work = three_voters([0, 5, 5], "");
+    assert!(work.json(0, "ekutl doctor a b c")["steps"].to_string().contains("without loss"));
+    let steps = work.json(0, "ekutl doctor a b")["steps"].to_string();
+    assert!(steps.contains("not examined") && !steps.contains("without loss"), "{steps}");
+}
+
+#[test]
+fn rebuild_uses_every_directory() {
+    let work = three_voters([0, 5, 0], "");
+    let report = work.json(1, "rm -r b/member/snap/db c/member/wal; ekutl doctor a b c");
+    assert!(report["steps"].to_string().contains("ekutl salvage b --base a --base c "), "{report}");
+    assert_eq!(salvaged_puts(&work, &report), 5);
+}
+
+#[test]
+fn all_directories_are_kept_if_none_is_intact() {
+    let work = three_voters([5, 5, 0], "");
+    let report = work.json(1, "rm -r [ab]/member/snap/db c/member/wal; ekutl doctor a b c");
+    assert!(report["summary"].as_str().unwrap().starts_with("Keep all"), "{report}");
+    assert_eq!(report["keep"], Value::Null);
+}
+
+#[test]
+fn lagging_base_does_not_hide_a_lost_wal() {
+    let work = three_voters([5, 5, 1], "");
+    let text = work.expect(1, "rm -r a/member/wal; ekutl salvage a --base c --out 1.db").stdout;
+    assert!(
+        text.contains("later writes may be missing") && text.contains("--bump-revision"),
+        "{text}"
+    );
+    // Every quorum includes one of two members.
+    work.expect(0, "ekutl salvage a --base c --base b --out 2.db");
+}
+
+#[test]
+fn start_of_a_member_without_its_entries_depends_on_its_peers() {
+    let work = three_voters([0; 3], "");
+    assert_eq!(work.json(1, "rm -r a/member/wal; ekutl doctor a")["start"], "fails");
+    set(&work.path("b/member/snap/db"), "meta", b"consistent_index", Some(&9000_u64.to_be_bytes()));
+    assert_eq!(work.json(1, "ekutl doctor b")["start"], "unknown");
+}
+
+#[test]
+fn commands_log_in_if_only_the_wal_shows_auth() {
+    let work = three_voters([1; 3], "root");
+    let command =
+        work.json(1, "rm a/member/snap/db; ekutl doctor a")["steps"][0]["commands"][0].take();
+    assert!(command.as_str().unwrap().contains(" --user root member remove "), "{command}");
+}
 
 #[test]
 fn corrupt_alarm_for_another_member_does_not_remove_this_one() {

@@ -1,11 +1,14 @@
 //! Tests of `ekutl doctor`, `ekutl salvage` and `ekutl auth`.
 
 mod aged;
+mod assessment;
 mod auth;
 mod bases;
 mod doctor;
 mod doctor_members;
 mod from_wal;
 mod random_damage;
+mod report;
 mod salvage;
+mod upgrade;
 mod workspace;

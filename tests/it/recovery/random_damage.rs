@@ -72,31 +72,36 @@ fn count_exact_recoveries(source: &Workspace, is_purged: bool, seeds: Range<u64>
     exact
 }
 
-/// Every seed of the tests below recovers exactly. `mixed_workload` may miss one, because its page
-/// layout depends on when the server commits.
+/// A seed can be inexact only if it damages the WAL.
 #[track_caller]
 fn assert_recovers(source: &Workspace, is_purged: bool, seeds: Range<u64>, minimum: usize) {
     let exact = count_exact_recoveries(source, is_purged, seeds.clone());
     assert!(exact >= minimum, "only {exact} of the seeds {seeds:?} recovered every key");
 }
 
+/// Returns a stored copy of [`Workspace::mixed_workload`]. The page layout of a new one would
+/// depend on when the server commits.
+fn mixed() -> Workspace {
+    Workspace::archived("mixed-workload")
+}
+
 #[test]
 fn salvage_recovers_with_the_full_wal() {
-    assert_recovers(&Workspace::mixed_workload(), false, 0..15, 14);
+    assert_recovers(&mixed(), false, 0..15, 14);
     assert_recovers(&Workspace::fixture("data-3.4"), false, 15..25, 10);
     assert_recovers(&Workspace::fixture("data-3.7"), false, 25..40, 15);
 }
 
 #[test]
 fn salvage_recovers_with_a_purged_wal_and_a_backup() {
-    assert_recovers(&Workspace::mixed_workload().purged(80), true, 40..60, 19);
+    assert_recovers(&mixed().purged(80), true, 40..60, 20);
     assert_recovers(&Workspace::fixture("data-3.6").purged(408), true, 60..75, 15);
 }
 
 #[test]
 #[ignore = "a longer run of the tests above"]
 fn manual_many_seeds() {
-    let mixed = Workspace::mixed_workload();
+    let mixed = mixed();
     let fixtures = ["data-3.4", "data-3.5", "data-3.6", "data-3.7"].map(Workspace::fixture);
     for (number, source) in (1..).zip([mixed.purged(80), mixed].into_iter().chain(fixtures)) {
         count_exact_recoveries(&source, number == 1, number * 1000..number * 1000 + 150);

@@ -90,7 +90,7 @@ fn wal_overrules_a_changed_value() {
     let keys = full.keys("data");
     for (work, code) in [(full.purged(100), 1), (full, 0)] {
         work.edit_at(DB, b"value-160-", |db, at| db[at] = b'V');
-        work.expect(0, "ekutl verify data");
+        assert!(work.expect(1, "ekutl verify data").stdout.contains("differs from its WAL entry"));
         let report = work.salvage(code, "data");
         assert_eq!(report["correctedKeys"]["keys"][0]["key"], "b25jZS8xNjA=");
         assert_eq!(work.keys("out.db"), keys);

@@ -41,6 +41,14 @@ impl Workspace {
         Self::copy_of(&fixture(name))
     }
 
+    /// Unpacks an archive of `tests/fixtures/recovery`, which has a directory `data`.
+    pub(super) fn archived(name: &str) -> Self {
+        let workspace = Self(tempfile::tempdir().unwrap());
+        let file = std::fs::File::open(fixture(&format!("recovery/{name}.tar.zst"))).unwrap();
+        tar::Archive::new(zstd::Decoder::new(file).unwrap()).unpack(workspace.0.path()).unwrap();
+        workspace
+    }
+
     /// Runs a server that takes these requests.
     pub(super) fn serving(requests: impl IntoIterator<Item = Checked>) -> Self {
         let workspace = Self(tempfile::tempdir().unwrap());
@@ -114,7 +122,7 @@ impl Workspace {
         })
     }
 
-    fn rewritten(&self, change: impl FnOnce(&mut Vec<Record>)) -> Self {
+    pub(super) fn rewritten(&self, change: impl FnOnce(&mut Vec<Record>)) -> Self {
         let copy = Self::copy_of(
             RewrittenWal::of(self.path("data").to_str().unwrap(), change).folder.path(),
         );

@@ -15,8 +15,9 @@ use crate::cmd::output::legible;
 use crate::cmd::utl::{Context, Failure};
 use crate::cmd::{Exit, Progress};
 use crate::inspect::analysis::{Overview, Rows, overview};
-use crate::inspect::verify::{Severity, verify};
+use crate::inspect::verify::Severity;
 use crate::inspect::{HistoryError, database_path, with_steady_database};
+use crate::recovery::{Depth, Input, assess};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct ReportArgs {
@@ -42,8 +43,8 @@ pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Fail
     let file = file.transpose().map_err(Failure::new)?;
 
     let progress = Progress::until_done(context.voice, "verifying and scanning");
-    let verified = verify(&path, None, args.wal_dir.as_deref(), &context.opening)
-        .map_err(Failure::CannotTell)?;
+    let files = Input { path: &path, wal_dir: args.wal_dir.as_deref(), opening: &context.opening };
+    let verified = assess(files, None, Depth::AsNeeded).map_err(Failure::CannotTell)?.report;
     let overview = with_steady_database::<_, HistoryError>(&path, &context.opening, |database| {
         Ok(overview(&Rows::open(database)?, delimiter, &|done, total| progress.update(done, total)))
     });

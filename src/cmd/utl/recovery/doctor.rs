@@ -18,7 +18,7 @@ const MAX_ITEMS: usize = 3;
 #[derive(Debug, clap::Args)]
 #[command(next_help_heading = cobra::BEYOND)]
 pub(in crate::cmd::utl) struct DoctorArgs {
-    /// etcd version to check for, 3.4 to 3.7 (default: the version that wrote the data)
+    /// etcd version to check for, 3.4 to 3.8 (default: the version that wrote the data)
     #[arg(long, value_name = "string")]
     etcd_version: Option<String>,
     /// Print the steps that rebuild the cluster from these data directories alone
@@ -31,7 +31,9 @@ pub(in crate::cmd::utl) struct DoctorArgs {
 pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Failure> {
     let parse = |text: &str| {
         EtcdVersion::parse(text).ok_or_else(|| {
-            Failure::Args(format!("--etcd-version must be 3.4, 3.5, 3.6 or 3.7, found {text:?}"))
+            Failure::Args(format!(
+                "--etcd-version must be 3.4, 3.5, 3.6, 3.7 or 3.8, found {text:?}"
+            ))
         })
     };
     let version = args.etcd_version.as_deref().map(parse).transpose()?;
@@ -50,8 +52,8 @@ pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Fail
     context.name_inputs(diagnosis.causes.iter_mut().chain(&mut diagnosis.warnings));
     show(&look, &diagnosis, context)?;
     Ok(match (diagnosis.damaged, diagnosis.start) {
-        (false, Start::Starts) => Exit::Success,
-        (false, Start::Unknown) => Exit::CannotTell,
+        (false, Start::Starts) if !diagnosis.is_inconclusive => Exit::Success,
+        (false, Start::Starts | Start::Unknown) => Exit::CannotTell,
         _ => Exit::Error,
     })
 }

@@ -3,15 +3,18 @@
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use super::common::{self, SourceArgs, abridge, section};
+use super::common::{self, SourceArgs, abridge, paragraph, section};
 use super::{Context, Exit, Failure};
 use crate::cmd::Progress;
 use crate::cmd::compat::cobra;
 use crate::cmd::output::{Format, Look, Show, legible};
 use crate::recovery::{
-    KeyList, Revisions, SalvageOptions, SalvageReport, UncommittedWrite, salvage,
+    KeyList, ListedKey, REVISION_BUMP, Revisions, SalvageOptions, SalvageReport, UncommittedWrite,
+    salvage,
 };
+use crate::shell::quote_path;
 use crate::store::{End, KeyRange};
+use crate::text;
 
 const MAX_ITEMS: usize = 10;
 
@@ -30,6 +33,9 @@ pub(in crate::cmd::utl) struct SalvageArgs {
     /// Recover the keys as they were at this revision
     #[arg(long, value_name = "revision")]
     to_rev: Option<String>,
+    /// etcd release that wrote the WAL, such as 3.6.14; a few permission checks depend on it
+    #[arg(long, value_name = "string")]
+    etcd_version: Option<String>,
     #[command(flatten)]
     source: SourceArgs,
 }
@@ -43,12 +49,24 @@ pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Fai
         })
     };
     let to_revision = args.to_rev.as_deref().map(parse).transpose()?;
+    let parse = |text: &str| {
+        SalvageOptions::parse_release(text).ok_or_else(|| {
+            Failure::Args(format!(
+                "--etcd-version must be a release such as 3.6.14, found {text:?}"
+            ))
+        })
+    };
+    let etcd_version = args.etcd_version.as_deref().map(parse).transpose()?;
     let look = common::look::<Written>(context)?;
     let path = args.source.unpack(context)?;
     let unpack = |base| context.input(base).map_err(|failure| failure.with_exit(Exit::CannotTell));
     let bases = args.base.iter().map(unpack).collect::<Result<_, _>>()?;
-    let options =
-        SalvageOptions { bases, to_revision, include_uncommitted: args.include_uncommitted };
+    let options = SalvageOptions {
+        bases,
+        to_revision,
+        include_uncommitted: args.include_uncommitted,
+        etcd_version,
+    };
     let progress = Progress::until_done(context.voice, "salvaging");
     let report =
         salvage(args.source.input(&path, context), out, &options).map_err(common::failure)?;
@@ -72,6 +90,54 @@ impl Written {
         context.name_inputs(report.problems.iter_mut().chain(&mut report.notes));
         Self { out: out.display().to_string(), complete: report.is_complete(), report }
     }
+
+    /// Says how much was recovered, and how much was not.
+    fn headline(&self) -> String {
+        let report = &self.report;
+        let recovered = format!("{} recovered", text::count(report.keys, "key"));
+        if self.complete {
+            return format!("complete: {recovered}, none lost");
+        }
+        let (status, lost) = match report.estimated_lost_keys {
+            None => ("partial", "an unknown number lost".to_owned()),
+            Some(0) => ("unverified", "none known to be lost".to_owned()),
+            Some(lost) => {
+                let percent = (lost * 100).div_ceil(lost + report.keys);
+                ("partial", format!("about {lost} lost ({percent}%)"))
+            }
+        };
+        let mut line = format!("{status}: {recovered}, {lost}");
+        let missing = report.missing_keys.count - report.missing_keys.probably_deleted;
+        if let doubtful @ 1.. = report.uncertain_keys.count + missing {
+            line += &format!(", {doubtful} in doubt");
+        }
+        if report.may_end_early {
+            line += "; later writes may be missing";
+        }
+        line
+    }
+
+    fn write_next_step(&self, out: &mut dyn Write) -> io::Result<()> {
+        let report = &self.report;
+        let advice = match (self.complete, report.needs_base || report.may_end_early) {
+            (true, _) => "Restore the snapshot",
+            (false, false) => "Review the problems, and restore the snapshot",
+            (false, true) => {
+                "If you have a newer backup or another member's data, salvage again with --base. \
+                 Otherwise review the problems, and restore the snapshot"
+            }
+        };
+        writeln!(out, "\nNext:")?;
+        paragraph(out, "  ", &format!("{advice}. Add your member's name and URLs."))?;
+        let path = Path::new(&self.out);
+        let snapshot = quote_path(path);
+        let directory = quote_path(&path.with_extension("restored"));
+        let mut command = format!("ekutl snapshot restore {snapshot} --data-dir {directory}");
+        if report.needs_bump {
+            command += &format!(" --bump-revision {REVISION_BUMP} --mark-compacted");
+        }
+        writeln!(out, "    {}", legible(&command))
+    }
 }
 
 impl Show for Written {
@@ -80,14 +146,14 @@ impl Show for Written {
     fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
         let report = &self.report;
         let SalvageReport { revision, keys, leases, users, roles, rows, .. } = report;
-        let status = if self.complete { "complete" } else { "partial or unverified" };
         let auth = if report.auth_enabled { "enabled" } else { "disabled" };
-        writeln!(out, "{}: {status}", legible(&self.out))?;
+        writeln!(out, "{}: {}", legible(&self.out), self.headline())?;
         writeln!(
             out,
             "revision {revision}, keys {keys}, leases {leases}, users {users}, roles {roles}, auth \
              {auth}"
         )?;
+        section(out, "Problems", &report.problems)?;
         writeln!(
             out,
             "\nKey revisions: {}, of which the WAL confirms {}",
@@ -121,15 +187,20 @@ impl Show for Written {
                 &report.renumbered_keys,
             ),
         ] {
-            section(out, heading, &names(list))?;
+            section(out, heading, &names(list, false))?;
+            section(
+                out,
+                "Keys that are left out because they were probably deleted",
+                &names(list, true),
+            )?;
         }
         let uncommitted = &report.uncommitted_writes;
         let action = if uncommitted.included { "included" } else { "left out" };
         let writes =
             abridge(uncommitted.writes.iter().map(describe), uncommitted.count as usize, MAX_ITEMS);
         section(out, &format!("Writes that are not known to be committed ({action})"), &writes)?;
-        section(out, "Problems", &report.problems)?;
-        section(out, "Notes", &report.notes)
+        section(out, "Notes", &report.notes)?;
+        self.write_next_step(out)
     }
 
     fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
@@ -147,12 +218,15 @@ fn ranges(ranges: &[Revisions]) -> Vec<String> {
     abridge(texts, ranges.len(), MAX_ITEMS)
 }
 
-fn names(list: &KeyList) -> Vec<String> {
-    let texts = list.keys.iter().map(|listed| match listed.revision {
-        0 => listed.key.escape_ascii().to_string(),
-        revision => format!("{} (revision {revision})", listed.key.escape_ascii()),
+/// Lists either the keys that were probably deleted, or the others.
+fn names(list: &KeyList, deleted: bool) -> Vec<String> {
+    let keys = list.keys.iter().filter(|listed| listed.is_probably_deleted == deleted);
+    let texts = keys.map(|ListedKey { key, revision, .. }| match revision {
+        0 => key.escape_ascii().to_string(),
+        revision => format!("{} (revision {revision})", key.escape_ascii()),
     });
-    abridge(texts, list.count as usize, MAX_ITEMS)
+    let count = if deleted { list.probably_deleted } else { list.count - list.probably_deleted };
+    abridge(texts, count as usize, MAX_ITEMS)
 }
 
 fn describe(write: &UncommittedWrite) -> String {

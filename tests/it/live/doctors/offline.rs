@@ -74,7 +74,8 @@ fn corrupt_member_is_found_by_comparing_directories() {
         site.stop(&[0, 1, 2]);
         let healthy = site.expect(0, "ekutl doctor m0");
         assert!(!healthy.contains("member remove"), "{healthy}");
-        assert_has(&site.expect(1, "ekutl doctor m2 m1"), "Cannot tell which to keep");
+        // Two members cannot outvote each other, but the value also differs from its WAL entry.
+        assert_has(&site.expect(1, "ekutl doctor m2 m1"), "Keep m1");
         let report = site.expect(1, "ekutl doctor m2 m1 m0");
         assert_has(&report, "m2 │ diverged");
         assert_has(&report, "m2 and m1 differ at revision 3, in key /kept/1");

@@ -1,0 +1,129 @@
+//! Runs the checks of an assessment, from the cheapest to the most expensive.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use super::screen::LoggedWrites;
+use crate::disk::Image;
+use crate::inspect::verify::{
+    As, Cause, DatabaseFacts, Examination, Finding, Kind, Place, Severity, VerifyError, Witness,
+    examine,
+};
+use crate::recovery::database::{Distrust, Reach, examine_last_commit};
+use crate::recovery::sources::Sources;
+use crate::recovery::timeline::{Journal, solve};
+use crate::recovery::{Error, Input};
+use crate::wal::Entry;
+
+/// The number of differences from the WAL that are listed. The rest are only counted.
+const MAX_LISTED: usize = 20;
+
+/// When an assessment replays the WAL.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Depth {
+    /// Never, because the caller replays it or does not need the rows.
+    Never,
+    /// Only if the rows cannot be confirmed without that.
+    AsNeeded,
+    /// Always. This also compares the leases, the users and the compacted keys.
+    Full,
+}
+
+/// Assesses a data directory or a file. `taken_for` overrides the detected kind of a file.
+pub(crate) fn assess(
+    input: Input<'_>,
+    taken_for: Option<As>,
+    depth: Depth,
+) -> Result<Examination, VerifyError> {
+    let mut seen = Observations::default();
+    let mut result = examine(input.path, taken_for, input.wal_dir, input.opening, &mut seen)?;
+    if result.causes.contains(&Cause::UnknownVersion) {
+        return Ok(result);
+    }
+    for (finding, cause) in seen.findings {
+        // A row that does not decode has a more precise finding.
+        if cause == Cause::StaleRoot || result.report.verdict() < Severity::Damaged {
+            result.add(finding, cause);
+        }
+    }
+    let is_zeroed = |cause: &Cause| matches!(cause, Cause::ZeroedValue(_));
+    let is_settled = result.findings().any(|(finding, cause)| {
+        finding.severity >= Severity::Unread && !is_zeroed(cause) && !cause.is_doubt()
+    });
+    if is_settled || result.report.kind != Kind::DataDir || depth == Depth::Never {
+        return Ok(result);
+    }
+    let is_needed = !seen.rows_are_confirmed || result.causes.iter().any(is_zeroed);
+    if (is_needed || depth == Depth::Full)
+        && let Err(error) = replay(input, &mut result)
+    {
+        let severity = if is_needed { Severity::Unread } else { Severity::Note };
+        let what = format!("the WAL could not be replayed for a comparison: {error}");
+        result.add(finding(severity, input.path, None, what), Cause::DiffersFromWal);
+    }
+    Ok(result)
+}
+
+fn finding(severity: Severity, file: &Path, byte: Option<u64>, what: String) -> Finding {
+    Finding { severity, file: file.to_owned(), place: Place::from(byte), what }
+}
+
+#[derive(Default)]
+struct Observations {
+    writes: LoggedWrites,
+    rows_are_confirmed: bool,
+    findings: Vec<(Finding, Cause)>,
+}
+
+impl Witness for Observations {
+    fn entry(&mut self, entry: &Entry<'_>) {
+        self.writes.add(entry);
+    }
+
+    fn database(&mut self, image: &dyn Image, facts: &DatabaseFacts) {
+        if !facts.exact {
+            return;
+        }
+        let reach = Reach {
+            revision: facts.last_revision.unwrap_or(1),
+            rows: facts.revisions,
+            pages: facts.pages_in_use,
+        };
+        for (cause, byte, what) in examine_last_commit(image, reach) {
+            self.findings.push((finding(Severity::Damaged, image.path(), byte, what), cause));
+        }
+        self.rows_are_confirmed = self.writes.confirm(image, facts).unwrap_or(false);
+    }
+}
+
+/// Reads the input as salvage does, and adds every difference between the database and the WAL.
+fn replay(input: Input<'_>, result: &mut Examination) -> Result<(), Error> {
+    Sources::open(input, &[], Distrust::None, |sources| {
+        let journal = Journal::read(&sources, &input.opening.temporary, None)?;
+        let timeline = solve(&journal)?;
+        if result.causes.iter().any(|cause| matches!(cause, Cause::ZeroedValue(_))) {
+            // A checksummed entry with the same zeros shows that a client wrote them.
+            let rows = sources.table.rows.iter().zip(&timeline.replay.findings.confirmed);
+            let logged: BTreeSet<_> = rows
+                .filter(|(_, is_confirmed)| **is_confirmed)
+                .map(|(row, _)| row.revision())
+                .collect();
+            result.retain(|cause| !matches!(cause, Cause::ZeroedValue(at) if logged.contains(at)));
+        }
+        let file = sources.table.files[0].path();
+        let mut add =
+            |cause, byte, what| result.add(finding(Severity::Damaged, file, byte, what), cause);
+        let mut differences = timeline.differences()?;
+        if sources.damaged && differences.is_empty() {
+            add(Cause::Other, None, "the database holds rows that etcd cannot have written".into());
+        }
+        let more = differences.split_off(differences.len().min(MAX_LISTED)).len();
+        for (byte, what) in differences {
+            add(Cause::DiffersFromWal, byte, what);
+        }
+        if more > 0 {
+            add(Cause::DiffersFromWal, None, format!("{more} more differences from the WAL"));
+        }
+        Ok(())
+    })
+}

@@ -1,0 +1,197 @@
+//! Detects a root page of bucket `key` that is well formed, but outdated.
+//!
+//! If the disk loses a write, the page keeps its earlier content. Below the root, the parent's keys
+//! expose that. Nothing describes the root, so the tree just seems smaller. Only compaction removes
+//! rows, however, and it never removes the newest put.
+
+use super::pages::Pages;
+use super::roots::{Commit, orphaned_commits};
+use super::tree::leaf_rows;
+use crate::bolt::{Page, Root};
+use crate::disk::Image;
+use crate::inspect::verify::Cause;
+use crate::mvcc::{Revision, RowKey};
+use crate::recovery::buckets::Buckets;
+use crate::recovery::rows::{START, Source};
+use crate::schema::Bucket;
+
+/// An interrupted commit can leave this many later revisions in a small database.
+const MIN_LATER_REVISIONS: u64 = 64;
+/// Deeper than any tree that fits in a file.
+const MAX_HEIGHT: usize = 64;
+
+/// What a walk from the root reached.
+#[derive(Clone, Copy)]
+pub(in crate::recovery) struct Reach {
+    /// The revision of the last row, or 1.
+    pub(in crate::recovery) revision: i64,
+    pub(in crate::recovery) rows: u64,
+    pub(in crate::recovery) pages: u64,
+}
+
+#[derive(PartialEq, Eq)]
+pub(super) enum RootState {
+    /// The root is outdated, for this reason.
+    Stale(String),
+    /// The previous commit has another root page with the same first row.
+    Confirmed,
+    Unknown,
+}
+
+/// Checks the last commit without walking bucket `key`. Returns the cause, the file offset and
+/// the description of each fault.
+pub(in crate::recovery) fn examine_last_commit(
+    image: &dyn Image,
+    reach: Reach,
+) -> Vec<(Cause, Option<u64>, String)> {
+    let pages = Pages::open(image);
+    let Some(root) = pages.meta_roots.first() else { return Vec::new() };
+    let commit = Commit::read(&pages, *root);
+    let mut faults = Vec::new();
+    let mut buckets = Buckets::default();
+    // A corrupt key in these buckets makes etcd ignore the row.
+    for bucket in [Bucket::Meta, Bucket::Auth, Bucket::Cluster] {
+        if commit.buckets.contains_key(&bucket) && !commit.copy_bucket(&pages, bucket, &mut buckets)
+        {
+            let what = format!("bucket {} has a row that etcd does not write", bucket.name());
+            faults.push((Cause::Inconsistent(bucket), None, what));
+        }
+    }
+    if let RootState::Stale(reason) = root_state(&pages, &commit, &buckets, reach) {
+        let byte = key_root(&pages, &commit).map(|page| page.offset());
+        let what = format!("the root page of bucket key is outdated, so rows are hidden: {reason}");
+        faults.push((Cause::StaleRoot, byte, what));
+    }
+    faults
+}
+
+/// `buckets` holds the commit's bucket `meta`.
+pub(super) fn root_state<'i>(
+    pages: &Pages<'i>,
+    commit: &Commit<'i>,
+    buckets: &Buckets,
+    reach: Reach,
+) -> RootState {
+    let Some(root) = key_root(pages, commit) else { return RootState::Unknown };
+    match lacks_newest_rows(pages, buckets, reach) {
+        Some(reason) => RootState::Stale(reason),
+        None if commit.is_last => {
+            compare_with_previous(pages, &root, buckets).unwrap_or(RootState::Unknown)
+        }
+        None => RootState::Unknown,
+    }
+}
+
+/// Looks for unreachable rows that the tree must have, if it ends earlier than bucket `meta` says.
+///
+/// Later rows alone prove nothing. A crash during a commit leaves some, and so do the writes that
+/// a server takes while it sends a snapshot.
+fn lacks_newest_rows(pages: &Pages<'_>, buckets: &Buckets, reach: Reach) -> Option<String> {
+    let last = reach.revision;
+    let compacted = buckets.compacted();
+    if last < compacted {
+        // Older releases remove the tombstones of the compacted revision, so a healthy tree can end
+        // below it. They keep a put of that revision.
+        let kept = newest_row(pages, |main, tombstone| main >= compacted + i64::from(tombstone))?;
+        return Some(format!(
+            "the tree ends at revision {last}, before the compaction at {compacted}, but an \
+             unreachable page has revision {kept}"
+        ));
+    }
+    // An entry adds at most one revision. Most rows can be hidden only if the index leaves room for
+    // them, and most pages are unreachable.
+    let index = buckets.meta().consistent_index?;
+    let hidden = last.cast_unsigned() + reach.rows.max(MIN_LATER_REVISIONS)..=index;
+    if hidden.is_empty() || reach.pages * 2 >= pages.high_water_mark {
+        return None;
+    }
+    let newest = newest_row(pages, |_, _| true)?;
+    let mut indexes =
+        orphaned_commits(pages).map(|other| meta_of(pages, &other).meta().consistent_index);
+    (hidden.contains(&newest.cast_unsigned()) && indexes.all(|other| other <= Some(index))).then(|| {
+        format!(
+            "the tree ends at revision {last} after {index} entries, but an unreachable page has \
+             revision {newest}"
+        )
+    })
+}
+
+/// Returns the highest revision of a wanted row in any leaf of the file.
+fn newest_row(pages: &Pages<'_>, is_wanted: impl Fn(i64, bool) -> bool) -> Option<i64> {
+    let mut newest = None;
+    let mut rows = Vec::new();
+    for page in pages.ids().filter_map(|id| pages.get(id)).filter(Page::is_leaf) {
+        let last =
+            page.key(page.count().saturating_sub(1)).and_then(|key| RowKey::decode(key).ok());
+        if last.is_some_and(|last| {
+            Some(last.revision.main) > newest && is_wanted(last.revision.main, false)
+        }) && leaf_rows(&page, Source::OrphanPage, START, &mut rows).is_some()
+        {
+            let wanted = rows.iter().filter(|row| is_wanted(row.main, row.tombstone));
+            newest = newest.max(wanted.map(|row| row.main).max());
+        }
+    }
+    newest
+}
+
+/// Without a compaction, a commit keeps the first row of the tree and never shrinks the tree.
+///
+/// A crash during the next commit can overwrite pages of the previous one. Those pages hold no
+/// older rows, so they cannot make a healthy tree seem to start late.
+fn compare_with_previous<'i>(
+    pages: &Pages<'i>,
+    root: &Page<'i>,
+    buckets: &Buckets,
+) -> Option<RootState> {
+    let previous = Commit::read(pages, *pages.meta_roots.get(1)?);
+    let old_root = key_root(pages, &previous).filter(|old| old.id() != root.id())?;
+    let old = meta_of(pages, &previous).meta();
+    let new = buckets.meta();
+    if old.consistent_index? > new.consistent_index? {
+        return None;
+    }
+    let old_first = first_row(&old_root)?;
+    let first = first_row(root)?;
+    let is_compacting = old.finished_compact != new.scheduled_compact;
+    Some(if !is_compacting && old_first < first {
+        RootState::Stale(format!(
+            "the tree starts at revision {}, but the previous commit starts at {}, and no \
+             compaction ran between them",
+            first.main, old_first.main
+        ))
+    } else if !is_compacting && root.is_leaf() && has_many_leaves(pages, old_root) {
+        RootState::Stale("the tree has one leaf, but the previous commit has many".into())
+    } else if old_first == first {
+        RootState::Confirmed
+    } else {
+        RootState::Unknown
+    })
+}
+
+/// Returns whether a tree is too large for an interrupted commit to have grown it from one leaf.
+fn has_many_leaves<'i>(pages: &Pages<'i>, root: Page<'i>) -> bool {
+    const MANY: usize = 8;
+    let first_child = |page: &Page<'i>| {
+        let element = page.branch(0).ok().filter(|_| !page.is_leaf())?;
+        pages.get(element.child).filter(|child| child.key(0) == Some(element.key))
+    };
+    let mut path = std::iter::successors(Some(root), first_child).take(MAX_HEIGHT);
+    path.any(|page| !page.is_leaf() && page.count() >= MANY)
+}
+
+fn key_root<'i>(pages: &Pages<'i>, commit: &Commit<'i>) -> Option<Page<'i>> {
+    match commit.buckets.get(&Bucket::Key)? {
+        Root::Page(id) => pages.get(*id),
+        Root::Inline(_) => None,
+    }
+}
+
+fn meta_of<'i>(pages: &Pages<'i>, commit: &Commit<'i>) -> Buckets {
+    let mut buckets = Buckets::default();
+    commit.copy_bucket(pages, Bucket::Meta, &mut buckets);
+    buckets
+}
+
+pub(super) fn first_row(page: &Page<'_>) -> Option<Revision> {
+    Some(RowKey::decode(page.key(0)?).ok()?.revision)
+}

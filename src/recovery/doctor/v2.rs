@@ -1,0 +1,78 @@
+//! Finds the v2 data that keeps etcd 3.6 from starting, and says how to remove it.
+
+use super::evidence::Evidence;
+use crate::inspect::verify::{Cause, Severity};
+use crate::recovery::{Depth, Error, Input};
+use crate::shell::quote;
+
+/// The number of paths that a message names.
+const MAX_NAMED: usize = 5;
+
+/// The v2 data of a member, as `etcdutl check v2store` defines it.
+#[derive(Debug)]
+pub(crate) struct V2Content {
+    /// The v2 store of the starting snapshot has user data.
+    pub(crate) in_store: bool,
+    /// A later WAL entry is a v2 request that etcd 3.6 cannot convert.
+    pub(crate) in_wal: bool,
+}
+
+impl V2Content {
+    /// Fails unless the WAL and the `.snap` files can be read, because they could hide v2 data.
+    pub(crate) fn read(input: Input<'_>) -> Result<Self, Error> {
+        if input.directory()?.is_none() {
+            return Err(Error::NoWal(input.path.to_owned()));
+        }
+        let evidence = Evidence::gather(input, Depth::Never)?;
+        let database = evidence.directory.as_ref().map(|directory| directory.database());
+        let mut faults = evidence.findings().filter(|(finding, cause)| {
+            finding.severity >= Severity::Unread
+                && Some(&finding.file) != database.as_ref()
+                && !matches!(cause, Cause::WalEnd | Cause::Membership(_))
+        });
+        match (faults.next(), &evidence.start_files) {
+            (None, Some(files)) => Ok(Self {
+                in_store: !files.v2_content.is_empty(),
+                in_wal: evidence.wal.last_unconvertible_v2 > files.snap_index,
+            }),
+            (Some((finding, _)), _) => {
+                Err(Error::Unchecked(format!("{}: {}", finding.file.display(), finding.what)))
+            }
+            (None, None) => Err(Error::NoWal(input.path.to_owned())),
+        }
+    }
+}
+
+/// Returns the v2 API path that removes a node of the store.
+fn api_path(node: &str) -> String {
+    match node.split_at_checked(2) {
+        Some(("/2", account)) => format!("/v2/auth{account}"),
+        Some(("/1", key)) => format!("/v2/keys{key}?recursive=true"),
+        _ => node.to_owned(),
+    }
+}
+
+pub(super) fn describe(content: &[String]) -> String {
+    let count = |prefix| content.iter().filter(|path| path.starts_with(prefix)).count();
+    format!(
+        "the v2 store holds user data (top-level keys and directories: {}, users and roles: {})",
+        content.len() - count("/2/"),
+        count("/2/")
+    )
+}
+
+pub(super) fn remedy(content: &[String]) -> String {
+    let mut paths: Vec<_> =
+        content.iter().take(MAX_NAMED).map(|node| quote(&api_path(node))).collect();
+    if content.len() > MAX_NAMED {
+        paths.push("the others that `ekutl snap` lists".to_owned());
+    }
+    let has_accounts = content.iter().any(|path| path.starts_with("/2/"));
+    let first = if has_accounts { "/v2/auth/enable if v2 auth is on, and then " } else { "" };
+    format!(
+        "Run etcd 3.5 with --enable-v2, and copy what you need to v3. Send a DELETE request for \
+         {first}{}. An empty directory counts too. Then run every member once with \
+         --snapshot-count=1 and write a key, so that it takes a snapshot.",
+        paths.join(", ")
+    )
+}

@@ -1,0 +1,53 @@
+//! Estimates how many keys were lost. Their names are gone, so the report cannot list them.
+//!
+//! The estimate tells a small loss from a disaster. It assumes that the lost pages resembled the
+//! readable ones.
+
+use super::SalvageReport;
+use crate::recovery::database::Loss;
+use crate::recovery::links::NEVER;
+use crate::recovery::rows::{Row, Source};
+use crate::recovery::span::{Span, UNBOUNDED};
+
+/// The number of rows on each side of a loss that show how many of its rows were current.
+const NEIGHBORS: usize = 100;
+
+/// Returns `None` if keys may be lost and nothing suggests how many.
+///
+/// `next` links each row to the next row of its key.
+pub(super) fn lost_keys(
+    losses: &[Loss],
+    rows: &[Row],
+    next: &[u32],
+    report: &SalvageReport,
+) -> Option<u64> {
+    let spans = report.unverified_revisions.iter();
+    let unverified: Vec<_> = spans
+        .map(|range| Span::new(range.from, range.to.unwrap_or(UNBOUNDED).min(report.revision)))
+        .filter(|span| !span.is_empty())
+        .collect();
+    let width = |span: Span| (span.high - span.low + 1) as f64;
+    let position = |main: i64| rows.partition_point(|row| row.main < main);
+    let is_current = |row: &usize| next[*row] == NEVER && !rows[*row].tombstone;
+    let mut total = 0.0;
+    for loss in losses {
+        let span = Span::overlapping(&loss.rows).intersect(Span::at_most(report.revision));
+        let open: f64 = span.parts_of(&unverified).map(width).sum();
+        if open == 0.0 {
+            continue;
+        }
+        let inside = position(span.low)..position(span.high + 1);
+        let around = inside.start.saturating_sub(NEIGHBORS)..rows.len().min(inside.end + NEIGHBORS);
+        let share = around.clone().filter(is_current).count() as f64 / around.len().max(1) as f64;
+        let parts = span.parts_of(&unverified);
+        let refilled = parts
+            .flat_map(|part| position(part.low)..position(part.high + 1))
+            .filter(|row| {
+                matches!(rows[*row].source, Source::Base | Source::Wal | Source::Inferred)
+            })
+            .filter(is_current);
+        let expected = loss.estimate? as f64 * share * open / width(span);
+        total += (expected - refilled.count() as f64).max(0.0);
+    }
+    Some(total.round() as u64)
+}

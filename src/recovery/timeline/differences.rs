@@ -1,0 +1,56 @@
+//! Describes where the input's database contradicts its WAL.
+
+use super::Timeline;
+use crate::recovery::Error;
+
+impl Timeline<'_> {
+    /// Returns each difference, with the file offset of its row if it has one.
+    pub(in crate::recovery) fn differences(&self) -> Result<Vec<(Option<u64>, String)>, Error> {
+        let replay = &self.replay;
+        let findings = &replay.findings;
+        let sources = replay.journal.sources;
+        let keys = &replay.journal.keys;
+        let mut found = Vec::new();
+        for tree in self.misplaced_trees.iter().map(|tree| &sources.trees[*tree]) {
+            let what = format!(
+                "the database is at revision {}, which the WAL does not reach at consistent_index {}",
+                tree.revision.low,
+                tree.index.unwrap_or(0)
+            );
+            found.push((None, what));
+        }
+        if let (Some((first, last)), []) = (self.disputed_entries, &self.misplaced_trees[..]) {
+            let what =
+                format!("the database disagrees with WAL entries between {first} and {last}");
+            found.push((None, what));
+        }
+        let mut differing = Vec::new();
+        for &number in findings.overruled.union(&findings.disputed_rows) {
+            let row = &sources.table.rows[number];
+            let key = sources.table.read(row, |kv| kv.key.escape_ascii().to_string())?;
+            let what = format!(
+                "bucket key, revision {}/{}, key \"{key}\": the row differs from its WAL entry",
+                row.main, row.sub
+            );
+            found.push((Some(row.offset), what));
+            differing.extend(keys.of_row(number));
+        }
+        differing.sort_unstable();
+        let omitted = findings.omitted.iter().map(|write| replay.writes[*write].key);
+        let mut lacking: Vec<_> =
+            omitted.chain(keys.all().filter(|key| replay.state(*key).is_disputed)).collect();
+        lacking.sort_unstable();
+        lacking.dedup();
+        for key in lacking.into_iter().filter(|key| differing.binary_search(key).is_err()) {
+            let key = keys.name(key).escape_ascii();
+            found.push((
+                None,
+                format!("bucket key lacks a write of key \"{key}\" that the WAL has"),
+            ));
+        }
+        for name in &findings.buckets {
+            found.push((None, format!("the database disagrees with the WAL about {name}")));
+        }
+        Ok(found)
+    }
+}

@@ -1,0 +1,203 @@
+//! Damage that leaves every structure well formed, and healthy data that resembles it.
+
+use std::fs;
+
+use etcdkit::mvcc::Revision;
+use etcdkit::pb::etcdserverpb::request_op::Request;
+use etcdkit::server::Checked;
+
+use super::aged::puts;
+use super::workspace::{DB, PAGE, WAL, Workspace, compact, delete, listed};
+use crate::server::node::put;
+use crate::server::recover::set;
+use crate::support::requests;
+
+/// Returns a defragmented member with 900 keys in three levels of pages, and then these requests.
+fn three_levels(later: impl IntoIterator<Item = Checked>) -> Workspace {
+    let batch = |first: usize| {
+        let put = |n| Request::RequestPut(requests::put(&format!("pods/{n}"), &"x".repeat(900)));
+        Checked::Txn(Box::new(requests::txn((first..first + 6).map(put))))
+    };
+    let work = Workspace::serving((0..900).step_by(6).map(batch).chain(later));
+    work.expect(0, "ekutl defrag --data-dir data");
+    work
+}
+
+fn number(bytes: &[u8], at: usize) -> usize {
+    u64::from_le_bytes(bytes[at..at + 8].try_into().unwrap()) as usize
+}
+
+/// Overwrites the root of bucket `key` with the page that `path` leads to. True is the last child.
+fn replace_root(work: &Workspace, path: &[bool]) {
+    work.edit(DB, |db| {
+        let meta = [0, PAGE].into_iter().max_by_key(|at| number(db, at + 64)).unwrap();
+        let top = number(db, meta + 32) * PAGE;
+        let elements = (0..usize::from(db[top + 10])).map(|index| top + 16 + 16 * index);
+        let name =
+            elements.map(|at| at + (number(db, at) >> 32)).find(|at| db[*at..].starts_with(b"key"));
+        let root = number(db, name.unwrap() + 3) * PAGE;
+        let page = path.iter().fold(root, |page, is_last| {
+            let index = if *is_last { usize::from(db[page + 10]) - 1 } else { 0 };
+            number(db, page + 24 + 16 * index) * PAGE
+        });
+        db.copy_within(page + 8..page + PAGE, root + 8);
+    });
+}
+
+/// Checks that all three commands see the damage, and that salvage finds the hidden keys.
+#[track_caller]
+fn assert_stale_root(work: &Workspace, path: &[bool]) {
+    let keys = work.keys("data");
+    replace_root(work, path);
+    for input in ["data", DB] {
+        work.expect(1, &format!("ekutl verify {input}"));
+        let report = work.expect(1, &format!("ekutl doctor {input}")).stdout;
+        assert!(report.contains("ekutl salvage") && !report.contains("ekutl defrag"), "{report}");
+    }
+    assert!(!work.expect(1, "ekutl doctor --quorum-lost data").stdout.contains("is intact"));
+    work.salvage(1, DB);
+    assert_eq!(work.keys("out.db"), keys);
+}
+
+#[test]
+fn root_that_ends_before_the_compaction_is_damage() {
+    assert_stale_root(&three_levels([compact(151)]), &[false, false]);
+}
+
+#[test]
+fn root_that_ends_far_before_the_index_is_damage() {
+    assert_stale_root(&three_levels([]), &[false, false]);
+}
+
+#[test]
+fn old_branch_in_place_of_the_root_is_damage() {
+    assert_stale_root(&three_levels([compact(151), put("pods/1", "new")]), &[true]);
+}
+
+#[test]
+fn root_that_starts_after_the_previous_commit_is_damage() {
+    let work = three_levels([compact(151)]);
+    // The row of a revision bump makes one more commit that rewrites the root.
+    set(&work.path(DB), "key", &Revision::new(152, 0).encode(), Some(b""));
+    replace_root(&work, &[true]);
+    assert!(work.expect(1, &format!("ekutl verify {DB}")).stdout.contains("the previous commit"));
+    assert_eq!(work.salvage(1, DB)["keys"], 900);
+}
+
+#[test]
+fn mass_deletion_is_sound() {
+    for (start, end) in [("pods/", "pods0"), ("pods/1", "pods0"), ("pods/", "pods/899")] {
+        let work = three_levels([]);
+        work.serve([delete(start, end), compact(152)]);
+        for command in ["verify", "doctor", "salvage --out out.db"] {
+            work.expect(0, &format!("rm -f out.db; ekutl {command} data"));
+            work.expect(0, &format!("rm -f out.db; ekutl {command} {DB}"));
+        }
+    }
+}
+
+#[test]
+fn changed_value_is_found_with_auth_and_a_later_user() {
+    let full = Workspace::archived("denied-txn-3.6.14");
+    // etcd 3.7 needs no `.snap` file for a purged WAL.
+    set(&full.path(DB), "meta", b"storageVersion", Some(b"3.7.0"));
+    let work = full.purged(18);
+    work.expect(0, "ekutl verify data; ekutl doctor data");
+    work.edit_at(DB, b"replicas=1,service=40;", |db, at| db[at + 9] = b'9');
+    for command in ["verify", "doctor"] {
+        assert!(work.expect(1, &format!("ekutl {command} data")).stdout.contains("/config/40"));
+    }
+    assert_eq!(listed(&work.salvage(1, "data")["correctedKeys"]), ["/config/40"]);
+    assert_eq!(work.keys("out.db"), full.keys("data"));
+}
+
+#[test]
+fn old_index_over_later_rows_does_not_replay_the_wal_twice() {
+    let full = Workspace::serving(puts("first", 8, "x"));
+    let start = full.serve([]);
+    let old = full.serve(puts("config", 4, "old"));
+    full.serve(puts("config", 40, "new"));
+    let work = full.purged(start);
+    set(&work.path(DB), "meta", b"consistent_index", Some(&old.to_be_bytes()));
+    work.expect(1, "ekutl verify data");
+    work.zero_pages_with(b"old-1-");
+    let report = work.salvage(1, "data");
+    assert_eq!(report["revision"], 53);
+    assert_eq!(work.keys("out.db"), full.keys("data"));
+}
+
+#[test]
+fn lost_last_segment_is_reported_with_an_older_database() {
+    let work = Workspace::serving(puts("early", 150, "x"));
+    let old = fs::read(work.path(DB)).unwrap();
+    work.serve(puts("late", 150, "x"));
+    work.expect(0, "ekutl verify data");
+    fs::write(work.path(DB), old).unwrap();
+    work.expect(0, "rm data/member/wal/0000000000000002-*.wal; rm -f data/member/snap/*.snap");
+    // A full segment alone can also be the result of a crash.
+    assert!(work.expect(2, "ekutl verify data").stdout.contains("with a full segment"));
+    assert_eq!(work.json(2, "ekutl doctor data")["verdict"], "unknown");
+    assert!(
+        work.salvage(1, "data")["problems"][0].to_string().contains("last writes may be missing")
+    );
+
+    let snap = "0000000000000002-00000000000002ca.snap";
+    fs::copy(
+        Workspace::fixture("data-3.6").path("data/member/snap").join(snap),
+        work.path("data/member/snap").join(snap),
+    )
+    .unwrap();
+    assert!(work.expect(1, "ekutl doctor data").stdout.contains(".snap file has index 714"));
+}
+
+#[test]
+fn zeroed_sectors_in_a_value_are_damage_for_every_command() {
+    let json = format!("{{\"spec\":\"{0:010000}marker{0:010000}\"}}", 0);
+    let text = format!("{}marker", "certificate\n".repeat(900));
+    for value in [json, text] {
+        let full = Workspace::serving([put("big", &value)]);
+        let work = full.purged(full.serve([]));
+        work.zero_pages_with(b"marker");
+        for command in ["verify", "doctor"] {
+            assert!(work.expect(1, &format!("ekutl {command} data")).stdout.contains("\"big\""));
+        }
+        assert_eq!(
+            listed(&work.json(1, "ekutl salvage data --out out.db")["uncertainKeys"]),
+            ["big"]
+        );
+    }
+}
+
+#[test]
+fn text_that_clients_pad_with_zeros_is_sound() {
+    // One of these lengths ends at a sector, wherever the values start.
+    let padded = |n: usize| put(&format!("{n}"), &format!("{:\0<700}", "x".repeat(100 + n % 520)));
+    let work = Workspace::serving((0..1100).map(padded));
+    work.expect(0, &format!("ekutl verify {DB}"));
+    work.salvage(0, DB);
+}
+
+#[test]
+fn running_member_is_sound() {
+    let work = Workspace::serving([put("k", "x")]);
+    let script = "
+        (while [ ! -e done ]; do ekctl put k \"$(printf %050000d 0)\" >/dev/null; done) &
+        trap 'touch done; wait' EXIT
+        for n in 1 2 3; do
+            ekutl verify data; ekutl salvage data --out $n.db; ekutl history k --from-wal data >/dev/null
+        done";
+    fs::write(work.path("script"), script).unwrap();
+    let ran = work.expect(0, "ekd run --data-dir data -- sh -e script");
+    assert!(!ran.stderr.contains("damaged"), "{ran:?}");
+}
+
+#[test]
+fn real_damage_in_the_wal_of_a_running_member_is_reported() {
+    let work = Workspace::serving(puts("pods", 9, "x"));
+    let script = format!(
+        "printf Y | dd of={WAL} bs=1 seek=5000 conv=notrunc; ekutl history pods/1 --from-wal data"
+    );
+    fs::write(work.path("script"), script).unwrap();
+    let ran = work.run("ekd run --data-dir data -- sh -e script");
+    assert!(ran.stderr.contains("the WAL is damaged"), "{ran:?}");
+}

@@ -1,0 +1,93 @@
+//! What the report of `ekutl salvage` says first, and what it says last.
+
+use std::fs;
+
+use serde_json::Value;
+
+use super::aged::puts;
+use super::workspace::{DB, PAGE, Workspace, compact, delete, guarded, listed};
+use crate::server::node::put;
+
+/// Returns a defragmented member with 100 keys that are older than its WAL.
+fn aged() -> Workspace {
+    let full = Workspace::serving(puts("pods", 100, "x").into_iter().chain([compact(101)]));
+    let work = full.purged(full.serve([]));
+    work.expect(0, "ekutl defrag --data-dir data");
+    work
+}
+
+#[test]
+fn first_line_tells_a_small_loss_from_a_disaster() {
+    for lost in [0..0, 50..51, 10..90] {
+        let work = aged();
+        work.edit(DB, |db| db[..PAGE].fill(0));
+        work.edit(DB, |db| {
+            let holds = |page: &[u8], n| {
+                let text = format!("x-{n}-");
+                page.windows(text.len()).any(|bytes| bytes == text.as_bytes())
+            };
+            let pages = db.chunks_mut(PAGE).filter(|page| lost.clone().any(|n| holds(page, n)));
+            pages.for_each(|page| page.fill(0));
+        });
+        let report = work.salvage(1, "data");
+        let keys = report["keys"].as_u64().unwrap();
+        let estimate = report["estimatedLostKeys"].as_u64().unwrap();
+        assert!(estimate.abs_diff(100 - keys) <= (100 - keys).div_ceil(4), "{report}");
+        let text = work.expect(1, "ekutl salvage data --out text.db").stdout;
+        let headline = match lost.is_empty() {
+            true => "text.db: unverified: 100 keys recovered, none known to be lost".to_owned(),
+            false => format!("text.db: partial: {keys} keys recovered, about {estimate} lost"),
+        };
+        assert!(text.starts_with(&headline), "{text}");
+        let first = if lost.is_empty() { "no checksum covers" } else { "may be lost" };
+        assert!(report["problems"][0].as_str().unwrap().contains(first), "{report}");
+        work.expect(0, text.lines().last().unwrap());
+        assert_eq!(work.keys("text.restored"), work.keys("out.db"));
+    }
+}
+
+#[test]
+fn probable_deletes_are_listed_apart_from_lost_keys() {
+    let full = Workspace::serving(puts("live", 20, "x").into_iter().chain([put("pod", "x")]));
+    let start = full.serve([]);
+    full.serve([guarded(22, delete("pod", "")), put("later", "x"), compact(24)]);
+    let work = full.purged(start);
+    work.zero_pages_with(b"x-18-");
+    let missing = work.salvage(1, "data")["missingKeys"].take();
+    assert_eq!(listed(&missing), ["pod"]);
+    assert_eq!(missing["keys"][0]["probablyDeleted"], true);
+    let text = work.expect(1, "ekutl salvage data --out text.db").stdout;
+    assert!(text.contains("probably deleted:\n  pod"), "{text}");
+    assert!(!text.contains("Keys that may be missing"), "{text}");
+}
+
+#[test]
+fn backup_that_ends_before_the_wal_is_called_too_old() {
+    let full = Workspace::serving(puts("a", 5, "x"));
+    full.expect(0, "ekutl salvage data --out monday.db");
+    let start = full.serve(puts("b", 5, "x"));
+    full.serve([put("c", "x")]);
+    let work = full.purged(start);
+    fs::remove_file(work.path(DB)).unwrap();
+    fs::copy(full.path("monday.db"), work.path("monday.db")).unwrap();
+    let report = work.salvage(1, "data --base monday.db");
+    let problems = report["problems"].to_string();
+    let wal = format!("(revision 6), and the WAL is unbroken from entry {}", start + 1);
+    for part in ["the database is missing", "monday.db ends at entry", &wal] {
+        assert!(problems.contains(part), "{problems}");
+    }
+    assert_eq!(report["estimatedLostKeys"], Value::Null);
+}
+
+#[test]
+fn patch_release_settles_a_permission() {
+    let work = Workspace::archived("denied-txn-3.6.14");
+    let keys = work.keys("data");
+    fs::remove_file(work.path(DB)).unwrap();
+    assert!(work.expect(1, "ekutl salvage data --out guess.db").stdout.contains("--etcd-version"));
+    work.salvage(0, "data --etcd-version 3.6.14");
+    assert_eq!(work.keys("out.db"), keys);
+    work.expect(0, "ekutl salvage data --etcd-version 3.6.10 --out old.db");
+    assert_eq!(work.expect(0, "ekutl get /app/denied old.db").stdout, "/app/denied\nx\n");
+    work.expect(128, "ekutl salvage data --etcd-version 3.6 --out none.db");
+}

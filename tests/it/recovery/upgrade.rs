@@ -1,0 +1,81 @@
+//! What `ekutl` says before an upgrade, and about data from later releases.
+//!
+//! `tests/fixtures/README.md` says what real etcd does with each directory.
+
+use serde_json::json;
+
+use super::workspace::{DB, Workspace};
+use crate::server::recover::set;
+
+#[test]
+fn v2_content_is_judged_as_etcd_does() {
+    for (name, error) in [
+        ("v2-requests-3.5.33", "Error: detected custom v2 content in WAL records\n"),
+        ("v2-directory-3.5.33", "Error: detected custom content in v2store\n"),
+        ("v2-leftover-3.5.33", ""),
+    ] {
+        let work = Workspace::archived(name);
+        let code = i32::from(!error.is_empty());
+        let ran = work.expect(code, "ekutl check v2store --data-dir data");
+        assert!(ran.stderr.starts_with(error), "{ran:?}");
+        let clean = "No custom content found in both v2store and WAL records.\n";
+        assert_eq!(ran.stdout, if code == 0 { clean } else { "" });
+        let diagnosis = work.json(code, "ekutl doctor data --etcd-version 3.6");
+        assert_eq!(diagnosis["start"], if code == 0 { "starts" } else { "fails" });
+    }
+}
+
+#[test]
+fn remedy_names_each_v2_node() {
+    let work = Workspace::archived("v2-directory-3.5.33");
+    let blockers = work.json(0, "ekutl doctor data")["upgradeBlockers"].to_string();
+    for path in ["/v2/keys/overlay?recursive=true", "/v2/auth/users/root"] {
+        assert!(blockers.contains(path), "{blockers}");
+    }
+}
+
+#[test]
+fn unreadable_files_are_not_free_of_v2_content() {
+    let work = Workspace::archived("v2-leftover-3.5.33");
+    let ran = work.expect(1, "rm -r data/member/wal; ekutl check v2store --data-dir data");
+    assert!(ran.stdout.is_empty() && ran.stderr.contains("no WAL segments"), "{ran:?}");
+}
+
+#[test]
+fn zombie_members_block_etcd_3_7() {
+    let work = Workspace::archived("zombies-3.6.14");
+    let blockers = work.json(0, "ekutl doctor data")["upgradeBlockers"].to_string();
+    assert!(blockers.contains("etcd 3.7 would not start: the database lists voters"), "{blockers}");
+    assert_eq!(work.json(1, "ekutl doctor data --etcd-version 3.7")["start"], "hangs");
+    work.expect(0, "ekutl snapshot restore data --data-dir new");
+    work.expect(0, "ekutl doctor new --etcd-version 3.7");
+}
+
+#[test]
+fn etcd_3_8_data_is_read() {
+    let work = Workspace::archived("two-keys-3.8.0-alpha.0");
+    for input in ["data", "snapshot.db"] {
+        work.expect(0, &format!("ekutl verify {input}"));
+        let diagnosis = work.json(0, &format!("ekutl doctor {input}"));
+        assert_eq!([&diagnosis["etcdVersion"], &diagnosis["steps"]], [&json!("3.8"), &json!([])]);
+        work.expect(1, &format!("ekutl doctor {input} --etcd-version 3.7"));
+        work.expect(0, &format!("rm -f out.db; ekutl salvage {input} --out out.db"));
+        assert_eq!(work.keys("out.db").as_array().unwrap().len(), 2);
+    }
+    assert_eq!(work.keys("--replay data"), work.keys("out.db"));
+    work.expect(0, "ekutl members data");
+}
+
+#[test]
+fn unknown_version_gives_no_verdict() {
+    for version in ["3.9", "4.0"] {
+        let work = Workspace::archived("two-keys-3.8.0-alpha.0");
+        set(&work.path(DB), "meta", b"storageVersion", Some(format!("{version}.0").as_bytes()));
+        set(&work.path(DB), "lease", b"12345678", Some(b"\xff in a new format"));
+        assert!(work.expect(2, "ekutl verify data").stdout.ends_with("data: cannot tell\n"));
+        let diagnosis = work.json(2, "ekutl doctor data");
+        let answers = ["verdict", "start", "etcdVersion"].map(|field| &diagnosis[field]);
+        assert_eq!(answers, ["unknown", "unknown", version]);
+        assert!(!diagnosis["steps"].to_string().contains("salvage"), "{diagnosis}");
+    }
+}
