@@ -1,11 +1,9 @@
 //! Compiles `proto/` without protoc into messages, tonic clients and the field tables of `pb`.
-//! Also sets the linker options for `ekctl`.
 
 use std::collections::BTreeSet;
 use std::env;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{DescriptorProto, EnumDescriptorProto, FileDescriptorSet};
@@ -27,40 +25,6 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         Path::new(&out).join("etcdserverpb.rs").exists(),
         "generated code is where pb expects it"
     );
-    tune_ekctl_link(&out)
-}
-
-/// Sets the linker options that reduce the page faults of a short `ekctl` command.
-///
-/// An empty program tests each option first. gold and mold reject the script, and a libc from before
-/// 2022 cannot load packed relocations.
-fn tune_ekctl_link(out: &Path) -> Result<(), Box<dyn std::error::Error>> {
-    if env::var("CARGO_CFG_TARGET_OS")? != "linux" || env::var("PROFILE")? != "release" {
-        return Ok(());
-    }
-    let (target, flags) = (env::var("TARGET")?, env::var("CARGO_ENCODED_RUSTFLAGS")?);
-    let is_native = target == env::var("HOST")?;
-    // If the checkout moves, Cargo updates only the cached paths that are inside `OUT_DIR`.
-    println!("cargo:rerun-if-changed=packaging/ekctl.ld");
-    let script = out.join("ekctl.ld");
-    std::fs::write(&script, std::fs::read("packaging/ekctl.ld")?)?;
-    let mut options = vec![format!("-T{}", script.display())];
-    if is_native {
-        options.push("-Wl,-z,pack-relative-relocs".to_owned());
-    }
-    let (source, probe) = (out.join("probe.rs"), out.join("probe"));
-    std::fs::write(&source, "fn main() {}")?;
-    let succeeds = |command: &mut Command| command.output().is_ok_and(|it| it.status.success());
-    for option in options {
-        let mut rustc = Command::new(env::var("RUSTC")?);
-        rustc.arg(&source).arg("-o").arg(&probe);
-        rustc.args(["--target", &target, &format!("-Clink-arg={option}")]);
-        rustc.args(env::var("RUSTC_LINKER").map(|linker| format!("-Clinker={linker}")));
-        rustc.args(flags.split('\x1f').filter(|flag| !flag.is_empty()));
-        if succeeds(&mut rustc) && (!is_native || succeeds(&mut Command::new(&probe))) {
-            println!("cargo:rustc-link-arg-bin=ekctl={option}");
-        }
-    }
     Ok(())
 }
 
