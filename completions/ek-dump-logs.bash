@@ -1,65 +1,3 @@
-_ek__dump__logs() {
-    local i cur prev opts cmd
-    COMPREPLY=()
-    if [[ "${BASH_VERSINFO[0]}" -ge 4 ]]; then
-        cur="$2"
-    else
-        cur="${COMP_WORDS[COMP_CWORD]}"
-    fi
-    prev="$3"
-    cmd=""
-    opts=""
-
-    for i in "${COMP_WORDS[@]:0:COMP_CWORD}"
-    do
-        case "${cmd},${i}" in
-            ",$1")
-                cmd="ek__dump__logs"
-                ;;
-            *)
-                ;;
-        esac
-    done
-
-    case "${cmd}" in
-        ek__dump__logs)
-            opts="-w -V -h --wal-dir --start-snap --start-index --end-index --entry-type --stream-decoder --raw --all --from --to --key --prefix --write-out --no-mmap --k8s --encryption-config --show-secrets --archive-path --max-unpacked-size --max-archive-entries --version --help"
-            if [[ ${cur} == -* || ${COMP_CWORD} -eq 1 ]] ; then
-                COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
-                return 0
-            fi
-            case "${prev}" in
-                --wal-dir|--start-snap|--start-index|--end-index|--entry-type|--stream-decoder|--raw|--from|--to|--key|--prefix)
-                    COMPREPLY=($(compgen -f "${cur}"))
-                    return 0
-                    ;;
-                --write-out)
-                    COMPREPLY=($(compgen -W "simple json" -- "${cur}"))
-                    return 0
-                    ;;
-                -w)
-                    COMPREPLY=($(compgen -W "simple json" -- "${cur}"))
-                    return 0
-                    ;;
-                --encryption-config|--archive-path|--max-unpacked-size|--max-archive-entries)
-                    COMPREPLY=($(compgen -f "${cur}"))
-                    return 0
-                    ;;
-                *)
-                    COMPREPLY=()
-                    ;;
-            esac
-            COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
-            return 0
-            ;;
-    esac
-}
-
-if [[ "${BASH_VERSINFO[0]}" -eq 4 && "${BASH_VERSINFO[1]}" -ge 4 || "${BASH_VERSINFO[0]}" -gt 4 ]]; then
-    complete -F _ek__dump__logs -o nosort -o bashdefault -o default ek-dump-logs
-else
-    complete -F _ek__dump__logs -o bashdefault -o default ek-dump-logs
-fi
 # bash completion for ek-dump-logs
 _ek_dump_logs_complete() {
     # COMP_WORDS keeps quotes and splits URLs, and eval would run the text, so split the line here.
@@ -95,7 +33,7 @@ _ek_dump_logs_complete() {
 
     local answer directive candidate flag='' escape
     COMPREPLY=()
-    answer=$("${words[0]}" __completeNoDesc "${words[@]:1}" "$word" 2>/dev/null </dev/null) || return 0
+    answer=$("${_etcdkit_program:-${words[0]}}" __completeNoDesc "${words[@]:1}" "$word" 2>/dev/null </dev/null) || return 0
     directive=${answer##*:}
     [[ $word == -*=* ]] && flag=${word%%=*}=
     while IFS= read -r candidate; do
@@ -123,3 +61,6 @@ _ek_dump_logs_complete() {
     return 0
 }
 complete -F _ek_dump_logs_complete ek-dump-logs
+
+# For an alias: complete -F _ek__dump__logs ALIAS
+_ek__dump__logs() { _etcdkit_program=ek-dump-logs _ek_dump_logs_complete; }

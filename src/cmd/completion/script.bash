@@ -33,7 +33,7 @@ _%FUNCTION%_complete() {
 
     local answer directive candidate flag='' escape
     COMPREPLY=()
-    answer=$("${words[0]}" __completeNoDesc "${words[@]:1}" "$word" 2>/dev/null </dev/null) || return 0
+    answer=$("${_etcdkit_program:-${words[0]}}" __completeNoDesc "${words[@]:1}" "$word" 2>/dev/null </dev/null) || return 0
     directive=${answer##*:}
     [[ $word == -*=* ]] && flag=${word%%=*}=
     while IFS= read -r candidate; do

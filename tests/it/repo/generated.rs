@@ -6,7 +6,6 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap_complete::{Generator, Shell};
-use regex::{Captures, Regex};
 
 use crate::support::shell::bash;
 
@@ -74,32 +73,28 @@ fn man_pages_describe_every_option_and_have_the_standard_sections() {
     }
 }
 
-/// Merges the adjacent `case` arms that complete a file name. They are most of clap's script.
-fn merge_file_cases(script: &str) -> String {
-    let body = r#"\)\s+COMPREPLY=\(\$\(compgen -f "\$\{cur\}"\)\)\s+return 0\s+;;"#;
-    let run = Regex::new(&format!(r"(?:\s+-[\w-]+{body})+")).unwrap();
-    let separator = Regex::new(&format!(r"{body}\s+")).unwrap();
-    run.replace_all(script, |arms: &Captures<'_>| separator.replace_all(&arms[0], "|").into_owned())
-        .into_owned()
-}
-
 #[test]
 fn completions_are_current_and_work_for_an_alias() {
     compare("completions", |folder| {
-        for mut command in etcdkit::cmd::definitions() {
-            let name = command.get_name().to_owned();
-            // Users attach the released function `_NAME` to aliases. It does not run the tool, so
-            // it also works for an alias that starts a container.
-            let file =
-                clap_complete::generate_to(Shell::Bash, &mut command, &name, folder).unwrap();
-            fs::write(&file, merge_file_cases(&fs::read_to_string(&file).unwrap())).unwrap();
+        for command in etcdkit::cmd::definitions() {
+            let name = command.get_name();
             for shell in SHELLS {
-                bash(folder, &format!("{name} completion {shell} >> {}", shell.file_name(&name)));
+                bash(folder, &format!("{name} completion {shell} > {}", shell.file_name(name)));
             }
+            // Users attach this released function to aliases, which a function cannot run.
+            let released = name.replace('-', "__");
+            let current = name.replace('-', "_");
+            let file = folder.join(Shell::Bash.file_name(name));
+            let script = fs::read_to_string(&file).unwrap();
+            let wrapper = format!(
+                "\n# For an alias: complete -F _{released} ALIAS\n\
+                 _{released}() {{ _etcdkit_program={name} _{current}_complete; }}\n"
+            );
+            fs::write(&file, script + &wrapper).unwrap();
         }
     });
-    let script = "source completions/ekctl.bash; PATH=; complete -p ekctl
-        COMP_WORDS=(e get --keys-o) COMP_CWORD=2; _ekctl e --keys-o get; echo ${COMPREPLY[@]}";
+    let script = "source completions/ekctl.bash; complete -p ekctl
+        COMP_LINE='e get --keys-o' COMP_POINT=14; _ekctl e --keys-o get; echo ${COMPREPLY[@]}";
     let output = bash(Path::new(env!("CARGO_MANIFEST_DIR")), script);
     assert_eq!(output, "complete -F _ekctl_complete ekctl\n--keys-only\n");
 }
