@@ -13,6 +13,7 @@ use rustix::fs::{FlockOperation, flock};
 
 use crate::storage::bolt::fixture;
 use crate::support::bolt_builder::{self, Builder, PAGE};
+use crate::support::stop_flag::SetOnDrop;
 
 /// Appends a `key` bucket in which every value is `number`, and returns the root page.
 fn generation(builder: &mut Builder, number: u32) -> u64 {
@@ -82,6 +83,7 @@ fn concurrent_read_sees_one_transaction_or_reports_busy() {
     let (stop, opening) = (AtomicBool::new(false), Opening::default());
     let (mut reads, mut busy) = (0, 0);
     std::thread::scope(|threads| {
+        let _stop = SetOnDrop(&stop);
         threads.spawn(|| {
             let mut txid = 1;
             while !stop.load(Ordering::Relaxed) {
@@ -107,7 +109,6 @@ fn concurrent_read_sees_one_transaction_or_reports_busy() {
                 Err(error) => panic!("{error}"),
             }
         }
-        stop.store(true, Ordering::Relaxed);
     });
     assert!(reads + busy == 60 && reads > 0, "{reads} reads, {busy} times busy");
     let left: Vec<_> = std::fs::read_dir(dir.path()).unwrap().collect();

@@ -58,18 +58,23 @@ fn not_found() -> Status {
 async fn granted_ttl_is_bounded_and_ids_are_unique() {
     let server = InMemoryServer::start();
     let sender = connect(server.address).await;
+    let mut short = std::collections::BTreeSet::new();
     for ttl in [0, 1, -5, 2] {
         let granted = grant(&sender, 0, ttl).await.unwrap();
         assert_eq!((granted.ttl, granted.header.unwrap().revision), (2, 1));
         assert!(granted.id > 0 && granted.error.is_empty());
         assert_eq!(time_to_live(&sender, granted.id).await.granted_ttl, 2);
+        assert!(short.insert(granted.id), "each ID is new");
     }
     assert_eq!(grant(&sender, -3, 9_000_000_000).await.unwrap().id, -3);
     let too_large = (11, "etcdserver: too large lease TTL".to_owned());
     assert_eq!(grant(&sender, 7, 9_000_000_001).await.unwrap_err(), too_large);
     let exists = (9, "etcdserver: lease already exists".to_owned());
     assert_eq!(grant(&sender, -3, 10).await.unwrap_err(), exists);
-    assert_eq!(leases(&sender).await.len(), 5);
+    // The short leases may have expired by now.
+    let mut listed = leases(&sender).await;
+    listed.retain(|id| !short.contains(id));
+    assert_eq!(listed, [-3]);
 }
 
 #[tokio::test]

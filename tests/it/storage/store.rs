@@ -16,6 +16,7 @@ use proptest::prelude::*;
 use rustix::io::Errno;
 
 use crate::support::faulty_fs::{Action, FaultInjector, with_faults};
+use crate::support::stop_flag::SetOnDrop;
 
 /// A key's mod revision, create revision, version, value and lease.
 type Record = (i64, i64, i64, Vec<u8>, i64);
@@ -538,6 +539,7 @@ fn readers_see_whole_transactions_during_commits_compactions_and_defrags() {
     let background = Background::start(committer, |_| {}).unwrap();
     let stop = std::sync::atomic::AtomicBool::new(false);
     std::thread::scope(|scope| {
+        let _stop = SetOnDrop(&stop);
         for _ in 0..2 {
             let (shared, stop) = (Arc::clone(writer.shared()), &stop);
             scope.spawn(move || {
@@ -573,7 +575,6 @@ fn readers_see_whole_transactions_during_commits_compactions_and_defrags() {
                 background.defrag(Arc::clone(&storage)).unwrap();
             }
         }
-        stop.store(true, std::sync::atomic::Ordering::Relaxed);
     });
     let mut committer = background.stop().unwrap();
     if let Some(job) = writer.freeze() {

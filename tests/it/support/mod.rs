@@ -15,4 +15,5 @@ pub(crate) mod random_requests;
 pub(crate) mod requests;
 pub(crate) mod sandbox;
 pub(crate) mod shell;
+pub(crate) mod stop_flag;
 pub(crate) mod wire;

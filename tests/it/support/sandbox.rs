@@ -5,6 +5,7 @@ use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
 
+use nix::sys::signal::Signal::{SIGHUP, SIGINT, SIGQUIT};
 use serde_json::Value;
 
 use super::fixtures::fixture;
@@ -28,7 +29,9 @@ pub(crate) fn binary(name: &str) -> &'static str {
 /// Builds a command that runs in `directory`, with an empty stdin.
 ///
 /// The environment has three variables. `HOME` is `directory`, `PATH` starts with the directory of
-/// this crate's binaries, and `FIXTURES` is `tests/fixtures`.
+/// this crate's binaries, and `FIXTURES` is `tests/fixtures`. The program does not inherit the
+/// signals that a background job or `nohup` leaves ignored.
+#[expect(unsafe_code, reason = "only pre_exec can reset a signal for one child")]
 pub(crate) fn command(directory: &Path, program: impl AsRef<OsStr>) -> Command {
     let binaries = Path::new(EKD).parent().unwrap();
     let mut command = Command::new(program);
@@ -39,6 +42,14 @@ pub(crate) fn command(directory: &Path, program: impl AsRef<OsStr>) -> Command {
         .env("FIXTURES", fixture(""))
         .current_dir(directory)
         .stdin(Stdio::null());
+    let reset = || {
+        for signal in [SIGHUP, SIGINT, SIGQUIT] {
+            etcdkit::server::ignore_signal(signal, false);
+        }
+        Ok(())
+    };
+    // SAFETY: the closure only calls sigaction, which is async-signal-safe.
+    unsafe { command.pre_exec(reset) };
     command
 }
 

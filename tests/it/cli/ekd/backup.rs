@@ -8,7 +8,7 @@ use etcdkit::data_dir::Kind;
 use rustix::process::Signal;
 use sha2::{Digest as _, Sha256};
 
-use super::harness::{rejected, signalable_ekd, start_ekd};
+use super::harness::{ekd, rejected, start_ekd};
 use crate::support::bolt_builder::fnv1a;
 use crate::support::files::files;
 use crate::support::process::Server;
@@ -82,7 +82,7 @@ fn signal_interrupts_loading() {
     file.set_len((1 << 40) + 32).unwrap();
     let tmp = || fs::read_dir(dir.path().join("tmp")).unwrap().count();
     for signal in [Signal::TERM, Signal::HUP] {
-        let mut command = signalable_ekd(dir.path());
+        let mut command = ekd(dir.path());
         command.args(["--from=saved.db", "--port=0"]);
         let mut server = Server::spawn(&mut command, String::new(), dir.path().join("log"));
         server.wait_until("the temporary directory exists", |_| (tmp() > 0).then_some(()));

@@ -1,7 +1,6 @@
 //! Starts `ekd` as a child process.
 
 use std::fs;
-use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 use std::process::Command;
 
@@ -26,7 +25,7 @@ pub(crate) fn text(bytes: &[u8]) -> String {
 
 /// Starts `ekd` in `dir` and waits until it is ready.
 pub(crate) fn start_ekd(dir: &Path, args: &[&str]) -> Server {
-    start_command(signalable_ekd(dir), dir, args)
+    start_command(ekd(dir), dir, args)
 }
 
 /// Like [`start_ekd`], but the server inherits `signal` as ignored.
@@ -41,20 +40,4 @@ pub(crate) fn rejected(dir: &Path, args: &[&str], code: i32) -> String {
     let output = ekd(dir).args(args).output().unwrap();
     assert_eq!(output.status.code(), Some(code), "{args:?}: {}", text(&output.stderr));
     text(&output.stderr)
-}
-
-/// Like [`ekd`], but resets the signals that a background job or `nohup` leaves ignored.
-#[expect(unsafe_code, reason = "only pre_exec can reset a signal for one child")]
-pub(crate) fn signalable_ekd(dir: &Path) -> Command {
-    use nix::sys::signal::Signal::{SIGHUP, SIGINT, SIGQUIT};
-    let reset = || {
-        for signal in [SIGHUP, SIGINT, SIGQUIT] {
-            etcdkit::server::ignore_signal(signal, false);
-        }
-        Ok(())
-    };
-    let mut command = ekd(dir);
-    // SAFETY: the closure only calls sigaction, which is async-signal-safe.
-    unsafe { command.pre_exec(reset) };
-    command
 }

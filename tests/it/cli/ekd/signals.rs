@@ -8,7 +8,7 @@ use std::process::Stdio;
 
 use rustix::process::Signal;
 
-use super::harness::{ekd, rejected, signalable_ekd, start_ekd, start_ignoring, text};
+use super::harness::{ekd, rejected, start_ekd, start_ignoring, text};
 use crate::cli::ctl::terminal::terminal;
 use crate::support::process::{send_signal, wait_until};
 use crate::support::sandbox::EKCTL;
@@ -56,7 +56,7 @@ fn run_exits_with_the_status_of_the_command() {
 /// Asserts that `ekd run` forwards `signal` to its command, and exits with the command's status.
 fn assert_forwarded(dir: &Path, signal: Signal, name: &str, stdin: Stdio) {
     let script = format!("trap 'echo heard; exit 3' {name}; echo up; while :; do sleep 0.05; done");
-    let mut child = signalable_ekd(dir)
+    let mut child = ekd(dir)
         .args(["run", "--", "sh", "-c", &script])
         .stdin(stdin)
         .stdout(Stdio::piped())
