@@ -58,10 +58,10 @@ impl Route {
         }
     }
 
-    /// Makes later attempts of this call prefer the endpoints that are not demoted.
+    /// Makes later attempts of this call prefer the endpoints that are not demoted now.
     pub(crate) fn avoid_demoted(&self) {
         for (channel, avoid) in self.channels.iter().zip(&self.avoid) {
-            avoid.fetch_or(channel.is_demoted(), Ordering::Relaxed);
+            avoid.store(channel.is_demoted(), Ordering::Relaxed);
         }
     }
 

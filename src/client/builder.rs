@@ -15,14 +15,14 @@ use super::{Client, Config, Error, Proxy};
 pub struct ClientBuilder {
     pub(super) config: Config,
     pub(super) proxy: Proxy,
-    pub(super) pin: Option<Arc<ClusterPin>>,
+    pub(super) pin: Arc<ClusterPin>,
     pub(super) read_only: Option<Arc<str>>,
 }
 
 impl Client {
     /// Returns a builder for settings that are not in `Config`, such as a proxy.
     pub fn builder(config: Config) -> ClientBuilder {
-        ClientBuilder { config, proxy: Proxy::default(), pin: None, read_only: None }
+        ClientBuilder { config, proxy: Proxy::default(), pin: Arc::default(), read_only: None }
     }
 }
 
@@ -33,7 +33,7 @@ impl ClientBuilder {
     }
 
     /// Keeps balanced calls within the cluster that most endpoints belong to.
-    pub(crate) fn pin(self, pin: Option<Arc<ClusterPin>>) -> Self {
+    pub(crate) fn pin(self, pin: Arc<ClusterPin>) -> Self {
         Self { pin, ..self }
     }
 

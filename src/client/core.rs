@@ -43,7 +43,7 @@ pub(super) struct Core {
     pub(super) config: Arc<Config>,
     pub(super) balancer: Arc<Balancer>,
     pub(super) login: Login,
-    pub(super) pin: Option<Arc<ClusterPin>>,
+    pub(super) pin: Arc<ClusterPin>,
     read_only: Option<Arc<str>>,
     /// The channels created after startup, by [`Client::at`] or a change of the endpoint list.
     named: Mutex<Vec<Arc<Channel>>>,
@@ -65,6 +65,7 @@ pub(super) struct Options {
     pub(super) watch_stream: u32,
     pub(super) leader: Option<bool>,
     pub(super) wait: Option<bool>,
+    pub(super) is_part_of_vote: bool,
 }
 
 impl Core {
@@ -202,7 +203,9 @@ impl Core {
         };
         let wait = options.wait.unwrap_or(self.config.wait_for_ready);
         let route = self.balancer.route(options.named.as_ref(), method.learner, wait);
-        Arc::new(Call::new(method, route, require_leader, started, deadline))
+        let mut call = Call::new(method, route, require_leader, started, deadline);
+        call.is_part_of_vote = options.is_part_of_vote;
+        Arc::new(call)
     }
 
     /// Passes a request through the layers, which run `attempt` once per attempt.

@@ -245,6 +245,10 @@ pub enum Error {
     /// Holds each endpoint that responded, with its cluster ID.
     #[error("the endpoints belong to different clusters: {}", clusters(.0))]
     MixedClusters(Vec<(String, u64)>),
+    /// Equally many endpoints belong to two clusters that have the same ID. Nothing was sent.
+    #[error("{one} and {other} belong to different clusters with the same ID")]
+    #[non_exhaustive]
+    SplitCluster { one: String, other: String },
     /// The client is read-only, and `method` can change the cluster. Nothing was sent.
     #[error("{by} is read-only, so the {method} request was not sent")]
     #[non_exhaustive]
@@ -272,6 +276,7 @@ impl Error {
             | Self::Login(_)
             | Self::OldCluster { .. }
             | Self::MixedClusters(_)
+            | Self::SplitCluster { .. }
             | Self::ReadOnly { .. }
             | Self::Closed => Outcome::NotApplied,
         }
@@ -312,9 +317,10 @@ impl Error {
             Self::Reply { .. } => Code::Internal,
             Self::Login(error) => error.code(),
             Self::Config(_) => Code::InvalidArgument,
-            Self::OldCluster { .. } | Self::MixedClusters(_) | Self::ReadOnly { .. } => {
-                Code::FailedPrecondition
-            }
+            Self::OldCluster { .. }
+            | Self::MixedClusters(_)
+            | Self::SplitCluster { .. }
+            | Self::ReadOnly { .. } => Code::FailedPrecondition,
             Self::Closed => Code::Canceled,
         }
     }
@@ -335,6 +341,7 @@ impl Error {
             | Self::RequestTooLarge { .. }
             | Self::OldCluster { .. }
             | Self::MixedClusters(_)
+            | Self::SplitCluster { .. }
             | Self::ReadOnly { .. }
             | Self::Closed => Vec::new(),
         }
@@ -359,7 +366,10 @@ impl Error {
                 format!("rpc error: code = {} desc = {reason}", self.code())
             }
             Self::Login(error) => error.upstream_text(),
-            Self::Config(_) | Self::MixedClusters(_) | Self::ReadOnly { .. } => self.to_string(),
+            Self::Config(_)
+            | Self::MixedClusters(_)
+            | Self::SplitCluster { .. }
+            | Self::ReadOnly { .. } => self.to_string(),
             Self::OldCluster { .. } => "etcdclient: old cluster version".to_owned(),
             Self::Closed => {
                 "rpc error: code = Canceled desc = grpc: the client connection is closing"
@@ -426,8 +436,9 @@ fn unreachable(failures: &[Failure]) -> String {
 
 fn deadline(after: &Duration, failures: &[Failure]) -> String {
     // List leaderless endpoints first, because a missing leader explains the timeout.
-    let (leaderless, others): (Vec<_>, Vec<_>) =
+    let (mut leaderless, others): (Vec<_>, Vec<_>) =
         failures.iter().cloned().partition(|failure| matches!(failure.cause, Cause::Leaderless(_)));
+    leaderless.dedup_by(|a, b| a.endpoint == b.endpoint);
     let causes = leaderless.iter().map(|failure| format!("{} has no leader: ", failure.endpoint));
     let head = format!("{}timed out after {}", causes.collect::<String>(), seconds(after));
     if others.is_empty() { head } else { format!("{head}: {}", listed(&others)) }

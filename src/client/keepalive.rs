@@ -60,9 +60,27 @@ pub struct KeepAlive {
     _core: Arc<Core>,
 }
 
-/// The command channel of the client's renewal task, once that task runs.
+/// The client's link to its renewal task.
 #[derive(Debug, Default)]
-pub(super) struct Keeper(Mutex<Option<mpsc::UnboundedSender<Command>>>);
+pub(super) struct Keeper {
+    /// The task's command channel, once the task runs.
+    commands: Mutex<Option<mpsc::UnboundedSender<Command>>>,
+    /// The server error that ended the last stream, if no reply has arrived since.
+    rejection: Mutex<Option<Failure>>,
+}
+
+impl Core {
+    fn set_renewal_rejection(&self, failure: Option<Failure>) {
+        *self.keeper.rejection.lock().expect("no panic while it is held") = failure;
+    }
+
+    /// Returns what is known about why renewals get no reply.
+    fn renewal_failures(&self, options: &Options) -> Vec<Failure> {
+        let mut failures = self.channel_failures(options);
+        failures.extend(self.keeper.rejection.lock().expect("no panic while it is held").clone());
+        failures
+    }
+}
 
 #[derive(Debug)]
 enum Command {
@@ -136,7 +154,7 @@ impl Client {
                 tokio::time::timeout_at(by, kept.next()).await.unwrap_or_else(|_| {
                     Err(KeepAliveError::Failed(Error::Deadline {
                         after: began.elapsed(),
-                        failures: self.core.channel_failures(&self.options),
+                        failures: self.core.renewal_failures(&self.options),
                         outcome: Outcome::NotApplied,
                     }))
                 })
@@ -145,7 +163,7 @@ impl Client {
     }
 
     fn keeper(&self) -> mpsc::UnboundedSender<Command> {
-        let mut slot = self.core.keeper.0.lock().expect("no panic while it is held");
+        let mut slot = self.core.keeper.commands.lock().expect("no panic while it is held");
         if let Some(keeper) = &*slot
             && !keeper.is_closed()
         {
@@ -226,8 +244,6 @@ struct Task {
     log_in: bool,
     logins: u32,
     used: Token,
-    /// The server error that ended the last stream, if no reply has arrived since.
-    rejection: Option<Failure>,
 }
 
 enum Step {
@@ -252,7 +268,6 @@ impl Task {
             log_in: false,
             logins: 0,
             used: Token::default(),
-            rejection: None,
         }
     }
 
@@ -375,9 +390,8 @@ impl Task {
             if lease.deadline <= now {
                 let silent = lease.silent_since.elapsed();
                 let core = self.core.upgrade();
-                let failures = core.map(|core| core.channel_failures(&Options::default()));
-                let mut failures = failures.unwrap_or_default();
-                failures.extend(self.rejection.clone());
+                let failures = core.map(|core| core.renewal_failures(&Options::default()));
+                let failures = failures.unwrap_or_default();
                 self.end(id, &KeepAliveError::Unanswered { id, silent, failures });
                 continue;
             }
@@ -408,8 +422,12 @@ impl Task {
     }
 
     fn answer(&mut self, answer: LeaseKeepAliveResponse) {
+        if self.breaks > 0
+            && let Some(core) = self.core.upgrade()
+        {
+            core.set_renewal_rejection(None);
+        }
         (self.breaks, self.logins) = (0, 0);
-        self.rejection = None;
         let id = answer.id;
         if let Some(count) = self.abandoned.remove(&id) {
             if count > 1 {
@@ -482,16 +500,16 @@ impl Task {
         self.breaks = self.breaks.saturating_add(1);
         match ended {
             Some(AttemptError::Status(status)) => {
-                let endpoint = stream.stub.channel.endpoint.text.clone();
-                self.rejection = Some(Failure { endpoint, cause: Cause::Status(status.clone()) });
+                let Some(core) = self.core.upgrade() else { return };
+                let channel = &stream.stub.channel;
+                let endpoint = channel.endpoint.text.clone();
+                let cause = Cause::Status(status.clone());
+                core.set_renewal_rejection(Some(Failure { endpoint, cause }));
                 let text = rpc_errors::bare(&status.message);
                 let auth = rpc_errors::is_stale_token(text);
-                let can = self.core.upgrade().is_some_and(|core| core.login.can_log_in());
+                let can = core.login.can_log_in();
                 if text == rpc_errors::LEARNER {
-                    let channel = &stream.stub.channel;
-                    let options = Options::default();
-                    if self.core.upgrade().is_some_and(|core| core.note_learner(channel, &options))
-                    {
+                    if core.note_learner(channel, &Options::default()) {
                         self.end_those(&stream.error(AttemptError::Status(status)), |_| true);
                     }
                 } else if auth && can && self.logins < MAX_LOGIN_ATTEMPTS {

@@ -16,6 +16,10 @@ use crate::pb::etcdserverpb::AuthenticateRequest;
 
 /// How many new tokens in a row a server may reject before the client gives up.
 pub(crate) const MAX_LOGIN_ATTEMPTS: u32 = 3;
+/// A token that is rejected within this time has not expired.
+const YOUNG_TOKEN: Duration = Duration::from_secs(1);
+/// How long followers get to apply a login before its token is used, after such a rejection.
+const FOLLOWER_DELAY: Duration = Duration::from_millis(200);
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Token {
@@ -23,6 +27,7 @@ pub(crate) struct Token {
     /// The number of logins completed when this token was stored. A newer token has a higher
     /// number.
     pub(crate) generation: u64,
+    pub(crate) stored_at: Option<Instant>,
 }
 
 impl Token {
@@ -63,7 +68,7 @@ impl Login {
         };
         Ok(Self {
             credentials,
-            token: Mutex::new(Token { value, generation: 0 }),
+            token: Mutex::new(Token { value, ..Token::default() }),
             gate: tokio::sync::Mutex::new(()),
             timeout,
         })
@@ -85,27 +90,47 @@ impl Login {
         used: &Token,
         by: Option<Instant>,
     ) -> Result<LoggedIn, Error> {
-        let Some((user, password)) = &self.credentials else {
+        if !self.can_log_in() {
             return Ok(LoggedIn::NoCredentials);
-        };
+        }
         let _gate = self.gate.lock().await;
         let held = self.held();
         if held.generation > used.generation {
             return Ok(state(&held));
         }
+        let token = self.obtain(core, Options { by, ..Options::default() }).await?;
+        // A follower rejects a simple token until it has applied the login. If that may just have
+        // happened, the new token would meet the same fate without a pause.
+        if held.stored_at.is_some_and(|at| at.elapsed() < YOUNG_TOKEN) && used.value.is_some() {
+            tokio::time::sleep(FOLLOWER_DELAY).await;
+        }
+        self.store(&token);
+        Ok(state(&token))
+    }
+
+    /// Logs in, and returns the token without storing it. Without a password, returns the token
+    /// that the client has.
+    pub(super) async fn obtain(&self, core: &Arc<Core>, options: Options) -> Result<Token, Error> {
+        let held = self.held();
+        let Some((user, password)) = &self.credentials else { return Ok(held) };
         let request = AuthenticateRequest { name: user.clone(), password: password.clone() };
         let own = self.timeout.map(|timeout| Instant::now() + timeout);
-        let by = [own, by].into_iter().flatten().min();
-        let options = Options { by, ..Options::default() };
-        let value = match core.unary(&options, request, TokenChoice::Fixed(held.clone())).await {
+        let options = Options { by: [own, options.by].into_iter().flatten().min(), ..options };
+        let value = match core.unary(&options, request, TokenChoice::Fixed(held)).await {
             Ok((reply, _)) => Some(header(&reply.token)?),
             Err(error) if error.is_text(rpc_errors::AUTH_NOT_ENABLED) => None,
+            // The vote before this login made a login of its own.
+            Err(error @ Error::Login(_)) => return Err(error),
             Err(error) => return Err(Error::Login(Box::new(error))),
         };
-        let token = Token { value, generation: held.generation + 1 };
-        let state = state(&token);
-        *self.token.lock().expect("no panic while it is held") = token;
-        Ok(state)
+        Ok(Token { value, ..Token::default() })
+    }
+
+    /// Makes `token` the client's token.
+    pub(super) fn store(&self, token: &Token) {
+        let mut held = self.token.lock().expect("no panic while it is held");
+        let generation = held.generation + 1;
+        *held = Token { value: token.value.clone(), generation, stored_at: Some(Instant::now()) };
     }
 }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 
-use super::choice::majority;
+use super::choice::{Standing, majority};
 use super::transport::endpoint::Endpoint;
 use super::{Client, Error};
 use crate::pb::etcdserverpb::{Member, MemberListRequest, ResponseHeader, StatusResponse};
@@ -68,8 +68,8 @@ pub(crate) struct Topology {
     pub(super) seeds: Vec<Probe>,
     /// The seeds that belong to another cluster.
     pub(super) foreign: Vec<String>,
-    /// The error for callers that must not guess, if another cluster has as many seeds as this one.
-    pub(crate) tie: Option<Error>,
+    /// The seeds that belong to another cluster with the same ID.
+    pub(super) split: Vec<String>,
 }
 
 /// The endpoint that was chosen for a member, and the result of probing it.
@@ -81,29 +81,31 @@ pub(crate) struct Location {
 }
 
 impl Topology {
-    /// Lists the members. Fails only if none of the client's endpoints reports its status.
+    /// Lists the members. Fails if no endpoint reports its status, or if no cluster has the most.
     pub(crate) async fn discover(client: &Client) -> Result<Self, Error> {
-        let seeds: Vec<Probe> = join_all(client.endpoints().into_iter().map(async |endpoint| {
-            let status = client.at(&endpoint).status().await;
-            (endpoint, status)
+        let vetted = client.vet_endpoints().await?;
+        let seeds: Vec<Probe> = join_all(vetted.iter().map(async |candidate| {
+            let status = match &candidate.standing {
+                Standing::Unreachable(error) => Err(error.clone()),
+                _ => client.at(&candidate.endpoint).status().await,
+            };
+            (candidate.endpoint.clone(), status)
         }))
         .await;
-        // A member of another cluster rejects the token, but it tells its cluster without one.
-        let ids = join_all(seeds.iter().map(async |(seed, status)| match status {
-            Ok(status) => Some(header(status).cluster_id),
-            Err(Error::Status { .. }) => client.at(seed).view().await.ok()?.cluster_id,
-            Err(_) => None,
-        }))
-        .await;
-        let ids = || seeds.iter().map(|(seed, _)| seed.as_str()).zip(ids.iter().copied());
-        let cluster = majority(ids().filter_map(|(_, id)| id), None);
-        let cluster_id = cluster.map_or(0, |cluster| cluster.value);
-        let tie = cluster.filter(|cluster| cluster.lead == 0).map(|_| Error::mixed_clusters(ids()));
-        let foreign = ids().filter(|(_, id)| id.is_some_and(|id| id != cluster_id));
-        let foreign = foreign.map(|(seed, _)| seed.to_owned()).collect();
+        let with = |test: fn(&Standing) -> bool| -> Vec<String> {
+            let found = vetted.iter().filter(|each| test(&each.standing));
+            found.map(|each| each.endpoint.clone()).collect()
+        };
+        let mut foreign = with(|standing| matches!(standing, Standing::Foreign(_)));
+        let split = with(|standing| matches!(standing, Standing::Split));
         let mut own: Vec<_> =
             seeds.iter().filter_map(|(seed, status)| Some((seed, status.as_ref().ok()?))).collect();
-        own.retain(|(_, status)| header(status).cluster_id == cluster_id);
+        own.retain(|(seed, _)| !foreign.contains(seed) && !split.contains(seed));
+        // An endpoint can answer too late for the vote, or tell its cluster only after a login.
+        let cluster = majority(own.iter().map(|(_, status)| header(status).cluster_id), None);
+        let cluster_id = cluster.map_or(0, |cluster| cluster.value);
+        let late = own.extract_if(.., |(_, status)| header(status).cluster_id != cluster_id);
+        foreign.extend(late.map(|(seed, _)| seed.clone()));
         if own.is_empty() {
             return Err(combined_error(&seeds));
         }
@@ -121,7 +123,7 @@ impl Topology {
         };
         members.sort_by(|a, b| (&a.name, a.id).cmp(&(&b.name, b.id)));
         members.dedup_by_key(|member| member.id);
-        Ok(Self { cluster_id, members, list_error, seeds, foreign, tie })
+        Ok(Self { cluster_id, members, list_error, seeds, foreign, split })
     }
 
     /// Finds an endpoint that reaches `member`.
@@ -163,7 +165,10 @@ impl Topology {
         Location { endpoint: found.map(|probe| probe.0.clone()).unwrap_or_default(), status }
     }
 
-    pub(super) fn reaches(&self, (_, status): &Probe, member: &Member) -> bool {
+    pub(super) fn reaches(&self, (url, status): &Probe, member: &Member) -> bool {
+        if self.split.iter().any(|seed| same_address(seed, url)) {
+            return false;
+        }
         let ids = status.as_ref().map(header).map(|header| (header.cluster_id, header.member_id));
         ids.is_ok_and(|ids| ids == (self.cluster_id, member.id))
     }

@@ -55,8 +55,9 @@ pub(crate) async fn promote(client: &Client, id: u64) -> Result<MemberPromoteRes
 }
 
 async fn leader_endpoint(client: &Client) -> Option<String> {
-    let topology = Topology::discover(client).await.ok().filter(|found| found.tie.is_none())?;
-    let own = topology.seeds.iter().filter(|(seed, _)| !topology.foreign.contains(seed));
+    let topology = Topology::discover(client).await.ok()?;
+    let is_stray = |seed| topology.foreign.contains(seed) || topology.split.contains(seed);
+    let own = topology.seeds.iter().filter(|(seed, _)| !is_stray(seed));
     let statuses = own.flat_map(|(_, status)| status);
     let (_, id) = statuses.map(|status| (status.raft_term, status.leader)).max()?;
     let leader = topology.members.iter().find(|member| member.id == id)?;

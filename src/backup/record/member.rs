@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use crate::backup::format::{Hash, Mark};
 use crate::backup::{Error, Time};
-use crate::client::choice::Standing;
+use crate::client::choice::{Standing, revision_read};
 use crate::client::{self, Client, ConnectionId, PinnedWatch};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{HashKvRequest, RangeRequest};
@@ -125,7 +125,7 @@ impl Member {
 }
 
 fn count_at(revision: i64) -> RangeRequest {
-    RangeRequest { key: "\0".into(), count_only: true, revision, ..RangeRequest::default() }
+    RangeRequest { revision, ..revision_read() }
 }
 
 pub(super) fn unless_compacted<T>(result: Result<T, client::Error>) -> Result<Option<T>, Error> {

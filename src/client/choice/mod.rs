@@ -1,27 +1,31 @@
 //! Decides which endpoints to trust.
 //!
-//! A member that answers can be cut off, outdated or from another cluster. This module asks every
-//! endpoint for its cluster, leader and progress, and applies two rules:
+//! A member that answers can be cut off, outdated or from another cluster. The choice has three
+//! steps:
 //!
-//! - The cluster is the one that most of the responding endpoints belong to. A tie is an error.
-//! - Only a linearizable read proves that a member is current. A member that is cut off reports
-//!   its old leader until its election timeout passes, and forever if it can still hear that leader.
+//! 1. `poll` asks every endpoint for its cluster ID. The ID with the most endpoints wins, and a tie
+//!    is an error.
+//! 2. `split` applies the same rule if endpoints with that ID form separate clusters.
+//! 3. A linearizable read proves that a member is current. Its status does not: a member that is
+//!    cut off reports its old leader for a while, and forever if it can still hear that leader.
 //!
-//! | caller | uses |
+//! | caller | steps |
 //! |---|---|
-//! | A command that needs one member's own data, such as `snapshot save` | [`Client::choose_member`] |
-//! | A balanced call with several endpoints | [`ClusterPin`] |
-//! | `doctor`, which waits for every member | [`majority`], [`Client::confirm_current`] |
+//! | A balanced call with several endpoints ([`ClusterPin`]) | 1 and 2, once |
+//! | `doctor` and `defrag`, which act on every endpoint ([`Client::vet_endpoints`]) | 1 and 2 |
+//! | A command that needs one member's own data ([`Client::choose_member`]) | all |
 //!
+//! [`Client::vet_endpoints`]: super::Client::vet_endpoints
 //! [`Client::choose_member`]: super::Client::choose_member
-//! [`Client::confirm_current`]: super::Client::confirm_current
 
 mod pin;
 mod poll;
 mod probe;
 mod ranking;
+mod split;
 
 pub(crate) use pin::ClusterPin;
+pub(crate) use probe::revision_read;
 pub(super) use probe::{ask_leader, ask_view};
 pub(super) use ranking::majority;
 pub(crate) use ranking::{Candidate, Standing};

@@ -1,13 +1,14 @@
 //! Asks all endpoints at once, and stops as soon as the slow ones no longer matter.
 
+use std::cmp::Ordering;
 use std::time::Duration;
 
-use futures_util::future::BoxFuture;
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use tokio::time::{Instant, timeout};
 
-use super::probe::{CONFIRM_TIMEOUT, View};
-use super::ranking::{Candidate, Standing, cluster_majority, majority, rank};
+use super::probe::View;
+use super::ranking::{Candidate, Standing, cluster_majority, mark_foreign, sort};
+use super::split::mark_split;
 use crate::client::{Client, Error, rpc_errors};
 
 /// The wait for endpoints that cannot change the result. It lets healthy ones take part.
@@ -16,114 +17,120 @@ const GRACE: Duration = Duration::from_millis(50);
 const TIE_WAIT: Duration = Duration::from_millis(500);
 /// The wait for silent endpoints that could outvote the majority so far.
 const OUTVOTE_WAIT: Duration = Duration::from_secs(1);
-/// The timeout of the probes that follow a read.
+/// The wait for any silent endpoint, if the caller is [`Pace::Thorough`].
+const THOROUGH_WAIT: Duration = Duration::from_secs(2);
+/// The timeout of the probes that follow a failed read.
 const RECHECK_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// What a poll must establish.
+/// How long to wait for the other endpoints once one has answered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Goal {
-    Cluster,
-    CurrentMember,
+pub(super) enum Pace {
+    Quick,
+    Thorough,
 }
 
-type Answer = (usize, Standing, Option<View>);
-
 impl Client {
-    /// Returns all endpoints, with the best source of the cluster's data first.
-    ///
-    /// The first candidate is not current if no voter served a read within 5 s.
+    /// Returns all endpoints in their order, with those of other clusters marked.
     ///
     /// # Errors
     ///
-    /// Fails if two clusters have equally many endpoints.
+    /// Fails if two clusters have equally many endpoints, or if the login fails.
+    pub(crate) async fn vet_endpoints(&self) -> Result<Vec<Candidate>, Error> {
+        let _gate = self.core.pin.lock().await;
+        vet(self, Pace::Thorough).await
+    }
+
+    /// Like [`Client::vet_endpoints`], with the best source of the cluster's data first.
+    ///
+    /// The first candidate is not current if no voter served a read within 5 s.
     pub(crate) async fn choose_member(&self) -> Result<Vec<Candidate>, Error> {
-        // A long-running caller chooses again after its cluster was replaced, and must log in there.
-        let previous = self.core.pin.as_ref().and_then(|pin| pin.reopen());
-        let mut candidates = poll(self, Goal::CurrentMember, previous).await;
-        let cluster = rank(&mut candidates, previous)?;
-        if let Some(pin) = &self.core.pin {
-            pin.settle(&self.core, cluster, &candidates);
+        let mut candidates = self.vet_endpoints().await?;
+        let mut reads = FuturesUnordered::new();
+        for (at, candidate) in candidates.iter().enumerate().filter(|(_, each)| each.is_unchecked())
+        {
+            let member = self.at(&candidate.endpoint);
+            reads.push(async move { (at, confirm(member).await) });
         }
+        let mut wait = Duration::MAX;
+        while let Ok(Some((at, standing))) = timeout(wait, reads.next()).await {
+            candidates[at].standing = standing;
+            if candidates[at].is_current() {
+                wait = GRACE;
+            }
+        }
+        sort(&mut candidates);
         Ok(candidates)
     }
 }
 
+async fn confirm(member: Client) -> Standing {
+    // The read may use up the caller's deadline.
+    let mut recheck = member.within(RECHECK_TIMEOUT);
+    recheck.options.by = None;
+    match member.confirm_current().await {
+        Ok(_) => Standing::Current,
+        Err(error) if error.is_text(rpc_errors::LEARNER) => Standing::Learner,
+        Err(_) if recheck.is_leaderless().await => Standing::Leaderless,
+        Err(error) => Standing::Unconfirmed(error),
+    }
+}
+
+/// Finds the cluster, and records it in the client's pin. The caller must hold the pin's lock.
+pub(super) async fn vet(client: &Client, pace: Pace) -> Result<Vec<Candidate>, Error> {
+    let pin = &client.core.pin;
+    let previous = pin.cluster_id();
+    let mut candidates = identify(client, pace, previous).await;
+    if candidates.iter().all(|each| matches!(each.standing, Standing::Unreachable(_))) {
+        return Ok(candidates);
+    }
+    let first = candidates.iter().find_map(|each| each.view.cluster_id);
+    let cluster = mark_foreign(&mut candidates, previous.or(first.filter(|_| pin.is_lenient())))?;
+    // The next step may log in, and must not do that in another cluster.
+    pin.record(&client.core, cluster, &candidates);
+    match mark_split(client, &mut candidates).await {
+        Err(Error::SplitCluster { .. }) if pin.is_lenient() => {}
+        result => result?,
+    }
+    pin.record(&client.core, cluster, &candidates);
+    pin.finish_vote();
+    Ok(candidates)
+}
+
 /// Returns one candidate per endpoint, in the order of the endpoints.
-pub(super) async fn poll(client: &Client, goal: Goal, previous: Option<u64>) -> Vec<Candidate> {
+async fn identify(client: &Client, pace: Pace, previous: Option<u64>) -> Vec<Candidate> {
     let silent =
         |endpoint| Candidate { endpoint, standing: Standing::Silent, view: View::default() };
     let mut candidates: Vec<_> = client.endpoints().into_iter().map(silent).collect();
-    let mut pending: FuturesUnordered<BoxFuture<'static, Answer>> = FuturesUnordered::new();
+    let mut views = FuturesUnordered::new();
     for (at, candidate) in candidates.iter().enumerate() {
-        pending.push(Box::pin(identify(client.at(&candidate.endpoint), at)));
+        let member = client.at(&candidate.endpoint);
+        views.push(async move { (at, member.view().await) });
     }
-    loop {
-        let mut wait = next_wait(&candidates, goal, previous).unwrap_or(Duration::MAX);
-        // The call that started the vote needs most of its time for itself.
-        if let Some(deadline) = client.options.by
-            && goal == Goal::Cluster
-            && wait != Duration::MAX
-        {
-            wait = wait.min((deadline - Instant::now()) / 4);
-        }
-        let Ok(Some((at, standing, view))) = timeout(wait, pending.next()).await else {
-            return candidates;
-        };
+    let mut wait = Duration::MAX;
+    while let Ok(Some((at, view))) = timeout(wait, views.next()).await {
         let candidate = &mut candidates[at];
-        if goal == Goal::CurrentMember && matches!(standing, Standing::Unchecked) {
-            pending.push(Box::pin(confirm(client.at(&candidate.endpoint), at)));
+        (candidate.standing, candidate.view) = match view {
+            Ok(view) => (Standing::Unchecked, view),
+            Err(error) => (Standing::Unreachable(error), View::default()),
+        };
+        if candidates.iter().any(Candidate::is_unchecked) {
+            // The command needs most of its time for itself.
+            let share = client.options.by.map_or(Duration::MAX, |by| (by - Instant::now()) / 4);
+            wait = next_wait(&candidates, pace, previous).min(share);
         }
-        candidate.standing = standing;
-        candidate.view = view.unwrap_or(candidate.view);
     }
+    candidates
 }
 
-async fn identify(member: Client, at: usize) -> Answer {
-    match member.view().await {
-        Ok(view) => (at, Standing::Unchecked, Some(view)),
-        Err(error) => (at, Standing::Unreachable(error), None),
+fn next_wait(candidates: &[Candidate], pace: Pace, previous: Option<u64>) -> Duration {
+    let silent = candidates.iter().filter(|each| matches!(each.standing, Standing::Silent)).count();
+    let lead = cluster_majority(candidates, previous).map_or(0, |cluster| cluster.lead);
+    match silent.cmp(&lead) {
+        _ if pace == Pace::Thorough => THOROUGH_WAIT,
+        Ordering::Less => GRACE,
+        Ordering::Equal => TIE_WAIT,
+        Ordering::Greater => OUTVOTE_WAIT,
     }
-}
-
-/// Makes the read. The view is taken again, because the read may have waited for an election.
-async fn confirm(member: Client, at: usize) -> Answer {
-    let read = member.confirm_current().await;
-    let member = member.within(RECHECK_TIMEOUT);
-    let standing = match read {
-        Ok(_) => Standing::Current,
-        Err(error) if error.is_text(rpc_errors::LEARNER) => Standing::Learner,
-        Err(_) if member.is_leaderless().await => Standing::Leaderless,
-        Err(error) => Standing::Unconfirmed(error),
-    };
-    (at, standing, member.view().await.ok())
-}
-
-/// Returns how long to wait for the next answer, or `None` if no endpoint has answered yet.
-fn next_wait(candidates: &[Candidate], goal: Goal, previous: Option<u64>) -> Option<Duration> {
-    let count =
-        |test: fn(&Standing) -> bool| candidates.iter().filter(|each| test(&each.standing)).count();
-    let silent = count(|standing| matches!(standing, Standing::Silent));
-    if silent + count(|standing| matches!(standing, Standing::Unreachable(_))) == candidates.len() {
-        return None;
-    }
-    let cluster = cluster_majority(candidates, previous);
-    let id = cluster.map(|cluster| cluster.value);
-    let own = || candidates.iter().filter(|each| each.view.cluster_id == id);
-    let leadership = majority(own().filter_map(Candidate::leadership), None);
-    let is_confirmed = own().any(|each| {
-        each.is_current()
-            && leadership.is_none_or(|most| most.lead == 0 || each.leadership() == Some(most.value))
-    });
-    if goal == Goal::CurrentMember && !is_confirmed {
-        return Some(CONFIRM_TIMEOUT + 2 * RECHECK_TIMEOUT);
-    }
-    let lead = cluster.map_or(0, |cluster| cluster.lead);
-    let is_split = leadership.is_some_and(|most| most.lead == 0);
-    Some(match silent.cmp(&lead) {
-        std::cmp::Ordering::Less if !is_split => GRACE,
-        std::cmp::Ordering::Less | std::cmp::Ordering::Equal => TIE_WAIT,
-        std::cmp::Ordering::Greater => OUTVOTE_WAIT,
-    })
 }
 
 #[cfg(test)]
@@ -133,20 +140,13 @@ mod tests {
 
     #[test]
     fn wait_depends_on_what_the_silent_endpoints_could_change() {
-        let read = Some(CONFIRM_TIMEOUT + 2 * RECHECK_TIMEOUT);
-        for (words, goal, expected) in [
-            ("s s x", Goal::Cluster, None),
-            ("u11 s s", Goal::Cluster, Some(OUTVOTE_WAIT)),
-            ("u11 s x", Goal::Cluster, Some(TIE_WAIT)),
-            ("u11 u11 s", Goal::Cluster, Some(GRACE)),
-            ("u11 u10 s", Goal::Cluster, Some(GRACE)),
-            ("u11 u12 s", Goal::Cluster, Some(TIE_WAIT)),
-            ("u11 u11 s", Goal::CurrentMember, read),
-            ("c11 u11 s", Goal::CurrentMember, Some(GRACE)),
-            ("c22 u11 u11", Goal::CurrentMember, read),
-            ("c12 u11 u11", Goal::CurrentMember, read),
+        for (words, expected) in [
+            ("u1 s s", OUTVOTE_WAIT),
+            ("u1 u2 s", OUTVOTE_WAIT),
+            ("u1 s x", TIE_WAIT),
+            ("u1 u1 s", GRACE),
         ] {
-            assert_eq!(next_wait(&candidates(words), goal, None), expected, "{words}");
+            assert_eq!(next_wait(&candidates(words), Pace::Quick, None), expected, "{words}");
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The questions that the client asks one endpoint.
 //!
-//! The cluster and leader probes carry no token. The client needs their answers to choose where to
-//! log in, and a member that is cut off blocks on any token that was issued after the cut.
+//! No question logs in. The client needs the answers to choose where to log in, and a member that
+//! is cut off blocks on any token that was issued after the cut.
 
 use std::time::Duration;
 
@@ -16,19 +16,24 @@ use crate::client::login::Token;
 use crate::client::{Client, rpc_errors};
 use crate::pb::etcdserverpb::watch_request::RequestUnion;
 use crate::pb::etcdserverpb::{
-    RangeRequest, ResponseHeader, StatusRequest, WatchCreateRequest, WatchRequest,
+    MemberListRequest, RangeRequest, ResponseHeader, StatusRequest, WatchCreateRequest,
+    WatchRequest,
 };
 
 /// The longest wait for a linearizable read that only proves that a member is current. An election
 /// with etcd's default settings ends well within it.
 pub(super) const CONFIRM_TIMEOUT: Duration = Duration::from_secs(5);
 
+/// Returns the cheapest linearizable read. Its reply has the cluster's revision.
+pub(crate) fn revision_read() -> RangeRequest {
+    RangeRequest { key: "\0".into(), count_only: true, ..RangeRequest::default() }
+}
+
 /// What a member reports about itself. A field is 0 or `None` if the member did not report it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct View {
     pub(crate) cluster_id: Option<u64>,
     pub(crate) member_id: u64,
-    pub(crate) term: u64,
     /// `Some(0)` means that the member has no leader.
     pub(crate) leader: Option<u64>,
     pub(crate) revision: i64,
@@ -36,9 +41,9 @@ pub(crate) struct View {
 
 impl View {
     fn new(header: Option<ResponseHeader>, leader: Option<u64>) -> Self {
-        let cluster_id = header.map(|header| header.cluster_id);
-        let ResponseHeader { member_id, revision, raft_term, .. } = header.unwrap_or_default();
-        Self { cluster_id, member_id, term: raft_term, leader, revision }
+        let ResponseHeader { cluster_id, member_id, revision, .. } = header.unwrap_or_default();
+        // grpc-proxy sends an empty header in a reply of its own.
+        Self { cluster_id: (cluster_id != 0).then_some(cluster_id), member_id, leader, revision }
     }
 }
 
@@ -57,6 +62,7 @@ pub(in crate::client) async fn ask_view(stub: Stub) -> Result<View, tonic::Statu
         },
     };
     stub.conn.set_cluster(view.cluster_id);
+    stub.conn.note_leader(view.leader);
     Ok(view)
 }
 
@@ -72,23 +78,56 @@ async fn watch_header(stub: &Stub) -> Result<View, tonic::Status> {
     }
 }
 
-/// Returns whether the member has a leader, or `None` if the request fails.
-///
-/// etcd checks the leader requirement before the credentials, so this works with any auth setup.
-pub(in crate::client) async fn ask_leader(stub: Stub) -> Option<bool> {
-    let stub = Stub { token: Token::default(), require_leader: true, unary: true, ..stub };
-    match StatusRequest::invoke(&stub, StatusRequest {}).await {
-        Ok(reply) => Some(reply.get_ref().leader != 0),
-        Err(status) => match stub.error(&status) {
-            error if error.server_message() == Some(rpc_errors::NO_LEADER) => Some(false),
-            error => is_auth_rejection(&error).then_some(true),
-        },
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::client) enum LeaderReply {
+    /// The leader's ID, or 0 if there is none.
+    Leader(u64),
+    BadToken,
+    /// The member has a leader, but does not tell this user which.
+    Hidden,
+}
+
+impl LeaderReply {
+    pub(in crate::client) fn leader(self) -> Option<u64> {
+        if let Self::Leader(id) = self { Some(id) } else { None }
     }
 }
 
+/// Asks for the member's leader, and records it in the connection.
+///
+/// etcd checks the leader requirement before the credentials. A member without a leader therefore
+/// says so with any token, or none.
+pub(in crate::client) async fn ask_leader(stub: Stub) -> Result<LeaderReply, tonic::Status> {
+    let stub = Stub { require_leader: true, ..stub };
+    let reply = match StatusRequest::invoke(&stub, StatusRequest {}).await {
+        Ok(reply) => LeaderReply::Leader(reply.get_ref().leader),
+        Err(status) => {
+            let error = stub.error(&status);
+            match error.server_message().map(without_auth_prefix) {
+                Some(rpc_errors::NO_LEADER) => LeaderReply::Leader(0),
+                Some(rpc_errors::INVALID_TOKEN) => LeaderReply::BadToken,
+                _ if is_auth_rejection(&error) || is_final(&error) => LeaderReply::Hidden,
+                _ => return Err(status),
+            }
+        }
+    };
+    stub.conn.note_leader(reply.leader());
+    Ok(reply)
+}
+
+/// Returns the IDs in the member's own list, or `None` if it rejects the request.
+pub(super) async fn ask_member_ids(stub: Stub) -> Result<Option<Vec<u64>>, tonic::Status> {
+    let list = MemberListRequest::invoke(&stub, MemberListRequest { linearizable: false }).await;
+    Ok(list.ok().map(|list| list.get_ref().members.iter().map(|member| member.id).collect()))
+}
+
+/// The maintenance service of some releases uses this prefix instead of `etcdserver: `.
+fn without_auth_prefix(message: &str) -> &str {
+    message.trim_start_matches("auth: ")
+}
+
 fn is_auth_rejection(error: &AttemptError) -> bool {
-    // The maintenance service of some releases uses the prefix `auth: `.
-    let message = error.server_message().map(|text| text.trim_start_matches("auth: "));
+    let message = error.server_message().map(without_auth_prefix);
     matches!(message, Some(rpc_errors::NO_USER | rpc_errors::DENIED))
 }
 
@@ -110,22 +149,21 @@ fn is_final(error: &AttemptError) -> bool {
 impl Client {
     /// Returns the view of the member chosen with [`Client::at`].
     pub(crate) async fn view(&self) -> Result<View, Error> {
-        self.ask_anonymously(ask_view).await
+        self.ask(Token::default(), ask_view).await
     }
 
     /// Returns whether the member chosen with [`Client::at`] reports that it has no leader.
     pub(crate) async fn is_leaderless(&self) -> bool {
-        let answer = self.ask_anonymously(|stub| async { Ok(ask_leader(stub).await) }).await;
-        matches!(answer, Ok(Some(false)))
+        matches!(self.ask(Token::default(), ask_leader).await, Ok(LeaderReply::Leader(0)))
     }
 
-    async fn ask_anonymously<T, F>(&self, ask: fn(Stub) -> F) -> Result<T, Error>
+    pub(super) async fn ask<T, F>(&self, token: Token, ask: fn(Stub) -> F) -> Result<T, Error>
     where
         T: Send + 'static,
         F: Future<Output = Result<T, tonic::Status>> + Send + 'static,
     {
         let call = self.core.new_call(&self.options, StatusRequest {}.method());
-        self.core.execute(Request { call, token: TokenChoice::Fixed(Token::default()) }, ask).await
+        self.core.execute(Request { call, token: TokenChoice::Fixed(token) }, ask).await
     }
 
     /// Makes a linearizable read, and returns a handle for the member that served it. That member
@@ -135,7 +173,7 @@ impl Client {
     pub(crate) async fn confirm_current(&self) -> Result<Self, Error> {
         let within = self.options.within.map_or(CONFIRM_TIMEOUT, |time| time.min(CONFIRM_TIMEOUT));
         let options = Options { within: Some(within), leader: Some(true), ..self.options.clone() };
-        let read = RangeRequest { key: "\0".into(), count_only: true, ..RangeRequest::default() };
+        let read = revision_read();
         match self.core.unary(&options, read, TokenChoice::Current).await {
             Ok((_, channel)) => Ok(self.at(&channel.endpoint.text)),
             // etcd checks the permission only after the member has caught up with the leader.

@@ -18,9 +18,8 @@ pub(crate) enum Standing {
     /// A learner serves no linearizable read, so nothing shows that it has caught up.
     Learner,
     Leaderless,
-    /// The member serves linearizable reads under another leader than the chosen member. This
-    /// happens after `--force-new-cluster`, which keeps the cluster ID.
-    OtherLeader,
+    /// The member has the cluster's ID, but belongs to a separate cluster.
+    Split,
     /// The endpoint had not responded when the others settled the choice.
     Silent,
     Unreachable(Error),
@@ -41,9 +40,13 @@ impl Candidate {
         matches!(self.standing, Standing::Current)
     }
 
+    pub(super) fn is_unchecked(&self) -> bool {
+        matches!(self.standing, Standing::Unchecked)
+    }
+
     /// Returns whether the endpoint may serve the chosen cluster's data, current or not.
     pub(crate) fn is_in_cluster(&self) -> bool {
-        !matches!(self.standing, Standing::Foreign(_) | Standing::OtherLeader)
+        !matches!(self.standing, Standing::Foreign(_) | Standing::Split)
     }
 
     /// Describes why the member's data may not be the cluster's current data.
@@ -56,18 +59,16 @@ impl Candidate {
             }
             Standing::Learner => "is a learner".to_owned(),
             Standing::Leaderless => "has no leader".to_owned(),
-            Standing::OtherLeader => "follows another leader than the other endpoints".to_owned(),
+            Standing::Split => "belongs to another cluster with the same ID".to_owned(),
             Standing::Unreachable(error) => format!("was unreachable ({})", reason(error)),
             Standing::Foreign(id) => format!("belongs to another cluster ({id:x})"),
         };
         Some(format!("{} {problem}", self.endpoint))
     }
 
-    /// Returns the term and the leader, unless the member is known to have no leader. Members of
-    /// one cluster agree on this, except for a moment after an election.
-    pub(super) fn leadership(&self) -> Option<(u64, Option<u64>)> {
-        let View { cluster_id, term, leader, .. } = self.view;
-        (cluster_id.is_some() && leader != Some(0)).then_some((term, leader))
+    /// Returns the member's leader, if it has one and told which.
+    pub(super) fn leader(&self) -> Option<u64> {
+        self.view.leader.filter(|leader| *leader != 0)
     }
 }
 
@@ -105,11 +106,10 @@ pub(super) fn cluster_majority(
     majority(candidates.iter().filter_map(|each| each.view.cluster_id), preferred)
 }
 
-/// Marks the endpoints of other clusters, and sorts the rest from most to least trusted. Current
-/// members keep the user's order. Returns the cluster's ID, if any endpoint reported one.
+/// Marks the endpoints of other clusters. Returns the cluster's ID, if any endpoint reported one.
 ///
 /// `previous` is the cluster that this client used before. It settles a tie.
-pub(super) fn rank(
+pub(super) fn mark_foreign(
     candidates: &mut [Candidate],
     previous: Option<u64>,
 ) -> Result<Option<u64>, Error> {
@@ -124,13 +124,11 @@ pub(super) fn rank(
             candidate.standing = Standing::Foreign(id);
         }
     }
-    let current = candidates.iter().filter(|each| each.is_current());
-    let chosen = majority(current.filter_map(Candidate::leadership), None).map(|most| most.value);
-    for candidate in candidates.iter_mut().filter(|each| each.is_current()) {
-        if candidate.leadership().is_some_and(|own| Some(own) != chosen) {
-            candidate.standing = Standing::OtherLeader;
-        }
-    }
+    Ok(cluster)
+}
+
+/// Sorts from most to least trusted. Current members keep the user's order.
+pub(super) fn sort(candidates: &mut [Candidate]) {
     candidates.sort_by_key(|each| match each.standing {
         Standing::Current => (0, Reverse(0)),
         // Without proof, the member with the newest data loses the least.
@@ -140,9 +138,8 @@ pub(super) fn rank(
         | Standing::Leaderless => (1, Reverse(each.view.revision)),
         Standing::Silent => (2, Reverse(0)),
         Standing::Unreachable(_) => (3, Reverse(0)),
-        Standing::OtherLeader | Standing::Foreign(_) => (4, Reverse(0)),
+        Standing::Split | Standing::Foreign(_) => (4, Reverse(0)),
     });
-    Ok(cluster)
 }
 
 #[cfg(test)]
@@ -172,7 +169,8 @@ pub(super) mod tests {
     /// Returns the usable endpoints in order.
     fn order(words: &str, previous: Option<u64>) -> Result<String, String> {
         let mut all = candidates(words);
-        rank(&mut all, previous).map_err(|error| error.to_string())?;
+        mark_foreign(&mut all, previous).map_err(|error| error.to_string())?;
+        sort(&mut all);
         Ok(all.into_iter().filter(Candidate::is_in_cluster).map(|each| each.endpoint).collect())
     }
 
@@ -184,7 +182,6 @@ pub(super) mod tests {
             ("l119 x c115", "201"),
             ("c229 c115 c115", "12"),
             ("c229 n103 n105", "21"),
-            ("c139 c115 c115", "12"),
             ("s x n103 l115", "3201"),
         ] {
             assert_eq!(order(words, None).unwrap(), expected, "{words}");

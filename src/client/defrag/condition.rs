@@ -59,7 +59,8 @@ impl Condition {
         self.quantity == Quantity::Quota
     }
 
-    /// Returns whether a compaction can change the result.
+    /// Returns whether the condition tests the bytes in use. etcd updates that figure only at a
+    /// later write, so it cannot be tested after a compaction.
     pub(crate) fn depends_on_use(self) -> bool {
         matches!(self.quantity, Quantity::Free | Quantity::Used)
     }

@@ -40,8 +40,7 @@ pub(super) async fn step_down(
         if transfers == MAX_TRANSFERS {
             return Err(failed(format!("it still leads after {MAX_TRANSFERS} transfers")));
         }
-        let Some((target_id, name)) =
-            successor(client, status.leader, done).await.map_err(failed)?
+        let Some((target_id, name)) = successor(client, endpoint, status.leader, done).await?
         else {
             return Ok(report(Event::OnlyVoter { endpoint })?);
         };
@@ -60,15 +59,17 @@ pub(super) async fn step_down(
 /// Returns the ID and name of a current voter, or `None` if `leader` is the only voter.
 ///
 /// Raft rejects writes during a transfer, so a transfer to a member that is down would do harm.
-async fn successor(
+pub(super) async fn successor(
     client: &Client,
+    endpoint: &str,
     leader: u64,
     done: &[u64],
-) -> Result<Option<(u64, String)>, String> {
+) -> Result<Option<(u64, String)>, DefragError> {
+    let failed = |reason| DefragError::MoveLeader { endpoint: endpoint.to_owned(), reason };
     let client = &client.within(LOOKUP_TIMEOUT);
-    let topology = Topology::discover(client).await.map_err(|error| error.to_string())?;
+    let topology = Topology::discover(client).await?;
     if let Some(error) = &topology.list_error {
-        return Err(format!("cannot list the members: {error}"));
+        return Err(failed(format!("cannot list the members: {error}")));
     }
     let others = topology.members.iter().filter(|member| !member.is_learner && member.id != leader);
     let mut voters: Vec<_> = others.collect();
@@ -88,5 +89,5 @@ async fn successor(
     if problems.is_empty() {
         return Ok(None);
     }
-    Err(format!("no other voter is known to be current ({})", problems.join("; ")))
+    Err(failed(format!("no other voter is known to be current ({})", problems.join("; "))))
 }

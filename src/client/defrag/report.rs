@@ -56,6 +56,9 @@ pub(crate) enum DefragError {
     Request(#[from] Error),
     #[error(transparent)]
     Report(#[from] io::Error),
+    /// Holds the description of an endpoint that belongs to another cluster.
+    #[error("{0}")]
+    Stray(String),
     #[error("the cluster has no leader")]
     NoLeader,
     #[error("{endpoint} has no leader, although other members have one")]

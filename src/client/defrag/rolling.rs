@@ -6,11 +6,12 @@ use tokio::time::{Instant, sleep};
 
 use super::condition::Condition;
 use super::disarm::{disarm, quota};
-use super::leadership::{is_leader, step_down};
+use super::leadership::{is_leader, step_down, successor};
 use super::report::{DefragError, Event, Report};
+use crate::client::choice::{Candidate, revision_read};
 use crate::client::members::header;
-use crate::client::{Client, Error, rpc_errors};
-use crate::pb::etcdserverpb::{CompactionRequest, RangeRequest, StatusResponse};
+use crate::client::{Client, rpc_errors};
+use crate::pb::etcdserverpb::{CompactionRequest, StatusResponse};
 
 /// A defragmented member has caught up when it lags by at most this many raft entries.
 const MAX_LAG: u64 = 100;
@@ -59,13 +60,20 @@ pub(crate) async fn defragment(
 
 /// Checks the members, and returns their endpoints in processing order.
 async fn plan(client: &Client, options: &DefragOptions) -> Result<Vec<String>, DefragError> {
+    if options.needs_cluster() {
+        let vetted = client.vet_endpoints().await?;
+        if let Some(doubt) = vetted.iter().find(|it| !it.is_in_cluster()).and_then(Candidate::doubt)
+        {
+            return Err(DefragError::Stray(doubt));
+        }
+    }
     let mut members = Vec::new();
     for endpoint in client.endpoints() {
         members.push((client.at(&endpoint).status().await?, endpoint));
     }
     members.sort_by_key(|(status, _)| (is_leader(status), header(status).member_id));
     if options.needs_cluster() {
-        check_cluster(&members)?;
+        check_leader(&members)?;
     }
     // Separate clusters can have equal IDs, so only a member list shows that two URLs are one member.
     if options.whole_cluster {
@@ -75,15 +83,15 @@ async fn plan(client: &Client, options: &DefragOptions) -> Result<Vec<String>, D
     if options.compact && alarms.any(|text| text.contains("CORRUPT")) {
         return Err(DefragError::Corrupt);
     }
+    if let Some((status, endpoint)) = members.last().filter(|(status, _)| is_leader(status))
+        && options.move_leader
+    {
+        successor(client, endpoint, status.leader, &[]).await?;
+    }
     Ok(members.into_iter().map(|(_, endpoint)| endpoint).collect())
 }
 
-fn check_cluster(members: &[(StatusResponse, String)]) -> Result<(), DefragError> {
-    let ids =
-        members.iter().map(|(status, endpoint)| (&**endpoint, Some(header(status).cluster_id)));
-    if ids.clone().any(|(_, id)| id != ids.clone().next().and_then(|(_, first)| first)) {
-        return Err(Error::mixed_clusters(ids).into());
-    }
+fn check_leader(members: &[(StatusResponse, String)]) -> Result<(), DefragError> {
     match members.iter().find(|(status, _)| status.leader == 0) {
         None => Ok(()),
         Some(_) if members.iter().all(|(status, _)| status.leader == 0) => {
@@ -107,24 +115,20 @@ impl Run<'_> {
     /// Takes the steps for one member. Returns whether it was defragmented.
     async fn process(&mut self, endpoint: &str) -> Result<bool, DefragError> {
         let member = self.client.at(endpoint);
-        let mut status = member.status().await?;
+        let status = member.status().await?;
         if status.is_learner {
             (self.report)(Event::Learner { endpoint })?;
             return Ok(false);
-        }
-        // Compaction changes only the bytes in use. If the condition rules the member out whatever
-        // those are, the history is kept.
-        let may_hold = self.options.condition.is_some_and(Condition::depends_on_use);
-        if self.options.compact && (may_hold || self.is_selected(endpoint, &status).await?) {
-            self.compact(endpoint).await?;
-            status = member.status().await?;
         }
         if !self.is_selected(endpoint, &status).await? {
             let StatusResponse { db_size: size, db_size_in_use: in_use, .. } = status;
             (self.report)(Event::Skipped { endpoint, size, in_use })?;
             return Ok(false);
         }
-        let DefragOptions { move_leader, dry_run, work_timeout, .. } = self.options;
+        let DefragOptions { compact, move_leader, dry_run, work_timeout, .. } = self.options;
+        if compact {
+            self.compact(endpoint).await?;
+        }
         if move_leader {
             step_down(self.client, endpoint, &self.done, dry_run, self.report).await?;
         }
@@ -169,8 +173,7 @@ impl Run<'_> {
         let member = self.client.at(endpoint);
         let is_first = self.revision.is_none();
         if is_first {
-            let read = RangeRequest { key: "\0".into(), count_only: true, ..Default::default() };
-            let reply = member.range(read).await.map_err(failed)?;
+            let reply = member.range(revision_read()).await.map_err(failed)?;
             self.revision = reply.header.map(|header| header.revision);
         }
         let revision = self.revision.unwrap_or_default();

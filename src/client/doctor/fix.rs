@@ -11,9 +11,10 @@ pub(crate) enum Fix {
         revision: i64,
     },
     Defragment,
-    /// A defragmentation that spares the leader, with the optional steps before and after it.
+    /// A defragmentation with the optional steps before and after it.
     Reclaim {
         compact: bool,
+        move_leader: bool,
         disarm: bool,
     },
     DisarmAlarms,
@@ -54,10 +55,15 @@ impl fmt::Display for Fix {
                 write!(f, "compaction {revision} --physical --command-timeout=10m")
             }
             Self::Defragment => f.write_str("defrag --command-timeout=10m"),
-            Self::Reclaim { compact, disarm } => {
-                let compact = if *compact { " --compact" } else { "" };
-                let disarm = if *disarm { " --disarm" } else { "" };
-                write!(f, "defrag{compact} --move-leader{disarm}")
+            Self::Reclaim { compact, move_leader, disarm } => {
+                let flags = [
+                    (compact, " --compact"),
+                    (move_leader, " --move-leader"),
+                    (disarm, " --disarm"),
+                ];
+                let flags: String =
+                    flags.iter().filter(|(on, _)| **on).map(|(_, flag)| *flag).collect();
+                write!(f, "defrag{flags} --command-timeout=10m")
             }
             Self::DisarmAlarms => f.write_str("alarm disarm"),
             Self::Backup { file } => write!(f, "snapshot save {}", quote(file)),

@@ -44,7 +44,8 @@ pub(super) fn reachability(survey: &Survey) -> Vec<Finding> {
     }
     for endpoint in &survey.foreign_endpoints {
         let message = format!("{endpoint} belongs to another cluster");
-        findings.push(finding(Severity::Error, message).hint("remove it from the endpoints"));
+        findings
+            .push(finding(Severity::Error, message).hint("list the endpoints of only one cluster"));
     }
     for endpoint in &survey.unlisted_endpoints {
         let message = format!("{endpoint} has this cluster's ID, but is not one of its members");

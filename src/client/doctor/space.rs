@@ -83,7 +83,12 @@ pub(super) fn fragmentation(survey: &Survey) -> Finding {
     }
     finding
         .hint("each member pauses while it is defragmented")
-        .commands([Command::new(Fix::Reclaim { compact: false, disarm: false }, &voters)])
+        .commands([Command::new(reclaim(survey, false, false), &voters)])
+}
+
+/// `--move-leader` fails unless this machine can reach a second current voter.
+fn reclaim(survey: &Survey, compact: bool, disarm: bool) -> Fix {
+    Fix::Reclaim { compact, move_leader: survey.active_voters().len() > 1, disarm }
 }
 
 pub(super) fn nospace_alarm(survey: &Survey) -> Option<Finding> {
@@ -105,7 +110,7 @@ fn make_room(finding: Finding, survey: &Survey) -> Finding {
     }
     let states = || voters.iter().filter_map(|member| member.state.as_ref().ok());
     let disarm = survey.has_alarm("NOSPACE");
-    let reclaim = |compact| [Command::new(Fix::Reclaim { compact, disarm }, &voters)];
+    let reclaim = |compact| [Command::new(reclaim(survey, compact, disarm), &voters)];
     let revision = states().map(State::revision).max().unwrap_or(0);
     let has_history = states().all(|state| state.compact_revision < revision);
     let finding = match (states().map(need).max().unwrap_or(Need::Nothing), has_history) {

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
+use std::time::Duration;
 
 use futures_util::future::join_all;
 
@@ -19,6 +20,7 @@ use crate::tls::{CertificateInfo, read_certificates};
 const FSYNC_METRIC: &str = "etcd_disk_wal_fsync_duration_seconds";
 const COMPACTION_METRIC: &str = "etcd_debugging_mvcc_compact_revision";
 const QUOTA_METRIC: &str = "etcd_server_quota_backend_bytes";
+const LEADER_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
 pub(crate) struct SurveyOptions<'a> {
@@ -215,6 +217,7 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     for (seed, status) in &topology.seeds {
         match status {
             _ if topology.foreign.contains(seed) => {}
+            _ if topology.split.contains(seed) => unlisted_endpoints.push(seed.clone()),
             Ok(status) if members.iter().all(|member| member.id != header(status).member_id) => {
                 unlisted_endpoints.push(seed.clone());
             }
@@ -247,8 +250,8 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
 async fn locate(client: &Client, topology: &Topology, listed: &pb::Member) -> Member {
     let location = topology.locate(client, listed).await;
     let is_cut_off = location.status.is_err()
-        && client.peer(&location.endpoint).is_some()
-        && client.at(&location.endpoint).is_leaderless().await;
+        && !location.endpoint.is_empty()
+        && client.at(&location.endpoint).within(LEADER_PROBE_TIMEOUT).is_leaderless().await;
     Member {
         id: listed.id,
         name: display_name(listed),

@@ -90,7 +90,7 @@ fn plan(data: &str, fault: impl Fn(&mut State)) -> String {
     let lines = commands.map(|command| {
         let text = match command.fix {
             Fix::Backup { .. } => "backup".to_owned(),
-            fix @ Fix::Reclaim { .. } => fix.to_string(),
+            fix @ Fix::Reclaim { .. } => fix.to_string().replace(" --command-timeout=10m", ""),
             fix => fix.to_string().split(" --").next().unwrap().replace("member ", ""),
         };
         format!("{text} @{}", command.via.iter().map(u64::to_string).collect::<String>())

@@ -22,6 +22,8 @@ pub(crate) struct Call {
     pub(crate) method: Method,
     pub(crate) route: Route,
     pub(crate) require_leader: bool,
+    /// The vote on the cluster makes this call, so the call must not wait for the vote.
+    pub(crate) is_part_of_vote: bool,
     pub(crate) started: Instant,
     pub(crate) deadline: Option<Instant>,
     history: Mutex<History>,
@@ -98,7 +100,8 @@ impl Call {
         started: Instant,
         deadline: Option<Instant>,
     ) -> Self {
-        Self { method, route, require_leader, started, deadline, history: Mutex::default() }
+        let history = Mutex::default();
+        Self { method, route, require_leader, is_part_of_vote: false, started, deadline, history }
     }
 
     fn history(&self) -> MutexGuard<'_, History> {

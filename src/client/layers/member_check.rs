@@ -1,12 +1,12 @@
 //! The two layers that keep balanced calls on connected members of one cluster.
 //!
-//! Both do nothing unless the client has a [`ClusterPin`] and the call has several endpoints.
+//! Both do nothing unless the client's [`ClusterPin`] is enabled and the call has several endpoints.
 
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
 use futures_util::future::BoxFuture;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 use tower::{Service, ServiceExt};
 
 use super::call::{Call, LayerError, Request, Routed};
@@ -20,8 +20,8 @@ use crate::client::grpc::stub::Stub;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::StatusRequest;
 
-fn pin_for<'c>(core: &'c Core, call: &Call) -> Option<&'c Arc<ClusterPin>> {
-    core.pin.as_ref().filter(|_| call.route.len() > 1)
+fn pin_for<'c>(core: &'c Core, call: &Call) -> Option<&'c ClusterPin> {
+    Some(&*core.pin).filter(|pin| pin.is_enabled() && call.route.len() > 1)
 }
 
 /// Lets the endpoints vote on the cluster before the client's first call.
@@ -47,7 +47,9 @@ where
         let Self { inner, core } = self.clone();
         Box::pin(async move {
             let call = &request.call;
-            if let Some(pin) = pin_for(&core, call).filter(|pin| !pin.has_voted()) {
+            if let Some(pin) =
+                pin_for(&core, call).filter(|pin| !pin.has_voted() && !call.is_part_of_vote)
+            {
                 // Boxed to keep the future of the common case small.
                 Box::pin(pin.vote(&core, call.deadline)).await.map_err(LayerError::Aborted)?;
                 call.route.avoid_demoted();
@@ -57,7 +59,7 @@ where
     }
 }
 
-/// Checks the cluster of each new connection, and abandons a read if its member loses the leader.
+/// Checks the cluster of each new connection, and abandons a read if its member loses its leader.
 #[derive(Debug, Clone)]
 pub(crate) struct MemberCheck<S> {
     pub(crate) inner: S,
@@ -102,13 +104,19 @@ where
     }
 }
 
-/// Completes when the member reports that it has no leader. etcd checks the leader requirement of a
-/// unary call only on arrival, so the call itself would wait until its deadline.
+/// Completes when the member reports no leader, or a new one.
+///
+/// etcd checks the leader requirement of a unary call only on arrival, and a follower does not
+/// repeat a proposal that it forwarded to the old leader. The call would wait until its deadline.
 async fn leader_lost(core: &Core, request: &Routed) -> AttemptError {
+    let patience = request.conn.patience();
+    let mut before = request.conn.last_leader();
     loop {
-        sleep(request.conn.patience()).await;
-        let answer = probe(core, request, |stub| async { Ok(ask_leader(stub).await) }).await;
-        if answer == Ok(Some(false)) {
+        sleep(patience).await;
+        let Ok(Ok(reply)) = timeout(patience, probe(core, request, ask_leader)).await else {
+            continue;
+        };
+        if reply.leader().is_some_and(|now| now == 0 || now != *before.get_or_insert(now)) {
             // "no leader" would mean that the request was rejected on arrival.
             let message = errors::TIMEOUT_LEADER_FAILURE;
             return AttemptError::Status(Status::new(Code::Unavailable, message));

@@ -68,8 +68,9 @@ where
             if message == Some(rpc_errors::LEARNER) && call.route.len() > 1 {
                 channel.set_learner(true);
             }
-            if message == Some(rpc_errors::NO_LEADER) || matches!(error, AttemptError::Excluded(_))
-            {
+            let is_unfit = message == Some(rpc_errors::NO_LEADER)
+                || matches!(error, AttemptError::Excluded(_));
+            if is_unfit && !channel.is_demoted() {
                 channel.demote(DEMOTION);
             }
             if !message.is_some_and(rpc_errors::is_stale_token) {

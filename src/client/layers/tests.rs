@@ -34,7 +34,7 @@ fn request<R: UnaryRpc + Default>(client: &Client) -> Request {
 }
 
 fn token(generation: u64) -> Token {
-    Token { value: None, generation }
+    Token { generation, ..Token::default() }
 }
 
 fn rejection(message: &str) -> FailedAttempt {

@@ -173,10 +173,9 @@ impl Channel {
         self.failed_dials.load(Ordering::Acquire)
     }
 
-    /// Makes new calls prefer other endpoints for at least `time`.
+    /// Makes new calls prefer other endpoints for `time` from now.
     pub(crate) fn demote(&self, time: Duration) {
-        let mut until = self.demoted_until.lock().expect("no panic while it is held");
-        *until = (Instant::now() + time).max(*until);
+        *self.demoted_until.lock().expect("no panic while it is held") = Instant::now() + time;
     }
 
     pub(crate) fn is_demoted(&self) -> bool {

@@ -67,6 +67,8 @@ pub(crate) struct Conn {
     pub(crate) certificate: Option<Vec<u8>>,
     /// The server's cluster ID, once it was asked. The inner value is `None` if it reported none.
     cluster: OnceLock<Option<u64>>,
+    /// The leader that the server last reported, or 0.
+    leader: AtomicU64,
 }
 
 #[derive(Debug)]
@@ -129,7 +131,14 @@ pub(crate) async fn open(stream: Stream, times: Times) -> Result<(Conn, Driver),
         .handshake(stream)
         .await
         .map_err(|error| shared.broken(&error).cause)?;
-    let conn = Conn { sender, shared: shared.clone(), peer, certificate, cluster: OnceLock::new() };
+    let conn = Conn {
+        sender,
+        shared: shared.clone(),
+        peer,
+        certificate,
+        cluster: OnceLock::new(),
+        leader: AtomicU64::new(0),
+    };
     Ok((conn, Driver { connection, shared, times }))
 }
 
@@ -165,6 +174,16 @@ impl Conn {
 
     pub(crate) fn set_cluster(&self, id: Option<u64>) {
         let _ = self.cluster.set(id);
+    }
+
+    pub(crate) fn last_leader(&self) -> Option<u64> {
+        Some(self.leader.load(Ordering::Relaxed)).filter(|id| *id != 0)
+    }
+
+    pub(crate) fn note_leader(&self, leader: Option<u64>) {
+        if let Some(id) = leader {
+            self.leader.store(id, Ordering::Relaxed);
+        }
     }
 
     pub(crate) fn patience(&self) -> Duration {

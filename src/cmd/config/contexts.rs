@@ -10,7 +10,7 @@
 //! ```
 //!
 //! Each key is the flag of the same name. Flags and variables take precedence, but they must not
-//! send a context's password to another cluster; see [`apply`]. Nothing overrides `read-only`.
+//! send a context's password to another cluster; see [`apply`]. `read-only` has no flag.
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -25,6 +25,7 @@ use std::time::{Duration, Instant};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
+use crate::client::members::same_address;
 use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::output::yaml;
 use crate::maintain::AtomicFile;
@@ -323,7 +324,8 @@ fn values(flags: &Inherited, flag: &str) -> Vec<String> {
 pub(crate) struct Applied {
     /// One note for each flag or context that is ignored.
     pub(crate) notes: Vec<String>,
-    pub(crate) read_only: bool,
+    /// The name of the read-only context that guards the command.
+    pub(crate) read_only: Option<String>,
 }
 
 /// Sets flags from the selected context. `line` has the flags from the command line, and
@@ -347,7 +349,8 @@ pub(crate) fn apply(
     {
         inherited.given.retain(|given| given.name != "context");
         let overridden = |name| format!("--{flag} overrides context {name}");
-        return Ok(Applied { notes: Vec::from_iter(named.map(overridden)), read_only: false });
+        let read_only = guard_for(named.as_deref(), &values(inherited, "endpoints"));
+        return Ok(Applied { notes: Vec::from_iter(named.map(overridden)), read_only });
     }
     let file = match config_path() {
         Ok(file) => file,
@@ -386,7 +389,18 @@ pub(crate) fn apply(
     // A password command can open a prompt of its own.
     let password_command = context.password_command.clone().filter(|_| may_prompt);
     ClusterContext { password_command, ..context.clone() }.apply(name, inherited)?;
-    Ok(Applied { notes, read_only: context.read_only == Some(true) })
+    Ok(Applied { notes, read_only: (context.read_only == Some(true)).then(|| name.to_owned()) })
+}
+
+/// Returns the name of the selected context if it is read-only and has one of `endpoints`.
+///
+/// The command does not use that context, so a file that cannot be read is no error.
+fn guard_for(named: Option<&str>, endpoints: &[String]) -> Option<String> {
+    let file = config_path().ok()?;
+    let contexts = Contexts::read(&file).ok()?;
+    let (name, context) = contexts.chosen(named, &file).ok()??;
+    let is_own = |url: &String| context.endpoints.iter().any(|own| same_address(own, url));
+    (context.read_only == Some(true) && endpoints.iter().any(is_own)).then(|| name.to_owned())
 }
 
 #[cfg(test)]

@@ -126,7 +126,9 @@ fn version_hint(text: &str) -> Option<&'static str> {
 
 fn hint(error: &client::Error) -> Option<&'static str> {
     match error {
-        client::Error::MixedClusters(_) => return Some("list the endpoints of only one cluster"),
+        client::Error::MixedClusters(_) | client::Error::SplitCluster { .. } => {
+            return Some("list the endpoints of only one cluster");
+        }
         client::Error::ReadOnly { .. } => {
             return Some("to make changes, use --context with a context that is not read-only");
         }
@@ -175,6 +177,11 @@ fn hint(error: &client::Error) -> Option<&'static str> {
         }
         (Outcome::Unknown, false) => {
             return Some("it may have been applied; check the result before you retry");
+        }
+        (_, true) if matches!(error, client::Error::Login(_)) => {
+            return Some(
+                "a password login needs a leader; list every member in --endpoints, use a client certificate, or read a data directory with `ekutl`",
+            );
         }
         (_, true) => return Some(NO_LEADER),
         (_, false) => {}

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 
+use crate::client::choice::ClusterPin;
 use crate::client::defrag::{Condition, DefragError, DefragOptions, Event, defragment};
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::compat::go_flags::GoDuration;
@@ -67,7 +68,17 @@ impl DefragArgs {
 
 pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Failure> {
     let condition = args.only_if.as_deref().map(parse_condition).transpose()?;
+    if args.compact && condition.is_some_and(Condition::depends_on_use) {
+        return Err(Failure::args(
+            "--compact cannot be used with a condition on free or used, because etcd reports those \
+             late after a compaction\nhint: use a condition such as quota>80% or size>1GB",
+        ));
+    }
     let mut setup = context.configure()?;
+    // A stray endpoint is an error here, so no warning may say that it is left out.
+    if setup.voice == Voice::Ours && !args.cluster {
+        setup.pin = ClusterPin::lenient();
+    }
     if setup.voice == Voice::Ours {
         warn_about_directory(args, &setup);
     }
@@ -140,11 +151,6 @@ fn run_rolling(
         dry_run: args.dry_run,
         work_timeout: if is_patient { WORK_TIMEOUT } else { session.timeout() },
     };
-    if args.dry_run && args.compact && condition.is_some_and(Condition::depends_on_use) {
-        complain(
-            "note: this plan tests --if before the compaction, and a real run tests it after\n",
-        );
-    }
     let mut has_begun = false;
     let mut report = |event: Event<'_>| {
         has_begun |= matches!(event, Event::Defragmented { .. });
@@ -191,7 +197,10 @@ fn explain(error: DefragError, has_begun: bool, session: &Session) -> Failure {
         DefragError::NoLeader
         | DefragError::CutOff { .. }
         | DefragError::Corrupt
-        | DefragError::MoveLeader { .. } => hinted(&error, "run `ekctl doctor`"),
+        | DefragError::Stray(_) => hinted(&error, "run `ekctl doctor`"),
+        DefragError::MoveLeader { .. } => {
+            hinted(&error, "add a second voter to --endpoints, or leave out --move-leader")
+        }
     };
     let outcome = if has_begun { "stopped early" } else { "nothing was defragmented" };
     failure.map_message(|text| format!("{outcome}: {text}"))
@@ -237,8 +246,8 @@ fn print_event(event: &Event<'_>, args: &DefragArgs, out: &mut dyn Write) -> std
         ),
         Event::Compacted { revision } => (
             format!(
-                "{} the history before revision {revision}",
-                verb("Discarded", "Would discard")
+                "{} revision {revision}",
+                verb("The history starts at", "Would discard the history before")
             ),
             json!({ "action": "compact", "revision": revision }),
         ),

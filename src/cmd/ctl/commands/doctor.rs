@@ -68,7 +68,7 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Failure> {
     };
     let upgrade = args.etcd_version.as_ref().map(parse).transpose()?;
     let mut setup = context.configure()?;
-    setup.pin = Some(ClusterPin::for_diagnosis());
+    setup.pin = ClusterPin::lenient();
     setup.can_show::<Report>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     let client = session.client.within(session.timeout());

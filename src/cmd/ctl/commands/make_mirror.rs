@@ -11,7 +11,7 @@ use crate::client::mirror::{Mirror, MirrorError, MirrorOptions};
 use crate::client::{self, Identity, Tls, WatchError};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Context, Session, complain, runtime};
+use crate::cmd::ctl::session::{Context, Session, Setup, complain, runtime};
 use crate::cmd::{Exit, Voice};
 use crate::pb::errors;
 
@@ -75,15 +75,15 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Failur
     };
     let destination = destination.to_string_lossy().into_owned();
     let mut destination = context.destination(destination, tls, identity);
-    // etcdctl connects to the destination before it reads the source's settings.
-    let early = (context.voice == Voice::Ours).then(|| context.configure()).transpose()?;
-    if let Some(source) = &early {
-        let is_source = |url: &String| same_address(url, &destination.globals.endpoints[0]);
-        let writes_to_source = source.globals.endpoints.iter().any(is_source);
-        destination.read_only = source.read_only.clone().filter(|_| writes_to_source);
-    }
     // A shared runtime keeps both connections running while either is awaited.
     let runtime = runtime()?;
+    // etcdctl connects to the destination before it reads the source's settings.
+    let early = (context.voice == Voice::Ours).then(|| context.configure()).transpose()?;
+    if let Some(source) = early.as_ref().filter(|source| source.read_only.is_some())
+        && runtime.block_on(is_same_cluster(source, &destination))?
+    {
+        destination.read_only.clone_from(&source.read_only);
+    }
     let destination =
         destination.anonymous(&destination.globals.endpoints, &runtime, "etcd-client")?;
     destination.log_in()?;
@@ -127,6 +127,19 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Failur
             }
         }
     })
+}
+
+/// Compares the addresses, and the cluster IDs if both sides respond.
+async fn is_same_cluster(source: &Setup, destination: &Setup) -> Result<bool, Failure> {
+    let address = &destination.globals.endpoints[0];
+    if source.globals.endpoints.iter().any(|own| same_address(own, address)) {
+        return Ok(true);
+    }
+    let timeout = source.globals.command_timeout.wait();
+    let view = destination.client(&destination.globals.endpoints)?.within(timeout).view().await;
+    let Some(id) = view.ok().and_then(|view| view.cluster_id) else { return Ok(false) };
+    let own = source.client(&source.globals.endpoints)?.within(timeout).vet_endpoints().await;
+    Ok(own.iter().flatten().any(|each| each.is_in_cluster() && each.view.cluster_id == Some(id)))
 }
 
 /// Returns the destination's credentials, prompting for a missing password.

@@ -120,9 +120,10 @@ fn no_current_member(session: &Session, candidates: &[Candidate]) -> Failure {
         _ => each.doubt(),
     });
     match failures.collect::<Vec<_>>().join("; ") {
-        failures if failures.is_empty() => {
-            Failure::args(format!("no leader endpoint given at [{list}]"))
-        }
+        failures if failures.is_empty() => Failure::args(format!(
+            "no leader endpoint given at [{list}]"
+        ))
+        .hint(session.voice, "add a voter to --endpoints; a learner cannot list the members"),
         failures => {
             Failure::error(format!("none of the reachable endpoints is the leader ({failures})"))
         }

@@ -273,11 +273,6 @@ const OUTDATED_HINT: &str =
 /// Returns the endpoints to try in order, each with the reason why its data may be outdated.
 async fn choose_sources(client: &Client) -> Result<Vec<(String, Option<String>)>, client::Error> {
     let mut candidates = client.choose_member().await?;
-    // One current endpoint against another: nothing shows which side is the real cluster.
-    let current = candidates.iter().filter(|each| each.is_current()).count();
-    let rivals = candidates.iter().filter(|each| matches!(each.standing, Standing::OtherLeader));
-    let rival =
-        rivals.clone().next().filter(|_| rivals.count() >= current).and_then(Candidate::doubt);
     candidates.retain(Candidate::is_in_cluster);
     let errors: Vec<_> = candidates
         .iter()
@@ -294,7 +289,7 @@ async fn choose_sources(client: &Client) -> Result<Vec<(String, Option<String>)>
     }
     // A member that never responded would block the command, and its cluster is unknown.
     candidates.retain(|each| !matches!(each.standing, Standing::Silent | Standing::Unreachable(_)));
-    let source = |each: &Candidate| (each.endpoint.clone(), each.doubt().or(rival.clone()));
+    let source = |each: &Candidate| (each.endpoint.clone(), each.doubt());
     Ok(candidates.iter().map(source).collect())
 }
 

@@ -14,6 +14,7 @@ use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine, client_warns};
 use crate::cmd::output::Look;
 use crate::cmd::{Exit, Voice};
+use crate::pb::errors;
 
 /// The timeout of a local read after the search for a current member has timed out.
 const LOCAL_READ_TIMEOUT: Duration = Duration::from_secs(1);
@@ -128,19 +129,37 @@ impl Session {
 
     /// In native mode, adds to a timeout whether the unresponsive member has lost its leader.
     pub(crate) async fn explained(&self, mut error: client::Error) -> client::Error {
+        if self.voice == Voice::Original {
+            return error;
+        }
+        let is_leaderless = async |endpoint: &str| {
+            self.client.at(endpoint).within(MIN_PROBE_TIMEOUT).is_leaderless().await
+        };
+        let is_timeout = |status: &client::Status| status.message.starts_with(errors::TIMEOUT);
         let inner = match &mut error {
             client::Error::Login(inner) => inner,
             other => other,
         };
-        let client::Error::Deadline { failures, .. } = inner else { return error };
-        if self.voice == Voice::Ours {
-            for failure in failures {
-                let Cause::Pending(time) = failure.cause else { continue };
-                let client = self.client.at(&failure.endpoint).within(MIN_PROBE_TIMEOUT);
-                if client.is_leaderless().await {
-                    failure.cause = Cause::Leaderless(time);
+        match inner {
+            client::Error::Deadline { after, failures, .. } => {
+                for failure in failures {
+                    let time = match &failure.cause {
+                        Cause::Pending(time) => *time,
+                        Cause::Status(status) if is_timeout(status) => *after,
+                        _ => continue,
+                    };
+                    if is_leaderless(&failure.endpoint).await {
+                        failure.cause = Cause::Leaderless(time);
+                    }
                 }
             }
+            // The server's own timeout came first. The message begins with the endpoint.
+            client::Error::Status { endpoint, status, .. }
+                if is_timeout(status) && is_leaderless(endpoint).await =>
+            {
+                endpoint.push_str(" has no leader");
+            }
+            _ => {}
         }
         error
     }

@@ -133,12 +133,12 @@ impl Context {
         for issue in config::apply(PREFIX, &mut inherited, known) {
             self.report_variable(&issue)?;
         }
-        let mut is_read_only = false;
+        let mut read_only = None;
         if self.voice == Voice::Ours {
             password_file::apply(&mut inherited, &self.inherited)?;
             let applied = config::contexts::apply(&mut inherited, &self.inherited, self.may_prompt)
                 .map_err(|error| Failure::args(error.to_string()))?;
-            is_read_only = applied.read_only;
+            read_only = applied.read_only.map(|name| format!("context {name}"));
             for note in applied.notes {
                 complain(&format!("note: {note}\n"));
             }
@@ -194,7 +194,6 @@ impl Context {
         let format = named(if decodes { "simple" } else { &globals.write_out })
             .ok_or_else(Failure::unknown_format)?;
         let look = Look { hex: globals.hex, ..Look::of(format) };
-        let read_only = is_read_only.then(|| format!("context {}", globals.context));
         let pin = self.cluster_pin();
         let mut setup =
             Setup { voice: self.voice, globals, inherited, look, tls, identity, pin, read_only };
@@ -304,15 +303,15 @@ impl Context {
             look: Look::of(Format::Simple),
             tls,
             identity,
-            pin: None,
+            pin: Arc::default(),
             read_only: None,
         }
     }
 
     /// In native mode, returns the state that keeps a command's calls within one cluster.
-    fn cluster_pin(&self) -> Option<Arc<ClusterPin>> {
+    fn cluster_pin(&self) -> Arc<ClusterPin> {
         let warn = |message: &str| complain(&format!("warning: {message}\n"));
-        (self.voice == Voice::Ours).then(|| ClusterPin::new(warn))
+        if self.voice == Voice::Ours { ClusterPin::strict(warn) } else { Arc::default() }
     }
 
     /// Asks for a password on the terminal, or takes a line of stdin.

@@ -78,9 +78,6 @@ impl Setup {
         let client = session.client.within(session.timeout().min(MAX_LOOKUP_TIMEOUT));
         let topology =
             session.block_on(session.call("Maintenance/Status", Topology::discover(&client)))?;
-        if let Some(error) = &topology.tie {
-            return Err(session.failed("Maintenance/Status", error));
-        }
         if let Some(error) = &topology.list_error {
             let failure = session.failed("Cluster/MemberList", error);
             return Err(

@@ -30,8 +30,8 @@ pub(crate) struct Setup {
     pub(crate) look: Look,
     pub(super) tls: Tls,
     pub(super) identity: Identity,
-    /// Shared by all clients of the command. `None` in compatibility mode.
-    pub(crate) pin: Option<Arc<ClusterPin>>,
+    /// Shared by all clients of the command.
+    pub(crate) pin: Arc<ClusterPin>,
     /// The name of the read-only context that is in effect, as errors show it.
     pub(crate) read_only: Option<String>,
 }

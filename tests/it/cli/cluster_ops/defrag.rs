@@ -40,6 +40,7 @@ fn alarm_is_cleared_only_when_there_is_room() {
         idle.starts_with("Skipped") && idle.ends_with("No NOSPACE alarm is active\n"),
         "{idle}"
     );
+    run("ekctl defrag --compact --if 'free>30%'").exits(128);
     assert!(has_history());
 
     run("while head -c 300000 /dev/zero | ekctl put k; do :; done").ok();

@@ -4,7 +4,7 @@ use crate::support::process::start_command;
 use crate::support::sandbox::{self, EKD, Outcome};
 use crate::support::shell::bash_command;
 
-const CHANGES: [&str; 38] = [
+const CHANGES: [&str; 39] = [
     "put a b",
     "put a b --if-rev 2",
     "put a b --ttl 60",
@@ -40,6 +40,7 @@ const CHANGES: [&str; 38] = [
     "defrag",
     "defrag --cluster --compact --disarm",
     "make-mirror --prefix a --dest-prefix copy $ENDPOINT",
+    "make-mirror --prefix a --dest-prefix copy ${ENDPOINT/127.0.0.1/localhost}",
     "bench put --total 3",
     "check perf",
     "check datascale",
@@ -93,7 +94,9 @@ fn read_only_context_sends_no_change() {
     }
     let expected = "Error: context prod is read-only, so the Put request was not sent\n\
                     hint: to make changes, use --context with a context that is not read-only\n";
-    for flags in ["", "--member default", "--context prod --endpoints $ENDPOINT"] {
+    for flags in
+        ["", "--member default", "--endpoints $ENDPOINT", "--context prod --endpoints $ENDPOINT"]
+    {
         assert_eq!(run(&format!("ekctl put a b {flags}")).exits(1).stderr, expected, "{flags}");
     }
     assert!(run("ekctl context show").ok().contains("read-only: true\n"));

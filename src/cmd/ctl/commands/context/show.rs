@@ -23,6 +23,11 @@ impl List<'_> {
         let mark = |name: &String| if Some(name) == self.0.current.as_ref() { "*" } else { "" };
         let row = |(name, context): (&String, &ClusterContext)| {
             let user = context.user.clone().unwrap_or_default();
+            let user = if context.read_only == Some(true) {
+                format!("{user} (read-only)").trim().to_owned()
+            } else {
+                user
+            };
             vec![mark(name).to_owned(), name.clone(), context.endpoints.join(","), user]
         };
         self.0.contexts.iter().map(row).collect()

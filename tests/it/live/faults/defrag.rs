@@ -1,0 +1,65 @@
+//! One `defrag` command makes a full cluster writable.
+
+use super::scene::run_at;
+use crate::support::cluster::Cluster;
+use crate::support::etcd::servers;
+
+const FILL: &str = "while head -c 200000 /dev/zero | ekctl put k 2>error; do :; done
+                    grep -q 'space exceeded' error";
+const RECLAIM: &str = "ekctl defrag --cluster --compact --move-leader --disarm --if 'quota>50%'";
+
+/// Returns the member's last change of role before each defragmentation, from its log.
+fn roles_when_defragmented(log: &str) -> Vec<&'static str> {
+    let mut role = "unknown";
+    let mut roles = Vec::new();
+    for line in log.lines() {
+        let changes = ["became leader at term", "became follower at term"];
+        role = changes.into_iter().find(|change| line.contains(change)).unwrap_or(role);
+        if line.contains("starting defragment") {
+            roles.push(role);
+        }
+    }
+    roles
+}
+
+fn start(etcd: &std::path::Path) -> Cluster {
+    let flags = ["--unsafe-no-fsync", "--quota-backend-bytes=3000000", "--logger=zap"];
+    Cluster::launch(etcd, 3, &flags)
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn full_cluster_becomes_writable_and_no_leader_is_defragmented() {
+    for (version, etcd) in servers(&["3.4", "3.5.1", "3.7.1"]) {
+        let cluster = start(&etcd);
+        let run = |script: &str| run_at(&cluster, &cluster.url(0), script);
+        run(FILL).ok();
+        let plan = run(&format!("{RECLAIM} --dry-run")).ok();
+        assert_eq!(plan.lines().filter(|line| line.starts_with("Would")).count(), 6, "{plan}");
+
+        // The condition skips every member, so nothing makes room.
+        let full = run("ekctl defrag --cluster --disarm --if 'size<1'");
+        let stays = full.code == 1 && full.stderr.contains("the NOSPACE alarm stays active");
+        assert!(stays || full.stderr.contains("may raise the alarm again"), "{full:?}");
+        run(FILL).ok();
+
+        run(RECLAIM).ok();
+        run("head -c 200000 /dev/zero | ekctl put k; [ -z \"$(ekctl alarm list)\" ]").ok();
+        for at in 0..3 {
+            let roles = roles_when_defragmented(&cluster.log(at));
+            assert_eq!(roles, ["became follower at term"], "etcd {version}, m{at}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn leadership_does_not_move_to_a_dead_member() {
+    let cluster = start(&crate::support::etcd::newest());
+    let leader = cluster.leader().unwrap();
+    let (dead, alive) = ((leader + 1) % 3, (leader + 2) % 3);
+    cluster.control(&["kill", &format!("m{dead}")]);
+    let done = run_at(&cluster, &cluster.url(leader), "ekctl defrag --move-leader").ok();
+    assert_eq!(cluster.leader(), Some(alive), "{done}");
+    assert_eq!(roles_when_defragmented(&cluster.log(leader)), ["became follower at term"]);
+}
