@@ -194,6 +194,11 @@ fn keep_alive(args: &KeepAliveArgs, context: &mut Context) -> Result<(), Failure
     let session = setup.connect(&setup.globals.endpoints)?;
     let refused =
         |gone: KeepAliveError| Failure::with(Exit::BadConnection, gone_text(&gone, session.voice));
+    // The renewal task logs in without a deadline, and cannot say why a login stalls.
+    if session.voice == Voice::Ours {
+        let login = session.block_on(session.call("Auth/Authenticate", session.patient().log_in()));
+        login.map_err(|failure| failure.with_exit(Exit::BadConnection))?;
+    }
     if args.once {
         let client = session.patient();
         let answer = session.block_on(client.keep_alive_once(id)).map_err(refused)?;

@@ -120,10 +120,16 @@ fn no_current_member(session: &Session, candidates: &[Candidate]) -> Failure {
         _ => each.doubt(),
     });
     match failures.collect::<Vec<_>>().join("; ") {
-        failures if failures.is_empty() => Failure::args(format!(
-            "no leader endpoint given at [{list}]"
-        ))
-        .hint(session.voice, "add a voter to --endpoints; a learner cannot list the members"),
+        failures if failures.is_empty() => {
+            let has_learner =
+                candidates.iter().any(|each| matches!(each.standing, Standing::Learner));
+            let hint = if has_learner {
+                "\nhint: a learner cannot list the members; use a voter"
+            } else {
+                ""
+            };
+            Failure::args(format!("no leader endpoint given at [{list}]{hint}"))
+        }
         failures => {
             Failure::error(format!("none of the reachable endpoints is the leader ({failures})"))
         }
