@@ -24,7 +24,7 @@ pub(crate) fn open_input(
         progress(done, total);
         ControlFlow::Continue(())
     };
-    let (location, suffix) = split(path);
+    let (location, suffix) = split_location(path);
     if !is_url(path) && !is_backup(location) {
         return Ok((input::open(path, options, &unpacking)?, None));
     }
@@ -48,7 +48,7 @@ pub(crate) fn open_input(
 }
 
 /// Splits off what follows the last `@`, unless that is part of a name.
-fn split(path: &Path) -> (&Path, Option<&str>) {
+pub(crate) fn split_location(path: &Path) -> (&Path, Option<&str>) {
     let bytes = path.as_os_str().as_bytes();
     let parts = bytes.iter().rposition(|byte| *byte == b'@').and_then(|at| {
         let suffix = str::from_utf8(&bytes[at + 1..]).ok().filter(|text| !text.contains('/'))?;

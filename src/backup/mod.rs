@@ -23,7 +23,7 @@ mod verify;
 
 pub(crate) use catalog::Backup;
 pub(crate) use error::Error;
-pub(crate) use input::open_input;
+pub(crate) use input::{open_input, split_location};
 pub(crate) use list::Listing;
 pub(crate) use prune::Retention;
 pub(crate) use select::Target;

@@ -65,18 +65,18 @@ impl Supervisor {
 
     /// Applies the action, and returns the names of the members that it selected.
     async fn act(self: &Arc<Self>, request: &Request) -> Result<Vec<String>, Error> {
-        // `kill` does not wait for its turn, so that it can end a `start` or `stop` that hangs.
-        if let (Action::Kill, Some(name)) = (&request.action, &request.member)
-            && name != LEADER
-        {
-            self.disturb(self.member(name)?, &Action::Kill).await?;
-            return Ok(vec![name.clone()]);
-        }
-        let mut former_leader = self.turn.lock().await;
-        let names = match request.member.as_deref() {
-            Some(LEADER) => vec![self.select_leader(&request.action, &mut former_leader).await?],
-            Some(name) => vec![name.to_owned()],
-            None => {
+        // These do not wait for their turn, so that they can end a `start` or `stop` that hangs.
+        let is_urgent = matches!(request.action, Action::Kill | Action::Heal | Action::Resume);
+        let mut turn = match request.member.as_deref() {
+            member if is_urgent && member != Some(LEADER) => None,
+            _ => Some(self.turn.lock().await),
+        };
+        let names = match (request.member.as_deref(), &mut turn) {
+            (Some(LEADER), Some(former)) => {
+                vec![self.select_leader(&request.action, former).await?]
+            }
+            (Some(name), _) => vec![name.to_owned()],
+            (None, _) => {
                 let members = self.members().into_iter();
                 members.filter(|it| undoes(&request.action, it)).map(|it| it.name).collect()
             }
@@ -91,30 +91,27 @@ impl Supervisor {
     }
 
     /// A member that is down, paused or isolated no longer leads. So that `resume leader` undoes
-    /// `pause leader`, such a command selects the member that `leader` named last.
+    /// `pause leader`, such a command selects the latest former leader that has that fault.
     async fn select_leader(
         &self,
         action: &Action,
-        former: &mut Option<String>,
+        former: &mut Vec<String>,
     ) -> Result<String, Error> {
-        if let Some(name) = former
-            && undoes(action, &self.member(name)?)
-        {
-            return Ok(name.clone());
+        if matches!(action, Action::Start(_) | Action::Resume | Action::Heal) {
+            let has_fault = |name: &&String| self.member(name).is_ok_and(|it| undoes(action, &it));
+            return former.iter().rfind(has_fault).cloned().ok_or(Error::NoFormerLeader);
         }
         // An election may be in progress.
         let leader = Status::new(self, &self.settle().await?).leader.ok_or(Error::NoLeader)?;
-        if !matches!(action, Action::Start(_) | Action::Resume | Action::Heal) {
-            *former = Some(leader.clone());
-        }
+        former.retain(|name| *name != leader);
+        former.push(leader.clone());
         Ok(leader)
     }
 
-    async fn disturb(&self, mut member: Member, action: &Action) -> Result<(), Error> {
+    async fn disturb(&self, member: Member, action: &Action) -> Result<(), Error> {
         match (action, member.alive()) {
             (Action::Isolate | Action::Heal, _) => {
-                member.isolated = matches!(action, Action::Isolate);
-                self.store(&member);
+                self.store_with_isolation(&member, matches!(action, Action::Isolate));
             }
             (Action::Pause | Action::Resume, None) => return Err(Error::NotRunning(member.name)),
             (Action::Pause, Some(process)) => {
@@ -159,6 +156,7 @@ impl Supervisor {
         if let Some(path) = flags::value(&options.flags, "data-dir") {
             member.data_dir = options.current_dir.join(path);
         }
+        self.check_overrides(&member, &options.flags)?;
         let membership =
             if has_data(&member.data_dir) || flags::is_given(&options.flags, "initial-cluster") {
                 Vec::new()
@@ -176,6 +174,27 @@ impl Supervisor {
         started?;
         self.monitor(&member);
         self.save(Stage::Started)
+    }
+
+    /// Rejects flags with which the start would hang.
+    fn check_overrides(&self, member: &Member, given: &[String]) -> Result<(), Error> {
+        let refuse = |name: &str, reason| Err(Error::ManagedFlag { name: name.to_owned(), reason });
+        let own_url = member.endpoint(&self.options);
+        if flags::value(given, "listen-client-urls")
+            .is_some_and(|urls| urls.split(',').all(|url| url != own_url))
+        {
+            return refuse(
+                "listen-client-urls",
+                "it lacks the endpoint that `ekd cluster status` shows",
+            );
+        }
+        let path = std::fs::canonicalize(&member.data_dir).ok();
+        let uses_path =
+            |other: &Member| other.alive().is_some() && other.data_dir.canonicalize().ok() == path;
+        if path.is_some() && self.members().iter().any(uses_path) {
+            return refuse("data-dir", "another member is running in that directory");
+        }
+        Ok(())
     }
 
     /// Returns the membership as the leader knows it, or else as any running member does.
@@ -238,7 +257,10 @@ impl Supervisor {
         let own = find(&member.peer_url).ok_or_else(|| refuse(member, "is not a member"))?;
         // Raft would expect this member to have the entries that it has acknowledged.
         if !own.name.is_empty() {
-            return Err(refuse(member, "is still a member; run `ekctl member remove` first"));
+            return Err(refuse(
+                member,
+                "is still a member; check the path, or run `ekctl member remove` first",
+            ));
         }
         member.id = Some(own.id);
         let pairs = listed.iter().flat_map(|entry| {

@@ -4,6 +4,7 @@
 //!  cluster.json    the members and their ports, for the next run
 //!  cluster.lock    locked while a cluster runs here
 //!  cluster.sock    a link to the control socket
+//!  cluster.loading the members' initial data, until all of it is written
 //!  m0/, m0.log     the data directory and the log of each member
 //! ```
 
@@ -24,12 +25,13 @@ use crate::maintain::{InitialCluster, RestoreError};
 
 const DEFAULT_SIZE: usize = 3;
 const LAYOUT_FILE: &str = "cluster.json";
+const STAGING_DIRECTORY: &str = "cluster.loading";
 
 /// How far the creation of the cluster has come.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Stage {
-    /// The initial data is incomplete. The next run starts over.
+    /// The members have no data yet.
     Loading,
     /// The members have their initial data, if there is any, but have never all been ready.
     Loaded,
@@ -64,7 +66,7 @@ impl Layout {
         pairs.collect::<Vec<_>>().join(",")
     }
 
-    /// Returns false after an interrupted load, and after a first start that stored nothing.
+    /// Returns false after a first start that stored nothing.
     fn is_worth_keeping(&self, root: &Path) -> bool {
         match self.stage {
             Stage::Loading => false,
@@ -166,10 +168,20 @@ impl Directory {
         let cluster = InitialCluster::parse(&self.layout.initial_cluster())
             .map_err(|error| Error::Restore(Box::new(RestoreError::Cluster(error))))?;
         let token = flags::value(etcd_flags, "initial-cluster-token").unwrap_or("etcd-cluster");
-        self.layout.save(&self.root)?;
-        for seat in &self.layout.members {
-            source.restore(&cluster, token, &seat.name, &self.root.join(&seat.data_dir), etcd)?;
+        // An interrupted load leaves files only here, where it is safe to delete them.
+        let staging = self.root.join(STAGING_DIRECTORY);
+        if staging.exists() {
+            fs::remove_dir_all(&staging).map_err(Error::at(&staging))?;
         }
+        for seat in &self.layout.members {
+            source.restore(&cluster, token, &seat.name, &staging.join(&seat.name), etcd)?;
+        }
+        for seat in &self.layout.members {
+            let target = self.root.join(&seat.data_dir);
+            fs::rename(staging.join(&seat.name), &target).map_err(Error::at(&target))?;
+        }
+        fs::remove_dir(&staging).map_err(Error::at(&staging))?;
+        Layout { stage: Stage::Loaded, ..self.layout.clone() }.save(&self.root)?;
         Ok(source.warnings())
     }
 
@@ -210,12 +222,13 @@ fn read_layout(root: &Path) -> Result<Option<Layout>, Error> {
     .map_err(Error::at(&path))
 }
 
-/// Removes what an unfinished creation left behind. No client has written to this data.
+/// Removes the layout of a start that stored nothing, and the empty directories that etcd created.
+///
+/// Any file in a member's directory may be the user's. It stays, and the next step reports it.
 fn remove_members(root: &Path, unfinished: &Layout) -> Result<(), Error> {
-    for number in 0..unfinished.members.len() {
-        let path = root.join(format!("m{number}"));
-        if path.exists() {
-            fs::remove_dir_all(&path).map_err(Error::at(&path))?;
+    for seat in &unfinished.members {
+        for path in ["member/snap", "member", ""] {
+            let _ = fs::remove_dir(root.join(&seat.name).join(path));
         }
     }
     let path = root.join(LAYOUT_FILE);

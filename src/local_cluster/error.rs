@@ -64,6 +64,10 @@ pub(crate) enum Error {
     InvalidName(String),
     #[error("the cluster has no leader")]
     NoLeader,
+    #[error("no member that `leader` named earlier has that fault")]
+    NoFormerLeader,
+    #[error("no member has data in {}", .0.display())]
+    NoData(PathBuf),
     #[error("{0} is not running")]
     NotRunning(String),
     #[error("{0} is already running")]
@@ -129,7 +133,10 @@ impl Error {
             Self::UnknownMember { .. } => {
                 "to start a new member, first add it with `ekctl member add`".to_owned()
             }
-            Self::NoLeader => "name a member; `ekd cluster status` lists them".to_owned(),
+            Self::NoData(_) => "choose another --data-dir".to_owned(),
+            Self::NoLeader | Self::NoFormerLeader => {
+                "name a member; `ekd cluster status` lists them".to_owned()
+            }
             Self::NotRunning(name) => format!("run `ekd cluster start {}`", quote(name)),
             Self::AlreadyRunning(name) => {
                 format!("to restart it, first run `ekd cluster stop {}`", quote(name))

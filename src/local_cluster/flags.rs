@@ -9,7 +9,8 @@ const RELAYED: &str = "`ekd cluster` relays and observes the members through the
 const TLS: &str = "`ekd cluster` must reach the members; use --auto-mtls";
 
 /// Flags that would take a member out of the cluster's control.
-const NEVER: [(&str, &str); 13] = [
+const NEVER: [(&str, &str); 14] = [
+    ("version", "etcd would only print its version"),
     ("config-file", "etcd would then ignore the flags that form the cluster"),
     ("wal-dir", "`ekd cluster` keeps the WAL in the member's data directory"),
     ("listen-peer-urls", RELAYED),

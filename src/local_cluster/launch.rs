@@ -98,6 +98,8 @@ async fn launch(
     let is_rerun = layout.stage == Stage::Started;
     if !is_rerun {
         supervisor.save(Stage::Loaded)?;
+    } else if !supervisor.members().iter().any(|member| has_data(&member.data_dir)) {
+        return Err(Error::NoData(supervisor.root.clone()));
     }
     let starts = supervisor.members().into_iter().map(async |mut member| {
         if is_rerun && !has_data(&member.data_dir) {

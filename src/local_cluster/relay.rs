@@ -6,6 +6,9 @@
 //!
 //! Held traffic is neither answered nor refused, as in a network partition. The rules are checked
 //! for each request and each piece of a body, so they also apply to open connections.
+//!
+//! A request without that header is dropped after a short hold. Before 3.6, etcd sends its version
+//! checks with only a dial timeout, and would wait for the relay forever instead of shutting down.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -23,11 +26,15 @@ use hyper::service::service_fn;
 use hyper_util::rt::TokioIo;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Mutex, watch};
+use tokio::time::timeout;
 
 use super::ports::loopback;
 
 type Body = UnsyncBoxBody<Bytes, hyper::Error>;
 pub(super) type BoxError = Box<dyn std::error::Error + Send + Sync>;
+
+/// How long a request without a sender is held. It is about etcd's dial timeout.
+const ANONYMOUS_HOLD: Duration = Duration::from_secs(2);
 
 /// How to reach a member, and whether it may be reached.
 #[derive(Debug, Clone, Copy, Default)]
@@ -85,7 +92,9 @@ impl Link {
     async fn forward(&mut self, request: Request<Incoming>) -> Result<Response<Body>, BoxError> {
         // etcd's health probes have no header, but share connections with requests that do.
         self.gate.sender = sender(&request).or(self.gate.sender);
-        let port = self.gate.clone().open().await.ok_or("the member has not started")?;
+        let limit = if sender(&request).is_some() { Duration::MAX } else { ANONYMOUS_HOLD };
+        let port = timeout(limit, self.gate.clone().open()).await?;
+        let port = port.ok_or("the member has not started")?;
         let is_usable = match &mut self.upstream {
             Some(upstream) => upstream.ready().await.is_ok(),
             None => false,
@@ -96,7 +105,7 @@ impl Link {
         };
         let response =
             upstream.send_request(request.map(|body| self.gate.clone().hold(body))).await;
-        self.gate.clone().open().await;
+        timeout(limit, self.gate.clone().open()).await?;
         Ok(response?.map(|body| self.gate.clone().hold(body)))
     }
 }

@@ -49,8 +49,9 @@ pub(super) struct Supervisor {
     pub(super) options: Options,
     pub(super) root: PathBuf,
     pub(super) watchdog: Arc<Watchdog>,
-    /// Held while a control command changes a member. It holds the member that `leader` last named.
-    pub(super) turn: tokio::sync::Mutex<Option<String>>,
+    /// Held while a control command changes a member. It holds the members that `leader` has
+    /// named, oldest first.
+    pub(super) turn: tokio::sync::Mutex<Vec<String>>,
     layout: Layout,
     members: Mutex<Vec<Member>>,
     routes: watch::Sender<Routes>,
@@ -90,8 +91,16 @@ impl Supervisor {
         })
     }
 
-    /// Adds or replaces a member, and tells the relays.
+    /// Adds or replaces a member. A `heal` may have run since the caller read it, so the stored
+    /// isolation stays.
     pub(super) fn store(&self, member: &Member) {
+        let isolated = self.member(&member.name).map_or(member.isolated, |known| known.isolated);
+        self.store_with_isolation(member, isolated);
+    }
+
+    /// Adds or replaces a member, and tells the relays.
+    pub(super) fn store_with_isolation(&self, member: &Member, isolated: bool) {
+        let member = &Member { isolated, ..member.clone() };
         // A new member asks each peer for the membership before it serves its own. Members that start
         // together would wait a second for each other, so the relay refuses until the ID is known.
         let port = member.id.map(|_| member.peer_port.number);

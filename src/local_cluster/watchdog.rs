@@ -5,10 +5,13 @@
 //! `PR_SET_PDEATHSIG`, this works on every Unix and reaches the children's descendants.
 //!
 //! Each line on the pipe is `SLOT PID` to register a process, `SLOT` to forget it, or `end`.
+//!
+//! A background job whose parent has exited is nobody's descendant. On Linux, the watchdog finds it
+//! by a variable that every registered process passes on.
 
 use std::io::{self, PipeReader, PipeWriter, Write as _};
 use std::os::unix::process::CommandExt as _;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -38,6 +41,9 @@ for slot in $slots; do
     eval "pid=\$pid_$slot"
     [ -z "$pid" ] || end "$pid"
 done
+for pid in $(grep -lszxF "EKD_CLUSTER_RUN=$ENTRY" /proc/[0-9]*/environ | cut -d/ -f3); do
+    end "$pid"
+done
 rm -rf -- "$ENTRY" "$DIRECTORY" || { sleep 1; rm -rf -- "$DIRECTORY"; }"#;
 
 /// The watchdog process. Dropping this runs its cleanup and waits for it.
@@ -46,6 +52,8 @@ pub(crate) struct Watchdog {
     shell: Child,
     pipe: Arc<PipeWriter>,
     next_slot: AtomicU32,
+    /// The registry entry, which is unique to this run.
+    entry: PathBuf,
     /// Prevents SIGPIPE in a new child if someone has killed the shell.
     _reader: PipeReader,
 }
@@ -63,7 +71,13 @@ impl Watchdog {
                 .stderr(Stdio::null())
                 .process_group(0)
                 .spawn()?;
-            Ok(Self { shell, pipe: Arc::new(writer), next_slot: 0.into(), _reader: reader })
+            Ok(Self {
+                shell,
+                pipe: Arc::new(writer),
+                next_slot: 0.into(),
+                entry: entry.to_owned(),
+                _reader: reader,
+            })
         };
         start().map_err(Error::system("start /bin/sh, which ends the members if ekd is killed"))
     }
@@ -74,6 +88,7 @@ impl Watchdog {
     /// therefore learns of it even if this process is killed during the spawn.
     #[expect(unsafe_code, reason = "only pre_exec runs between fork and exec")]
     pub(crate) fn guard(&self, command: &mut Command) -> Guard {
+        command.env("EKD_CLUSTER_RUN", &self.entry);
         let slot = self.next_slot.fetch_add(1, Ordering::Relaxed);
         let pipe = Arc::clone(&self.pipe);
         let register = move || {
@@ -128,6 +143,23 @@ mod tests {
     use super::*;
 
     #[test]
+    #[cfg(target_os = "linux")]
+    fn background_job_of_an_exited_process_is_killed() {
+        let root = tempfile::tempdir().unwrap();
+        let watchdog = Watchdog::start(root.path(), &root.path().join("socket")).unwrap();
+        let mut command = Command::new("sh");
+        command.args(["-c", "(echo started; while :; do sleep 1; done) &"]).stdout(Stdio::piped());
+        let guard = watchdog.guard(&mut command);
+        let mut parent = command.spawn().unwrap();
+        let mut lines = BufReader::new(parent.stdout.take().unwrap()).lines();
+        assert_eq!(lines.next().unwrap().unwrap(), "started");
+        parent.wait().unwrap();
+        drop(guard);
+        drop(watchdog);
+        assert!(lines.next().is_none());
+    }
+
+    #[test]
     fn descendants_are_killed_and_forgotten_processes_are_not() {
         let root = tempfile::tempdir().unwrap();
         let watchdog = Watchdog::start(root.path(), &root.path().join("socket")).unwrap();
@@ -138,7 +170,9 @@ mod tests {
             (command.spawn().unwrap(), guard)
         };
         let (mut parent, _guard) = spawn("sleep 600 & echo started; wait");
-        let (mut forgotten, _) = spawn("cat");
+        let (mut forgotten, _) = spawn("exec env -i sh -c 'echo started; exec cat'");
+        let mut cat = BufReader::new(forgotten.stdout.take().unwrap()).lines();
+        assert_eq!(cat.next().unwrap().unwrap(), "started");
         let mut lines = BufReader::new(parent.stdout.take().unwrap()).lines();
         assert_eq!(lines.next().unwrap().unwrap(), "started");
         drop(watchdog);

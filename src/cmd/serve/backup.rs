@@ -17,7 +17,7 @@ pub(super) struct Backup {
     pub(super) path: PathBuf,
     /// `--quota-backend-bytes` was not given.
     pub(super) default_quota: bool,
-    unpacking: input::Options,
+    pub(super) unpacking: input::Options,
 }
 
 impl Backup {

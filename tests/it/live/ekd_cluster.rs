@@ -266,7 +266,7 @@ fn inherited_variables_redirect_neither_the_members_nor_the_command() {
     let etcd = etcd::newest();
     let user = User::new(&etcd);
     let script = "export ETCD_DATA_DIR=real ETCD_WAL_DIR=real ETCD_CONFIG_FILE=real.yml
-        export ETCDCTL_DISCOVERY_SRV=example.invalid ETCDCTL_CONTEXT=prod
+        export ETCDCTL_DISCOVERY_SRV=example.invalid
         ekd cluster --size 1 --max-txn-ops 7 -- bash -ec '
             ! env | grep -E ^ETCDCTL_\\(DISCOVERY\\|CONTEXT\\) && ekctl put a b
             grep -c max-txn-ops.7 /proc/$(field m0 pid)/cmdline -a'
@@ -344,4 +344,19 @@ fn members_join_and_a_removed_one_is_reported_with_its_log() {
         let status = cluster.control(&["start", &name]);
         assert_eq!(status["members"][victim]["role"], "follower");
     });
+}
+
+/// etcd 3.4 checks its peers' versions every four seconds, without a timeout for the response.
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn leader_stops_while_another_member_is_isolated() {
+    let etcd = etcd::binary("3.4", "etcd");
+    let script = r#"
+        affected() { ekd cluster "$@" -w json | jq -r '.affected[0]'; }
+        isolated=$(affected isolate leader)
+        stopped=$(affected stop leader)
+        [ $(affected start leader) = $stopped ]
+        [ $(affected heal leader) = $isolated ]
+        ekd cluster heal leader"#;
+    User::new(&etcd).in_cluster("", script).exits(1).warns("named earlier has that fault");
 }

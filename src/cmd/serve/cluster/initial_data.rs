@@ -5,6 +5,7 @@ use std::os::unix::fs::DirBuilderExt as _;
 use std::path::Path;
 
 use super::args::RunArgs;
+use crate::backup::split_location;
 use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::error::Error;
 use crate::cmd::{Progress, Voice};
@@ -17,7 +18,7 @@ use crate::server::{self, Options, PASSWORD_FILE, QUOTA};
 pub(super) fn check_paths(backup: &Backup, data_dir: &Path) -> Result<(), Error> {
     let absolute = std::path::absolute(data_dir).unwrap_or_else(|_| data_dir.to_owned());
     let existing = absolute.ancestors().find_map(|path| path.canonicalize().ok());
-    match (existing, backup.path.canonicalize()) {
+    match (existing, split_location(&backup.path).0.canonicalize()) {
         (Some(existing), Ok(input)) if existing.starts_with(&input) => Err(Error::Flags(format!(
             "--data-dir {} is inside --from {}, which must stay unchanged; choose another directory",
             data_dir.display(),
@@ -25,6 +26,15 @@ pub(super) fn check_paths(backup: &Backup, data_dir: &Path) -> Result<(), Error>
         ))),
         _ => Ok(()),
     }
+}
+
+/// Names the data that `backup` selects, in the same way from any working directory.
+fn origin_of(backup: &Backup) -> String {
+    let (location, point) = split_location(&backup.path);
+    let location = location.canonicalize().unwrap_or_else(|_| location.to_owned());
+    let point = point.map(|point| format!("@{point}")).unwrap_or_default();
+    let entry = backup.unpacking.select.as_ref().map(|entry| format!(" {}", entry.display()));
+    format!("{}{point}{}", location.display(), entry.unwrap_or_default())
 }
 
 /// Copies the backup into each member of a new cluster. It is unpacked below `scratch`.
@@ -35,11 +45,11 @@ pub(super) fn restore(
     etcd_flags: &[String],
     scratch: &Path,
 ) -> Result<(), Error> {
-    let origin = backup.path.canonicalize().unwrap_or_else(|_| backup.path.clone());
-    let origin = origin.display().to_string();
+    let origin = origin_of(backup);
     if !directory.is_new() {
         let data_dir = directory.root().display();
-        if directory.origin() != Some(&origin) {
+        // Nothing shows that stdin has the same data as before.
+        if directory.origin() != Some(&origin) || backup.path == Path::new("-") {
             return Err(Error::Flags(format!(
                 "{data_dir} already holds a cluster with other data; remove --from, or choose another --data-dir"
             )));
@@ -89,9 +99,9 @@ pub(super) fn seed(
             let storage = server::on_disk(false, false);
             let password = server::create_seeded(&storage, &options, &AuthOptions::default(), seed)
                 .map_err(|error| Error::Seed(error.describe(file.as_deref())))?;
-            directory.load(&options.data_dir, etcd, &args.etcd_flags)?;
             let is_generated = options.data_dir.join(PASSWORD_FILE).exists();
             save_password(directory.root(), password.as_deref().filter(|_| is_generated))?;
+            directory.load(&options.data_dir, etcd, &args.etcd_flags)?;
             // The whole scratch directory is removed on exit.
             let _ = std::fs::remove_dir_all(&options.data_dir);
             password

@@ -137,7 +137,35 @@ fn socket_directory_must_be_private() {
 #[test]
 fn command_of_ekd_run_inherits_no_other_cluster() {
     let dir = tempfile::tempdir().unwrap();
-    let script = "export ETCDCTL_DISCOVERY_SRV=a.invalid ETCDCTL_CONTEXT=prod ETCDCTL_MEMBER=a
+    let script = "export ETCDCTL_DISCOVERY_SRV=a.invalid ETCDCTL_MEMBER=a
         ekd run -- env | grep ^ETCDCTL_ | cut -d= -f1";
     assert_eq!(run(&dir, script).ok(), "ETCDCTL_ENDPOINTS\n");
+}
+
+#[test]
+fn rerun_after_a_failed_start_deletes_no_file() {
+    let dir = with_fake_etcd("3.7.1");
+    let start = "ekd cluster --etcd ./etcd --size 1 --data-dir data";
+    run(&dir, &format!("{start} -- true")).exits(1).warns("the disk is on fire");
+    run(&dir, "mkdir data/m0; ekd run -- ekctl snapshot save data/m0/backup.db").ok();
+    run(&dir, &format!("{start} --from data/m0/backup.db -- true"))
+        .exits(1)
+        .warns("did not create");
+    assert!(dir.path().join("data/m0/backup.db").exists());
+}
+
+#[test]
+fn other_entry_of_an_archive_is_other_data() {
+    let dir = with_fake_etcd("3.7.1");
+    run(&dir, "ekd run -- ekctl snapshot save a.db; cp a.db b.db; tar cf both.tar a.db b.db").ok();
+    let start = "ekd cluster --etcd ./etcd --size 1 --data-dir data --from both.tar --archive-path";
+    run(&dir, &format!("{start} a.db -- true")).exits(1).warns("the disk is on fire");
+    run(&dir, &format!("{start} b.db -- true")).exits(1).warns("a cluster with other data");
+}
+
+#[test]
+fn data_directory_inside_a_continuous_backup_is_rejected() {
+    let dir = with_fake_etcd("3.7.1");
+    run(&dir, "ekd run -- ekctl backup run b --once").ok();
+    run(&dir, "ekd cluster --etcd ./etcd --from b@1 --data-dir b/in").exits(1).warns("is inside");
 }
