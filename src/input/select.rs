@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 use super::decompress;
@@ -26,6 +27,8 @@ enum Rank {
 
 /// The depth to which the subdirectories of a backup directory are searched.
 const MAX_DEPTH: usize = 8;
+/// The number of leading bytes that show whether a file is text or zero-filled.
+const HEAD_BYTES: u64 = 8192;
 /// The endings of backups that may not be recognizable by their content.
 const BACKUP_SUFFIXES: [&str; 13] = [
     ".db", ".gz", ".tgz", ".zst", ".xz", ".zip", ".tar", ".bz2", ".lz4", ".7z", ".age", ".gpg",
@@ -108,10 +111,21 @@ fn add_nested_backups(directory: &Path, depth: usize, found: &mut Vec<PathBuf>) 
     for path in names_in(directory).map(|name| directory.join(name)) {
         if path.join("member").is_dir() || depth > 0 && path.is_file() && may_be_backup(&path) {
             found.push(path);
-        } else if path.is_dir() && !path.is_symlink() && depth < MAX_DEPTH {
-            add_nested_backups(&path, depth + 1, found);
+        } else if path.is_dir() && depth < MAX_DEPTH {
+            if !path.is_symlink() {
+                add_nested_backups(&path, depth + 1, found);
+            } else if !leads_back(&path, directory) {
+                // A link can lead anywhere, so the search ends in its target.
+                add_nested_backups(&path, MAX_DEPTH, found);
+            }
         }
     }
+}
+
+/// Returns whether `link` resolves to `directory` or to one of its ancestors.
+fn leads_back(link: &Path, directory: &Path) -> bool {
+    let resolved = link.canonicalize().ok().zip(directory.canonicalize().ok());
+    resolved.is_some_and(|(target, directory)| directory.starts_with(target))
 }
 
 /// Archives and unreadable files count, because an older snapshot must not be read in their place.
@@ -126,9 +140,54 @@ fn may_be_backup(file: &Path) -> bool {
     {
         return false;
     }
-    // A support bundle has rotated logs, which are compressed too.
-    BACKUP_SUFFIXES.iter().any(|end| name.ends_with(end)) && !name.contains(".log")
-        || rank(file) <= Rank::Archive
+    File::open(file).and_then(|mut file| may_hold_backup(&name, &mut file, true)).unwrap_or(true)
+}
+
+/// Returns false if neither the name nor the content suggests a backup, or the content rules it out.
+fn may_hold_backup(name: &str, file: &mut dyn Read, opens_tar: bool) -> io::Result<bool> {
+    let (outer, file) = peek(file)?;
+    let is_compressed = matches!(outer, Format::Gzip | Format::Zstd | Format::Xz);
+    let (format, mut content) = peek(decompress(file)?)?;
+    match format {
+        Format::Tar if opens_tar => return tar_may_hold_backup(&mut content),
+        Format::Foreign(foreign) if !foreign.may_be_backup => {}
+        Format::Other => {}
+        _ => return Ok(true),
+    }
+    let mut head = Vec::new();
+    content.take(HEAD_BYTES).read_to_end(&mut head)?;
+    if is_compressed && !name.contains(".db.") {
+        // An empty stream is a failed backup, or a rotated log.
+        let is_text = match head.is_empty() {
+            true => name.split('.').any(|part| part.ends_with("log")),
+            false => head.iter().all(|byte| *byte >= b'\t'),
+        };
+        return Ok(!is_text);
+    }
+    // A crash can leave a backup filled with zeros. etcd's preallocated `.tmp` files look the same.
+    let is_zeroed = !head.is_empty() && head.iter().all(|byte| *byte == 0);
+    Ok(is_compressed
+        || BACKUP_SUFFIXES.iter().any(|end| name.ends_with(end))
+        || is_zeroed && !name.ends_with(".tmp") && !is_raft_file(Path::new(name)))
+}
+
+fn tar_may_hold_backup(stream: &mut dyn Read) -> io::Result<bool> {
+    // The limit bounds the time, and the memory for an entry's headers.
+    const MAX_BYTES: u64 = 256 << 20;
+    let mut archive = tar::Archive::new(stream.take(MAX_BYTES));
+    for entry in archive.entries()? {
+        let mut entry = entry?;
+        let path = entry.path()?.into_owned();
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        if data_directory(&path).is_some()
+            || name == "db"
+            || is_raft_file(&path)
+            || may_hold_backup(&name, &mut entry, false)?
+        {
+            return Ok(true);
+        }
+    }
+    Ok(archive.into_inner().limit() == 0)
 }
 
 /// Returns the entries of the directory that holds `file`.

@@ -32,6 +32,11 @@ pub(crate) enum Error {
     Read { path: PathBuf, source: io::Error },
     #[error("cannot write to {}: {source}", path.display())]
     Output { path: PathBuf, source: io::Error },
+    #[error(
+        "cannot create a temporary file in {}: {source}; set TMPDIR to a writable directory",
+        path.display()
+    )]
+    Scratch { path: PathBuf, source: io::Error },
     #[error("{} already exists", .0.display())]
     OutputExists(PathBuf),
     #[error("{} is inside the input directory", .0.display())]

@@ -31,6 +31,28 @@ pub(super) fn temporary_file(directory: &Path) -> Result<(Arc<dyn Handle>, TempP
     Ok((Unsynced(OnDisk::default()).open(&path, Open::Write)?, path))
 }
 
+/// Creates a nameless file for a small store. It is in memory if `directory` is not writable.
+fn store_file(directory: &Path) -> Result<Arc<dyn Handle>, Error> {
+    match temporary_file(directory) {
+        Err(Error::Output { path, source }) => memory_file().ok_or(Error::Scratch { path, source }),
+        result => result.map(|(file, _)| file),
+    }
+}
+
+#[cfg(target_os = "linux")]
+fn memory_file() -> Option<Arc<dyn Handle>> {
+    use std::os::fd::AsRawFd;
+
+    let memory = rustix::fs::memfd_create("ekutl", rustix::fs::MemfdFlags::CLOEXEC).ok()?;
+    let path = format!("/proc/self/fd/{}", memory.as_raw_fd());
+    Unsynced(OnDisk::default()).open(Path::new(&path), Open::Write).ok()
+}
+
+#[cfg(not(target_os = "linux"))]
+fn memory_file() -> Option<Arc<dyn Handle>> {
+    None
+}
+
 /// Writes a database to an empty file. `keys` writes the rows of bucket `key`.
 pub(super) fn write_database(
     file: &Arc<dyn Handle>,
@@ -78,7 +100,7 @@ impl ScratchStore {
         if auth_suspended {
             buckets.set_auth_enabled(false);
         }
-        let (file, _) = temporary_file(directory)?;
+        let file = store_file(directory)?;
         write_database(&file, &buckets, |_| Ok(()))?;
         let (path, options) = (file.path().to_owned(), bolt::Options::default());
         let loaded = store::load(Db::of_handle(file, &options)?, options)?;

@@ -111,8 +111,10 @@ fn classify_tail(before: &[u8], zeros: usize) -> Zeros {
         .then(|| serde_json::from_slice::<serde::de::IgnoredAny>(before));
     match json {
         Some(Ok(_)) => Zeros::Padding,
-        Some(Err(error)) if error.is_eof() => Zeros::Damage,
+        Some(Err(ref error)) if error.is_eof() && before.len() >= MIN_TEXT => Zeros::Damage,
         _ if zeros < MIN_ZEROS => Zeros::Harmless,
+        // The little-endian numbers 91 and 123 start like JSON.
+        Some(Err(error)) if error.is_eof() && zeros >= MIN_TEXT => Zeros::CutText,
         _ if is_kubernetes => Zeros::Damage,
         _ if before.len() >= MIN_TEXT && is_text(before) => Zeros::CutText,
         _ => Zeros::Harmless,
@@ -147,6 +149,16 @@ mod tests {
         assert_eq!(zeros_of(b"{}", b' ', 8096..10_000), Zeros::Padding);
         assert_eq!(zeros_of(b"", b'x', 8095..10_000), Zeros::Padding);
         assert_eq!(zeros_of(b"", 1, 8096..10_000), Zeros::Harmless);
+    }
+
+    #[test]
+    fn number_that_starts_like_json_is_harmless() {
+        for number in [91_u128, 123] {
+            for width in [2, 4, 8, 16] {
+                assert_eq!(classify(&number.to_le_bytes()[..width], SECTOR - 1), Zeros::Harmless);
+            }
+        }
+        assert_eq!(classify(&[&b"{"[..], &[0; 99]].concat(), SECTOR - 1), Zeros::CutText);
     }
 
     #[test]

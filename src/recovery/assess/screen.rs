@@ -14,6 +14,9 @@ use crate::pb::wire::{Bad, Wire};
 use crate::schema::Bucket;
 use crate::wal::{Entry, EntryKind};
 
+/// More consecutive conditional writes without a row may be lost instead of failed.
+const MAX_FAILED_RUN: usize = 3;
+
 /// The checksums of a put.
 #[derive(Clone, Copy)]
 struct Put {
@@ -41,6 +44,8 @@ struct Write {
     deletes: bool,
     /// It is a put that only a permission or an alarm can reject.
     is_unconditional: bool,
+    /// It is a put or a transaction. Other writes often have nothing to delete.
+    expects_row: bool,
 }
 
 /// The writes in a WAL.
@@ -79,6 +84,7 @@ impl LoggedWrites {
     fn read_request(&mut self, request: &[u8], write: &mut Write) -> Result<(), Bad> {
         let mut wire = Wire::new(request);
         while let Some(tag) = wire.tag()? {
+            write.expects_row |= matches!(tag.number, 4 | 6);
             match tag.number {
                 4 => write.is_unconditional = self.read_put(wire.bytes(tag)?)?,
                 5 | 9 => write.deletes = wire.bytes(tag).map(|_| true)?,
@@ -178,7 +184,7 @@ impl LoggedWrites {
             }
             cursor.backward()?;
         }
-        Ok(walk.revision.is_some() && walk.may_skip(0))
+        Ok(walk.revision.is_some() && walk.may_skip(0, 1))
     }
 }
 
@@ -226,7 +232,7 @@ impl Walk<'_> {
             return self.take(row, kv);
         };
         let is_plausible = match self.revision {
-            Some(_) => self.may_skip(write + 1),
+            Some(_) => self.may_skip(write + 1, row.revision.main),
             None => write + 1 == self.applied,
         };
         self.write = write;
@@ -236,9 +242,13 @@ impl Walk<'_> {
     }
 
     /// Returns whether the writes from `first` up to the last match may have no row, because they
-    /// failed or were compacted.
-    fn may_skip(&self, first: usize) -> bool {
-        self.revision.is_some_and(|revision| revision <= self.compacted + 1 && self.compacted > 1)
-            || !self.log.writes[first..self.write].iter().any(|write| write.is_unconditional)
+    /// failed or were compacted. `previous` is the revision of the row before them.
+    fn may_skip(&self, first: usize, previous: i64) -> bool {
+        let missing = self.revision.filter(|revision| *revision <= self.compacted + 1);
+        let missing = missing.and_then(|revision| usize::try_from(revision - previous - 1).ok());
+        let missing = missing.unwrap_or(0);
+        let skipped = self.log.writes[first..self.write].iter();
+        skipped.clone().filter(|write| write.is_unconditional).count() <= missing
+            && skipped.filter(|write| write.expects_row).count() <= missing + MAX_FAILED_RUN
     }
 }

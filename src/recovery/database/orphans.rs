@@ -24,6 +24,8 @@ pub(super) struct Orphans {
     pub(super) spanned: Vec<Span>,
     /// The file is truncated, or has a large unreadable area.
     pub(super) has_large_damage: bool,
+    /// A meta page records the size. Without one, any number of pages may be cut off.
+    pub(super) has_known_size: bool,
     /// The pages that are cut off or hold nothing recognizable, and all others.
     pub(super) unreadable_pages: u64,
     pub(super) readable_pages: u64,
@@ -33,7 +35,8 @@ impl Orphans {
     pub(super) fn scan(pages: &Pages<'_>, used: &[bool]) -> Self {
         let metas = Metas::read(pages.tx.reader().image()).into_iter().flat_map(|all| all.pages);
         let is_truncated = metas.flatten().any(|meta| meta.hwm.0 > pages.count());
-        let mut found = Self { has_large_damage: is_truncated, ..Self::default() };
+        let has_known_size = pages.high_water_mark > 0;
+        let mut found = Self { has_large_damage: is_truncated, has_known_size, ..Self::default() };
         let (mut rows, mut leaf, mut end) = (Vec::new(), Vec::new(), 0);
         // The first and the last revision of each leaf.
         let (mut firsts, mut lasts) = (Vec::new(), Vec::new());

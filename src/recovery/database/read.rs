@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use super::orphans::Orphans;
 use super::pages::Pages;
 use super::roots::{orphaned_commits, read_commits};
+use super::stale::newest_revision;
 use super::tree::{Loss, Tree, Walk};
 use crate::disk::Image;
 use crate::recovery::buckets::Buckets;
@@ -66,6 +67,10 @@ impl Database {
             found.buckets = newest.tree.buckets.clone();
             found.is_current = newest.is_last && newest.tree.index.is_some();
             found.damaged = newest.damaged || !found.is_current;
+            // If the root page of the last commit is outdated, an earlier commit passes for the last.
+            if found.damaged && found.is_current {
+                found.is_current = newest_revision(&pages) <= Some(newest.tree.revision.high);
+            }
             found.losses = std::mem::take(&mut newest.losses);
             holes = newest.holes.clone();
             if !found.is_current {
@@ -116,7 +121,7 @@ impl Database {
         // Below a lost branch, assume that the unreadable pages held as many rows as the others.
         let expected = (self.rows.len() as u64 * orphans.unreadable_pages)
             .checked_div(orphans.readable_pages)
-            .filter(|_| !self.rows.is_empty());
+            .filter(|_| !self.rows.is_empty() && orphans.has_known_size);
         let counted: u64 = self.losses.iter().filter_map(|loss| loss.estimate).sum();
         let open = self.losses.iter().filter(|loss| loss.estimate.is_none()).count() as u64;
         for loss in self.losses.iter_mut().filter(|loss| loss.estimate.is_none()) {

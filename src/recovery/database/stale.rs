@@ -7,7 +7,7 @@
 use super::pages::Pages;
 use super::roots::{Commit, orphaned_commits};
 use super::tree::leaf_rows;
-use crate::bolt::{Page, Root};
+use crate::bolt::{Page, Pgid, Root};
 use crate::disk::Image;
 use crate::inspect::verify::Cause;
 use crate::mvcc::{Revision, RowKey};
@@ -92,7 +92,15 @@ fn lacks_newest_rows(pages: &Pages<'_>, buckets: &Buckets, reach: Reach) -> Opti
     if last < compacted {
         // Older releases remove the tombstones of the compacted revision, so a healthy tree can end
         // below it. They keep a put of that revision.
-        let kept = newest_row(pages, |main, tombstone| main >= compacted + i64::from(tombstone))?;
+        let is_covered = |newest: &i64| {
+            buckets.meta().consistent_index.is_some_and(|index| {
+                *newest > compacted
+                    && newest.cast_unsigned() <= index
+                    && !has_later_commit(pages, index)
+            })
+        };
+        let kept = newest_row(pages, compacted, |main, tombstone| main == compacted && !tombstone)
+            .or_else(|| newest_revision(pages).filter(is_covered))?;
         return Some(format!(
             "the tree ends at revision {last}, before the compaction at {compacted}, but an \
              unreachable page has revision {kept}"
@@ -105,10 +113,8 @@ fn lacks_newest_rows(pages: &Pages<'_>, buckets: &Buckets, reach: Reach) -> Opti
     if hidden.is_empty() || reach.pages * 2 >= pages.high_water_mark {
         return None;
     }
-    let newest = newest_row(pages, |_, _| true)?;
-    let mut indexes =
-        orphaned_commits(pages).map(|other| meta_of(pages, &other).meta().consistent_index);
-    (hidden.contains(&newest.cast_unsigned()) && indexes.all(|other| other <= Some(index))).then(|| {
+    let newest = newest_revision(pages)?;
+    (hidden.contains(&newest.cast_unsigned()) && !has_later_commit(pages, index)).then(|| {
         format!(
             "the tree ends at revision {last} after {index} entries, but an unreachable page has \
              revision {newest}"
@@ -116,16 +122,33 @@ fn lacks_newest_rows(pages: &Pages<'_>, buckets: &Buckets, reach: Reach) -> Opti
     })
 }
 
-/// Returns the highest revision of a wanted row in any leaf of the file.
-fn newest_row(pages: &Pages<'_>, is_wanted: impl Fn(i64, bool) -> bool) -> Option<i64> {
+/// Returns whether the file has the root page of a commit after `index`, such as an interrupted one.
+fn has_later_commit(pages: &Pages<'_>, index: u64) -> bool {
+    let named = pages.meta_roots.iter().map(|root| Commit::read(pages, *root));
+    orphaned_commits(pages)
+        .chain(named)
+        .any(|other| meta_of(pages, &other).meta().consistent_index > Some(index))
+}
+
+/// Returns the highest revision in any leaf of the file.
+pub(super) fn newest_revision(pages: &Pages<'_>) -> Option<i64> {
+    newest_row(pages, 0, |_, _| true)
+}
+
+/// Returns the highest revision of a wanted row in the leaves that reach revision `lowest`.
+fn newest_row(
+    pages: &Pages<'_>,
+    lowest: i64,
+    is_wanted: impl Fn(i64, bool) -> bool,
+) -> Option<i64> {
     let mut newest = None;
     let mut rows = Vec::new();
     for page in pages.ids().filter_map(|id| pages.get(id)).filter(Page::is_leaf) {
         let last =
             page.key(page.count().saturating_sub(1)).and_then(|key| RowKey::decode(key).ok());
-        if last.is_some_and(|last| {
-            Some(last.revision.main) > newest && is_wanted(last.revision.main, false)
-        }) && leaf_rows(&page, Source::OrphanPage, START, &mut rows).is_some()
+        if last
+            .is_some_and(|last| Some(last.revision.main) > newest && last.revision.main >= lowest)
+            && leaf_rows(&page, Source::OrphanPage, START, &mut rows).is_some()
         {
             let wanted = rows.iter().filter(|row| is_wanted(row.main, row.tombstone));
             newest = newest.max(wanted.map(|row| row.main).max());
@@ -137,7 +160,8 @@ fn newest_row(pages: &Pages<'_>, is_wanted: impl Fn(i64, bool) -> bool) -> Optio
 /// Without a compaction, a commit keeps the first row of the tree and never shrinks the tree.
 ///
 /// A crash during the next commit can overwrite pages of the previous one. Those pages hold no
-/// older rows, so they cannot make a healthy tree seem to start late.
+/// older rows, so they cannot make a healthy tree seem to start late. They can make it seem to end
+/// early, so the last rows count only if the file has no sign of such a commit.
 fn compare_with_previous<'i>(
     pages: &Pages<'i>,
     root: &Page<'i>,
@@ -149,6 +173,15 @@ fn compare_with_previous<'i>(
     let new = buckets.meta();
     if old.consistent_index? > new.consistent_index? {
         return None;
+    }
+    if let Some((old_last, last)) =
+        last_revision(pages, old_root.id()).zip(last_revision(pages, root.id()))
+        && old_last > last.max(buckets.compacted())
+        && !has_later_commit(pages, new.consistent_index?)
+    {
+        return Some(RootState::Stale(format!(
+            "the tree ends at revision {last}, but the previous commit ends at {old_last}"
+        )));
     }
     let old_first = first_row(&old_root)?;
     let first = first_row(root)?;
@@ -166,6 +199,22 @@ fn compare_with_previous<'i>(
     } else {
         RootState::Unknown
     })
+}
+
+/// Returns the revision of the last row of a tree, if the path to it is intact.
+fn last_revision(pages: &Pages<'_>, root: Pgid) -> Option<i64> {
+    let mut page = pages.get(root)?;
+    for _ in 0..MAX_HEIGHT {
+        if page.is_leaf() {
+            let mut rows = Vec::new();
+            leaf_rows(&page, Source::Tree, START, &mut rows)?;
+            return rows.last().map(|row| row.main);
+        }
+        let element = page.branch(page.count().checked_sub(1)?).ok()?;
+        let child = pages.get(element.child).filter(|child| child.key(0) == Some(element.key))?;
+        page = child;
+    }
+    None
 }
 
 /// Returns whether a tree is too large for an interrupted commit to have grown it from one leaf.

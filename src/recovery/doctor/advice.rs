@@ -82,11 +82,23 @@ fn replace(subject: &Subject<'_>, condition: &str) -> Step {
         );
     }
     let ekctl = subject.ekctl(&others);
+    let claimed = evidence.wal.highest_committed;
+    let proven = evidence.proven_commit();
+    let check = match claimed <= proven.max(evidence.wal.last_logged) {
+        true => format!(
+            "No data is lost if `ekctl endpoint status` shows a raft index of at least {claimed} \
+             on the others."
+        ),
+        false => format!(
+            "`ekctl endpoint status` must show a raft index of at least {proven} on the others. \
+             The damaged files also name entry {claimed}, which the WAL does not confirm. If the \
+             others lack it, compare the members with `ekutl doctor DIR DIR...`."
+        ),
+    };
     let description = format!(
         "{condition}, replace this member. Stop it, and run these commands with your TLS flags, \
-         each only if the previous one succeeded. No data is lost if `ekctl endpoint status` shows \
-         a raft index of at least {} on the others. Keep the old files until you have checked.{}",
-        evidence.wal.highest_committed,
+         each only if the previous one succeeded. {check} Keep the old files until you have \
+         checked.{}",
         subject.learner_note()
     );
     let step = subject.rejoin(Step::new(description, [subject.remove(&ekctl)]), ".damaged", &ekctl);

@@ -9,7 +9,7 @@ use serde::Serialize;
 use super::cluster_advice::Planner;
 use super::diagnosis::assess;
 use super::divergence::DataComparison;
-use super::evidence::{Removal, fill_in};
+use super::evidence::{Evidence, Removal, fill_in};
 use super::steps::{Step, Subject};
 use super::{Diagnosis, EtcdVersion, Start};
 use crate::inspect::verify::{Cause, Severity};
@@ -105,6 +105,7 @@ pub(crate) fn compare_members(
     if is_one_cluster && split.is_none() {
         share_membership(&mut subjects);
         warnings.extend(identify_by_elimination(&mut subjects));
+        warnings.extend(discard_unproven_indexes(&mut subjects));
     }
     let members =
         subjects.iter().map(|subject| report(subject, assess(subject, version))).collect();
@@ -153,6 +154,40 @@ fn find_split(subjects: &[Subject<'_>]) -> Option<String> {
         let [a, b] = [a, b].map(|subject| subject.path().display());
         is_split.then(|| format!("{a} records the removal of {b}, whose log continues without it"))
     })
+}
+
+/// Ignores the index of a damaged member that is ahead of all intact ones, unless a checksum or a
+/// later revision confirms it. Returns a warning for each such member.
+fn discard_unproven_indexes(subjects: &mut [Subject<'_>]) -> Vec<String> {
+    let is_damaged = |evidence: &Evidence| evidence.report.verdict() == Severity::Damaged;
+    // An entry that is not yet applied adds at most one revision.
+    let final_revision = |evidence: &Evidence| {
+        let applied = evidence.buckets.meta().consistent_index.unwrap_or(0);
+        evidence.revision().saturating_add_unsigned(evidence.wal.last_index.saturating_sub(applied))
+    };
+    let intact = subjects.iter().map(|one| &one.evidence).filter(|one| !is_damaged(one));
+    let last_index = intact.clone().map(|one| one.wal.last_index).max();
+    let Some((last_index, revision)) = last_index.zip(intact.map(final_revision).max()) else {
+        return Vec::new();
+    };
+    let mut warnings = Vec::new();
+    for subject in subjects.iter_mut().filter(|subject| is_damaged(&subject.evidence)) {
+        let claimed = subject.evidence.wal.highest_committed;
+        let proven = subject.evidence.proven_commit();
+        if claimed <= last_index.max(proven) || subject.evidence.revision() > revision {
+            continue;
+        }
+        warnings.push(format!(
+            "{} names entry {claimed}, but it is damaged, and neither its WAL nor a later revision \
+             confirms that entry; the advice ignores it, so keep the old files",
+            subject.path().display()
+        ));
+        let wal = &mut subject.evidence.wal;
+        wal.highest_committed = proven;
+        wal.committed = wal.committed.min(proven);
+        wal.last_index = wal.last_logged;
+    }
+    warnings
 }
 
 fn mark_outdated_copies(members: &mut [MemberReport]) {

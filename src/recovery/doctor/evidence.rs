@@ -143,6 +143,21 @@ impl Evidence {
                 .all(|(_, cause)| matches!(cause, Cause::SnapFile | Cause::SnapStore(_)))
     }
 
+    /// Returns the highest index that a checksummed file shows to be committed.
+    pub(super) fn proven_commit(&self) -> u64 {
+        let is_snap = |finding: &Finding| finding.file.extension().is_some_and(|end| end == "snap");
+        match self.report.findings.iter().any(is_snap) {
+            true => self.wal.logged_commit,
+            false => self.wal.logged_commit.max(self.wal.newest_snap_file),
+        }
+    }
+
+    /// Returns the newest revision in the readable part of the database.
+    pub(super) fn revision(&self) -> i64 {
+        let facts = self.report.database.as_ref();
+        facts.and_then(|facts| facts.last_revision.max(facts.compacted)).unwrap_or(1)
+    }
+
     pub(super) fn removal(&self) -> Option<Removal> {
         let id = self.own_id?;
         // A restore by etcd 3.4 keeps the removed IDs of the old cluster, and can reuse one.

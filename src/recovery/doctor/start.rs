@@ -32,8 +32,7 @@ impl EtcdVersion {
 
     /// Parses a supported version: `3.6`, `3.6.14` or `v3.6.14`.
     pub(crate) fn parse(text: &str) -> Option<Self> {
-        let text = text.strip_prefix('v').unwrap_or(text);
-        Self::of(&Version::parse(text).or_else(|| Version::parse(&format!("{text}.0")))?)
+        Self::of(&Version::parse_release(text)?)
     }
 
     pub(super) fn of(version: &Version) -> Option<Self> {
@@ -258,7 +257,9 @@ impl<'e> Boot<'e> {
             remedy: match evidence.written_by().minor {
                 ..=5 => format!(
                     "If etcd 3.6 has never run on this data, restart every member on 3.5.26 or a \
-                     later 3.5 release, which removes them. Otherwise, {RESTORE}"
+                     later 3.5 release, which removes them. Then run every member once with \
+                     --snapshot-count=1 and write a key, because etcd 3.7 needs a later snapshot. \
+                     If etcd 3.6 has run on it, {RESTORE}"
                 ),
                 _ => format!("While the cluster runs etcd 3.6, {RESTORE}"),
             },

@@ -21,6 +21,12 @@ pub(super) struct WalContent {
     pub(super) committed: u64,
     /// The highest index that any file shows to be committed, even if the entry is lost.
     pub(super) highest_committed: u64,
+    /// The last index that the WAL holds. Unlike the database's index, it has a checksum.
+    pub(super) last_logged: u64,
+    /// The highest index that the WAL records as committed.
+    pub(super) logged_commit: u64,
+    /// The index in the name of the newest `.snap` file, or 0.
+    pub(super) newest_snap_file: u64,
     /// The term of the last committed entry that the files still have.
     pub(super) committed_term: u64,
     /// The entries run without a gap from the cluster's creation past the database's index.
@@ -50,6 +56,9 @@ impl WalContent {
             last_term: log.summary.term,
             last_index: last.max(applied.unwrap_or(0)),
             committed: log.summary.commit.max(applied.unwrap_or(0)),
+            last_logged: last.max(log.snapshot_index()),
+            logged_commit: log.summary.commit.max(log.snapshot_index()),
+            newest_snap_file: log.summary.newest_snap_file,
             is_full_history: log.initial_run_end() == Some(last) && Some(last) >= applied,
             end_problem: log.end_problem(applied, true),
             committed_term: buckets.meta().term.filter(|_| applied > Some(last)).unwrap_or(0),

@@ -7,7 +7,7 @@ use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::server::Checked;
 
 use super::aged::puts;
-use super::workspace::{DB, PAGE, WAL, Workspace, compact, delete, listed};
+use super::workspace::{DB, PAGE, WAL, Workspace, compact, delete, guarded, listed};
 use crate::server::node::put;
 use crate::server::recover::set;
 use crate::support::requests;
@@ -93,6 +93,66 @@ fn mass_deletion_is_sound() {
             work.expect(0, &format!("rm -f out.db; ekutl {command} data"));
             work.expect(0, &format!("rm -f out.db; ekutl {command} {DB}"));
         }
+    }
+}
+
+#[test]
+fn rows_of_an_interrupted_commit_are_not_damage() {
+    let work = Workspace::archived("lost-page-writes");
+    work.expect(0, "ekutl verify interrupted/db");
+    assert_eq!(work.json(0, "ekutl salvage interrupted/db --out out.db")["keys"], 30);
+}
+
+#[test]
+fn rows_beyond_the_index_are_not_damage() {
+    let requests = puts("keep", 30, "x").into_iter();
+    let work = Workspace::serving(requests.chain([put("k", "x"), delete("k", ""), compact(33)]));
+    // Older releases remove the tombstone of the compacted revision.
+    set(&work.path(DB), "key", &[&Revision::new(33, 0).encode()[..], b"t"].concat(), None);
+    let before = fs::read(work.path(DB)).unwrap();
+    // This row creates the key `k` at revision 75.
+    let row = b"\x0a\x01k\x10\x4b\x18\x4b\x20\x01";
+    set(&work.path(DB), "key", &Revision::new(75, 0).encode(), Some(row));
+    work.edit(DB, |db| db[..2 * PAGE].copy_from_slice(&before[..2 * PAGE]));
+    work.expect(0, &format!("ekutl verify {DB}"));
+    assert_eq!(work.salvage(0, DB)["keys"], 30);
+}
+
+#[test]
+fn root_that_ends_before_the_previous_commit_is_damage() {
+    let work = Workspace::archived("lost-page-writes");
+    let text = work.expect(1, "ekutl verify key-root/db").stdout;
+    assert!(text.contains("the previous commit ends at 658"), "{text}");
+    assert_eq!(work.json(1, "ekutl salvage key-root/db --out out.db")["keys"], 263);
+}
+
+#[test]
+fn later_rows_in_a_damaged_file_leave_the_end_open() {
+    let work = Workspace::archived("lost-page-writes");
+    let text = work.expect(1, "ekutl salvage top-root/db --out out.db").stdout;
+    assert!(text.contains("later writes may be missing"), "{text}");
+}
+
+#[test]
+fn writes_that_are_lost_between_consecutive_revisions_are_damage() {
+    let transactions = puts("lost", 6, "x").into_iter().map(|put| guarded(0, put)).collect();
+    for (compaction, lost) in [(Some(compact(9)), vec![put("lost", "x")]), (None, transactions)] {
+        let work = Workspace::serving(puts("first", 8, "x").into_iter().chain(compaction));
+        let old = fs::read(work.path(DB)).unwrap();
+        let index = work.serve(lost);
+        fs::write(work.path(DB), old).unwrap();
+        set(&work.path(DB), "meta", b"consistent_index", Some(&index.to_be_bytes()));
+        work.serve(puts("later", 3, "x"));
+        assert!(work.expect(1, "ekutl verify data").stdout.contains("WAL"));
+    }
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn replay_needs_no_temporary_directory() {
+    let work = Workspace::serving([put("k", "x"), guarded(0, put("k", "fails"))]);
+    for command in ["verify", "doctor"] {
+        work.expect(0, &format!("TMPDIR=missing ekutl {command} data"));
     }
 }
 

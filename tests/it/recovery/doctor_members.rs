@@ -1,6 +1,7 @@
 //! `ekutl doctor` on members of a cluster. `live::doctors` runs the advice on real etcd.
 
 use etcdkit::inspect::{Opening, members};
+use etcdkit::mvcc::Revision;
 use etcdkit::pb::etcdserverpb::{
     AlarmMember, AlarmType, InternalRaftRequest, Metadata, RequestHeader,
 };
@@ -59,6 +60,25 @@ fn quorum_that_lacks_committed_entries_is_not_started() {
         assert!(!report.to_string().contains("without loss"), "{report}");
         assert_eq!(salvaged_puts(&work, &report), 5);
     }
+}
+
+#[test]
+fn index_of_a_damaged_member_counts_only_with_a_later_revision() {
+    let work = three_voters([0; 3], "");
+    let database = work.path("c/member/snap/db");
+    set(&database, "meta", b"consistent_index", Some(&65701_u64.to_be_bytes()));
+    let report = work.json(1, "ekutl doctor a b c");
+    let steps = report["steps"].to_string();
+    assert!(steps.contains("member remove") && !steps.contains("ekutl salvage"), "{report}");
+    assert!(report["warnings"].to_string().contains("c names entry 65701"), "{report}");
+    assert!(!report["summary"].to_string().contains("newer log"), "{report}");
+    assert!(!work.json(1, "ekutl doctor c").to_string().contains("at least 65701"));
+
+    // This row creates the key `k` at revision 9000.
+    let row = b"\x0a\x01k\x10\xa8\x46\x18\xa8\x46\x20\x01";
+    set(&database, "key", &Revision::new(9000, 0).encode(), Some(row));
+    let report = work.json(1, "ekutl doctor a b c");
+    assert!(report["differences"].to_string().contains("a quorum lacks it"), "{report}");
 }
 
 #[test]

@@ -47,6 +47,17 @@ fn first_line_tells_a_small_loss_from_a_disaster() {
 }
 
 #[test]
+fn loss_is_unknown_without_a_meta_page() {
+    let work = aged();
+    work.edit(DB, |db| {
+        db[..2 * PAGE].fill(0);
+        db.truncate(6 * PAGE);
+    });
+    let text = work.expect(1, &format!("ekutl salvage {DB} --out out.db")).stdout;
+    assert!(text.contains("an unknown number lost"), "{text}");
+}
+
+#[test]
 fn probable_deletes_are_listed_apart_from_lost_keys() {
     let full = Workspace::serving(puts("live", 20, "x").into_iter().chain([put("pod", "x")]));
     let start = full.serve([]);

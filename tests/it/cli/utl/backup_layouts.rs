@@ -46,6 +46,10 @@ fn older_snapshot_never_stands_in_for_a_packed_or_damaged_backup() {
         ("b.etcd", "mkdir -p all/b.etcd/member"),
         ("b", "echo BZh9 >all/b"),
         ("b.db.gpg", "echo binary >all/b.db.gpg"),
+        ("b.logistics.db.gz", ": >all/b.logistics.db.gz"),
+        ("b.logistics.db.gpg", "echo binary >all/b.logistics.db.gpg"),
+        ("b", "head -c 100000 /dev/zero >all/b"),
+        ("latest/b.db", "mkdir new; cp input new/b.db; ln -s ../new all/latest"),
         ("new/b.db", "mkdir all/new; cp input all/new/b.db"),
     ] {
         let sandbox = prepare(&format!("mkdir all; cp input all/a.db; {script}"));
@@ -74,6 +78,17 @@ fn static_pods_and_logs_in_an_archive_are_not_backups() {
         "mkdir all; cp input all/a.db; echo a >a; gzip -c a >all/etcd.log.1.gz
          tar -czf all/static_kuberesources_1.tar.gz a; tar -cf all.tar all",
     );
+    sandbox.succeeds("ekutl hashkv all.tar");
+}
+
+#[test]
+fn packed_files_without_etcd_data_are_not_backups() {
+    let sandbox = prepare(
+        "mkdir -p all/config; cp input all/a.db; echo a >a; gzip -c a >all/syslog.2.gz
+         gzip -c a >all/config/kubeadm.yaml.gz; tar -czf all/pki.tar.gz a; tar -cf all.tar all
+         ln -s . all/latest",
+    );
+    sandbox.succeeds("ekutl hashkv all");
     sandbox.succeeds("ekutl hashkv all.tar");
 }
 
