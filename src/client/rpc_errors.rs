@@ -28,6 +28,7 @@ pub(super) const NO_USER: &str = unprefixed(errors::USER_EMPTY);
 pub(super) const OLD_REVISION: &str = unprefixed(errors::AUTH_OLD_REVISION);
 /// The form of `OLD_REVISION` that etcd 3.4 and early 3.5 send.
 pub(super) const OLD_HEADER: &str = "auth: revision in header is old";
+pub(super) const AUTH_FAILED: &str = unprefixed(errors::AUTH_FAILED);
 pub(super) const AUTH_NOT_ENABLED: &str = unprefixed(errors::AUTH_NOT_ENABLED);
 pub(super) const LEASE_NOT_FOUND: &str = unprefixed(errors::LEASE_NOT_FOUND);
 pub(super) const LEASE_EXISTS: &str = unprefixed(errors::LEASE_EXISTS);

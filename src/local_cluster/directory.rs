@@ -170,17 +170,19 @@ impl Directory {
         let token = flags::value(etcd_flags, "initial-cluster-token").unwrap_or("etcd-cluster");
         // An interrupted load leaves files only here, where it is safe to delete them.
         let staging = self.root.join(STAGING_DIRECTORY);
-        if staging.exists() {
-            fs::remove_dir_all(&staging).map_err(Error::at(&staging))?;
-        }
         for seat in &self.layout.members {
-            source.restore(&cluster, token, &seat.name, &staging.join(&seat.name), etcd)?;
+            let staged = staging.join(&seat.name);
+            if staged.exists() && !fs::canonicalize(input).is_ok_and(|it| it.starts_with(&staged)) {
+                fs::remove_dir_all(&staged).map_err(Error::at(&staged))?;
+            }
+            source.restore(&cluster, token, &seat.name, &staged, etcd)?;
         }
         for seat in &self.layout.members {
             let target = self.root.join(&seat.data_dir);
             fs::rename(staging.join(&seat.name), &target).map_err(Error::at(&target))?;
         }
-        fs::remove_dir(&staging).map_err(Error::at(&staging))?;
+        // This fails if someone else has put a file there.
+        let _ = fs::remove_dir(&staging);
         Layout { stage: Stage::Loaded, ..self.layout.clone() }.save(&self.root)?;
         Ok(source.warnings())
     }

@@ -115,10 +115,13 @@ impl ClusterPin {
 
     /// Records what a vote has found so far.
     pub(super) fn record(&self, core: &Core, cluster_id: Option<u64>, candidates: &[Candidate]) {
-        let own = candidates.iter().filter(|each| each.is_unchecked());
-        let leader = majority(own.filter_map(Candidate::leader), None).map(|most| most.value);
+        // Endpoints that hide their leader count as one group, so that a minority cannot win by
+        // being the only one to tell.
+        let has_leader = |each: &&Candidate| each.is_unchecked() && each.view.leader != Some(0);
+        let most = majority(candidates.iter().filter(has_leader).map(Candidate::leader), None);
         for candidate in candidates {
-            let is_confirmed = candidate.is_unchecked() && candidate.leader() == leader;
+            let is_confirmed =
+                has_leader(&candidate) && most.is_some_and(|most| most.value == candidate.leader());
             core.channel(&candidate.endpoint).demote(if is_confirmed {
                 Duration::ZERO
             } else {

@@ -13,7 +13,7 @@ use super::probe::{LeaderReply, ask_leader, ask_member_ids};
 use super::ranking::{Candidate, Standing, majority};
 use crate::client::core::Options;
 use crate::client::login::Token;
-use crate::client::{Client, Error};
+use crate::client::{Client, Error, rpc_errors};
 
 /// The timeout of a question to an endpoint that has just responded.
 const QUESTION_TIMEOUT: Duration = Duration::from_secs(1);
@@ -33,13 +33,21 @@ pub(super) async fn mark_split(client: &Client, candidates: &mut [Candidate]) ->
         |each: &&mut Candidate| each.view.cluster_id.is_some() && each.view.leader.is_none();
     if own.iter().any(is_hidden) {
         let options = Options { by: client.limit(), is_part_of_vote: true, ..Options::default() };
-        let token = login.obtain(&client.core, options).await?;
-        login.store(&token);
+        // The two sides of a split can have different passwords, or one can have none.
+        let shared = match login.obtain(&client.core, options).await {
+            Err(error) if !error.is_text(rpc_errors::AUTH_FAILED) => return Err(error),
+            result => result,
+        };
+        let token = shared.clone().unwrap_or_default();
         let asked = own.iter().map(|each| learn_leader(client.at(&each.endpoint), token.clone()));
         let learned = join_all(asked).await;
         for ((candidate, slot), (leader, token)) in own.iter_mut().zip(&mut tokens).zip(learned) {
             candidate.view.leader = leader.or(candidate.view.leader);
             *slot = token;
+        }
+        match tokens.iter().find(|own| token.value.is_none() && own.value.is_some()) {
+            Some(own) => login.store(own),
+            None => login.store(&shared?),
         }
     }
     let mut led: Vec<_> =
@@ -93,7 +101,8 @@ async fn learn_leader(member: Client, token: Token) -> (Option<u64>, Token) {
         sleep(TOKEN_DELAY).await;
         reply = ask(&token).await;
     }
-    if matches!(reply, Ok(LeaderReply::BadToken) | Err(Error::Deadline { .. }))
+    let lacks_token = token.value.is_none() && matches!(reply, Ok(LeaderReply::Hidden));
+    if (lacks_token || matches!(reply, Ok(LeaderReply::BadToken) | Err(Error::Deadline { .. })))
         && let Ok(own) = member.core.login.obtain(&member.core, member.options.clone()).await
     {
         return (ask(&own).await.ok().and_then(LeaderReply::leader), own);

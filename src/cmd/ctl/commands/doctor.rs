@@ -80,6 +80,9 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Failure> {
     let survey = session.call("Maintenance/Status", doctor::survey(&client, options));
     let survey = session.block_on(survey).map_err(|failure| {
         let failure = failure.with_exit(Exit::BadConnection);
+        if failure.text().contains(crate::pb::errors::AUTH_FAILED) {
+            return failure;
+        }
         if setup.globals.user.is_empty() {
             return failure.hint(
                 setup.voice,

@@ -219,6 +219,20 @@ fn member_that_was_forced_into_its_own_cluster_is_left_out() {
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn forced_member_without_auth_does_not_win_against_a_majority_with_auth() {
+    let scene = Scene::new(&newest(), Fault::Isolated, &[], "");
+    scene.cluster.kill(2);
+    scene.cluster.run_with(2, &["--force-new-cluster"]);
+    scene.run_at(&scene.faulty, "ekctl get /app/color --wait-for-ready").ok();
+    scene.run_at(&scene.healthy, AUTH).ok();
+    for _ in 0..4 {
+        assert_eq!(scene.run("ekctl get /app/color").ok(), "/app/color\nnew\n");
+    }
+    scene.run("ETCDCTL_USER= ekctl get /app/color").exits(1).warns("user name is empty");
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn two_clusters_with_one_endpoint_each_are_rejected() {
     let scene = Scene::new(&newest(), Fault::Foreign, &[], "");
     let both = format!("{},{}", scene.faulty, scene.cluster.url(0));
