@@ -170,7 +170,22 @@ impl Session {
             let (endpoint, text) = self.attempt(error);
             self.log_attempt(method, endpoint.as_ref(), &text);
         }
-        Failure::error(words(error, self.voice))
+        Failure::error(words(error, self.voice) + &self.endpoint_origin(error))
+    }
+
+    /// Returns a line that names the saved context, if its endpoints cannot be reached. The current
+    /// context applies without a flag, so the user may not know where the address came from.
+    fn endpoint_origin(&self, error: &client::Error) -> String {
+        let context = &self.globals.context;
+        match error {
+            client::Error::Login(error) => self.endpoint_origin(error),
+            client::Error::Unreachable(_) | client::Error::Deadline { .. }
+                if self.voice == Voice::Ours && !context.is_empty() =>
+            {
+                format!("\nnote: the endpoints come from context {context}")
+            }
+            _ => String::new(),
+        }
     }
 
     /// Returns the endpoint that an attempt reached, if any, and grpc-go's text for the error.

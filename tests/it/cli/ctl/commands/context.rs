@@ -38,6 +38,7 @@ async fn context_selects_the_cluster() {
     assert_eq!(at(words("get k")).await, outcome("k\nv\n", "", 0));
     let refused = at(words("get k --context two")).await;
     assert_eq!((refused.code, refused.stderr.contains("connection refused")), (1, true));
+    assert!(refused.stderr.ends_with("note: the endpoints come from context two\n"), "{refused:?}");
     let unknown = at(words("get k --context three")).await;
     assert!(unknown.stderr.contains("there is no context \"three\""), "{unknown:?}");
     assert_eq!(at(words("context use two")).await.code, 0);
