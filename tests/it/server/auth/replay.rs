@@ -136,7 +136,7 @@ fn writes_during_an_alarm_are_replayed_or_reported() {
         server.stop(Signal::KILL);
         std::fs::write(data.join("member/snap/db"), empty).unwrap();
         let report = bash(directory.path(), "ekutl salvage data --out out.db || true");
-        for text in ["partial or unverified", "first (revision 2)", "lifted"] {
+        for text in ["out.db: unverified:", "first (revision 2)", "lifted"] {
             assert_eq!(report.contains(text), is_old, "{version}: {report}");
         }
         for command in [
