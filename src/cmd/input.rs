@@ -1,7 +1,7 @@
 //! The command-line side of the input layer: its flags, progress bar and cleanup on a signal.
 
 use std::cell::OnceCell;
-use std::io::{self, Write};
+use std::io::Write;
 use std::ops::Deref;
 use std::path::{Path, PathBuf};
 
@@ -9,6 +9,7 @@ use super::compat::cobra::BEYOND;
 use super::output::legible;
 use super::{Progress, Voice};
 use crate::backup::{self, Environment};
+use crate::cmd::output::stderr;
 use crate::input::{self, Input, Options};
 use crate::inspect::{self, TerminationHook};
 use crate::shell::quote_path;
@@ -83,13 +84,13 @@ pub(crate) fn open(path: &Path, options: &Options, voice: Voice) -> Result<Opene
     let cleanup = unpacking.into_inner().map(|(cleanup, _)| cleanup);
     let name = legible(input.name()).to_string();
     if let Some(choice) = choice {
-        let _ = writeln!(io::stderr(), "{name}: {choice}");
+        let _ = writeln!(stderr(), "{name}: {choice}");
     } else if path.is_dir() && input.path() != path {
         // The user may have taken the directory for a member's current data.
-        let _ = writeln!(io::stderr(), "reading the snapshot {name}");
+        let _ = writeln!(stderr(), "reading the snapshot {name}");
     }
     for warning in input.warnings() {
-        let _ = writeln!(io::stderr(), "warning: {name}: {warning}");
+        let _ = writeln!(stderr(), "warning: {name}: {warning}");
     }
     Ok(Opened { input, _cleanup: cleanup })
 }

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use bytes::Bytes;
 
 use super::{KubernetesPrinter, count};
-use crate::cmd::output::{Format, Look, Show, json, kv};
+use crate::cmd::output::{Format, Look, Show, json, kv, stderr};
 use crate::inspect::GetRequest;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys};
 use crate::pb::mvccpb::KeyValue;
@@ -13,10 +13,10 @@ use crate::pb::mvccpb::KeyValue;
 pub(crate) fn warn_compacted<R>(found: &DeletedKeys<R>, compacted: i64) {
     if found.compacted > 0 {
         let keys = count(found.compacted, "deleted key");
-        let _ = writeln!(io::stderr(), "warning: left out {keys} whose last value was compacted");
+        let _ = writeln!(stderr(), "warning: left out {keys} whose last value was compacted");
     } else if found.count == 0 && compacted > 0 {
         let _ = writeln!(
-            io::stderr(),
+            stderr(),
             "note: keys deleted up to revision {compacted} were compacted; try an older snapshot"
         );
     }

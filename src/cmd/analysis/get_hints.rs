@@ -6,6 +6,7 @@ use std::path::Path;
 
 use super::escape;
 use crate::cmd::Output;
+use crate::cmd::output::stderr;
 
 /// Warns if a range end names a file or a data directory. Other directories, such as `/etc`, are
 /// plausible keys.
@@ -15,7 +16,7 @@ pub(crate) fn file_as_range_end(end: &OsStr, hint: &str) {
     if path.is_file() || (path.is_dir() && is_data_dir()) {
         let end = escape(end.as_encoded_bytes());
         let _ = writeln!(
-            io::stderr(),
+            stderr(),
             "warning: {end} is used as the end of a key range, not as a file\nhint: {hint}"
         );
     }
@@ -25,7 +26,7 @@ pub(crate) fn file_as_range_end(end: &OsStr, hint: &str) {
 pub(crate) fn not_found(key: &[u8]) {
     let key = escape(key);
     let _ = writeln!(
-        io::stderr(),
+        stderr(),
         "note: key {key} not found; add --prefix for the keys that start with it"
     );
 }
@@ -34,7 +35,7 @@ pub(crate) fn not_found(key: &[u8]) {
 pub(crate) fn suggest_decoding(out: &mut Output) -> io::Result<()> {
     if out.escaped_object() {
         out.flush()?;
-        let _ = writeln!(io::stderr(), "hint: add -w k8s-yaml to decode Kubernetes objects");
+        let _ = writeln!(stderr(), "hint: add -w k8s-yaml to decode Kubernetes objects");
     }
     Ok(())
 }

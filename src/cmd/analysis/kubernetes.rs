@@ -12,8 +12,10 @@ use super::escape;
 use crate::analysis::decode_under;
 use crate::analysis::json::member;
 use crate::cmd::compat::cobra;
-use crate::cmd::output::{diff, legible, yaml};
-use crate::kubernetes::{ConfigError, DecodeError, Decoder, Keyring, Root, mask_secret};
+use crate::cmd::output::{diff, legible, stderr, yaml};
+use crate::kubernetes::{
+    ConfigError, DecodeError, Decoder, Keyring, Root, hide_managed_fields, mask_secret,
+};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
 /// The number of distinct warnings that one command prints.
@@ -51,6 +53,7 @@ impl KubernetesArgs {
             root: Root::default(),
             format,
             show_secrets: self.show_secrets,
+            hides_managed_fields: false,
             warned: Mutex::default(),
             quiet: false,
         })
@@ -81,6 +84,7 @@ pub(crate) struct KubernetesPrinter {
     root: Root,
     format: KubernetesFormat,
     show_secrets: bool,
+    hides_managed_fields: bool,
     warned: Mutex<HashSet<String>>,
     quiet: bool,
 }
@@ -89,6 +93,12 @@ impl KubernetesPrinter {
     /// Sets the root under which a value that cannot be decoded may be a Secret.
     pub(crate) fn under(self, root: &Root) -> Self {
         Self { root: root.clone(), ..self }
+    }
+
+    /// Sets whether objects and diffs leave out `metadata.managedFields`.
+    #[cfg_attr(not(feature = "browse"), allow(dead_code))]
+    pub(crate) fn hiding_managed_fields(self, hides_managed_fields: bool) -> Self {
+        Self { hides_managed_fields, ..self }
     }
 
     /// Returns the decoder, which neither masks nor warns.
@@ -117,6 +127,7 @@ impl KubernetesPrinter {
             root: Root::default(),
             format: KubernetesFormat::Yaml,
             show_secrets,
+            hides_managed_fields: false,
             warned: Mutex::default(),
             quiet: true,
         }
@@ -160,6 +171,8 @@ impl KubernetesPrinter {
     ) -> io::Result<()> {
         let [before, after] = [old, new].map(|value| self.decode(key, value, 0));
         let unmasked = before.as_ref().ok().and_then(Clone::clone);
+        let objects_differ =
+            matches!((&unmasked, &after), (Some(before), Ok(Some(after))) if before != after);
         let text = |decoded, value: &[u8], previous| match decoded {
             Ok(Some(object)) => self.render(&self.masked(object, previous)),
             Ok(None) => Ok(readable(value)),
@@ -170,6 +183,9 @@ impl KubernetesPrinter {
             }
         };
         let (before, after) = (text(before, old, None)?, text(after, new, unmasked.as_ref())?);
+        if before == after && objects_differ && self.hides_managed_fields {
+            return writeln!(out, " (only hidden fields changed, such as managedFields)");
+        }
         if before == after && old != new {
             return writeln!(out, " (the stored bytes changed, but the decoded value did not)");
         }
@@ -204,6 +220,9 @@ impl KubernetesPrinter {
         if !self.show_secrets {
             mask_secret(&mut object, previous);
         }
+        if self.hides_managed_fields {
+            hide_managed_fields(&mut object);
+        }
         object
     }
 
@@ -236,7 +255,7 @@ impl KubernetesPrinter {
             line
         };
         // A closed stderr must not stop the output.
-        let _ = writeln!(io::stderr(), "warning: {}", legible(&text));
+        let _ = writeln!(stderr(), "warning: {}", legible(&text));
     }
 }
 

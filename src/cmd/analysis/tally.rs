@@ -2,17 +2,17 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Display;
-use std::io::{self, Write};
+use std::io::Write;
 
 use super::{count, escape};
-use crate::cmd::output::legible;
+use crate::cmd::output::{legible, stderr};
 
 const MAX_MESSAGES: usize = 20;
 const LISTED_KEYS: usize = 5;
 
 /// Prints a line on stderr. A closed stderr does not stop the command.
 pub(crate) fn note(message: impl Display) {
-    let _ = writeln!(io::stderr(), "{}", legible(&message.to_string()));
+    let _ = writeln!(stderr(), "{}", legible(&message.to_string()));
 }
 
 /// Counts keys by message, and keeps the first few keys of each in key order.

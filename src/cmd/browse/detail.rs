@@ -49,8 +49,12 @@ impl Renderer {
     pub(super) fn new(args: &KubernetesArgs, root: &Root) -> Result<Self, String> {
         let decoder = Arc::new(load_decoder(args.encryption_config.as_deref())?);
         Ok(Self {
-            printer: KubernetesPrinter::quiet(decoder.clone(), args.show_secrets).under(root),
-            unmasked: KubernetesPrinter::quiet(decoder.clone(), true).under(root),
+            printer: KubernetesPrinter::quiet(decoder.clone(), args.show_secrets)
+                .under(root)
+                .hiding_managed_fields(true),
+            unmasked: KubernetesPrinter::quiet(decoder.clone(), true)
+                .under(root)
+                .hiding_managed_fields(true),
             root: root.clone(),
             decoder,
             show_secrets: args.show_secrets,

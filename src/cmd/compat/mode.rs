@@ -18,6 +18,13 @@ impl Voice {
         let name = Path::new(argv0).file_name().unwrap_or(argv0).to_string_lossy();
         if name.starts_with("etcd") || name == "bbolt" { Self::Original } else { Self::Ours }
     }
+
+    /// In native mode, makes messages escape control characters if stderr is a terminal.
+    pub(crate) fn prepare_stderr(self) {
+        if self == Self::Ours {
+            crate::cmd::output::escape_stderr();
+        }
+    }
 }
 
 #[cfg(test)]

@@ -31,6 +31,7 @@ pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
 }
 
 fn run(words: &[OsString], voice: Voice) -> Exit {
+    voice.prepare_stderr();
     if voice == Voice::Original {
         log::check_client_level();
     } else if cobra::is_completion_request(words) {

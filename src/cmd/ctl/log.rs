@@ -9,6 +9,7 @@ use super::super::config;
 use super::super::output::json::Object;
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::compat::zap;
+use crate::cmd::output::stderr;
 
 /// A zap log line. Its members are `level`, `ts`, `logger` if named, `caller`, `msg`, the fields,
 /// and `stacktrace` from the error level up.
@@ -67,7 +68,7 @@ impl LogLine<'_> {
     pub(crate) fn write(&self) {
         let mut line = Vec::new();
         self.encode(SystemTime::now(), &mut line).expect("writing to memory");
-        let _ = io::stderr().write_all(&line);
+        let _ = stderr().write_all(&line);
     }
 
     fn encode(&self, at: SystemTime, line: &mut Vec<u8>) -> io::Result<()> {
@@ -99,7 +100,7 @@ impl LogLine<'_> {
 
 /// Writes to stderr. A failure is ignored, because there is nowhere left to report it.
 pub(crate) fn complain(text: &str) {
-    let _ = io::stderr().write_all(text.as_bytes());
+    let _ = stderr().write_all(text.as_bytes());
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ use crate::cmd::compat::cobra;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::input::damage_hint;
-use crate::cmd::output::legible;
+use crate::cmd::output::{legible, stderr};
 use crate::cmd::{Exit, Voice};
 use crate::input::{self, Input};
 use crate::inspect::OpenError;
@@ -57,7 +57,7 @@ pub(super) fn report(
         // Exit as if killed by SIGPIPE.
         return Exit::Status(128 + 13);
     }
-    let mut stderr = io::stderr().lock();
+    let mut stderr = stderr();
     let (word, _) = command.shape();
     let _ = match name {
         Name::Ours => match fail {

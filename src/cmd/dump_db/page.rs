@@ -12,6 +12,7 @@ use super::{Fail, Form, Job, failure};
 use crate::cmd::Output;
 use crate::cmd::compat::go_flags;
 use crate::cmd::number::{decimal, hex};
+use crate::cmd::output::stderr;
 use crate::inspect::db::{
     Fault, Kind, Meta, Page, PageError, PageHeader, Pgid, Reader, each_page, reachable, read_page,
 };
@@ -157,7 +158,7 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), F
                             text.clear();
                             out.flush()?;
                             // If stderr is unwritable, the exit code still reports the failure.
-                            let _ = writeln!(std::io::stderr(), "ek-dump-db: {fail}");
+                            let _ = writeln!(stderr(), "ek-dump-db: {fail}");
                         }
                         Form::Json => {
                             text.truncate(before);

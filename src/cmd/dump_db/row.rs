@@ -9,6 +9,7 @@ use super::cli::{IterateArgs, ScanArgs};
 use super::{Fail, Form, Job, failure, kubernetes, record};
 use crate::cmd::compat::go_flags;
 use crate::cmd::number::{decimal, hex};
+use crate::cmd::output::stderr;
 use crate::cmd::{Output, quote::quote};
 use crate::inspect::db::{
     Direction, KeyValue, PageError, Pgid, Reached, Reader, Row, RowKey, RowPlace, Rows, ScanPlace,
@@ -222,7 +223,7 @@ pub(super) fn scan(job: &Job, args: &ScanArgs, out: &mut Output) -> Result<(), F
     })?;
     with_steady_database(&job.path, &job.opening, |db| {
         let mut text = Vec::new();
-        let mut errors = std::io::stderr().lock();
+        let mut errors = stderr();
         let tx = db.tx();
         let mut classifier = if job.is_ours() { Some(ScanClassifier::of(&tx)?) } else { None };
         // Text output omits inline buckets, as etcd-dump-db does.

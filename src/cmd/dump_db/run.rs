@@ -9,6 +9,7 @@ use super::cli::{BBOLT, Bbolt, Command, DUMP_DB, DumpDb, EtcdDumpDb, Globals, OU
 use super::errors::report;
 use super::{Fail, Form, Job, Name, bucket, job, page, row};
 use crate::cmd::compat::cobra::{self, Said};
+use crate::cmd::output::stderr;
 use crate::cmd::{Exit, Output, Progress, Voice, completion};
 
 /// Runs `ek-dump-db`. The first item of `argv` is the program name, which selects the mode.
@@ -56,8 +57,9 @@ fn run(name: Name, line: &[OsString]) -> Exit {
         Ok(job) => job,
         Err(fail) => return report(name, &command, &fail, globals.timeout, None),
     };
-    let mut out = Output::stdout();
     let voice = if name == Name::Ours { Voice::Ours } else { Voice::Original };
+    voice.prepare_stderr();
+    let mut out = Output::for_mode(voice);
     let progress = Progress::while_printing(voice, "reading");
     let done = job.run(&command, &mut out);
     // Print partial results before the error.
@@ -134,7 +136,7 @@ fn print_usage(name: Name, usage: Said) -> Exit {
         stdout.push_str(error.strip_prefix("Error: ").unwrap_or(error));
         stdout.push('\n');
     }
-    let _ = io::stderr().write_all(usage.stderr.as_bytes());
+    let _ = stderr().write_all(usage.stderr.as_bytes());
     match io::stdout().write_all(stdout.as_bytes()) {
         Ok(()) => usage.exit,
         Err(error) => crate::cmd::ctl::unwritable(&error),

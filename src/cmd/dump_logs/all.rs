@@ -14,7 +14,8 @@ use super::args::{Format, Options};
 use super::errors::Failure;
 use super::normal::{Notes, conf_state_json, entry_types};
 use super::row::{self, Shape, Types};
-use super::{Paths, base, json, kubernetes, plain};
+use super::{Paths, base, json, kubernetes};
+use crate::cmd::output::escape_controls;
 
 /// The status of an entry in the log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -147,7 +148,7 @@ impl All<'_> {
         let place = offset.map_or(file.clone(), |offset| format!("{file}:{offset}"));
         let word = if torn { "torn" } else { "damage" };
         let row = format!("{place}\t{word}\t\t\t\t{}\n", finding.fault);
-        let row = if self.options.terminal { plain(&row) } else { row };
+        let row = if self.options.terminal { escape_controls(&row) } else { row };
         Ok(out.write_all(row.as_bytes())?)
     }
 
@@ -189,7 +190,7 @@ impl All<'_> {
                 json::record(line, &file, located.at.offset, content, shape, state);
             } else {
                 let place = format!("{file}:{}\t", located.at.offset);
-                let place = if self.options.terminal { plain(&place) } else { place };
+                let place = if self.options.terminal { escape_controls(&place) } else { place };
                 line.extend_from_slice(place.as_bytes());
                 text(line, content, shape, state, self.options.terminal);
             }

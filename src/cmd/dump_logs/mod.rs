@@ -18,10 +18,8 @@ mod paths;
 mod raw;
 mod row;
 mod run;
-mod terminal;
 
 pub use args::Cli;
 pub use run::run;
 
 use paths::{Paths, base, voice_path};
-use terminal::plain;

@@ -8,8 +8,8 @@ use clap::CommandFactory;
 
 use super::args::{self, Cli, Format, Options, Parsed};
 use super::errors::Failure;
-use super::terminal::Escaping;
 use super::{Paths, all, json, normal, raw};
+use crate::cmd::output::Escaping;
 use crate::cmd::output::{self, Look, Show};
 use crate::cmd::{Exit, Output, Progress, Voice, completion, input};
 use crate::inspect::logs::Log;
@@ -23,14 +23,15 @@ pub fn run(args: &[OsString]) -> Exit {
     crate::inspect::exit_on_sigbus(Exit::CannotTell.code());
     let name = args.first().cloned().unwrap_or_else(|| "ek-dump-logs".into());
     let voice = Voice::of(&name);
+    voice.prepare_stderr();
     let rest = args.get(1..).unwrap_or_default();
     if voice == Voice::Ours
         && let Some(exit) = completion::intercept("ek-dump-logs", Cli::command, rest)
     {
         return exit;
     }
-    let mut out = Output::stdout();
-    let mut errors = Escaping { to: io::stderr(), escape: io::stderr().is_terminal() };
+    let mut out = Output::for_mode(voice);
+    let mut errors = Escaping::new(io::stderr(), io::stderr().is_terminal());
     let mut options = match args::parse(voice, &name, rest) {
         Parsed::Options(options) => Options { terminal: out.is_terminal(), ..*options },
         Parsed::Said { stdout, stderr, exit } => {

@@ -19,6 +19,7 @@ mod plain;
 mod range;
 mod stdout;
 pub mod table;
+mod terminal;
 mod text;
 pub(crate) mod yaml;
 
@@ -28,5 +29,6 @@ pub use note::{Headed, Note, Noted};
 pub use range::RangeWriter;
 pub(crate) use range::write_count;
 pub use stdout::Output;
-pub(crate) use text::printable_bytes;
+pub(crate) use terminal::{Escaping, escape_controls, escape_stderr, stderr};
 pub use text::{humanize, legible};
+pub(crate) use text::{printable_bytes, single_line};

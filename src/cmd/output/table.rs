@@ -7,7 +7,7 @@ use comfy_table::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::{fit, legible};
+use super::{fit, single_line};
 
 const BOX: TableStyle = TableStyle::new()
     .top_border(LineStyle::new('┌', '─', '┬', '┐'))
@@ -100,8 +100,7 @@ fn full_width(table: &Table) -> usize {
 }
 
 fn list_layout(headings: &[&str], rows: &[Vec<String>]) -> Table {
-    let escape = |cell: &str| legible(cell).replace('\n', "\\n").replace('\t', "\\t");
-    let mut table = boxed(headings, rows, escape);
+    let mut table = boxed(headings, rows, single_line);
     for (index, column) in table.column_iter_mut().enumerate() {
         let cells = rows.iter().filter_map(|row| row.get(index));
         let mut cells = cells.filter(|cell| !matches!(cell.as_str(), "" | "-")).peekable();

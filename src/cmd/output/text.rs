@@ -2,22 +2,17 @@
 
 use std::borrow::Cow;
 
+use super::terminal::{Notation, escape_text};
 use crate::cmd::{printable, quote_open};
 
 /// Escapes control characters other than newline and tab, so that a terminal cannot act on them.
 pub fn legible(text: &str) -> Cow<'_, str> {
-    let commands = |c: char| c.is_control() && c != '\n' && c != '\t';
-    if !text.contains(commands) {
-        return Cow::Borrowed(text);
-    }
-    let mut out = String::with_capacity(text.len());
-    for c in text.chars() {
-        match c {
-            c if commands(c) => out.extend(c.escape_default()),
-            c => out.push(c),
-        }
-    }
-    Cow::Owned(out)
+    escape_text(text, Notation::Rust)
+}
+
+/// Like [`legible`], but also escapes newlines and tabs.
+pub(crate) fn single_line(text: &str) -> String {
+    legible(text).replace('\n', "\\n").replace('\t', "\\t")
 }
 
 /// Converts bytes to text, and escapes anything unprintable.

@@ -3,14 +3,14 @@
 use std::cell::RefCell;
 use std::ffi::OsStr;
 use std::fmt::Display;
-use std::io::{self, Write};
+use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use super::Failure;
 use crate::cmd::compat::cobra;
 use crate::cmd::input::{self, InputArgs, Opened};
-use crate::cmd::output::{Format, Look, Show, legible};
+use crate::cmd::output::{Format, Look, Show, legible, stderr};
 use crate::cmd::{Output, Voice};
 use crate::inspect::{self, DataDir, Opening, Unapplied, UnappliedCount};
 use crate::text::count;
@@ -105,7 +105,7 @@ impl Context {
 
     /// Prints a line on stderr.
     pub(super) fn note(&self, message: impl Display) {
-        let _ = writeln!(io::stderr(), "{}", legible(&self.display(&message.to_string())));
+        let _ = writeln!(stderr(), "{}", legible(&self.display(&message.to_string())));
     }
 
     /// In native mode, warns if a data directory's WAL continues after the entry `applied`.

@@ -1,12 +1,13 @@
 //! The log lines of etcdutl that scripts and etcd's own tests match on.
 
-use std::io::{self, Write as _};
+use std::io::Write as _;
 use std::panic::Location;
 use std::time::SystemTime;
 
 use serde_json::Value;
 
 use crate::cmd::compat::zap;
+use crate::cmd::output::stderr;
 
 /// Prints a line on stderr in zap's console format. `fields` is an object, or null for none.
 #[track_caller]
@@ -16,7 +17,7 @@ pub(super) fn log(level: &str, message: &str, fields: &Value) {
     let (file, line) = (caller.file().trim_start_matches("src/cmd/"), caller.line());
     let fields = if fields.is_null() { String::new() } else { format!("\t{}", spaced(fields)) };
     // There is nowhere to report a closed stderr.
-    let _ = writeln!(io::stderr(), "{seconds}Z\t{level}\t{file}:{line}\t{message}{fields}");
+    let _ = writeln!(stderr(), "{seconds}Z\t{level}\t{file}:{line}\t{message}{fields}");
 }
 
 /// Formats JSON with a space after each colon and comma.

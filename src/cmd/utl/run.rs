@@ -12,7 +12,7 @@ use super::{
 };
 use crate::cmd::compat::cobra;
 use crate::cmd::ctl::{say, unwritable};
-use crate::cmd::output::legible;
+use crate::cmd::output::{legible, stderr};
 use crate::cmd::{Exit, Output, Voice, completion};
 use crate::inspect::Opening;
 
@@ -32,6 +32,7 @@ pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
 }
 
 fn run(arguments: &[OsString], voice: Voice) -> Exit {
+    voice.prepare_stderr();
     // etcdutl lists its commands without groups.
     let style = if voice == Voice::Ours { STYLE } else { cobra::Style { groups: &[], ..STYLE } };
     let (line, surplus) =
@@ -49,14 +50,13 @@ fn run(arguments: &[OsString], voice: Voice) -> Exit {
     };
     let write_out = globals.write_out.to_string_lossy().into_owned();
     let wait = globals.timeout.wait();
-    let (given, out) = (line.given, Output::stdout());
     let mut context = Context {
         voice,
         write_out,
         opening,
         wait,
-        given,
-        out,
+        given: line.given,
+        out: Output::for_mode(voice),
         input_args: globals.input,
         inputs: Default::default(),
     };
@@ -117,7 +117,7 @@ fn run(arguments: &[OsString], voice: Voice) -> Exit {
                 Voice::Ours => legible(&text).as_bytes().to_vec(),
                 Voice::Original => with_raw_arguments(text, arguments),
             };
-            let _ = io::stderr().write_all(&[b"Error: ", &text[..], b"\n"].concat());
+            let _ = stderr().write_all(&[b"Error: ", &text[..], b"\n"].concat());
             match failure.exit(voice) {
                 Exit::Error if globals.strict_exit => Exit::CannotTell,
                 exit => exit,

@@ -14,7 +14,7 @@ use crate::cmd::Exit;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::session::Context;
-use crate::cmd::output::{Format, Look, Show, fit, humanize, table};
+use crate::cmd::output::{Format, Look, Show, fit, humanize, single_line, table};
 
 const DETAILS: &str =
     "Checks reachability, leadership, quorum, linearizable reads, member lists, peer URLs, lag,
@@ -170,15 +170,15 @@ impl Show for Report {
         )?;
         let width = fit::terminal_width().unwrap_or(usize::MAX);
         for finding in &self.findings {
-            let (severity, message) = (finding.severity.name(), printable(&finding.message));
+            let (severity, message) = (finding.severity.name(), single_line(&finding.message));
             fit::paragraph(out, &format!("{severity:<8} {:<14} ", finding.check), &message, width)?;
             let first = finding.hint.iter().map(|hint| ("hint", hint, &finding.commands));
             let rest =
                 finding.then.iter().map(|stage| ("then", &stage.description, &stage.commands));
             for (label, text, commands) in first.chain(rest) {
-                fit::paragraph(out, &format!("         {label}: "), &printable(text), width)?;
+                fit::paragraph(out, &format!("         {label}: "), &single_line(text), width)?;
                 for command in self.commands(finding, commands) {
-                    writeln!(out, "           {}", printable(&command))?;
+                    writeln!(out, "           {}", single_line(&command))?;
                 }
             }
         }
@@ -273,9 +273,4 @@ fn credential_flags(globals: &Globals) -> Vec<String> {
     flags.extend(user.map(|user| format!("--user={user}")));
     flags.extend(globals.password_file.iter().map(|file| format!("--password-file={file}")));
     flags
-}
-
-/// Replaces control characters, since names and errors come from the servers.
-fn printable(text: &str) -> String {
-    text.replace(char::is_control, "\u{fffd}")
 }

@@ -298,7 +298,6 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<(), Failure> {
     let session = setup.connect(&setup.globals.endpoints)?;
     if session.voice == Voice::Ours {
         args.check_format(session.look, session.voice)?;
-        context.out.escape_on_terminal(session.look.format);
     }
     if args.deleted {
         return deleted::show(&request, &args.look(session.look), &session, context);

@@ -13,6 +13,7 @@ use crate::cmd::ctl::bulk::{Report, explain, list_changes};
 use crate::cmd::ctl::confirm::preview;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, complain};
+use crate::cmd::output::stderr;
 use crate::cmd::{Exit, Progress};
 use crate::input::{decompress, to_utf8};
 
@@ -88,7 +89,7 @@ pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Resu
         (false, _) => Report::finished("Imported", &plan.summary, None),
         // Scripts expect only the summary line on stdout.
         (true, SummaryFormat::Text) => {
-            list_changes(&plan, &mut BufWriter::new(io::stderr()))?;
+            list_changes(&plan, &mut BufWriter::new(stderr()))?;
             Report::finished("Dry run", &plan.summary, None)
         }
         (true, _) => Report::dry_run(&plan, None),

@@ -18,7 +18,7 @@ use crate::cmd::ctl::args::warn_ignored;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine};
-use crate::cmd::output::{Format, Look, Output, Show};
+use crate::cmd::output::{Format, Look, Output, Show, stderr};
 use crate::cmd::{Exit, Voice, password};
 
 const PREFIX: &str = "ETCDCTL";
@@ -52,7 +52,7 @@ impl Context {
         inherited: Inherited,
         surplus: Vec<OsString>,
     ) -> Self {
-        let out = Output::stdout();
+        let out = Output::for_mode(voice);
         let words = words.to_vec();
         let started = Instant::now();
         Self {
@@ -321,7 +321,7 @@ impl Context {
         }
         // etcdctl prompts on stdout, which would corrupt redirected output.
         let answer = match self.voice {
-            Voice::Ours if !self.out.is_terminal() => password::ask(prompt, &mut io::stderr()),
+            Voice::Ours if !self.out.is_terminal() => password::ask(prompt, &mut stderr()),
             _ => password::ask(prompt, &mut self.out),
         };
         let answer = answer.map_err(|error| {

@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use crate::cmd::analysis::deleted::{DeletedView, warn_compacted};
 use crate::cmd::analysis::{KubernetesPrinter, note, unknown_outcome};
-use crate::cmd::output::Look;
+use crate::cmd::output::{Look, stderr};
 use crate::cmd::utl::Failure;
 use crate::cmd::{Progress, Voice};
 use crate::inspect::analysis::{DeletedKey, Rows, arrange, deleted};
@@ -52,7 +52,7 @@ pub(in crate::cmd::utl) fn show_deleted(
     drop(progress);
     warn_compacted(&found, rows.compact_revision());
     if rows.compact_revision() > 0 && (found.count == 0 || !matches!(request.keys, Keys::One(_))) {
-        let _ = writeln!(io::stderr(), "{FROM_WAL_HINT}");
+        let _ = writeln!(stderr(), "{FROM_WAL_HINT}");
     }
     let load = &|row: &_| rows.pair(*row).map_err(io::Error::other);
     Ok(look.show(&DeletedView { revision: rows.revision(), load, request, found, printer }, out)?)

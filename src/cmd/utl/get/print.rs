@@ -61,7 +61,6 @@ impl Printer {
         }
         let kubernetes = kubernetes.map(|format| args.kubernetes.printer(format)).transpose();
         let kubernetes = kubernetes.map_err(|error| Failure::Args(error.to_string()))?;
-        context.out.escape_on_terminal(format);
         let (hex, value_only, keys_only) = (args.hex, args.print_value_only, args.keys_only);
         Ok(Self {
             look: Look {

@@ -12,7 +12,7 @@ use super::salvage::Written;
 use super::{Context, Exit, Failure};
 use crate::client::prefix_end;
 use crate::cmd::compat::cobra;
-use crate::cmd::output::{Format, Look, Show, table};
+use crate::cmd::output::{Format, Look, Show, stderr, table};
 use crate::cmd::{Progress, password};
 use crate::pb::authpb::Permission;
 use crate::recovery::auth::{self, AuthListing};
@@ -113,8 +113,8 @@ fn new_password() -> io::Result<Vec<u8>> {
         let line = password::ask("", &mut io::sink())?;
         return Ok(line.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&line).to_vec());
     }
-    let first = password::ask("New password for root: ", &mut io::stderr())?;
-    if first != password::ask("Repeat the password: ", &mut io::stderr())? {
+    let first = password::ask("New password for root: ", &mut stderr())?;
+    if first != password::ask("Repeat the password: ", &mut stderr())? {
         return Err(io::Error::other("the two passwords differ"));
     }
     Ok(first)

@@ -101,7 +101,7 @@ impl Harness {
             }
         }
         if terminal {
-            complain("\r\x1b[K");
+            redraw("\r\x1b[K");
         }
     }
 
@@ -139,7 +139,7 @@ fn progress(samples: &Samples, total: u64) {
     let rate = samples.seconds.iter().rev().nth(1).map_or(0, |second| second.requests);
     let errors: u64 = samples.errors.values().sum();
     let errors = if errors == 0 { String::new() } else { format!("  {errors} failed") };
-    complain(&format!("\r\x1b[K{done} of {total}  {rate}/s{errors}"));
+    redraw(&format!("\r\x1b[K{done} of {total}  {rate}/s{errors}"));
 }
 
 fn cpu_time() -> Duration {
@@ -166,4 +166,9 @@ where
     let samples = harness.session.block_on(locally(harness.drive(turns, total, request)));
     let load = harness.load(name, samples);
     harness.show(shared, vec![load], context)
+}
+
+/// Writes the progress line. It has control sequences, so it bypasses the escaping of messages.
+fn redraw(text: &str) {
+    let _ = io::Write::write_all(&mut io::stderr(), text.as_bytes());
 }
