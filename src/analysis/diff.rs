@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use super::Stream;
+use super::{Selector, Stream};
 use crate::mvcc;
 use crate::pb::mvccpb::KeyValue;
 
@@ -70,5 +70,34 @@ impl DiffTotals {
 
     pub(crate) fn any(&self) -> bool {
         self.added + self.removed + self.changed > 0
+    }
+}
+
+/// Finds the parts of a selection that match no key, such as a mistyped namespace.
+#[derive(Debug)]
+pub(crate) struct Unmatched<'a> {
+    selector: &'a Selector,
+    terms: Vec<Selector>,
+    matched_any: bool,
+}
+
+impl<'a> Unmatched<'a> {
+    pub(crate) fn new(selector: &'a Selector) -> Self {
+        let mut terms = selector.terms();
+        terms.extend(selector.exact_keys().iter().map(|key| Selector::key(key)));
+        terms.retain(|term| !term.is_all());
+        let matched_any = terms.is_empty();
+        Self { selector, terms, matched_any }
+    }
+
+    /// Records a selected key that exists.
+    pub(crate) fn observe(&mut self, key: &[u8]) {
+        self.matched_any = true;
+        self.terms.retain(|term| !term.contains(key));
+    }
+
+    /// Returns the whole selection if no key matched it, and otherwise the parts without a match.
+    pub(crate) fn terms(&self) -> &[Selector] {
+        if self.matched_any { &self.terms } else { std::slice::from_ref(self.selector) }
     }
 }

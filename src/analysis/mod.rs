@@ -27,7 +27,7 @@ mod usage;
 
 pub(crate) use churn::{Churn, ChurnCounter, Writes};
 pub(crate) use decode::decode_under;
-pub(crate) use diff::{DiffTotals, differences, is_unchanged, join};
+pub(crate) use diff::{DiffTotals, Unmatched, differences, is_unchanged, join};
 pub(crate) use grep::{Found, MatchOptions, Matcher};
 pub(crate) use grouping::{Group, Grouping};
 pub(crate) use hash_index::HashIndex;

@@ -106,6 +106,10 @@ static BIG_ENDIAN: Foreign = Foreign {
 };
 
 impl Format {
+    pub(super) fn is_json(self) -> bool {
+        matches!(self, Self::Foreign(foreign) if foreign.prefixes.contains(&&b"{\""[..]))
+    }
+
     pub(super) fn detect(head: &[u8]) -> Self {
         if is_tar_header(head) {
             return Self::Tar;

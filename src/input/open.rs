@@ -32,12 +32,20 @@ pub(crate) struct Options {
     pub(crate) max_bytes: u64,
     /// The most entries that one archive may have.
     pub(crate) max_entries: u64,
+    /// Whether the caller also reads JSON, which is otherwise rejected as not being a backup.
+    pub(crate) accepts_json: bool,
 }
 
 impl Default for Options {
     fn default() -> Self {
         let temporary = std::env::temp_dir();
-        Self { temporary, select: None, max_bytes: 128 << 30, max_entries: 100_000 }
+        Self {
+            temporary,
+            select: None,
+            max_bytes: 128 << 30,
+            max_entries: 100_000,
+            accepts_json: false,
+        }
     }
 }
 
@@ -151,7 +159,7 @@ fn unpack(
     progress: OnProgress<'_>,
     warnings: &mut Vec<String>,
 ) -> Result<(PathBuf, Option<Scratch>), ErrorKind> {
-    let Some(mut source) = Source::open(path)? else { return Ok((path.to_owned(), None)) };
+    let Some(mut source) = Source::open(path, options)? else { return Ok((path.to_owned(), None)) };
     let scratch = new_scratch(options, progress)?;
     let normalize = |path: &Path| relative_path(path).ok_or(ErrorKind::NoSuchEntry(path.into()));
     let mut selection = options.select.as_deref().map(normalize).transpose()?;
@@ -160,7 +168,7 @@ fn unpack(
     for depth in 0..MAX_DEPTH {
         let wanted = selection.clone().unwrap_or_default();
         let mut extractor = Extractor::new(&scratch, depth, &wanted, options, progress);
-        let entry = match source.extract(&mut extractor)? {
+        let entry = match source.extract(&mut extractor, options)? {
             Some(file) => file,
             None => {
                 let entry = choose(&extractor, selection.as_deref(), &nested)?;
@@ -173,7 +181,7 @@ fn unpack(
         };
         // Collecting the components drops the trailing slash that an empty entry leaves.
         let path: PathBuf = extractor.root.join(entry).components().collect();
-        match Source::open(&path)? {
+        match Source::open(&path, options)? {
             Some(inner) => source = inner,
             None => return Ok((path, Some(scratch))),
         }
@@ -193,7 +201,7 @@ enum Source {
 
 impl Source {
     /// Returns `None` if the readers can use `path` as it is.
-    fn open(path: &Path) -> Result<Option<Self>, ErrorKind> {
+    fn open(path: &Path, options: &Options) -> Result<Option<Self>, ErrorKind> {
         if is_stdin(path) {
             if io::stdin().is_terminal() {
                 return Err(ErrorKind::Terminal);
@@ -210,6 +218,7 @@ impl Source {
         let Ok((format, _)) = File::open(path).and_then(peek) else { return Ok(None) };
         match format {
             Format::Database | Format::Other => Ok(None),
+            _ if options.accepts_json && format.is_json() => Ok(None),
             Format::Foreign(foreign) => Err(ErrorKind::Foreign(foreign)),
             Format::Zip => Ok(Some(Self::Zip(File::open(path)?))),
             Format::Gzip | Format::Zstd | Format::Xz | Format::Tar => {
@@ -219,7 +228,11 @@ impl Source {
     }
 
     /// Removes one layer. Returns the name of the result if it is one file and not an archive's tree.
-    fn extract(self, extractor: &mut Extractor<'_>) -> Result<Option<PathBuf>, ErrorKind> {
+    fn extract(
+        self,
+        extractor: &mut Extractor<'_>,
+        options: &Options,
+    ) -> Result<Option<PathBuf>, ErrorKind> {
         let (file, name) = match self {
             Self::Zip(file) => return extract_zip(file, extractor).map(|()| None),
             Self::Stream { file, name } => (file, name),
@@ -227,7 +240,9 @@ impl Source {
         let (format, mut stream) =
             peek(decompress(ProgressReader::new(file, extractor.progress))?)?;
         match format {
-            Format::Foreign(foreign) => Err(ErrorKind::Foreign(foreign)),
+            Format::Foreign(foreign) if !(options.accepts_json && format.is_json()) => {
+                Err(ErrorKind::Foreign(foreign))
+            }
             Format::Tar => extract_tar(&mut stream, extractor).map(|()| None),
             _ => match extractor.write_file(&name, &mut stream)? {
                 0 => Err(ErrorKind::Empty),

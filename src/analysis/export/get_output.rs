@@ -1,17 +1,18 @@
 //! Converts the output of `get -w json` and `get -w ndjson` to an export, one key at a time.
 
+use std::cell::Cell;
 use std::fmt;
 use std::fs::File;
 use std::io::{self, BufReader, BufWriter, Read, Write};
+use std::rc::Rc;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
 use serde::de::{self, DeserializeSeed, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
-use serde_json::Value;
 
 use super::line::{FORMAT, KeyLine, Line, VERSION};
-use super::{ReadError, ValidatedExport};
+use super::{MAX_RECORD_BYTES, ReadError, ValidatedExport};
 use crate::pb::mvccpb::KeyValue;
 
 const PARTIAL: &str = "the output has \"more\":true, so --limit left out some keys";
@@ -29,7 +30,7 @@ impl GetOutput {
     /// Reads one or more range responses.
     pub(crate) fn from_json(input: &mut dyn Read) -> Result<Self, ReadError> {
         Self::convert(&mut |sink| {
-            let mut json = serde_json::Deserializer::from_reader(BufReader::new(&mut *input));
+            let mut json = serde_json::Deserializer::from_reader(sink.limit(input));
             loop {
                 let has_header = json.deserialize_map(Response(sink)).map_err(invalid)?;
                 if !has_header && sink.keys == 0 {
@@ -47,25 +48,25 @@ impl GetOutput {
     /// Reads one object per key.
     pub(crate) fn from_ndjson(input: &mut dyn Read) -> Result<Self, ReadError> {
         Self::convert(&mut |sink| {
-            let json = serde_json::Deserializer::from_reader(BufReader::new(&mut *input));
+            let json = serde_json::Deserializer::from_reader(sink.limit(input));
             // `jq '.kvs[]'` prints the same JSON fields as `-w ndjson`, but in base64.
             let (mut all_decode, mut any_is_text) = (true, false);
             for (line, number) in json.into_iter::<KeyLine>().zip(1_u64..) {
                 let line = line.map_err(invalid)?;
-                let put = if line.has_value() {
-                    line.into_put()
+                let pair = if line.has_value() {
+                    line.into_pair()
                 } else {
                     Err("the value is missing, as in the output of `get --keys-only`".into())
                 };
-                let put =
-                    put.map_err(|why| ReadError::Content(format!("record {number}: {why}")))?;
-                match BASE64_STANDARD.decode(&put.key) {
-                    Ok(key) if all_decode && BASE64_STANDARD.decode(&put.value).is_ok() => {
-                        any_is_text |= put.key.ends_with(b"=") || str::from_utf8(&key).is_ok();
+                let pair =
+                    pair.map_err(|why| ReadError::Content(format!("record {number}: {why}")))?;
+                match BASE64_STANDARD.decode(&pair.key) {
+                    Ok(key) if all_decode && BASE64_STANDARD.decode(&pair.value).is_ok() => {
+                        any_is_text |= pair.key.ends_with(b"=") || str::from_utf8(&key).is_ok();
                     }
                     _ => all_decode = false,
                 }
-                sink.push(put.key, put.value, put.lease);
+                sink.push(&pair);
             }
             sink.doubt(all_decode && any_is_text, ENCODED);
             Ok(())
@@ -76,7 +77,12 @@ impl GetOutput {
         read: &mut dyn FnMut(&mut Sink) -> Result<(), ReadError>,
     ) -> Result<Self, ReadError> {
         let file = tempfile::tempfile().map_err(ReadError::Spool)?;
-        let mut sink = Sink { out: Ok(BufWriter::new(file)), keys: 0, doubts: Vec::new() };
+        let mut sink = Sink {
+            out: Ok(BufWriter::new(file)),
+            keys: 0,
+            doubts: Vec::new(),
+            record_bytes: Rc::default(),
+        };
         sink.write(&Line::Header { format: FORMAT.into(), version: VERSION, revision: None });
         read(&mut sink)?;
         let file = sink.out.and_then(|out| Ok(out.into_inner()?)).map_err(ReadError::Spool)?;
@@ -92,7 +98,9 @@ impl GetOutput {
 fn invalid(error: serde_json::Error) -> ReadError {
     let line = error.line() as u64;
     match error.classify() {
-        serde_json::error::Category::Io => ReadError::Io(error.into()),
+        serde_json::error::Category::Io => {
+            io::Error::from(error).downcast().unwrap_or_else(ReadError::Io)
+        }
         serde_json::error::Category::Eof => {
             ReadError::Content(format!("the JSON is truncated at line {line}"))
         }
@@ -108,13 +116,36 @@ struct Sink {
     out: io::Result<BufWriter<File>>,
     keys: u64,
     doubts: Vec<&'static str>,
+    /// The number of bytes that were read since the last key.
+    record_bytes: Rc<Cell<u64>>,
+}
+
+/// Fails once a record exceeds the limit, because the JSON parser holds a whole string in memory.
+struct LimitedInput<'a> {
+    input: &'a mut dyn Read,
+    record_bytes: Rc<Cell<u64>>,
+}
+
+impl Read for LimitedInput<'_> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        if self.record_bytes.get() > MAX_RECORD_BYTES {
+            return Err(io::Error::other(ReadError::Content("a record exceeds 256 MiB".into())));
+        }
+        let length = self.input.read(buffer)?;
+        self.record_bytes.update(|bytes| bytes + length as u64);
+        Ok(length)
+    }
 }
 
 impl Sink {
-    fn push(&mut self, key: Bytes, value: Bytes, lease: i64) {
+    fn limit<'a>(&self, input: &'a mut dyn Read) -> BufReader<LimitedInput<'a>> {
+        BufReader::new(LimitedInput { input, record_bytes: self.record_bytes.clone() })
+    }
+
+    fn push(&mut self, pair: &KeyValue) {
         self.keys += 1;
-        let pair = KeyValue { key, value, lease, ..KeyValue::default() };
-        self.write(&Line::Key(KeyLine::new(&pair, None)));
+        self.record_bytes.set(0);
+        self.write(&Line::Key(KeyLine::new(pair, None)));
     }
 
     fn write(&mut self, line: &Line) {
@@ -133,9 +164,19 @@ impl Sink {
 }
 
 /// etcdctl prints a 64-bit integer as a number, and the JSON gateway prints it as a string.
-fn integer<E: de::Error>(name: &str, value: &Value) -> Result<i64, E> {
-    let number = value.as_i64().or_else(|| value.as_str()?.parse().ok());
-    number.ok_or_else(|| E::custom(format!("{name} must be a decimal integer")))
+struct Integer(i64);
+
+impl<'de> Deserialize<'de> for Integer {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let text = Box::<serde_json::value::RawValue>::deserialize(deserializer)?;
+        let number = text.get().trim_matches('"').parse().map(Self);
+        number.map_err(|_| de::Error::custom("a count or a lease must be a decimal integer"))
+    }
+}
+
+#[derive(Deserialize)]
+struct Header {
+    revision: Option<IgnoredAny>,
 }
 
 /// Reads a range response, and returns whether it has a header.
@@ -152,10 +193,10 @@ impl<'de> Visitor<'de> for Response<'_> {
         let (mut has_header, mut count, earlier_keys) = (false, 0, self.0.keys);
         while let Some(name) = map.next_key::<String>()? {
             match name.as_str() {
-                "header" => has_header = map.next_value::<Value>()?.get("revision").is_some(),
+                "header" => has_header = map.next_value::<Header>()?.revision.is_some(),
                 "kvs" => map.next_value_seed(Pairs(self.0))?,
                 "more" => self.0.doubt(map.next_value()?, PARTIAL),
-                "count" => count = integer::<A::Error>("count", &map.next_value()?)?,
+                "count" => count = map.next_value::<Integer>()?.0,
                 _ => {
                     return Err(de::Error::unknown_field(
                         &name,
@@ -178,7 +219,7 @@ struct Pair {
     key: String,
     /// etcd omits an empty value.
     value: Option<String>,
-    lease: Option<Value>,
+    lease: Option<Integer>,
     create_revision: Option<IgnoredAny>,
     mod_revision: Option<IgnoredAny>,
     version: Option<IgnoredAny>,
@@ -212,8 +253,12 @@ impl<'de> Visitor<'de> for Pairs<'_> {
         let (mut has_key, mut has_value) = (false, false);
         while let Some(Pair { key, value, lease, .. }) = pairs.next_element()? {
             (has_key, has_value) = (true, has_value || value.is_some());
-            let lease = lease.map_or(Ok(0), |lease| integer::<A::Error>("lease", &lease))?;
-            self.0.push(decode("key", key)?, decode("value", value.unwrap_or_default())?, lease);
+            self.0.push(&KeyValue {
+                key: decode("key", key)?,
+                value: decode("value", value.unwrap_or_default())?,
+                lease: lease.map_or(0, |lease| lease.0),
+                ..KeyValue::default()
+            });
         }
         self.0.doubt(has_key && !has_value, KEYS_ONLY);
         Ok(())

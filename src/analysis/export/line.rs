@@ -4,7 +4,6 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-use crate::pb::etcdserverpb::PutRequest;
 use crate::pb::mvccpb::KeyValue;
 
 pub(super) const FORMAT: &str = "etcdkit-export";
@@ -65,14 +64,15 @@ impl KeyLine {
         self.value.is_some() || self.value_b64.is_some()
     }
 
-    pub(super) fn into_put(self) -> Result<PutRequest, String> {
+    pub(super) fn into_pair(self) -> Result<KeyValue, String> {
         let key = decode("key", self.key, self.key_b64)?;
         if key.is_empty() {
             return Err("the key is empty".into());
         }
         let value = decode("value", self.value, self.value_b64)?;
         let lease = self.lease.as_deref().map_or(Ok(0), parse_lease)?;
-        Ok(PutRequest { key, value, lease, ..PutRequest::default() })
+        let Self { create_revision, mod_revision, version, .. } = self;
+        Ok(KeyValue { key, value, lease, create_revision, mod_revision, version })
     }
 }
 

@@ -15,6 +15,6 @@ mod writer;
 
 pub(crate) use get_output::GetOutput;
 pub(crate) use line::SIGNATURE;
-pub(crate) use reader::{ReadError, fuzz};
-pub(crate) use validated::ValidatedExport;
+pub(crate) use reader::{MAX_RECORD_BYTES, ReadError, fuzz};
+pub(crate) use validated::{Pairs, ValidatedExport};
 pub(crate) use writer::{ExportSummary, LeaseTtl, Writer};

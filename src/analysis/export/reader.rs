@@ -3,9 +3,10 @@
 use std::io::{self, BufRead, Read};
 
 use super::line::{FORMAT, Line, VERSION, parse_lease};
-use crate::pb::etcdserverpb::PutRequest;
+use crate::pb::mvccpb::KeyValue;
 
-const MAX_LINE_BYTES: u64 = 256 << 20;
+/// The size limit of one key and its value, in any format.
+pub(crate) const MAX_RECORD_BYTES: u64 = 256 << 20;
 /// The longest TTL that etcd grants, in seconds.
 const MAX_TTL: i64 = 9_000_000_000;
 const BOM: &[u8] = "\u{feff}".as_bytes();
@@ -44,7 +45,7 @@ pub(crate) enum ReadError {
 #[derive(Debug, PartialEq)]
 pub(super) enum Record {
     Lease { id: i64, ttl: i64 },
-    Key(PutRequest),
+    Key(KeyValue),
 }
 
 pub(super) struct Reader<R> {
@@ -54,6 +55,10 @@ pub(super) struct Reader<R> {
     buffer: Vec<u8>,
     checksum: crc32fast::Hasher,
     line: u64,
+    /// The number of bytes that were read.
+    pub(super) offset: u64,
+    /// The revision in the header.
+    pub(super) revision: Option<i64>,
     records: u64,
     started: bool,
     ended: bool,
@@ -61,8 +66,18 @@ pub(super) struct Reader<R> {
 
 impl<R: BufRead> Reader<R> {
     pub(super) fn new(input: R, verify: bool) -> Self {
-        let (buffer, checksum) = Default::default();
-        Self { input, verify, buffer, checksum, line: 0, records: 0, started: false, ended: false }
+        Self {
+            input,
+            verify,
+            buffer: Vec::new(),
+            checksum: crc32fast::Hasher::new(),
+            line: 0,
+            offset: 0,
+            revision: None,
+            records: 0,
+            started: false,
+            ended: false,
+        }
     }
 
     /// Returns the next record, or `None` at the end of a complete export.
@@ -70,7 +85,10 @@ impl<R: BufRead> Reader<R> {
         while let Some(line) = self.next_line()? {
             let record = match line {
                 Line::Header { format, .. } if format != FORMAT => return Err(ReadError::NoHeader),
-                Line::Header { version: VERSION, .. } => continue,
+                Line::Header { version: VERSION, revision, .. } => {
+                    self.revision = revision;
+                    continue;
+                }
                 Line::Header { version, .. } => return Err(ReadError::Version(version)),
                 Line::End { records, crc32 } => {
                     self.check_end(records, crc32)?;
@@ -80,7 +98,7 @@ impl<R: BufRead> Reader<R> {
                     parse_lease(&id).map(|id| Record::Lease { id, ttl })
                 }
                 Line::Lease { .. } => Err(format!("ttl must be between 1 and {MAX_TTL}")),
-                Line::Key(key) => key.into_put().map(Record::Key),
+                Line::Key(key) => key.into_pair().map(Record::Key),
             };
             self.records += 1;
             return record.map(Some).map_err(|reason| self.invalid(reason));
@@ -104,12 +122,13 @@ impl<R: BufRead> Reader<R> {
         loop {
             self.buffer.clear();
             let length =
-                (&mut self.input).take(MAX_LINE_BYTES).read_until(b'\n', &mut self.buffer)?;
+                (&mut self.input).take(MAX_RECORD_BYTES).read_until(b'\n', &mut self.buffer)?;
             if length == 0 {
                 return Ok(None);
             }
             self.line += 1;
-            if length as u64 == MAX_LINE_BYTES {
+            self.offset += length as u64;
+            if length as u64 == MAX_RECORD_BYTES {
                 return Err(self.invalid("the line exceeds 256 MiB".into()));
             }
             let text = self.buffer.strip_prefix(BOM).unwrap_or(&self.buffer).trim_ascii();
@@ -173,20 +192,18 @@ pub(crate) fn fuzz(data: &[u8]) {
 mod tests {
     use super::*;
     use crate::analysis::export::Writer;
-    use crate::pb::mvccpb::KeyValue;
 
-    fn export(put: &PutRequest) -> String {
-        let PutRequest { key, value, lease, .. } = put.clone();
+    fn export(pair: &KeyValue) -> String {
         let mut out = Vec::new();
         let mut writer = Writer::begin(&mut out, 5, &|_| Ok(None)).unwrap();
-        writer.key(&KeyValue { key, value, lease, ..KeyValue::default() }, None, false).unwrap();
+        writer.key(pair, None, false).unwrap();
         writer.finish().unwrap();
         String::from_utf8(out).unwrap()
     }
 
     #[test]
     fn every_truncation_and_changed_byte_is_detected() {
-        let text = export(&PutRequest { key: "k".into(), ..PutRequest::default() });
+        let text = export(&KeyValue { key: "k".into(), ..KeyValue::default() });
         for at in 0..text.len() - 1 {
             assert!(read_all(&text.as_bytes()[..at], true).is_err(), "cut at {at}");
             let mut changed = text.clone().into_bytes();
@@ -198,11 +215,11 @@ mod tests {
     proptest::proptest! {
         #[test]
         fn bytes_survive_any_line_ending(key in "[a \r\n\u{feff}]{1,5}", value: Vec<u8>, lease: i64) {
-            let put = PutRequest { key: key.into(), value: value.into(), lease, ..Default::default() };
-            let text = export(&put);
+            let pair = KeyValue { key: key.into(), value: value.into(), lease, ..Default::default() };
+            let text = export(&pair);
             let windows = format!("\u{feff}{}\r\n", text.replace('\n', "\r\n"));
             for text in [text.as_str(), text.trim_end(), &windows] {
-                assert_eq!(read_all(text.as_bytes(), true).unwrap(), [Record::Key(put.clone())]);
+                assert_eq!(read_all(text.as_bytes(), true).unwrap(), [Record::Key(pair.clone())]);
             }
         }
     }

@@ -9,18 +9,25 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
 use serde_saphyr::granit_parser::{Event, Options, Parser, ScalarStyle, Tag};
 
-use super::Error;
+use super::{Error, json};
+use crate::analysis::export::MAX_RECORD_BYTES;
 
 /// Bounds the recursion of `Drop`. A valid seed has at most five levels.
 const MAX_DEPTH: usize = 32;
 /// The maximum length of a map key, which the parser must buffer. YAML's own limit is 1024
 /// characters, but JSON and etcd have no such limit.
 const MAX_NAME_CHARS: usize = 65_536;
+/// The total size that the aliases of one document may stand for.
+const MAX_ALIAS_BYTES: u64 = 256 << 20;
+/// What each node adds to the size of an alias, so that empty values also count.
+const NODE_BYTES: u64 = 32;
 
 #[derive(Clone)]
 pub(super) struct Node {
     pub(super) line: usize,
     depth: usize,
+    /// The size with all aliases expanded.
+    bytes: u64,
     value: Value,
 }
 
@@ -43,30 +50,41 @@ pub(super) struct Entry {
 
 /// Parses a file with exactly one document.
 pub(super) fn parse(text: &str) -> Result<Node, Error> {
+    json::check(text)?;
+    let mut alias_bytes = 0;
     let mut anchors = HashMap::<usize, Node>::new();
     let (mut parents, mut nodes) = (Vec::new(), Vec::<Node>::new());
     let is_json = text.trim_start().starts_with('{');
     let escaped = escape_json(text);
     for event in Parser::new_from_str_with_options(escaped.as_deref().unwrap_or(text), options()) {
         let (event, span) =
-            event.map_err(|error| Error::new(error.marker().line(), error.info()))?;
+            event.map_err(|error| Error::new(error.marker().line(), with_advice(&error.info())))?;
         let line = span.start.line();
         let (anchor, node) = match event {
             // Reject `//` and `/*` comments, which YAML would read as part of a key or a value.
             Event::Scalar(text, ScalarStyle::Plain, ..)
-                if is_json && text.split_whitespace().any(is_json_comment) =>
+                if is_json && text.split_whitespace().any(json::is_comment) =>
             {
-                return Err(Error::new(line, "JSON has no comments; remove it or start it with #"));
+                return Err(Error::new(line, json::NO_COMMENTS));
+            }
+            Event::Scalar(text, ..) if text.len() as u64 > MAX_RECORD_BYTES => {
+                return Err(Error::new(line, "the value exceeds 256 MiB"));
             }
             Event::Scalar(text, style, anchor, tag) => {
                 let value = scalar(&text, style, tag.as_deref());
                 let value = value.map_err(|reason| Error::new(line, reason))?;
-                (anchor, Node { line, depth: 0, value })
+                (anchor, Node { line, depth: 0, bytes: NODE_BYTES + text.len() as u64, value })
             }
-            Event::Alias(anchor) => match anchors.get(&anchor) {
-                Some(node) => (0, Node { line, ..node.clone() }),
-                None => return Err(Error::new(line, "the alias refers to its own parent")),
-            },
+            Event::Alias(anchor) => {
+                let Some(node) = anchors.get(&anchor) else {
+                    return Err(Error::new(line, "the alias refers to its own parent"));
+                };
+                alias_bytes += node.bytes;
+                if alias_bytes > MAX_ALIAS_BYTES {
+                    return Err(Error::new(line, "the aliases expand to more than 256 MiB"));
+                }
+                (0, Node { line, ..node.clone() })
+            }
             Event::SequenceStart(_, anchor, _) | Event::MappingStart(_, anchor, _) => {
                 parents.push((line, anchor, nodes.len()));
                 continue;
@@ -79,7 +97,8 @@ pub(super) fn parse(text: &str) -> Result<Node, Error> {
                     return Err(Error::new(line, "the value is nested too deeply"));
                 }
                 let kind = if event == Event::MappingEnd { Value::Map } else { Value::List };
-                (anchor, Node { line, depth, value: kind(children) })
+                let bytes = NODE_BYTES + children.iter().map(|child| child.bytes).sum::<u64>();
+                (anchor, Node { line, depth, bytes, value: kind(children) })
             }
             _ => continue,
         };
@@ -121,8 +140,15 @@ fn escape_json(text: &str) -> Option<String> {
     Some(escaped)
 }
 
-fn is_json_comment(text: &str) -> bool {
-    text.starts_with("//") || text.starts_with("/*")
+/// Adds the likely fix to a syntax error that an unquoted value causes.
+fn with_advice(error: &str) -> String {
+    let value = match error {
+        _ if error.contains("anchor") || error.contains("alias") => "starts with `*` or `&`",
+        _ if error.contains("mapping values are not allowed") => "contains `: ` or ends with `:`",
+        _ if error.contains("unexpected character") => "starts with `@`, `%` or a backtick",
+        _ => return error.to_owned(),
+    };
+    format!("{error}; quote a value that {value}")
 }
 
 fn scalar(text: &str, style: ScalarStyle, tag: Option<&Tag>) -> Result<Value, &'static str> {

@@ -1,12 +1,29 @@
 //! Detects the format of an input file from the fields of its first JSON object.
 
+use std::collections::HashMap;
 use std::fmt;
 
 use serde::Deserializer as _;
 use serde::de::{MapAccess, Visitor};
-use serde_json::{Map, Value};
+use serde_json::value::RawValue;
 
 use crate::analysis::export::SIGNATURE;
+
+/// The fields that identify a format.
+const FIELDS: [&str; 12] = [
+    "type",
+    "format",
+    "ttl",
+    "records",
+    "header",
+    "kvs",
+    "key",
+    "key_b64",
+    "value",
+    "value_b64",
+    "mod_revision",
+    "create_revision",
+];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Form {
@@ -28,15 +45,16 @@ impl Form {
         if head.starts_with(SIGNATURE) || SIGNATURE.starts_with(head) {
             return Self::Export;
         }
-        let mut members = Map::new();
+        let mut members = HashMap::new();
         // Ignore a parse error, because the fields before it are enough. The reader of the detected
         // format reports any real error.
         let _ = serde_json::Deserializer::from_str(head).deserialize_map(Members(&mut members));
         let has = |name: &str| members.contains_key(name);
-        let is_nested = |name| members.get(name).is_some_and(|it| it.is_object() || it.is_array());
+        let is_nested = |name| members.get(name).is_some_and(|it| it.starts_with(['{', '[']));
         let has_key = has("key") || has("key_b64");
         let has_value = has("value") || has("value_b64");
-        match Self::of_export_line(members.get("type").and_then(Value::as_str), &has) {
+        let kind = members.get("type").and_then(|it| serde_json::from_str::<String>(it).ok());
+        match Self::of_export_line(kind.as_deref(), &has) {
             Some(form) => form,
             None if is_nested("header") || is_nested("kvs") => Self::Range,
             None if has_key && (has_value || has("mod_revision") || has("create_revision")) => {
@@ -60,10 +78,11 @@ impl Form {
     }
 }
 
-/// Collects fields until the object ends or parsing fails. A truncated value becomes an empty list.
-struct Members<'a>(&'a mut Map<String, Value>);
+/// Collects the [`FIELDS`] and their JSON text until the object ends or parsing fails. A truncated
+/// value becomes an empty list.
+struct Members<'a, 'de>(&'a mut HashMap<&'static str, &'de str>);
 
-impl<'de> Visitor<'de> for Members<'_> {
+impl<'de> Visitor<'de> for Members<'_, 'de> {
     type Value = ();
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -72,8 +91,10 @@ impl<'de> Visitor<'de> for Members<'_> {
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<(), A::Error> {
         while let Some(name) = map.next_key::<String>()? {
-            let value = self.0.entry(name).or_insert(Value::Array(Vec::new()));
-            *value = map.next_value()?;
+            let field = FIELDS.into_iter().find(|field| *field == name);
+            self.0.extend(field.map(|field| (field, "[]")));
+            let value = map.next_value::<&RawValue>()?;
+            self.0.extend(field.map(|field| (field, value.get())));
         }
         Ok(())
     }

@@ -1,4 +1,4 @@
-//! The input of `ekd --seed` and `ekctl import`: YAML, JSON, an export or the output of `get`.
+//! Key files: YAML, JSON, an export or the output of `get`. `ekd --seed` and `ekctl import` load them.
 //!
 //! `docs/formats/seed.md` specifies the format.
 
@@ -6,8 +6,10 @@ mod accounts;
 mod document;
 mod error;
 mod form;
+mod json;
 mod key_file;
 mod reader;
+mod source;
 
 pub(crate) use accounts::{Role, User};
 pub(crate) use error::Error;

@@ -7,6 +7,7 @@ use super::form::Form;
 use super::{Error, KeyFile, Role, User, Verify, accounts};
 use crate::analysis::export::ReadError;
 use crate::pb::etcdserverpb::PutRequest;
+use crate::pb::mvccpb::KeyValue;
 
 /// The validated contents of a seed file.
 #[derive(Default)]
@@ -45,8 +46,9 @@ impl Seed {
             return Err(ReadError::Content(doubts));
         }
         let mut seed = Self::default();
-        for put in file.puts()? {
-            let put = put?;
+        for pair in file.pairs() {
+            let KeyValue { key, value, lease, .. } = pair?;
+            let put = PutRequest { key, value, lease, ..PutRequest::default() };
             if put.lease != 0 {
                 let Some(ttl) = file.ttl(put.lease) else {
                     seed.expired += 1;

@@ -40,9 +40,10 @@ pub(crate) async fn import(
     let mut importer = Importer { client, file, options, report, writer, leases };
     let lease = |lease| if options.ignore_leases { 0 } else { lease };
     let read = || {
-        file.puts().map(|puts| {
-            puts.map(|put| put.map(|put| Change::put(put.key, put.value, lease(put.lease), None)))
-        })
+        Ok::<_, crate::analysis::export::ReadError>(
+            file.pairs()
+                .map(|pair| pair.map(|it| Change::put(it.key, it.value, lease(it.lease), None))),
+        )
     };
     let mut changes = batches(read, options.dry_run)?;
     let mut done = 0;

@@ -1,14 +1,20 @@
 //! The flags and the output of both `diff` commands.
 
+use std::cell::RefCell;
 use std::io::{self, Write};
 
 use serde_json::{Value, json};
 
 use super::{
-    KubernetesArgs, KubernetesFormat, KubernetesPrinter, SelectorArgs, SummaryFormat, escape,
+    ChecksumArgs, KubernetesArgs, KubernetesFormat, KubernetesPrinter, SelectorArgs, SummaryFormat,
+    escape, note,
 };
 use crate::analysis::json::member;
-use crate::analysis::{DiffTotals, SourceError, Stream};
+use crate::analysis::seed::Verify;
+use crate::analysis::{
+    DiffTotals, Fetch, NO_PROGRESS, OnProgress, Selector, Source, SourceError, Stream, Unmatched,
+    differences,
+};
 use crate::cmd::Exit;
 use crate::cmd::output::yaml;
 use crate::inspect::analysis::Divergence;
@@ -35,10 +41,17 @@ pub(crate) struct DiffFlags {
     #[arg(long)]
     pub(crate) summary: bool,
     #[command(flatten)]
+    checksum: ChecksumArgs,
+    #[command(flatten)]
     kubernetes: KubernetesArgs,
 }
 
 impl DiffFlags {
+    /// Returns when to check the checksum of an export.
+    pub(crate) fn verify(&self) -> Verify {
+        self.checksum.verify(Verify::IfHeader)
+    }
+
     pub(crate) fn has_revision(&self) -> bool {
         self.rev_a.or(self.rev_b).is_some()
     }
@@ -69,6 +82,7 @@ impl DiffFlags {
 type Sides = [Option<KeyValue>; 2];
 
 pub(crate) struct Comparison<'a> {
+    /// 0 for a key file that has no revision.
     pub(crate) revisions: [i64; 2],
     /// In key order. There can be millions, so they are printed as they are read.
     pub(crate) changes: Stream<'a, Sides>,
@@ -93,7 +107,42 @@ fn label(sides: &Sides) -> (char, &'static str, &[u8]) {
     }
 }
 
+/// Warns that a selection matches no key, because the totals then look as if nothing had changed.
+pub(crate) fn warn_if_unmatched(unmatched: &Unmatched<'_>) {
+    for term in unmatched.terms() {
+        note(format_args!("warning: no key on either side matches the {term}"));
+    }
+}
+
 impl DiffPrinter<'_> {
+    /// Compares two sources and prints the result. `progress` follows B.
+    pub(crate) fn compare(
+        &self,
+        [a, b]: [&dyn Source; 2],
+        selector: &Selector,
+        progress: OnProgress<'_>,
+        format: SummaryFormat,
+        out: &mut dyn Write,
+    ) -> Result<Exit, SourceError> {
+        let revisions = [a.revision(), b.revision()];
+        if self.flags.strict && revisions.contains(&0) {
+            return Err(SourceError::other(
+                "--strict compares revisions, which a key file has only if it is an export",
+            ));
+        }
+        let unmatched = RefCell::new(Unmatched::new(selector));
+        let observe = |pair: &Result<KeyValue, SourceError>| {
+            pair.iter().for_each(|pair| unmatched.borrow_mut().observe(&pair.key));
+        };
+        let old = Box::new(a.scan(selector, Fetch::Values, NO_PROGRESS)?.inspect(observe));
+        let new = Box::new(b.scan(selector, Fetch::Values, progress)?.inspect(observe));
+        let changes = differences(old, new, self.flags.strict);
+        let found = Comparison { revisions, changes, totals: None, divergence: None };
+        let exit = self.write(found, format, out)?;
+        warn_if_unmatched(&unmatched.borrow());
+        Ok(exit)
+    }
+
     /// Prints the comparison, and returns the exit code for it.
     pub(crate) fn write(
         &self,
@@ -156,8 +205,14 @@ impl DiffPrinter<'_> {
             printer.write_diff(key, [&a.value, &b.value], out)?;
             writeln!(out)
         })?;
-        let (DiffTotals { added, removed, changed }, [a, b]) = (totals, found.revisions);
-        writeln!(out, "{added} added, {removed} removed, {changed} changed (revision {a} to {b})")?;
+        let DiffTotals { added, removed, changed } = totals;
+        let sides = match found.revisions {
+            [0, 0] => String::new(),
+            [0, b] => format!(" (file to revision {b})"),
+            [a, 0] => format!(" (revision {a} to file)"),
+            [a, b] => format!(" (revision {a} to {b})"),
+        };
+        writeln!(out, "{added} added, {removed} removed, {changed} changed{sides}")?;
         match &found.divergence {
             None => {}
             Some(Divergence::Consistent { revision }) => {

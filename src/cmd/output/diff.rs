@@ -3,12 +3,15 @@
 use std::io::{self, Write};
 use std::time::{Duration, Instant};
 
+use serde::de::IgnoredAny;
 use similar::{Algorithm, DiffTag, capture_diff_slices_deadline};
 
 /// Unchanged lines to show on each side of a change.
 const CONTEXT_LINES: usize = 3;
 /// After this long, the search settles for a diff that is correct but not minimal.
 const SEARCH_TIME: Duration = Duration::from_secs(2);
+/// Deeper JSON is not indented, because the indentation would grow quadratically.
+const MAX_JSON_DEPTH: usize = 32;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Line<'a> {
@@ -17,7 +20,8 @@ enum Line<'a> {
     Added(&'a str),
 }
 
-/// Writes `-` and `+` lines with context. Binary values are summarized by their sizes.
+/// Writes `-` and `+` lines with context. Binary values are summarized by their sizes. If both
+/// values are JSON on one line, they are indented first.
 pub(crate) fn write(before: &[u8], after: &[u8], out: &mut dyn Write) -> io::Result<()> {
     let (Ok(old), Ok(new)) = (str::from_utf8(before), str::from_utf8(after)) else {
         return match before == after {
@@ -28,6 +32,9 @@ pub(crate) fn write(before: &[u8], after: &[u8], out: &mut dyn Write) -> io::Res
     if old == new {
         return writeln!(out, " (the same value)");
     }
+    // Indenting would hide a change that is only in white space.
+    let indented = indent_json(old).zip(indent_json(new)).filter(|(old, new)| old != new);
+    let (old, new) = indented.as_ref().map_or((old, new), |(old, new)| (old, new));
     let (old, new): (Vec<&str>, Vec<&str>) = (old.lines().collect(), new.lines().collect());
     let lines = compare(&old, &new);
     if lines.iter().all(|line| matches!(line, Line::Same(_))) {
@@ -52,6 +59,45 @@ pub(crate) fn write(before: &[u8], after: &[u8], out: &mut dyn Write) -> io::Res
         }
     }
     skip(&mut skipped, out)
+}
+
+/// Indents a JSON object or array that is on one line. Numbers, escapes and repeated names keep
+/// their spelling, which parsing and printing the value would not guarantee.
+fn indent_json(text: &str) -> Option<String> {
+    let text = text.trim_ascii_end();
+    if !text.starts_with(['{', '[']) || text.contains('\n') {
+        return None;
+    }
+    serde_json::from_str::<IgnoredAny>(text).ok()?;
+    let mut json = String::new();
+    let mut depth = 0;
+    let mut in_string = false;
+    let mut is_escaped = false;
+    for character in text.chars() {
+        if in_string {
+            in_string = character != '"' || is_escaped;
+            is_escaped = character == '\\' && !is_escaped;
+        } else if character.is_ascii_whitespace() {
+            continue;
+        } else {
+            let is_first = json.ends_with(['{', '[']);
+            let is_end = matches!(character, '}' | ']');
+            depth -= usize::from(is_end);
+            if is_first != is_end || json.ends_with(',') {
+                json.push('\n');
+                json += &"  ".repeat(depth);
+            } else if json.ends_with(':') {
+                json.push(' ');
+            }
+            depth += usize::from(matches!(character, '{' | '['));
+            in_string = character == '"';
+        }
+        if depth > MAX_JSON_DEPTH {
+            return None;
+        }
+        json.push(character);
+    }
+    Some(json)
 }
 
 fn skip(skipped: &mut usize, out: &mut dyn Write) -> io::Result<()> {

@@ -46,7 +46,11 @@ impl Context {
 
     /// Like [`Context::input`], but requires a database, snapshot or data directory.
     pub(super) fn database(&self, argument: impl AsRef<OsStr>) -> Result<PathBuf, Failure> {
-        let path = self.input(argument)?;
+        self.expect_database(self.input(argument)?)
+    }
+
+    /// Checks that the path of an opened input is a database, snapshot or data directory.
+    pub(super) fn expect_database(&self, path: PathBuf) -> Result<PathBuf, Failure> {
         match std::fs::metadata(&path) {
             Ok(_) if self.voice == Voice::Ours => inspect::expect_database(&path)?,
             Ok(_) => {}

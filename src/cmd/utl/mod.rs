@@ -23,7 +23,7 @@ mod snapshot;
 mod source;
 mod verify;
 
-pub(super) use analysis::read_backup;
+pub(super) use analysis::{StoredKeys, read_backup};
 pub use cli::{STYLE, Utl};
 pub use run::main;
 

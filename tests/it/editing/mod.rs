@@ -4,6 +4,7 @@ mod copy;
 mod edit;
 mod harness;
 mod import;
+mod key_files;
 mod leases;
 mod model;
 mod prompts;

@@ -1,9 +1,9 @@
-//! `diff`: compares the cluster with a backup or with an earlier revision.
+//! `diff`: compares the cluster with a backup, a key file or an earlier revision.
 
 use std::ffi::OsString;
 
-use crate::analysis::{Fetch, NO_PROGRESS, Source, differences};
-use crate::cmd::analysis::{Comparison, DiffFlags, SummaryFormat};
+use crate::analysis::Source;
+use crate::cmd::analysis::{DiffFlags, SummaryFormat};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, verdict, with_file};
 use crate::cmd::{Exit, Progress};
@@ -12,9 +12,11 @@ use crate::cmd::{Exit, Progress};
 #[command(
     override_usage = "diff [options] [prefix... --prefix] [file|data-dir]",
     after_help = "Lists the keys that were added (+), removed (-) or changed (~) from A to B. A is \
-                  the file, or the cluster at --rev-a. B is the cluster.\n\n\
+                  the file, or the cluster at --rev-a. B is the cluster. The file is a backup, \
+                  or any file that `import` reads.\n\n\
                   Exit codes: 0 if the keys are the same, 1 if they differ, 2 on an error.",
     after_long_help = "  ekctl diff backup.db --namespace shop\n  \
+                       ekctl diff app.yaml --prefix /app/\n  \
                        ekctl diff --rev-a 1200 --prefix /app/ --values"
 )]
 pub struct DiffArgs {
@@ -41,14 +43,10 @@ fn compare(DiffArgs { flags, args }: &DiffArgs, context: &mut Context) -> Result
         let b = session.source(&selector, rev_b)?;
         let progress = Progress::while_printing(context.voice, "comparing");
         let update = |done, total| progress.update(done, total);
-        let old = a.scan(&selector, Fetch::Values, NO_PROGRESS)?;
-        let changes = differences(old, b.scan(&selector, Fetch::Values, &update)?, flags.strict);
-        let revisions = [a.revision(), b.revision()];
-        let found = Comparison { revisions, changes, totals: None, divergence: None };
-        Ok(printer.write(found, format, &mut context.out)?)
+        Ok(printer.compare([a, &b], &selector, &update, format, &mut context.out)?)
     };
     match files.first() {
-        Some(file) => with_file(file, rev_a, |file| show(file)),
+        Some(file) => with_file(file, rev_a, flags.verify(), |keys| show(keys.source())),
         None => show(&session.source(&selector, rev_a)?),
     }
 }

@@ -3,12 +3,11 @@
 use std::ffi::{OsStr, OsString};
 use std::fs::File;
 use std::io::{self, BufWriter, IsTerminal, Read};
-use std::os::unix::fs::FileExt;
 
 use crate::analysis::export::ReadError;
 use crate::analysis::seed::{KeyFile, Verify};
 use crate::client::edit::{Action, ImportOptions, Plan, Summary, import};
-use crate::cmd::analysis::{SummaryFormat, count, escape};
+use crate::cmd::analysis::{ChecksumArgs, SummaryFormat, count, escape, key_file_hint};
 use crate::cmd::ctl::bulk::{Report, explain, list_changes};
 use crate::cmd::ctl::confirm::preview;
 use crate::cmd::ctl::failure::Failure;
@@ -39,9 +38,8 @@ pub struct ImportArgs {
     /// Import keys without their leases, so that they never expire
     #[arg(long)]
     ignore_leases: bool,
-    /// Accept an edited export: do not check its record count and checksum
-    #[arg(long)]
-    skip_checksum: bool,
+    #[command(flatten)]
+    checksum: ChecksumArgs,
     /// Accept output of `get` that seems to be partial, without values, or still encoded
     #[arg(long)]
     force: bool,
@@ -58,15 +56,13 @@ pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Resu
     let session = context.connect()?;
     let format = SummaryFormat::of(session.look.format)?;
     let progress = Progress::until_done(context.voice, "importing");
-    let verify = if args.skip_checksum { Verify::Never } else { Verify::Always };
-    let file =
-        open(path, verify).map_err(|error| rejected(path, &error.to_string(), hint(&error)))?;
+    let verify = args.checksum.verify(Verify::Always);
+    let file = open(path, verify)
+        .map_err(|error| rejected(path, &error.to_string(), key_file_hint(&error)))?;
     if let Some(doubts) = file.doubts().filter(|_| !args.force) {
         return Err(rejected(path, &doubts, "pass --force to import it as it is"));
     }
-    if let KeyFile::Document(seed) = &file
-        && (seed.auth || !seed.users.is_empty() || !seed.roles.is_empty())
-    {
+    if file.has_accounts() {
         let hint = "remove those sections, or load the file with `ekd --seed`";
         return Err(rejected(path, "import does not set up users, roles or auth", hint));
     }
@@ -102,34 +98,12 @@ pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Resu
 }
 
 fn open(path: Option<&OsStr>, verify: Verify) -> Result<KeyFile, ReadError> {
-    let mut first = [0];
     let input: Box<dyn Read> = match path.map(File::open).transpose()? {
-        Some(file) if file.read_exact_at(&mut first, 0).is_ok() && first == *b"{" => {
-            return KeyFile::read(&mut file.try_clone()?, Some(file), verify);
-        }
+        Some(file) if KeyFile::starts_with_json(&file) => return KeyFile::open(file, verify),
         Some(file) => Box::new(file),
         None => Box::new(io::stdin()),
     };
     KeyFile::read(&mut to_utf8(decompress(input)?)?, None, verify)
-}
-
-fn hint(error: &ReadError) -> &'static str {
-    match error {
-        ReadError::Io(_) => "check that the file is readable and complete",
-        ReadError::Spool(_) => "set TMPDIR to a directory with enough free space",
-        ReadError::Empty => "check the command that produced the input",
-        ReadError::Binary => "to import from a snapshot, run `ekutl export FILE | ekctl import`",
-        ReadError::NotUtf8 { .. } => "save the file with UTF-8 encoding",
-        ReadError::Version(_) => "use a newer ekctl",
-        ReadError::Invalid { .. } | ReadError::Content(_) => {
-            "import reads an export, the output of `get -w json` or `-w ndjson`, or a YAML or JSON map"
-        }
-        ReadError::NoHeader
-        | ReadError::Truncated { .. }
-        | ReadError::AfterEnd { .. }
-        | ReadError::Count { .. }
-        | ReadError::Checksum { .. } => "export again, or pass --skip-checksum if you edited it",
-    }
 }
 
 fn rejected(path: Option<&OsStr>, reason: &str, hint: &str) -> Failure {

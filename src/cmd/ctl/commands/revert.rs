@@ -1,15 +1,17 @@
-//! `revert`: returns keys to their state at a revision or in a backup.
+//! `revert`: returns keys to their state at a revision, in a backup or in a key file.
 
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
+use crate::analysis::seed::{KeyFile, Verify};
 use crate::analysis::{Selector, Source};
 use crate::client::edit::{Lineage, Revert, RevertOptions, plan_revert};
 use crate::cmd::Progress;
-use crate::cmd::analysis::{Positional, SelectorArgs, SummaryFormat, count, escape};
+use crate::cmd::analysis::{ChecksumArgs, Positional, SelectorArgs, SummaryFormat, count, escape};
 use crate::cmd::ctl::bulk::{BulkArgs, explain, is_compacted, read_at};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session, complain, with_file};
+use crate::cmd::utl::StoredKeys;
 use crate::inspect::analysis::FileSource;
 use crate::pb::etcdserverpb::MemberListRequest;
 
@@ -25,7 +27,7 @@ pub struct RevertArgs {
     /// Revision to return to
     #[arg(long, value_name = "int")]
     rev: Option<i64>,
-    /// Snapshot, data directory or continuous backup (LOCATION@TIME) to return to
+    /// Snapshot, data directory, continuous backup (LOCATION@TIME) or key file to return to
     #[arg(long, value_name = "file")]
     from: Option<OsString>,
     #[command(flatten)]
@@ -35,7 +37,9 @@ pub struct RevertArgs {
     /// Also restore keys whose lease has ended, without a lease
     #[arg(long)]
     restore_expired: bool,
-    /// Accept another cluster's backup, or a state without any selected key
+    #[command(flatten)]
+    checksum: ChecksumArgs,
+    /// Accept another cluster's backup, a doubtful key file, or a state without any selected key
     #[arg(long)]
     force: bool,
     #[arg(hide = true)]
@@ -78,7 +82,14 @@ pub(crate) fn run(args: &RevertArgs, context: &mut Context) -> Result<(), Failur
         plan_revert(&cluster, past, &selector, options, &update).map_err(|it| explain(it, &session))
     };
     let Revert { plan, newest, missing, .. } = match &args.from {
-        Some(path) => with_file(path, revision, |file: &FileSource<'_>| {
+        Some(path) => with_file(path, revision, args.checksum.verify(Verify::Always), |keys| {
+            let file = match keys {
+                StoredKeys::Database(file) => file,
+                StoredKeys::File(file) => {
+                    check_key_file(file, &target, args.force)?;
+                    return compare(file);
+                }
+            };
             check_hash(file, &escape(path.as_bytes()))?;
             let revert = compare(file)?;
             if !args.force
@@ -120,6 +131,19 @@ pub(crate) fn run(args: &RevertArgs, context: &mut Context) -> Result<(), Failur
     }
     args.bulk.confirm(&format!("Revert {selector} to {target}"), &plan, &session)?;
     args.bulk.run("Reverted", &plan, current, &session, &mut context.out)
+}
+
+/// Rejects the key files that `import` rejects.
+fn check_key_file(file: &KeyFile, name: &str, force: bool) -> Result<(), Failure> {
+    if file.has_accounts() {
+        return Err(Failure::error(format!(
+            "{name}: revert does not set up users, roles or auth\nhint: remove those sections"
+        )));
+    }
+    if file.doubts().is_some() && !force {
+        return Err(refusal(&format!("{name} may not be an exact copy of the keys")));
+    }
+    Ok(())
 }
 
 /// Verifies the SHA-256 of a snapshot. A damaged value would otherwise be written to the cluster.

@@ -4,12 +4,12 @@ use std::ffi::OsStr;
 use std::io;
 
 use super::Session;
+use crate::analysis::seed::Verify;
 use crate::analysis::{Selector, SourceError};
 use crate::client::analysis::{AnalysisError, ClusterSource};
 use crate::cmd::ctl::commands::export::explain;
 use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::{Exit, Voice, utl};
-use crate::inspect::analysis::FileSource;
 
 impl Session {
     /// Opens the cluster at a revision. 0 means the current one.
@@ -46,13 +46,14 @@ impl From<SourceError> for Failure {
     }
 }
 
-/// Calls `read` on a snapshot, an archive or a data directory, whose WAL is replayed in memory.
+/// Calls `read` on a key file, a snapshot, or a data directory whose WAL is replayed in memory.
 pub(crate) fn with_file<T>(
     path: &OsStr,
     revision: i64,
-    read: impl FnOnce(&FileSource<'_>) -> Result<T, Failure>,
+    verify: Verify,
+    read: impl FnOnce(utl::StoredKeys<'_>) -> Result<T, Failure>,
 ) -> Result<T, Failure> {
-    utl::read_backup(path, revision, read).map_err(Failure::error)?
+    utl::read_backup(path, revision, verify, read).map_err(Failure::error)?
 }
 
 /// Ends a command whose exit code 1 is a result, so that every error must exit with 2.

@@ -1,9 +1,11 @@
-//! `diff`: compares two snapshots, members or revisions.
+//! `diff`: compares two snapshots, members, key files or revisions.
 
 use std::ffi::OsString;
 
-use super::source::{SourceArgs, native_look, resolve};
-use crate::cmd::analysis::{Comparison, DiffFlags, SummaryFormat};
+use super::key_file::KeyInput;
+use super::source::{SourceArgs, file_source, native_look, resolve};
+use crate::analysis::{Fetch, NO_PROGRESS, Source, Unmatched};
+use crate::cmd::analysis::{Comparison, DiffFlags, SummaryFormat, warn_if_unmatched};
 use crate::cmd::utl::source::Purpose;
 use crate::cmd::utl::{Context, Failure};
 use crate::cmd::{Exit, Progress};
@@ -36,14 +38,25 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Failure> {
     }
     let printer = flags.printer(selector.root()).map_err(Failure::new)?;
     let format = SummaryFormat::of(native_look(context)?.format)?;
+    let [rev_a, rev_b] = flags.revisions();
     let show = |a: &Rows<'_>, b: &Rows<'_>, context: &mut Context| {
-        let [rev_a, rev_b] = flags.revisions();
         let revisions = [resolve(a, rev_a)?, resolve(b, rev_b)?];
         let sides =
             [Side { rows: a, revision: revisions[0] }, Side { rows: b, revision: revisions[1] }];
         let progress = Progress::until_done(context.voice, "comparing");
         let update = |done, total| progress.update(done, total);
         let diff = diff(sides, &selector, flags.strict, !flags.summary, &update)?;
+        let mut unmatched = Unmatched::new(&selector);
+        diff.changes.iter().for_each(|(key, _)| unmatched.observe(key));
+        for Side { rows, revision } in sides {
+            if !unmatched.terms().is_empty() {
+                for pair in
+                    file_source(rows, revision)?.scan(&selector, Fetch::Keys, NO_PROGRESS)?
+                {
+                    unmatched.observe(&pair?.key);
+                }
+            }
+        }
         drop(progress);
         let changes = Box::new(diff.changes.iter().map(|(_, change)| {
             let (old, new) = (change.a.map(|id| a.pair(id)), change.b.map(|id| b.pair(id)));
@@ -55,15 +68,31 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Failure> {
             totals: Some(diff.totals),
             divergence: diff.divergence,
         };
-        Ok(printer.write(found, format, &mut context.out)?)
+        let exit = printer.write(found, format, &mut context.out)?;
+        warn_if_unmatched(&unmatched);
+        Ok(exit)
     };
-    let paths = files.iter().map(|input| context.database(input));
-    let paths = paths.collect::<Result<Vec<_>, _>>()?;
-    let source = |side: usize| SourceArgs::new(args.replay && paths[side].is_dir());
-    source(0).open(&paths[0], Purpose::Complete, context, |a, context| match paths.get(1) {
-        Some(path) => {
-            source(1).open(path, Purpose::Complete, context, |b, context| show(a, b, context))
+    let inputs = files.iter().map(|input| KeyInput::open(input, flags.verify(), context));
+    let inputs = inputs.collect::<Result<Vec<_>, _>>()?;
+    let source = |side: usize| SourceArgs::new(args.replay && inputs[side].is_data_dir());
+    let purpose = Purpose::Complete;
+    match &inputs[..] {
+        [KeyInput::Database(path)] => {
+            source(0).open(path, purpose, context, |rows, context| show(rows, rows, context))
         }
-        None => show(a, a, context),
-    })
+        [KeyInput::Database(a), KeyInput::Database(b)] => {
+            source(0).open(a, purpose, context, |a, context| {
+                source(1).open(b, purpose, context, |b, context| show(a, b, context))
+            })
+        }
+        _ => inputs[0].read(&source(0), rev_a, purpose, context, |a, context| {
+            let last = inputs.len() - 1;
+            inputs[last].read(&source(last), rev_b, purpose, context, |b, context| {
+                let progress = Progress::while_printing(context.voice, "comparing");
+                let update = |done, total| progress.update(done, total);
+                let sides = [a.source(), b.source()];
+                Ok(printer.compare(sides, &selector, &update, format, &mut context.out)?)
+            })
+        }),
+    }
 }

@@ -9,6 +9,7 @@ mod export;
 mod grep;
 mod history;
 mod k8s;
+mod key_file;
 mod report;
 mod source;
 mod top;
@@ -16,4 +17,5 @@ mod tree;
 
 pub(super) use command::{Command, run};
 pub(super) use deleted::{check_from_wal, show_deleted, show_deleted_in_wal};
+pub(crate) use key_file::StoredKeys;
 pub(in crate::cmd) use source::read_backup;

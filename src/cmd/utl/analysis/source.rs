@@ -4,7 +4,9 @@ use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use super::key_file::{KeyInput, StoredKeys};
 use crate::analysis::SourceError;
+use crate::analysis::seed::Verify;
 use crate::cmd::output::{Format, Look, legible};
 use crate::cmd::utl::source::{Purpose, Source};
 use crate::cmd::utl::{Context, Failure, hints};
@@ -99,7 +101,8 @@ pub(super) fn native_look(context: &Context) -> Result<Look, Failure> {
 pub(in crate::cmd) fn read_backup<T>(
     input: &OsStr,
     revision: i64,
-    read: impl FnOnce(&FileSource<'_>) -> T,
+    verify: Verify,
+    read: impl FnOnce(StoredKeys<'_>) -> T,
 ) -> Result<T, String> {
     inspect::exit_on_sigbus(Exit::CannotTell.code());
     let mut context = Context {
@@ -112,10 +115,9 @@ pub(in crate::cmd) fn read_backup<T>(
         input_args: Default::default(),
         inputs: Default::default(),
     };
-    let result = context.database(input).and_then(|path| {
-        SourceArgs::new(path.is_dir()).open(&path, Purpose::Complete, &mut context, |rows, _| {
-            Ok(read(&file_source(rows, revision)?))
-        })
+    let result = KeyInput::open(input, verify, &context).and_then(|input| {
+        let args = SourceArgs::new(input.is_data_dir());
+        input.read(&args, revision, Purpose::Complete, &mut context, |keys, _| Ok(read(keys)))
     });
     result.map_err(|failure| {
         let hint = hints::hint(&failure, &context).map(|hint| format!("\nhint: {hint}"));

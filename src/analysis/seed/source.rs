@@ -1,0 +1,59 @@
+//! Implements [`Source`] for a key file, so that commands can read it like a database.
+
+use super::KeyFile;
+use crate::analysis::export::ReadError;
+use crate::analysis::{
+    Deletions, Fetch, KeyHistory, OnProgress, Selector, Source, SourceError, Stream,
+};
+use crate::pb::mvccpb::KeyValue;
+
+const NO_HISTORY: &str = "a key file has no history; use a snapshot or a data directory";
+
+impl From<ReadError> for SourceError {
+    fn from(error: ReadError) -> Self {
+        Self::Read(Box::new(error))
+    }
+}
+
+impl Source for KeyFile {
+    /// Returns 0 unless the file is an export with a header.
+    fn revision(&self) -> i64 {
+        if let Self::Export(export) = self { export.revision.unwrap_or(0) } else { 0 }
+    }
+
+    fn scan<'a>(
+        &'a self,
+        selector: &'a Selector,
+        fetch: Fetch<'a>,
+        progress: OnProgress<'a>,
+    ) -> Result<Stream<'a, KeyValue>, SourceError> {
+        Ok(Box::new(self.sorted_pairs()?.zip(1..).filter_map(move |(pair, done)| {
+            progress(done, self.key_count());
+            match (pair, fetch) {
+                (Err(error), _) => Some(Err(error.into())),
+                (Ok(pair), _) if !selector.contains(&pair.key) => None,
+                (Ok(pair), Fetch::Keys) => Some(Ok(KeyValue { value: Default::default(), ..pair })),
+                (Ok(pair), Fetch::Values) => Some(Ok(pair)),
+                (Ok(pair), Fetch::Matching(accepts)) => {
+                    accepts(&pair.key, &pair.value, pair.mod_revision).then_some(Ok(pair))
+                }
+            }
+        })))
+    }
+
+    fn changes(&self, _: &Selector, _: OnProgress<'_>) -> Result<KeyHistory<'_>, SourceError> {
+        Err(SourceError::other(NO_HISTORY))
+    }
+
+    fn deleted<'a>(
+        &'a self,
+        _: &'a Selector,
+        _: OnProgress<'a>,
+    ) -> Result<Deletions<'a>, SourceError> {
+        Err(SourceError::other(NO_HISTORY))
+    }
+
+    fn lease_ttl(&self, id: i64) -> Result<Option<i64>, SourceError> {
+        Ok(self.ttl(id))
+    }
+}

@@ -1,0 +1,141 @@
+//! Tests of `diff` and `revert` with key files, and of the limits on those files.
+
+use std::fs;
+
+use super::harness::Cluster;
+
+#[test]
+fn diff_and_revert_read_every_file_that_import_reads() {
+    let cluster = Cluster::with("/a/1=x /a/2=x /b=x");
+    cluster.ok(r#"ekctl export --prefix /a/ > export; gzip -k export
+        ekctl get /a/ --prefix -w json > range; ekctl get /a/ --prefix -w ndjson | tac > pairs
+        printf '/a/2: x\n/a/1: x\n' > yaml; echo '{"/a/2": "x", "/a/1": "x"}' > json
+        (printf '\377\376'; iconv -t utf-16le yaml) > utf16; sed '$d' export | tac > edited"#);
+    let files = ["export", "export.gz", "range", "pairs", "yaml", "json", "utf16"];
+    for file in files.into_iter().chain(["<(cat json)", "- < export", "edited --skip-checksum"]) {
+        cluster
+            .ok("ekctl del /a/1; ekctl put /a/2 y; ekctl put /a/3 y; ekctl snapshot save now.db");
+        for diff in [format!("ekctl diff {file}"), format!("ekutl diff {file} now.db")] {
+            let listed = cluster.exits(&format!("{diff} --prefix /a/"), 1, "");
+            let expected = "- /a/1\n~ /a/2\n+ /a/3\n1 added, 1 removed, 1 changed (";
+            assert!(listed.starts_with(expected), "{diff}: {listed}");
+        }
+        cluster.ok(&format!("ekctl revert --prefix /a/ --from {file}"));
+        assert_eq!(cluster.state(), "/a/1=x /a/2=x /b=x", "{file}");
+    }
+    assert_eq!(cluster.ok("ekutl diff yaml pairs"), "0 added, 0 removed, 0 changed\n");
+}
+
+#[test]
+fn doubtful_key_file_reverts_nothing() {
+    let cluster = Cluster::with("a1=x a2=x");
+    cluster.ok("ekctl export | sed '$d' > cut; ekctl get a --prefix -w json --limit 1 > partial
+        echo '{keys: {a1: x}, users: {u: {}}}' > seed; echo 'a1: x' > map");
+    for (file, message) in [
+        ("cut", "cut: the export is truncated"),
+        ("partial", "left out some keys"),
+        ("seed", "users, roles or auth"),
+        ("map --rev 2", "a key file has no history"),
+    ] {
+        cluster.exits(&format!("ekctl revert --prefix a --from {file}"), 1, message);
+    }
+    cluster.exits("ekctl diff cut", 2, "truncated");
+    cluster.exits("ekctl diff map --strict", 2, "--strict compares revisions");
+    assert_eq!(cluster.state(), "a1=x a2=x");
+}
+
+#[test]
+fn diff_reports_a_selection_without_keys() {
+    let cluster = Cluster::with("/same/a=1 /registry/example.com/widgets/shop/w=1");
+    cluster.ok("ekctl snapshot save a.db; ekctl export > a.ndjson");
+    for diff in ["ekctl diff a.db", "ekutl diff a.db a.db", "ekutl diff a.ndjson a.db"] {
+        for (selection, term) in [
+            ("--namespace shpo", "namespace \"shpo\""),
+            ("--namespace shop,shpo", "namespace \"shpo\""),
+            ("--resource all", "resource \"all\""),
+            ("--prefix /registy/ --summary", "prefix \"/registy/\""),
+            ("--exact-key /same/", "key \"/same/\""),
+        ] {
+            let warning = format!("warning: no key on either side matches the {term}\n");
+            cluster.exits(&format!("{diff} {selection}"), 0, &warning);
+        }
+        assert_eq!(cluster.ok(&format!("{diff} --namespace shop 2>&1 >/dev/null")), "");
+    }
+}
+
+#[test]
+fn one_line_json_is_compared_by_field() {
+    let cluster = Cluster::with("");
+    cluster.ok(r#"ekctl put k '{"uri":"\/a,\"{","nodes":{},"weight":1.10}'
+        ekctl put k '{"uri": "\/a,\"{", "nodes": {}, "weight": [2]}'"#);
+    let expected = r#" {
+   "uri": "\/a,\"{",
+   "nodes": {},
+-  "weight": 1.10
++  "weight": [
++    2
++  ]
+ }
+"#;
+    for command in ["history k --diff", "history k --diff --decode", "diff --rev-a 2 --values"] {
+        let output = cluster.ok(&format!("ekctl {command} || true"));
+        assert!(output.contains(expected), "{command}: {output}");
+    }
+    let spaced = cluster.ok("ekctl put s '[1,2]'; ekctl put s '[1, 2]'; ekctl history s --diff");
+    assert!(spaced.ends_with("-[1,2]\n+[1, 2]\n"), "{spaced}");
+}
+
+#[test]
+fn invalid_json_is_not_read_as_yaml() {
+    let cluster = Cluster::with("");
+    for (text, message) in [
+        ("{\n\"/port\":8080\n\"/host\":\"db\"\n}", "line 3: invalid JSON: expected `,` or `}`"),
+        ("# note\n{ # note\n\"/a\":1\n\"/b\":2}", "line 4: invalid JSON"),
+        ("{\"/ca\": \"BEGIN\nEND\"}", "write a line break in a string as \\n"),
+        ("{\"/a\": yes}", "start it with a `---` line"),
+        ("// note\n{\"/a\": 1}", "line 1: JSON has no comments"),
+        ("{\n\"/a\": 1,\n  /* note */\n\"/b\": 1}", "line 3: JSON has no comments"),
+        ("/host: *.example.com", "quote a value that starts with `*`"),
+        ("/msg: Error: failed", "quote a value that contains `: `"),
+        ("/user: @me", "quote a value that starts with `@`"),
+    ] {
+        fs::write(cluster.path("file"), text).unwrap();
+        cluster.exits("ekctl import file", 3, message);
+    }
+    assert_eq!(cluster.state(), "");
+    for text in ["{\"a\": \"\\\" #1\" # note\n}", "---\n{\"b\": yes}", "//c: 1"] {
+        fs::write(cluster.path("file"), text).unwrap();
+        cluster.ok("ekctl import file");
+    }
+    assert_eq!(cluster.state(), "//c=1 a=\" #1 b=yes");
+}
+
+#[test]
+fn format_is_detected_after_a_long_first_field() {
+    let cluster = Cluster::with("");
+    let long = "x".repeat(1_100_000);
+    fs::write(cluster.path("record"), format!(r#"{{"value":"{long}","key":"/blob"}}"#)).unwrap();
+    let keys = "ekctl get '' --prefix --keys-only";
+    assert!(cluster.ok(&format!("ekctl import record; {keys}")).ends_with("skipped\n/blob\n\n"));
+    fs::write(cluster.path("record"), format!(r#"{{"key":"{long}","value":"1"}}"#)).unwrap();
+    let values = "ekd run --seed record -- ekctl get x --prefix --print-value-only";
+    assert_eq!(cluster.ok(values), "1\n");
+}
+
+#[test]
+fn endless_value_is_rejected() {
+    let cluster = Cluster::with("");
+    for start in [r#"{"key":"a","value":""#, r#"{"header":{},"kvs":[{"key":"YQ==","value":""#] {
+        let script = format!("(printf '{start}'; tr '\\0' a < /dev/zero) | ekctl import --dry-run");
+        cluster.exits(&script, 3, "a record exceeds 256 MiB");
+    }
+}
+
+#[test]
+fn alias_expansion_is_limited() {
+    let cluster = Cluster::with("");
+    let aliases: String = (0..3000).map(|number| format!("k{number}: *big\n")).collect();
+    fs::write(cluster.path("file"), format!("a: &big {}\n{aliases}", "x".repeat(100_000))).unwrap();
+    cluster.exits("ekctl import file --dry-run", 3, "the aliases expand to more than 256 MiB");
+    cluster.exits("ekd run --seed file -- true", 1, "the aliases expand to more than 256 MiB");
+}
