@@ -11,6 +11,7 @@ mod encryption;
 mod identity;
 #[warn(clippy::indexing_slicing, clippy::unwrap_used)]
 mod key;
+mod lifecycle;
 mod managed_fields;
 pub(crate) mod manifest;
 mod prefilter;
@@ -28,6 +29,7 @@ pub(crate) use decoder::{DecodeError, Decoded, Decoder, Warning, contains_binary
 pub(crate) use encryption::{ConfigError, KeyName, Keyring};
 pub(crate) use identity::{json_identity, opaque_format};
 pub(crate) use key::{ObjectKey, Root};
+pub(crate) use lifecycle::{Inspection, Lifecycle, Location};
 pub(crate) use managed_fields::hide_managed_fields;
 pub(crate) use prefilter::Prefilter;
 pub(crate) use resource::ResourceName;

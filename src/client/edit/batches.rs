@@ -15,18 +15,15 @@ const PAUSE: Duration = Duration::from_secs(2);
 pub(super) struct Batches<S> {
     /// The changes in write order. A `None` item marks a pause.
     steps: S,
-    dry_run: bool,
     must_pause: bool,
 }
 
-/// Batches the changes from `read`. Every call of `read` must yield the same list. Dry runs never
-/// pause.
+/// Batches the changes from `read`. Every call of `read` must yield the same list.
 pub(super) fn batches<E, I: Iterator<Item = Result<Change, E>>>(
     read: impl Fn() -> Result<I, E>,
-    dry_run: bool,
 ) -> Result<Batches<impl Iterator<Item = Result<Option<Change>, E>>>, E> {
     let steps = in_restore_order(read, |change| [&change.key[..], &change.value[..]])?;
-    Ok(Batches { steps, dry_run, must_pause: false })
+    Ok(Batches { steps, must_pause: false })
 }
 
 impl<E, S: Iterator<Item = Result<Option<Change>, E>>> Batches<S> {
@@ -34,13 +31,16 @@ impl<E, S: Iterator<Item = Result<Option<Change>, E>>> Batches<S> {
     /// previous batch, because a pause counts from this call.
     pub(super) async fn next(&mut self) -> Result<Vec<Change>, E> {
         loop {
-            if mem::take(&mut self.must_pause) && !self.dry_run {
+            if mem::take(&mut self.must_pause) {
                 tokio::time::sleep(PAUSE).await;
             }
-            let batch = next_batch(&mut self.steps.by_ref().map_while(|step| {
-                self.must_pause = matches!(step, Ok(None));
-                step.transpose()
-            }))?;
+            let batch = next_batch(
+                &mut self.steps.by_ref().map_while(|step| {
+                    self.must_pause = matches!(step, Ok(None));
+                    step.transpose()
+                }),
+                Change::size,
+            )?;
             if !batch.is_empty() || !self.must_pause {
                 return Ok(batch);
             }

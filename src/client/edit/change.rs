@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 
+use super::Risk;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{Compare, DeleteRangeRequest, PutRequest, RequestOp, TxnRequest};
@@ -23,6 +24,10 @@ pub(crate) enum Action {
     Expired = 6,
     /// Skipped: the change alone exceeds the request size limit.
     TooLarge = 7,
+    /// Skipped: the change has a blocking risk.
+    Protected = 8,
+    /// Skipped on request: the key is on a live lease.
+    Leased = 9,
 }
 
 /// A conditional change of one key. It is a protobuf message so that plans can be stored in a file.
@@ -43,6 +48,15 @@ pub(crate) struct Change {
     /// `mod_revision` fields are set.
     #[prost(message, optional, tag = "6")]
     pub(crate) source: Option<KeyValue>,
+    /// The most serious comes first. A protected change has only the reason for skipping it.
+    #[prost(enumeration = "Risk", repeated, tag = "7")]
+    pub(crate) risks: Vec<i32>,
+    /// The key that [`Risk::EncryptionKey`] refers to.
+    #[prost(string, tag = "8")]
+    pub(crate) encryption_key: String,
+    /// The value that is replaced. It is set only for a dry run that shows values.
+    #[prost(bytes = "bytes", tag = "9")]
+    pub(crate) previous: Bytes,
 }
 
 impl Change {
@@ -54,7 +68,7 @@ impl Change {
             Some(_) => Action::Overwrite,
         };
         let revision = current.map_or(0, |current| current.mod_revision);
-        Self { action: action.into(), key, revision, value, lease, source: None }
+        Self { action: action.into(), key, revision, value, lease, ..Self::default() }
     }
 
     pub(super) fn delete(current: &KeyValue) -> Self {
@@ -66,7 +80,12 @@ impl Change {
         match self.action() {
             Action::Create | Action::Overwrite | Action::Delete => true,
             Action::Keep => self.source.is_some(),
-            Action::Exists | Action::Modified | Action::Expired | Action::TooLarge => false,
+            Action::Exists
+            | Action::Modified
+            | Action::Expired
+            | Action::TooLarge
+            | Action::Protected
+            | Action::Leased => false,
         }
     }
 

@@ -1,6 +1,6 @@
 //! Plans the changes that copy or move a key, or all keys under a prefix.
 
-use super::{Action, Change, Cutoff, EditError, Plan};
+use super::{Action, Change, EditError, Plan, Review, Risk};
 use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Selector, Source, join};
 use crate::kubernetes::{json_identity, opaque_format};
 use crate::pb::mvccpb::KeyValue;
@@ -14,6 +14,8 @@ pub(crate) struct CopyOptions<'a> {
     pub(crate) delete_sources: bool,
     pub(crate) overwrite: bool,
     pub(crate) allow_kubernetes: bool,
+    /// Writes each copy without a lease.
+    pub(crate) ignore_leases: bool,
 }
 
 impl CopyOptions<'_> {
@@ -27,17 +29,19 @@ impl CopyOptions<'_> {
 pub(crate) fn plan_copy(
     cluster: &dyn Source,
     options: CopyOptions<'_>,
-    cutoff: Option<&Cutoff>,
+    mut review: Review<'_>,
     progress: OnProgress<'_>,
 ) -> Result<Plan, EditError> {
     let CopyOptions { from, to, .. } = options;
     let [sources, destinations] = options.selectors();
     // Replacing a prefix keeps the keys sorted, as `join` requires.
-    let rename =
-        |pair: KeyValue| KeyValue { key: [to, &pair.key[from.len()..]].concat().into(), ..pair };
+    let rename = |pair: KeyValue| KeyValue {
+        key: [to, &pair.key[from.len()..]].concat().into(),
+        create_revision: 0,
+        ..pair
+    };
     let copies = cluster.scan(&sources, Fetch::Values, progress)?.map(|pair| pair.map(rename));
     let existing = cluster.scan(&destinations, Fetch::Values, NO_PROGRESS)?;
-    let mut plan = Plan::default();
     for pairs in join(Box::new(copies), existing) {
         let [Some(copy), current] = pairs? else { continue };
         let source = KeyValue {
@@ -55,17 +59,18 @@ pub(crate) fn plan_copy(
         if !options.allow_kubernetes && is_bound_to_key(&source.key, &copy) {
             return Err(EditError::BoundToKey { key: source.key });
         }
-        let mut change = Change::put(copy.key, copy.value, copy.lease, current.as_ref());
+        let lease = if options.ignore_leases { 0 } else { copy.lease };
+        let mut change = Change::put(copy.key.clone(), copy.value.clone(), lease, current.as_ref());
+        if lease != 0 && !options.delete_sources {
+            change.push_risks(Risk::SharedLease);
+        }
         change.source = options.delete_sources.then_some(source);
         if change.action() == Action::Overwrite && !options.overwrite {
             change.set_action(Action::Exists);
         }
-        if cutoff.is_some_and(|cutoff| cutoff.forbids(&change)) {
-            change.set_action(Action::Modified);
-        }
-        plan.push(&change)?;
+        review.add(change, current.as_ref(), Some(&copy))?;
     }
-    Ok(plan)
+    Ok(review.plan)
 }
 
 /// Returns whether the value is a Kubernetes object that is valid only under its original key. An

@@ -1,171 +1,153 @@
-//! Imports a validated file into a cluster.
+//! Plans the changes that write a key file to a cluster.
 //!
-//! The import reads each batch's keys from the cluster first, and skips those that already match.
-//! Running an interrupted import again therefore completes it.
+//! A plan omits the keys that already match, so running an interrupted import again completes it.
 
-use std::collections::HashMap;
-
-use bytes::Bytes;
-
-use super::batches::batches;
-use super::{Action, Change, EditError, Plan, Writer};
-use crate::analysis::OnProgress;
+use super::writer::next_batch;
+use super::{Action, Change, EditError, Plan, Review, Summary, Writer};
 use crate::analysis::seed::KeyFile;
-use crate::client::rpc_errors::LEASE_EXISTS;
-use crate::client::{Client, Error};
-use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseTimeToLiveRequest};
+use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Selector, Source, join};
+use crate::client::Client;
+use crate::pb::mvccpb::KeyValue;
 
-const MAX_ATTEMPTS: u32 = 32;
-
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct ImportOptions {
-    pub(crate) dry_run: bool,
+#[derive(Clone, Copy)]
+pub(crate) struct Import<'a> {
+    pub(crate) file: &'a KeyFile,
+    /// The keys of the file to import.
+    pub(crate) selector: &'a Selector,
     pub(crate) overwrite: bool,
     /// Imports every key without its lease.
     pub(crate) ignore_leases: bool,
 }
 
-/// Imports all keys, and counts the results in `report.summary`. A dry run also adds each change to
-/// `report`.
-///
-/// After an error, the summary covers the keys whose result is known.
-pub(crate) async fn import(
-    client: &Client,
-    file: &KeyFile,
-    options: ImportOptions,
-    report: &mut Plan,
-    progress: OnProgress<'_>,
-) -> Result<(), EditError> {
-    let (writer, leases) = (Writer::new(client), HashMap::new());
-    let mut importer = Importer { client, file, options, report, writer, leases };
-    let lease = |lease| if options.ignore_leases { 0 } else { lease };
-    let read = || {
-        Ok::<_, crate::analysis::export::ReadError>(
-            file.pairs()
-                .map(|pair| pair.map(|it| Change::put(it.key, it.value, lease(it.lease), None))),
-        )
-    };
-    let mut changes = batches(read, options.dry_run)?;
-    let mut done = 0;
-    loop {
-        let batch = changes.next().await?;
-        if batch.is_empty() {
-            return Ok(());
-        }
-        done += batch.len() as u64;
-        importer.import_batch(batch).await?;
-        progress(done, file.key_count());
-    }
-}
-
-struct Importer<'a> {
-    client: &'a Client,
-    file: &'a KeyFile,
-    options: ImportOptions,
-    report: &'a mut Plan,
-    writer: Writer<'a>,
-    /// Caches, by lease ID, whether the lease exists in the cluster.
-    leases: HashMap<i64, bool>,
-}
-
-impl Importer<'_> {
-    async fn import_batch(&mut self, mut batch: Vec<Change>) -> Result<(), EditError> {
-        for _ in 0..MAX_ATTEMPTS {
-            let writes = self.compare(batch).await?;
-            batch = self.write(writes).await?;
-            if batch.is_empty() {
-                return Ok(());
-            }
-        }
-        Err(EditError::Contended { key: batch.swap_remove(0).key })
+impl Import<'_> {
+    /// Compares the keys of the file with the cluster. It reads no other key of the selection.
+    pub(crate) fn plan(
+        &self,
+        review: Review<'_>,
+        progress: OnProgress<'_>,
+    ) -> Result<Plan, EditError> {
+        let pairs = self.file.pairs().zip(1..).filter_map(|(pair, done)| {
+            progress(done, self.file.key_count());
+            pair.map(|pair| self.selector.contains(&pair.key).then_some(pair)).transpose()
+        });
+        self.compare(&mut pairs.map(|pair| Ok(pair?)), review)
     }
 
-    /// Compares the keys with the cluster. Returns those to write, and reports the others.
-    async fn compare(&mut self, batch: Vec<Change>) -> Result<Vec<Change>, EditError> {
-        let current = self.writer.read(batch.iter().map(|it| it.key.clone()).collect()).await?;
-        let mut writes = Vec::new();
-        for (Change { key, value, lease, .. }, current) in batch.into_iter().zip(current) {
-            let mut change = Change::put(key, value, lease, current.as_ref());
-            if !self.is_available(lease).await? {
-                change.set_action(Action::Expired);
-            } else if change.action() == Action::Overwrite && !self.options.overwrite {
-                change.set_action(Action::Exists);
-            }
-            if self.options.dry_run {
-                self.report.push(&Change { value: Bytes::new(), ..change })?;
-            } else if change.writes() {
-                self.grant(lease).await?;
-                writes.push(change);
-            } else {
-                self.report.summary.count(&change);
-            }
-        }
-        Ok(writes)
-    }
-
-    /// Writes the changes, and returns those that must be compared with the cluster again.
-    async fn write(&mut self, writes: Vec<Change>) -> Result<Vec<Change>, EditError> {
-        let (mut again, mut oversized) = (Vec::new(), Vec::new());
-        let mut done = |change: Change| match change.action() {
-            Action::TooLarge => oversized.push(change),
-            Action::Modified => again.push(change),
-            // A short lease can expire during a long import. Remove the lease from the cache, so
-            // that the next attempt grants it or looks it up again.
-            Action::Expired => {
-                self.leases.remove(&change.lease);
-                again.push(change);
-            }
-            _ => self.report.summary.count(&change),
-        };
-        self.writer.write(writes, &mut done).await?;
-        for change in oversized {
-            self.put_unconditionally(change).await?;
-        }
-        Ok(again)
-    }
-
-    /// Writes a value that is too large for a transaction with a plain put, which is slightly
-    /// smaller. Requires `overwrite`, because a put cannot check for a concurrent write.
-    async fn put_unconditionally(&mut self, mut change: Change) -> Result<(), EditError> {
-        let too_large = EditError::TooLarge { key: change.key.clone(), bytes: change.value.len() };
-        if !self.options.overwrite {
-            return Err(too_large);
-        }
-        if let Err(error) = self.client.put(change.to_put()).await {
-            return Err(if error.is_request_too_large() { too_large } else { error.into() });
-        }
-        change.set_action(if change.revision == 0 { Action::Create } else { Action::Overwrite });
-        self.report.summary.count(&change);
-        Ok(())
-    }
-
-    /// Returns whether keys can be attached to lease `id`.
+    /// Like [`Import::plan`], but also deletes the selected keys that the file lacks.
     ///
-    /// The import can grant a lease only if the file has its TTL. The output of `get` has no TTLs,
-    /// so its leases must still exist in the cluster.
-    async fn is_available(&mut self, id: i64) -> Result<bool, Error> {
-        if id == 0 || !matches!(self.file, KeyFile::Get(_)) {
-            return Ok(id == 0 || self.file.ttl(id).is_some());
+    /// Returns the plan, and the number of selected keys in the file.
+    pub(crate) fn plan_prune(
+        &self,
+        cluster: &dyn Source,
+        mut review: Review<'_>,
+        progress: OnProgress<'_>,
+    ) -> Result<(Plan, u64), EditError> {
+        let wanted = self.file.scan(self.selector, Fetch::Values, progress)?;
+        let current = cluster.scan(self.selector, Fetch::Values, NO_PROGRESS)?;
+        let mut selected = 0;
+        for pairs in join(wanted, current) {
+            match pairs? {
+                [Some(wanted), current] => {
+                    selected += 1;
+                    self.add(&wanted, current.as_ref(), &mut review)?;
+                }
+                [None, Some(current)] => {
+                    review.add(Change::delete(&current), Some(&current), None)?
+                }
+                [None, None] => {}
+            }
         }
-        if let Some(exists) = self.leases.get(&id) {
-            return Ok(*exists);
-        }
-        let request = LeaseTimeToLiveRequest { id, keys: false };
-        let exists = self.client.lease_time_to_live(request).await?.granted_ttl > 0;
-        self.leases.insert(id, exists);
-        Ok(exists)
+        Ok((review.plan, selected))
     }
 
-    /// Grants a lease under its original ID, so a second run finds and reuses it.
-    async fn grant(&mut self, id: i64) -> Result<(), Error> {
-        if let Some(ttl) = self.file.ttl(id)
-            && id != 0
-            && self.leases.insert(id, true).is_none()
-            && let Err(error) = self.client.lease_grant(LeaseGrantRequest { id, ttl }).await
-            && !error.is_text(LEASE_EXISTS)
-        {
-            return Err(error);
+    /// Plans the rejected changes again, because another client changed their keys or because a
+    /// short lease expired during the import. It leaves out the changes that are too large.
+    pub(crate) fn plan_retry(
+        &self,
+        rejected: &Plan,
+        review: Review<'_>,
+    ) -> Result<Plan, EditError> {
+        let mut pairs = rejected.changes()?.filter_map(|change| match change {
+            Ok(change) if change.action() == Action::TooLarge => None,
+            Ok(Change { key, value, lease, .. }) => {
+                Some(Ok(KeyValue { key, value, lease, ..KeyValue::default() }))
+            }
+            Err(error) => Some(Err(error.into())),
+        });
+        self.compare(&mut pairs, review)
+    }
+
+    /// Writes the values that are too large for a transaction with plain puts, which are slightly
+    /// smaller. Requires `overwrite`, because a put cannot check for a concurrent write.
+    pub(crate) async fn put_oversized(
+        &self,
+        client: &Client,
+        rejected: &Plan,
+        summary: &mut Summary,
+    ) -> Result<(), EditError> {
+        for change in rejected.changes()? {
+            let mut change = change?;
+            if change.action() != Action::TooLarge {
+                continue;
+            }
+            let too_large =
+                EditError::TooLarge { key: change.key.clone(), bytes: change.value.len() };
+            if !self.overwrite {
+                return Err(too_large);
+            }
+            if let Err(error) = client.put(change.to_put()).await {
+                return Err(if error.is_request_too_large() { too_large } else { error.into() });
+            }
+            change.set_action(if change.revision == 0 {
+                Action::Create
+            } else {
+                Action::Overwrite
+            });
+            summary.count(&change);
         }
         Ok(())
+    }
+
+    fn compare(
+        &self,
+        pairs: &mut dyn Iterator<Item = Result<KeyValue, EditError>>,
+        mut review: Review<'_>,
+    ) -> Result<Plan, EditError> {
+        let mut reader = Writer::new(review.survey.client);
+        loop {
+            let batch = next_batch(pairs, |pair| pair.key.len() + pair.value.len())?;
+            if batch.is_empty() {
+                return Ok(review.plan);
+            }
+            let keys = batch.iter().map(|pair| pair.key.clone()).collect();
+            for (wanted, current) in
+                batch.iter().zip(review.survey.runtime.block_on(reader.read(keys))?)
+            {
+                self.add(wanted, current.as_ref(), &mut review)?;
+            }
+        }
+    }
+
+    fn add(
+        &self,
+        wanted: &KeyValue,
+        current: Option<&KeyValue>,
+        review: &mut Review<'_>,
+    ) -> Result<(), EditError> {
+        let lease = if self.ignore_leases { 0 } else { wanted.lease };
+        let mut change = Change::put(wanted.key.clone(), wanted.value.clone(), lease, current);
+        // The import can grant a lease only if the file has its TTL. The output of `get` has no
+        // TTLs, so its leases must still exist in the cluster.
+        let has_lease = match self.file {
+            _ if lease == 0 => true,
+            KeyFile::Get(_) => review.survey.has_lease(lease)?,
+            file => file.ttl(lease).is_some(),
+        };
+        if !has_lease {
+            change.set_action(Action::Expired);
+        } else if change.action() == Action::Overwrite && !self.overwrite {
+            change.set_action(Action::Exists);
+        }
+        review.add(change, current, Some(wanted))
     }
 }

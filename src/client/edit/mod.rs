@@ -1,9 +1,11 @@
 //! Changes many keys without overwriting what other clients write.
 //!
-//! `copy` and `revert` read the cluster at one revision and produce a [`Plan`]. Each [`Change`]
-//! records the mod revisions of its keys. The [`Writer`] applies a change only if those revisions
-//! are still current.
+//! `copy`, `revert` and `import` read the cluster and produce a [`Plan`]. Every [`Change`] enters
+//! the plan through a [`Review`], which finds its [`Risk`]s. A change records the mod revisions of
+//! its keys. The [`Writer`] applies it only if those revisions are still current, so the review
+//! holds for the values that are replaced.
 
+mod apply;
 mod batches;
 mod change;
 mod copy;
@@ -11,18 +13,25 @@ mod cutoff;
 mod error;
 mod import;
 mod lineage;
+mod object_review;
 mod plan;
 mod revert;
+mod review;
+mod risk;
 mod summary;
+mod survey;
 mod writer;
 
+pub(crate) use apply::Applier;
 pub(crate) use change::{Action, Change};
 pub(crate) use copy::{CopyOptions, plan_copy};
 pub(crate) use cutoff::Cutoff;
 pub(crate) use error::EditError;
-pub(crate) use import::{ImportOptions, import};
+pub(crate) use import::Import;
 pub(crate) use lineage::Lineage;
 pub(crate) use plan::Plan;
-pub(crate) use revert::{Revert, RevertOptions, plan_revert};
+pub(crate) use revert::{Revert, plan_revert};
+pub(crate) use review::{Review, ReviewOptions};
+pub(crate) use risk::Risk;
 pub(crate) use summary::Summary;
 pub(crate) use writer::Writer;

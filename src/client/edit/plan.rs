@@ -3,16 +3,14 @@
 //! Planning first lets the user confirm the exact changes. It also means that a later compaction
 //! cannot interrupt the writes.
 
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::{self, BufReader, Read, Seek, Write};
 
 use bytes::Bytes;
 use prost::Message;
 
-use super::batches::batches;
-use super::{Action, Change, EditError, Summary, Writer};
-use crate::analysis::OnProgress;
-use crate::client::Client;
+use super::{Action, Change, Risk, Summary};
 
 /// The size of the in-memory buffer. A larger plan moves to an unnamed temporary file.
 const MEMORY_BYTES: usize = 1 << 20;
@@ -24,7 +22,11 @@ pub(crate) struct Plan {
     tail: Vec<u8>,
     len: u64,
     /// The number of keys that need no change, and are not stored.
-    omitted: u64,
+    pub(super) omitted: u64,
+    /// The number of changes that write.
+    pub(super) writes: u64,
+    /// The risks of those changes.
+    pub(crate) risks: BTreeSet<Risk>,
     pub(crate) summary: Summary,
 }
 
@@ -36,6 +38,10 @@ impl Plan {
             return Ok(());
         }
         self.len += 1;
+        if change.writes() {
+            self.writes += 1;
+            self.risks.extend(change.risks());
+        }
         self.tail.extend(change.encoded_len().to_le_bytes());
         change.encode(&mut self.tail)?;
         if self.tail.len() > MEMORY_BYTES {
@@ -68,24 +74,5 @@ impl Plan {
             input.read_exact(&mut encoded)?;
             Ok(Change::decode(Bytes::from(encoded))?)
         }))
-    }
-
-    /// Writes the changes. After an error, `summary` covers those whose result is known.
-    pub(crate) async fn apply(
-        &self,
-        client: &Client,
-        summary: &mut Summary,
-        progress: OnProgress<'_>,
-    ) -> Result<(), EditError> {
-        summary.unchanged = self.omitted;
-        let mut changes = batches(|| self.changes(), false)?;
-        let (mut writer, mut done) = (Writer::new(client), 0);
-        while done < self.len {
-            let batch = changes.next().await?;
-            done += batch.len() as u64;
-            writer.write(batch, &mut |change| summary.count(&change)).await?;
-            progress(done, self.len);
-        }
-        Ok(())
     }
 }

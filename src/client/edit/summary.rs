@@ -1,5 +1,6 @@
 //! Counts changes by their result.
 
+use bytes::Bytes;
 use serde::Serialize;
 
 use super::{Action, Change};
@@ -19,8 +20,11 @@ pub(crate) struct Summary {
     /// Keys that were deleted, including the source keys of a move.
     pub(crate) deleted: u64,
     pub(crate) too_large: u64,
-    /// The first `LISTED_KEYS` changes counted in each of `conflicts`, `expired` and `too_large`,
-    /// without their values.
+    /// Keys that were skipped because the change is unsafe.
+    pub(crate) protected: u64,
+    /// Keys on live leases that were skipped on request.
+    pub(crate) leased: u64,
+    /// The first `LISTED_KEYS` changes of each count of skipped keys, without their values.
     #[serde(skip)]
     pub(crate) first_skipped: Vec<Change>,
 }
@@ -35,12 +39,18 @@ impl Summary {
             Action::Exists | Action::Modified => &mut self.conflicts,
             Action::Expired => &mut self.expired,
             Action::TooLarge => &mut self.too_large,
+            Action::Protected => &mut self.protected,
+            Action::Leased => &mut self.leased,
         };
         *counter += 1;
         if change.writes() {
             self.deleted += u64::from(change.source.is_some());
         } else if change.action() != Action::Keep && *counter <= LISTED_KEYS as u64 {
-            self.first_skipped.push(Change { value: Default::default(), ..change.clone() });
+            self.first_skipped.push(Change {
+                value: Bytes::new(),
+                previous: Bytes::new(),
+                ..change.clone()
+            });
         }
     }
 
@@ -49,7 +59,7 @@ impl Summary {
     }
 
     pub(crate) fn skipped(&self) -> u64 {
-        self.conflicts + self.expired + self.too_large
+        self.conflicts + self.expired + self.too_large + self.protected + self.leased
     }
 
     pub(crate) fn is_empty(&self) -> bool {

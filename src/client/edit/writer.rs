@@ -25,15 +25,16 @@ const TOO_MANY_OPERATIONS: &str = "too many operations in txn request";
 const FIRST_PAUSE: Duration = Duration::from_millis(100);
 const MAX_RETRIES: u32 = 5;
 
-/// Takes enough changes for one transaction. Returns an empty batch at the end.
-pub(super) fn next_batch<E>(
-    changes: &mut dyn Iterator<Item = Result<Change, E>>,
-) -> Result<Vec<Change>, E> {
+/// Takes enough items for one transaction. Returns an empty batch at the end.
+pub(super) fn next_batch<T, E>(
+    items: &mut dyn Iterator<Item = Result<T, E>>,
+    size: fn(&T) -> usize,
+) -> Result<Vec<T>, E> {
     let (mut batch, mut bytes) = (Vec::new(), 0);
     while batch.len() < MAX_OPERATIONS && bytes < MAX_BYTES {
-        let Some(change) = changes.next().transpose()? else { break };
-        bytes += change.size();
-        batch.push(change);
+        let Some(item) = items.next().transpose()? else { break };
+        bytes += size(&item);
+        batch.push(item);
     }
     Ok(batch)
 }
@@ -47,6 +48,7 @@ pub(crate) struct Writer<'a> {
     revision: i64,
     /// The number of retries since the last transaction that made progress.
     retries: u32,
+    on_split: &'a dyn Fn(),
 }
 
 impl<'a> Writer<'a> {
@@ -57,7 +59,13 @@ impl<'a> Writer<'a> {
             max_bytes: MAX_BYTES,
             revision: 0,
             retries: 0,
+            on_split: &|| {},
         }
+    }
+
+    /// Sets a function to call before each transaction that holds only a part of the changes.
+    pub(super) fn on_split(self, on_split: &'a dyn Fn()) -> Self {
+        Self { on_split, ..self }
     }
 
     /// Applies `changes`, whose keys must be distinct. Passes each to `done` with its final action.
@@ -81,6 +89,9 @@ impl<'a> Writer<'a> {
         while !queue.is_empty() {
             let length = self.fitting(&queue).min(max_changes);
             let mut part: Vec<_> = queue.drain(..length).collect();
+            if !queue.is_empty() {
+                (self.on_split)();
+            }
             let mut txn = TxnRequest::default();
             part.iter().for_each(|change| change.add_to(&mut txn));
             let operations = txn.compare.len();

@@ -1,7 +1,7 @@
 //! The flags and the output of both `diff` commands.
 
 use std::cell::RefCell;
-use std::io::{self, Write};
+use std::io::{self, IsTerminal, Write};
 
 use serde_json::{Value, json};
 
@@ -62,7 +62,11 @@ impl DiffFlags {
     }
 
     /// Checks the flags.
-    pub(crate) fn printer(&self, root: &Root) -> Result<DiffPrinter<'_>, String> {
+    pub(crate) fn printer(
+        &self,
+        root: &Root,
+        format: SummaryFormat,
+    ) -> Result<DiffPrinter<'_>, String> {
         if self.revisions().iter().any(|revision| *revision < 0) {
             return Err("--rev-a and --rev-b must not be negative".into());
         }
@@ -74,7 +78,9 @@ impl DiffFlags {
         }
         let values = self.values.then(|| self.kubernetes.printer(KubernetesFormat::Yaml));
         let values = values.transpose().map_err(|error| error.to_string())?;
-        Ok(DiffPrinter { flags: self, values: values.map(|printer| printer.under(root)) })
+        let is_on_screen = format == SummaryFormat::Text && io::stdout().is_terminal();
+        let values = values.map(|printer| printer.under(root).hiding_managed_fields(is_on_screen));
+        Ok(DiffPrinter { flags: self, values })
     }
 }
 

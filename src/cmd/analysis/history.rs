@@ -1,7 +1,7 @@
 //! The flags and the output of both `history` commands.
 
 use std::ffi::OsString;
-use std::io::{self, Write};
+use std::io::{self, IsTerminal, Write};
 
 use super::{
     KubernetesArgs, KubernetesFormat, KubernetesPrinter, Positional, SelectorArgs, escape,
@@ -58,9 +58,11 @@ impl HistoryFlags {
         let format = named.or(decodes.then_some(KubernetesFormat::Yaml));
         let printer = format.map(|format| self.kubernetes.printer(format)).transpose();
         let printer = printer.map_err(|error| error.to_string())?;
+        let is_on_screen = self.diff && io::stdout().is_terminal();
         Ok(HistoryStyle {
             diff: self.diff,
-            printer: printer.map(|printer| printer.under(selector.root())),
+            printer: printer
+                .map(|printer| printer.under(selector.root()).hiding_managed_fields(is_on_screen)),
             as_events: named.is_some(),
             names_keys: !matches!(selector.scopes(), [Scope::Key(_)]),
         })

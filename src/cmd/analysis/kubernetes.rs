@@ -96,7 +96,6 @@ impl KubernetesPrinter {
     }
 
     /// Sets whether objects and diffs leave out `metadata.managedFields`.
-    #[cfg_attr(not(feature = "browse"), allow(dead_code))]
     pub(crate) fn hiding_managed_fields(self, hides_managed_fields: bool) -> Self {
         Self { hides_managed_fields, ..self }
     }

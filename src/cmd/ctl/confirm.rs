@@ -1,6 +1,8 @@
 //! Asks the user before a command changes many keys.
 
-use std::io::{self, IsTerminal};
+use std::fs::File;
+use std::io::{self, BufRead, BufReader, IsTerminal};
+use std::os::fd::AsFd;
 
 use super::failure::Failure;
 use super::session::{Session, complain};
@@ -12,6 +14,11 @@ pub(super) const PREVIEW_KEYS: usize = 5;
 /// Returns whether someone can see a prompt and answer it.
 pub(super) fn is_interactive() -> bool {
     io::stdin().is_terminal() && io::stderr().is_terminal()
+}
+
+/// Like [`is_interactive`], for a command that may have read its input from stdin.
+pub(super) fn can_ask(reads_stdin: bool) -> bool {
+    is_interactive() || reads_stdin && io::stderr().is_terminal()
 }
 
 /// Names the cluster, and the saved context if one selected it.
@@ -32,11 +39,16 @@ pub(super) fn preview(items: impl Iterator<Item = String>, total: u64) -> String
     lines.concat()
 }
 
+/// Asks a question. If stdin is a pipe, the answer comes from the terminal that shows the question.
 pub(super) fn confirm(question: &str) -> Result<bool, Failure> {
     complain(&format!("{question} [y/N] "));
     let mut answer = String::new();
-    io::stdin()
-        .read_line(&mut answer)
-        .map_err(|error| Failure::error(format!("cannot read the confirmation: {error}")))?;
+    let read = if io::stdin().is_terminal() {
+        io::stdin().read_line(&mut answer)
+    } else {
+        let terminal = io::stderr().as_fd().try_clone_to_owned().map(File::from);
+        terminal.and_then(|terminal| BufReader::new(terminal).read_line(&mut answer))
+    };
+    read.map_err(|error| Failure::error(format!("cannot read the confirmation: {error}")))?;
     Ok(matches!(answer.trim().to_lowercase().as_str(), "y" | "yes"))
 }

@@ -117,3 +117,51 @@ fn retry_does_not_undo_a_deletion() {
     });
     assert_eq!(cluster.state(), "a=x");
 }
+
+#[test]
+fn one_slash_gets_the_likely_command() {
+    let cluster = Cluster::with("/apple=x /app/a=x");
+    for (arguments, result, likely) in [
+        ("mv /apple /app/", "/apple becomes the key /app/\n", "mv /apple /app/apple"),
+        (
+            "cp --prefix /app/ /bak",
+            "/app/NAME becomes the key /bakNAME\n",
+            "cp --prefix /app/ /bak/",
+        ),
+        ("cp /apple 'a b/'", "/apple becomes the key a b/\n", "cp /apple 'a b/apple'"),
+    ] {
+        let message = format!("{result}hint: you may have meant `ekctl {likely}`\n");
+        cluster.exits(&format!("ekctl {arguments} --dry-run"), 0, &message);
+    }
+}
+
+#[test]
+fn keep_after_is_mentioned_only_if_it_helps() {
+    let cluster = Cluster::with("a1=x a2=x");
+    let errors = |command: &str| cluster.ok(&format!("ekctl {command} 2>&1 >/dev/null || true"));
+    assert_eq!(errors("cp a b --prefix"), "");
+    assert_eq!(
+        errors("cp a c --prefix --max-request-bytes 30"),
+        "note: if this is interrupted, run the command again with --keep-after 4\n"
+    );
+    cluster.server.fail_next(Fault::new("no-space").method("Txn")).unwrap();
+    let failed = errors("cp a d --prefix");
+    assert!(failed.starts_with("Error: ") && !failed.contains("--keep-after"), "{failed}");
+}
+
+#[test]
+fn denied_move_names_the_ranges_and_the_access() {
+    let cluster = Cluster::with("");
+    let seed = "keys: {/a/1: x, /a/2: x}\nusers: {u: {password: p, roles: [r]}, root: {password: p}}\n\
+                roles: {r: [{access: read, prefix: /a/}, {access: readwrite, prefix: /b/}]}";
+    std::fs::write(cluster.path("users"), seed).unwrap();
+    for to in ["/b/", "/c/"] {
+        let run = "ekd run --bcrypt-cost 4 --seed users -- env -u ETCDCTL_USER -u ETCDCTL_PASSWORD";
+        let errors =
+            cluster.ok(&format!("{run} ekctl --user u:p mv /a/ {to} --prefix 2>&1 || true"));
+        let hint = format!(
+            "mv needs read and write permission for both prefix \"/a/\" and prefix \"{to}\""
+        );
+        assert!(errors.contains(&hint) && !errors.contains("again"), "{errors}");
+    }
+}

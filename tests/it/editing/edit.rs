@@ -70,3 +70,16 @@ fn values_that_an_editor_would_damage_are_refused() {
     let pod = first("pods");
     cluster.exits(&format!("ekctl get {pod} -w k8s-yaml | ekctl put {pod}"), 0, "cannot read YAML");
 }
+
+#[test]
+fn json_must_stay_valid() {
+    let cluster = Cluster::with("port=80");
+    cluster.ok(r#"ekctl put k '{"a":{"b":1}}'"#);
+    let lose_brace = r#"echo '{"a":{"b":2}' > $1"#;
+    cluster.exits(&edit(&cluster, lose_brace, "k"), 3, "no longer valid JSON");
+    assert_eq!(cluster.ok("cat ekctl-edit-*/value.json"), "{\"a\":{\"b\":2}\n");
+    assert_eq!(cluster.state(), r#"k={"a":{"b":1}} port=80"#);
+    cluster.ok(&edit(&cluster, lose_brace, "k --force"));
+    cluster.ok(&edit(&cluster, "echo http > $1", "port"));
+    assert_eq!(cluster.state(), r#"k={"a":{"b":2} port=http"#);
+}

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use etcdkit::server::embedded::{Fault, Server};
-use serde_json::Value;
+use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::support::shell::bash_command;
@@ -77,6 +77,17 @@ impl Cluster {
         };
         let lines = self.ok("ekctl get '' --prefix -w ndjson");
         lines.lines().map(describe).collect::<Vec<_>>().join(" ")
+    }
+
+    pub(super) fn revision(&self) -> i64 {
+        self.json("ekctl get any -w json")["header"]["revision"].as_i64().unwrap()
+    }
+
+    /// Stores a Kubernetes object in JSON at `/registry/PATH`.
+    pub(super) fn put_object(&self, path: &str, kind: &str, fields: Value) {
+        let mut object = json!({"apiVersion": "v1", "kind": kind});
+        object.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+        self.ok(&format!("ekctl put /registry/{path} '{object}'"));
     }
 
     /// Applies the next transaction, but replies with an error.

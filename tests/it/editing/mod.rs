@@ -1,11 +1,15 @@
 //! Tests of the commands that change keys safely, run through `ekctl`.
 
+mod control_plane;
 mod copy;
 mod edit;
 mod harness;
 mod import;
 mod key_files;
 mod leases;
+mod live_keys;
 mod model;
+mod objects;
 mod prompts;
+mod prune;
 mod revert;

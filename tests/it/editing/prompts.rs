@@ -4,6 +4,8 @@ use std::io::{Read, Write};
 use std::process::Stdio;
 use std::time::Duration;
 
+use serde_json::json;
+
 use super::harness::Cluster;
 use crate::cli::ctl::terminal::terminal;
 
@@ -103,4 +105,80 @@ fn put_and_txn_say_what_they_wait_for() {
     assert_eq!(converse(&cluster, "ekctl put a", "Ctrl-D", &|| "x\n\x04").1, 0);
     assert_eq!(converse(&cluster, "ekctl txn", "an empty line", &|| "\nput b y\n\n\n").1, 0);
     assert_eq!(cluster.state(), "a=x\n b=y");
+}
+
+#[test]
+fn prompt_starts_with_risks_and_deletions() {
+    let cluster = Cluster::with("/registry/configmaps/n/a=x");
+    cluster.ok("ekctl export > old; ekctl put /registry/configmaps/n/a y; ekctl put /registry/z x --ttl 1h");
+    for path in ["pods/n/a", "pods/n/b", "secrets/n/a"] {
+        cluster.put_object(path, "Any", json!({}));
+    }
+    cluster.put_object("jobs/n/a", "Job", json!({"metadata": {"finalizers": ["f"]}}));
+    for command in ["ekctl revert --rev 2", "cat old | ekctl import --prune"] {
+        let (screen, code) =
+            converse(&cluster, &format!("{command} --prefix /"), "[y/N] ", &|| "\n");
+        let positions = [
+            "on a live lease",
+            "\nDelete 4 keys (pods: 2, secrets: 1, other: 1):\n  - /registry/pods/n/a\n",
+            "\nSkip as unsafe 1 key (jobs: 1):\n  ! /registry/jobs/n/a (the object would be removed",
+            "\nOverwrite 1 key (configmaps: 1):\n",
+        ]
+        .map(|part| screen.find(part).unwrap_or_else(|| panic!("expected {part:?} in {screen}")));
+        assert!(positions.is_sorted(), "{screen}");
+        assert_eq!(code, 5);
+    }
+}
+
+#[test]
+fn piped_import_asks_about_a_retired_key() {
+    let cluster = Cluster::with("");
+    cluster.ok("ekctl put /registry/secrets/n/a k8s:enc:aescbc:v1:key2:x");
+    let import =
+        "echo '{first: x, /registry/secrets/n/b: \"k8s:enc:aescbc:v1:key1:x\"}' | ekctl import";
+    let (screen, code) = converse(&cluster, import, "[y/N] ", &|| "n\n");
+    assert!(screen.contains("aescbc:key1"), "{screen}");
+    assert_eq!((code, cluster.revision()), (5, 2));
+    assert_eq!(converse(&cluster, import, "[y/N] ", &|| "y\n").1, 0);
+    assert!(cluster.state().contains("key1"));
+}
+
+#[test]
+fn object_that_gets_a_finalizer_during_the_prompt_stays() {
+    for command in ["revert --prefix / --from old", "import old --overwrite"] {
+        let cluster = Cluster::with("");
+        let put = |metadata| cluster.put_object("pods/n/a", "Pod", json!({"metadata": metadata}));
+        put(json!({"uid": "old"}));
+        // The encrypted value makes `import` ask.
+        cluster.ok("ekctl put /registry/secrets/n/a k8s:enc:aescbc:v1:key1:x; ekctl export > old
+            ekctl del /registry/secrets/n/a");
+        put(json!({"uid": "new"}));
+        let interfere = || {
+            put(json!({"uid": "new", "finalizers": ["f"]}));
+            "y\n"
+        };
+        assert_eq!(converse(&cluster, &format!("ekctl {command}"), "[y/N] ", &interfere).1, 7);
+        assert!(cluster.state().contains("finalizers"), "{command}");
+    }
+}
+
+#[test]
+fn diffs_hide_managed_fields_only_on_a_terminal() {
+    let cluster = Cluster::with("");
+    for version in ["one", "two"] {
+        let fields = json!({"metadata": {"managedFields": [version]}, "spec": version});
+        cluster.put_object("pods/n/a", "Pod", fields);
+    }
+    cluster.ok("ekctl snapshot save a.db");
+    for command in [
+        "ekctl diff --rev-a 2 --values",
+        "ekutl diff --rev-a 2 --values a.db",
+        "ekctl history /registry/pods/n/a --diff --decode",
+        "ekutl history /registry/pods/n/a --diff a.db",
+        "ekctl revert --resource pods --rev 2 --dry-run --values",
+    ] {
+        let (screen, _) = converse(&cluster, &format!("{command} >&2"), "", &|| "");
+        assert!(screen.contains("+spec: ") && !screen.contains("managedFields"), "{screen}");
+        assert!(cluster.ok(&format!("{command} || true")).contains("managedFields"), "{command}");
+    }
 }

@@ -1,7 +1,13 @@
 //! The flags, prompt and output that `cp`, `mv`, `revert` and `import` share.
 
+mod args;
+mod describe;
+mod overview;
 mod report;
 mod run;
+mod skipped;
 
-pub(super) use report::{Report, explain, list_changes};
-pub(super) use run::{BulkArgs, is_compacted, read_at};
+pub(super) use args::{BulkArgs, is_compacted, read_at};
+pub(super) use report::{Report, name_permission};
+pub(super) use run::{Ask, Bulk};
+pub(super) use skipped::{list_protected, list_skipped};

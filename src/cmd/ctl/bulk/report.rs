@@ -4,14 +4,16 @@ use std::io::{self, Write};
 
 use serde::ser::{Error as _, SerializeSeq};
 use serde::{Serialize, Serializer};
-use serde_json::json;
+use serde_json::{Value, json};
 
+use super::describe::{action_labels, describe, risk_labels, totals};
 use crate::analysis::json::member;
 use crate::client::edit::{Action, Change, EditError, Plan, Summary};
 use crate::cmd::Exit;
-use crate::cmd::analysis::{SummaryFormat, escape};
+use crate::cmd::analysis::{KubernetesPrinter, SummaryFormat};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Session;
+use crate::pb::errors;
 
 #[derive(Serialize)]
 pub(crate) struct Report<'a> {
@@ -28,9 +30,14 @@ pub(crate) struct Report<'a> {
 }
 
 impl<'a> Report<'a> {
-    pub(crate) fn dry_run(plan: &'a Plan, revision: Option<i64>) -> Self {
+    /// With a `printer`, the report also shows the values.
+    pub(super) fn dry_run(
+        plan: &'a Plan,
+        revision: Option<i64>,
+        printer: Option<&'a KubernetesPrinter>,
+    ) -> Self {
         let totals = Self::finished("Dry run", &plan.summary, revision);
-        Self { dry_run: true, changes: Some(Changes(plan)), ..totals }
+        Self { dry_run: true, changes: Some(Changes { plan, printer }), ..totals }
     }
 
     pub(crate) fn finished(title: &'a str, summary: &'a Summary, revision: Option<i64>) -> Self {
@@ -42,66 +49,91 @@ impl<'a> Report<'a> {
         out.flush()
     }
 
-    fn write_text(&self, out: &mut dyn Write) -> io::Result<()> {
-        if let Some(Changes(plan)) = self.changes {
-            list_changes(plan, out)?;
+    /// Lists the changes of a dry run as text.
+    pub(crate) fn write_changes(&self, out: &mut dyn Write) -> io::Result<()> {
+        let Some(Changes { plan, printer }) = self.changes else { return Ok(()) };
+        for change in plan.changes()? {
+            let change = change?;
+            writeln!(out, "{}", describe(&change))?;
+            if let Some(printer) = printer.filter(|_| shows_values(&change)) {
+                printer.write_diff(&change.key, [&change.previous, &change.value], out)?;
+                writeln!(out)?;
+            }
         }
+        out.flush()
+    }
+
+    fn write_text(&self, out: &mut dyn Write) -> io::Result<()> {
+        self.write_changes(out)?;
         let revision = self.revision.map(|revision| format!(" (read at revision {revision})"));
         writeln!(out, "{}: {}{}", self.title, totals(self.summary), revision.unwrap_or_default())
     }
 }
 
-pub(crate) fn list_changes(plan: &Plan, out: &mut dyn Write) -> io::Result<()> {
-    plan.changes()?.try_for_each(|change| writeln!(out, "{}", describe(&change?)))?;
-    out.flush()
+/// Streams the changes, which can number in the millions.
+#[derive(Clone, Copy)]
+struct Changes<'a> {
+    plan: &'a Plan,
+    /// Set if the values are shown.
+    printer: Option<&'a KubernetesPrinter>,
 }
 
-pub(super) fn totals(summary: &Summary) -> String {
-    let Summary { created, overwritten, unchanged, deleted, .. } = summary;
-    let deleted = if *deleted > 0 { format!("{deleted} deleted, ") } else { String::new() };
-    let skipped = summary.skipped();
-    format!(
-        "{created} new, {overwritten} overwritten, {deleted}{unchanged} unchanged, {skipped} skipped"
-    )
-}
-
-/// Returns the marker, the JSON name and the explanation of an action. `diff` uses the same markers.
-fn labels(action: Action) -> (char, &'static str, &'static str) {
-    match action {
-        Action::Create => ('+', "added", ""),
-        Action::Overwrite => ('~', "changed", ""),
-        Action::Delete => ('-', "removed", ""),
-        Action::Keep => ('=', "unchanged", ""),
-        Action::Exists => ('!', "exists", " (exists with another value or lease)"),
-        Action::Modified => ('!', "modified", " (changed by another client)"),
-        Action::Expired => ('!', "expired", " (its lease has ended)"),
-        Action::TooLarge => ('!', "too_large", " (exceeds the request size limit)"),
+impl Changes<'_> {
+    fn to_json(self, change: &Change) -> Value {
+        let (field, key) = member("key", &change.key);
+        let mut item = json!({"change": action_labels(change.action()).1, field: key});
+        if let Some((field, key)) = change.source.as_ref().map(|it| member("source", &it.key)) {
+            item[field] = key;
+        }
+        if !change.risks.is_empty() {
+            item["risks"] = change.risks().map(|risk| risk_labels(risk).0).collect();
+        }
+        let Some(printer) = self.printer.filter(|_| shows_values(change)) else { return item };
+        let sides = [
+            ("before", &change.previous, change.revision != 0),
+            ("after", &change.value, change.action() != Action::Delete),
+        ];
+        for (name, value, exists) in sides {
+            let side = exists.then(|| match printer.object(&change.key, value, 0) {
+                Some(object) => json!({"object": object}),
+                None => Value::from_iter([member("value", value)]),
+            });
+            item[name] = side.into();
+        }
+        item
     }
 }
 
-pub(super) fn describe(change: &Change) -> String {
-    let (marker, _, reason) = labels(change.action());
-    let source = change.source.as_ref().map(|source| format!("{} -> ", escape(&source.key)));
-    format!("{marker} {}{}{reason}", source.unwrap_or_default(), escape(&change.key))
+/// A key that exists is included, because its difference decides whether to pass `--overwrite`.
+fn shows_values(change: &Change) -> bool {
+    matches!(change.action(), Action::Create | Action::Overwrite | Action::Delete | Action::Exists)
 }
-
-/// Streams the changes, which can number in the millions.
-struct Changes<'a>(&'a Plan);
 
 impl Serialize for Changes<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let mut list = serializer.serialize_seq(usize::try_from(self.0.len()).ok())?;
-        for change in self.0.changes().map_err(S::Error::custom)? {
-            let change = change.map_err(S::Error::custom)?;
-            let (field, key) = member("key", &change.key);
-            let mut item = json!({"change": labels(change.action()).1, field: key});
-            if let Some((field, key)) = change.source.map(|source| member("source", &source.key)) {
-                item[field] = key;
-            }
-            list.serialize_element(&item)?;
+        let mut list = serializer.serialize_seq(usize::try_from(self.plan.len()).ok())?;
+        for change in self.plan.changes().map_err(S::Error::custom)? {
+            list.serialize_element(&self.to_json(&change.map_err(S::Error::custom)?))?;
         }
         list.end()
     }
+}
+
+pub(super) fn is_denied(failure: &Failure) -> bool {
+    failure.text().contains(errors::PERMISSION_DENIED)
+}
+
+/// Adds the permission that a command needs to a denied request, which names no key.
+pub(crate) fn name_permission(failure: Failure, needed: &str) -> Failure {
+    if !is_denied(&failure) {
+        return failure;
+    }
+    failure.map_message(|text| {
+        let error = text.split("\nhint: ").next().unwrap_or_default();
+        format!(
+            "{error}\nhint: {needed}; `ekctl role get ROLE` lists the ranges that a role grants"
+        )
+    })
 }
 
 pub(crate) fn explain(error: EditError, session: &Session) -> Failure {

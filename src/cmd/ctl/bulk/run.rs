@@ -1,111 +1,113 @@
 //! Shows, confirms and applies a plan.
 
-use std::io::{self, Write};
+use std::cell::Cell;
+use std::io::{self, IsTerminal, Write};
 
-use bytes::Bytes;
-
-use super::report::{Report, describe, explain, totals};
-use crate::analysis::{Scope, Selector};
-use crate::client::analysis::deleted_between;
-use crate::client::edit::{Action, Cutoff, Plan, Summary};
-use crate::cmd::analysis::{SummaryFormat, count};
+use super::BulkArgs;
+use super::describe::totals;
+use super::overview::{sections, warnings};
+use super::report::{Report, explain, is_denied};
+use super::skipped::{Hints, report_skipped};
+use crate::analysis::Selector;
+use crate::analysis::seed::KeyFile;
+use crate::client::Client;
+use crate::client::edit::{Applier, Cutoff, EditError, Plan, Review, ReviewOptions, Risk, Summary};
+use crate::cmd::analysis::{KubernetesFormat, KubernetesPrinter, SummaryFormat, count};
 use crate::cmd::ctl::args::Stop;
-use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive, preview};
+use crate::cmd::ctl::confirm::{can_ask, cluster_name, confirm};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Session, complain};
 use crate::cmd::{Exit, Progress};
-use crate::pb::errors;
-use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
+use crate::kubernetes::Root;
 
-#[derive(Debug, clap::Args)]
-pub(crate) struct BulkArgs {
-    /// List the changes, and write nothing
-    #[arg(long)]
-    pub(crate) dry_run: bool,
-    /// Skip the confirmation prompt
-    #[arg(long, short = 'y')]
-    yes: bool,
-    /// Do not undo any write or deletion made after this revision
-    #[arg(long, value_name = "int")]
-    keep_after: Option<i64>,
+/// When to ask for confirmation on a terminal.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Ask {
+    Always,
+    /// Only if the cluster may be unable to decrypt a value.
+    IfUnreadable,
 }
 
-/// Reads a key at a revision. Returns `None` if the revision was compacted.
-pub(crate) fn read_at(
-    session: &Session,
-    key: Bytes,
-    revision: i64,
-) -> Result<Option<RangeResponse>, Failure> {
-    let request = RangeRequest { key, revision, ..RangeRequest::default() };
-    match session.block_on(session.patient().range(request)) {
-        Err(error) if error.status().is_some_and(|it| it.message == errors::COMPACTED) => Ok(None),
-        reply => reply.map(Some).map_err(|error| explain(error.into(), session)),
-    }
+/// One run of a bulk command.
+pub(crate) struct Bulk<'a> {
+    args: &'a BulkArgs,
+    session: &'a Session,
+    pub(crate) client: Client,
+    pub(crate) format: SummaryFormat,
+    root: &'a Root,
+    printer: KubernetesPrinter,
+    cutoff: Option<Cutoff>,
+    /// The command reads its input from stdin, so an answer must come from the terminal itself.
+    pub(crate) reads_stdin: bool,
+    /// The file whose leases an import grants.
+    pub(crate) leases: Option<&'a KeyFile>,
 }
 
-pub(crate) fn is_compacted(
-    session: &Session,
-    selector: &Selector,
-    revision: i64,
-) -> Result<bool, Failure> {
-    // The user may have permission only for the selected keys.
-    let key = match selector.scopes().iter().find(|scope| !selector.is_speculative(scope)) {
-        Some(Scope::Key(key) | Scope::Prefix(key)) if !key.is_empty() => key.clone(),
-        _ => vec![0],
-    };
-    Ok(read_at(session, key.into(), revision)?.is_none())
-}
-
-impl BulkArgs {
-    /// Checks `--keep-after` against a cluster at revision `current`.
-    pub(crate) fn cutoff(
-        &self,
-        session: &Session,
-        selector: &Selector,
+impl<'a> Bulk<'a> {
+    /// `selector` has the keys that may be written. `current` is the revision of the plan.
+    pub(crate) fn new(
+        args: &'a BulkArgs,
+        session: &'a Session,
+        selector: &'a Selector,
         current: i64,
-    ) -> Result<Option<Cutoff>, Failure> {
-        let Some(revision) = self.keep_after else { return Ok(None) };
-        if !(1..=current).contains(&revision) {
-            return Err(Failure::args(format!(
-                "--keep-after must be between 1 and the current revision, {current}"
-            )));
-        }
-        let deleted =
-            session.block_on(deleted_between(&session.patient(), selector, revision, current));
-        // This check comes second, because a compaction can also happen during the watch.
-        let compacted = is_compacted(session, selector, revision)?;
-        if compacted {
-            complain(&format!(
-                "warning: revision {revision} was compacted, so every absent key is skipped in case \
-                 it was deleted later\n"
-            ));
-        }
-        let deleted = (!compacted).then_some(deleted).transpose();
-        Ok(Some(Cutoff {
-            revision,
-            deleted: deleted.map_err(|error| session.explain(error.into()))?,
-        }))
+    ) -> Result<Self, Failure> {
+        let printer = args.kubernetes.printer(KubernetesFormat::Yaml);
+        let printer = printer.map_err(|error| Failure::args(error.to_string()))?;
+        let format = SummaryFormat::of(session.look.format)?;
+        let is_on_screen = format == SummaryFormat::Text && io::stdout().is_terminal();
+        Ok(Self {
+            args,
+            session,
+            client: session.patient(),
+            format,
+            root: selector.root(),
+            printer: printer.under(selector.root()).hiding_managed_fields(is_on_screen),
+            cutoff: args.cutoff(session, selector, current)?,
+            reads_stdin: false,
+            leases: None,
+        })
     }
 
-    /// Asks whether to apply a plan. `action` describes it, such as `Copy A to B`.
-    pub(crate) fn confirm(
-        &self,
-        action: &str,
-        plan: &Plan,
-        session: &Session,
-    ) -> Result<(), Failure> {
-        if self.dry_run || self.yes || plan.summary.written() == 0 || !is_interactive() {
+    /// Starts the review that produces a plan.
+    pub(crate) fn review(&self) -> Review<'_> {
+        let options = ReviewOptions {
+            allow_unsafe: self.args.allow_unsafe,
+            skip_leased: self.args.skip_leased,
+            keep_previous: self.args.values,
+            cutoff: self.cutoff.as_ref(),
+            root: self.root,
+            decoder: self.printer.decoder(),
+        };
+        Review::new(&self.client, &self.session.runtime, options)
+    }
+
+    /// Prints the warnings of a plan, and asks whether to apply it. `action` describes the plan, such
+    /// as `Copy A to B`.
+    pub(crate) fn confirm(&self, action: &str, plan: &Plan, ask: Ask) -> Result<(), Failure> {
+        self.warn(plan)?;
+        let must_ask = ask == Ask::Always || plan.risks.contains(&Risk::EncryptionKey);
+        let writes = !self.args.dry_run && plan.summary.written() > 0;
+        if !must_ask || !writes || self.args.yes || !can_ask(self.reads_stdin) {
             return Ok(());
         }
-        let first: io::Result<Vec<_>> =
-            plan.changes().and_then(|all| all.take(PREVIEW_KEYS).collect());
-        let first = first.map_err(|error| explain(error.into(), session))?;
-        let keys = preview(first.iter().map(describe), plan.len());
-        let (cluster, totals) = (cluster_name(session), totals(&plan.summary));
-        if confirm(&format!("{action} on {cluster}:{keys}\n{totals}. Continue?"))? {
+        let sections = sections(plan, self.root).map_err(|error| self.explain(error.into()))?;
+        let cluster = cluster_name(self.session);
+        let totals = totals(&plan.summary);
+        if confirm(&format!("{action} on {cluster}:{sections}\n{totals}. Continue?"))? {
             return Ok(());
         }
         Err(Failure::with(Exit::Interrupted, "nothing was changed"))
+    }
+
+    pub(crate) fn warn(&self, plan: &Plan) -> Result<(), Failure> {
+        let warnings = warnings(plan, self.root, self.args.dry_run);
+        complain(&warnings.map_err(|error| self.explain(error.into()))?);
+        Ok(())
+    }
+
+    /// Returns the report of a dry run.
+    pub(crate) fn dry_run<'p>(&'p self, plan: &'p Plan, revision: Option<i64>) -> Report<'p> {
+        Report::dry_run(plan, revision, self.args.values.then_some(&self.printer))
     }
 
     /// Applies or lists a plan that was made at `revision`. `title` starts the summary line.
@@ -114,65 +116,69 @@ impl BulkArgs {
         title: &str,
         plan: &Plan,
         revision: i64,
-        session: &Session,
         out: &mut dyn Write,
     ) -> Result<(), Failure> {
-        let format = SummaryFormat::of(session.look.format)?;
-        if self.dry_run {
-            Report::dry_run(plan, Some(revision)).write(format, out)?;
-            return report_skipped(&plan.summary);
+        if self.args.dry_run {
+            self.dry_run(plan, Some(revision)).write(self.format, out)?;
+            return report_skipped(&plan.summary, &self.hints());
         }
-        let resume = format!(
-            "run the command again with --keep-after {}",
-            self.keep_after.unwrap_or(revision)
-        );
-        // A killed process cannot print this afterwards.
-        if plan.len() > 1 {
-            complain(&format!("note: if this is interrupted, {resume}\n"));
-        }
+        let start = self.args.keep_after.unwrap_or(revision);
+        let resume = format!("run the command again with --keep-after {start}");
+        // A single transaction is atomic, and needs no advice. A killed process cannot print any.
+        let is_split = Cell::new(false);
+        let on_split = || {
+            if !is_split.replace(true) {
+                complain(&format!("note: if this is interrupted, {resume}\n"));
+            }
+        };
         let mut summary = Summary::default();
-        if let Err(failure) = apply(plan, session, &mut summary) {
-            let (done, all) = (summary.written(), count(plan.summary.written(), "change"));
-            complain(&format!("note: made at least {done} of {all}; to finish, {resume}\n"));
+        if let Err(failure) = self.apply(plan, &mut summary, None, &on_split) {
+            let all = count(plan.summary.written(), "change");
+            let made = format!("note: made at least {} of {all}", summary.written());
+            match is_denied(&failure) {
+                false if is_split.get() => complain(&format!("{made}; to finish, {resume}\n")),
+                true if summary.written() > 0 => complain(&format!("{made}\n")),
+                _ => {}
+            }
             return Err(failure);
         }
-        Report::finished(title, &summary, Some(revision)).write(format, out)?;
-        report_skipped(&summary)
+        Report::finished(title, &summary, Some(revision)).write(self.format, out)?;
+        report_skipped(&summary, &self.hints())
     }
-}
 
-fn apply(plan: &Plan, session: &Session, summary: &mut Summary) -> Result<(), Failure> {
-    let (client, progress) = (session.patient(), Progress::until_done(session.voice, "writing"));
-    let update = |done, total| progress.update(done, total);
-    let applied = session
-        .block_on(async { Stop::listen()?.clean_up(plan.apply(&client, summary, &update)).await });
-    applied?.map_err(|error| explain(error, session))
-}
-
-fn report_skipped(summary: &Summary) -> Result<(), Failure> {
-    let Summary { first_skipped, conflicts, too_large, .. } = summary;
-    let total @ 1.. = summary.skipped() else { return Ok(()) };
-    let keys = preview(first_skipped.iter().map(describe), total);
-    let mut text = format!("skipped {}:{keys}", count(total, "key"));
-    for (reason, hint) in [
-        (Action::Exists, "pass --overwrite to replace existing keys"),
-        (
-            Action::Modified,
-            "to include the changed keys, run the command again without --keep-after",
-        ),
-        (Action::Expired, "`revert --restore-expired` restores such keys without a lease"),
-        (Action::TooLarge, "raise --max-request-bytes on the server and on ekctl"),
-    ] {
-        if first_skipped.iter().any(|change| change.action() == reason) {
-            text += &format!("\nhint: {hint}");
-        }
+    /// Calls [`Applier::apply`] with a progress bar, until a signal arrives.
+    pub(crate) fn apply(
+        &self,
+        plan: &Plan,
+        summary: &mut Summary,
+        rejected: Option<&mut Plan>,
+        on_split: &dyn Fn(),
+    ) -> Result<(), Failure> {
+        let progress = Progress::until_done(self.session.voice, "writing");
+        let progress = &|done, total| progress.update(done, total);
+        let applier = Applier { client: &self.client, leases: self.leases, progress, on_split };
+        let applied = self.session.block_on(async {
+            Stop::listen()?.clean_up(applier.apply(plan, summary, rejected)).await
+        });
+        applied?.map_err(|error| self.explain(error))
     }
-    match (too_large, conflicts) {
-        (1.., _) => Err(Failure::error(text)),
-        (_, 1..) => Err(Failure::with(Exit::Conflict, text)),
-        _ => {
-            complain(&format!("warning: {text}\n"));
-            Ok(())
+
+    pub(crate) fn explain(&self, error: EditError) -> Failure {
+        explain(error, self.session)
+    }
+
+    fn hints(&self) -> Hints {
+        Hints {
+            modified: match self.args.keep_after {
+                Some(_) => {
+                    "to include the changed keys, run the command again without --keep-after"
+                }
+                None => "to include the changed keys, run the command again",
+            },
+            expired: match self.leases {
+                Some(_) => "pass --ignore-leases to import keys without leases",
+                None => "`revert --restore-expired` restores such keys without a lease",
+            },
         }
     }
 }

@@ -6,16 +6,17 @@ use std::os::unix::ffi::OsStrExt;
 use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source};
 use crate::client::edit::{CopyOptions, plan_copy};
 use crate::cmd::Progress;
-use crate::cmd::analysis::SummaryFormat;
-use crate::cmd::ctl::bulk::{BulkArgs, explain};
+use crate::cmd::analysis::{SummaryFormat, escape};
+use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, name_permission};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session, complain};
+use crate::shell::quote;
 
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Keys keep their leases. No concurrent change is overwritten or deleted.\n\n\
-                        The exit code is 7 if keys were skipped because the destination exists, or \
-                        because another client changed them."
+                        The exit code is 7 if keys were skipped because the destination exists, \
+                        another client changed them, or the change is unsafe."
 )]
 pub struct CopyArgs {
     /// Treat the source and the destination as prefixes
@@ -24,6 +25,9 @@ pub struct CopyArgs {
     /// Replace destinations that exist with another value or lease
     #[arg(long)]
     overwrite: bool,
+    /// Write the destinations without leases, so that they never expire
+    #[arg(long)]
+    ignore_leases: bool,
     #[command(flatten)]
     bulk: BulkArgs,
     /// Accept Kubernetes objects, which do not work under another key
@@ -57,25 +61,68 @@ impl CopyArgs {
             delete_sources: mode == Mode::Move,
             overwrite: self.overwrite,
             allow_kubernetes: self.force,
+            ignore_leases: self.ignore_leases,
         })
     }
 }
 
 pub(crate) fn run(args: &CopyArgs, mode: Mode, context: &mut Context) -> Result<(), Failure> {
     let options = args.options(mode)?;
-    if options.from.ends_with(b"/") != options.to.ends_with(b"/") && !options.to.is_empty() {
-        complain("warning: only one of the names ends with a slash; both are used as typed\n");
+    args.bulk.check()?;
+    warn_about_slash(options);
+    let [from, to] = options.selectors();
+    let needed = match mode {
+        Mode::Copy => {
+            format!("cp needs read permission for {from}, and read and write permission for {to}")
+        }
+        Mode::Move => format!("mv needs read and write permission for both {from} and {to}"),
+    };
+    copy(args, mode, options, context).map_err(|failure| name_permission(failure, &needed))
+}
+
+/// Warns if only one name ends with a slash, because a slash has no special meaning in a key.
+fn warn_about_slash(CopyOptions { from, to, prefix, delete_sources, .. }: CopyOptions<'_>) {
+    if from.ends_with(b"/") == to.ends_with(b"/") || to.is_empty() {
+        return;
     }
+    let (from, to) = (escape(from), escape(to));
+    let with_slash = |name: &str| quote(&format!("{}/", name.strip_suffix('/').unwrap_or(name)));
+    let arguments = if prefix || from.ends_with('/') {
+        format!("--prefix {} {}", with_slash(&from), with_slash(&to))
+    } else {
+        let name = from.rsplit('/').next().unwrap_or_default();
+        format!("{} {}", quote(&from), quote(&format!("{to}{name}")))
+    };
+    let rest = match prefix {
+        false => "",
+        true if from.ends_with('/') || from.is_empty() => "NAME",
+        true => "/NAME",
+    };
+    let command = if delete_sources { "mv" } else { "cp" };
+    complain(&format!(
+        "warning: only one of the names ends with a slash, so the key {from}{rest} becomes the key {to}{rest}\n"
+    ));
+    if !from.is_empty() {
+        complain(&format!("hint: you may have meant `ekctl {command} {arguments}`\n"));
+    }
+}
+
+fn copy(
+    args: &CopyArgs,
+    mode: Mode,
+    options: CopyOptions<'_>,
+    context: &mut Context,
+) -> Result<(), Failure> {
     let session = context.connect()?;
     SummaryFormat::of(session.look.format)?;
     let [from, to] = options.selectors();
     let cluster = session.source(&from, 0)?;
-    let cutoff = args.bulk.cutoff(&session, &to, cluster.revision())?;
+    let bulk = Bulk::new(&args.bulk, &session, &to, cluster.revision())?;
     let progress = Progress::until_done(context.voice, "reading");
     let plan =
-        plan_copy(&cluster, options, cutoff.as_ref(), &|done, total| progress.update(done, total));
+        plan_copy(&cluster, options, bulk.review(), &|done, total| progress.update(done, total));
     drop(progress);
-    let plan = plan.map_err(|error| explain(error, &session))?;
+    let plan = plan.map_err(|error| bulk.explain(error))?;
     if plan.summary.is_empty() {
         let is_moved = mode == Mode::Move
             && cluster.scan(&to, Fetch::Keys, NO_PROGRESS)?.next().transpose()?.is_some();
@@ -85,16 +132,16 @@ pub(crate) fn run(args: &CopyArgs, mode: Mode, context: &mut Context) -> Result<
             (false, false) => "pass --prefix to select every key that starts with it",
         };
         // An interrupted move may have written its last transaction.
-        if !is_moved || cutoff.is_none() {
+        if !is_moved || args.bulk.keep_after.is_none() {
             return Err(Failure::error(format!("nothing matches {from}\nhint: {hint}")));
         }
     }
     let (verb, title) = if mode == Mode::Move { ("Move", "Moved") } else { ("Copy", "Copied") };
-    if args.prefix {
-        args.bulk.confirm(&format!("{verb} {from} to {to}"), &plan, &session)?;
-    }
-    args.bulk.run(title, &plan, cluster.revision(), &session, &mut context.out)?;
-    if mode == Mode::Move && !args.bulk.dry_run {
+    let ask = if args.prefix { Ask::Always } else { Ask::IfUnreadable };
+    bulk.confirm(&format!("{verb} {from} to {to}"), &plan, ask)?;
+    bulk.run(title, &plan, cluster.revision(), &mut context.out)?;
+    // The source of a skipped key also remains.
+    if mode == Mode::Move && !args.bulk.dry_run && plan.summary.skipped() == 0 {
         warn_if_not_empty(&from, &session);
     }
     Ok(())

@@ -35,9 +35,9 @@ fn compare(DiffArgs { flags, args }: &DiffArgs, context: &mut Context) -> Result
     if files.is_empty() && !flags.has_revision() {
         return Err(Failure::args("diff takes a file or data directory, or --rev-a"));
     }
-    let printer = flags.printer(selector.root()).map_err(Failure::args)?;
     let session = context.connect()?;
     let format = SummaryFormat::of(session.look.format)?;
+    let printer = flags.printer(selector.root(), format).map_err(Failure::args)?;
     let [rev_a, rev_b] = flags.revisions();
     let mut show = |a: &dyn Source| {
         let b = session.source(&selector, rev_b)?;

@@ -7,6 +7,7 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
 use bytes::Bytes;
+use serde::de::IgnoredAny;
 use serde_json::json;
 
 use self::draft::{Draft, editor};
@@ -37,6 +38,9 @@ pub struct EditArgs {
     /// Keep a final newline that the old value did not have
     #[arg(long)]
     keep_newline: bool,
+    /// Save text that is not valid JSON over a value that was
+    #[arg(long)]
+    force: bool,
     #[arg(hide = true)]
     args: Vec<OsString>,
 }
@@ -66,7 +70,7 @@ pub(crate) fn run(args: &EditArgs, context: &mut Context) -> Result<(), Failure>
         if new == old {
             return Ok(false);
         }
-        check(&key, old, new)?;
+        check(&key, old, new, args.force)?;
         let lease = current.as_ref().map_or(0, |pair| pair.lease);
         let change = Change::put(key, Bytes::copy_from_slice(new), lease, current.as_ref());
         save(change, &session).map(|()| true)
@@ -102,11 +106,19 @@ fn without_added_newline<'a>(old: &[u8], new: &'a [u8]) -> &'a [u8] {
     }
 }
 
-fn check(key: &[u8], old: &[u8], new: &[u8]) -> Result<(), Failure> {
+fn check(key: &[u8], old: &[u8], new: &[u8], force: bool) -> Result<(), Failure> {
+    let parse = serde_json::from_slice::<IgnoredAny>;
+    // A number or a quoted string is valid JSON too, but is more likely plain text.
+    let was_json = matches!(old.trim_ascii_start(), [b'{' | b'[', ..]) && parse(old).is_ok();
     let problem = if new.is_empty() {
         "the file is empty\nhint: to store an empty value, pass '' to `ekctl put`"
     } else if json_identity(key, old).is_some_and(|was| json_identity(key, new) != Some(was)) {
         "a Kubernetes object must remain valid JSON with the same kind, namespace and name"
+    } else if was_json
+        && !force
+        && let Err(error) = parse(new)
+    {
+        &format!("the value is no longer valid JSON: {error}\nhint: pass --force to allow that")
     } else {
         return Ok(());
     };

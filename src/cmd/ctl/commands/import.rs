@@ -2,19 +2,26 @@
 
 use std::ffi::{OsStr, OsString};
 use std::fs::File;
-use std::io::{self, BufWriter, IsTerminal, Read};
+use std::io::{self, BufWriter, IsTerminal, Read, Write};
 
 use crate::analysis::export::ReadError;
 use crate::analysis::seed::{KeyFile, Verify};
-use crate::client::edit::{Action, ImportOptions, Plan, Summary, import};
-use crate::cmd::analysis::{ChecksumArgs, SummaryFormat, count, escape, key_file_hint};
-use crate::cmd::ctl::bulk::{Report, explain, list_changes};
-use crate::cmd::ctl::confirm::preview;
+use crate::analysis::{Selector, Source};
+use crate::client::edit::{Action, Change, EditError, Import, Plan, Summary};
+use crate::cmd::analysis::{
+    ChecksumArgs, SelectorArgs, SummaryFormat, count, escape, key_file_hint,
+};
+use crate::cmd::ctl::bulk::{
+    Ask, Bulk, BulkArgs, Report, list_protected, list_skipped, name_permission,
+};
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Context, complain};
+use crate::cmd::ctl::session::{Context, Session, complain};
 use crate::cmd::output::stderr;
 use crate::cmd::{Exit, Progress};
 use crate::input::{decompress, to_utf8};
+
+/// How often a key is compared and written before the import gives up.
+const MAX_ATTEMPTS: u32 = 32;
 
 #[derive(Debug, clap::Args)]
 #[command(
@@ -24,23 +31,28 @@ use crate::input::{decompress, to_utf8};
                   compressed with gzip, zstd or xz. It is checked completely before the first \
                   write. To finish an interrupted import, run it again.\n\n\
                   Exit codes: 3 if the input is invalid, 7 if keys were skipped because they \
-                  exist with another value or lease.",
+                  exist with another value or lease, or because the change is unsafe.",
     after_long_help = "  ekctl import --dry-run app.ndjson\n  \
+                       ekctl import --prune --prefix /app/ app.yaml\n  \
                        ekutl export --deleted --exact-key /app/config backup.db | ekctl import"
 )]
 pub struct ImportArgs {
-    /// List the changes, and write nothing
-    #[arg(long)]
-    dry_run: bool,
     /// Replace keys that exist with another value or lease
     #[arg(long)]
     overwrite: bool,
+    /// Make the selected keys match the file: overwrite them, and delete those that it lacks
+    #[arg(long)]
+    prune: bool,
+    #[command(flatten)]
+    selector: SelectorArgs,
+    #[command(flatten)]
+    bulk: BulkArgs,
     /// Import keys without their leases, so that they never expire
     #[arg(long)]
     ignore_leases: bool,
     #[command(flatten)]
     checksum: ChecksumArgs,
-    /// Accept output of `get` that seems to be partial, without values, or still encoded
+    /// Accept output of `get` that seems partial or encoded, or a --prune that only deletes
     #[arg(long)]
     force: bool,
     #[arg(hide = true)]
@@ -48,16 +60,46 @@ pub struct ImportArgs {
 }
 
 pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Result<(), Failure> {
-    let path = match &args.args[..] {
+    const USAGE: &str = "import takes one file, or its input on stdin";
+    if args.args.len() > 1 && !args.selector.is_set() {
+        return Err(Failure::args(USAGE));
+    }
+    let (selector, files) = args.selector.with_inputs(&args.args, 1).map_err(Failure::args)?;
+    let path = match &files[..] {
         [] if !io::stdin().is_terminal() => None,
         [path] => (path != "-").then_some(path.as_os_str()),
-        _ => return Err(Failure::args("import takes one file, or its input on stdin")),
+        _ => return Err(Failure::args(USAGE)),
     };
+    args.bulk.check()?;
+    if args.prune && !args.selector.is_set() {
+        return Err(Failure::args(
+            "--prune needs --prefix or --namespace; --prefix '' selects every key",
+        ));
+    }
+    if args.bulk.keep_after.is_some() && !args.prune {
+        return Err(Failure::args("--keep-after needs --prune"));
+    }
     let session = context.connect()?;
-    let format = SummaryFormat::of(session.look.format)?;
-    let progress = Progress::until_done(context.voice, "importing");
-    let verify = args.checksum.verify(Verify::Always);
-    let file = open(path, verify)
+    SummaryFormat::of(session.look.format)?;
+    let file = read(args, path, &session)?;
+    let import = Import {
+        file: &file,
+        selector: &selector,
+        overwrite: args.overwrite || args.prune,
+        ignore_leases: args.ignore_leases,
+    };
+    let (result, keys) = if args.prune {
+        (prune(args, import, path, &session, &mut context.out), selector.to_string())
+    } else {
+        (merge(args, import, path, &session, &mut context.out), "each key that it imports".into())
+    };
+    let needed = format!("import needs read and write permission for {keys}");
+    result.map_err(|failure| name_permission(failure, &needed))
+}
+
+fn read(args: &ImportArgs, path: Option<&OsStr>, session: &Session) -> Result<KeyFile, Failure> {
+    let _progress = Progress::until_done(session.voice, "reading");
+    let file = open(path, args.checksum.verify(Verify::Always))
         .map_err(|error| rejected(path, &error.to_string(), key_file_hint(&error)))?;
     if let Some(doubts) = file.doubts().filter(|_| !args.force) {
         return Err(rejected(path, &doubts, "pass --force to import it as it is"));
@@ -66,35 +108,114 @@ pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Resu
         let hint = "remove those sections, or load the file with `ekd --seed`";
         return Err(rejected(path, "import does not set up users, roles or auth", hint));
     }
+    Ok(file)
+}
 
-    let &ImportArgs { dry_run, overwrite, ignore_leases, .. } = args;
-    let options = ImportOptions { dry_run, overwrite, ignore_leases };
-    let (client, mut plan) = (session.patient(), Plan::default());
-    let update = |done, total| progress.update(done, total);
-    let imported = session.block_on(import(&client, &file, options, &mut plan, &update));
+/// Makes the selected keys match the file.
+fn prune(
+    args: &ImportArgs,
+    import: Import<'_>,
+    path: Option<&OsStr>,
+    session: &Session,
+    out: &mut dyn Write,
+) -> Result<(), Failure> {
+    let selector = import.selector;
+    let cluster = session.source(selector, 0)?;
+    let mut bulk = Bulk::new(&args.bulk, session, selector, cluster.revision())?;
+    bulk.reads_stdin = path.is_none();
+    bulk.leases = Some(import.file);
+    let progress = Progress::until_done(session.voice, "comparing");
+    let plan =
+        import.plan_prune(&cluster, bulk.review(), &|done, total| progress.update(done, total));
     drop(progress);
-    if let Err(error) = imported {
-        let written = plan.summary.written();
-        if written > 0 && !dry_run {
-            let keys = count(written, "key");
-            complain(&format!("note: wrote at least {keys}; run the import again to finish\n"));
-        }
-        return Err(explain(error, &session));
+    let (plan, selected) = plan.map_err(|error| bulk.explain(error))?;
+    if selected == 0 && !args.force {
+        let reason = format!("no key in the file matches {selector}, so --prune would only delete");
+        let hint = "if that is intended, review it with --force --dry-run, then pass --force";
+        return Err(rejected(path, &reason, hint));
     }
-    let report = match (dry_run, format) {
-        (false, _) => Report::finished("Imported", &plan.summary, None),
+    warn_about_unselected(import.file.key_count() - selected, selector);
+    bulk.confirm(&format!("Make {selector} match {}", name(path)), &plan, Ask::Always)?;
+    bulk.run("Imported", &plan, cluster.revision(), out)
+}
+
+/// Writes the keys of the file, and leaves all others as they are.
+fn merge(
+    args: &ImportArgs,
+    import: Import<'_>,
+    path: Option<&OsStr>,
+    session: &Session,
+    out: &mut dyn Write,
+) -> Result<(), Failure> {
+    let mut bulk = Bulk::new(&args.bulk, session, import.selector, 0)?;
+    bulk.reads_stdin = path.is_none();
+    bulk.leases = Some(import.file);
+    let progress = Progress::until_done(session.voice, "comparing");
+    let plan = import.plan(bulk.review(), &|done, total| progress.update(done, total));
+    drop(progress);
+    let plan = plan.map_err(|error| bulk.explain(error))?;
+    let selected = plan.summary.written() + plan.summary.skipped() + plan.summary.unchanged;
+    warn_about_unselected(import.file.key_count().saturating_sub(selected), import.selector);
+    bulk.confirm(&format!("Import {}", name(path)), &plan, Ask::IfUnreadable)?;
+    let mut summary = Summary::default();
+    if !args.bulk.dry_run {
+        write(import, plan, &bulk, session, &mut summary).inspect_err(|_| {
+            if let written @ 1.. = summary.written() {
+                let keys = count(written, "key");
+                complain(&format!("note: wrote at least {keys}; run the import again to finish\n"));
+            }
+        })?;
+        Report::finished("Imported", &summary, None).write(bulk.format, out)?;
+    } else if bulk.format == SummaryFormat::Text && !args.bulk.values {
         // Scripts expect only the summary line on stdout.
-        (true, SummaryFormat::Text) => {
-            list_changes(&plan, &mut BufWriter::new(stderr()))?;
-            Report::finished("Dry run", &plan.summary, None)
-        }
-        (true, _) => Report::dry_run(&plan, None),
-    };
-    report.write(format, &mut context.out)?;
-    if file.key_count() == 0 {
+        bulk.dry_run(&plan, None).write_changes(&mut BufWriter::new(stderr()))?;
+        summary = plan.summary;
+        Report::finished("Dry run", &summary, None).write(bulk.format, out)?;
+    } else {
+        bulk.dry_run(&plan, None).write(bulk.format, out)?;
+        summary = plan.summary;
+    }
+    if import.file.key_count() == 0 {
         complain("warning: the input has no keys; check the command that produced it\n");
     }
-    report_skipped(&plan.summary, &file)
+    report_skipped(&summary, import.file)
+}
+
+/// Applies a plan. A key that changed since it was read is compared and reviewed again.
+fn write(
+    import: Import<'_>,
+    mut plan: Plan,
+    bulk: &Bulk<'_>,
+    session: &Session,
+    summary: &mut Summary,
+) -> Result<(), Failure> {
+    let explain = |error| bulk.explain(error);
+    for _ in 0..MAX_ATTEMPTS {
+        let mut rejected = Plan::default();
+        bulk.apply(&plan, summary, Some(&mut rejected), &|| {})?;
+        if rejected.len() == 0 {
+            return Ok(());
+        }
+        session
+            .block_on(import.put_oversized(&bulk.client, &rejected, summary))
+            .map_err(explain)?;
+        plan = import.plan_retry(&rejected, bulk.review()).map_err(explain)?;
+        bulk.warn(&plan)?;
+    }
+    let first = plan.changes().and_then(|mut changes| changes.next().transpose());
+    let key = first.map_err(|error| explain(error.into()))?.unwrap_or_default().key;
+    Err(explain(EditError::Contended { key }))
+}
+
+fn warn_about_unselected(keys: u64, selector: &Selector) {
+    if keys > 0 {
+        let keys = count(keys, "key");
+        complain(&format!("warning: ignored {keys} of the file outside {selector}\n"));
+    }
+}
+
+fn name(path: Option<&OsStr>) -> String {
+    path.map_or("stdin".into(), |path| escape(path.as_encoded_bytes()))
 }
 
 fn open(path: Option<&OsStr>, verify: Verify) -> Result<KeyFile, ReadError> {
@@ -107,7 +228,7 @@ fn open(path: Option<&OsStr>, verify: Verify) -> Result<KeyFile, ReadError> {
 }
 
 fn rejected(path: Option<&OsStr>, reason: &str, hint: &str) -> Failure {
-    let name = path.map_or("stdin".into(), OsStr::to_string_lossy);
+    let name = name(path);
     Failure::with(
         Exit::InvalidInput,
         format!("{name}: {reason}; nothing was imported\nhint: {hint}"),
@@ -116,8 +237,8 @@ fn rejected(path: Option<&OsStr>, reason: &str, hint: &str) -> Failure {
 
 fn report_skipped(summary: &Summary, file: &KeyFile) -> Result<(), Failure> {
     let list = |action, total| {
-        let skipped = summary.first_skipped.iter().filter(|change| change.action() == action);
-        (count(total, "key"), preview(skipped.map(|change| escape(&change.key)), total))
+        let names = list_skipped(summary, &[action], total, |change: &Change| escape(&change.key));
+        (count(total, "key"), names)
     };
     if summary.expired > 0 {
         let (keys, names) = list(Action::Expired, summary.expired);
@@ -130,13 +251,13 @@ fn report_skipped(summary: &Summary, file: &KeyFile) -> Result<(), Failure> {
              hint: pass --ignore-leases to import keys without leases\n"
         ));
     }
-    if summary.conflicts == 0 {
-        return Ok(());
+    let mut errors = Vec::from_iter(list_protected(summary));
+    if summary.conflicts > 0 {
+        let (keys, names) = list(Action::Exists, summary.conflicts);
+        errors.push(format!(
+            "skipped {keys} with another value or lease in the cluster:{names}\n\
+             hint: pass --overwrite to replace existing keys"
+        ));
     }
-    let (keys, names) = list(Action::Exists, summary.conflicts);
-    let text = format!(
-        "skipped {keys} with another value or lease in the cluster:{names}\n\
-         hint: pass --overwrite to replace existing keys"
-    );
-    Err(Failure::with(Exit::Conflict, text))
+    if errors.is_empty() { Ok(()) } else { Err(Failure::with(Exit::Conflict, errors.join("\n"))) }
 }

@@ -5,10 +5,10 @@ use std::os::unix::ffi::OsStrExt;
 
 use crate::analysis::seed::{KeyFile, Verify};
 use crate::analysis::{Selector, Source};
-use crate::client::edit::{Lineage, Revert, RevertOptions, plan_revert};
+use crate::client::edit::{Lineage, Revert, plan_revert};
 use crate::cmd::Progress;
 use crate::cmd::analysis::{ChecksumArgs, Positional, SelectorArgs, SummaryFormat, count, escape};
-use crate::cmd::ctl::bulk::{BulkArgs, explain, is_compacted, read_at};
+use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, is_compacted, name_permission, read_at};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session, complain, with_file};
 use crate::cmd::utl::StoredKeys;
@@ -18,8 +18,10 @@ use crate::pb::etcdserverpb::MemberListRequest;
 #[derive(Debug, clap::Args)]
 #[command(
     override_usage = "revert [options] [key...]",
-    after_help = "Selected keys that were created since then are deleted. A key that changes while \
-                  the command runs is skipped, and the exit code is then 7.",
+    after_help = "Selected keys that were created since then are deleted. A key is skipped if it \
+                  changes while the command runs, or if the change is unsafe: it affects a held \
+                  lock, or removes a Kubernetes object with finalizers or a bound volume. The exit \
+                  code is then 7.",
     after_long_help = "  ekctl revert /app/config --rev 1200\n  \
                        ekctl revert --prefix /app/ --from backup.db --dry-run"
 )]
@@ -69,17 +71,27 @@ impl RevertArgs {
 }
 
 pub(crate) fn run(args: &RevertArgs, context: &mut Context) -> Result<(), Failure> {
-    let (selector, target) = (args.selector()?, args.target()?);
+    let selector = args.selector()?;
+    args.bulk.check()?;
+    revert(args, &selector, context).map_err(|failure| {
+        name_permission(failure, &format!("revert needs read and write permission for {selector}"))
+    })
+}
+
+fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Result<(), Failure> {
+    let target = args.target()?;
     let session = context.connect()?;
     SummaryFormat::of(session.look.format)?;
-    let cluster = session.source(&selector, 0)?;
+    let cluster = session.source(selector, 0)?;
     let (current, revision) = (cluster.revision(), args.rev.unwrap_or(0));
-    let cutoff = args.bulk.cutoff(&session, &selector, current)?;
-    let options = RevertOptions { restore_expired: args.restore_expired, cutoff: cutoff.as_ref() };
+    let mut bulk = Bulk::new(&args.bulk, &session, selector, current)?;
+    bulk.reads_stdin = args.from.as_ref().is_some_and(|path| path == "-");
+    let mut ask = Ask::Always;
     let compare = |past: &dyn Source| {
         let progress = Progress::until_done(session.voice, "comparing");
         let update = |done, total| progress.update(done, total);
-        plan_revert(&cluster, past, &selector, options, &update).map_err(|it| explain(it, &session))
+        plan_revert(&cluster, past, selector, args.restore_expired, bulk.review(), &update)
+            .map_err(|error| bulk.explain(error))
     };
     let Revert { plan, newest, missing, .. } = match &args.from {
         Some(path) => with_file(path, revision, args.checksum.verify(Verify::Always), |keys| {
@@ -90,6 +102,10 @@ pub(crate) fn run(args: &RevertArgs, context: &mut Context) -> Result<(), Failur
                     return compare(file);
                 }
             };
+            // Scripts pipe a backup to `revert` without `--yes`.
+            if bulk.reads_stdin {
+                ask = Ask::IfUnreadable;
+            }
             check_hash(file, &escape(path.as_bytes()))?;
             let revert = compare(file)?;
             if !args.force
@@ -104,12 +120,12 @@ pub(crate) fn run(args: &RevertArgs, context: &mut Context) -> Result<(), Failur
                 "{target} is in the future; the cluster is at {current}"
             )));
         }
-        None if is_compacted(&session, &selector, revision)? => {
+        None if is_compacted(&session, selector, revision)? => {
             return Err(Failure::error(format!(
                 "{target} was compacted\nhint: revert to a backup with --from FILE"
             )));
         }
-        None => compare(&session.source(&selector, revision)?)?,
+        None => compare(&session.source(selector, revision)?)?,
     };
     if newest.is_none() && !args.force {
         return Err(match plan.len() {
@@ -129,8 +145,8 @@ pub(crate) fn run(args: &RevertArgs, context: &mut Context) -> Result<(), Failur
     for key in missing {
         complain(&format!("warning: key {} does not exist, now or in {target}\n", escape(&key)));
     }
-    args.bulk.confirm(&format!("Revert {selector} to {target}"), &plan, &session)?;
-    args.bulk.run("Reverted", &plan, current, &session, &mut context.out)
+    bulk.confirm(&format!("Revert {selector} to {target}"), &plan, ask)?;
+    bulk.run("Reverted", &plan, current, &mut context.out)
 }
 
 /// Rejects the key files that `import` rejects.

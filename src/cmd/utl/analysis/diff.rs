@@ -36,8 +36,8 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Failure> {
             Failure::new(USAGE).with_hint("`ekctl diff FILE` compares a file with a cluster")
         );
     }
-    let printer = flags.printer(selector.root()).map_err(Failure::new)?;
     let format = SummaryFormat::of(native_look(context)?.format)?;
+    let printer = flags.printer(selector.root(), format).map_err(Failure::new)?;
     let [rev_a, rev_b] = flags.revisions();
     let show = |a: &Rows<'_>, b: &Rows<'_>, context: &mut Context| {
         let revisions = [resolve(a, rev_a)?, resolve(b, rev_b)?];

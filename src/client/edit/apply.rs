@@ -1,0 +1,86 @@
+//! Writes a plan to the cluster.
+
+use std::collections::HashSet;
+use std::io;
+
+use super::batches::batches;
+use super::{Action, Change, EditError, Plan, Summary, Writer};
+use crate::analysis::OnProgress;
+use crate::analysis::seed::KeyFile;
+use crate::client::rpc_errors::LEASE_EXISTS;
+use crate::client::{Client, Error};
+use crate::pb::etcdserverpb::LeaseGrantRequest;
+
+pub(crate) struct Applier<'a> {
+    pub(crate) client: &'a Client,
+    /// The file whose leases are granted before their keys are written.
+    pub(crate) leases: Option<&'a KeyFile>,
+    pub(crate) progress: OnProgress<'a>,
+    /// Called before each transaction that leaves a part of the plan unwritten.
+    pub(crate) on_split: &'a dyn Fn(),
+}
+
+impl Applier<'_> {
+    /// Writes the changes and adds the results to `summary`. After an error, it covers the changes
+    /// whose result is known.
+    ///
+    /// If `rejected` is given, it receives the changes that the cluster rejects, and `summary` omits
+    /// them.
+    pub(crate) async fn apply(
+        &self,
+        plan: &Plan,
+        summary: &mut Summary,
+        mut rejected: Option<&mut Plan>,
+    ) -> Result<(), EditError> {
+        summary.unchanged += plan.omitted;
+        if plan.writes < plan.len() {
+            for change in plan.changes()?.filter(|change| !is_write(change)) {
+                summary.count(&change?);
+            }
+        }
+        let mut changes = batches(|| plan.changes().map(|all| all.filter(is_write_or_error)))?;
+        let mut writer = Writer::new(self.client).on_split(self.on_split);
+        let mut granted = HashSet::new();
+        let mut done = 0;
+        while done < plan.writes {
+            let batch = changes.next().await?;
+            done += batch.len() as u64;
+            if done < plan.writes {
+                (self.on_split)();
+            }
+            for change in batch.iter().filter(|it| it.lease != 0 && granted.insert(it.lease)) {
+                self.grant(change.lease).await?;
+            }
+            let mut failed = Vec::new();
+            let mut count = |change: Change| match change.action() {
+                Action::Modified | Action::Expired | Action::TooLarge if rejected.is_some() => {
+                    failed.push(change);
+                }
+                _ => summary.count(&change),
+            };
+            writer.write(batch, &mut count).await?;
+            if let Some(rejected) = &mut rejected {
+                failed.iter().try_for_each(|change| rejected.push(change))?;
+            }
+            (self.progress)(done, plan.writes);
+        }
+        Ok(())
+    }
+
+    /// Grants a lease under its original ID, so a second run finds and reuses it.
+    async fn grant(&self, id: i64) -> Result<(), Error> {
+        let Some(ttl) = self.leases.and_then(|file| file.ttl(id)) else { return Ok(()) };
+        match self.client.lease_grant(LeaseGrantRequest { id, ttl }).await {
+            Err(error) if !error.is_text(LEASE_EXISTS) => Err(error),
+            _ => Ok(()),
+        }
+    }
+}
+
+fn is_write(change: &io::Result<Change>) -> bool {
+    change.as_ref().is_ok_and(Change::writes)
+}
+
+fn is_write_or_error(change: &io::Result<Change>) -> bool {
+    change.is_err() || is_write(change)
+}

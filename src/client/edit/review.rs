@@ -1,0 +1,130 @@
+//! Finds the changes that cannot be undone or that act on a running system.
+
+use tokio::runtime::Runtime;
+
+use super::object_review::ObjectReview;
+use super::survey::Survey;
+use super::{Action, Change, Cutoff, EditError, Plan, Risk};
+use crate::client::Client;
+use crate::kubernetes::{Decoder, Location, Root};
+use crate::pb::mvccpb::KeyValue;
+
+/// A lease ID below this one can equal a key's last segment by coincidence.
+const MIN_DISTINCT_LEASE: u64 = 0x100;
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct ReviewOptions<'a> {
+    /// Writes a change despite a blocking risk.
+    pub(crate) allow_unsafe: bool,
+    /// Skips each change whose old or new value is on a live lease.
+    pub(crate) skip_leased: bool,
+    /// Stores the replaced values in the plan.
+    pub(crate) keep_previous: bool,
+    pub(crate) cutoff: Option<&'a Cutoff>,
+    pub(crate) root: &'a Root,
+    pub(crate) decoder: &'a Decoder,
+}
+
+/// Adds changes to a plan, and skips those that are unsafe. Its methods block.
+pub(crate) struct Review<'a> {
+    options: ReviewOptions<'a>,
+    pub(super) survey: Survey<'a>,
+    objects: ObjectReview<'a>,
+    pub(super) plan: Plan,
+}
+
+impl<'a> Review<'a> {
+    pub(crate) fn new(
+        client: &'a Client,
+        runtime: &'a Runtime,
+        options: ReviewOptions<'a>,
+    ) -> Self {
+        Self {
+            options,
+            survey: Survey::new(client, runtime, options.decoder),
+            objects: ObjectReview::new(options.root, options.decoder),
+            plan: Plan::default(),
+        }
+    }
+
+    /// Reviews a change and adds it to the plan.
+    ///
+    /// `current` is the key in the cluster. `wanted` is the pair that the new value comes from, with
+    /// its original lease. Its `create_revision` must be 0 unless it is a state of the same key.
+    pub(super) fn add(
+        &mut self,
+        mut change: Change,
+        current: Option<&KeyValue>,
+        wanted: Option<&KeyValue>,
+    ) -> Result<(), EditError> {
+        if self.options.cutoff.is_some_and(|cutoff| cutoff.forbids(&change)) {
+            change.set_action(Action::Modified);
+        }
+        if self.options.keep_previous {
+            change.previous = current.map(|pair| pair.value.clone()).unwrap_or_default();
+        }
+        if change.writes() {
+            self.assess(&mut change, current, wanted)?;
+        } else {
+            change.risks.clear();
+        }
+        Ok(self.plan.push(&change)?)
+    }
+
+    fn assess(
+        &mut self,
+        change: &mut Change,
+        current: Option<&KeyValue>,
+        wanted: Option<&KeyValue>,
+    ) -> Result<(), EditError> {
+        let source = change.source.as_ref().zip(wanted);
+        let source =
+            source.map(|(source, pair)| KeyValue { key: source.key.clone(), ..pair.clone() });
+        // A move to a destination that already matches only deletes the source.
+        let (replaced, written) =
+            if change.action() == Action::Keep { (None, None) } else { (current, wanted) };
+        let mut risks: Vec<_> = change.risks().collect();
+        if [replaced, written, source.as_ref()].into_iter().flatten().any(is_lock) {
+            risks.push(Risk::Lock);
+        }
+        let is_leased = [replaced, source.as_ref()].into_iter().flatten().any(|it| it.lease != 0)
+            || change.lease != 0 && self.survey.has_lease(change.lease)?;
+        if is_leased && self.options.skip_leased {
+            change.set_action(Action::Leased);
+            change.risks.clear();
+            return Ok(());
+        }
+        // Every Kubernetes Event has a lease, and no client depends on it.
+        let is_event =
+            || Location::of(self.options.root, &change.key).is_some_and(|it| it.is_event());
+        let is_new_copy =
+            risks.contains(&Risk::SharedLease) && replaced.is_none_or(|it| it.lease == 0);
+        if is_leased && !is_new_copy && !risks.contains(&Risk::Lock) && !is_event() {
+            risks.push(Risk::LiveLease);
+        }
+        if let Some(source) = &source {
+            risks.extend(self.objects.assess(&mut self.survey, Some(source), None)?.risks);
+        }
+        let found = self.objects.assess(&mut self.survey, replaced, written)?;
+        risks.extend(&found.risks);
+        risks.sort();
+        risks.dedup();
+        if risks.first().is_some_and(|risk| risk.is_blocking()) && !self.options.allow_unsafe {
+            change.set_action(Action::Protected);
+            risks.truncate(1);
+        }
+        change.risks = risks.into_iter().map(Into::into).collect();
+        change.encryption_key = found.encryption_key;
+        self.objects.record_claim(found.claim, change.writes());
+        Ok(())
+    }
+}
+
+/// Recognizes a key of etcd's lock and election recipes: `NAME/LEASE`, with the key's own lease ID
+/// in hexadecimal. The holder and each waiting client have one such key.
+fn is_lock(pair: &KeyValue) -> bool {
+    let lease = pair.lease.cast_unsigned();
+    let name = pair.key.rsplit(|byte| *byte == b'/').next().unwrap_or_default();
+    let id = str::from_utf8(name).ok().and_then(|name| i64::from_str_radix(name, 16).ok());
+    lease != 0 && id == Some(pair.lease) && (lease >= MIN_DISTINCT_LEASE || pair.value.is_empty())
+}

@@ -1,0 +1,37 @@
+//! The ways in which a change can act on a running system.
+
+/// The most serious risks come first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, prost::Enumeration)]
+pub(crate) enum Risk {
+    /// A bound claim or volume is deleted or gets another UID.
+    BoundVolume = 0,
+    /// An object with finalizers is deleted or gets another UID.
+    Finalizers = 1,
+    /// The same happens to a direct or indirect owner of such an object.
+    Dependents = 2,
+    /// A volume gets a claim that does not exist, or loses its claim.
+    Release = 3,
+    /// An object that needs protection gets a `deletionTimestamp` or a missing owner.
+    Collection = 4,
+    /// An object that may need protection cannot be decoded.
+    Undecodable = 5,
+    /// The key is part of a lock or an election.
+    Lock = 6,
+    /// No live object uses the key that the value is encrypted with.
+    EncryptionKey = 7,
+    /// The value has a `deletionTimestamp`.
+    Terminating = 8,
+    /// An object that rarely needs protection cannot be decoded, or its dependents cannot be read.
+    Unchecked = 9,
+    /// The old or the new value is attached to a lease that exists.
+    LiveLease = 10,
+    /// A copy gets the lease of its source.
+    SharedLease = 11,
+}
+
+impl Risk {
+    /// Returns whether the change is skipped by default. Any other risk is only a warning.
+    pub(crate) fn is_blocking(self) -> bool {
+        self <= Self::Lock
+    }
+}

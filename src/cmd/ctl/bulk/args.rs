@@ -1,0 +1,106 @@
+//! The flags that control a plan.
+
+use bytes::Bytes;
+
+use super::report::explain;
+use crate::analysis::{Scope, Selector};
+use crate::client::analysis::deleted_between;
+use crate::client::edit::Cutoff;
+use crate::cmd::analysis::KubernetesArgs;
+use crate::cmd::ctl::failure::Failure;
+use crate::cmd::ctl::session::{Session, complain};
+use crate::pb::errors;
+use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct BulkArgs {
+    /// List the changes, and write nothing
+    #[arg(long)]
+    pub(crate) dry_run: bool,
+    /// Show how each value would change (needs --dry-run)
+    #[arg(long)]
+    pub(crate) values: bool,
+    /// Skip the confirmation prompt
+    #[arg(long, short = 'y')]
+    pub(super) yes: bool,
+    /// Also change held locks, and Kubernetes objects with finalizers or a bound volume
+    #[arg(long)]
+    pub(super) allow_unsafe: bool,
+    /// Leave keys on live leases as they are
+    #[arg(long)]
+    pub(super) skip_leased: bool,
+    /// Do not undo any write or deletion made after this revision
+    #[arg(long, value_name = "int")]
+    pub(crate) keep_after: Option<i64>,
+    #[command(flatten)]
+    pub(super) kubernetes: KubernetesArgs,
+}
+
+/// Reads a key at a revision. Returns `None` if the revision was compacted.
+pub(crate) fn read_at(
+    session: &Session,
+    key: Bytes,
+    revision: i64,
+) -> Result<Option<RangeResponse>, Failure> {
+    let request = RangeRequest { key, revision, ..RangeRequest::default() };
+    match session.block_on(session.patient().range(request)) {
+        Err(error) if error.status().is_some_and(|it| it.message == errors::COMPACTED) => Ok(None),
+        reply => reply.map(Some).map_err(|error| explain(error.into(), session)),
+    }
+}
+
+pub(crate) fn is_compacted(
+    session: &Session,
+    selector: &Selector,
+    revision: i64,
+) -> Result<bool, Failure> {
+    // The user may have permission only for the selected keys.
+    let key = match selector.scopes().iter().find(|scope| !selector.is_speculative(scope)) {
+        Some(Scope::Key(key) | Scope::Prefix(key)) if !key.is_empty() => key.clone(),
+        _ => vec![0],
+    };
+    Ok(read_at(session, key.into(), revision)?.is_none())
+}
+
+impl BulkArgs {
+    /// Rejects flags that would have no effect.
+    pub(crate) fn check(&self) -> Result<(), Failure> {
+        if self.values && !self.dry_run {
+            return Err(Failure::args("--values needs --dry-run"));
+        }
+        if self.kubernetes.show_secrets && !self.values {
+            return Err(Failure::args("--show-secrets needs --values"));
+        }
+        Ok(())
+    }
+
+    /// Checks `--keep-after` against a cluster at revision `current`.
+    pub(super) fn cutoff(
+        &self,
+        session: &Session,
+        selector: &Selector,
+        current: i64,
+    ) -> Result<Option<Cutoff>, Failure> {
+        let Some(revision) = self.keep_after else { return Ok(None) };
+        if !(1..=current).contains(&revision) {
+            return Err(Failure::args(format!(
+                "--keep-after must be between 1 and the current revision, {current}"
+            )));
+        }
+        let deleted =
+            session.block_on(deleted_between(&session.patient(), selector, revision, current));
+        // This check comes second, because a compaction can also happen during the watch.
+        let compacted = is_compacted(session, selector, revision)?;
+        if compacted {
+            complain(&format!(
+                "warning: revision {revision} was compacted, so every absent key is skipped in case \
+                 it was deleted later\n"
+            ));
+        }
+        let deleted = (!compacted).then_some(deleted).transpose();
+        Ok(Some(Cutoff {
+            revision,
+            deleted: deleted.map_err(|error| session.explain(error.into()))?,
+        }))
+    }
+}

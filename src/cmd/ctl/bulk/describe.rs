@@ -1,0 +1,97 @@
+//! The names and explanations of actions and risks.
+
+use crate::client::edit::{Action, Change, Risk, Summary};
+use crate::cmd::analysis::escape;
+
+/// Returns the marker, the JSON name and the explanation of an action. `diff` uses the same markers.
+pub(super) fn action_labels(action: Action) -> (char, &'static str, &'static str) {
+    match action {
+        Action::Create => ('+', "added", ""),
+        Action::Overwrite => ('~', "changed", ""),
+        Action::Delete => ('-', "removed", ""),
+        Action::Keep => ('=', "unchanged", ""),
+        Action::Exists => ('!', "exists", "exists with another value or lease"),
+        Action::Modified => ('!', "modified", "changed by another client"),
+        Action::Expired => ('!', "expired", "its lease has ended"),
+        Action::TooLarge => ('!', "too_large", "exceeds the request size limit"),
+        Action::Protected => ('!', "protected", ""),
+        Action::Leased => ('!', "leased", "on a live lease"),
+    }
+}
+
+/// Returns the JSON name and the explanation of a risk.
+pub(super) fn risk_labels(risk: Risk) -> (&'static str, &'static str) {
+    match risk {
+        Risk::BoundVolume => ("bound_volume", "Kubernetes could erase the bound volume"),
+        Risk::Finalizers => {
+            ("finalizers", "the object would be removed without running its finalizers")
+        }
+        Risk::Dependents => (
+            "dependents",
+            "Kubernetes would delete a dependent that has finalizers or a bound volume",
+        ),
+        Risk::Release => {
+            ("release", "the volume would lose its claim, and Kubernetes could erase it")
+        }
+        Risk::Collection => (
+            "collection",
+            "Kubernetes would delete the object, because the value is terminating or its owner is missing",
+        ),
+        Risk::Undecodable => (
+            "undecodable",
+            "the object cannot be decoded, and may have finalizers or a bound volume",
+        ),
+        Risk::Lock => ("lock", "the key belongs to a lock or an election"),
+        Risk::EncryptionKey => {
+            ("encryption_key", "the API server may be unable to decrypt the value")
+        }
+        Risk::Terminating => {
+            ("terminating", "the value has a deletionTimestamp, so Kubernetes will delete it again")
+        }
+        Risk::Unchecked => (
+            "unchecked",
+            "the object was not checked for finalizers or dependents, because it or they cannot be read",
+        ),
+        Risk::LiveLease => {
+            ("live_lease", "the key is on a live lease, so a running client may depend on it")
+        }
+        Risk::SharedLease => {
+            ("shared_lease", "the copy shares the lease of its source, and expires with it")
+        }
+    }
+}
+
+/// Returns the next step for a risk that is only a warning.
+pub(super) fn risk_hint(risk: Risk) -> Option<&'static str> {
+    match risk {
+        Risk::EncryptionKey => Some(
+            "keep that key in the API server's EncryptionConfiguration, or re-create the objects \
+             with `ekutl k8s manifests`",
+        ),
+        Risk::Unchecked => Some("--encryption-config lets the check read encrypted objects"),
+        Risk::LiveLease => Some("--skip-leased leaves such keys as they are"),
+        Risk::SharedLease => Some("--ignore-leases makes copies without a lease"),
+        _ => None,
+    }
+}
+
+/// Formats a change as one line.
+pub(super) fn describe(change: &Change) -> String {
+    let (marker, _, reason) = action_labels(change.action());
+    let reason = match change.risks().next() {
+        Some(risk) if change.action() == Action::Protected => risk_labels(risk).1,
+        _ => reason,
+    };
+    let reason = if reason.is_empty() { String::new() } else { format!(" ({reason})") };
+    let source = change.source.as_ref().map(|source| format!("{} -> ", escape(&source.key)));
+    format!("{marker} {}{}{reason}", source.unwrap_or_default(), escape(&change.key))
+}
+
+pub(super) fn totals(summary: &Summary) -> String {
+    let Summary { created, overwritten, unchanged, deleted, .. } = summary;
+    let deleted = if *deleted > 0 { format!("{deleted} deleted, ") } else { String::new() };
+    let skipped = summary.skipped();
+    format!(
+        "{created} new, {overwritten} overwritten, {deleted}{unchanged} unchanged, {skipped} skipped"
+    )
+}

@@ -1,0 +1,73 @@
+//! Tests of the review of locks, elections and other keys on live leases.
+
+use super::harness::Cluster;
+
+#[test]
+fn held_lock_is_skipped_by_every_command() {
+    let cluster = Cluster::with("/job/config=good");
+    for command in [
+        "ekctl revert --prefix /job/ --rev 2",
+        "ekctl import --prune --prefix /job/ seed",
+        "ekctl cp /job/ /copy/ --prefix --ignore-leases",
+        "ekctl mv /job/ /moved/ --prefix",
+    ] {
+        let script = format!(
+            "{command} || echo exit $?; ekctl get $ETCD_LOCK_KEY --count-only -w json
+             ekctl get '' --prefix --keys-only | grep -c mutex"
+        );
+        std::fs::write(cluster.path("job"), script).unwrap();
+        let output =
+            cluster.exits("ekctl lock /job/mutex sh job", 0, "belongs to a lock or an election");
+        assert!(output.contains("exit 7\n") && output.ends_with("\"count\":1}\n1\n"), "{output}");
+    }
+    assert_eq!(cluster.state(), "/copy/config=good /moved/config=good");
+}
+
+#[test]
+fn election_is_neither_ended_nor_restored() {
+    let cluster = Cluster::with("/e/config=x");
+    cluster.ok("id=$(ekctl lease grant 3600 | cut -d' ' -f2); ekctl put /e/vote/$id me --lease $id
+        ekctl export > elected");
+    let end = "ekctl revert --prefix /e/ --rev 2";
+    cluster.exits(end, 7, "an election");
+    assert_eq!(cluster.json(&format!("{end} --skip-leased -w json"))["leased"], 1);
+    cluster.exits(&format!("{end} --allow-unsafe"), 0, "warning: 1 key: the key belongs to a lock");
+    for command in
+        ["revert --prefix /e/ --rev 3", "import elected", "import elected --ignore-leases"]
+    {
+        cluster.exits(&format!("ekctl {command}"), 7, "an election");
+    }
+    assert_eq!(cluster.state(), "/e/config=x");
+}
+
+#[test]
+fn leader_key_is_named_and_can_be_left_alone() {
+    let cluster = Cluster::with("/pg/config=good");
+    cluster.ok("ekctl put /pg/leader one --ttl 1h; ekctl export > old
+        ekctl put /pg/leader two --ttl 1h; ekctl put /pg/config bad");
+    let warning = "on a live lease, so a running client may depend on it\n  ~ /pg/leader\nhint: --skip-leased";
+    for command in ["revert --prefix /pg/ --rev 3", "import old --overwrite"] {
+        cluster.exits(&format!("ekctl {command} --dry-run"), 0, warning);
+        cluster.ok(&format!("ekctl {command} --skip-leased"));
+        assert_eq!(cluster.state(), "/pg/config=good /pg/leader=two*");
+    }
+    let moved = cluster.ok("ekctl mv /pg/ /db/ --prefix --skip-leased 2>&1");
+    assert_eq!(
+        moved,
+        "Moved: 1 new, 0 overwritten, 1 deleted, 0 unchanged, 1 skipped (read at revision 6)\n"
+    );
+    cluster.exits("ekctl revert /pg/leader --rev 3", 0, warning);
+    assert_eq!(cluster.state(), "/db/config=good /pg/leader=one*");
+}
+
+#[test]
+fn copy_mentions_the_shared_lease() {
+    let cluster = Cluster::with("");
+    cluster.exits(
+        "ekctl put a x --ttl 1h; ekctl cp a b",
+        0,
+        "expires with it\n  + b\nhint: --ignore-leases",
+    );
+    assert_eq!(cluster.ok("ekctl cp a c --ignore-leases 2>&1 >/dev/null"), "");
+    assert_eq!(cluster.state(), "a=x* b=x* c=x");
+}

@@ -1,0 +1,245 @@
+//! Tests of the review of changes to Kubernetes objects.
+
+use serde_json::{Value, json};
+
+use super::harness::Cluster;
+
+const CLAIM: &str = "persistentvolumeclaims/shop/data";
+const VOLUME: &str = "persistentvolumes/disk";
+
+/// Returns each change of a dry run as `CHANGE KEY RISK...`, with the last segment of the key.
+fn plan(cluster: &Cluster, command: &str) -> Vec<String> {
+    let report = cluster.json(&format!("{command} --dry-run -w json || [ $? = 7 ]"));
+    let describe = |change: &Value| {
+        let risks = change["risks"].as_array().into_iter().flatten();
+        let words = [&change["change"], &change["key"]].into_iter().chain(risks);
+        let words = words.map(|word| word.as_str().unwrap().rsplit('/').next().unwrap());
+        words.collect::<Vec<_>>().join(" ")
+    };
+    report["changes"].as_array().unwrap().iter().map(describe).collect()
+}
+
+fn revert(revision: i64) -> String {
+    format!("ekctl revert --prefix /registry/ --rev {revision}")
+}
+
+fn put_claim(cluster: &Cluster, metadata: Value) {
+    let fields = json!({"metadata": metadata, "spec": {"volumeName": "disk"}});
+    cluster.put_object(CLAIM, "PersistentVolumeClaim", fields);
+}
+
+fn put_volume(cluster: &Cluster, claim: &str, policy: &str) {
+    let spec = json!({"claimRef": {"uid": claim}, "persistentVolumeReclaimPolicy": policy});
+    cluster.put_object(
+        VOLUME,
+        "PersistentVolume",
+        json!({"metadata": {"uid": "pv"}, "spec": spec}),
+    );
+}
+
+#[test]
+fn no_command_deletes_a_real_claim_volume_or_namespace() {
+    let cluster = Cluster::with("");
+    let keys = "ekctl export --resource pvc,pv,ns | grep '\"type\":\"key\"'";
+    let before = cluster
+        .ok(&format!("ekutl export $FIXTURES/kubernetes/shop.db.gz | ekctl import >&2; {keys}"));
+    for command in [
+        "ekctl revert --prefix /registry/ --rev 1 --force",
+        "echo '{}' | ekctl import --prune --prefix /registry/ --force",
+        "ekctl mv /registry/ /old/ --prefix --force",
+    ] {
+        cluster.exits(command, 7, "as unsafe");
+        assert_eq!(cluster.ok(keys), before, "{command}");
+    }
+    cluster.exits("ekctl revert --resource pvc --rev 1 --force", 7, "erase the bound volume");
+    let forced = "ekctl revert --resource pvc,pv,ns --rev 1 --force --allow-unsafe";
+    cluster.exits(forced, 0, "erase the bound volume");
+    cluster.exits(keys, 1, "");
+}
+
+#[test]
+fn claim_keeps_its_uid_but_can_get_an_older_value() {
+    let cluster = Cluster::with("");
+    put_claim(&cluster, json!({"uid": "first"}));
+    cluster.ok("ekctl export > first");
+    put_claim(&cluster, json!({"uid": "second"}));
+    put_claim(&cluster, json!({"uid": "second", "deletionTimestamp": "2030-01-01T00:00:00Z"}));
+    let before = cluster.state();
+    for command in
+        [&revert(2), "ekctl import first --overwrite", "ekctl import first --prune --prefix /"]
+    {
+        assert_eq!(plan(&cluster, command), ["protected data bound_volume"]);
+        cluster.exits(command, 7, "hint: --allow-unsafe");
+    }
+    cluster.exits(
+        &format!("ekctl put x y; ekctl cp x /registry/{CLAIM} --overwrite"),
+        7,
+        "bound volume",
+    );
+    assert_eq!(cluster.state(), before + " x=y");
+    cluster.ok(&revert(3));
+    // That value would start the deletion again.
+    assert_eq!(plan(&cluster, &revert(4)), ["protected data collection"]);
+}
+
+#[test]
+fn finalizers_are_found_in_json_and_cbor_under_any_root() {
+    let cluster = Cluster::with("");
+    let fields = json!({"metadata": {"uid": "a", "finalizers": ["example.com/bucket"]}});
+    cluster.put_object("example.com/buckets/shop/json", "Bucket", fields);
+    cluster.put_object(
+        "example.com/buckets/shop/plain",
+        "Bucket",
+        json!({"metadata": {"uid": "b"}}),
+    );
+    let cbor =
+        b"\xd9\xd9\xf7\xa3\x44kind\x41B\x48metadata\xa1\x4afinalizers\x81\x41f\x4aapiVersion\x42v1";
+    std::fs::write(cluster.path("cbor"), cbor).unwrap();
+    cluster.ok("ekctl put /registry/example.com/buckets/shop/cbor < cbor
+        ekctl cp /registry/ /tenant/ --prefix --force");
+    for root in ["/registry/", "/tenant/"] {
+        assert_eq!(
+            plan(&cluster, &format!("ekctl revert --prefix {root} --rev 1 --force")),
+            ["protected cbor finalizers", "protected json finalizers", "removed plain"]
+        );
+    }
+}
+
+#[test]
+fn owners_of_a_claim_are_protected() {
+    let cluster = Cluster::with("");
+    let owned = |uid: &str, owner: &str| json!({"uid": uid, "ownerReferences": [{"uid": owner}]});
+    let put_set = |metadata| {
+        cluster.put_object("statefulsets/shop/set", "StatefulSet", json!({"metadata": metadata}))
+    };
+    put_set(json!({"uid": "old"}));
+    put_claim(&cluster, owned("claim", "old"));
+    cluster.put_object(
+        "example.com/databases/shop/db",
+        "Database",
+        json!({"metadata": {"uid": "db"}}),
+    );
+    put_set(owned("new", "db"));
+    put_claim(&cluster, owned("claim", "new"));
+    assert_eq!(
+        plan(&cluster, &revert(3)),
+        ["protected db dependents", "protected data collection", "protected set dependents"]
+    );
+    // The claim is outside this selection.
+    assert_eq!(plan(&cluster, "ekctl revert --resource sts --rev 3"), ["protected set dependents"]);
+}
+
+#[test]
+fn volume_is_not_released() {
+    let cluster = Cluster::with("");
+    put_claim(&cluster, json!({"uid": "first"}));
+    put_volume(&cluster, "first", "Delete");
+    put_volume(&cluster, "first", "Retain");
+    assert_eq!(plan(&cluster, &revert(3)), ["changed disk"]);
+    cluster.ok(&format!("ekctl del /registry/{CLAIM}"));
+    assert_eq!(plan(&cluster, "ekctl revert --resource pv --rev 3"), ["protected disk release"]);
+    assert_eq!(plan(&cluster, &revert(3)), ["added data", "changed disk"]);
+    put_claim(&cluster, json!({"uid": "second"}));
+    put_volume(&cluster, "second", "Retain");
+    let skipped = ["protected data bound_volume", "protected disk release"];
+    assert_eq!(plan(&cluster, &revert(4)), skipped);
+    cluster.ok(&format!("ekctl del /registry/{VOLUME}"));
+    assert_eq!(plan(&cluster, &revert(4)), skipped);
+}
+
+#[test]
+fn encrypted_objects_are_judged_by_resource_and_history() {
+    let cluster = Cluster::with("");
+    let put = |path: &str, text: &str| {
+        cluster.ok(&format!("ekctl put /registry/{path} k8s:enc:kms:v1:vault:{text}"))
+    };
+    for path in
+        ["persistentvolumeclaims/n/same", "persistentvolumeclaims/n/again", "secrets/n/same"]
+    {
+        put(path, "old");
+    }
+    cluster.ok("ekctl export > old; ekctl del /registry/persistentvolumeclaims/n/again");
+    for path in [
+        "example.com/buckets/n/new",
+        "persistentvolumeclaims/n/again",
+        "persistentvolumeclaims/n/same",
+        "secrets/n/new",
+        "secrets/n/same",
+    ] {
+        put(path, "new");
+    }
+    let expected = [
+        "protected new undecodable",
+        "protected again undecodable",
+        "changed same",
+        "removed new unchecked",
+        "changed same",
+    ];
+    assert_eq!(plan(&cluster, &revert(4)), expected);
+    assert_eq!(plan(&cluster, "ekctl import old --prune --prefix /"), expected);
+}
+
+#[test]
+fn encryption_config_lets_the_review_read_objects() {
+    let cluster = Cluster::with_kubernetes();
+    let command = "ekctl revert --resource vaults --rev 1 --force";
+    assert!(plan(&cluster, command).iter().any(|change| change.ends_with(" undecodable")));
+    let command = format!("{command} --encryption-config $FIXTURES/kubernetes/encryption.yaml");
+    assert!(plan(&cluster, &command).iter().all(|change| change.starts_with("removed ")));
+}
+
+#[test]
+fn value_under_a_retired_key_is_named() {
+    let cluster = Cluster::with("");
+    let secrets = |key: &str| {
+        format!(
+            "for n in $(seq 12); do echo /registry/secrets/shop/$n: k8s:enc:aescbc:v1:{key}:x; done"
+        )
+    };
+    // Another resource has its own key of the same name.
+    cluster.ok(&format!("{} > old; ekctl import old
+        ekctl put /registry/configmaps/shop/a k8s:enc:aescbc:v1:key1:x; ekctl del /registry/secrets/shop/1", secrets("key1")));
+    assert_eq!(plan(&cluster, "ekctl import old"), ["added 1"]);
+    cluster.ok(&format!("{} | ekctl import --overwrite", secrets("key2")));
+    let warning = "warning: 12 keys (secrets: 12): the API server may be unable to decrypt the value, \
+                   because no live object of its resource uses key aescbc:key1\n";
+    for command in ["ekctl import old --overwrite", "ekctl revert --resource secrets --rev 2"] {
+        let warnings = cluster.ok(&format!("{command} --dry-run 2>&1 | sed '/^hint/q'"));
+        assert!(warnings.starts_with(warning), "{warnings}");
+        assert_eq!(warnings.matches("  ~ /registry/secrets/shop/").count(), 12);
+    }
+    cluster.exits("ekctl import old --overwrite", 0, warning);
+}
+
+#[test]
+fn restored_terminating_object_is_named() {
+    let cluster = Cluster::with("");
+    let metadata = json!({"uid": "a", "deletionTimestamp": "2030-01-01T00:00:00Z"});
+    cluster.put_object("namespaces/shop", "Namespace", json!({"metadata": metadata}));
+    cluster.ok("ekctl export > old");
+    for command in [&revert(2), "ekctl import old"] {
+        let script = format!("ekctl del /registry/namespaces/shop; {command}");
+        cluster.exits(
+            &script,
+            0,
+            "Kubernetes will delete it again\n  + /registry/namespaces/shop\n",
+        );
+    }
+}
+
+#[test]
+fn dry_run_masks_the_values_of_secrets() {
+    let cluster = Cluster::with("");
+    for data in ["b2xk", "bmV3"] {
+        cluster.put_object(
+            "secrets/n/a",
+            "Secret",
+            json!({"metadata": {"uid": "a"}, "data": {"k": data}}),
+        );
+    }
+    for format in ["simple", "json"] {
+        let command = format!("{} --dry-run --values -w {format}", revert(2));
+        assert!(!cluster.ok(&command).contains("b2xk"));
+        assert!(cluster.ok(&format!("{command} --show-secrets")).contains("b2xk"));
+    }
+}
