@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use rustix::fs::{AtFlags, CWD, linkat};
 use tempfile::TempPath;
 
-use super::parent_of;
+use super::{Owner, parent_of};
 
 /// A file that appears at its path only when it is complete. Dropping it discards the content.
 ///
@@ -21,6 +21,7 @@ pub(crate) struct AtomicFile {
     /// `None` while the file has no name.
     temporary: Option<PathBuf>,
     replace: bool,
+    owner: Option<Owner>,
 }
 
 impl AtomicFile {
@@ -68,13 +69,23 @@ impl AtomicFile {
     }
 
     fn new(path: &Path, file: File, temporary: Option<PathBuf>) -> Self {
-        Self { path: path.to_owned(), file, temporary, replace: true }
+        Self { path: path.to_owned(), file, temporary, replace: true, owner: None }
     }
 
     /// Makes the rename fail with [`ErrorKind::AlreadyExists`] if the path exists.
     pub(crate) fn keep_existing(mut self) -> Self {
         self.replace = false;
         self
+    }
+
+    /// Gives the file to `owner` before it gets its name.
+    pub(crate) fn owned_by(mut self, owner: Option<Owner>) -> Self {
+        self.owner = owner;
+        self
+    }
+
+    fn set_owner(&self, file: &File) -> io::Result<()> {
+        self.owner.map_or(Ok(()), |owner| owner.take_file(file))
     }
 
     pub(crate) fn file(&self) -> &File {
@@ -91,7 +102,10 @@ impl AtomicFile {
     /// Renames the file into place. For durability, also do the syncs of [`AtomicFile::commit`].
     pub(crate) fn rename(&mut self) -> io::Result<()> {
         let name = match self.temporary.take() {
-            Some(name) if is_at(&self.file, &name) => TempPath::try_from_path(name)?,
+            Some(name) if is_at(&self.file, &name) => {
+                let name = TempPath::try_from_path(name)?;
+                self.set_owner(&self.file).map(|()| name)?
+            }
             Some(_) => return Err(io::Error::other("another program removed the temporary file")),
             None => self.link()?,
         };
@@ -114,6 +128,7 @@ impl AtomicFile {
         let private = self.file.set_permissions(Permissions::from_mode(Self::PRIVATE));
         if let Ok(((), name)) = private.and_then(|()| with_random_name(&self.path, link)) {
             let name = TempPath::try_from_path(name)?;
+            self.set_owner(&self.file)?;
             return self.file.sync_all().map(|()| name);
         }
         let (mut copy, name) =
@@ -121,6 +136,7 @@ impl AtomicFile {
         let name = TempPath::try_from_path(name)?;
         self.file.rewind()?;
         io::copy(&mut self.file, &mut copy)?;
+        self.set_owner(&copy)?;
         copy.sync_all().map(|()| name)
     }
 }

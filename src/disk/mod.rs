@@ -15,6 +15,7 @@ mod mapped;
 #[cfg(any(test, feature = "test-util"))]
 mod memory;
 mod open;
+mod owner;
 mod positioned;
 mod real;
 mod signals;
@@ -33,6 +34,7 @@ pub use mapped::Mapped;
 #[cfg(any(test, feature = "test-util"))]
 pub use memory::InMemory;
 pub use open::{image, open_read_only};
+pub(crate) use owner::Owner;
 pub use positioned::Positioned;
 pub use real::OnDisk;
 #[cfg(feature = "browse")]

@@ -14,7 +14,6 @@
 //! the final renames leaves its data in `.unfinished` directories.
 
 mod copy;
-mod owner;
 mod target;
 
 use std::path::{Path, PathBuf};

@@ -17,9 +17,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::owner::Owner;
 use super::{Restore, RestoreError};
-use crate::disk::{self, Handle, Lock, Open, Storage, clean, parent_of, with_suffix};
+use crate::disk::{self, Handle, Lock, Open, Owner, Storage, clean, parent_of, with_suffix};
 
 const DIR_MODE: u32 = 0o700;
 const DB_MODE: u32 = 0o600;

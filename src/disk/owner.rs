@@ -1,4 +1,4 @@
-//! Chowns the restored files to the data directory's owner when a restore runs as root.
+//! Gives the files that root creates in a directory to that directory's owner.
 
 use std::fs::File;
 use std::io;
@@ -8,33 +8,31 @@ use std::path::Path;
 
 use rustix::fs::{CWD, Dir, Mode, OFlags, openat};
 
-use crate::disk;
+use super::Error;
 
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Owner {
+pub(crate) struct Owner {
     user: u32,
     group: u32,
 }
 
 impl Owner {
     /// Returns the owner of `directory` if this process is root and the owner is not.
-    pub(super) fn of_target(directory: &Path) -> Option<Self> {
+    pub(crate) fn of_target(directory: &Path) -> Option<Self> {
         let metadata = directory.metadata().ok()?;
         let owner = Self { user: metadata.uid(), group: metadata.gid() };
         (rustix::process::geteuid().is_root() && owner.user != 0).then_some(owner)
     }
 
-    /// Changes the owner of a directory tree that this restore created.
-    pub(super) fn take_over(self, tree: &Path) -> Result<(), disk::Error> {
-        match self.change(&CWD, tree) {
-            // Root may not be allowed to chown in a container or on NFS. The data is still usable.
-            Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
-            result => result.map_err(|source| disk::Error::Failed {
-                operation: "chown",
-                file: tree.to_owned(),
-                source,
-            }),
-        }
+    /// Changes the owner of a directory tree that this process created.
+    pub(crate) fn take_over(self, tree: &Path) -> Result<(), Error> {
+        let failed = |source| Error::Failed { operation: "chown", file: tree.to_owned(), source };
+        if_allowed(self.change(&CWD, tree)).map_err(failed)
+    }
+
+    /// Changes the owner of a file that this process created.
+    pub(super) fn take_file(self, file: &File) -> io::Result<()> {
+        if_allowed(fchown(file, Some(self.user), Some(self.group)))
     }
 
     /// Changes the owner of `name` recursively. A directory is changed after its contents.
@@ -59,5 +57,13 @@ impl Owner {
         }
         fchown(&file, Some(self.user), Some(self.group))?;
         file.sync_all()
+    }
+}
+
+/// Root may not be allowed to chown in a container or on NFS. The data is still usable.
+fn if_allowed(result: io::Result<()>) -> io::Result<()> {
+    match result {
+        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
+        result => result,
     }
 }
