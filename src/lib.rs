@@ -50,6 +50,7 @@ pub mod client;
 pub mod cmd;
 pub mod data_dir;
 pub mod disk;
+mod duration;
 #[doc(hidden)]
 pub mod framing;
 #[cfg(feature = "test-util")]

@@ -1,12 +1,13 @@
 //! Finds the chains of a backup, and those that should be there but are not.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 
 use super::Error;
 use super::chain::{Chain, misplaced, missing};
 use super::error::finding;
-use super::format::{self, LATEST, chain_number, kind};
+use super::format::{self, Header, LATEST, PRUNED_BEFORE, chain_number, kind};
 use super::storage::{self, Environment, Store};
 use crate::disk::parent_of;
 
@@ -26,6 +27,18 @@ pub(super) fn read_latest(store: &dyn Store) -> Result<String, Error> {
     if header.kind == kind::LATEST { Ok(header.origin.name) } else { Err(misplaced(LATEST)) }
 }
 
+/// Returns the number below which an absent chain was pruned, and is not missing.
+pub(super) fn read_pruned_before(store: &dyn Store) -> Result<u64, Error> {
+    let Some(content) = store.read(PRUNED_BEFORE)? else { return Ok(0) };
+    // If the file is damaged, the pruned chains count as missing until `prune` replaces it.
+    let Ok((header, _)) = finding(format::decode(PRUNED_BEFORE, &content))? else { return Ok(0) };
+    Ok(if header.kind == kind::PRUNED && header.origin.name.is_empty() {
+        header.sequence
+    } else {
+        0
+    })
+}
+
 /// Returns the last component of `location` if that is the name of a chain.
 pub(super) fn chain_in(location: &Path) -> Option<&str> {
     location.file_name()?.to_str().filter(|name| chain_number(name).is_some())
@@ -39,61 +52,136 @@ impl Backup {
         environment: &Environment,
     ) -> Result<Self, Error> {
         let root = if chain_in(location).is_some() { parent_of(location) } else { location };
-        let mut backup = Self::load(&storage::open(root, environment)?)?;
-        let root = root.display();
-        if backup.chains.is_empty() {
-            return Err(Error::Invalid(format!(
-                "found no backup at {root}\nhint: give the location that `ekctl backup run` writes to"
-            )));
+        let store = storage::open(root, environment)?;
+        let wanted = Vec::from_iter(chain.into_iter().chain(chain_in(location)));
+        if wanted.is_empty() {
+            Self::load(&store)?.require_chain(root)
+        } else {
+            Self::load_one(&store, root, &wanted)
         }
-        for wanted in chain.into_iter().chain(chain_in(location)) {
+    }
+
+    /// Like [`Backup::open`], but with only the chain that has the latest data and any newer one.
+    pub(crate) fn open_newest(location: &Path, environment: &Environment) -> Result<Self, Error> {
+        if chain_in(location).is_some() {
+            return Self::open(location, None, environment);
+        }
+        let store = storage::open(location, environment)?;
+        let mut backup = Self::load_newest(&store)?.require_chain(location)?;
+        backup.chains.drain(..backup.furthest());
+        Ok(backup)
+    }
+
+    fn require_chain(self, root: &Path) -> Result<Self, Error> {
+        if self.chains.is_empty() { Err(no_backup(root)) } else { Ok(self) }
+    }
+
+    pub(super) fn load(store: &Arc<dyn Store>) -> Result<Self, Error> {
+        Self::load_last(store, usize::MAX)
+    }
+
+    /// Like [`Backup::load`], but with only the newest two chains. It reads no older chain.
+    ///
+    /// The result suffices for [`Backup::furthest`], but not for [`Backup::prune`].
+    pub(super) fn load_newest(store: &Arc<dyn Store>) -> Result<Self, Error> {
+        Self::load_last(store, 2)
+    }
+
+    fn load_last(store: &Arc<dyn Store>, count: usize) -> Result<Self, Error> {
+        // A writer updates this file last, so reading it first cannot show a chain as missing.
+        let latest = finding(read_latest(&**store))?;
+        let end_problem = latest.clone().err();
+        let mut backup = Self { chains: Vec::new(), leftovers: Vec::new(), end_problem };
+        let latest = latest.as_deref().ok();
+        for (number, names) in chain_names(&**store, latest)?.into_iter().rev() {
+            if backup.chains.len() >= count {
+                break;
+            }
+            backup.prepend(store, number, names, latest)?;
+        }
+        backup.mark_holes(store)?;
+        backup.chains.drain(..backup.chains.len().saturating_sub(count));
+        Ok(backup)
+    }
+
+    /// Loads the chain that each of `wanted` names. It reads no chain with another number.
+    fn load_one(store: &Arc<dyn Store>, root: &Path, wanted: &[&str]) -> Result<Self, Error> {
+        let latest = match read_latest(&**store) {
+            Err(error @ Error::Io { .. }) if !error.is_permanent() => return Err(error),
+            result => result.ok(),
+        };
+        let mut names = chain_names(&**store, latest.as_deref())?;
+        if names.is_empty() {
+            return Err(no_backup(root));
+        }
+        let mut backup = Self { chains: Vec::new(), leftovers: Vec::new(), end_problem: None };
+        if let Some(number) = chain_number(wanted[0]).or(wanted[0].parse().ok()) {
+            let names = names.remove(&number).unwrap_or_default();
+            backup.prepend(store, number, names, latest.as_deref())?;
+            backup.leftovers.clear();
+        }
+        for wanted in wanted {
             backup
                 .chains
-                .retain(|chain| chain.name == wanted || wanted.parse() == Ok(chain.number));
-            (backup.leftovers, backup.end_problem) = (Vec::new(), None);
+                .retain(|chain| chain.name == *wanted || wanted.parse() == Ok(chain.number));
             if backup.chains.len() != 1 {
                 return Err(Error::Invalid(format!(
-                    "{wanted:?} does not name one chain of {root}\n\
-                     hint: `ekutl backup list` shows the names"
+                    "{wanted:?} does not name one chain of {}\n\
+                     hint: `ekutl backup list` shows the names",
+                    root.display()
                 )));
             }
         }
         Ok(backup)
     }
 
-    pub(super) fn load(store: &Arc<dyn Store>) -> Result<Self, Error> {
-        // A writer updates this file last, so reading it first cannot show a chain as missing.
-        let latest = finding(read_latest(&**store))?;
-        let mut names = store.list("")?;
-        names.extend(latest.iter().map(|name| (name.clone(), 0)));
-        let mut found = Vec::new();
-        for name in names.into_keys() {
-            if let Some(number) = chain_number(&name) {
-                found.push(Chain::load(store.clone(), name, number)?);
-            }
+    /// Loads all chains with one number, and puts them before the others.
+    fn prepend(
+        &mut self,
+        store: &Arc<dyn Store>,
+        number: u64,
+        names: BTreeSet<String>,
+        latest: Option<&str>,
+    ) -> Result<(), Error> {
+        let load = |name| Chain::load(store.clone(), name, number);
+        let found = names.into_iter().map(load).collect::<Result<Vec<_>, _>>()?;
+        for chain in found.iter().rev() {
+            let is_leftover = chain.is_pruned() || is_unfinished(chain, &found, latest);
+            let list = if is_leftover { &mut self.leftovers } else { &mut self.chains };
+            list.insert(0, chain.clone());
         }
-        let end_problem = latest.clone().err();
-        let mut backup = Self { chains: Vec::new(), leftovers: Vec::new(), end_problem };
-        for chain in &found {
-            if chain.is_pruned() || is_unfinished(chain, &found, latest.as_deref().ok()) {
-                backup.leftovers.push(chain.clone());
-                continue;
-            }
-            let expected = backup.chains.last().map(|previous| previous.number + 1);
-            if let Some(number) = expected.filter(|number| *number < chain.number) {
-                let name = format!("chain-{number:08}");
-                let end_problem = Some(missing(&name).to_string());
-                backup.chains.push(Chain {
-                    store: store.clone(),
-                    name,
-                    number,
-                    head: None,
-                    end_problem,
-                });
-            }
-            backup.chains.push(chain.clone());
+        Ok(())
+    }
+
+    /// Adds an entry for each hole in the chain numbers, unless `prune` made the hole.
+    fn mark_holes(&mut self, store: &Arc<dyn Store>) -> Result<(), Error> {
+        let is_hole = |chains: &[Chain], at: usize| chains[at - 1].number + 1 < chains[at].number;
+        let holes = Vec::from_iter((1..self.chains.len()).filter(|at| is_hole(&self.chains, *at)));
+        if holes.is_empty() {
+            return Ok(());
         }
-        Ok(backup)
+        // `prune` writes this file first, so reading it last cannot show a chain as missing.
+        let pruned_before = read_pruned_before(&**store)?;
+        for index in holes.into_iter().rev() {
+            let expected = self.chains[index - 1].number + 1;
+            let number = expected.max(pruned_before);
+            if number < self.chains[index].number {
+                let mut absent = Chain::new(store.clone(), format!("chain-{number:08}"), number);
+                absent.end_problem = Some(missing(&absent.name).to_string());
+                self.chains.insert(index, absent);
+            }
+            self.chains[index].follows_pruned = expected < pruned_before;
+        }
+        Ok(())
+    }
+
+    /// Returns the history of the chain with `number`, if the head of a later chain implies it.
+    ///
+    /// A history is named after its first chain, and has every chain from there to its last one.
+    pub(super) fn implied_history(&self, number: u64) -> Option<&str> {
+        let later = self.chains.iter().filter(|chain| chain.number > number);
+        let history = &later.flat_map(|chain| &chain.head).next()?.origin.history;
+        (chain_number(history)? <= number).then_some(history)
     }
 
     /// Returns the index of the chain with the latest data.
@@ -118,25 +206,62 @@ impl Backup {
             return Ok(false);
         }
         let current = Chain::load(store.clone(), name.clone(), *number)?;
-        Ok(current.is_pruned() || current.head.is_none())
+        Ok(current.is_pruned() || current.head.is_none() && !current.is_unreadable)
     }
 
     /// Adds the last restorable revision to an error about damage in the chain at `index`.
     pub(super) fn explain(&self, error: Error, index: usize) -> Error {
         let Error::Damaged(problem) = error else { return error };
+        let mut best: Option<(&Chain, Header)> = None;
         for chain in self.chains[..=index].iter().rev() {
-            let revision = match chain.scan(&|_, _| {}).map(|extent| extent.intact) {
-                Ok(Some(head)) => head.state.revision,
-                Ok(None) => continue,
+            // An earlier chain of the same history can end later.
+            let is_ahead = |found: &Header| {
+                chain.head.as_ref().is_some_and(|head| {
+                    head.origin.history == found.origin.history
+                        && head.state.revision > found.state.revision
+                })
+            };
+            if best.as_ref().is_some_and(|(_, found)| !is_ahead(found)) {
+                break;
+            }
+            let intact = match chain.scan(&|_, _| {}) {
+                Ok(extent) => extent.intact,
                 Err(error) => return Error::Damaged(format!("{problem}; {error}")),
             };
-            return Error::Damaged(with_last_restorable(&problem, chain, revision));
+            let reached = best.as_ref().map(|(_, found)| found.state.revision);
+            if let Some(head) = intact.filter(|head| Some(head.state.revision) > reached) {
+                best = Some((chain, head));
+            }
+        }
+        if let Some((chain, head)) = best {
+            return Error::Damaged(with_last_restorable(&problem, chain, head.state.revision));
         }
         Error::Damaged(format!(
             "{problem}; there is no restorable revision before it\n\
              hint: `ekutl backup verify` checks every chain"
         ))
     }
+}
+
+/// Returns the names of the chain directories, and `latest`, by chain number.
+fn chain_names(
+    store: &dyn Store,
+    latest: Option<&str>,
+) -> Result<BTreeMap<u64, BTreeSet<String>>, Error> {
+    let mut names = BTreeMap::<_, BTreeSet<_>>::new();
+    for name in store.list("")?.into_keys().chain(latest.map(str::to_owned)) {
+        if let Some(number) = chain_number(&name) {
+            names.entry(number).or_default().insert(name);
+        }
+    }
+    Ok(names)
+}
+
+fn no_backup(root: &Path) -> Error {
+    Error::Invalid(format!(
+        "found no backup at {}\nhint: give the location that `ekctl backup run` writes to",
+        root.display()
+    ))
 }
 
 /// Adds to `problem` what can be restored instead.
@@ -156,5 +281,8 @@ fn is_unfinished(chain: &Chain, all: &[Chain], latest: Option<&str>) -> bool {
     let is_newer = latest.and_then(chain_number).is_some_and(|latest| chain.number > latest);
     let is_replaced =
         all.iter().any(|other| other.number == chain.number && other.end_problem.is_none());
+    if chain.is_unreadable && chain.head.is_none() {
+        return is_replaced;
+    }
     chain.head.as_ref().is_none_or(|head| head.sequence == 0 && (is_newer || is_replaced))
 }

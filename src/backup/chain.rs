@@ -7,6 +7,7 @@ use std::sync::mpsc::sync_channel;
 
 use super::error::finding;
 use super::format::{self, HEAD, Header, SNAPSHOT, changes_name, changes_number, kind};
+use super::rows::Rows;
 use super::storage::Store;
 use super::{Error, OnProgress};
 use crate::client::snapshot::Verifier;
@@ -23,14 +24,26 @@ pub(super) struct Chain {
     pub(super) head: Option<Header>,
     /// Why the chain may have been longer than `head` says.
     pub(super) end_problem: Option<String>,
+    /// The storage refused to serve a file that shows where the chain ends. The file may be intact.
+    pub(super) is_unreadable: bool,
+    /// `prune` removed the chains between the previous one and this one. That is not a gap.
+    pub(super) follows_pruned: bool,
 }
 
 /// A change file with a correct digest, found under its own name.
 pub(super) struct ChangeFile {
     pub(super) header: Header,
-    pub(super) rows: Vec<u8>,
+    pub(super) rows: Rows,
     /// The head of a chain that ends here.
     head: Header,
+}
+
+impl ChangeFile {
+    /// Returns the error for rows that cannot be read.
+    pub(super) fn corrupt(&self) -> Error {
+        let name = changes_name(&self.header.origin.name, self.header.sequence);
+        Error::Damaged(format!("{name} is truncated or corrupt"))
+    }
 }
 
 /// How much of a chain can be restored.
@@ -49,26 +62,63 @@ pub(super) fn misplaced(name: &str) -> Error {
 }
 
 impl Chain {
+    /// Returns a chain of which nothing is known yet.
+    pub(super) fn new(store: Arc<dyn Store>, name: String, number: u64) -> Self {
+        Self {
+            store,
+            name,
+            number,
+            head: None,
+            end_problem: None,
+            is_unreadable: false,
+            follows_pruned: false,
+        }
+    }
+
     /// Finds the end of a chain. An intact chain takes two requests, whatever its length.
     pub(super) fn load(store: Arc<dyn Store>, name: String, number: u64) -> Result<Self, Error> {
-        let mut chain = Self { store, name, number, head: None, end_problem: None };
-        match finding(chain.read_head())? {
+        let mut chain = Self::new(store, name, number);
+        if let Err(error) = chain.find_end() {
+            chain.end_problem = finding::<()>(Err(chain.confine(error)))?.err();
+            chain.is_unreadable = true;
+        }
+        Ok(chain)
+    }
+
+    fn find_end(&mut self) -> Result<(), Error> {
+        match finding(self.read_head())? {
             Ok(head) => {
-                chain.head = Some(head);
-                chain.end_problem = finding(chain.advance_head())?.err();
+                self.head = Some(head);
+                self.end_problem = finding(self.advance_head())?.err();
             }
             Err(problem) => {
-                chain.end_problem = Some(problem);
-                let files = chain.store.list(&chain.name)?;
+                self.end_problem = Some(problem);
+                let files = self.store.list(&self.name)?;
                 for sequence in files.keys().rev().filter_map(|name| changes_number(name)) {
-                    if let Ok(file) = finding(chain.file(sequence))? {
-                        chain.head = Some(file.head);
+                    if let Ok(Some(file)) = finding(self.find_file(sequence))? {
+                        self.head = Some(file.head);
                         break;
                     }
                 }
             }
         }
-        Ok(chain)
+        Ok(())
+    }
+
+    /// Turns a permanent error of the storage into a problem of this chain.
+    ///
+    /// An error that affects the whole location, such as an expired token, stays an error.
+    fn confine(&self, error: Error) -> Error {
+        if error.io_kind().is_none() || !error.is_permanent() {
+            return error;
+        }
+        match self.store.list("") {
+            Ok(_) => {
+                let cause = error.to_string().replace('\n', "; ");
+                Error::Damaged(format!("{} cannot be read: {cause}", self.name))
+            }
+            Err(error) => error,
+        }
     }
 
     fn read_head(&self) -> Result<Header, Error> {
@@ -104,7 +154,8 @@ impl Chain {
     }
 
     pub(super) fn file(&self, sequence: u64) -> Result<ChangeFile, Error> {
-        self.find_file(sequence)?.ok_or_else(|| missing(&changes_name(&self.name, sequence)))
+        let file = self.find_file(sequence).map_err(|error| self.confine(error))?;
+        file.ok_or_else(|| missing(&changes_name(&self.name, sequence)))
     }
 
     fn find_file(&self, sequence: u64) -> Result<Option<ChangeFile>, Error> {
@@ -168,7 +219,8 @@ impl Chain {
         progress: OnProgress<'_>,
     ) -> Result<(), Error> {
         let (origin, name) = (&self.head()?.origin, format!("{}/{SNAPSHOT}", self.name));
-        let (stored, _) = self.store.open(&name)?.ok_or_else(|| missing(&name))?;
+        let stored = self.store.open(&name).map_err(|error| self.confine(error))?;
+        let (stored, _) = stored.ok_or_else(|| missing(&name))?;
         let damaged = || Error::Damaged(format!("{name} is truncated or corrupt"));
         let source = Source { stored, bytes: 0, failed: false };
         let mut decoder = zstd::Decoder::new(source).map_err(Error::io(&name))?;
@@ -178,7 +230,7 @@ impl Chain {
                 Ok(0) => break,
                 Ok(count) => &buffer[..count],
                 Err(error) if decoder.get_ref().get_ref().failed => {
-                    return Err(Error::io(name)(error));
+                    return Err(self.confine(Error::io(name)(error)));
                 }
                 Err(_) => return Err(damaged()),
             };
@@ -196,6 +248,7 @@ impl Chain {
         let mut intact = None;
         let read = self.copy_snapshot(&mut io::sink(), progress).and_then(|()| {
             self.each_file(progress, &mut |file| {
+                file.rows.check().map_err(|_| file.corrupt())?;
                 intact = Some(file.head.clone());
                 Ok(ControlFlow::Continue(()))
             })
@@ -209,7 +262,11 @@ impl Chain {
     /// Like [`Chain::scan`], but trusts the files if their number and total size are right.
     pub(super) fn survey(&self) -> Result<Extent, Error> {
         let Some(head) = &self.head else { return Ok(self.whole()) };
-        let mut files = self.store.list(&self.name)?;
+        let listed = self.store.list(&self.name).map_err(|error| self.confine(error));
+        let mut files = match finding(listed)? {
+            Ok(files) => files,
+            Err(problem) => return Ok(Extent { intact: None, problem: Some(problem) }),
+        };
         files.retain(|name, _| {
             name == SNAPSHOT || changes_number(name).is_some_and(|number| number <= head.sequence)
         });

@@ -1,6 +1,6 @@
 //! The errors of backups.
 
-use std::io;
+use std::io::{self, ErrorKind};
 
 use crate::{bolt, client, disk, inspect};
 
@@ -12,6 +12,7 @@ pub(crate) enum Error {
     /// A stored file is missing or has the wrong content.
     #[error("{0}")]
     Damaged(String),
+    /// A store expresses the class of the failure as the source's kind. See [`Error::is_permanent`].
     #[error("{name}: {source}")]
     Io { name: String, source: io::Error },
     #[error(transparent)]
@@ -33,6 +34,39 @@ impl Error {
     pub(super) fn io(name: impl ToString) -> impl FnOnce(io::Error) -> Self {
         move |source| Self::Io { name: name.to_string(), source }
     }
+
+    /// Returns whether no retry by this process can help.
+    ///
+    /// Errors of the cluster are not classed here, and count as temporary.
+    pub(crate) fn is_permanent(&self) -> bool {
+        match self {
+            Self::Invalid(_) => true,
+            Self::Io { source, .. } => is_permanent(source.kind()),
+            _ => false,
+        }
+    }
+
+    /// Returns the kind of an I/O error.
+    pub(super) fn io_kind(&self) -> Option<ErrorKind> {
+        match self {
+            Self::Io { source, .. } => Some(source.kind()),
+            _ => None,
+        }
+    }
+}
+
+fn is_permanent(kind: ErrorKind) -> bool {
+    matches!(
+        kind,
+        ErrorKind::InvalidFilename
+            | ErrorKind::InvalidInput
+            | ErrorKind::IsADirectory
+            | ErrorKind::NotADirectory
+            | ErrorKind::NotFound
+            | ErrorKind::PermissionDenied
+            | ErrorKind::ReadOnlyFilesystem
+            | ErrorKind::Unsupported
+    )
 }
 
 impl From<client::Error> for Error {

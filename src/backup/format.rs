@@ -4,19 +4,18 @@
 //!  | "EKBACKUP" | version: u32 | header length: u32 | Header | zstd(rows) | SHA-256 |
 //! ```
 
-use std::io::Read;
-
 use prost::Message;
 use sha2::{Digest, Sha256};
 
 use super::Error;
-use crate::mvcc::KeyValue;
+use super::rows::Rows;
 
 const MAGIC: &[u8] = b"EKBACKUP";
 const VERSION: u32 = 1;
 pub(super) const DIGEST_LENGTH: usize = 32;
 
 pub(super) const LATEST: &str = "etcdkit-latest";
+pub(super) const PRUNED_BEFORE: &str = "etcdkit-pruned";
 pub(super) const HEAD: &str = "head";
 pub(super) const SNAPSHOT: &str = "snapshot.db.zst";
 
@@ -198,8 +197,8 @@ impl Header {
     }
 }
 
-/// Checks the file `name`, and returns its header and its uncompressed rows.
-pub(super) fn decode(name: &str, file: &[u8]) -> Result<(Header, Vec<u8>), Error> {
+/// Checks the file `name`, and returns its header and its rows, which are still compressed.
+pub(super) fn decode(name: &str, file: &[u8]) -> Result<(Header, Rows), Error> {
     let damaged = || Error::Damaged(format!("{name} is truncated or corrupt"));
     let (content, digest) = file.split_last_chunk::<DIGEST_LENGTH>().ok_or_else(damaged)?;
     let rest = content.strip_prefix(MAGIC).filter(|_| Sha256::digest(content)[..] == digest[..]);
@@ -214,22 +213,16 @@ pub(super) fn decode(name: &str, file: &[u8]) -> Result<(Header, Vec<u8>), Error
     decode_content(rest).ok_or_else(damaged)
 }
 
-fn decode_content(content: &[u8]) -> Option<(Header, Vec<u8>)> {
+fn decode_content(content: &[u8]) -> Option<(Header, Rows)> {
     let (length, rest) = content.split_first_chunk()?;
     let (header, compressed) = rest.split_at_checked(u32::from_be_bytes(*length) as usize)?;
-    let (header, mut rows) = (Header::decode(header).ok()?, Vec::new());
-    if !compressed.is_empty() {
-        let decoder = zstd::Decoder::with_buffer(compressed).ok()?;
-        decoder.take(header.rows_length.saturating_add(1)).read_to_end(&mut rows).ok()?;
+    let header = Header::decode(header).ok()?;
+    let has_rows = !compressed.is_empty();
+    if has_rows != (header.rows_length > 0) || has_rows && header.kind != kind::CHANGES {
+        return None;
     }
-    (rows.len() as u64 == header.rows_length).then_some((header, rows))
-}
-
-/// Removes the first row from `rows`, and returns it with its encoding.
-pub(super) fn take_row<'a>(rows: &mut &'a [u8]) -> Option<(KeyValue<'a>, &'a [u8])> {
-    let length = prost::decode_length_delimiter(&mut *rows).ok()?;
-    let encoded = rows.split_off(..length)?;
-    Some((KeyValue::decode(encoded).ok()?, encoded))
+    let rows = Rows::new(compressed.to_vec(), header.rows_length);
+    Some((header, rows))
 }
 
 pub(super) fn new_chain_name(number: u64) -> String {

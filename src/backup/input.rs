@@ -31,10 +31,16 @@ pub(crate) fn open_input(
     let progress = |done, total| progress(done, Some(total));
     let mut choice = None;
     let mut fetch = |directory: &Path| {
-        if let Some(file) = download(path, directory, options, environment, &progress)? {
-            return Ok((file, Vec::new()));
-        }
-        let backup = Backup::open(location, None, environment)?;
+        let open = || Backup::open(location, None, environment);
+        let backup = match download(path, directory, options, environment, &progress) {
+            Ok(Some(file)) => return Ok((file, Vec::new())),
+            Ok(None) => open()?,
+            // Keys that are limited to PATH/* may not ask whether the object PATH exists.
+            Err(denial) if denial.io_kind() == Some(io::ErrorKind::PermissionDenied) => {
+                open().map_err(|error| if error.is_permanent() { denial } else { error })?
+            }
+            Err(error) => return Err(error),
+        };
         let target = suffix.map_or(Ok(Target::Latest), parse_target)?;
         let file = directory.join("snapshot.db");
         let restored = backup.restore(target, &file, Duration::ZERO, &progress)?;

@@ -25,6 +25,8 @@ pub(crate) struct ChainSummary {
     pub(crate) reason: String,
     history: String,
     cluster_id: String,
+    #[serde(skip)]
+    follows_pruned: bool,
     pub(crate) size_bytes: u64,
     pub(crate) restorable: Option<Range>,
     pub(crate) imprecise: Vec<Range>,
@@ -76,13 +78,15 @@ impl Listing {
     pub(super) fn add(&mut self, chain: &Chain, extent: Extent, hashes: Option<Hashes>) {
         let (name, size_bytes) = (chain.name.clone(), chain.bytes());
         let mut summary = ChainSummary { name, size_bytes, hashes, ..ChainSummary::default() };
+        summary.follows_pruned = chain.follows_pruned;
         if let Some(head) = &chain.head {
             summary.reason.clone_from(&head.origin.reason);
             summary.history.clone_from(&head.origin.history);
             summary.cluster_id = format!("{:x}", head.origin.cluster_id);
         }
         if let Some(head) = &extent.intact {
-            summary.gap_before = self.last_revision().and_then(|last| head.origin.gap_after(last));
+            let last = self.last_revision().filter(|_| !chain.follows_pruned);
+            summary.gap_before = last.and_then(|last| head.origin.gap_after(last));
             summary.restorable = Some(Range {
                 first_revision: head.origin.revision,
                 last_revision: head.state.revision,
@@ -104,7 +108,10 @@ impl Listing {
 
     /// Returns the highest restorable revision since the last change of history.
     fn last_revision(&self) -> Option<i64> {
-        let start = self.chains.iter().rposition(|chain| chain.reason == reason::HISTORY_CHANGED);
+        let start = self
+            .chains
+            .iter()
+            .rposition(|chain| chain.reason == reason::HISTORY_CHANGED || chain.follows_pruned);
         let ranges = self.chains[start.unwrap_or(0)..].iter().flat_map(|chain| &chain.restorable);
         ranges.map(|range| range.last_revision).max()
     }

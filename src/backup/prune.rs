@@ -3,74 +3,108 @@
 use std::collections::BTreeMap;
 use std::io::ErrorKind::{QuotaExceeded, StorageFull};
 
+use super::catalog::read_pruned_before;
 use super::chain::Chain;
 use super::error::finding;
-use super::format::{HEAD, Header, SNAPSHOT, chain_number, changes_number, kind};
-use super::{Backup, Error, OnProgress, Time};
+use super::format::{HEAD, Header, PRUNED_BEFORE, SNAPSHOT, chain_number, changes_number, kind};
+use super::{Backup, Error, OnProgress, Retention};
 
-/// A chain stays if either rule keeps it.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct Retention {
-    /// The number of newest chains to keep. One is always kept.
-    pub(crate) chains: usize,
-    /// Keep what a restore to this time or a later one needs.
-    pub(crate) since: Option<Time>,
-}
+/// A name that no chain has. Removing it shows whether the storage allows removals.
+const PROBE: &str = "etcdkit-probe";
 
-#[derive(Debug, serde::Serialize)]
+#[derive(Debug, Default, serde::Serialize)]
 pub(crate) struct Pruned {
     dry_run: bool,
     pub(crate) removed: Vec<String>,
     pub(crate) size_bytes: u64,
     pub(crate) kept: Vec<String>,
+    /// Damage, wrong clocks, and why an expired chain stays.
+    pub(crate) warnings: Vec<String>,
 }
 
 impl Backup {
+    /// Removes the chains that `retention` does not keep.
+    ///
+    /// If the storage refuses to remove one chain, this removes the others and then fails.
     pub(crate) fn prune(
         &self,
         retention: Retention,
         dry_run: bool,
         progress: OnProgress<'_>,
     ) -> Result<Pruned, Error> {
-        let (old, kept) = self.chains.split_at(self.first_kept(retention).min(self.furthest()));
-        let newest = kept.last().expect("the newest chain is kept");
-        if !old.is_empty()
-            && let Some(problem) = newest.scan(progress)?.problem
-        {
-            return Err(Error::Damaged(format!(
-                "nothing was removed, because the newest chain is damaged: {problem}\n\
-                 hint: start a new chain with `ekctl backup run --once --full`"
-            )));
+        let mut pruned = Pruned { dry_run, ..Pruned::default() };
+        if self.chains.is_empty() {
+            return Ok(pruned);
         }
-        let kept = kept.iter().map(|chain| chain.name.clone()).collect();
-        let mut pruned = Pruned { dry_run, removed: Vec::new(), size_bytes: 0, kept };
-        // A writer may still be uploading a chain with a higher number.
-        let abandoned = self.leftovers.iter().filter(|chain| chain.number < newest.number);
-        // The entry of a missing chain has a made-up name.
-        for chain in abandoned.chain(old).filter(|chain| chain_number(&chain.name).is_some()) {
-            let files = own_files(chain)?;
-            if !files.is_empty() {
-                pruned.removed.push(chain.name.clone());
+        let plan = self.plan(retention, progress)?;
+        let mut refusal = None;
+        // Returns whether the chain is gone.
+        let mut remove = |chain: &Chain| match pruned.remove(chain) {
+            Err(error) if error.is_permanent() => {
+                refusal.get_or_insert(error);
+                Ok(false)
             }
-            pruned.size_bytes += files.values().sum::<u64>();
-            if !dry_run {
-                remove(chain, files)?;
-            }
-        }
-        Ok(pruned)
-    }
-
-    fn first_kept(&self, retention: Retention) -> usize {
-        let newest = self.chains.len() - 1;
-        let present = (0..=newest).rev().filter(|index| self.chains[*index].head.is_some());
-        let by_count = present.take(retention.chains).last().unwrap_or(newest);
-        let Some(since) = retention.since else { return by_count };
-        // A time between two chains is restored from the earlier one.
-        let is_needed = |pair: &[Chain]| {
-            pair[0].head.as_ref().is_some_and(|head| head.state.time >= since.0)
-                || pair[1].head.as_ref().is_some_and(|next| next.origin.time > since.0)
+            result => result.map(|()| true),
         };
-        self.chains.windows(2).position(is_needed).unwrap_or(newest).min(by_count)
+        for chain in plan.abandoned {
+            remove(chain)?;
+        }
+        let mut kept = Vec::new();
+        let mut is_hole_recorded = dry_run;
+        for (chain, stays) in plan.expired {
+            if stays {
+                kept.push(chain);
+                continue;
+            }
+            let leaves_hole = !kept.is_empty();
+            if leaves_hole && !is_hole_recorded {
+                is_hole_recorded = unless_full(record_hole(plan.kept[0]))?;
+            }
+            if !is_absent(chain) && !remove(chain)? {
+                kept.push(chain);
+            }
+            // The removal has made room.
+            if leaves_hole && !is_hole_recorded {
+                is_hole_recorded = unless_full(record_hole(plan.kept[0]))?;
+            }
+        }
+        let kept = kept.into_iter().chain(plan.kept).filter(|chain| !is_absent(chain));
+        pruned.kept = kept.map(|chain| chain.name.clone()).collect();
+        pruned.warnings = plan.warnings;
+        refusal.map_or(Ok(pruned), Err)
+    }
+}
+
+impl Pruned {
+    fn remove(&mut self, chain: &Chain) -> Result<(), Error> {
+        let files = own_files(chain)?;
+        if !files.is_empty() {
+            self.removed.push(chain.name.clone());
+        }
+        self.size_bytes += files.values().sum::<u64>();
+        if self.dry_run { Ok(()) } else { remove(chain, files) }
+    }
+}
+
+/// Returns whether this is the entry of a missing chain, which has a made-up name.
+fn is_absent(chain: &Chain) -> bool {
+    chain_number(&chain.name).is_none()
+}
+
+/// Records that the chains before `first` are absent on purpose.
+fn record_hole(first: &Chain) -> Result<(), Error> {
+    if read_pruned_before(&*first.store)? >= first.number {
+        return Ok(());
+    }
+    let marker = Header { sequence: first.number, ..Header::naming(kind::PRUNED, "") };
+    first.store.write(PRUNED_BEFORE, &mut &marker.to_file(&[])[..]).map(drop)
+}
+
+/// Returns `false` if a write failed for lack of space. Removal goes on, because it makes room.
+fn unless_full<T>(written: Result<T, Error>) -> Result<bool, Error> {
+    match written {
+        Err(error) if matches!(error.io_kind(), Some(StorageFull | QuotaExceeded)) => Ok(false),
+        other => other.map(|_| true),
     }
 }
 
@@ -97,18 +131,31 @@ fn is_partial(name: &str) -> bool {
 }
 
 /// Marks the chain as pruned first, so that an interrupted removal does not look like damage.
+///
+/// The chain stays usable if the storage refuses to remove its files.
 fn remove(chain: &Chain, mut files: BTreeMap<String, u64>) -> Result<(), Error> {
+    let Chain { store, name, .. } = chain;
     files.remove(HEAD);
     let names = Vec::from_iter(files.into_keys());
-    let Some(head) = &chain.head else { return chain.store.remove(&chain.name, &names) };
-    let marker = Header { sequence: head.sequence, ..Header::naming(kind::PRUNED, &chain.name) };
-    match chain.store.write(&format!("{}/{HEAD}", chain.name), &mut &marker.to_file(&[])[..]) {
-        // Removal goes on without the marker, because that is what frees a full disk.
-        Err(Error::Io { source, .. }) if matches!(source.kind(), StorageFull | QuotaExceeded) => {}
-        other => _ = other?,
+    let Some(head) = &chain.head else { return store.remove(name, &names) };
+    store.remove(name, &[PROBE.to_owned()])?;
+    let write_head =
+        |head: &Header| store.write(&format!("{name}/{HEAD}"), &mut &head.to_file(&[])[..]);
+    unless_full(write_head(&Header {
+        sequence: head.sequence,
+        ..Header::naming(kind::PRUNED, name)
+    }))?;
+    if let Err(error) = store.remove(name, &names) {
+        // The probe does not reveal a lock on the files themselves.
+        if error.is_permanent() {
+            let left = store.list(name)?;
+            if names.iter().all(|name| left.contains_key(name)) {
+                write_head(head)?;
+            }
+        }
+        return Err(error);
     }
-    chain.store.remove(&chain.name, &names)?;
-    chain.store.remove(&chain.name, &[HEAD.to_owned()])
+    store.remove(name, &[HEAD.to_owned()])
 }
 
 #[cfg(test)]

@@ -1,5 +1,7 @@
 //! Chooses the chain and the revision for a restore.
 
+use std::time::Duration;
+
 use super::catalog::with_last_restorable;
 use super::chain::Chain;
 use super::error::finding;
@@ -7,6 +9,9 @@ use super::format::{Header, Mark, reason};
 use super::{Backup, Error, Time};
 
 const LIST_HINT: &str = "hint: `ekutl backup list` shows the restorable ranges";
+
+/// A chain that jumps this far beyond the end of the backup was written with a wrong clock.
+const MAX_CLOCK_JUMP: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// What to restore.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -71,21 +76,28 @@ impl Backup {
         let Some((index, head)) = begun().find(|(_, head)| revision <= head.state.revision) else {
             let nearest = match begun().next() {
                 Some((index, _)) => {
-                    let last = self.end_of(index)?.state.revision;
+                    let end = self.end_of(index)?.state.revision;
+                    // An earlier chain can end later.
+                    let intact = begun().filter_map(|(index, _)| self.chains[index].end().ok());
+                    let last = intact.map(|head| head.state.revision).fold(end, i64::max);
                     format!("the last restorable revision before it is {last}")
                 }
-                None => "it is older than every snapshot".to_owned(),
+                None => {
+                    self.chains[0].head().map_err(|error| self.explain(error, 0))?;
+                    "it is older than every snapshot".to_owned()
+                }
             };
             return Err(Error::Invalid(format!(
                 "revision {revision} is not in the backup; {nearest}\n{LIST_HINT}"
             )));
         };
-        let may_differ = |chain: &&Chain| {
-            chain.head.as_ref().is_none_or(|other| {
+        let may_differ = |chain: &&Chain| match &chain.head {
+            Some(other) => {
                 other.origin.history != head.origin.history
                     && other.origin.revision <= revision
                     && (revision <= other.state.revision || chain.end_problem.is_some())
-            })
+            }
+            None => self.implied_history(chain.number) != Some(&head.origin.history),
         };
         if let Some(other) = self.chains.iter().find(may_differ) {
             return Err(ambiguous(&format!("revision {revision}"), other, &self.chains[index]));
@@ -106,8 +118,9 @@ impl Backup {
             head.origin.reason == reason::CLOCK_STEPPED && head.origin.time <= time.0
         });
         for (older, other) in begun().skip(1).filter(|(_, other)| time.0 <= other.state.time) {
-            if other.origin.history != head.origin.history
-                || stepped.is_some_and(|(at, _)| older < at)
+            if (other.origin.history != head.origin.history
+                || stepped.is_some_and(|(at, _)| older < at))
+                && !self.jumps_over(older, time)?
             {
                 return Err(ambiguous(&time.to_string(), &self.chains[older], &self.chains[index]));
             }
@@ -124,15 +137,30 @@ impl Backup {
             selection = earlier;
         }
         let (chain, revision) = (&self.chains[selection.index], selection.point.revision);
-        if time.0 > chain.head()?.state.time
-            && let Some(Chain { head: Some(next), .. }) = self.chains.get(index + 1)
-            && let Some([first, last]) = next.origin.gap_after(revision)
-        {
-            let problem =
-                format!("{time} is in a gap: the backup lacks revisions {first} to {last}");
-            return Err(Error::Invalid(with_last_restorable(&problem, chain, revision)));
+        let is_after_end = time.0 > head.state.time.max(chain.head()?.state.time);
+        let problem = match self.chains.get(index + 1).filter(|_| is_after_end) {
+            Some(next) if next.follows_pruned => format!("the chains for {time} were pruned"),
+            Some(Chain { head: Some(next), .. }) => match next.origin.gap_after(revision) {
+                Some([first, last]) => {
+                    format!("{time} is in a gap: the backup lacks revisions {first} to {last}")
+                }
+                None => return Ok(selection),
+            },
+            _ => return Ok(selection),
+        };
+        Err(Error::Invalid(with_last_restorable(&problem, chain, revision)))
+    }
+
+    /// Returns whether the chain at `index` spans `time` only because its clock jumped far ahead.
+    fn jumps_over(&self, index: usize, time: Time) -> Result<bool, Error> {
+        let Some((_, newest)) = self.heads().next() else { return Ok(false) };
+        let is_far = |time| Time(time).since(Time(newest.state.time)) > MAX_CLOCK_JUMP;
+        let chain = &self.chains[index];
+        if !is_far(chain.head()?.state.time) {
+            return Ok(false);
         }
-        Ok(selection)
+        let marks = finding(marks_around(chain, time))?;
+        Ok(marks.is_ok_and(|(_, next, _)| next.is_some_and(|next| is_far(next.time))))
     }
 
     fn time_in(&self, index: usize, time: Time) -> Result<Selection, Error> {

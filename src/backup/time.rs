@@ -51,7 +51,7 @@ fn parse_age(text: &str) -> Option<Duration> {
         None if matches!(word, "a" | "an") => "1".to_owned(),
         None => word.to_owned(),
     };
-    humantime::parse_duration(&text.split_whitespace().map(digits).collect::<String>()).ok()
+    crate::duration::parse(&text.split_whitespace().map(digits).collect::<String>()).ok()
 }
 
 impl fmt::Display for Time {

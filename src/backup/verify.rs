@@ -19,7 +19,16 @@ impl Backup {
         let (mut before, total) = (0, self.chains.iter().map(Chain::bytes).sum());
         for (index, chain) in self.chains.iter().enumerate() {
             let progress = |done, _| progress(before + done, total);
-            match finding(compare(chain, temporary, &progress))? {
+            let compared = match compare(chain, temporary, &progress) {
+                // Such content has a correct checksum, but cannot be replayed.
+                Err(Error::Invalid(problem)) => {
+                    listing.add(chain, Extent { intact: None, problem: Some(problem) }, None);
+                    before += chain.bytes();
+                    continue;
+                }
+                compared => finding(compared)?,
+            };
+            match compared {
                 Ok((hashes, mismatch)) => {
                     let problem = chain.end_problem.clone();
                     listing.add(

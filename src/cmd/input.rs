@@ -72,6 +72,7 @@ pub(crate) fn environment() -> Environment {
 ///
 /// Call it outside the async runtime, because a download blocks.
 pub(crate) fn open(path: &Path, options: &Options, voice: Voice) -> Result<Opened, input::Error> {
+    super::period::check_input_age(path);
     let unpacking = OnceCell::new();
     let (input, choice) = backup::open_input(path, options, &environment(), &|done, total| {
         let (_, progress) = unpacking.get_or_init(|| {

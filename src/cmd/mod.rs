@@ -17,6 +17,7 @@ mod input;
 mod number;
 pub mod output;
 mod password;
+mod period;
 mod progress;
 pub mod serve;
 pub mod utl;

@@ -34,6 +34,12 @@ impl Roots {
         Self::new(rustls_native_certs::load_native_certs().certs)
     }
 
+    /// Also trusts the certificates of `other`.
+    #[cfg(feature = "s3")]
+    pub(crate) fn extend(&mut self, other: Self) {
+        self.0.extend(other.0);
+    }
+
     fn new(certificates: Vec<CertificateDer<'static>>) -> Self {
         let root = |der: CertificateDer<'static>| {
             let subject = parse(&der).ok()?.subject().as_raw().to_vec().into();

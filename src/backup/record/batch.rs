@@ -148,7 +148,7 @@ fn add_mark(state: &mut State, marks: &mut Vec<Mark>, mut mark: Mark) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::backup::format::{decode, take_row};
+    use crate::backup::format::decode;
 
     fn probe(seconds: i64, revision: i64) -> Mark {
         Mark { time: seconds * 1_000_000, revision, confirmed: true, catch_up: false }
@@ -191,8 +191,9 @@ mod tests {
         receive(&mut batch, 2, 2);
         let (header, rows) =
             decode("", &batch.seal(Header::default(), None).file.unwrap()).unwrap();
-        let mut rows = &rows[..];
-        assert_eq!(take_row(&mut rows).unwrap().0.modified, 1);
-        assert_eq!((rows.len(), header.state.revision, header.marks.len()), (0, 1, 1));
+        let mut rows = rows.reader().unwrap();
+        assert_eq!(KeyValue::decode(rows.next_row().unwrap().unwrap()).unwrap().mod_revision, 1);
+        assert_eq!(rows.next_row().unwrap(), None);
+        assert_eq!((header.state.revision, header.marks.len()), (1, 1));
     }
 }

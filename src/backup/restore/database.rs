@@ -1,5 +1,6 @@
 //! Writes the database in one pass. Changes sort after the snapshot's rows, so they are appended.
 
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::ops::ControlFlow;
 use std::path::Path;
@@ -10,13 +11,14 @@ use prost::Message;
 use super::leases::{FALLBACK_TTL, Leases};
 use crate::backup::chain::{Chain, ChangeFile};
 use crate::backup::error::finding;
-use crate::backup::format::{Hash, changes_name, take_row};
+use crate::backup::format::{Hash, changes_name};
 use crate::backup::select::Point;
 use crate::backup::{Error, OnProgress};
 use crate::bolt::{self, Bulk, Reader, Tx};
 use crate::disk::{self, Handle, OnDisk, Open, Storage, Unsynced, parent_of};
 use crate::input::Scratch;
 use crate::mvcc::{KeyValue, Revision};
+use crate::pb::etcdserverpb::{AlarmMember, AlarmType};
 use crate::pb::leasepb::Lease;
 use crate::schema::Bucket;
 
@@ -29,6 +31,8 @@ pub(super) struct Replayed {
     pub(super) leases: usize,
     /// The leases whose TTL is unknown.
     pub(super) estimated_leases: Vec<i64>,
+    /// The alarms in the chain's snapshot.
+    pub(super) alarms: BTreeSet<&'static str>,
     hashes: Vec<Hash>,
 }
 
@@ -87,6 +91,7 @@ pub(super) fn write(
             Some(Bucket::Key) => writer.write_keys(bucket, chain, progress)?,
             // This bucket sorts after `key`, so all changes are applied by now.
             Some(Bucket::Lease) => writer.write_leases(min_lease_ttl)?,
+            Some(Bucket::Alarm) => writer.write_alarms(bucket)?,
             _ => each_entry(bucket, &mut |key, value| Ok(writer.bulk.put(key, value)?))?,
         }
     }
@@ -150,14 +155,17 @@ impl Writer {
         Ok(())
     }
 
-    fn append(&mut self, ChangeFile { header, rows, .. }: &ChangeFile) -> Result<(), Error> {
+    fn append(&mut self, file: &ChangeFile) -> Result<(), Error> {
+        let header = &file.header;
         let invalid = |after: i64| {
             let name = changes_name(&header.origin.name, header.sequence);
             Error::Invalid(format!("{name} has invalid rows after revision {after}"))
         };
-        let (mut rows, mut sub, mut tombstone) = (&rows[..], 0, Vec::new());
-        while !rows.is_empty() {
-            let (row, encoded) = take_row(&mut rows).ok_or_else(|| invalid(self.revision))?;
+        let mut rows = file.rows.reader().map_err(|_| file.corrupt())?;
+        let mut sub = 0;
+        let mut tombstone = Vec::new();
+        while let Some(encoded) = rows.next_row().map_err(|_| file.corrupt())? {
+            let row = KeyValue::decode(encoded).map_err(|_| invalid(self.revision))?;
             match row.modified.checked_sub(self.revision) {
                 Some(0) if sub > 0 => {}
                 Some(1) if row.modified > self.point.revision => return Ok(()),
@@ -177,6 +185,16 @@ impl Writer {
             sub += 1;
         }
         if self.revision == header.state.revision { Ok(()) } else { Err(invalid(self.revision)) }
+    }
+
+    fn write_alarms(&mut self, base: &bolt::Bucket<'_>) -> Result<(), Error> {
+        each_entry(base, &mut |key, value| {
+            let alarm = AlarmMember::decode(key).map_or(AlarmType::None, |member| member.alarm());
+            if alarm != AlarmType::None {
+                self.replayed.alarms.insert(alarm.as_str_name());
+            }
+            Ok(self.bulk.put(key, value)?)
+        })
     }
 
     fn write_leases(&mut self, min_ttl: i64) -> Result<(), Error> {

@@ -67,6 +67,18 @@ impl Backup {
                 FALLBACK_TTL.max(min_ttl)
             ));
         }
+        warnings.extend(replayed.alarms.iter().map(|alarm| {
+            format!(
+                "the chain's snapshot has a {alarm} alarm, so the restored cluster rejects writes \
+                 until you run `ekctl alarm disarm`"
+            )
+        }));
+        if target == Target::Latest
+            && let [.., previous, _] = &self.chains[..]
+            && let Some(problem) = previous.end_problem.as_ref().filter(|_| previous.is_unreadable)
+        {
+            warnings.push(format!("the previous chain was not checked for later data: {problem}"));
+        }
         warnings.extend(self.history_warning(target, selection.index, selection.point.revision));
         Ok(Restored {
             revision: selection.point.revision,
@@ -90,12 +102,22 @@ impl Backup {
         let (earlier, later) = (&self.chains[..index], &self.chains[index + 1..]);
         match target {
             Target::Revision(_) => {
-                let mut origins = later.iter().flat_map(|chain| &chain.head).map(|it| &it.origin);
-                let change = origins.find(|origin| origin.reason == reason::HISTORY_CHANGED)?;
+                let history = &self.chains[index].head.as_ref()?.origin.history;
+                let origins = later.iter().flat_map(|chain| &chain.head).map(|it| &it.origin);
+                let mut others = origins.filter(|origin| origin.history != *history);
+                if let Some(change) = others.clone().find(|it| it.reason == reason::HISTORY_CHANGED)
+                {
+                    return Some(format!(
+                        "this revision is from before the cluster was restored or replaced, which \
+                         the backup noticed at {}",
+                        Time(change.time)
+                    ));
+                }
+                // A restore with --mark-compacted looks like a compaction.
                 Some(format!(
-                    "this revision is from before the cluster was restored or replaced, which the \
-                     backup noticed at {}",
-                    Time(change.time)
+                    "the cluster may have been restored or replaced after this revision: the \
+                     backup could not confirm that {} continues it",
+                    others.next()?.name
                 ))
             }
             // A cluster that lost its data and started empty is recorded like any other.

@@ -1,14 +1,14 @@
 //! A backup in a local directory.
 
 use std::collections::BTreeMap;
-use std::fs::{self, DirBuilder, File};
+use std::fs::{self, DirBuilder, File, Permissions};
 use std::io::{self, ErrorKind, Read, Write};
-use std::os::unix::fs::DirBuilderExt;
+use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use super::store::{Download, Store};
 use crate::backup::Error;
-use crate::disk::{AtomicFile, parent_of};
+use crate::disk::{AtomicFile, Owner, parent_of};
 
 pub(super) struct Directory(pub(super) PathBuf);
 
@@ -16,6 +16,17 @@ impl Directory {
     fn at<T>(&self, name: &str, work: impl FnOnce(&Path) -> io::Result<T>) -> Result<T, Error> {
         let path = self.0.join(name);
         work(&path).map_err(Error::io(path.display()))
+    }
+
+    /// Creates a file that the directory's owner can read, even if this process is root.
+    fn new_file(&self, path: &Path) -> io::Result<AtomicFile> {
+        let owner = Owner::of_target(&self.0);
+        let create = || {
+            create_directory(parent_of(path), owner)?;
+            Ok(AtomicFile::create(path)?.owned_by(owner))
+        };
+        // Another process can remove the directory while it is empty.
+        unless(ErrorKind::NotFound, create())?.map_or_else(create, Ok)
     }
 }
 
@@ -44,19 +55,17 @@ impl Store for Directory {
 
     fn create(&self, name: &str, content: &[u8]) -> Result<bool, Error> {
         self.at(name, |path| {
-            create_directory(parent_of(path))?;
-            let mut file = AtomicFile::create(path)?.keep_existing();
+            let mut file = self.new_file(path)?.keep_existing();
             file.write_all(content)?;
-            Ok(unless(ErrorKind::AlreadyExists, file.commit())?.is_some())
+            Ok(unless(ErrorKind::AlreadyExists, commit(file))?.is_some())
         })
     }
 
     fn write(&self, name: &str, content: &mut dyn Read) -> Result<u64, Error> {
         self.at(name, |path| {
-            create_directory(parent_of(path))?;
-            let written = AtomicFile::create(path).and_then(|mut file| {
+            let written = self.new_file(path).and_then(|mut file| {
                 let size = io::copy(content, &mut file)?;
-                file.commit().map(|()| size)
+                commit(file).map(|()| size)
             });
             // Each attempt at a snapshot has its own directory. This removes only an empty one.
             written.inspect_err(|_| drop(fs::remove_dir(parent_of(path))))
@@ -74,14 +83,37 @@ impl Store for Directory {
     }
 }
 
+/// Publishes a file. If another process has removed its directory, a retry can succeed.
+fn commit(file: AtomicFile) -> io::Result<()> {
+    let removed = || io::Error::other("the directory was removed during the write");
+    unless(ErrorKind::NotFound, file.commit())?.ok_or_else(removed)
+}
+
 /// Durably creates a private directory and its parents.
-fn create_directory(path: &Path) -> io::Result<()> {
+fn create_directory(path: &Path, owner: Option<Owner>) -> io::Result<()> {
     if path.try_exists()? {
         return Ok(());
     }
-    create_directory(parent_of(path))?;
-    unless(ErrorKind::AlreadyExists, DirBuilder::new().mode(0o700).create(path))?;
+    create_directory(parent_of(path), owner)?;
+    let created = match owner {
+        Some(owner) => create_for(owner, path),
+        None => DirBuilder::new().mode(0o700).create(path),
+    };
+    unless(ErrorKind::AlreadyExists, created)?;
     File::open(parent_of(path))?.sync_all()
+}
+
+/// Creates a directory that gets its name only after `owner` can read it.
+fn create_for(owner: Owner, path: &Path) -> io::Result<()> {
+    let mut directory = tempfile::Builder::new()
+        .prefix("etcdkit-")
+        .permissions(Permissions::from_mode(0o700))
+        .tempdir_in(parent_of(path))?;
+    owner.take_over(directory.path()).map_err(io::Error::other)?;
+    if unless(ErrorKind::DirectoryNotEmpty, fs::rename(directory.path(), path))?.is_some() {
+        directory.disable_cleanup(true);
+    }
+    Ok(())
 }
 
 /// Turns one kind of error into `None`.

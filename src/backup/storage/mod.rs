@@ -4,8 +4,6 @@ mod directory;
 mod location;
 #[cfg(feature = "s3")]
 mod s3;
-#[cfg(feature = "s3")]
-mod s3_settings;
 mod store;
 
 pub(super) use location::open;

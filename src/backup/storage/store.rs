@@ -1,7 +1,7 @@
 //! The operations that a backup needs from its storage.
 
 use std::collections::BTreeMap;
-use std::io::Read;
+use std::io::{self, Read};
 
 use crate::backup::Error;
 
@@ -16,19 +16,24 @@ pub(crate) trait Store: Send + Sync {
     /// Returns `None` if the file does not exist.
     fn open(&self, name: &str) -> Result<Option<Download>, Error>;
 
-    /// Writes a file only if the name is free, and returns whether it was.
+    /// Writes a file if the name is free. Returns `false` only if the file exists.
+    ///
+    /// A service without conditional writes replaces the file, and the result is `true`.
     fn create(&self, name: &str, content: &[u8]) -> Result<bool, Error>;
 
     /// Creates or replaces a file, and returns its size.
     fn write(&self, name: &str, content: &mut dyn Read) -> Result<u64, Error>;
 
-    /// Removes files of a directory, and the directory if that empties it.
+    /// Removes files of a directory, and the directory if that empties it. A file may be absent.
     fn remove(&self, directory: &str, names: &[String]) -> Result<(), Error>;
 
     fn read(&self, name: &str) -> Result<Option<Vec<u8>>, Error> {
-        let Some((mut reader, _)) = self.open(name)? else { return Ok(None) };
-        let mut content = Vec::new();
-        reader.read_to_end(&mut content).map_err(Error::io(name))?;
-        Ok(Some(content))
+        self.open(name)?.map(read_all).transpose().map_err(Error::io(name))
     }
+}
+
+pub(super) fn read_all((mut reader, _): Download) -> io::Result<Vec<u8>> {
+    let mut content = Vec::new();
+    reader.read_to_end(&mut content)?;
+    Ok(content)
 }

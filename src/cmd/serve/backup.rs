@@ -43,6 +43,7 @@ impl Backup {
 
     /// Downloads, rebuilds or unpacks the backup below `temporary`, if it needs that.
     pub(super) fn unpack(&self, temporary: &Path, voice: Voice) -> Result<Input, Error> {
+        crate::cmd::period::check_input_age(&self.path);
         let options = input::Options { temporary: temporary.to_owned(), ..self.unpacking.clone() };
         let progress = Progress::until_done(voice, "unpacking the backup");
         let report = |done, total: Option<u64>| {

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 /// The layers, lowest first. A module may use only lower layers.
 const LAYERS: [&[&str]; 6] = [
-    &["disk", "pb", "calendar", "framing", "parallel", "shell", "size", "text"],
+    &["disk", "pb", "calendar", "duration", "framing", "parallel", "shell", "size", "text"],
     &["bolt", "wal", "snap", "mvcc", "kubernetes", "tls"],
     &["schema", "data_dir", "input", "analysis"],
     &["store", "inspect", "maintain", "client"],
@@ -15,6 +15,7 @@ const LAYERS: [&[&str]; 6] = [
 
 /// The modules that `cmd` may use. The file formats are not among them.
 const CMD_MAY_USE: &[&str] = &[
+    "duration",
     "shell",
     "size",
     "text",

@@ -71,7 +71,8 @@ struct RunArgs {
 }
 
 fn parse_interval(text: &str) -> Result<Duration, &'static str> {
-    let interval = humantime::parse_duration(text).ok().filter(|time| time.as_millis() >= 10);
+    let interval =
+        crate::cmd::period::parse_period(text).ok().filter(|time| time.as_millis() >= 10);
     interval.ok_or("expected a duration of at least 10ms, such as 5s or 6h")
 }
 

@@ -114,9 +114,9 @@ pub(super) fn parse_ttl(text: &[u8], voice: Voice) -> Result<i64, Failure> {
         if voice == Voice::Original {
             return Err(Failure::args(format!("bad TTL ({error})")));
         }
-        // humantime would read `5M` as months.
-        let plain = str::from_utf8(text).ok().filter(|text| !text.contains('M'));
-        let time = plain.and_then(|text| humantime::parse_duration(text).ok());
+        // `5M` would mean months.
+        let plain = str::from_utf8(text).ok().filter(|text| !crate::duration::has_capital_m(text));
+        let time = plain.and_then(|text| crate::duration::parse(text).ok());
         let whole = time.filter(|time| time.subsec_nanos() == 0);
         whole.and_then(|time| time.as_secs().try_into().ok()).ok_or_else(|| {
             Failure::args(format!("bad TTL {}", go_flags::quoted(text)))

@@ -47,11 +47,12 @@ enum Command {
         after_help = "Exit codes: 0 if the backup is sound, 1 if it is damaged, 2 if it cannot be read.",
         after_long_help = "  ekutl backup verify /var/backups/etcd"
     )]
-    Verify(SourceArgs),
+    Verify(VerifyArgs),
     /// Remove old snapshots and their changes
     ///
     /// A chain is a snapshot and the changes after it. A chain stays if either --keep or --keep-for
-    /// needs it. The newest chain always stays.
+    /// needs it. The newest chain always stays. So does the last chain of an earlier history that
+    /// reached a higher revision.
     #[command(
         override_usage = "prune [options] <location>",
         next_help_heading = BEYOND,
@@ -73,13 +74,42 @@ impl SourceArgs {
     pub(super) fn open(&self) -> Result<Backup, Failure> {
         open(&self.args, self.chain.as_deref())
     }
+
+    /// Opens only the newest chain, unless the user chose another one.
+    pub(super) fn open_newest(&self) -> Result<Backup, Failure> {
+        if self.chain.is_some() {
+            return self.open();
+        }
+        Backup::open_newest(location(&self.args)?, &environment()).map_err(Failure::new)
+    }
+}
+
+#[derive(Debug, clap::Args)]
+pub(super) struct VerifyArgs {
+    /// Check only the newest chain
+    #[arg(long)]
+    newest: bool,
+    #[command(flatten)]
+    source: SourceArgs,
+}
+
+impl VerifyArgs {
+    pub(super) fn open(&self) -> Result<Backup, Failure> {
+        match (self.newest, &self.source.chain) {
+            (false, _) => self.source.open(),
+            (true, None) => self.source.open_newest(),
+            (true, Some(_)) => Err(Failure::Args("use either --newest or --chain".into())),
+        }
+    }
 }
 
 pub(super) fn open(args: &[OsString], chain: Option<&str>) -> Result<Backup, Failure> {
+    Backup::open(location(args)?, chain, &environment()).map_err(Failure::new)
+}
+
+fn location(args: &[OsString]) -> Result<&Path, Failure> {
     match args {
-        [location] if !location.is_empty() => {
-            Backup::open(Path::new(location), chain, &environment()).map_err(Failure::new)
-        }
+        [location] if !location.is_empty() => Ok(Path::new(location)),
         _ => Err(Failure::Args("expected one backup directory or s3:// URL".into())),
     }
 }

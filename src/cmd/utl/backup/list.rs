@@ -3,17 +3,18 @@
 use std::io::{self, Write};
 use std::time::Duration;
 
-use super::command::{SourceArgs, with_progress};
+use super::command::{SourceArgs, VerifyArgs, with_progress};
 use crate::backup::{Listing, Time};
 use crate::cmd::Exit;
-use crate::cmd::analysis::SummaryFormat;
+use crate::cmd::analysis::{SummaryFormat, count};
 use crate::cmd::output::{humanize, legible};
+use crate::cmd::period::parse_period;
 use crate::cmd::utl::{Context, Failure};
 
 #[derive(Debug, clap::Args)]
 pub(super) struct ListArgs {
     /// Exit with code 1 unless the backup was up to date this recently
-    #[arg(long, value_name = "period", value_parser = humantime::parse_duration)]
+    #[arg(long, value_name = "period", value_parser = parse_period)]
     max_age: Option<Duration>,
     #[command(flatten)]
     source: SourceArgs,
@@ -33,7 +34,7 @@ pub(super) fn list(
 }
 
 pub(super) fn verify(
-    args: &SourceArgs,
+    args: &VerifyArgs,
     format: SummaryFormat,
     context: &mut Context,
 ) -> Result<Exit, Failure> {
@@ -92,10 +93,22 @@ fn write_text(listing: &Listing, out: &mut dyn Write) -> io::Result<()> {
     }
     match listing.current_at {
         Some(time) if listing.problems.is_empty() => {
-            let is_verified = listing.chains.iter().any(|chain| chain.hashes.is_some());
-            let verdict = if is_verified { "No problems found" } else { "No file is missing" };
+            let verdict = verdict(listing);
             writeln!(out, "{verdict}. The backup was up to date at {time}.")
         }
         _ => listing.problems.iter().try_for_each(|problem| writeln!(out, "problem: {problem}")),
+    }
+}
+
+/// Says what was checked, for a listing without problems.
+fn verdict(listing: &Listing) -> String {
+    let verified = Vec::from_iter(listing.chains.iter().flat_map(|chain| &chain.hashes));
+    match verified.iter().filter(|hashes| hashes.matched == 0).count() {
+        _ if verified.is_empty() => "No file is missing".to_owned(),
+        0 => "No problems found".to_owned(),
+        unproven => format!(
+            "The checksums are correct, but {} could not be compared with a hash from the server",
+            count(unproven as u64, "chain")
+        ),
     }
 }

@@ -8,16 +8,20 @@ use crate::backup::{Retention, Time};
 use crate::cmd::Exit;
 use crate::cmd::analysis::{SummaryFormat, count};
 use crate::cmd::output::humanize;
+use crate::cmd::period::parse_period;
 use crate::cmd::utl::{Context, Failure};
 
 #[derive(Debug, clap::Args)]
 pub(super) struct PruneArgs {
-    /// Keep this many of the newest chains
+    /// Keep this many of the newest intact chains
     #[arg(long, value_name = "uint")]
     keep: Option<u64>,
     /// Keep what is needed to restore this far back, such as 7d
-    #[arg(long, value_name = "period", value_parser = humantime::parse_duration)]
+    #[arg(long, value_name = "period", value_parser = parse_period)]
     keep_for: Option<Duration>,
+    /// Do not keep the last chain from before the cluster was restored or replaced
+    #[arg(long)]
+    drop_earlier_histories: bool,
     /// Only show what would be removed
     #[arg(long)]
     dry_run: bool,
@@ -33,14 +37,20 @@ pub(super) fn run(
     if args.keep.is_none() && args.keep_for.is_none() {
         return Err(Failure::Args("say what to keep, with --keep or --keep-for".into()));
     }
+    let now = Time::now();
     let retention = Retention {
         chains: args.keep.unwrap_or(1).try_into().unwrap_or(usize::MAX),
-        since: args.keep_for.map(|age| Time::now().minus(age)),
+        since: args.keep_for.map(|age| now.minus(age)),
+        now,
+        earlier_histories: !args.drop_earlier_histories,
     };
     let backup = open(&args.args, None)?;
     let pruned = with_progress(context, "pruning", |progress| {
         backup.prune(retention, args.dry_run, progress)
     })?;
+    for warning in &pruned.warnings {
+        context.note(format_args!("warning: {warning}"));
+    }
     format.write(&pruned, &mut context.out, |pruned, out| {
         let verb = if args.dry_run { "Would remove" } else { "Removed" };
         let (removed, size) =

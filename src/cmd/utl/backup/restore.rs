@@ -4,10 +4,11 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use super::command::{SourceArgs, with_progress};
-use crate::backup::{Target, Time, is_url};
+use crate::backup::{Target, is_url};
 use crate::cmd::Exit;
 use crate::cmd::analysis::{SummaryFormat, count};
 use crate::cmd::output::{humanize, legible};
+use crate::cmd::period::{parse_period, parse_time};
 use crate::cmd::utl::{Context, Failure};
 use crate::shell::quote_path;
 
@@ -25,7 +26,7 @@ pub(super) struct RestoreArgs {
     #[arg(long, value_name = "time")]
     to_time: Option<String>,
     /// Raise shorter lease TTLs to this, so that their keys do not expire soon after the start
-    #[arg(long, value_name = "period", value_parser = humantime::parse_duration)]
+    #[arg(long, value_name = "period", value_parser = parse_period)]
     min_lease_ttl: Option<Duration>,
     #[command(flatten)]
     source: SourceArgs,
@@ -37,9 +38,9 @@ impl RestoreArgs {
             (None, None) => Ok(Target::Latest),
             (Some(revision @ 1..), None) => Ok(Target::Revision(revision)),
             (Some(_), None) => Err("--to-rev must be at least 1".into()),
-            (None, Some(time)) => Time::parse(time, Time::now())
-                .map(Target::Time)
-                .map_err(|error| format!("--to-time: {error}")),
+            (None, Some(time)) => {
+                parse_time(time).map(Target::Time).map_err(|error| format!("--to-time: {error}"))
+            }
             (Some(_), Some(_)) => Err("use either --to-rev or --to-time".into()),
         }
     }

@@ -1,0 +1,202 @@
+//! Decides which chains `prune` may remove.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use super::chain::Chain;
+use super::format::{Header, SNAPSHOT};
+use super::{Backup, Error, OnProgress, Time};
+
+/// A recorded time that is further ahead of the current time came from a wrong clock.
+const MAX_CLOCK_LEAD: Duration = Duration::from_secs(60);
+
+/// A chain stays if any rule keeps it.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Retention {
+    /// The number of newest intact chains to keep. One is always kept.
+    pub(crate) chains: usize,
+    /// Keep what a restore to this time or a later one needs.
+    pub(crate) since: Option<Time>,
+    /// The current time.
+    pub(crate) now: Time,
+    /// Keep the last chain of each earlier history that reached a higher revision than the newest.
+    pub(crate) earlier_histories: bool,
+}
+
+impl Retention {
+    fn is_future(&self, time: i64) -> bool {
+        Time(time).since(self.now) > MAX_CLOCK_LEAD
+    }
+}
+
+/// The result of applying a [`Retention`].
+pub(super) struct Plan<'a> {
+    /// The chains before `kept`, oldest first, each with whether it stays nevertheless.
+    pub(super) expired: Vec<(&'a Chain, bool)>,
+    /// The newest chains. There is at least one.
+    pub(super) kept: Vec<&'a Chain>,
+    /// What interrupted uploads and removals left behind.
+    pub(super) abandoned: Vec<&'a Chain>,
+    pub(super) warnings: Vec<String>,
+}
+
+impl Backup {
+    /// Applies `retention`. The backup must have a chain.
+    pub(super) fn plan(
+        &self,
+        retention: Retention,
+        progress: OnProgress<'_>,
+    ) -> Result<Plan<'_>, Error> {
+        let mut plan = Plan {
+            expired: Vec::new(),
+            kept: self.chains.iter().collect(),
+            abandoned: Vec::new(),
+            warnings: Vec::new(),
+        };
+        self.sort_leftovers(&mut plan)?;
+        let furthest = plan.kept.len() - (self.chains.len() - self.furthest());
+        let mut first = furthest;
+        if let Some(since) = retention.since {
+            first = first.min(first_needed(&plan.kept, since, retention));
+            let heads = plan.kept.iter().flat_map(|chain| &chain.head);
+            for head in heads.filter(|head| retention.is_future(head.state.time)) {
+                plan.warnings.push(format!(
+                    "{} ends in the future, at {}; check the clocks",
+                    head.origin.name,
+                    Time(head.state.time)
+                ));
+            }
+        }
+        // The chains are read only if there is something to remove.
+        if first > 0 && plan.kept.len() > retention.chains {
+            first = first.min(plan.first_counted(retention.chains, furthest, progress)?);
+        } else {
+            first = 0;
+        }
+        let latest = plan.kept[furthest].head.as_ref();
+        let protected = match latest.filter(|_| retention.earlier_histories && first > 0) {
+            Some(latest) => last_of_histories(&plan.kept, first, latest, progress)?,
+            None => Vec::new(),
+        };
+        for (index, chain) in plan.kept.drain(..first).enumerate() {
+            let reason = if protected.contains(&index) {
+                Some("its history reached a higher revision than the current one".to_owned())
+            } else if chain.is_unreadable {
+                chain.end_problem.clone()
+            } else if retention.earlier_histories && self.may_end_history(chain)? {
+                Some("it has lost its head, and may be the last of an earlier history".to_owned())
+            } else {
+                None
+            };
+            plan.expired.push((chain, reason.is_some()));
+            plan.warnings.extend(reason.map(|reason| format!("{} stays: {reason}", chain.name)));
+        }
+        Ok(plan)
+    }
+
+    /// Separates the abandoned leftovers from chains that have lost everything but the snapshot.
+    fn sort_leftovers<'a>(&'a self, plan: &mut Plan<'a>) -> Result<(), Error> {
+        let newest = self.chains.last().map_or(0, |chain| chain.number);
+        // A writer may still be uploading a chain with a higher number.
+        for chain in self.leftovers.iter().filter(|chain| chain.number < newest) {
+            // A writer uses the next number only after some chain with this number is finished.
+            let is_replaced = (self.chains.iter().chain(&self.leftovers))
+                .any(|other| other.number == chain.number && other.head.is_some());
+            if chain.is_unreadable {
+                plan.warnings.extend(chain.end_problem.clone());
+            } else if is_replaced || !has_snapshot(chain)? {
+                plan.abandoned.push(chain);
+            } else {
+                let index = plan.kept.partition_point(|other| other.number < chain.number);
+                plan.kept.insert(index, chain);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether `chain` is a snapshot without a head, from an unknown history.
+    fn may_end_history(&self, chain: &Chain) -> Result<bool, Error> {
+        Ok(chain.head.is_none()
+            && self.implied_history(chain.number).is_none()
+            && has_snapshot(chain)?)
+    }
+}
+
+impl Plan<'_> {
+    /// Returns the index of the oldest of the `count` newest intact chains, or 0 if there are fewer.
+    fn first_counted(
+        &mut self,
+        count: usize,
+        furthest: usize,
+        progress: OnProgress<'_>,
+    ) -> Result<usize, Error> {
+        let mut intact = 0;
+        for (index, chain) in self.kept.iter().enumerate().skip(1).rev() {
+            match chain.scan(progress)?.problem {
+                None => intact += 1,
+                Some(problem) if index + 1 == self.kept.len() => {
+                    return Err(Error::Damaged(format!(
+                        "nothing was removed, because the newest chain is damaged: {problem}\n\
+                         hint: start a new chain with `ekctl backup run --once --full`"
+                    )));
+                }
+                Some(problem) => {
+                    let name = &chain.name;
+                    self.warnings.push(format!("{name} is damaged and does not count: {problem}"));
+                }
+            }
+            if intact >= count && index <= furthest {
+                return Ok(index);
+            }
+        }
+        Ok(0)
+    }
+}
+
+fn has_snapshot(chain: &Chain) -> Result<bool, Error> {
+    Ok(chain.store.list(&chain.name)?.contains_key(SNAPSHOT))
+}
+
+/// Returns the index of the first chain that a restore to `since` or a later time needs.
+///
+/// A time in the future is ignored. Such a chain expires by the start of a later one.
+fn first_needed(chains: &[&Chain], since: Time, retention: Retention) -> usize {
+    let is_needed = |index: &usize| {
+        let end = chains[*index].head.as_ref().map(|head| head.state.time);
+        let later = chains[index + 1..].iter().flat_map(|chain| &chain.head);
+        let next_start = later.map(|head| head.origin.time).find(|at| !retention.is_future(*at));
+        // A time between two chains is restored from the earlier one.
+        end.is_some_and(|end| end >= since.0 && !retention.is_future(end))
+            || next_start.is_none_or(|start| start > since.0)
+    };
+    (0..chains.len()).find(is_needed).unwrap_or(0)
+}
+
+/// Returns the index of the last chain of each earlier history that went beyond `latest`.
+///
+/// If that chain is damaged, the result also has each earlier one that may restore more.
+/// A history without a chain before `first_kept` is skipped.
+fn last_of_histories(
+    chains: &[&Chain],
+    first_kept: usize,
+    latest: &Header,
+    progress: OnProgress<'_>,
+) -> Result<Vec<usize>, Error> {
+    let is_expiring = |history: &str| {
+        let mut expired = chains[..first_kept].iter().flat_map(|chain| &chain.head);
+        history != latest.origin.history && expired.any(|head| head.origin.history == history)
+    };
+    let mut restorable = BTreeMap::<&str, i64>::new();
+    let mut protected = Vec::new();
+    for (index, chain) in chains.iter().enumerate().rev() {
+        let Some(head) = &chain.head else { continue };
+        let history = head.origin.history.as_str();
+        let to_beat = *restorable.get(history).unwrap_or(&latest.state.revision);
+        if head.state.revision > to_beat && is_expiring(history) {
+            let intact = chain.scan(progress)?.intact.map(|head| head.state.revision);
+            restorable.insert(history, intact.unwrap_or(0).max(to_beat));
+            protected.push(index);
+        }
+    }
+    Ok(protected)
+}

@@ -1,0 +1,250 @@
+//! Describes each failure of an S3 request, and decides whether it is permanent.
+
+use std::error::Error as StdError;
+use std::fmt;
+use std::io::{self, ErrorKind};
+
+use http::{HeaderMap, StatusCode};
+use tokio_rustls::rustls;
+
+use crate::tls;
+
+const MAX_TEXT_LENGTH: usize = 400;
+
+/// Codes of temporary failures that come with a status from 400 to 499.
+const TEMPORARY_CODES: &[&str] = &[
+    "BadDigest",
+    "IncompleteBody",
+    "InternalError",
+    "InvalidPart",
+    "KMS.KMSInternalException",
+    "KMS.KeyUnavailableException",
+    "NoSuchUpload",
+    "RequestTimeTooSkewed",
+    "RequestTimeout",
+    "SlowDown",
+    "XAmzContentSHA256Mismatch",
+];
+const EXPIRY_CODES: &[&str] = &[
+    "ExpiredToken",
+    "InvalidAccessKeyId",
+    "InvalidToken",
+    "InvalidTokenId",
+    "TokenRefreshRequired",
+];
+
+/// Where the credentials of a request came from.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Credentials {
+    /// They are in the environment, so this process cannot get new ones.
+    Static,
+    /// The client renews them.
+    Renewed,
+    /// The request asked STS or a metadata service for credentials.
+    Requested,
+}
+
+/// An error response.
+#[derive(Debug, Clone, thiserror::Error)]
+pub(super) struct Rejection {
+    status: StatusCode,
+    code: String,
+    message: String,
+    /// The bucket's region, if the response names it.
+    region: Option<String>,
+    credentials: Credentials,
+}
+
+impl Rejection {
+    /// Keeps only the code, the message and the region, because a body can repeat credentials.
+    pub(super) fn new(
+        status: StatusCode,
+        headers: &HeaderMap,
+        body: &str,
+        credentials: Credentials,
+        secrets: &[String],
+    ) -> Self {
+        let error = body.split_once("<Error").map_or("", |(_, error)| error);
+        let text = |name| element(error, name).map(|text| sanitize(&text, secrets));
+        let header = headers.get("x-amz-bucket-region").and_then(|value| value.to_str().ok());
+        Self {
+            status,
+            code: text("Code").unwrap_or_default(),
+            message: text("Message").unwrap_or_default(),
+            region: text("Region").or(header.map(|region| sanitize(region, secrets))),
+            credentials,
+        }
+    }
+
+    /// Returns the response behind an error from [`to_io`].
+    pub(super) fn of(error: &io::Error) -> Option<&Self> {
+        error.get_ref()?.downcast_ref()
+    }
+
+    /// Returns the class of the failure. `Error::is_permanent` interprets it.
+    pub(super) fn kind(&self) -> ErrorKind {
+        let code = self.code.as_str();
+        let is_temporary = TEMPORARY_CODES.contains(&code)
+            || code.contains("Throttl")
+            || self.credentials == Credentials::Renewed && EXPIRY_CODES.contains(&code);
+        match (self.status.as_u16(), code) {
+            (_, "AccessDenied") => ErrorKind::PermissionDenied,
+            // The token file is renewed by another process, and a metadata service can be starting.
+            _ if is_temporary || self.credentials == Credentials::Requested => ErrorKind::Other,
+            (507, _) => ErrorKind::StorageFull,
+            _ if code.contains("QuotaExceeded") => ErrorKind::QuotaExceeded,
+            (405 | 501, _) | (_, "NotImplemented") => ErrorKind::Unsupported,
+            (_, "NoSuchBucket") => ErrorKind::InvalidInput,
+            (404, _) | (_, "NoSuchKey") => ErrorKind::NotFound,
+            (304 | 412, _) => ErrorKind::AlreadyExists,
+            (409, _) => ErrorKind::ResourceBusy,
+            (401 | 403, _) => ErrorKind::PermissionDenied,
+            (301 | 400 | 411 | 413, _) => ErrorKind::InvalidInput,
+            _ => ErrorKind::Other,
+        }
+    }
+
+    /// Returns whether the same request is worth repeating at once.
+    pub(super) fn is_retryable(&self) -> bool {
+        let is_busy = self.status.is_server_error()
+            || matches!(self.status.as_u16(), 408 | 429)
+            || matches!(&*self.code, "InternalError" | "RequestTimeout" | "SlowDown");
+        is_busy && self.kind() == ErrorKind::Other
+    }
+
+    /// Returns whether the request lacked a checksum, as a bucket with Object Lock requires.
+    pub(super) fn asks_for_checksum(&self) -> bool {
+        let message = self.message.to_lowercase();
+        self.status == StatusCode::BAD_REQUEST
+            && (self.code == "MissingContentMD5"
+                || message.contains("content-md5")
+                || message.contains("x-amz-checksum"))
+    }
+
+    /// Returns whether the service may be hiding that the object does not exist.
+    pub(super) fn is_access_denied(&self) -> bool {
+        self.code == "AccessDenied" && self.credentials != Credentials::Requested
+    }
+}
+
+impl fmt::Display for Rejection {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.credentials == Credentials::Requested {
+            f.write_str("cannot get credentials: ")?;
+        }
+        // A response with the status 200 can hold an error too.
+        match (self.status.is_success(), &*self.code) {
+            (true, code) => f.write_str(code)?,
+            (false, "") => write!(f, "{}", self.status)?,
+            (false, code) => write!(f, "{} ({code})", self.status)?,
+        }
+        if !self.message.is_empty() {
+            write!(f, ": {}", self.message)?;
+        }
+        let is_wrong_region = self.status == StatusCode::MOVED_PERMANENTLY
+            || matches!(&*self.code, "AuthorizationHeaderMalformed" | "InvalidRegion");
+        match &self.region {
+            _ if !is_wrong_region => Ok(()),
+            Some(region) => write!(f, "\nhint: set AWS_REGION={region}"),
+            None => f.write_str("\nhint: set AWS_REGION to the bucket's region"),
+        }
+    }
+}
+
+/// Returns the text of the first XML element called `name`.
+fn element(xml: &str, name: &str) -> Option<String> {
+    let (_, rest) = xml.split_once(&format!("<{name}>"))?;
+    let (text, _) = rest.split_once('<')?;
+    Some(quick_xml::escape::unescape(text).unwrap_or(text.into()).into_owned())
+}
+
+/// Returns `text` as one short line without credentials.
+fn sanitize(text: &str, secrets: &[String]) -> String {
+    let text =
+        secrets.iter().fold(text.to_owned(), |text, secret| text.replace(secret, "[hidden]"));
+    let printable = text.trim().chars().map(|each| if each.is_control() { ' ' } else { each });
+    printable.take(MAX_TEXT_LENGTH).collect()
+}
+
+/// Converts an error of the client. The kind of the result is the class of the failure.
+pub(super) fn to_io(error: object_store::Error) -> io::Error {
+    let causes = || std::iter::successors(Some(&error as &(dyn StdError + 'static)), next_cause);
+    if let Some(rejection) = causes().find_map(|cause| cause.downcast_ref::<Rejection>()) {
+        return io::Error::new(rejection.kind(), rejection.clone());
+    }
+    if let Some(error) = causes().find_map(|cause| cause.downcast_ref::<rustls::Error>()) {
+        let problem = tls::describe(error, "S3 service's");
+        return match error {
+            rustls::Error::InvalidCertificate(_) => io::Error::new(
+                ErrorKind::InvalidInput,
+                format!("{problem}\nhint: AWS_CA_BUNDLE names more certificates to trust"),
+            ),
+            _ => io::Error::other(tls::describe(error, "S3 service")),
+        };
+    }
+    // The outer errors can contain a URL with a token.
+    io::Error::other(causes().last().map(ToString::to_string).unwrap_or_default())
+}
+
+/// Like [`StdError::source`], which skips the error that an [`io::Error`] wraps.
+fn next_cause<'a>(error: &&'a (dyn StdError + 'static)) -> Option<&'a (dyn StdError + 'static)> {
+    match error.downcast_ref::<io::Error>() {
+        Some(error) => error.get_ref().map(|inner| inner as _),
+        None => (*error).source(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Credentials::{Renewed, Requested, Static};
+    use super::*;
+    use crate::backup::Error;
+
+    fn rejection(status: u16, body: &str, credentials: Credentials) -> Rejection {
+        let status = StatusCode::from_u16(status).unwrap();
+        Rejection::new(status, &HeaderMap::new(), body, credentials, &["my-token".to_owned()])
+    }
+
+    #[test]
+    fn responses_are_classed_by_status_and_code() {
+        for (status, code, credentials, is_permanent) in [
+            (403, "AccessDenied", Renewed, true),
+            (403, "InvalidObjectState", Static, true),
+            (400, "KMS.DisabledException", Static, true),
+            (400, "ExpiredToken", Static, true),
+            (404, "NoSuchBucket", Static, true),
+            (301, "PermanentRedirect", Static, true),
+            (501, "NotImplemented", Static, true),
+            (200, "AccessDenied", Static, true),
+            (403, "AccessDenied", Requested, true),
+            (400, "ExpiredToken", Renewed, false),
+            (400, "ExpiredTokenException", Requested, false),
+            (404, "", Requested, false),
+            (400, "RequestTimeout", Static, false),
+            (400, "KMS.ThrottlingException", Static, false),
+            (400, "XMinioAdminBucketQuotaExceeded", Static, false),
+            (403, "RequestTimeTooSkewed", Static, false),
+            (404, "NoSuchUpload", Static, false),
+            (409, "ConditionalRequestConflict", Static, false),
+            (429, "", Static, false),
+            (502, "", Static, false),
+            (503, "SlowDown", Static, false),
+            (507, "XMinioStorageFull", Static, false),
+            (200, "InternalError", Static, false),
+        ] {
+            let body = format!("<Error><Code>{code}</Code></Error>");
+            let error = Error::io("name")(rejection(status, &body, credentials).kind().into());
+            assert_eq!(error.is_permanent(), is_permanent, "{status} {code} {credentials:?}");
+        }
+    }
+
+    #[test]
+    fn errors_have_the_message_but_no_credentials() {
+        let body = "<Error><Code>InvalidToken</Code><Message>&quot;my-token&quot; is\nbad</Message>\
+                    <Token-0>secret</Token-0></Error>";
+        assert_eq!(
+            rejection(403, body, Static).to_string(),
+            "403 Forbidden (InvalidToken): \"[hidden]\" is bad"
+        );
+    }
+}
