@@ -92,3 +92,36 @@ fn snapshot_save_prints_json_and_follows_the_extension() {
     assert_eq!(saved["size_bytes"].to_string(), setup.run("gzip -dc s.gz | wc -c").trim());
     setup.expect(0, "ekctl snapshot save s.db -w json", "add --json Snapshot saved at s.db");
 }
+
+#[test]
+fn a_capital_m_means_months_and_gets_one_warning() {
+    let setup = Setup::new();
+    for (code, command) in [
+        (0, "once --full-interval 5M"),
+        (0, "ekutl backup list b --max-age 5M"),
+        (0, "ekutl backup prune b --keep-for 1M2d"),
+        (0, "ekutl backup restore b --out x --min-lease-ttl 5M"),
+        (1, "ekutl backup restore b --out y --to-time '5M ago'"),
+        (1, "ekutl get a 'b@5M ago'"),
+        (1, "ekd run --from 'b@5M ago' -- true"),
+    ] {
+        let output = setup.expect(code, command, "means months");
+        assert_eq!(output.matches("means months").count(), 1, "{output}");
+    }
+    for period in ["5m", "5months"] {
+        let output = setup.expect(0, &format!("ekutl backup list b --max-age {period}"), "");
+        assert!(!output.contains("warning"), "{output}");
+    }
+}
+
+#[test]
+fn new_files_belong_to_the_owner_of_the_directory() {
+    let setup = Setup::new();
+    // Only root can write to a private directory of another user.
+    let owner = setup.run("mkdir b; [ $(id -u) != 0 ] || chown 65534:65534 b; ls -ldn b");
+    setup.run("once; ekctl put a 2; once --full");
+    let owner = Vec::from_iter(owner.split_whitespace().skip(2).take(2)).join(" ");
+    let found = setup.run("find b -exec ls -ldn {} + | awk '{ print $3, $4 }' | sort -u");
+    assert_eq!(found.trim(), owner);
+    assert_eq!(setup.run("ls b | wc -l | xargs; find b/* -type d ! -perm 700"), "3\n");
+}

@@ -125,6 +125,15 @@ pub(super) fn rewrite(setup: &Setup, pattern: &str, change: impl FnOnce(&mut Vec
     fs::write(path, [&content[..], &Sha256::digest(&content)].concat()).unwrap();
 }
 
+/// Appends protobuf fields to the header of a file that has no rows.
+pub(super) fn extend_header(setup: &Setup, pattern: &str, fields: &[u8]) {
+    rewrite(setup, pattern, |content| {
+        content.extend(fields);
+        let length = content.len() as u32 - 16;
+        content[12..16].copy_from_slice(&length.to_be_bytes());
+    });
+}
+
 pub(super) fn forge(setup: &Setup, pattern: &str, from: &[u8], to: &[u8]) {
     rewrite(setup, pattern, |content| {
         let offset = content.windows(from.len()).position(|window| window == from).unwrap();
@@ -140,4 +149,33 @@ fn verify_finds_wrong_data_behind_a_correct_checksum() {
     setup.expect(1, "ekutl backup verify b", "differs from the server at revision 2");
     forge(&setup, "b/*/*2.changes", b"UP\0\0\0\x01", b"UP\0\0\0\x02");
     setup.expect(2, "ekutl backup verify b", "has format version 2");
+}
+
+#[test]
+fn declared_rows_are_not_unpacked_into_memory() {
+    let setup = Setup::new();
+    setup.run("once; cp -a b intact");
+    // Each block of this zstd frame expands to 128 KiB of zeros, and the frame to 8 GiB.
+    let blocks = [&b"\x02\x00\x10\x00".repeat(65535)[..], b"\x03\x00\x10\x00"].concat();
+    let frame = [&b"\x28\xb5\x2f\xfd\x00\x38"[..], &blocks].concat();
+    for file in ["b/etcdkit-latest", "b/*/head", "b/*/0000000000.changes"] {
+        setup.run("rm -r b; cp -a intact b");
+        if file.ends_with(".changes") {
+            // Nothing else records the digest of the file then.
+            setup.run("rm b/*/head; find b -name '*.changes' ! -name '*0.changes' -delete");
+        }
+        extend_header(&setup, file, b"\x58\x80\x80\x80\x80\x20");
+        rewrite(&setup, file, |content| content.extend(&frame));
+        let verify = "(ulimit -d 2000000; ekutl backup verify b)";
+        setup.expect(1, verify, "is truncated or corrupt");
+    }
+}
+
+#[test]
+fn verify_says_if_it_compared_no_hash() {
+    let setup = Setup::new();
+    // The hash of a compacted database without keys cannot be reproduced.
+    setup.run("ekctl put a 2; ekctl del a; ekctl compaction 3 --physical; once");
+    let output = setup.expect(0, "ekutl backup verify b", "1 chain could not be compared");
+    assert!(!output.contains("No problems"), "{output}");
 }

@@ -1,0 +1,181 @@
+//! S3 services that refuse requests, or differ from MinIO. Each is imitated by one rule.
+
+use http::Method;
+use http::request::Parts;
+
+use super::harness::{Setup, put};
+use super::mock_s3::{MockS3, parameter};
+
+/// Returns a backup on S3 whose chain N begins at revision N + 1, where `a` has the value N + 1.
+fn with_chains(count: usize) -> (Setup, MockS3) {
+    let mut setup = Setup::new();
+    let s3 = MockS3::start(&mut setup);
+    setup.run(&format!("for n in $(seq 2 {}); do ekctl put a $n; once --full; done", count + 1));
+    (setup, s3)
+}
+
+fn reads_chain(request: &Parts, number: u8) -> bool {
+    request.method == Method::GET && request.uri.path().contains(&format!("/chain-{number:08}-"))
+}
+
+fn is_deletion(request: &Parts) -> bool {
+    request.method == Method::DELETE || parameter(request, "delete").is_some()
+}
+
+#[test]
+fn an_unreadable_chain_affects_only_itself() {
+    let (setup, s3) = with_chains(4);
+    for refusal in [(403, "InvalidObjectState"), (400, "KMS.DisabledException")] {
+        s3.set_rule(move |request| reads_chain(request, 1).then_some(refusal));
+        setup.run("ekctl put b 1; once");
+        setup.assert_equals_server("$B", 0);
+        setup.assert_equals_server("$B@3", 3);
+        setup.expect(1, "ekutl get a $B@2", refusal.1);
+        setup.expect(1, "ekutl backup list $B", "cannot be read");
+        setup.expect(1, "ekutl backup verify $B", refusal.1);
+        setup.expect(0, "ekutl backup verify $B --chain 2", "No problems found");
+    }
+    setup.expect(0, "ekutl backup prune $B --keep 1", "stays: chain-00000001");
+    s3.set_rule(|_| None);
+    assert_eq!(setup.json("ekutl backup verify $B")["chains"].as_array().unwrap().len(), 2);
+    setup.assert_equals_server("$B@2", 2);
+}
+
+#[test]
+fn a_failure_of_the_whole_service_is_not_damage() {
+    let (setup, s3) = with_chains(3);
+    let before = s3.objects();
+    s3.set_rule(|request| reads_chain(request, 2).then_some((409, "OperationAborted")));
+    setup.expect(2, "ekutl backup verify $B", "OperationAborted");
+    setup.expect(1, "ekutl backup prune $B --keep 1", "OperationAborted");
+    setup.expect(0, "ekutl backup verify $B --chain 3", "No problems found");
+    assert_eq!(s3.objects(), before);
+
+    let mut is_expired = false;
+    s3.set_rule(move |request| {
+        is_expired |= request.uri.path().ends_with(".zst");
+        is_expired.then_some((400, "ExpiredToken: The token old-session-token has expired."))
+    });
+    setup.expect(
+        2,
+        "AWS_SESSION_TOKEN=old-session-token ekutl backup verify $B",
+        "400 Bad Request (ExpiredToken): The token [hidden] has expired.",
+    );
+}
+
+#[test]
+fn verify_of_the_newest_chain_does_not_grow_with_the_backup() {
+    let (setup, s3) = with_chains(3);
+    let count_requests = |newest: &str| {
+        s3.take_requests();
+        let listing = setup.json("ekutl backup verify $B --newest");
+        assert!(listing["chains"][0]["name"].as_str().unwrap().starts_with(newest));
+        s3.take_requests().len()
+    };
+    let few = count_requests("chain-00000003");
+    setup.run("for n in 5 6 7; do ekctl put a $n; once --full; done");
+    assert_eq!(count_requests("chain-00000006"), few);
+    setup.expect(128, "ekutl backup verify $B --newest --chain 1", "either");
+}
+
+#[test]
+fn a_denied_prune_changes_nothing() {
+    let (setup, s3) = with_chains(2);
+    let before = s3.objects();
+    // A bulk delete reports a denial with the status 200.
+    let denial = |request: &Parts| {
+        let status = if request.method == Method::POST { 200 } else { 403 };
+        is_deletion(request).then_some((status, "AccessDenied"))
+    };
+    s3.set_rule(denial);
+    s3.take_requests();
+    setup.expect(1, "ekutl backup prune $B --keep 1", "AccessDenied");
+    assert!(!s3.take_requests().iter().any(|request| request.starts_with("PUT")));
+
+    // A lock protects only the objects that exist.
+    s3.set_rule(move |request| denial(request).filter(|_| !request.uri.path().ends_with("probe")));
+    setup.expect(1, "ekutl backup prune $B --keep 1", "AccessDenied");
+    assert_eq!(s3.objects(), before);
+}
+
+#[test]
+fn prune_works_without_bulk_deletes() {
+    let (setup, s3) = with_chains(2);
+    s3.set_rule(|request| parameter(request, "delete").map(|_| (400, "NotImplemented")));
+    setup.expect(0, "ekutl backup prune $B --keep 1", "Removed 1 chain");
+    assert!(!s3.objects().keys().any(|key| key.contains("chain-00000001")));
+    setup.assert_equals_server("$B", 3);
+}
+
+#[test]
+fn uploads_get_a_checksum_if_object_lock_needs_one() {
+    let (setup, s3) = with_chains(0);
+    s3.set_rule(|request| {
+        (request.method == Method::PUT && !request.headers.contains_key("x-amz-checksum-sha256"))
+            .then_some((400, "InvalidRequest: Content-MD5 OR x-amz-checksum- header is required"))
+    });
+    setup.run("ekctl put a 2; once");
+    setup.assert_equals_server("$B", 2);
+    // This snapshot needs a multipart upload.
+    (0..9).for_each(|_| _ = setup.write(vec![put("large", &"x".repeat(1 << 20), 0)]));
+    setup.run("ekctl snapshot save s3://bucket/large; ekutl verify s3://bucket/large");
+
+    s3.set_rule(|request| parameter(request, "uploadId").map(|_| (403, "AccessDenied")));
+    setup.expect(1, "ekctl snapshot save s3://bucket/other", "could not be aborted");
+}
+
+#[test]
+fn a_rejected_condition_falls_back_to_plain_writes() {
+    let (setup, s3) = with_chains(0);
+    s3.set_rule(|request| request.headers.get("if-none-match").map(|_| (501, "NotImplemented")));
+    setup.expect(0, "once; ekctl put a 2; once", "no-conditional-writes");
+    setup.assert_equals_server("$B", 2);
+}
+
+#[test]
+fn a_conflict_without_an_object_is_not_another_writer() {
+    let (setup, s3) = with_chains(1);
+    let mut is_refused = false;
+    s3.set_rule(move |request| {
+        request.headers.get("if-none-match")?;
+        is_refused = !is_refused;
+        is_refused.then_some((409, "ConditionalRequestConflict"))
+    });
+    let output = setup.expect(0, "ekctl put a 3; once", "revision 3 in chain-00000001");
+    assert!(!output.contains("another process"), "{output}");
+    setup.assert_equals_server("$B", 3);
+}
+
+#[test]
+fn keys_that_are_limited_to_the_prefix_can_record_and_restore() {
+    let (setup, s3) = with_chains(0);
+    let mut written = Vec::new();
+    // Such keys cannot tell a missing object from a forbidden one.
+    s3.set_rule(move |request| {
+        let path = request.uri.path().to_owned();
+        let is_allowed = match parameter(request, "prefix") {
+            Some(prefix) => prefix.starts_with("etcd/"),
+            None if request.method == Method::GET => written.contains(&path),
+            None => {
+                written.push(path);
+                true
+            }
+        };
+        (!is_allowed).then_some((403, "AccessDenied"))
+    });
+    setup.run("ekctl put a 2; once; ekutl snapshot restore $B --data-dir restored");
+    setup.assert_equals_server("restored", 2);
+    setup.assert_equals_server("$B@2", 2);
+    setup.expect(1, "ekutl get a s3://bucket/other", "AccessDenied");
+}
+
+#[test]
+fn wrong_settings_are_named() {
+    let (setup, s3) = with_chains(0);
+    let virtual_host = "AWS_VIRTUAL_HOSTED_STYLE_REQUEST=true ekctl backup run s3://other/bucket";
+    setup.expect(1, virtual_host, "the endpoint is an IP address");
+    assert_eq!(s3.take_requests(), [""; 0]);
+    s3.set_rule(|_| Some((301, "PermanentRedirect")));
+    setup.expect(1, "ekctl snapshot save s3://bucket/s.db", "set AWS_REGION=basement-1");
+    setup.expect(1, "ekctl backup run $B", "set AWS_REGION=basement-1");
+}

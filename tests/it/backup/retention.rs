@@ -1,0 +1,92 @@
+//! Which chains `prune` keeps.
+
+use super::damage::extend_header;
+use super::harness::{Setup, now};
+
+/// Returns a backup whose chain N begins at revision N + 1.
+fn with_three_chains() -> Setup {
+    let setup = Setup::new();
+    setup.run("for n in 2 3 4; do ekctl put a $n; once --full; done");
+    setup
+}
+
+/// Returns the numbers of the chains that have a snapshot.
+fn snapshots(setup: &Setup) -> String {
+    setup.run("ls b/*/snapshot.db.zst | cut -c16 | xargs").trim().to_owned()
+}
+
+#[test]
+fn only_intact_chains_count() {
+    let setup = with_three_chains();
+    setup.run("cp -a b intact");
+    for damage in [
+        "rm snapshot.db.zst",
+        "rm 0000000000.changes",
+        "printf damaged | dd of=snapshot.db.zst bs=1 seek=99 conv=notrunc",
+    ] {
+        setup.run(&format!("rm -r b; cp -a intact b; cd b/chain-00000002-*; {damage}"));
+        setup.expect(0, "ekutl backup prune b --keep 2", "is damaged and does not count");
+        setup.assert_equals_server("b@2", 2);
+        setup.expect(0, "ekutl backup prune b --keep 1", "Removed 2 chains");
+    }
+}
+
+#[test]
+fn the_retention_applies_to_a_snapshot_without_its_head() {
+    let setup = with_three_chains();
+    setup.run("rm b/chain-0000000[12]-*/{head,*.changes}");
+    setup.expect(0, "ekutl backup prune b --keep-for 7d", "Removed 0 chains");
+    assert_eq!(snapshots(&setup), "1 2 3");
+    setup.expect(0, "ekutl backup prune b --keep-for 0s", "Removed 2 chains");
+    assert_eq!(setup.reasons(), ["scheduled"]);
+}
+
+#[test]
+fn the_last_chain_of_a_longer_history_stays() {
+    let mut setup = with_three_chains();
+    setup.restart("rm -r data");
+    setup.run("once");
+    let pruned_time = now();
+    setup.run("ekctl put a new; once --full; once --full");
+    setup.expect(0, "ekutl backup prune b --keep 1", "reached a higher revision");
+    assert_eq!(snapshots(&setup), "3 6");
+    setup.expect(0, "ekutl get a b@4", "a 4");
+    setup.expect(0, "ekutl get a b", "has its earlier data");
+    setup.expect(1, &format!("ekutl get a b@{pruned_time}"), "were pruned");
+    setup.expect(0, "ekutl backup verify b --newest", "No problems found");
+    assert!(setup.json("ekutl backup verify b")["chains"][1]["gap_before"].is_null());
+
+    // A chain that is lost later is still missed.
+    setup.run("once --full; cp -a b c; rm -r c/chain-00000006-*");
+    setup.expect(1, "ekutl backup list c", "chain-00000006 is missing");
+
+    let drop = "ekutl backup prune b --keep 2 --drop-earlier-histories --dry-run";
+    setup.expect(0, drop, "Would remove 1 chain");
+    setup.run("for n in 3 4; do ekctl put a $n; done; once; ekutl backup prune b --keep 1");
+    assert_eq!(snapshots(&setup), "7");
+}
+
+#[test]
+fn an_earlier_history_keeps_a_chain_that_can_be_restored() {
+    let mut setup = with_three_chains();
+    setup.restart("rm -r data");
+    setup.run("once; truncate -s 99 b/chain-00000003-*/snapshot.db.zst");
+    setup.run("ekutl backup prune b --keep 1");
+    assert_eq!(snapshots(&setup), "2 3 4");
+}
+
+#[test]
+fn one_run_with_a_clock_far_ahead_does_not_stop_pruning_or_restores() {
+    let setup = Setup::new();
+    setup.run("once");
+    // This appends a `state` with a `time` in the year 2255, and a confirmed mark with that time.
+    let time = b"\xff\xff\xff\xff\xff\xff\xff\x0f";
+    let fields = [b"\x2a\x09\x10", &time[..], b"\x32\x0f\x08", time, b"\x10\x01\x18\x01\x20\x01"];
+    extend_header(&setup, "b/*/head", &fields.concat());
+    setup.run("ekctl put a 2; once; ekctl put a 3; once --full");
+    setup.assert_equals_server("b@now", 3);
+    setup.expect(0, "ekutl backup prune b --keep-for 7d", "ends in the future");
+    assert_eq!(snapshots(&setup), "1 2 3");
+    setup.run("ekutl backup prune b --keep-for 0s");
+    assert_eq!(snapshots(&setup), "3");
+}
