@@ -1,7 +1,5 @@
 //! Chooses the chain and the revision for a restore.
 
-use std::time::Duration;
-
 use super::catalog::with_last_restorable;
 use super::chain::Chain;
 use super::error::finding;
@@ -9,9 +7,6 @@ use super::format::{Header, Mark, reason};
 use super::{Backup, Error, Time};
 
 const LIST_HINT: &str = "hint: `ekutl backup list` shows the restorable ranges";
-
-/// A chain that jumps this far beyond the end of the backup was written with a wrong clock.
-const MAX_CLOCK_JUMP: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// What to restore.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -100,7 +95,7 @@ impl Backup {
             None => self.implied_history(chain.number) != Some(&head.origin.history),
         };
         if let Some(other) = self.chains.iter().find(may_differ) {
-            return Err(ambiguous(&format!("revision {revision}"), other, &self.chains[index]));
+            return Err(ambiguous(&format!("revision {revision}"), other, "", &self.chains[index]));
         }
         Ok(Selection { index, point: Point { revision, sequence: 0 }, imprecision: None })
     }
@@ -118,11 +113,17 @@ impl Backup {
             head.origin.reason == reason::CLOCK_STEPPED && head.origin.time <= time.0
         });
         for (older, other) in begun().skip(1).filter(|(_, other)| time.0 <= other.state.time) {
-            if (other.origin.history != head.origin.history
-                || stepped.is_some_and(|(at, _)| older < at))
-                && !self.jumps_over(older, time)?
+            if other.origin.history != head.origin.history
+                || stepped.is_some_and(|(at, _)| older < at)
             {
-                return Err(ambiguous(&time.to_string(), &self.chains[older], &self.chains[index]));
+                // The end shows the user whether that chain's clock was wrong.
+                let end = format!(" (which ends at {})", Time(other.state.time));
+                return Err(ambiguous(
+                    &time.to_string(),
+                    &self.chains[older],
+                    &end,
+                    &self.chains[index],
+                ));
             }
         }
         let mut selection = self.time_in(index, time)?;
@@ -149,18 +150,6 @@ impl Backup {
             _ => return Ok(selection),
         };
         Err(Error::Invalid(with_last_restorable(&problem, chain, revision)))
-    }
-
-    /// Returns whether the chain at `index` spans `time` only because its clock jumped far ahead.
-    fn jumps_over(&self, index: usize, time: Time) -> Result<bool, Error> {
-        let Some((_, newest)) = self.heads().next() else { return Ok(false) };
-        let is_far = |time| Time(time).since(Time(newest.state.time)) > MAX_CLOCK_JUMP;
-        let chain = &self.chains[index];
-        if !is_far(chain.head()?.state.time) {
-            return Ok(false);
-        }
-        let marks = finding(marks_around(chain, time))?;
-        Ok(marks.is_ok_and(|(_, next, _)| next.is_some_and(|next| is_far(next.time))))
     }
 
     fn time_in(&self, index: usize, time: Time) -> Result<Selection, Error> {
@@ -212,11 +201,11 @@ fn marks_around(chain: &Chain, time: Time) -> Result<(Mark, Option<Mark>, u64), 
     Err(Error::Damaged(format!("{} has no time for its snapshot", chain.name)))
 }
 
-fn ambiguous(target: &str, first: &Chain, second: &Chain) -> Error {
+fn ambiguous(target: &str, first: &Chain, detail: &str, second: &Chain) -> Error {
     let cause =
         first.end_problem.as_ref().map(|problem| format!(" ({problem})")).unwrap_or_default();
     Error::Invalid(format!(
-        "{target} is ambiguous: it may mean different data in {}{cause} and {}\n\
+        "{target} is ambiguous: it may mean different data in {}{detail}{cause} and {}\n\
          hint: choose one with `ekutl backup restore --chain`, or append /CHAIN to the location",
         first.name, second.name
     ))

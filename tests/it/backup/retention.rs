@@ -76,7 +76,7 @@ fn an_earlier_history_keeps_a_chain_that_can_be_restored() {
 }
 
 #[test]
-fn one_run_with_a_clock_far_ahead_does_not_stop_pruning_or_restores() {
+fn one_run_with_a_clock_far_ahead_does_not_stop_pruning() {
     let setup = Setup::new();
     setup.run("once");
     // This appends a `state` with a `time` in the year 2255, and a confirmed mark with that time.
@@ -84,9 +84,10 @@ fn one_run_with_a_clock_far_ahead_does_not_stop_pruning_or_restores() {
     let fields = [b"\x2a\x09\x10", &time[..], b"\x32\x0f\x08", time, b"\x10\x01\x18\x01\x20\x01"];
     extend_header(&setup, "b/*/head", &fields.concat());
     setup.run("ekctl put a 2; once; ekctl put a 3; once --full");
-    setup.assert_equals_server("b@now", 3);
+    setup.expect(1, "ekutl get a b@now", "which ends at 2255-");
     setup.expect(0, "ekutl backup prune b --keep-for 7d", "ends in the future");
     assert_eq!(snapshots(&setup), "1 2 3");
     setup.run("ekutl backup prune b --keep-for 0s");
     assert_eq!(snapshots(&setup), "3");
+    setup.assert_equals_server("b@now", 3);
 }
