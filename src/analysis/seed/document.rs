@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
-use serde_saphyr::granit_parser::{Event, Options, Parser, ScalarStyle, Tag};
+use serde_saphyr::granit_parser::{Event, Options, Parser, ScalarStyle, StructureStyle, Tag};
 
 use super::{Error, json};
 use crate::analysis::export::MAX_RECORD_BYTES;
@@ -52,6 +52,7 @@ pub(super) struct Entry {
 pub(super) fn parse(text: &str) -> Result<Node, Error> {
     json::check(text)?;
     let mut alias_bytes = 0;
+    let mut is_flow_map = false;
     let mut anchors = HashMap::<usize, Node>::new();
     let (mut parents, mut nodes) = (Vec::new(), Vec::<Node>::new());
     let is_json = text.trim_start().starts_with('{');
@@ -60,12 +61,21 @@ pub(super) fn parse(text: &str) -> Result<Node, Error> {
         let (event, span) =
             event.map_err(|error| Error::new(error.marker().line(), with_advice(&error.info())))?;
         let line = span.start.line();
+        if parents.is_empty() {
+            is_flow_map = matches!(event, Event::MappingStart(StructureStyle::Flow, ..));
+        }
         let (anchor, node) = match event {
             // Reject `//` and `/*` comments, which YAML would read as part of a key or a value.
             Event::Scalar(text, ScalarStyle::Plain, ..)
                 if is_json && text.split_whitespace().any(json::is_comment) =>
             {
                 return Err(Error::new(line, json::NO_COMMENTS));
+            }
+            // Without a comma, YAML reads the next quoted name as part of an unquoted value.
+            Event::Scalar(text, ScalarStyle::Plain, ..)
+                if is_flow_map && (text.contains("\":") || text.contains("':")) =>
+            {
+                return Err(Error::new(line, "a comma is missing; otherwise quote the value"));
             }
             Event::Scalar(text, ..) if text.len() as u64 > MAX_RECORD_BYTES => {
                 return Err(Error::new(line, "the value exceeds 256 MiB"));

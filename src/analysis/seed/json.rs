@@ -30,6 +30,7 @@ pub(super) fn check(text: &str) -> Result<(), Error> {
     let reason = message.split(" at line ").next().unwrap_or_default();
     let advice = match reason {
         _ if reason.starts_with("control character") => "write a line break in a string as \\n",
+        "key must be a string" if rest.starts_with('}') => "remove the comma before `}`",
         _ => "if the file is YAML, start it with a `---` line",
     };
     Err(Error::new(error.line(), format!("invalid JSON: {reason}; {advice}")))

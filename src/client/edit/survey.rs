@@ -23,7 +23,7 @@ pub(super) struct Objects {
     pub(super) uids: HashSet<String>,
     /// The UIDs of the direct and indirect owners of the objects that need protection.
     pub(super) protected_owners: HashSet<String>,
-    /// False if the user may not read the objects.
+    /// False if the user may not read the objects, or if a claim cannot be decoded.
     pub(super) is_complete: bool,
 }
 
@@ -116,17 +116,27 @@ impl<'a> Survey<'a> {
         let mut objects = Objects::default();
         let mut owners = HashMap::new();
         let mut pending = Vec::new();
-        let is_complete = self.scan(&selector, &mut |KeyValue { key, value, lease, .. }| {
+        let mut has_unread_claim = false;
+        let is_readable = self.scan(&selector, &mut |KeyValue { key, value, lease, .. }| {
             // Only Events and the API server's own records have leases.
-            if lease == 0
-                && let Inspection::Object(object) = Inspection::of(self.decoder, &key, &value)
-            {
-                objects.uids.insert(object.uid.clone());
-                if object.needs_protection() {
-                    pending.extend(object.owners);
-                } else if !object.owners.is_empty() {
-                    owners.insert(object.uid, object.owners);
+            if lease != 0 {
+                return ControlFlow::Continue(());
+            }
+            match Inspection::of(self.decoder, &key, &value) {
+                Inspection::Object(object) => {
+                    objects.uids.insert(object.uid.clone());
+                    if object.needs_protection() {
+                        pending.extend(object.owners);
+                    } else if !object.owners.is_empty() {
+                        owners.insert(object.uid, object.owners);
+                    }
                 }
+                Inspection::Encrypted | Inspection::Damaged => {
+                    let object = selector.root().parse(&key);
+                    has_unread_claim |=
+                        object.is_some_and(|it| it.resource == b"persistentvolumeclaims");
+                }
+                Inspection::Foreign => {}
             }
             ControlFlow::Continue(())
         })?;
@@ -134,7 +144,7 @@ impl<'a> Survey<'a> {
             pending.extend(owners.remove(&uid).unwrap_or_default());
             objects.protected_owners.insert(uid);
         }
-        Ok(Objects { is_complete, ..objects })
+        Ok(Objects { is_complete: is_readable && !has_unread_claim, ..objects })
     }
 
     /// Returns false if the user may not read the selected keys.

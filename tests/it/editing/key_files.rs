@@ -93,6 +93,9 @@ fn invalid_json_is_not_read_as_yaml() {
         ("# note\n{ # note\n\"/a\":1\n\"/b\":2}", "line 4: invalid JSON"),
         ("{\"/ca\": \"BEGIN\nEND\"}", "write a line break in a string as \\n"),
         ("{\"/a\": yes}", "start it with a `---` line"),
+        ("{\"/a\": 1,\n}", "remove the comma before `}`"),
+        ("{'/a':1\n'/b':2}", "line 1: a comma is missing"),
+        ("---\n{\"/a\":1\n\"/b\":2}", "line 2: a comma is missing"),
         ("// note\n{\"/a\": 1}", "line 1: JSON has no comments"),
         ("{\n\"/a\": 1,\n  /* note */\n\"/b\": 1}", "line 3: JSON has no comments"),
         ("/host: *.example.com", "quote a value that starts with `*`"),
@@ -122,13 +125,21 @@ fn format_is_detected_after_a_long_first_field() {
     assert_eq!(cluster.ok(values), "1\n");
 }
 
+/// Imports `start`, followed by a value that never ends.
+fn import_endless_value(start: &str) {
+    let script = format!("(printf '{start}'; tr '\\0' a < /dev/zero) | ekctl import --dry-run");
+    Cluster::with("").exits(&script, 3, "a record exceeds 256 MiB");
+}
+
 #[test]
-fn endless_value_is_rejected() {
-    let cluster = Cluster::with("");
-    for start in [r#"{"key":"a","value":""#, r#"{"header":{},"kvs":[{"key":"YQ==","value":""#] {
-        let script = format!("(printf '{start}'; tr '\\0' a < /dev/zero) | ekctl import --dry-run");
-        cluster.exits(&script, 3, "a record exceeds 256 MiB");
-    }
+fn endless_record_is_rejected() {
+    import_endless_value(r#"{"key":"a","value":""#);
+}
+
+#[test]
+#[ignore = "parses 256 MiB, which is slow without optimization"]
+fn manual_endless_range_response_is_rejected() {
+    import_endless_value(r#"{"header":{},"kvs":[{"key":"YQ==","value":""#);
 }
 
 #[test]

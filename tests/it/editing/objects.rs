@@ -180,6 +180,14 @@ fn encrypted_objects_are_judged_by_resource_and_history() {
 }
 
 #[test]
+fn possible_owner_of_an_encrypted_claim_is_named() {
+    let cluster = Cluster::with("");
+    cluster.ok(&format!("ekctl put /registry/{CLAIM} k8s:enc:kms:v1:vault:x"));
+    cluster.put_object("statefulsets/shop/set", "StatefulSet", json!({"metadata": {"uid": "set"}}));
+    assert_eq!(plan(&cluster, &revert(2)), ["removed set unchecked"]);
+}
+
+#[test]
 fn encryption_config_lets_the_review_read_objects() {
     let cluster = Cluster::with_kubernetes();
     let command = "ekctl revert --resource vaults --rev 1 --force";

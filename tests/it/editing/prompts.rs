@@ -121,7 +121,7 @@ fn prompt_starts_with_risks_and_deletions() {
         let positions = [
             "on a live lease",
             "\nDelete 4 keys (pods: 2, secrets: 1, other: 1):\n  - /registry/pods/n/a\n",
-            "\nSkip as unsafe 1 key (jobs: 1):\n  ! /registry/jobs/n/a (the object would be removed",
+            "\nSkip 1 key (jobs: 1) as unsafe:\n  ! /registry/jobs/n/a (the object would be removed",
             "\nOverwrite 1 key (configmaps: 1):\n",
         ]
         .map(|part| screen.find(part).unwrap_or_else(|| panic!("expected {part:?} in {screen}")));

@@ -50,7 +50,7 @@ pub(super) fn risk_labels(risk: Risk) -> (&'static str, &'static str) {
         }
         Risk::Unchecked => (
             "unchecked",
-            "the object was not checked for finalizers or dependents, because it or they cannot be read",
+            "the object or its dependents cannot be read, so finalizers were not checked",
         ),
         Risk::LiveLease => {
             ("live_lease", "the key is on a live lease, so a running client may depend on it")

@@ -87,12 +87,13 @@ pub(super) fn warnings(plan: &Plan, root: &Root, names_all_keys: bool) -> io::Re
 
 /// Lists the first keys of each kind of change, with deletions first. Each line follows a newline.
 pub(super) fn sections(plan: &Plan, root: &Root) -> io::Result<String> {
+    const UNSAFE: u8 = 1;
     let mut groups = BTreeMap::<_, Group>::new();
     for change in plan.changes()? {
         let change = change?;
         let section = match change.action() {
             Action::Delete => (0, "Delete"),
-            Action::Protected => (1, "Skip as unsafe"),
+            Action::Protected => (UNSAFE, "Skip"),
             Action::Overwrite => (2, "Overwrite"),
             _ if !change.writes() => (4, "Skip"),
             _ if change.source.is_some() => (3, "Move"),
@@ -100,9 +101,10 @@ pub(super) fn sections(plan: &Plan, root: &Root) -> io::Result<String> {
         };
         groups.entry(section).or_default().add(&change, root, PREVIEW_KEYS);
     }
-    let sections = groups.into_iter().map(|((_, verb), group)| {
+    let sections = groups.into_iter().map(|((rank, verb), group)| {
         let size = group.size();
-        format!("\n{verb} {size}:{}", group.list())
+        let reason = if rank == UNSAFE { " as unsafe" } else { "" };
+        format!("\n{verb} {size}{reason}:{}", group.list())
     });
     Ok(sections.collect())
 }
