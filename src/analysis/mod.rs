@@ -25,6 +25,7 @@ mod treemap;
 mod undelete;
 mod usage;
 
+pub(crate) use crate::mvcc::range_order::sort_and_limit;
 pub(crate) use churn::{Churn, ChurnCounter, Writes};
 pub(crate) use decode::decode_under;
 pub(crate) use diff::{DiffTotals, Unmatched, differences, is_unchanged, join};

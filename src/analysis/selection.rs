@@ -182,6 +182,30 @@ impl Selector {
         candidate.contains(key).then_some(candidate)
     }
 
+    /// Returns a scope that holds the selected key `key`, and only selected keys.
+    pub(crate) fn exact_scope_of(&self, key: &[u8]) -> Scope {
+        let widest = || {
+            let outer = self.scope_of(key)?;
+            let object = self.root().parse(key).filter(|object| self.root().is_certain(object))?;
+            let mut scopes = self.objects.scopes_of_resource(&object).into_iter();
+            outer.within(
+                scopes
+                    .find(|scope| matches!(scope, Scope::Prefix(_)) && scope.contains(key))?
+                    .start(),
+            )
+        };
+        widest().unwrap_or_else(|| Scope::Key(key.to_vec()))
+    }
+
+    /// Limits the selector to one Kubernetes resource.
+    #[cfg(feature = "browse")]
+    pub(crate) fn with_resource(&self, name: ResourceName) -> Self {
+        let objects = ObjectFilter { resources: vec![name], ..self.objects.clone() };
+        let within = |root| self.scopes.iter().filter_map(move |scope| scope.within(root));
+        let scopes = Scope::disjoint(self.root().prefixes().flat_map(within).collect());
+        Self { prefixes: self.prefixes.clone(), keys: Vec::new(), objects, scopes }
+    }
+
     /// Returns whether a scope is included only because the cluster might be OpenShift.
     pub(crate) fn is_speculative(&self, scope: &Scope) -> bool {
         self.prefixes.is_empty()

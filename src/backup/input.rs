@@ -71,7 +71,8 @@ fn parse_target(text: &str) -> Result<Target, Error> {
     }
 }
 
-fn is_backup(path: &Path) -> bool {
+/// Returns whether `path` is the directory of a continuous backup.
+pub(crate) fn is_backup(path: &Path) -> bool {
     // A data directory keeps its meaning if someone stores a backup inside it.
     let Some(entries) = path.read_dir().ok().filter(|_| !path.join("member").exists()) else {
         return false;

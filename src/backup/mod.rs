@@ -25,7 +25,7 @@ mod verify;
 
 pub(crate) use catalog::Backup;
 pub(crate) use error::Error;
-pub(crate) use input::{open_input, split_location};
+pub(crate) use input::{is_backup, open_input, split_location};
 pub(crate) use list::Listing;
 pub(crate) use retention::Retention;
 pub(crate) use select::Target;

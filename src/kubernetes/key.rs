@@ -5,6 +5,7 @@
 //! /registry/GROUP/PLURAL/[NAMESPACE/]NAME    custom resources; a group contains a dot
 //! ```
 
+use super::layout::skip_root;
 use super::resource::is_built_in;
 
 /// The storage prefixes of Kubernetes and OpenShift.
@@ -15,6 +16,8 @@ const ROOTS: [&[u8]; 3] = [b"/registry/", b"/kubernetes.io/", b"/openshift.io/"]
 pub(crate) struct Root {
     /// Replaces the default roots unless it is empty. Longest first.
     custom: Vec<Vec<u8>>,
+    /// Key prefixes under which the actual root may be longer than the listed one.
+    uncertain: Vec<Vec<u8>>,
 }
 
 impl Root {
@@ -29,7 +32,24 @@ impl Root {
             }
         }
         custom.sort_by_key(|root| std::cmp::Reverse(root.len()));
-        Self { custom }
+        Self { custom, uncertain: Vec::new() }
+    }
+
+    /// Returns the default roots, plus the roots that the key prefixes suggest.
+    ///
+    /// A prefix does not show where its root ends, so [`Root::parse`] decides that for each key.
+    pub(crate) fn for_prefixes(prefixes: &[Vec<u8>]) -> Self {
+        let guessed: Vec<_> = prefixes.iter().filter_map(|prefix| Self::guess(prefix)).collect();
+        let defaults = if guessed.is_empty() { &[][..] } else { &ROOTS };
+        let roots = guessed.iter().chain(defaults).map(|root| root.to_vec());
+        let is_broad = |prefix: &[u8]| ROOTS.iter().any(|root| root.starts_with(prefix));
+        let uncertain = prefixes.iter().filter(|prefix| !is_broad(prefix)).cloned().collect();
+        Self { uncertain, ..Self::new(roots.collect()) }
+    }
+
+    /// Returns whether all keys that start with `object.collection` belong to its resource.
+    pub(crate) fn is_certain(&self, object: &ObjectKey<'_>) -> bool {
+        self.uncertain.is_empty() || object.is_api_object()
     }
 
     /// Guesses the root of a key prefix: the part before a resource or a group, or all of it.
@@ -57,7 +77,13 @@ impl Root {
 
     /// Returns `None` if the key does not belong to Kubernetes.
     pub(crate) fn parse<'k>(&self, key: &'k [u8]) -> Option<ObjectKey<'k>> {
-        let mut rest = self.prefixes().find_map(|root| key.strip_prefix(root))?;
+        let root = self.prefixes().find(|root| key.starts_with(root))?;
+        let mut rest = key.get(root.len()..)?;
+        if let Some(prefix) = self.uncertain.iter().find(|prefix| key.starts_with(prefix)) {
+            // Directly under a default root, a name with a dot is always an API group.
+            let typed = if ROOTS.contains(&root) { 0 } else { prefix.len() + 1 };
+            rest = skip_root(rest, typed.saturating_sub(root.len())).unwrap_or(rest);
+        }
         let (resource, group): (&[u8], _) = match take_segment(&mut rest)? {
             b"services" | b"oauth" => match take_segment(&mut rest)? {
                 b"specs" => (b"services", None),

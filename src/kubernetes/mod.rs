@@ -11,6 +11,8 @@ mod encryption;
 mod identity;
 #[warn(clippy::indexing_slicing, clippy::unwrap_used)]
 mod key;
+#[warn(clippy::indexing_slicing, clippy::unwrap_used)]
+mod layout;
 mod lifecycle;
 mod managed_fields;
 pub(crate) mod manifest;

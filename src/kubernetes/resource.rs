@@ -63,6 +63,11 @@ impl ResourceName {
         Self { name: known.map_or(name, |(plural, _)| plural).to_owned(), group }
     }
 
+    /// Returns the plural names of the common built-in resources.
+    pub(crate) fn built_in() -> impl Iterator<Item = &'static str> {
+        BUILT_IN.iter().map(|(plural, _)| *plural)
+    }
+
     /// A name without a group matches the resources of that name in every group.
     pub(crate) fn matches(&self, key: &ObjectKey<'_>) -> bool {
         let name = self.name.as_bytes();

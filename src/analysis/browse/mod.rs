@@ -1,7 +1,9 @@
 //! The key tree of the terminal browser, and the interface that fills it.
 
+mod memory;
 mod store;
 mod tree;
 
+pub(crate) use memory::MemoryStore;
 pub(crate) use store::{Change, Listing, Page, Store, Update};
 pub(crate) use tree::{Row, RowKind, Tree};

@@ -17,6 +17,11 @@ pub(crate) trait Store: Sync {
 
     fn source(&self) -> Result<Box<dyn Source + '_>, SourceError>;
 
+    /// Returns the seconds until a lease expires. A file has no clock, so it returns `None`.
+    fn remaining_ttl(&self, _lease: i64) -> Option<i64> {
+        None
+    }
+
     /// Waits for each update in turn. The first update other than `Lost` is `Reset` or `Fixed`.
     fn updates(&self) -> Box<dyn Iterator<Item = Update> + '_>;
 

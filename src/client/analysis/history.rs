@@ -37,8 +37,8 @@ pub(super) async fn changes(
         // The scan below supplies the state at `compacted`, so drop the events up to that revision.
         // Such events exist if a compaction ran after one scope was replayed and before the next.
         events.retain(|(_, pair)| pair.mod_revision > compacted);
-        let mut scan =
-            Scan::begin(client, selector, compacted.min(revision), false, NO_PROGRESS).await?;
+        let options = RangeRequest { revision: compacted.min(revision), ..RangeRequest::default() };
+        let mut scan = Scan::begin(client, selector, &options, NO_PROGRESS).await?;
         while let Some(page) = scan.next_page().await? {
             events.extend(page.into_iter().map(|pair| (EventType::Put, pair)));
         }

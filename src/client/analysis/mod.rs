@@ -2,6 +2,7 @@
 //!
 //! The `Client`'s timeout applies to each request, not to a whole analysis.
 
+mod access;
 #[cfg(feature = "browse")]
 pub(crate) mod browse;
 mod churn;
@@ -10,7 +11,9 @@ mod history;
 mod scan;
 mod source;
 
+pub(crate) use access::readable_keys;
 pub(crate) use churn::watch_writes;
 pub(crate) use error::AnalysisError;
 pub(crate) use history::deleted_between;
+pub(crate) use scan::enclosing_range;
 pub(crate) use source::ClusterSource;

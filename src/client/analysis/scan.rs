@@ -26,6 +26,11 @@ pub(super) fn range_of(scope: &Scope) -> RangeRequest {
     }
 }
 
+fn read_of(scope: &Scope, options: &RangeRequest) -> RangeRequest {
+    let RangeRequest { key, range_end, .. } = range_of(scope);
+    RangeRequest { key, range_end, ..options.clone() }
+}
+
 /// Returns a cheap single-key read that any user with read access to `scope` is allowed to make.
 pub(super) fn probe(scope: &Scope) -> RangeRequest {
     RangeRequest { key: range_of(scope).key, keys_only: true, ..RangeRequest::default() }
@@ -40,7 +45,7 @@ pub(super) async fn readable_scopes(
     let mut scopes = Vec::new();
     for scope in selector.scopes() {
         if selector.is_speculative(scope) {
-            match client.range(probe(scope)).await {
+            match client.range(RangeRequest { serializable: true, ..probe(scope) }).await {
                 Err(error) if error.code() == Code::PermissionDenied => continue,
                 reply => _ = reply?,
             }
@@ -50,12 +55,22 @@ pub(super) async fn readable_scopes(
     Ok(scopes)
 }
 
+/// Returns the smallest range that holds all readable scopes, so that one watch can follow them.
+pub(crate) async fn enclosing_range(
+    client: &Client,
+    selector: &Selector,
+) -> Result<RangeRequest, Error> {
+    let scopes = readable_scopes(client, selector).await?;
+    let range = |scope: Option<&Scope>| scope.map_or_else(|| range_of_prefix(b""), range_of);
+    Ok(RangeRequest { range_end: range(scopes.last()).range_end, ..range(scopes.first()) })
+}
+
 /// Returns scopes that hold only selected keys. If the selector has an object filter, this first
 /// lists keys to discover which Kubernetes resources exist.
 async fn exact_scopes(
     client: &Client,
     selector: &Selector,
-    revision: i64,
+    options: &RangeRequest,
 ) -> Result<Vec<Scope>, Error> {
     if !selector.objects().is_set() {
         return Ok(selector.scopes().to_vec());
@@ -64,7 +79,7 @@ async fn exact_scopes(
     for scope in readable_scopes(client, selector).await? {
         let Scope::Prefix(prefix) = &scope else { continue };
         let mut cursor =
-            RangeCursor::new(RangeRequest { revision, keys_only: true, ..range_of(&scope) });
+            RangeCursor::new(RangeRequest { keys_only: true, ..read_of(&scope, options) });
         while let Some(request) = cursor.request(DISCOVERY_KEYS) {
             let page = client.range(request).await?;
             cursor.advance(&page);
@@ -75,7 +90,9 @@ async fn exact_scopes(
                 let scopes = selector.objects().scopes_of_resource(object);
                 found.extend(scopes.iter().filter_map(|scope| scope.within(prefix)));
             }
-            if let Some(Some(last)) = objects.last() {
+            if let Some(Some(last)) = objects.last()
+                && selector.root().is_certain(last)
+            {
                 cursor.skip_prefix(last.collection);
             }
         }
@@ -98,16 +115,15 @@ pub(super) struct Scan<'a> {
 }
 
 impl<'a> Scan<'a> {
+    /// `options` has the revision and the other settings of each request.
     pub(super) async fn begin(
         client: &'a Client,
         selector: &Selector,
-        revision: i64,
-        keys_only: bool,
+        options: &RangeRequest,
         progress: OnProgress<'a>,
     ) -> Result<Self, Error> {
-        let scopes = exact_scopes(client, selector, revision).await?;
-        let cursor =
-            |scope| RangeCursor::new(RangeRequest { revision, keys_only, ..range_of(scope) });
+        let scopes = exact_scopes(client, selector, options).await?;
+        let cursor = |scope| RangeCursor::new(read_of(scope, options));
         let cursors = scopes.iter().rev().map(cursor).collect();
         Ok(Self { client, progress, cursors, limit: None, done: 0, total: 0 })
     }

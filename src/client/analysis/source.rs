@@ -12,7 +12,7 @@ use crate::analysis::{
     SourceError, Stream,
 };
 use crate::client::{Client, Error};
-use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest};
+use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest, ResponseHeader};
 use crate::pb::mvccpb::KeyValue;
 
 /// The number of concurrent requests for the last values of deleted keys.
@@ -35,7 +35,8 @@ pub(crate) struct ClusterSource<'r> {
     client: Client,
     runtime: &'r Runtime,
     revision: i64,
-    current_revision: i64,
+    header: ResponseHeader,
+    serializable: bool,
 }
 
 impl<'r> ClusterSource<'r> {
@@ -47,18 +48,32 @@ impl<'r> ClusterSource<'r> {
         selector: &Selector,
         revision: i64,
     ) -> Result<Self, SourceError> {
-        let scope = selector.scopes().iter().find(|scope| !selector.is_speculative(scope));
-        let request =
-            RangeRequest { revision, ..probe(scope.unwrap_or(&Scope::Prefix(Vec::new()))) };
-        let header = runtime.block_on(async { client.range(request).await })?.header;
-        let current_revision = header.unwrap_or_default().revision;
-        let revision = if revision > 0 { revision } else { current_revision };
-        Ok(Self { client, runtime, revision, current_revision })
+        Self::open_with(client, runtime, selector, revision, false)
     }
 
-    /// Returns the revision that the cluster had when the source was opened.
-    pub(crate) fn current_revision(&self) -> i64 {
-        self.current_revision
+    /// Like [`ClusterSource::open`]. If `serializable` is set, a scan needs no quorum.
+    pub(crate) fn open_with(
+        client: Client,
+        runtime: &'r Runtime,
+        selector: &Selector,
+        revision: i64,
+        serializable: bool,
+    ) -> Result<Self, SourceError> {
+        let scope = selector.scopes().iter().find(|scope| !selector.is_speculative(scope));
+        let request = RangeRequest {
+            revision,
+            serializable,
+            ..probe(scope.unwrap_or(&Scope::Prefix(Vec::new())))
+        };
+        let header = runtime.block_on(async { client.range(request).await })?.header;
+        let header = header.unwrap_or_default();
+        let revision = if revision > 0 { revision } else { header.revision };
+        Ok(Self { client, runtime, revision, header, serializable })
+    }
+
+    /// Returns the header of the first response, which has the cluster's revision at that time.
+    pub(crate) fn header(&self) -> ResponseHeader {
+        self.header
     }
 
     async fn value_before(&self, key: Bytes, revision: i64) -> Result<Option<PastValue>, Error> {
@@ -106,8 +121,13 @@ impl Source for ClusterSource<'_> {
         fetch: Fetch<'a>,
         progress: OnProgress<'a>,
     ) -> Result<Stream<'a, KeyValue>, SourceError> {
-        let keys_only = matches!(fetch, Fetch::Keys);
-        let scan = Scan::begin(&self.client, selector, self.revision, keys_only, progress);
+        let options = RangeRequest {
+            revision: self.revision,
+            keys_only: matches!(fetch, Fetch::Keys),
+            serializable: self.serializable,
+            ..RangeRequest::default()
+        };
+        let scan = Scan::begin(&self.client, selector, &options, progress);
         let mut scan = self.runtime.block_on(scan)?;
         let pairs = batches(move || self.runtime.block_on(scan.next_page()));
         Ok(Box::new(pairs.filter(move |pair| match (pair, fetch) {

@@ -15,14 +15,14 @@ pub(crate) enum Compression {
 /// `GzEncoder` writes its trailer on drop, which would make a failed download look complete. Each
 /// encoder therefore writes to a buffer, and only `write` and `finish` copy that buffer to the
 /// output.
-pub(super) enum Encoder {
+pub(crate) enum Encoder {
     Plain,
     Gzip(Box<GzEncoder<Vec<u8>>>),
     Zstd(zstd::Encoder<'static, Vec<u8>>),
 }
 
 impl Encoder {
-    pub(super) fn new(compression: Option<Compression>) -> io::Result<Self> {
+    pub(crate) fn new(compression: Option<Compression>) -> io::Result<Self> {
         Ok(match compression {
             None => Self::Plain,
             Some(Compression::Gzip) => {
@@ -36,7 +36,7 @@ impl Encoder {
         })
     }
 
-    pub(super) fn write(&mut self, data: &[u8], out: &mut impl Write) -> io::Result<()> {
+    pub(crate) fn write(&mut self, data: &[u8], out: &mut impl Write) -> io::Result<()> {
         let compressed = match self {
             Self::Plain => return out.write_all(data),
             Self::Gzip(encoder) => {
@@ -53,7 +53,7 @@ impl Encoder {
         Ok(())
     }
 
-    pub(super) fn finish(self, out: &mut impl Write) -> io::Result<()> {
+    pub(crate) fn finish(self, out: &mut impl Write) -> io::Result<()> {
         match self {
             Self::Plain => {}
             Self::Gzip(encoder) => out.write_all(&encoder.finish()?)?,

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use bytes::Bytes;
 
 use super::{KubernetesPrinter, count};
-use crate::cmd::output::{Format, Look, Show, json, kv, stderr};
+use crate::cmd::output::{Format, Look, Show, json, kv, stderr, table};
 use crate::inspect::GetRequest;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys};
 use crate::pb::mvccpb::KeyValue;
@@ -31,6 +31,11 @@ pub(crate) struct DeletedView<'a, R> {
 }
 
 impl<R> DeletedView<'_, R> {
+    /// Returns whether the output has a key, or a count above 0.
+    pub(crate) fn has_keys(&self) -> bool {
+        if self.request.count_only { self.found.count > 0 } else { !self.found.keys.is_empty() }
+    }
+
     fn keys(&self) -> &[DeletedKey<R>] {
         if self.request.count_only { &[] } else { &self.found.keys }
     }
@@ -43,7 +48,7 @@ impl<R> DeletedView<'_, R> {
 
 impl<R> Show for DeletedView<'_, R> {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
-    const OURS: &'static [Format] = &[Format::Raw];
+    const OURS: &'static [Format] = &[Format::Raw, Format::Grid];
     const IS_LIST: bool = true;
 
     fn simple(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
@@ -66,6 +71,20 @@ impl<R> Show for DeletedView<'_, R> {
             }
             kv::simple_pair(&pair, look, out)
         })
+    }
+
+    fn grid(&self, out: &mut dyn Write) -> io::Result<()> {
+        if self.request.count_only {
+            return writeln!(out, "{}", self.found.count);
+        }
+        let row = |key: &DeletedKey<R>| {
+            let mut row = kv::pair_row(&self.pair(key)?);
+            let revision = key.deleted_revision.map_or("unknown".into(), |it| it.to_string());
+            row.push(revision + if key.outcome_unknown { " (outcome unknown)" } else { "" });
+            Ok(row)
+        };
+        let rows = self.keys().iter().map(row).collect::<io::Result<Vec<_>>>()?;
+        table::draw(out, &[kv::PAIR_HEADINGS, &["deleted revision"]].concat(), &rows)
     }
 
     fn raw(&self, out: &mut dyn Write) -> io::Result<()> {

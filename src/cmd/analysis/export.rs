@@ -1,9 +1,12 @@
 //! The flags and the work of both `export` commands.
 
 use std::collections::BTreeSet;
-use std::io::Write;
+use std::ffi::OsString;
+use std::io::{self, BufWriter, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 
+use super::compress::{Compressor, choose_compression};
+use super::selector::UNEXPECTED;
 use super::tally::Tally;
 use super::{
     OutFile, SelectorArgs, SummaryFormat, check_revision, count, escape, load_decoder, note,
@@ -12,6 +15,7 @@ use crate::analysis::export::{ExportSummary, LeaseTtl, SIGNATURE, Writer};
 use crate::analysis::{
     Choice, Deletions, Fetch, NO_PROGRESS, ObjectFilter, Selector, Source, SourceError, undelete,
 };
+use crate::client::snapshot::Compression;
 use crate::cmd::{Progress, Voice};
 use crate::kubernetes::Decoder;
 
@@ -21,7 +25,7 @@ const MAX_HINTED_KEYS: usize = 5;
 #[derive(Debug, clap::Args)]
 pub(crate) struct ExportFlags {
     #[command(flatten)]
-    pub(crate) keys: SelectorArgs,
+    keys: SelectorArgs,
     /// Export the keys as they were at this revision
     #[arg(long, value_name = "int")]
     rev: Option<i64>,
@@ -37,16 +41,42 @@ pub(crate) struct ExportFlags {
     /// Write to this file instead of stdout
     #[arg(long, value_name = "file")]
     out: Option<PathBuf>,
+    /// Compress the export with gzip or zstd; auto follows the extension of --out
+    #[arg(long, value_name = "string")]
+    compress: Option<String>,
 }
 
 impl ExportFlags {
-    /// Checks the flags.
-    pub(crate) fn prepare(&self, selector: Selector) -> Result<Export<'_>, String> {
+    /// Checks the flags. Also returns up to `inputs` files from the arguments.
+    pub(crate) fn prepare(
+        &self,
+        args: &[OsString],
+        inputs: usize,
+    ) -> Result<(Export<'_>, Vec<OsString>), String> {
+        let (selector, files) = self.keys.with_inputs(args, inputs).map_err(|error| {
+            let is_extra = error.starts_with(UNEXPECTED) && self.out.is_none();
+            error
+                + if is_extra {
+                    "\nhint: to write the export to a file, pass --out FILE"
+                } else {
+                    ""
+                }
+        })?;
+        let path = self.path().unwrap_or(Path::new("-"));
+        let compression = choose_compression(self.compress.as_deref(), path, true)?;
+        if compression.is_some() && self.path().is_none() && io::stdout().is_terminal() {
+            return Err("cannot write a compressed export to a terminal; pass --out FILE".into());
+        }
         if self.encryption_config.is_some() && !self.deleted {
             return Err("--encryption-config needs --deleted; values are exported as stored".into());
         }
         let decoder = load_decoder(self.encryption_config.as_deref())?;
-        Ok(Export { flags: self, selector, revision: check_revision(self.rev)?, decoder })
+        let revision = check_revision(self.rev)?;
+        Ok((Export { flags: self, selector, revision, decoder, compression }, files))
+    }
+
+    fn path(&self) -> Option<&Path> {
+        self.out.as_deref().filter(|path| *path != Path::new("-"))
     }
 }
 
@@ -56,6 +86,7 @@ pub(crate) struct Export<'a> {
     pub(crate) selector: Selector,
     pub(crate) revision: i64,
     decoder: Decoder,
+    compression: Option<Compression>,
 }
 
 /// What the user is told after the last key.
@@ -90,7 +121,7 @@ impl Export<'_> {
         stdout: &mut dyn Write,
     ) -> Result<ExportSummary, SourceError> {
         let fill = |writer: &mut Writer<'_>, findings: &mut Findings| {
-            let progress = match self.path() {
+            let progress = match self.flags.path() {
                 Some(_) => Progress::until_done(Voice::Ours, "exporting"),
                 None => Progress::while_printing(Voice::Ours, "exporting"),
             };
@@ -126,10 +157,6 @@ impl Export<'_> {
         self.write(revision, lease_ttl, fill, format, stdout)
     }
 
-    fn path(&self) -> Option<&Path> {
-        self.flags.out.as_deref().filter(|path| *path != Path::new("-"))
-    }
-
     /// Writes the export. If it goes to a file, stdout gets a summary.
     fn write(
         &self,
@@ -139,7 +166,7 @@ impl Export<'_> {
         format: SummaryFormat,
         stdout: &mut dyn Write,
     ) -> Result<ExportSummary, SourceError> {
-        let write_to = |out: &mut dyn Write| {
+        let write_plain = |out: &mut dyn Write| {
             let missing = self.selector.exact_keys().iter().cloned().collect();
             let mut findings =
                 Findings { missing, unmatched: self.selector.terms(), ..Findings::default() };
@@ -149,19 +176,29 @@ impl Export<'_> {
             self.report(&findings)?;
             Ok(ExportSummary { compacted_keys: findings.compacted, ..writer.finish()? })
         };
-        let Some(path) = self.path() else { return write_to(stdout) };
+        let write_to = |out: &mut dyn Write| -> Result<ExportSummary, SourceError> {
+            let Some(compression) = self.compression else { return write_plain(out) };
+            let mut buffer = BufWriter::with_capacity(1 << 16, Compressor::new(compression, out)?);
+            let summary = write_plain(&mut buffer)?;
+            buffer.into_inner().map_err(io::IntoInnerError::into_error)?.finish()?;
+            Ok(summary)
+        };
+        let Some(path) = self.flags.path() else {
+            if format == SummaryFormat::Yaml {
+                note(
+                    "warning: an export is always NDJSON; -w yaml applies to the summary of --out",
+                );
+            }
+            return write_to(stdout);
+        };
         let mut file = OutFile::create(path, SIGNATURE).map_err(SourceError::other)?;
         let summary = write_to(file.writer()).map_err(|error| match error {
             SourceError::Output(error) => SourceError::other(file.describe(&error)),
             other => other,
         })?;
         file.commit().map_err(SourceError::other)?;
-        for (extension, tool) in [("gz", "gzip"), ("zst", "zstd"), ("xz", "xz")] {
-            if path.extension() == Some(extension.as_ref()) {
-                note(format_args!(
-                    "warning: this .{extension} file is not compressed; omit --out and pipe to {tool}"
-                ));
-            }
+        if path.extension() == Some("xz".as_ref()) {
+            note("warning: this .xz file is not compressed with xz; omit --out and pipe to xz");
         }
         format.write(&summary, stdout, |summary, out| {
             let (keys, leases) = (count(summary.keys, "key"), count(summary.leases, "lease"));

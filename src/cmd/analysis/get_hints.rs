@@ -22,9 +22,9 @@ pub(crate) fn file_as_range_end(end: &OsStr, hint: &str) {
     }
 }
 
-/// Explains the empty result for a single key.
-pub(crate) fn not_found(key: &[u8]) {
-    let key = escape(key);
+/// Explains the empty result for a single key, or else for a range.
+pub(crate) fn not_found(key: Option<&[u8]>) {
+    let Some(key) = key.map(escape) else { return super::note("note: no keys match") };
     let _ = writeln!(
         stderr(),
         "note: key {key} not found; add --prefix for the keys that start with it"

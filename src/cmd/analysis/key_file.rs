@@ -4,7 +4,7 @@ use crate::analysis::export::ReadError;
 use crate::analysis::seed::Verify;
 
 // A doc comment here would replace the description of each command that flattens these flags.
-#[derive(Debug, clap::Args)]
+#[derive(Debug, Clone, Copy, Default, clap::Args)]
 pub(crate) struct ChecksumArgs {
     /// Accept an edited export: do not check its record count and checksum
     #[arg(long)]
@@ -34,8 +34,6 @@ pub(crate) fn key_file_hint(error: &ReadError) -> &'static str {
         | ReadError::Truncated { .. }
         | ReadError::AfterEnd { .. }
         | ReadError::Count { .. }
-        | ReadError::Checksum { .. } => {
-            "export again; if you edited it, pass --skip-checksum to import, diff or revert"
-        }
+        | ReadError::Checksum { .. } => "export again; if you edited it, pass --skip-checksum",
     }
 }

@@ -17,7 +17,7 @@ pub(crate) struct OutFile {
 
 impl OutFile {
     /// An existing file must be empty or start with `signature`, which marks earlier output of
-    /// the same command. A mistyped path therefore cannot destroy a database.
+    /// the same command. It may be compressed. A mistyped path therefore cannot destroy a database.
     pub(crate) fn create(path: &Path, signature: &str) -> Result<Self, String> {
         if path.exists() && !is_replaceable(path, signature) {
             return Err(format!(
@@ -54,9 +54,15 @@ fn describe(path: &Path, error: &io::Error) -> String {
 }
 
 fn is_replaceable(path: &Path, signature: &str) -> bool {
-    let mut start = Vec::new();
-    let read = |file: File| file.take(signature.len() as u64).read_to_end(&mut start);
-    path.symlink_metadata().is_ok_and(|metadata| metadata.is_file())
-        && File::open(path).and_then(read).is_ok()
-        && (start.is_empty() || start == signature.as_bytes())
+    let is_signed = |reader: &mut dyn Read| {
+        let mut start = vec![0; signature.len()];
+        reader.read_exact(&mut start).is_ok() && start == signature.as_bytes()
+    };
+    let Ok(metadata) = path.symlink_metadata() else { return false };
+    metadata.is_file()
+        && (metadata.len() == 0
+            || File::open(path).is_ok_and(|mut file| is_signed(&mut file))
+            || File::open(path)
+                .is_ok_and(|file| is_signed(&mut flate2::read::GzDecoder::new(file)))
+            || File::open(path).and_then(zstd::Decoder::new).is_ok_and(|mut it| is_signed(&mut it)))
 }

@@ -6,8 +6,12 @@ use std::path::Path;
 
 use super::{escape, note};
 use crate::analysis::{ObjectFilter, Selector};
-use crate::cmd::compat::cobra::BARE_PREFIX;
+use crate::backup;
+use crate::cmd::compat::cobra::{BARE_PREFIX, BEYOND};
 use crate::kubernetes::{ResourceName, Root};
+
+/// The start of the error for a positional argument that selects nothing.
+pub(super) const UNEXPECTED: &str = "unexpected argument";
 
 // A doc comment here would replace the description of each command that flattens these flags.
 #[derive(Debug, Clone, Default, clap::Args)]
@@ -18,15 +22,8 @@ pub(crate) struct SelectorArgs {
     /// Select this key (repeatable)
     #[arg(long, value_name = "string")]
     exact_key: Vec<OsString>,
-    /// Select a Kubernetes namespace and its objects (repeatable)
-    #[arg(long, value_name = "name")]
-    namespace: Vec<String>,
-    /// Select a Kubernetes resource, such as pods or widgets.example.com (repeatable)
-    #[arg(long, value_name = "name")]
-    resource: Vec<String>,
-    /// The API server's --etcd-prefix, if it is not /registry (repeatable)
-    #[arg(long, value_name = "string")]
-    k8s_root: Vec<OsString>,
+    #[command(flatten)]
+    objects: ObjectArgs,
     /// The command parses keys as Kubernetes objects even without a filter.
     #[arg(skip)]
     needs_root: bool,
@@ -38,11 +35,13 @@ pub(crate) enum Positional {
     Rejected,
     Key,
     Prefix,
+    /// A prefix, unless the argument is more likely a misplaced file.
+    PlainPrefix,
 }
 
 impl SelectorArgs {
     pub(crate) fn is_set(&self) -> bool {
-        self.prefix.len() + self.exact_key.len() + self.namespace.len() + self.resource.len() > 0
+        self.prefix.len() + self.exact_key.len() > 0 || self.objects.is_set()
     }
 
     /// Makes the selector guess the Kubernetes root from the prefixes, as a filter does.
@@ -50,18 +49,26 @@ impl SelectorArgs {
         Self { needs_root, ..self.clone() }
     }
 
-    /// `rest` has the positional arguments that the command does not use itself.
-    pub(crate) fn selector(&self, rest: &[OsString]) -> Result<Selector, String> {
-        Ok(self.with_inputs(rest, 0)?.0)
-    }
-
-    /// Like `selector`, but also returns up to `inputs` files from the end of `rest`.
+    /// Returns the selection of a read-only command, and up to `inputs` files from the end of
+    /// `rest`. The other arguments are prefixes.
     pub(crate) fn with_inputs(
         &self,
         rest: &[OsString],
         inputs: usize,
     ) -> Result<(Selector, Vec<OsString>), String> {
-        self.parse(rest, inputs, Positional::Rejected)
+        self.parse(rest, inputs, Positional::PlainPrefix)
+    }
+
+    /// Like `with_inputs`. If the last input `is_optional`, a leading prefix is not taken for a file.
+    pub(crate) fn with_optional_input(
+        &self,
+        rest: &[OsString],
+        inputs: usize,
+        is_optional: bool,
+    ) -> Result<(Selector, Vec<OsString>), String> {
+        let others = rest.iter().skip_while(|word| is_clearly_prefix(word)).count();
+        let is_omitted = is_optional && self.prefix.is_empty() && others + 1 == inputs;
+        self.with_inputs(rest, inputs - usize::from(is_omitted))
     }
 
     pub(crate) fn parse(
@@ -76,9 +83,12 @@ impl SelectorArgs {
         let mut is_bare = prefixes.len() < self.prefix.len();
         // In `P --prefix FILE`, the parser takes the file for the flag's value.
         let leading = rest.iter().take_while(|word| !is_input(word)).count();
+        // A directory of snapshots is an input too, unless the first argument may be one.
+        let may_be_directory = rest.first().is_some_and(is_clearly_prefix);
+        let is_file = |last: &OsString| is_input(last) || may_be_directory && has_files(last);
         if leading > 0
             && rest.len() - leading < inputs
-            && let Some(file) = prefixes.pop_if(|last| is_input(last))
+            && let Some(file) = prefixes.pop_if(|last| is_file(last))
         {
             rest.insert(leading, file);
             is_bare = true;
@@ -88,24 +98,75 @@ impl SelectorArgs {
             return Err("--prefix needs a value; write --prefix=P if it starts with a dash".into());
         }
         let files = rest.split_off(rest.len().saturating_sub(inputs).max(is_bare.into()));
-        match (if is_bare { Positional::Prefix } else { positional }, rest.first()) {
-            (Positional::Rejected, Some(word)) => {
-                return Err(format!(
-                    "unexpected argument {word:?}; select keys with --prefix or --exact-key"
-                ));
+        let positional = if is_bare { Positional::Prefix } else { positional };
+        let is_unexpected = |word: &&OsString| match positional {
+            Positional::Rejected => true,
+            Positional::PlainPrefix => {
+                !prefixes.is_empty()
+                    || word.is_empty()
+                    || is_input(word)
+                    || has_file_extension(word)
             }
-            (Positional::Key, _) => keys.extend(rest),
+            Positional::Key | Positional::Prefix => false,
+        };
+        if let Some(word) = rest.iter().find(is_unexpected) {
+            return Err(format!("{UNEXPECTED} {word:?}; select keys with --prefix or --exact-key"));
+        }
+        match positional {
+            Positional::Key => keys.extend(rest),
             _ => prefixes.extend(rest),
         }
         if keys.iter().any(|key| key.is_empty()) {
             return Err("the key must not be empty".into());
         }
         let prefixes = bytes(&prefixes);
-        let objects = self.filter(&prefixes)?;
+        let objects = self.objects.filter(&prefixes, self.needs_root)?;
         Ok((Selector::new(prefixes, bytes(&keys), objects), files))
     }
+}
 
-    fn filter(&self, prefixes: &[Vec<u8>]) -> Result<ObjectFilter, String> {
+// A doc comment here would replace the description of each command that flattens these flags.
+#[derive(Debug, Clone, Default, clap::Args)]
+pub(crate) struct ObjectArgs {
+    /// Select a Kubernetes namespace and its objects (repeatable)
+    #[arg(long, value_name = "name", help_heading = BEYOND)]
+    namespace: Vec<String>,
+    /// Select a Kubernetes resource, such as pods or widgets.example.com (repeatable)
+    #[arg(long, value_name = "name", help_heading = BEYOND)]
+    resource: Vec<String>,
+    /// The API server's --etcd-prefix, if it is not /registry (repeatable)
+    #[arg(long, value_name = "string", help_heading = BEYOND)]
+    k8s_root: Vec<OsString>,
+}
+
+impl ObjectArgs {
+    pub(crate) fn is_set(&self) -> bool {
+        !self.namespace.is_empty() || !self.resource.is_empty()
+    }
+
+    /// Returns the selection of a command that takes etcdctl's key arguments, or `None` if neither
+    /// `--namespace` nor `--resource` was given.
+    pub(crate) fn selector(
+        &self,
+        keys: &[OsString],
+        prefix: bool,
+        from_key: bool,
+    ) -> Result<Option<Selector>, String> {
+        if !self.is_set() && self.k8s_root.is_empty() {
+            return Ok(None);
+        }
+        if !self.is_set() {
+            return Err("--k8s-root needs --namespace or --resource".into());
+        }
+        if from_key || keys.len() != usize::from(prefix) {
+            return Err("--namespace and --resource take no key, or one key with --prefix".into());
+        }
+        let prefixes = bytes(keys);
+        let filter = self.filter(&prefixes, true)?;
+        Ok(Some(Selector::new(prefixes, Vec::new(), filter)))
+    }
+
+    fn filter(&self, prefixes: &[Vec<u8>], needs_root: bool) -> Result<ObjectFilter, String> {
         if self.k8s_root.iter().any(|root| root.is_empty()) {
             return Err("--k8s-root must not be empty".into());
         }
@@ -115,20 +176,11 @@ impl SelectorArgs {
             namespaces: names("--namespace", &self.namespace)?,
             resources: resources.iter().map(|name| ResourceName::new(name)).collect(),
         };
-        if self.k8s_root.is_empty() && (self.needs_root || filter.is_set()) {
-            let mut guessed: Vec<_> =
-                prefixes.iter().filter_map(|prefix| Root::guess(prefix)).collect();
-            guessed.dedup();
-            for root in &guessed {
-                note(format_args!(
-                    "note: assuming the Kubernetes root {}; --k8s-root sets another",
-                    escape(root)
-                ));
-            }
-            if !guessed.is_empty() {
-                let roots = guessed.into_iter().chain(filter.root.prefixes());
-                filter.root = Root::new(roots.map(<[u8]>::to_vec).collect());
-            }
+        if self.k8s_root.is_empty() && (needs_root || filter.is_set()) {
+            let mut notes: Vec<_> = prefixes.iter().filter_map(|it| describe_guess(it)).collect();
+            notes.dedup();
+            notes.iter().for_each(note);
+            filter.root = Root::for_prefixes(prefixes);
         }
         let has_objects = |prefix: &[u8]| {
             filter.root.prefixes().any(|root| root.starts_with(prefix) || prefix.starts_with(root))
@@ -141,6 +193,18 @@ impl SelectorArgs {
             None => Ok(filter),
         }
     }
+}
+
+/// Returns the note about the root that `prefix` suggests, if that is not a default root.
+fn describe_guess(prefix: &[u8]) -> Option<String> {
+    let root = Root::guess(prefix)?;
+    let next = prefix[root.len()..].split(|byte| *byte == b'/').find(|name| !name.is_empty());
+    Some(if next.is_some_and(|name| name.contains(&b'.')) {
+        let prefix = escape(prefix);
+        format!("note: guessing the Kubernetes root of the keys in {prefix}; --k8s-root sets it")
+    } else {
+        format!("note: assuming the Kubernetes root {}; --k8s-root sets another", escape(root))
+    })
 }
 
 fn bytes(words: &[OsString]) -> Vec<Vec<u8>> {
@@ -156,12 +220,31 @@ fn names(flag: &str, values: &[String]) -> Result<Vec<String>, String> {
     values.iter().flat_map(|value| value.split(',')).map(str::trim).map(check).collect()
 }
 
-/// Returns whether an argument names stdin, a URL, a file or a data directory.
+fn is_clearly_prefix(word: &OsString) -> bool {
+    word.as_bytes().ends_with(b"/") && !is_input(word) && !has_files(word)
+}
+
+/// Returns whether an argument ends like the name of a snapshot, an archive or an export.
+fn has_file_extension(word: &OsString) -> bool {
+    const EXTENSIONS: [&str; 12] =
+        ["db", "gz", "json", "jsonl", "ndjson", "tar", "tgz", "xz", "yaml", "yml", "zip", "zst"];
+    let extension = Path::new(word).extension().filter(|_| !word.as_bytes().ends_with(b"/"));
+    extension.is_some_and(|found| EXTENSIONS.iter().any(|known| found == *known))
+}
+
+/// Returns whether an argument names a directory that has a regular file.
+fn has_files(word: &OsString) -> bool {
+    let mut entries = Path::new(word).read_dir().into_iter().flatten().flatten();
+    entries.any(|entry| entry.path().is_file())
+}
+
+/// Returns whether an argument names stdin, a URL, a file, a data directory or a continuous backup.
 pub(super) fn is_input(word: &OsString) -> bool {
     let path = Path::new(word);
     let has_database =
         || ["member/snap/db", "snap/db"].iter().any(|name| path.join(name).is_file());
     word == "-"
         || word.as_bytes().starts_with(b"s3://")
+        || backup::is_backup(backup::split_location(path).0)
         || path.metadata().is_ok_and(|found| !found.is_dir() || has_database())
 }

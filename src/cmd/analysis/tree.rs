@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
 
-use super::{Positional, SelectorArgs};
+use super::{Coverage, Positional, SelectorArgs};
 use crate::analysis::{Fetch, KeyTree, Scope, Selector, Source, SourceError};
 use crate::cmd::output::{Format, Look, Show, json, printable_bytes};
 use crate::cmd::{Progress, Voice};
@@ -59,17 +59,18 @@ impl TreeFlags {
             _ => Vec::new(),
         };
         let depth = if self.depth == 0 { usize::MAX } else { self.depth };
-        let (mut root, progress) =
-            (KeyTree::default(), Progress::until_done(Voice::Ours, "reading keys"));
+        let mut root = KeyTree::default();
+        let progress = Progress::until_done(Voice::Ours, "reading keys");
+        let coverage = Coverage::new(selector);
         for pair in
             source.scan(selector, Fetch::Keys, &|done, total| progress.update(done, total))?
         {
-            root.add(
-                pair?.key.get(name.len()..).unwrap_or_default(),
-                self.delimiter.as_bytes(),
-                depth,
-            );
+            let key = pair?.key;
+            coverage.add(&key);
+            root.add(key.get(name.len()..).unwrap_or_default(), self.delimiter.as_bytes(), depth);
         }
+        drop(progress);
+        coverage.warn();
         Ok(Tree { name, root, count: self.count })
     }
 }

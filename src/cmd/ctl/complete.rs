@@ -11,6 +11,7 @@ use super::session::Context;
 use crate::client::{self, Client};
 use crate::cmd::compat::cobra::{self, Said, Slot};
 use crate::cmd::config::contexts::{Contexts, config_path};
+use crate::kubernetes::{ResourceName, Root};
 use crate::pb::etcdserverpb::MemberListRequest;
 
 /// The time for connecting, logging in and all requests. The shell is blocked meanwhile.
@@ -25,6 +26,8 @@ enum Subject {
     Users,
     Roles,
     Leases,
+    Namespaces,
+    Resources,
 }
 
 /// Answers a `__complete` command line.
@@ -49,6 +52,9 @@ fn look_up(slot: &Slot<'_>) -> Option<Vec<String>> {
         (_, "user name") => Subject::Users,
         (_, "role name") => Subject::Roles,
         (_, "leaseID" | "--lease") => Subject::Leases,
+        (_, "--namespace") => Subject::Namespaces,
+        // Without a cluster, the caller offers the built-in resources.
+        (_, "--resource") => return ask_cluster(Subject::Resources, slot),
         _ => return None,
     };
     Some(ask_cluster(subject, slot).unwrap_or_default())
@@ -98,5 +104,29 @@ async fn list(
             let leases = client.lease_leases().await?.leases;
             leases.iter().map(|lease| format!("{:016x}", lease.id)).collect()
         }
+        Subject::Namespaces => object_names(client, "namespaces/", typed).await,
+        Subject::Resources => {
+            let earlier = typed.trim_end_matches(|c| c != ',');
+            let collection = "apiextensions.k8s.io/customresourcedefinitions/";
+            let custom = object_names(client, collection, typed).await;
+            ResourceName::built_in().map(|name| format!("{earlier}{name}")).chain(custom).collect()
+        }
     })
+}
+
+/// Completes the last name in a comma-separated list with the objects of a cluster-scoped resource.
+async fn object_names(client: &Client, collection: &str, typed: &str) -> Vec<String> {
+    let earlier = typed.trim_end_matches(|c| c != ',');
+    let mut names = Vec::new();
+    for root in Root::default().prefixes() {
+        let collection = [root, collection.as_bytes()].concat();
+        let prefix = [&collection[..], &typed.as_bytes()[earlier.len()..]].concat();
+        // The user may be allowed to read only some of the roots.
+        let Ok(found) = client.next_segments(&prefix, MAX_KEYS).await else { continue };
+        let found_names =
+            found.names.iter().filter_map(|key| str::from_utf8(key.get(collection.len()..)?).ok());
+        names.extend(found_names.map(|name| format!("{earlier}{name}")));
+        names.extend(found.is_partial.then(|| typed.to_owned()));
+    }
+    names
 }

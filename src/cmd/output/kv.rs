@@ -81,11 +81,11 @@ pub fn fields_pair(
     fields::lease(out, &format!("{prefix}Lease"), pair.lease, look)
 }
 
-pub(super) const PAIR_HEADINGS: &[&str] =
+pub(crate) const PAIR_HEADINGS: &[&str] =
     &["key", "value", "create revision", "mod revision", "version", "lease"];
 
 /// Returns a table row for [`PAIR_HEADINGS`]. Long keys and values are visibly truncated.
-pub(super) fn pair_row(pair: &KeyValue) -> Vec<String> {
+pub(crate) fn pair_row(pair: &KeyValue) -> Vec<String> {
     vec![
         cell(&pair.key),
         cell(&pair.value),

@@ -7,17 +7,22 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
+use super::analysis::{KeyInput, SourceArgs};
 use super::source::{Purpose, Source};
 use super::{Context, Failure};
-use crate::cmd::analysis::{KubernetesArgs, get_hints};
+use crate::analysis::Selector;
+use crate::analysis::seed::Verify;
+use crate::cmd::Exit;
+use crate::cmd::analysis::{ChecksumArgs, KubernetesArgs, NO_KEY, ObjectArgs, get_hints};
 use crate::cmd::compat::cobra;
 use crate::inspect::{self, Between, Database, GetRequest, Keys, Order, SortBy};
+use crate::pb::etcdserverpb::ResponseHeader;
 use crate::store;
 use print::{Origin, Printer};
 
 use crate::pb::errors;
 
-/// Read keys from a snapshot or data directory
+/// Read keys from a snapshot, a data directory or an export
 ///
 /// The arguments are those of `ekctl get`, followed by the input. A data directory can have
 /// newer writes in its WAL than in its database. --replay includes them.
@@ -26,7 +31,7 @@ use crate::pb::errors;
     override_usage = "get [options] <key> [range_end] <file|data-dir>",
     after_long_help = "  ekutl get /app/ --prefix --keys-only backup.db\n  \
         ekutl get /app/logo -w raw backup.db > logo.png\n  \
-        ekutl get /registry/pods/default/web -w k8s-yaml backup.db"
+        ekutl get --namespace shop --resource pods -w k8s-yaml backup.db"
 )]
 pub(super) struct GetArgs {
     /// Sort direction: ASCEND or DESCEND
@@ -83,6 +88,13 @@ pub(super) struct GetArgs {
     /// With --deleted, also search the WAL for values that were compacted
     #[arg(long, help_heading = cobra::BEYOND)]
     from_wal: bool,
+    /// Exit with 7 if no key matches
+    #[arg(long, help_heading = cobra::BEYOND)]
+    strict: bool,
+    #[command(flatten)]
+    objects: ObjectArgs,
+    #[command(flatten)]
+    checksum: ChecksumArgs,
     #[command(flatten)]
     kubernetes: KubernetesArgs,
     #[arg(hide = true)]
@@ -93,19 +105,49 @@ pub(super) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Failure> 
     if let [_, end, _] = &args.args[..] {
         get_hints::file_as_range_end(end, "get reads one file; `ekutl diff` compares two");
     }
-    read(args, context)?;
+    if !read(args, context)? && args.strict {
+        return Err(Failure::new(NO_KEY).with_exit(Exit::Conflict));
+    }
     Ok(get_hints::suggest_decoding(&mut context.out)?)
 }
 
-fn read(args: &GetArgs, context: &mut Context) -> Result<(), Failure> {
-    let printer = Printer::new(args, context)?;
+fn selector(args: &GetArgs) -> Result<Option<Selector>, Failure> {
+    let keys = args.args.split_last().map_or(&[][..], |(_, keys)| keys);
+    args.objects.selector(keys, args.prefix, args.from_key).map_err(Failure::Args)
+}
+
+/// Prints the keys, and returns whether any was found.
+fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Failure> {
+    let printer = Printer::new(args, selector(args)?, context)?;
     let (request, file) = request(args)?;
-    let path = context.database(file).map_err(|failure| match failure {
+    let verify = args.checksum.verify(Verify::IfHeader);
+    let input = match args.replay || args.from_wal {
+        true => context.database(file).map(KeyInput::Database),
+        false => KeyInput::open(file, verify, context),
+    };
+    let input = input.map_err(|failure| match failure {
         Failure::Stat { .. } if Path::new(&args.args[0]).exists() => {
             failure.with_hint("the file is the last argument: `ekutl get KEY FILE`")
         }
         failure => failure,
     })?;
+    let path = match input {
+        KeyInput::Database(path) => path,
+        file => {
+            let source = SourceArgs::new(false);
+            return file.read(
+                &source,
+                args.rev.max(0),
+                Purpose::Inspect,
+                context,
+                |keys, context| {
+                    let header =
+                        ResponseHeader { revision: keys.source().revision(), ..Default::default() };
+                    printer.print_source(keys.source(), &request, header, &mut context.out)
+                },
+            );
+        }
+    };
     let source = Source { path: &path, wal_dir: args.wal_dir.as_deref() };
     if args.from_wal {
         super::analysis::check_from_wal(args.deleted, args.rev)?;
@@ -123,29 +165,32 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<(), Failure> {
         let beyond = source.unapplied(database);
         let ids = beyond.as_ref().and_then(|beyond| beyond.metadata).unwrap_or_default();
         let origin = Origin { cluster_id: ids.cluster_id, member_id: ids.node_id, term: None };
-        printer.print(database, &request, origin, out).map(|()| beyond)
+        printer.print(database, &request, origin, out).map(|found| (found, beyond))
     };
-    let beyond = if request.count_only || matches!(request.keys, Keys::One(_)) {
+    let is_small = request.count_only || matches!(request.keys, Keys::One(_));
+    let (found, beyond) = if is_small && !args.objects.is_set() {
         // A small result is buffered, which avoids copying a database that is in use.
         let mut buffer = Vec::new();
-        let beyond = inspect::with_database(&path, &context.opening, |database| {
+        let result = inspect::with_database(&path, &context.opening, |database| {
             buffer.clear();
             print(database, &mut buffer)
         })?;
         context.out.write_all(&buffer)?;
-        beyond
+        result
     } else {
         inspect::with_steady_database(&path, &context.opening, |db| print(db, &mut context.out))?
     };
     context.out.flush()?;
     source.suggest_replay(beyond, context);
-    Ok(())
+    Ok(found)
 }
 
 /// Builds the request and returns the file argument. The checks follow etcdctl's order.
 fn request(args: &GetArgs) -> Result<(GetRequest, &OsString), Failure> {
     let bad = |text: &str| Err(Failure::Args(text.to_owned()));
-    let Some((file, keys)) = args.args.split_last().filter(|(_, keys)| !keys.is_empty()) else {
+    let Some((file, keys)) =
+        args.args.split_last().filter(|(_, keys)| !keys.is_empty() || args.objects.is_set())
+    else {
         return bad("get command needs a key, an optional range_end, and a file or data directory");
     };
     if args.prefix && args.from_key {
@@ -154,9 +199,10 @@ fn request(args: &GetArgs) -> Result<(GetRequest, &OsString), Failure> {
     if args.keys_only && args.count_only {
         return bad("`--keys-only` and `--count-only` cannot be set at the same time, choose one");
     }
-    let key = keys[0].as_bytes();
-    let no_key = key.is_empty() && !args.prefix && !args.from_key && keys.len() <= 2;
-    let keys = match &keys[1..] {
+    let key = keys.first().map_or(&[][..], |key| key.as_bytes());
+    let no_key =
+        key.is_empty() && !keys.is_empty() && !args.prefix && !args.from_key && keys.len() <= 2;
+    let keys = match keys.get(1..).unwrap_or_default() {
         [] => keys_of(args, key),
         [_, ..] if args.prefix || args.from_key => {
             return bad(

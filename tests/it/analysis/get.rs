@@ -47,6 +47,15 @@ fn both_tools_show_deleted_keys() {
         assert_eq!(sandbox.ctl(&format!("get --deleted {line}")).ok(), expected);
         assert_eq!(sandbox.utl(&format!("get --deleted {line} now.db")).ok(), expected);
     }
+    for table in
+        [sandbox.ctl("get --deleted kb -w table"), sandbox.utl("get --deleted kb -w table now.db")]
+    {
+        let table = table.ok();
+        let cells =
+            |line| table.lines().nth(line).unwrap().split('│').map(str::trim).collect::<Vec<_>>();
+        assert_eq!(cells(1)[7], "DELETED REVISION");
+        assert_eq!(cells(3), ["", "kb", "2", "3", "3", "1", "", "6", ""]);
+    }
     let earlier = sandbox.ctl("get --deleted k --prefix --rev 5 -w json").json();
     assert_eq!(earlier["header"]["revision"], 6);
     sandbox.script("compaction 4 --physical; snapshot save later.db");

@@ -13,6 +13,8 @@ mod k8s_manifests;
 mod k8s_restore;
 mod kubernetes;
 mod report;
+mod scripting;
+mod selection_everywhere;
 mod selector;
 mod top;
 mod undelete;

@@ -181,7 +181,9 @@ fn an_incomplete_selector_never_selects_everything() {
     for (flags, message) in [
         ("--prefix", "--prefix needs a value"),
         ("--prefix --deleted", "--prefix needs a value"),
-        ("/app/", "unexpected argument"),
+        ("k8s.db", "unexpected argument"),
+        ("new.ndjson", "pass --out FILE"),
+        ("--prefix /app/ saved", "pass --out FILE"),
         ("--exact-key=", "must not be empty"),
         ("--namespace=", "takes a name"),
         ("--resource pods/web", "takes a name"),

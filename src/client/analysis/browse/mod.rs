@@ -1,9 +1,8 @@
 //! Lists a cluster's keys one directory at a time, and follows their changes.
 
-mod access;
 mod feed;
 mod list;
 mod store;
 
-pub(crate) use access::{check_access, readable_keys};
+pub(crate) use super::access::{check_access, readable_keys};
 pub(crate) use store::ClusterStore;

@@ -12,7 +12,7 @@ use crate::analysis::browse::{Listing, Page, Store, Update};
 use crate::analysis::{Selector, Source, SourceError};
 use crate::client::Client;
 use crate::client::analysis::ClusterSource;
-use crate::pb::etcdserverpb::RangeRequest;
+use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest};
 use crate::pb::mvccpb::KeyValue;
 
 pub(crate) struct ClusterStore<'a> {
@@ -51,6 +51,12 @@ impl Store for ClusterStore<'_> {
         thread_local!(static STREAM: u32 = STREAMS.fetch_add(1, Ordering::Relaxed));
         let client = STREAM.with(|number| self.client.watch_stream(*number));
         Ok(Box::new(ClusterSource::open(client, self.runtime, &self.selector, 0)?))
+    }
+
+    fn remaining_ttl(&self, id: i64) -> Option<i64> {
+        let request = LeaseTimeToLiveRequest { id, keys: false };
+        let reply = self.runtime.block_on(async { self.client.lease_time_to_live(request).await });
+        Some(reply.ok()?.ttl.max(0))
     }
 
     fn updates(&self) -> Box<dyn Iterator<Item = Update> + '_> {

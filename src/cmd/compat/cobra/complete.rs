@@ -15,6 +15,7 @@ use super::usage::flag_usages;
 use super::{Grammar, Here, Inherited, Said, Style};
 use crate::cmd::completion::fixed_values;
 use crate::cmd::{Exit, Voice, printable};
+use crate::kubernetes::ResourceName;
 
 /// Tells the shell what to offer if there are no candidates, and whether to append a space.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -177,6 +178,13 @@ impl<'c> Grammar<'c> {
             _ if flags_end && usage.contains("-- ") => Ok((Vec::new(), Directive::Files)),
             None if takes_directory => Ok((Vec::new(), Directive::Directories)),
             None => Ok((Vec::new(), Directive::Nothing)),
+            // A prefix and a file can both come here. Only a key that starts with a slash is offered.
+            Some(next) if next.repeats && all.last().is_some_and(|last| last.is_path()) => {
+                let keys = typed.starts_with('/').then(|| native(&next.name)).flatten();
+                let has_keys =
+                    |found: &Found| found.as_ref().is_ok_and(|(keys, _)| !keys.is_empty());
+                keys.filter(has_keys).unwrap_or(Ok((Vec::new(), Directive::Files)))
+            }
             Some(next) => native(&next.name).unwrap_or_else(|| {
                 if !next.is_choice() {
                     return Ok((Vec::new(), Directive::Files));
@@ -195,7 +203,7 @@ impl<'c> Grammar<'c> {
         lookup: Lookup<'_>,
     ) -> Option<Found> {
         let mut values = match fixed_values(self.style.our_name, slot.name) {
-            [] => lookup(slot)?,
+            [] => lookup(slot).or_else(|| offline_values(slot))?,
             fixed => fixed.iter().map(ToString::to_string).collect(),
         };
         // A name from a cluster must not act on the terminal, break the protocol or become a flag.
@@ -258,8 +266,8 @@ impl<'c> Grammar<'c> {
     pub(super) fn values(&self, path: &[&'c Command], flag: &str) -> &'c [&'static str] {
         let here = |name: &str| self.style.here(name, flag);
         let here = here(&self.our_path(path)).or_else(|| here(""));
-        if self.beyond() && flag == "write-out" && matches!(here, Some(Here::Says(_))) {
-            return &["simple"];
+        if let (true, "write-out", Some(Here::Says(text))) = (self.beyond(), flag, here) {
+            return if text.contains("--json") { &["ndjson", "simple"] } else { &["simple"] };
         }
         if let (Voice::Ours, Some(Here::Formats(names))) = (self.voice, here) {
             return names;
@@ -269,6 +277,18 @@ impl<'c> Grammar<'c> {
             values.find(|(command, each, _)| *command == name && *each == flag)
         };
         of(path[path.len() - 1].get_name()).or_else(|| of("")).map_or(&[], |(_, _, values)| values)
+    }
+}
+
+/// Returns the values of a Kubernetes flag that are known without a cluster.
+fn offline_values(slot: &Slot<'_>) -> Option<Vec<String>> {
+    let earlier = slot.typed.trim_end_matches(|c| c != ',');
+    match slot.name {
+        "--namespace" | "--k8s-root" => Some(Vec::new()),
+        "--resource" => {
+            Some(ResourceName::built_in().map(|name| format!("{earlier}{name}")).collect())
+        }
+        _ => None,
     }
 }
 

@@ -74,6 +74,7 @@ impl Style {
     /// Returns a warning if `command` accepts the format `typed` but prints text regardless.
     pub(in crate::cmd) fn ignored_format(&self, command: &str, typed: &str) -> Option<String> {
         let advice = match self.here(command, "write-out")? {
+            Here::Says(text) if text.contains("--json") && typed == "ndjson" => return None,
             Here::Says(text) if text.contains("--json") => "; for JSON, add --json",
             Here::Says(_) | Here::Formats(["simple"]) => "",
             Here::Formats(_) => return None,

@@ -4,6 +4,8 @@ use std::ffi::OsString;
 use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
+use crate::client::choice::revision_read;
+use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::compat::go_flags;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
@@ -16,17 +18,23 @@ use crate::pb::etcdserverpb::CompactionRequest;
         "Discard the history before a revision\n\n",
         "Compaction frees space inside the database file. Run defrag afterwards to shrink the file.",
     ),
-    after_long_help = "  ekctl compaction 1200 --physical"
+    after_long_help = "  ekctl compaction 1200 --physical\n  ekctl compaction --keep 1000"
 )]
 pub struct CompactionArgs {
     /// Return only after the old revisions are deleted from the database
     #[arg(long)]
     pub physical: bool,
+    /// Instead of a revision, keep this many revisions before the current one
+    #[arg(long, value_name = "uint", help_heading = BEYOND)]
+    keep: Option<u64>,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
 
 pub(crate) fn run(args: &CompactionArgs, context: &mut Context) -> Result<(), Failure> {
+    if let Some(kept) = args.keep {
+        return keep(kept, args, context);
+    }
     let [revision] = &args.args[..] else {
         return Err(Failure::args("compaction command needs 1 argument"));
     };
@@ -36,5 +44,29 @@ pub(crate) fn run(args: &CompactionArgs, context: &mut Context) -> Result<(), Fa
     let request = CompactionRequest { revision, physical: args.physical };
     session.block_on(session.call("KV/Compact", client.compact(request)))?;
     writeln!(context.out, "compacted revision {revision}")?;
+    Ok(())
+}
+
+/// Succeeds if the history is already short enough, so that a scheduled job can repeat it.
+fn keep(kept: u64, args: &CompactionArgs, context: &mut Context) -> Result<(), Failure> {
+    if !args.args.is_empty() {
+        return Err(Failure::args("compaction takes a revision or --keep, not both"));
+    }
+    let session = context.connect()?;
+    let client = session.patient();
+    let reply = session.block_on(session.call("KV/Range", client.range(revision_read())))?;
+    let current = reply.header.unwrap_or_default().revision;
+    let revision = current.saturating_sub_unsigned(kept);
+    let compact = async {
+        match client.compact(CompactionRequest { revision, physical: args.physical }).await {
+            Err(error) if error.is_text("mvcc: required revision has been compacted") => Ok(false),
+            result => result.map(|_| true),
+        }
+    };
+    if revision > 0 && session.block_on(session.call("KV/Compact", compact))? {
+        writeln!(context.out, "compacted revision {revision}")?;
+    } else {
+        writeln!(context.out, "nothing to compact at revision {current}")?;
+    }
     Ok(())
 }

@@ -17,7 +17,7 @@ use crate::cmd::ctl::session::{Context, Session, Setup, complain, runtime};
 use crate::cmd::output::{humanize, legible};
 use crate::cmd::{Exit, Voice};
 
-#[derive(Debug, clap::Args)]
+#[derive(Debug, Clone, clap::Args)]
 #[command(
     override_usage = "defrag",
     after_long_help = "  ekctl defrag --cluster --move-leader --if 'free>30%'
@@ -49,7 +49,7 @@ pub struct DefragArgs {
     /// Print the steps, and change nothing
     #[arg(long, help_heading = BEYOND)]
     pub(crate) dry_run: bool,
-    /// Print one JSON object per step instead of text
+    /// Print one JSON object per step instead of text, as -w ndjson does
     #[arg(long, help_heading = BEYOND)]
     pub(crate) json: bool,
     #[arg(hide = true)]
@@ -67,6 +67,7 @@ impl DefragArgs {
 }
 
 pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Failure> {
+    let args = &DefragArgs { json: args.json || context.asks_for_ndjson(), ..args.clone() };
     let condition = args.only_if.as_deref().map(parse_condition).transpose()?;
     if args.compact && condition.is_some_and(Condition::depends_on_use) {
         return Err(Failure::args(
@@ -117,6 +118,7 @@ fn warn_about_directory(args: &DefragArgs, setup: &Setup) {
     };
     complain(&format!(
         "warning: this command defragments the running member at {}, not a directory\n\
+         warning: that member serves no reads or writes until it is done; stopping ekctl does not cancel it\n\
          hint: for a stopped member, run `ekutl defrag {}`\n",
         setup.globals.endpoints.join(", "),
         crate::shell::quote_path(path)

@@ -1,5 +1,7 @@
 //! `del`: deletes a key, range or prefix.
 
+mod selected;
+
 use std::ffi::OsString;
 use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
@@ -7,7 +9,7 @@ use std::time::Duration;
 
 use super::get::{exclude, range_of};
 use crate::client::Client;
-use crate::cmd::analysis::escape;
+use crate::cmd::analysis::{ObjectArgs, escape};
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::conditional::{self, Condition};
@@ -28,7 +30,8 @@ use crate::text;
     override_usage = "del [options] <key> [range_end]",
     after_long_help = concat!(
         "  ekctl del /app/port\n",
-        "  ekctl del /app/ --prefix --dry-run",
+        "  ekctl del /app/ --prefix --dry-run\n",
+        "  ekctl del --namespace shop --resource events",
     )
 )]
 pub struct DelArgs {
@@ -53,6 +56,8 @@ pub struct DelArgs {
     /// Delete only if the key has this mod revision; else exit 7
     #[arg(long, value_name = "int", help_heading = BEYOND)]
     pub if_rev: Option<i64>,
+    #[command(flatten)]
+    objects: ObjectArgs,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
@@ -110,21 +115,20 @@ pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Failure> 
 
 /// On a terminal, asks before it deletes more than one key.
 fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Failure> {
+    const NOT_A_KEY: &str = "--if-rev applies to a single key, not a range";
+    let selector = args.objects.selector(&args.args, args.prefix, args.from_key);
+    if let Some(selector) = selector.map_err(Failure::args)? {
+        if args.if_rev.is_some() {
+            return Err(Failure::args(NOT_A_KEY));
+        }
+        return selected::run(args, &selector, &connect(args, context)?, context);
+    }
     let request = args.request_without_delay()?;
     let condition = Condition::of(args.if_rev, false, None)?;
     if condition.is_some() && !request.range_end.is_empty() {
-        return Err(Failure::args("--if-rev applies to a single key, not a range"));
+        return Err(Failure::args(NOT_A_KEY));
     }
-    let setup = context.configure()?;
-    if args.dry_run {
-        if setup.look.format != Format::Simple || setup.look.hex {
-            let text = "--dry-run prints the keys as plain lines; remove -w and --hex";
-            return Err(Failure::with(Exit::Unsupported, text));
-        }
-    } else {
-        setup.can_show::<DeleteRangeResponse>()?;
-    }
-    let session = setup.connect(&setup.globals.endpoints)?;
+    let session = connect(args, context)?;
     let client = session.client.within(session.timeout());
     if args.dry_run {
         return session.block_on(dry_run(&request, &client, &session, context));
@@ -155,6 +159,20 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Failure> {
         }
     };
     context.show(&session.look, &response)
+}
+
+/// Checks the output format, and connects.
+fn connect(args: &DelArgs, context: &mut Context) -> Result<Session, Failure> {
+    let setup = context.configure()?;
+    if args.dry_run {
+        if setup.look.format != Format::Simple || setup.look.hex {
+            let text = "--dry-run prints the keys as plain lines; remove -w and --hex";
+            return Err(Failure::with(Exit::Unsupported, text));
+        }
+    } else {
+        setup.can_show::<DeleteRangeResponse>()?;
+    }
+    setup.connect(&setup.globals.endpoints)
 }
 
 fn range_to_delete(request: &DeleteRangeRequest) -> RangeRequest {

@@ -10,7 +10,7 @@ use crate::cmd::{Exit, Progress};
 
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "diff [options] [prefix... --prefix] [file|data-dir]",
+    override_usage = "diff [options] [prefix...] [file|data-dir]",
     after_help = "Lists the keys that were added (+), removed (-) or changed (~) from A to B. A is \
                   the file, or the cluster at --rev-a. B is the cluster. The file is a backup, \
                   or any file that `import` reads.\n\n\
@@ -31,7 +31,8 @@ pub(in crate::cmd::ctl) fn run(args: &DiffArgs, context: &mut Context) -> Result
 }
 
 fn compare(DiffArgs { flags, args }: &DiffArgs, context: &mut Context) -> Result<Exit, Failure> {
-    let (selector, files) = flags.keys.with_inputs(args, 1).map_err(Failure::args)?;
+    let (selector, files) =
+        flags.keys.with_optional_input(args, 1, flags.has_revision()).map_err(Failure::args)?;
     if files.is_empty() && !flags.has_revision() {
         return Err(Failure::args("diff takes a file or data directory, or --rev-a"));
     }

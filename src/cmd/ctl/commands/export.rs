@@ -9,7 +9,7 @@ use crate::cmd::ctl::session::{Context, Session};
 
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "export [options] [prefix... --prefix]",
+    override_usage = "export [options] [prefix...]",
     after_help = "All keys come from one revision. Values are exported as stored, including \
                   Secrets. `ekctl import` reads the result.",
     after_long_help = "  ekctl export --prefix /app/ --out app.ndjson\n  \
@@ -23,12 +23,14 @@ pub struct ExportArgs {
 }
 
 pub(in crate::cmd::ctl) fn run(args: &ExportArgs, context: &mut Context) -> Result<(), Failure> {
-    let selector = args.flags.keys.selector(&args.args).map_err(Failure::args)?;
-    let export = args.flags.prepare(selector).map_err(Failure::args)?;
+    let (export, _) = args.flags.prepare(&args.args, 0).map_err(Failure::args)?;
     let session = context.connect()?;
     let format = SummaryFormat::of(session.look.format)?;
     let source = session.source(&export.selector, export.revision)?;
-    export.run(&source, format, &mut context.out).map(drop).map_err(|error| session.explain(error))
+    export
+        .run(&source, format, &mut context.out)
+        .map(drop)
+        .map_err(|error| session.explain_read(error, &export.selector))
 }
 
 /// Converts the error of an online analysis to a message with a hint.

@@ -1,12 +1,13 @@
 //! `get`: reads a key, range or prefix.
 
-mod deleted;
 pub(crate) mod paged;
+mod selected;
 
 use std::ffi::OsString;
+use std::io::Write;
 use std::os::unix::ffi::OsStringExt;
 
-use crate::cmd::analysis::{KubernetesArgs, get_hints};
+use crate::cmd::analysis::{KubernetesArgs, NO_KEY, ObjectArgs, get_hints};
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::session::{Context, Session, complain};
@@ -24,7 +25,7 @@ use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
     after_long_help = concat!(
         "  ekctl get /app/port\n",
         "  ekctl get /app/ --prefix --keys-only\n",
-        "  ekctl get /registry/pods/ --prefix -w k8s-yaml",
+        "  ekctl get --namespace shop --resource pods -w k8s-yaml",
     )
 )]
 pub struct GetArgs {
@@ -82,6 +83,11 @@ pub struct GetArgs {
     /// Show deleted keys with their last value
     #[arg(long, help_heading = BEYOND)]
     deleted: bool,
+    /// Exit with 7 if no key matches
+    #[arg(long, help_heading = BEYOND)]
+    strict: bool,
+    #[command(flatten)]
+    objects: ObjectArgs,
     #[command(flatten)]
     kubernetes: KubernetesArgs,
     #[arg(hide = true)]
@@ -143,7 +149,7 @@ pub(crate) fn serializable(consistency: &str, shown: &str) -> Result<bool, Failu
 impl GetArgs {
     /// Builds the request. Arguments are validated in the same order as in etcdctl.
     pub(crate) fn request(&self) -> Result<RangeRequest, Failure> {
-        if self.args.is_empty() {
+        if self.args.is_empty() && !self.objects.is_set() {
             return Err(Failure::args(
                 "get command needs one argument as key and an optional argument as range_end",
             ));
@@ -155,7 +161,10 @@ impl GetArgs {
             ));
         }
         let serializable = serializable(&self.consistency, &self.consistency)?;
-        let (key, range_end) = range_of(&self.args, self.prefix, self.from_key)?;
+        let (key, range_end) = match self.args.is_empty() {
+            true => (vec![0], vec![0]),
+            false => range_of(&self.args, self.prefix, self.from_key)?,
+        };
         let bad = |what: &str, text: &str| {
             Failure::with(Exit::Unsupported, format!("bad sort {what} {text}"))
         };
@@ -242,32 +251,37 @@ impl GetArgs {
         Look { value_only: self.print_value_only, keys_only: self.keys_only, ..look }
     }
 
+    /// Prints the response. Returns whether it has a key, or a count above 0.
     fn show(
         &self,
         response: &RangeResponse,
         session: &Session,
         context: &mut Context,
-    ) -> Result<(), Failure> {
+    ) -> Result<bool, Failure> {
         if self.count_only {
             let header = response.header.as_ref();
-            return Ok(write_count(response.count, header, &session.look, &mut context.out)?);
+            write_count(response.count, header, &session.look, &mut context.out)?;
+            return Ok(response.count > 0);
         }
-        if let [key] = &self.args[..]
-            && response.count == 0
-            && !(self.prefix || self.from_key)
-            && context.voice == Voice::Ours
-            && context.out.is_terminal()
-        {
-            get_hints::not_found(key.as_encoded_bytes());
+        if response.count == 0 {
+            self.note_empty(context);
         }
-        if let Some(printer) = &context.kubernetes {
-            return Ok(response
+        match &context.kubernetes {
+            Some(printer) => response
                 .kvs
                 .iter()
-                .try_for_each(|pair| printer.write_pair(pair, &mut context.out))?);
+                .try_for_each(|pair| printer.write_pair(pair, &mut context.out))?,
+            None => context.show(&self.look(session.look), response)?,
         }
-        let look = self.look(session.look);
-        context.show(&look, response)
+        Ok(!response.kvs.is_empty())
+    }
+
+    /// Explains an empty result to a person. A script gets no message, as with etcdctl.
+    fn note_empty(&self, context: &Context) {
+        if context.voice == Voice::Ours && context.out.is_terminal() {
+            let is_single = self.args.len() == 1 && !self.prefix && !self.from_key;
+            get_hints::not_found(is_single.then(|| self.args[0].as_encoded_bytes()));
+        }
     }
 }
 
@@ -280,15 +294,23 @@ pub(crate) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Failure> 
             "ekctl reads the cluster; `ekutl get KEY FILE` reads a file",
         );
     }
-    read(args, context)?;
+    if !read(args, context)? && args.strict {
+        return Err(Failure::with(Exit::Conflict, NO_KEY));
+    }
     Ok(get_hints::suggest_decoding(&mut context.out)?)
 }
 
-fn read(args: &GetArgs, context: &mut Context) -> Result<(), Failure> {
+/// Prints the keys, and returns whether any was found.
+fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Failure> {
+    let selector =
+        args.objects.selector(&args.args, args.prefix, args.from_key).map_err(Failure::args)?;
     let request = args.request()?;
     context.allow_kubernetes_formats();
     let setup = context.configure()?;
     context.select_kubernetes_printer(&args.kubernetes, &setup)?;
+    if let Some(selector) = &selector {
+        context.kubernetes = context.kubernetes.take().map(|it| it.under(selector.root()));
+    }
     if context.kubernetes.is_some() && (args.keys_only || args.count_only) {
         return Err(Failure::args(
             "--keys-only and --count-only cannot be used with -w k8s-json or k8s-yaml",
@@ -299,8 +321,9 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<(), Failure> {
     if session.voice == Voice::Ours {
         args.check_format(session.look, session.voice)?;
     }
-    if args.deleted {
-        return deleted::show(&request, &args.look(session.look), &session, context);
+    if args.deleted || selector.is_some() {
+        let look = args.look(session.look);
+        return selected::show(&request, selector, args.deleted, look, &session, context);
     }
     if session.voice == Voice::Ours {
         // Use one stream, as etcdctl does. Fall back to `Range` if the server lacks it.
@@ -323,7 +346,12 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<(), Failure> {
             let client = session.client.within(session.timeout());
             let look = args.look(session.look);
             let pages = paged::show(request, args.page_size, look, &client, &session, context);
-            return session.block_on(pages);
+            let found = session.block_on(pages)?;
+            if !found {
+                context.out.flush()?;
+                args.note_empty(context);
+            }
+            return Ok(found);
         }
     }
     let client = session.by(context.deadline());

@@ -7,7 +7,7 @@ use crate::cmd::ctl::session::{Context, verdict};
 
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "grep [options] <pattern> [prefix... --prefix]",
+    override_usage = "grep [options] <pattern> [prefix...]",
     after_help = GREP_HELP,
     after_long_help = "  ekctl grep -F db.internal --prefix /app/\n  \
                        ekctl grep 'image: nginx' --namespace shop"
@@ -25,5 +25,7 @@ fn search(flags: &GrepFlags, context: &mut Context) -> Result<Exit, Failure> {
     let (grep, _) = flags.prepare(0).map_err(Failure::args)?;
     let session = context.connect()?;
     let format = SummaryFormat::of(session.look.format)?;
-    Ok(grep.run(&session.source(&grep.selector, grep.revision)?, format, &mut context.out)?)
+    let source = session.source(&grep.selector, grep.revision)?;
+    grep.run(&source, format, &mut context.out)
+        .map_err(|error| session.explain_read(error, &grep.selector))
 }

@@ -9,7 +9,7 @@ use crate::analysis::seed::{KeyFile, Verify};
 use crate::analysis::{Selector, Source};
 use crate::client::edit::{Action, Change, EditError, Import, Plan, Summary};
 use crate::cmd::analysis::{
-    ChecksumArgs, SelectorArgs, SummaryFormat, count, escape, key_file_hint,
+    ChecksumArgs, Positional, SelectorArgs, SummaryFormat, count, escape, key_file_hint,
 };
 use crate::cmd::ctl::bulk::{
     Ask, Bulk, BulkArgs, Report, list_protected, list_skipped, name_permission,
@@ -64,7 +64,8 @@ pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Resu
     if args.args.len() > 1 && !args.selector.is_set() {
         return Err(Failure::args(USAGE));
     }
-    let (selector, files) = args.selector.with_inputs(&args.args, 1).map_err(Failure::args)?;
+    let (selector, files) =
+        args.selector.parse(&args.args, 1, Positional::Rejected).map_err(Failure::args)?;
     let path = match &files[..] {
         [] if !io::stdin().is_terminal() => None,
         [path] => (path != "-").then_some(path.as_os_str()),

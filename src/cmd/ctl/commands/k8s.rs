@@ -18,14 +18,14 @@ pub struct K8sArgs {
 enum Command {
     /// Print objects as manifests for `kubectl apply`
     #[command(
-        override_usage = "manifests [options]",
+        override_usage = "manifests [options] [prefix...]",
         after_help = ManifestFlags::HELP,
         after_long_help = "  ekctl k8s manifests --namespace shop --rev 1200 --show-secrets > shop.yaml"
     )]
     Manifests(ManifestFlags),
     /// List undecodable objects and each Secret's encryption key
     #[command(
-        override_usage = "audit [options]",
+        override_usage = "audit [options] [prefix...]",
         after_help = AuditFlags::HELP,
         after_long_help = "  ekctl k8s audit --resource secrets"
     )]
@@ -62,10 +62,13 @@ pub(in crate::cmd::ctl) fn run(args: &K8sArgs, context: &mut Context) -> Result<
 
 fn read(task: &dyn Task, context: &mut Context) -> Result<Exit, Failure> {
     let Selected { selector, rev, args } = task.selected();
-    let selector = selector.selector(args).map_err(Failure::args)?;
+    let (selector, _) = selector.with_inputs(args, 0).map_err(Failure::args)?;
     let revision = check_revision(*rev).map_err(Failure::args)?;
     context.allow_kubernetes_formats();
     let session = context.connect()?;
     let source = session.source(&selector, revision)?;
-    Ok(task.run(&source, &selector, &session.globals.write_out, &mut context.out)?)
+    match task.run(&source, &selector, &session.globals.write_out, &mut context.out) {
+        Err(Error::Source(error)) => Err(session.explain_read(error, &selector)),
+        result => Ok(result?),
+    }
 }

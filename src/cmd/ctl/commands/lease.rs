@@ -10,7 +10,7 @@ use crate::client::{Client, KeepAliveError};
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::compat::go_flags;
 use crate::cmd::ctl::failure::{Failure, bracketed, words};
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::Format;
 use crate::cmd::output::fields::lease_hex;
 use crate::cmd::output::lease::{Revoked, TimeToLive};
@@ -18,7 +18,7 @@ use crate::cmd::{Exit, Voice};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse,
-    LeaseRevokeRequest, LeaseTimeToLiveRequest,
+    LeaseRevokeRequest, LeaseTimeToLiveRequest, RangeRequest,
 };
 
 #[derive(Debug, clap::Args)]
@@ -38,8 +38,12 @@ pub enum LeaseCommand {
     #[command(after_long_help = "  ekctl lease revoke 694d5765fc71500b")]
     Revoke(LeaseArgs),
     /// Show how long a lease has left
+    ///
+    /// ekctl also accepts a key in place of the ID, and shows the lease of that key.
     #[command(override_usage = "timetolive <leaseID> [options]")]
-    #[command(after_long_help = "  ekctl lease timetolive 694d5765fc71500b --keys")]
+    #[command(
+        after_long_help = "  ekctl lease timetolive 694d5765fc71500b --keys\n  ekctl lease timetolive /app/session"
+    )]
     Timetolive(TimetoliveArgs),
     /// Print the ID of every lease
     #[command(override_usage = "list")]
@@ -165,7 +169,13 @@ fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Fail
     setup.can_show::<TimeToLive>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     // etcdctl parses the ID after it connects, which decides the error that is reported.
-    let request = LeaseTimeToLiveRequest { id: parse_id(&id)?, keys: args.keys };
+    let id = match parse_id(&id) {
+        Err(_) if session.voice == Voice::Ours && !id.is_empty() => {
+            lease_of_key(id.as_bytes(), &session)?
+        }
+        parsed => parsed?,
+    };
+    let request = LeaseTimeToLiveRequest { id, keys: args.keys };
     let client = session.patient();
     let call = session.call_current("Lease/LeaseTimeToLive", &client, async |member| {
         member.lease_time_to_live(request).await
@@ -173,6 +183,20 @@ fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Fail
     let response =
         session.block_on(call).map_err(|failure| failure.with_exit(Exit::BadConnection))?;
     context.show(&session.look, &TimeToLive { response, keys: args.keys })
+}
+
+fn lease_of_key(key: &[u8], session: &Session) -> Result<i64, Failure> {
+    // A read of only the key would omit the lease in etcd 3.7.
+    let request = RangeRequest { key: key.to_vec().into(), ..RangeRequest::default() };
+    let name = go_flags::quoted(key);
+    let unknown = format!("bad lease ID arg {name}, expecting ID in Hex or an existing key");
+    let reply = session.block_on(session.call("KV/Range", session.patient().range(request)));
+    let reply = reply.map_err(|failure| Failure::args(bracketed(&unknown, &failure.text())))?;
+    match reply.kvs.first().map(|pair| pair.lease) {
+        None => Err(Failure::args(unknown)),
+        Some(0) => Err(Failure::error(format!("key {name} has no lease, so it does not expire"))),
+        Some(id) => Ok(id),
+    }
 }
 
 fn list(context: &mut Context) -> Result<(), Failure> {

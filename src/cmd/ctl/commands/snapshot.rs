@@ -9,6 +9,7 @@ use crate::backup::{RemoteFile, is_url};
 use crate::client::choice::{Candidate, Standing};
 use crate::client::snapshot::Compression;
 use crate::client::{self, Client, SaveError, Saved, Saving};
+use crate::cmd::analysis::choose_compression;
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::compat::go_error;
 use crate::cmd::compat::go_flags::GoDuration;
@@ -81,7 +82,7 @@ pub struct SaveArgs {
     /// Compress the snapshot with gzip or zstd; auto follows the file extension
     #[arg(long, value_name = "string", help_heading = BEYOND)]
     pub compress: Option<String>,
-    /// Print the result as JSON
+    /// Print the result as JSON, as -w ndjson does
     #[arg(long, help_heading = BEYOND)]
     pub json: bool,
     #[arg(hide = true)]
@@ -100,7 +101,9 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Failure> {
     let [path] = &args.args[..] else {
         return Err(Failure::args("snapshot save expects one argument <filename>"));
     };
-    let compression = choose_compression(args, Path::new(path), context.voice)?;
+    let compression =
+        choose_compression(args.compress.as_deref(), Path::new(path), context.voice == Voice::Ours)
+            .map_err(Failure::args)?;
     // etcdctl creates a file named "-".
     let to_stdout = path == "-" && context.voice == Voice::Ours;
     if to_stdout && context.out.is_terminal() {
@@ -146,7 +149,7 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Failure> {
             client.save_compressed_snapshot(path, compression, |step| log.step(step)).await
         })?
     };
-    if args.json {
+    if args.json || context.asks_for_ndjson() {
         let (path, size, version) = (path.to_string_lossy(), saved.bytes, &saved.version);
         let mut result =
             serde_json::json!({ "path": path, "size_bytes": size, "version": version });
@@ -185,35 +188,6 @@ fn save_to_url(
     let _progress = Progress::until_done(session.voice, "uploading");
     remote.upload(&mut file)?;
     Ok(saved)
-}
-
-fn choose_compression(
-    args: &SaveArgs,
-    path: &Path,
-    voice: Voice,
-) -> Result<Option<Compression>, Failure> {
-    let named = [("gz", "gzip"), ("zst", "zstd")]
-        .into_iter()
-        .find(|(extension, _)| path.extension() == Some(extension.as_ref()));
-    let format = match (args.compress.as_deref(), named) {
-        (Some("auto"), _) => named.map(|(_, format)| format),
-        (None, Some((extension, format))) if voice == Voice::Ours => {
-            complain(&format!(
-                "warning: this .{extension} file is not compressed; add --compress {format}\n"
-            ));
-            None
-        }
-        (given, _) => given,
-    };
-    format.map(parse_compression).transpose()
-}
-
-fn parse_compression(name: &str) -> Result<Compression, Failure> {
-    match name {
-        "gzip" => Ok(Compression::Gzip),
-        "zstd" => Ok(Compression::Zstd),
-        _ => Err(Failure::args(format!("--compress must be gzip or zstd, found {name:?}"))),
-    }
 }
 
 struct Download {

@@ -13,6 +13,8 @@ pub struct TreeArgs {
 pub(crate) fn run(TreeArgs { flags }: &TreeArgs, context: &mut Context) -> Result<(), Failure> {
     let (selector, _) = flags.selector(0).map_err(Failure::args)?;
     let session = context.connect_for::<Tree>()?;
-    let tree = flags.read(&session.source(&selector, flags.revision())?, &selector)?;
+    let source = session.source(&selector, flags.revision())?;
+    let tree =
+        flags.read(&source, &selector).map_err(|error| session.explain_read(error, &selector))?;
     context.show(&session.look, &tree)
 }

@@ -1,5 +1,7 @@
 //! `watch`: prints events as they happen, and optionally runs a command for each.
 
+mod task;
+
 use std::convert::Infallible;
 use std::ffi::OsString;
 use std::io::{BufRead, Write};
@@ -7,26 +9,27 @@ use std::os::unix::ffi::{OsStrExt, OsStringExt};
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::sync::{Notify, mpsc, oneshot};
+use tokio::sync::{Notify, mpsc};
 use tokio::task::JoinSet;
 
-use crate::client::{Client, WatchError, Watcher};
-use crate::cmd::analysis::KubernetesArgs;
+use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source};
+use crate::client::analysis::enclosing_range;
+use crate::client::{Client, WatchError};
+use crate::cmd::analysis::{KubernetesArgs, ObjectArgs, warn_empty};
 use crate::cmd::compat::cobra::{self, BEYOND};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::config;
 use crate::cmd::ctl::args::warn_ignored;
-use crate::cmd::ctl::exec;
 use crate::cmd::ctl::failure::{Failure, bracketed, words};
 use crate::cmd::ctl::parse::split;
 use crate::cmd::ctl::parse::watch_args::{self, Named, Split};
 use crate::cmd::ctl::session::{Context, Session, complain, diagnose_no_leader};
-use crate::cmd::output::kv::event_name;
+use crate::cmd::output::Format;
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::{Exit, Voice};
 use crate::pb::errors;
-use crate::pb::etcdserverpb::{RangeRequest, ResponseHeader, WatchCreateRequest, WatchResponse};
-use crate::pb::mvccpb::{Event, event::EventType};
+use crate::pb::etcdserverpb::{ResponseHeader, WatchCreateRequest, WatchResponse};
+use task::{Message, Stop, Task};
 
 #[derive(Debug, clap::Args)]
 #[command(
@@ -38,6 +41,7 @@ use crate::pb::mvccpb::{Event, event::EventType};
     ),
     after_long_help = concat!(
         "  ekctl watch /app/ --prefix\n",
+        "  ekctl watch /jobs/done --initial --count 1\n",
         "  ekctl watch /app/config -- ./reload.sh",
     )
 )]
@@ -60,6 +64,14 @@ pub struct WatchArgs {
     /// If missed changes were compacted, print the current keys and continue
     #[arg(long, help_heading = BEYOND)]
     pub resync: bool,
+    /// First print the current keys as PUT events
+    #[arg(long, help_heading = BEYOND)]
+    initial: bool,
+    /// Exit after this many events
+    #[arg(long, value_name = "uint", help_heading = BEYOND)]
+    count: Option<usize>,
+    #[command(flatten)]
+    objects: ObjectArgs,
     #[command(flatten)]
     kubernetes: KubernetesArgs,
     #[arg(hide = true)]
@@ -78,6 +90,7 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure
         let end = quoted(end.as_bytes());
         return Err(Failure::args(format!("{KEY} is empty but got {RANGE_END}={end}")));
     }
+    args.check()?;
     if args.interactive {
         warn_ignored(&args.args, context.voice);
         return interactive(args, &named, context);
@@ -87,24 +100,34 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure
         std::iter::once(OsString::from("etcdctl")).chain(context.words.iter().cloned()).collect();
     let (keys, command) =
         watch_args::of_command(&argv, &args.args, &named).map_err(Failure::args)?;
+    let keys = args.keys(keys, &command, &named, context.voice);
+    let selector = args.objects.selector(&keys, args.prefix, false).map_err(Failure::args)?;
     let session = connect(args, context)?;
-    let keys = args.keys(keys, &command, &named, session.voice);
-    let request = args.request(&keys).map_err(Failure::args)?;
+    let request = match &selector {
+        Some(selector) => {
+            context.kubernetes = context.kubernetes.take().map(|it| it.under(selector.root()));
+            args.request_for(selector, &session)?
+        }
+        None => args.request(&keys).map_err(Failure::args)?,
+    };
     let end = session.block_on(async {
         let mut watches = Watches::new(context.kubernetes.is_some());
-        watches.start(&session.client, request, command, args.resync);
+        watches.start(&session.client, request, selector, command, args);
         let mut monitor = std::pin::pin!(monitor_leader(&session));
         loop {
             let printed = tokio::select! {
                 printed = watches.print_next(&session, context) => printed?,
                 never = &mut monitor => match never {},
             };
-            if let Some(by_server) = printed {
-                return Ok::<_, Failure>(by_server);
+            if let Some(end) = printed {
+                return Ok::<_, Failure>(end);
             }
         }
-    });
-    if end? || session.voice == Voice::Original {
+    })?;
+    if end == End::Counted {
+        return Ok(());
+    }
+    if end == End::CanceledByServer || session.voice == Voice::Original {
         return Err(Failure::with(Exit::Interrupted, "watch is canceled by the server"));
     }
     Err(Failure::Quiet(Exit::Error))
@@ -119,6 +142,47 @@ fn connect(args: &WatchArgs, context: &mut Context) -> Result<Session, Failure> 
 }
 
 impl WatchArgs {
+    fn check(&self) -> Result<(), Failure> {
+        if self.interactive && (self.initial || self.count.is_some() || self.objects.is_set()) {
+            return Err(Failure::args(
+                "--initial, --count, --namespace and --resource cannot be used with --interactive",
+            ));
+        }
+        if self.initial && self.rev != 0 {
+            return Err(Failure::args("--initial cannot be used with --rev"));
+        }
+        if self.count == Some(0) {
+            return Err(Failure::args("--count must be at least 1"));
+        }
+        Ok(())
+    }
+
+    /// Builds one request for a whole selection, so that its events stay in revision order.
+    fn request_for(
+        &self,
+        selector: &Selector,
+        session: &Session,
+    ) -> Result<WatchCreateRequest, Failure> {
+        let source = session.source(selector, 0)?;
+        let first = source
+            .scan(selector, Fetch::Keys, NO_PROGRESS)
+            .and_then(|mut it| it.next().transpose());
+        if first.map_err(|error| session.explain_read(error, selector))?.is_none() {
+            warn_empty(selector);
+        }
+        let client = session.patient();
+        let range =
+            session.block_on(session.call("KV/Range", enclosing_range(&client, selector)))?;
+        Ok(WatchCreateRequest {
+            key: range.key,
+            range_end: range.range_end,
+            start_revision: if self.rev == 0 { source.revision() + 1 } else { self.rev },
+            prev_kv: self.prev_kv,
+            progress_notify: self.progress_notify,
+            ..WatchCreateRequest::default()
+        })
+    }
+
     /// Returns the keys to watch. `compatible` is etcdctl's choice, which can include words of the
     /// command. Native mode uses exactly the arguments before the command.
     fn keys(
@@ -166,18 +230,18 @@ impl WatchArgs {
     }
 }
 
-/// A response to print, and the channel that lets its watch continue afterwards.
-struct Message {
-    response: Result<WatchResponse, WatchError>,
-    printed: oneshot::Sender<()>,
+/// Why a watch ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum End {
+    CanceledByServer,
+    Failed,
+    /// `--count` events were printed.
+    Counted,
 }
-
-/// A failure of the user's command, which ends the program.
-struct CommandFailed(String);
 
 /// The active watches, one task each. Their output is serialized through a channel.
 struct Watches {
-    tasks: JoinSet<Result<(), CommandFailed>>,
+    tasks: JoinSet<Stop>,
     sender: mpsc::Sender<Message>,
     messages: mpsc::Receiver<Message>,
     /// Notified to request a progress notification.
@@ -202,60 +266,38 @@ impl Watches {
         &mut self,
         client: &Client,
         mut request: WatchCreateRequest,
+        selector: Option<Selector>,
         command: Vec<OsString>,
-        resync: bool,
+        args: &WatchArgs,
     ) {
-        let (client, sender) = (client.clone(), self.sender.clone());
         request.prev_kv |= self.needs_prev_kv;
-        let progress = self.progress.clone();
-        self.tasks.spawn(async move {
-            let mut watcher = match client.watch(request.clone()).await {
-                Ok(watcher) => watcher,
-                Err(error) => {
-                    deliver(&sender, Err(error)).await;
-                    return Ok(());
-                }
-            };
-            while let Some(response) = next(&mut watcher, &progress).await.transpose() {
-                if let (true, Err(WatchError::Compacted { wanted, compacted, .. })) =
-                    (resync, &response)
-                {
-                    let gap = (*wanted, *compacted);
-                    match resynchronize(&client, &request, gap, &sender, &command).await? {
-                        Ok(again) => watcher = again,
-                        Err(error) => {
-                            deliver(&sender, Err(error)).await;
-                            return Ok(());
-                        }
-                    }
-                    continue;
-                }
-                let events = response.as_ref().ok().filter(|_| !command.is_empty()).cloned();
-                let over = response.is_err();
-                deliver(&sender, response).await;
-                if over {
-                    break;
-                }
-                if let Some(response) = events {
-                    run_command(&command, response).await?;
-                }
-            }
-            Ok(())
-        });
+        let task = Task {
+            client: client.clone(),
+            request,
+            selector,
+            command,
+            resync: args.resync,
+            initial: args.initial,
+            remaining: args.count,
+            sender: self.sender.clone(),
+            progress: self.progress.clone(),
+        };
+        self.tasks.spawn(task.run());
     }
 
-    /// Prints the next response. If that ends its watch, returns `Some` with whether the server
-    /// canceled the watch.
+    /// Prints the next response. Returns `Some` if its watch has ended.
     async fn print_next(
         &mut self,
         session: &Session,
         context: &mut Context,
-    ) -> Result<Option<bool>, Failure> {
+    ) -> Result<Option<End>, Failure> {
         tokio::select! {
             biased;
             Some(Message { response, printed }) = self.messages.recv() => {
-                let over = response.as_ref().err();
-                let over = over.map(|error| !matches!(error, WatchError::Failed(_)));
+                let over = response.as_ref().err().map(|error| match error {
+                    WatchError::Failed(_) => End::Failed,
+                    _ => End::CanceledByServer,
+                });
                 print(response, session, context)?;
                 context.out.flush()?;
                 // The task may have been aborted.
@@ -263,7 +305,8 @@ impl Watches {
                 Ok(over)
             }
             Some(ended) = self.tasks.join_next() => match ended {
-                Ok(Err(CommandFailed(text))) => {
+                Ok(Stop::Counted) => Ok(Some(End::Counted)),
+                Ok(Stop::CommandFailed(text)) => {
                     complain(&text);
                     Err(Failure::Quiet(Exit::Error))
                 }
@@ -297,74 +340,6 @@ async fn monitor_leader(session: &Session) -> Infallible {
             _ => {}
         }
         pause = pause.max(LEADER_PROBE_INTERVAL);
-    }
-}
-
-/// Recovers from a compaction: prints a note, delivers every current key as a put, and watches from
-/// that revision. Deletions in the gap are not reported.
-async fn resynchronize(
-    client: &Client,
-    request: &WatchCreateRequest,
-    (wanted, compacted): (i64, i64),
-    sender: &mpsc::Sender<Message>,
-    command: &[OsString],
-) -> Result<Result<Watcher, WatchError>, CommandFailed> {
-    complain(&format!(
-        "note: revisions {wanted} to {} were compacted; printing the current keys, without the deletions in that gap\n",
-        compacted - 1
-    ));
-    let range = RangeRequest {
-        key: request.key.clone(),
-        range_end: request.range_end.clone(),
-        ..RangeRequest::default()
-    };
-    let mut pages = client.pages(range, None).expect("the range is in ascending key order");
-    let mut revision = 0;
-    loop {
-        let page = match pages.next().await {
-            Ok(Some(page)) => page,
-            Ok(None) => break,
-            Err(error) => return Ok(Err(WatchError::Failed(error))),
-        };
-        if revision == 0 {
-            revision = page.header.unwrap_or_default().revision;
-        }
-        let put = |pair| Event { r#type: EventType::Put as i32, kv: Some(pair), prev_kv: None };
-        let response = WatchResponse {
-            header: page.header,
-            events: page.kvs.into_iter().map(put).collect(),
-            ..WatchResponse::default()
-        };
-        if response.events.is_empty() {
-            continue;
-        }
-        deliver(sender, Ok(response.clone())).await;
-        if !command.is_empty() {
-            run_command(command, response).await?;
-        }
-    }
-    let request = WatchCreateRequest { start_revision: revision + 1, ..request.clone() };
-    Ok(client.watch(request).await)
-}
-
-/// Sends a response to the printer, and waits until it is printed.
-async fn deliver(sender: &mpsc::Sender<Message>, response: Result<WatchResponse, WatchError>) {
-    let (printed, done) = oneshot::channel();
-    if sender.send(Message { response, printed }).await.is_ok() {
-        // The channel closes only when the program is exiting.
-        let _ = done.await;
-    }
-}
-
-async fn next(
-    watcher: &mut Watcher,
-    progress: &Notify,
-) -> Result<Option<WatchResponse>, WatchError> {
-    loop {
-        tokio::select! {
-            response = watcher.next() => return response,
-            () = progress.notified() => watcher.request_progress(),
-        }
     }
 }
 
@@ -411,7 +386,10 @@ fn print(
             .iter()
             .try_for_each(|event| printer.write_event(event, &mut context.out))?);
     }
-    if notice {
+    if notice && matches!(session.look.format, Format::Ndjson | Format::Yaml) {
+        // The line is not a record of these formats.
+        complain(&format!("progress notify: {revision}\n"));
+    } else if notice {
         writeln!(context.out, "progress notify: {revision}")?;
     }
     context.show(&session.look, &response)
@@ -430,30 +408,6 @@ fn reason(error: &WatchError, voice: Voice) -> String {
         (WatchError::Failed(error), _) => words(error, voice),
         (WatchError::Compacted { .. }, Voice::Ours) => error.to_string(),
     }
-}
-
-async fn run_command(command: &[OsString], response: WatchResponse) -> Result<(), CommandFailed> {
-    let revision = response.header.unwrap_or_default().revision;
-    for event in response.events {
-        let (words, variables) = (command.to_vec(), variables(revision, &event));
-        let text = match exec::run_in_background(&words, &variables, false).await {
-            Ok(()) => continue,
-            Err(ended) => ended.to_string(),
-        };
-        let words: Vec<_> = command.iter().map(|word| quoted(word.as_bytes())).collect();
-        return Err(CommandFailed(format!("command [{}] error ({text})\n", words.join(" "))));
-    }
-    Ok(())
-}
-
-fn variables(revision: i64, event: &Event) -> [(&'static str, OsString); 4] {
-    let pair = event.kv.clone().unwrap_or_default();
-    [
-        ("ETCD_WATCH_REVISION", revision.to_string().into()),
-        ("ETCD_WATCH_EVENT_TYPE", quoted(event_name(event).as_bytes()).into()),
-        ("ETCD_WATCH_KEY", quoted(&pair.key).into()),
-        ("ETCD_WATCH_VALUE", quoted(&pair.value).into()),
-    ]
 }
 
 /// Reads watch commands from stdin, one per line, until the input ends.
@@ -519,7 +473,7 @@ fn run_line(
         Some(b"watch") => {
             let (args, (keys, command)) = typed(&words[1..], named).map_err(Failure::args)?;
             match args.request(&args.keys(keys, &command, named, session.voice)) {
-                Ok(request) => watches.start(&session.client, request, command, args.resync),
+                Ok(request) => watches.start(&session.client, request, None, command, &args),
                 Err(error) => complain(&format!("Invalid command {shown} ({error})\n")),
             }
         }

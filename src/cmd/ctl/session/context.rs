@@ -92,6 +92,12 @@ impl Context {
         Instant::now() + self.globals.command_timeout.wait()
     }
 
+    /// Returns whether a native command line has `-w ndjson`. `-w json` does not count for a command
+    /// that prints text with that flag in etcdctl, because scripts read that text.
+    pub(crate) fn asks_for_ndjson(&self) -> bool {
+        self.voice == Voice::Ours && self.globals.write_out == "ndjson"
+    }
+
     /// Makes `configure` accept `-w k8s-json` and `-w k8s-yaml` in native mode. The format of the
     /// resulting `Look` is then `Simple`, and `globals.write_out` has the name.
     pub(crate) fn allow_kubernetes_formats(&mut self) {

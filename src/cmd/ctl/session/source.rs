@@ -6,7 +6,7 @@ use std::io;
 use super::Session;
 use crate::analysis::seed::Verify;
 use crate::analysis::{Selector, SourceError};
-use crate::client::analysis::{AnalysisError, ClusterSource};
+use crate::client::analysis::{AnalysisError, ClusterSource, readable_keys};
 use crate::cmd::ctl::commands::export::explain;
 use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::{Exit, Voice, utl};
@@ -19,7 +19,29 @@ impl Session {
         revision: i64,
     ) -> Result<ClusterSource<'_>, Failure> {
         ClusterSource::open(self.patient(), &self.runtime, selector, revision)
-            .map_err(|error| self.explain(error))
+            .map_err(|error| self.explain_read(error, selector))
+    }
+
+    /// Like [`Session::explain`]. If permission was denied, it names the keys that were selected
+    /// and the keys that the user can read.
+    pub(crate) fn explain_read(&self, error: SourceError, selector: &Selector) -> Failure {
+        let is_denied = matches!(&error, SourceError::Read(error)
+            if matches!(error.downcast_ref(), Some(AnalysisError::Rpc(error))
+                if error.is_text("permission denied")));
+        let failure = self.explain(error);
+        if !is_denied {
+            return failure;
+        }
+        let article = if selector.is_all() { "" } else { "the " };
+        let advice = match self.block_on(readable_keys(&self.patient())) {
+            Some((readable, _)) => {
+                format!("the user can read the {readable}; select keys with --prefix")
+            }
+            None => "select keys that the user can read with --prefix".to_owned(),
+        };
+        failure
+            .hint(self.voice, &format!("this needs read permission for {article}{selector}"))
+            .hint(self.voice, &advice)
     }
 
     /// Converts an error as `?` does, but with more hints. It may ask the member why it timed out.

@@ -20,7 +20,9 @@ pub(super) fn run(_: &BrowseArgs, _: &mut Context) -> Result<Exit, Failure> {
 
 #[cfg(feature = "browse")]
 pub(super) fn run(args: &BrowseArgs, context: &mut Context) -> Result<Exit, Failure> {
+    use super::key_file::KeyInput;
     use super::source::one_input;
+    use crate::analysis::browse::MemoryStore;
     use crate::cmd::browse::Browser;
     use crate::cmd::utl::context::describe_unapplied;
     use crate::cmd::utl::source::Purpose;
@@ -30,7 +32,13 @@ pub(super) fn run(args: &BrowseArgs, context: &mut Context) -> Result<Exit, Fail
     let (selector, inputs) = flags.selector.with_inputs(&flags.args, 1).map_err(Failure::Args)?;
     let input = one_input("browse", &inputs)?;
     let mut browser = Browser::new(flags, selector.root()).map_err(Failure::Args)?;
-    let path = context.database(input)?;
+    let path = match args.source.input(input, context)? {
+        KeyInput::Database(path) => path,
+        KeyInput::File(file) => {
+            let store = MemoryStore::load(&*file, selector)?;
+            return browser.run(&input.to_string_lossy(), &store).map_err(Failure::new);
+        }
+    };
     let name = context.name_of(&path);
     let source = args.source.at(&path);
     source.read(args.source.replay.then_some(Purpose::Inspect), context, |database, _| {

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::io::Write;
 
 use super::source::native_look;
-use crate::cmd::analysis::{QueryArgs, SummaryFormat, tables};
+use crate::cmd::analysis::{QueryArgs, SummaryFormat, tables, warn_empty};
 use crate::cmd::utl::{Context, Failure};
 use crate::cmd::{Exit, Progress};
 use crate::inspect::analysis::{churn, open_wal};
@@ -28,6 +28,9 @@ pub(super) fn run(args: &ChurnArgs, context: &mut Context) -> Result<Exit, Failu
     let progress = Progress::until_done(context.voice, "reading the WAL");
     let mut found = churn(&log, &query, &|done, total| progress.update(done, total));
     drop(progress);
+    if found.churn.total.count() == 0 {
+        warn_empty(&query.selector);
+    }
     context.name_inputs(&mut found.damage);
     format.write(&found, &mut context.out, |found, out| {
         let (first, last) = (found.first_index, found.last_index);

@@ -12,7 +12,7 @@ pub(in crate::cmd::utl) enum Command {
     ///
     /// The browser never writes. Press ? for its key bindings.
     #[command(
-        override_usage = "browse [options] <file|data-dir>",
+        override_usage = "browse [options] [prefix] <file|data-dir>",
         next_help_heading = cobra::BEYOND,
         after_long_help = "  ekutl browse backup.db\n  ekutl browse --namespace shop backup.db"
     )]
@@ -26,7 +26,7 @@ pub(in crate::cmd::utl) enum Command {
     Tree(tree::TreeArgs),
     /// Search keys and decoded values
     #[command(
-        override_usage = "grep [options] <pattern> <file|data-dir>",
+        override_usage = "grep [options] <pattern> [prefix] <file|data-dir>",
         next_help_heading = cobra::BEYOND,
         after_help = GREP_HELP,
         after_long_help = "  ekutl grep -F db.internal backup.db\n  \
@@ -38,7 +38,7 @@ pub(in crate::cmd::utl) enum Command {
     /// Sizes are the lengths of keys and values. "Live" is the newest revision of each key that
     /// exists. "History" is every other revision, which compaction removes.
     #[command(
-        override_usage = "top [options] <file|data-dir>",
+        override_usage = "top [options] [prefix] <file|data-dir>",
         next_help_heading = cobra::BEYOND,
         after_long_help = "  ekutl top backup.db\n  \
                            ekutl top --by namespace --prefix /registry/secrets/ backup.db"
@@ -49,7 +49,7 @@ pub(in crate::cmd::utl) enum Command {
     /// The WAL records requests, not their results. A transaction counts with its success branch,
     /// or with its failure branch if only that one writes. A range delete counts once.
     #[command(
-        override_usage = "churn [options] <data-dir|wal-dir|segment>",
+        override_usage = "churn [options] [prefix] <data-dir|wal-dir|segment>",
         next_help_heading = cobra::BEYOND,
         after_long_help = "  ekutl churn --by resource /var/lib/etcd"
     )]
@@ -83,7 +83,7 @@ pub(in crate::cmd::utl) enum Command {
     ///
     /// Values are exported as stored, including Secrets.
     #[command(
-        override_usage = "export [options] <file|data-dir>",
+        override_usage = "export [options] [prefix] <file|data-dir>",
         next_help_heading = cobra::BEYOND,
         after_long_help = "  ekutl export --prefix /app/ --out app.ndjson backup.db\n  \
                            ekutl export --deleted --exact-key /app/config backup.db | ekctl import"

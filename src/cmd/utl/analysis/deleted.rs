@@ -2,6 +2,7 @@
 
 use std::io::{self, Write};
 
+use crate::analysis::Selector;
 use crate::cmd::analysis::deleted::{DeletedView, warn_compacted};
 use crate::cmd::analysis::{KubernetesPrinter, note, unknown_outcome};
 use crate::cmd::output::{Look, stderr};
@@ -14,6 +15,8 @@ use crate::recovery::WalHistory;
 
 pub(super) const FROM_WAL_HINT: &str =
     "hint: the WAL may still hold compacted values; pass --from-wal with a member's data directory";
+
+pub(super) const NO_WAL: &str = "--from-wal needs a data directory, not a key file";
 
 /// Rejects the flags that `--from-wal` does not work with.
 pub(in crate::cmd::utl) fn check_from_wal(deleted: bool, revision: i64) -> Result<(), Failure> {
@@ -43,7 +46,7 @@ pub(in crate::cmd::utl) fn show_deleted(
     look: &Look,
     printer: Option<&KubernetesPrinter>,
     out: &mut dyn Write,
-) -> Result<(), Failure> {
+) -> Result<bool, Failure> {
     look.allows::<DeletedView<'_, ()>>()?;
     let rows = Rows::open(database)?;
     super::source::resolve(&rows, request.revision)?;
@@ -55,22 +58,27 @@ pub(in crate::cmd::utl) fn show_deleted(
         let _ = writeln!(stderr(), "{FROM_WAL_HINT}");
     }
     let load = &|row: &_| rows.pair(*row).map_err(io::Error::other);
-    Ok(look.show(&DeletedView { revision: rows.revision(), load, request, found, printer }, out)?)
+    let view = DeletedView { revision: rows.revision(), load, request, found, printer };
+    look.show(&view, out)?;
+    Ok(view.has_keys())
 }
 
 pub(in crate::cmd::utl) fn show_deleted_in_wal(
     history: &WalHistory<'_>,
     request: &GetRequest,
+    selector: Option<&Selector>,
     look: &Look,
     printer: Option<&KubernetesPrinter>,
     out: &mut dyn Write,
-) -> Result<(), Failure> {
+) -> Result<bool, Failure> {
     look.allows::<DeletedView<'_, ()>>()?;
-    let all = history.deleted(|key| request.keys.contain(key))?;
+    let all = history
+        .deleted(|key| request.keys.contain(key) && selector.is_none_or(|it| it.contains(key)))?;
     let found = arrange(all, request, |change| history.pair(change))?;
     warn_compacted(&found, history.incomplete_through());
     let load = &|change: &_| history.pair(change).map_err(io::Error::other);
     warn_unknown(&found.keys, load)?;
-    Ok(look
-        .show(&DeletedView { revision: history.revision(), load, request, found, printer }, out)?)
+    let view = DeletedView { revision: history.revision(), load, request, found, printer };
+    look.show(&view, out)?;
+    Ok(view.has_keys())
 }

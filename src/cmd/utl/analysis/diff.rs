@@ -28,7 +28,10 @@ pub(super) fn run(args: &DiffArgs, context: &mut Context) -> Result<Exit, Failur
 
 fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Failure> {
     let flags = &args.flags;
-    let (selector, files) = flags.keys.with_inputs(&args.args, 2).map_err(Failure::new)?;
+    let (selector, files) = flags
+        .keys
+        .with_optional_input(&args.args, 2, flags.has_revision())
+        .map_err(Failure::new)?;
     if !matches!((files.len(), flags.has_revision()), (2, _) | (1, true)) {
         const USAGE: &str =
             "diff takes two files or data directories, or one with --rev-a or --rev-b";

@@ -2,7 +2,8 @@
 
 use std::ffi::OsString;
 
-use super::deleted::{FROM_WAL_HINT, check_from_wal};
+use super::deleted::{FROM_WAL_HINT, NO_WAL, check_from_wal};
+use super::key_file::KeyInput;
 use super::source::{SourceArgs, file_source, native_look, one_input, warn_if_damaged};
 use crate::cmd::Exit;
 use crate::cmd::analysis::{ExportFlags, SummaryFormat};
@@ -23,10 +24,19 @@ pub(in crate::cmd::utl) struct ExportArgs {
 }
 
 pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Failure> {
-    let (selector, files) = args.flags.keys.with_inputs(&args.args, 1).map_err(Failure::Args)?;
-    let export = args.flags.prepare(selector).map_err(Failure::Args)?;
+    let (export, files) = args.flags.prepare(&args.args, 1).map_err(Failure::Args)?;
     let format = SummaryFormat::of(native_look(context)?.format)?;
-    let path = context.database(one_input("export", &files)?)?;
+    let path = match args.source.input(one_input("export", &files)?, context)? {
+        KeyInput::Database(path) => path,
+        KeyInput::File(_) if args.from_wal => return Err(Failure::new(NO_WAL)),
+        file => {
+            let purpose = Purpose::Complete;
+            file.read(&args.source, export.revision, purpose, context, |keys, context| {
+                Ok(export.run(keys.source(), format, &mut context.out)?)
+            })?;
+            return Ok(Exit::Success);
+        }
+    };
     if args.from_wal {
         check_from_wal(args.flags.deleted, export.revision)?;
         return args.source.at(&path).read_wal_history(context, |history, context| {

@@ -1,6 +1,6 @@
 //! `grep`: searches the keys and values of a database.
 
-use super::source::{SourceArgs, file_source, native_look};
+use super::source::{SourceArgs, native_look};
 use crate::cmd::Exit;
 use crate::cmd::analysis::{GrepFlags, SummaryFormat};
 use crate::cmd::utl::source::Purpose;
@@ -24,8 +24,8 @@ fn search(args: &GrepArgs, context: &mut Context) -> Result<Exit, Failure> {
     let [input] = &files[..] else {
         return Err(Failure::new("grep takes a pattern and a file or data directory"));
     };
-    let path = context.database(input)?;
-    args.source.open(&path, Purpose::Complete, context, |rows, context| {
-        Ok(grep.run(&file_source(rows, grep.revision)?, format, &mut context.out)?)
+    let input = args.source.input(input, context)?;
+    input.read(&args.source, grep.revision, Purpose::Complete, context, |keys, context| {
+        Ok(grep.run(keys.source(), format, &mut context.out)?)
     })
 }

@@ -1,6 +1,7 @@
 //! `history`: shows every stored revision of the selected keys.
 
 use super::deleted::FROM_WAL_HINT;
+use super::key_file::KeyInput;
 use super::source::{SourceArgs, file_source, native_look, one_input};
 use crate::analysis::{KeyHistory, Source};
 use crate::cmd::analysis::{HistoryFlags, HistoryView, KubernetesFormat, Logged};
@@ -28,7 +29,11 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Fai
     look.allows::<HistoryView<'_>>()?;
     let style =
         &args.flags.style(&selector, &context.write_out, &look, true).map_err(Failure::Args)?;
-    let path = context.database(one_input("history", &files)?)?;
+    let KeyInput::Database(path) = args.source.input(one_input("history", &files)?, context)?
+    else {
+        return Err(Failure::new("a key file has no history")
+            .with_hint("use a snapshot or a data directory"));
+    };
     if args.from_wal {
         return args.source.at(&path).read_wal_history(context, |wal, context| {
             let changes = wal.changes(&selector)?;

@@ -1,5 +1,6 @@
 //! `k8s`: recovers, audits and decodes the Kubernetes objects of a database.
 
+use super::key_file::KeyInput;
 use super::source::{SourceArgs, file_source, one_input, warn_if_damaged};
 use crate::cmd::Exit;
 use crate::cmd::analysis::check_revision;
@@ -17,7 +18,7 @@ pub(in crate::cmd::utl) struct K8sArgs {
 enum Command {
     /// Print objects as manifests for `kubectl apply`
     #[command(
-        override_usage = "manifests [options] <file|data-dir>",
+        override_usage = "manifests [options] [prefix] <file|data-dir>",
         after_help = ManifestFlags::HELP,
         after_long_help = "  ekutl k8s manifests --namespace shop --show-secrets backup.db > shop.yaml"
     )]
@@ -29,7 +30,7 @@ enum Command {
     },
     /// List undecodable objects and each Secret's encryption key
     #[command(
-        override_usage = "audit [options] <file|data-dir>",
+        override_usage = "audit [options] [prefix] <file|data-dir>",
         after_help = AuditFlags::HELP,
         after_long_help = "  ekutl k8s audit --encryption-config enc.yaml backup.db"
     )]
@@ -76,7 +77,14 @@ fn read(
     let Selected { selector, rev, args } = task.selected();
     let (selector, inputs) = selector.with_inputs(args, 1).map_err(Failure::Args)?;
     let revision = check_revision(*rev).map_err(Failure::Args)?;
-    let path = context.database(one_input(name, &inputs)?)?;
+    let path = match source.input(one_input(name, &inputs)?, context)? {
+        KeyInput::Database(path) => path,
+        file => {
+            return file.read(source, revision, Purpose::Complete, context, |keys, context| {
+                Ok(task.run(keys.source(), &selector, &context.write_out, &mut context.out)?)
+            });
+        }
+    };
     source.open(&path, Purpose::Complete, context, |rows, context| {
         warn_if_damaged(rows, &path, context)?;
         Ok(task.run(

@@ -7,6 +7,7 @@ use std::time::Duration;
 use super::key_file::{KeyInput, StoredKeys};
 use crate::analysis::SourceError;
 use crate::analysis::seed::Verify;
+use crate::cmd::analysis::ChecksumArgs;
 use crate::cmd::output::{Format, Look, legible};
 use crate::cmd::utl::source::{Purpose, Source};
 use crate::cmd::utl::{Context, Failure, hints};
@@ -22,11 +23,21 @@ pub(in crate::cmd::utl) struct SourceArgs {
     /// WAL directory, if it is outside the data directory
     #[arg(long, value_name = "dir")]
     wal_dir: Option<PathBuf>,
+    #[command(flatten)]
+    checksum: ChecksumArgs,
 }
 
 impl SourceArgs {
     pub(in crate::cmd::utl) fn new(replay: bool) -> Self {
-        Self { replay, wal_dir: None }
+        Self { replay, wal_dir: None, checksum: ChecksumArgs::default() }
+    }
+
+    /// Opens a database or a key file. `--replay` rules out a key file, which has no WAL.
+    pub(super) fn input(&self, argument: &OsStr, context: &Context) -> Result<KeyInput, Failure> {
+        if self.replay {
+            return context.database(argument).map(KeyInput::Database);
+        }
+        KeyInput::open(argument, self.checksum.verify(Verify::IfHeader), context)
     }
 
     pub(in crate::cmd::utl) fn at<'a>(&'a self, path: &'a Path) -> Source<'a> {

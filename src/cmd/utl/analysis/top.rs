@@ -3,8 +3,9 @@
 use std::ffi::OsString;
 use std::io::{self, Write};
 
+use super::key_file::KeyInput;
 use super::source::{SourceArgs, native_look, one_input};
-use crate::cmd::analysis::{QueryArgs, SummaryFormat, count, tables};
+use crate::cmd::analysis::{LiveTop, QueryArgs, SummaryFormat, count, tables, warn_empty};
 use crate::cmd::output::humanize;
 use crate::cmd::utl::source::Purpose;
 use crate::cmd::utl::{Context, Failure};
@@ -24,11 +25,20 @@ pub(in crate::cmd::utl) struct TopArgs {
 pub(super) fn run(args: &TopArgs, context: &mut Context) -> Result<Exit, Failure> {
     let (query, files) = args.query.query(&args.args, 1).map_err(Failure::Args)?;
     let format = SummaryFormat::of(native_look(context)?.format)?;
-    let path = context.database(one_input("top", &files)?)?;
+    let path = match args.source.input(one_input("top", &files)?, context)? {
+        KeyInput::Database(path) => path,
+        KeyInput::File(file) => {
+            LiveTop::read(&*file, &query)?.write(format, &mut context.out)?;
+            return Ok(Exit::Success);
+        }
+    };
     let found = args.source.open(&path, Purpose::Inspect, context, |rows, context| {
         let progress = Progress::until_done(context.voice, "scanning");
         Ok(top(rows, &query, &|done, total| progress.update(done, total))?)
     })?;
+    if found.usage.total.revisions == 0 {
+        warn_empty(&query.selector);
+    }
     format.write(&found, &mut context.out, write_text)?;
     Ok(Exit::Success)
 }

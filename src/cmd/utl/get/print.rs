@@ -4,9 +4,11 @@ use std::io::Write;
 use std::slice;
 
 use super::{Context, Failure, GetArgs};
-use crate::cmd::analysis::{KubernetesFormat, KubernetesPrinter, get_hints};
+use crate::analysis::{Selector, Source};
+use crate::cmd::analysis::deleted::DeletedView;
+use crate::cmd::analysis::{Get, KubernetesFormat, KubernetesPrinter, get_hints};
 use crate::cmd::output::{Format, Look, RangeWriter, write_count};
-use crate::cmd::utl::analysis::{show_deleted, show_deleted_in_wal};
+use crate::cmd::utl::analysis::{file_source, show_deleted, show_deleted_in_wal};
 use crate::inspect::analysis::Rows;
 use crate::inspect::{self, Database, GetRequest, HistoryError, Keys};
 use crate::pb::etcdserverpb::ResponseHeader;
@@ -27,11 +29,17 @@ pub(super) struct Printer {
     /// Whether a person reads the output.
     terminal: bool,
     deleted: bool,
+    /// Set by `--namespace` and `--resource`.
+    selector: Option<Selector>,
 }
 
 impl Printer {
     /// Checks the output flags against each other.
-    pub(super) fn new(args: &GetArgs, context: &mut Context) -> Result<Self, Failure> {
+    pub(super) fn new(
+        args: &GetArgs,
+        selector: Option<Selector>,
+        context: &mut Context,
+    ) -> Result<Self, Failure> {
         let name = context.write_out.as_str();
         let kubernetes = KubernetesFormat::named(name);
         let format = match kubernetes {
@@ -61,6 +69,10 @@ impl Printer {
         }
         let kubernetes = kubernetes.map(|format| args.kubernetes.printer(format)).transpose();
         let kubernetes = kubernetes.map_err(|error| Failure::Args(error.to_string()))?;
+        let kubernetes = kubernetes.map(|printer| match &selector {
+            Some(selector) => printer.under(selector.root()),
+            None => printer,
+        });
         let (hex, value_only, keys_only) = (args.hex, args.print_value_only, args.keys_only);
         Ok(Self {
             look: Look {
@@ -71,6 +83,7 @@ impl Printer {
             },
             kubernetes,
             deleted: args.deleted,
+            selector,
             terminal: context.out.is_terminal(),
         })
     }
@@ -80,17 +93,49 @@ impl Printer {
         history: &WalHistory<'_>,
         request: &GetRequest,
         out: &mut dyn Write,
-    ) -> Result<(), Failure> {
-        show_deleted_in_wal(history, request, &self.look, self.kubernetes.as_ref(), out)
+    ) -> Result<bool, Failure> {
+        let selector = self.selector.as_ref();
+        show_deleted_in_wal(history, request, selector, &self.look, self.kubernetes.as_ref(), out)
     }
 
+    /// Prints the keys of any source. Returns whether any was found.
+    pub(super) fn print_source(
+        &self,
+        source: &dyn Source,
+        request: &GetRequest,
+        header: ResponseHeader,
+        out: &mut dyn Write,
+    ) -> Result<bool, Failure> {
+        let all = Selector::all();
+        let selector = self.selector.as_ref().unwrap_or(&all);
+        let printer = self.kubernetes.as_ref();
+        let get = Get { selector, request, header, look: self.look, printer };
+        if self.deleted {
+            self.look.allows::<DeletedView<'_, ()>>()?;
+            return Ok(get.write_deleted(source, out)?);
+        }
+        Ok(get.write_live(source, out)?)
+    }
+
+    /// Prints the keys of a database. Returns whether any was found.
     pub(super) fn print(
         &self,
         database: &Database<'_>,
         request: &GetRequest,
         origin: Origin,
         out: &mut dyn Write,
-    ) -> Result<(), Failure> {
+    ) -> Result<bool, Failure> {
+        if self.selector.is_some() {
+            let rows = Rows::open(database)?;
+            let header = ResponseHeader {
+                cluster_id: origin.cluster_id,
+                member_id: origin.member_id,
+                revision: rows.revision(),
+                raft_term: origin.term.unwrap_or_default(),
+            };
+            let source = file_source(&rows, request.revision.max(0))?;
+            return self.print_source(&source, request, header, out);
+        }
         if self.deleted {
             return show_deleted(database, request, &self.look, self.kubernetes.as_ref(), out);
         }
@@ -115,19 +160,26 @@ impl Printer {
             raft_term: origin.term.unwrap_or(found.term),
         };
         if request.count_only {
-            return Ok(write_count(found.count, Some(&header), &self.look, out)?);
+            write_count(found.count, Some(&header), &self.look, out)?;
+            return Ok(found.count > 0);
         }
-        if let Keys::One(key) = &request.keys
-            && self.terminal
-            && found.count == 0
-        {
-            get_hints::not_found(key);
+        if self.terminal && found.count == 0 {
+            get_hints::not_found(match &request.keys {
+                Keys::One(key) => Some(key),
+                _ => None,
+            });
         }
-        if let Some(printer) = &self.kubernetes {
-            return found.each(|pair| Ok(printer.write_pair(pair, out)?));
-        }
+        let mut has_keys = false;
         let mut writer = RangeWriter::begin(self.look, Some(&header), out)?;
-        found.each(|pair| writer.pairs(slice::from_ref(pair), out).map_err(Failure::Stdout))?;
-        Ok(writer.end(found.more, found.count, out)?)
+        found.each(|pair| {
+            has_keys = true;
+            let written = match &self.kubernetes {
+                Some(printer) => printer.write_pair(pair, out),
+                None => writer.pairs(slice::from_ref(pair), out),
+            };
+            written.map_err(Failure::Stdout)
+        })?;
+        writer.end(found.more, found.count, out)?;
+        Ok(has_keys)
     }
 }

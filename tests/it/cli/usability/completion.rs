@@ -26,6 +26,12 @@ fn every_tool_completes_from_its_definition() {
             ("ekctl top --by ''", "prefix resource namespace :4"),
             ("ekctl role grant-permission r w", "write :4"),
             ("ekctl snapshot save --compress ''", "auto gzip zstd :4"),
+            ("ekctl diff back", ":0"),
+            ("ekctl diff ./back", ":0"),
+            ("ekctl get --namespace ''", ":4"),
+            ("ekctl grep --resource po", "poddisruptionbudgets pods :4"),
+            ("ekutl export --namespace ''", ":4"),
+            ("ekutl export --resource cm,sec", "cm,secrets :4"),
             ("ekutl verify ''", ":0"),
             ("ekutl defrag ''", ":16"),
             ("ek-dump-db list-bucket --no", "--no-mmap :4"),
@@ -46,6 +52,9 @@ fn cluster_names_are_completed() {
             ekctl put -- "$key" v
         done
         for n in 1 2 3; do { echo; printf "put /big/a/$n%s v\n" {1..100}; } | ekctl txn; done
+        for key in namespaces/{shop,staging} apiextensions.k8s.io/customresourcedefinitions/widgets.a.test; do
+            ekctl put /registry/$key v
+        done
         ekctl user add ann:pw; ekctl role add ops"#);
     assert_offers(
         &home,
@@ -58,6 +67,11 @@ fn cluster_names_are_completed() {
             ("ekctl get /big/", "/big/a/ /big/z :6"),
             ("ekctl get /bad/", ":4"),
             ("ekctl export --prefix /bi", "/big/ :6"),
+            ("ekctl diff /bi", "/big/ :6"),
+            ("ekctl diff /tmp/back", ":0"),
+            ("ekctl get --namespace s", "shop staging :4"),
+            ("ekctl tree --namespace shop,st", "shop,staging :4"),
+            ("ekctl watch --resource w", "widgets.a.test :4"),
             ("ekctl member remove ''", "m0 :4"),
             ("ekctl --member ''", "m0 :4"),
             ("ekctl --endpoints unix:absent --member ''", ":4"),

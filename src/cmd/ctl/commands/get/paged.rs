@@ -58,6 +58,7 @@ struct PagePrinter<'a> {
     context: &'a mut Context,
     /// Created when the first page arrives.
     writer: Option<RangeWriter>,
+    has_keys: bool,
 }
 
 impl PagePrinter<'_> {
@@ -67,6 +68,7 @@ impl PagePrinter<'_> {
         header: Option<&ResponseHeader>,
         page: &RangeResponse,
     ) -> Result<(), Failure> {
+        self.has_keys |= !page.kvs.is_empty();
         let out = &mut self.context.out;
         let writer = match &mut self.writer {
             Some(writer) => writer,
@@ -89,6 +91,7 @@ impl PagePrinter<'_> {
     }
 }
 
+/// Prints the range. Returns whether it has a key.
 pub(crate) async fn show(
     request: RangeRequest,
     page_size: u64,
@@ -96,9 +99,9 @@ pub(crate) async fn show(
     client: &Client,
     session: &Session,
     context: &mut Context,
-) -> Result<(), Failure> {
+) -> Result<bool, Failure> {
     let request = RangeRequest { limit: request.limit.max(0), ..request };
-    let mut shown = PagePrinter { look, session, context, writer: None };
+    let mut shown = PagePrinter { look, session, context, writer: None, has_keys: false };
     // An explicit page size disables streaming.
     let page_size = i64::try_from(page_size).ok().filter(|size| *size > 0);
     let begun = match page_size {
@@ -116,7 +119,8 @@ pub(crate) async fn show(
         StreamStart::Pinned(stream) => stream.show(&mut shown).await?,
         StreamStart::Refused => pages(request, page_size, client, &mut shown).await?,
     };
-    shown.end(end)
+    let has_keys = shown.has_keys;
+    shown.end(end).map(|()| has_keys)
 }
 
 /// The outcome of the first attempt to stream a range.

@@ -1,54 +1,45 @@
-//! `get --deleted`: shows deleted keys with their last values.
+//! `get` with `--deleted`, `--namespace` or `--resource`, which takes more than one range request.
 
-use std::io;
-
-use crate::analysis::{NO_PROGRESS, Selector, Source};
+use crate::analysis::Selector;
+use crate::client::analysis::ClusterSource;
 use crate::client::prefix_end;
-use crate::cmd::analysis::deleted::{DeletedView, warn_compacted};
+use crate::cmd::analysis::Get;
+use crate::cmd::analysis::deleted::DeletedView;
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Context, Session, complain};
+use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::Look;
-use crate::inspect::analysis::{DeletedKey, DeletedKeys, arrange};
 use crate::inspect::{Between, GetRequest, Keys, Order, SortBy};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::store::{End, KeyRange};
 
+/// Prints the keys of `selector`, or else of `range`. Returns whether any was found.
 pub(super) fn show(
     range: &RangeRequest,
-    look: &Look,
+    selector: Option<Selector>,
+    deleted: bool,
+    look: Look,
     session: &Session,
     context: &mut Context,
-) -> Result<(), Failure> {
-    look.allows::<DeletedView<'_, usize>>()?;
-    let (request, selector) = (&request(range), enclosing(range));
-    let source = session.source(&selector, range.revision)?;
-    let deletions = source.deleted(&selector, NO_PROGRESS)?;
-    let (mut pairs, mut keys) = (Vec::new(), Vec::new());
-    for deletion in deletions.keys {
-        let deletion = deletion?;
-        if request.keys.contain(&deletion.last.pair.key) {
-            let deleted_revision = deletion.deleted_revision;
-            keys.push(DeletedKey {
-                last_value: pairs.len(),
-                deleted_revision,
-                outcome_unknown: false,
-            });
-            pairs.push(deletion.last.pair);
-        }
+) -> Result<bool, Failure> {
+    if deleted {
+        look.allows::<DeletedView<'_, usize>>()?;
     }
-    let all = DeletedKeys { count: keys.len(), keys, more: false, compacted: deletions.compacted };
-    let load = &|index: &usize| io::Result::Ok(pairs[*index].clone());
-    let found = arrange(all, request, load)?;
-    warn_compacted(&found, 0);
-    if found.count == 0 {
-        complain(
-            "note: found no deleted keys; those deleted before the last compaction need a backup\n",
-        );
-    }
+    let selector = &selector.unwrap_or_else(|| enclosing(range));
+    let explain = |error| session.explain_read(error, selector);
+    let serializable = range.serializable && !deleted;
+    let source = ClusterSource::open_with(
+        session.patient(),
+        &session.runtime,
+        selector,
+        range.revision,
+        serializable,
+    )
+    .map_err(explain)?;
     let printer = context.kubernetes.as_ref();
-    let view = DeletedView { revision: source.current_revision(), load, request, found, printer };
-    Ok(look.show(&view, &mut context.out)?)
+    let get = Get { selector, request: &request(range), header: source.header(), look, printer };
+    let write = if deleted { Get::write_deleted } else { Get::write_live };
+    write(&get, &source, &mut context.out).map_err(explain)
 }
 
 /// Returns the key or the longest prefix that contains the range. The user must be able to read it.

@@ -1,18 +1,24 @@
 //! Finds out which keys a user may read.
 
 use crate::analysis::Selector;
-use crate::client::analysis::scan::{range_of, readable_scopes};
-use crate::client::{Client, Error, Identity, prefix_end};
+use crate::client::{Client, Identity, prefix_end};
 use crate::pb::authpb::permission::Type;
-use crate::pb::etcdserverpb::request_op::Request;
-use crate::pb::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest, RequestOp, TxnRequest};
+use crate::pb::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest};
 use crate::tls::{common_name, read_certificates};
 
 /// Fails unless the cluster responds and the user may read all selected keys.
 ///
 /// A selector can include prefixes that only OpenShift uses, in case the cluster runs OpenShift. If
 /// the user may not read such a prefix, the check still passes, and the returned selector omits it.
-pub(crate) async fn check_access(client: &Client, selector: &Selector) -> Result<Selector, Error> {
+#[cfg(feature = "browse")]
+pub(crate) async fn check_access(
+    client: &Client,
+    selector: &Selector,
+) -> Result<Selector, crate::client::Error> {
+    use super::scan::{range_of, readable_scopes};
+    use crate::pb::etcdserverpb::request_op::Request;
+    use crate::pb::etcdserverpb::{RequestOp, TxnRequest};
+
     let scopes = readable_scopes(client, selector).await?;
     for scope in &scopes {
         // A transaction without comparisons never runs its `failure` branch. etcd checks the

@@ -1,0 +1,140 @@
+//! Answers a `get` from a [`Source`], for a selection that one range request cannot express.
+
+use std::io::{self, Write};
+use std::slice;
+
+use bytes::Bytes;
+
+use super::deleted::{DeletedView, warn_compacted};
+use super::{Coverage, KubernetesPrinter, note};
+use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source, SourceError, sort_and_limit};
+use crate::cmd::output::{Look, RangeWriter, ShowError, write_count};
+use crate::inspect::analysis::{DeletedKey, DeletedKeys, arrange};
+use crate::inspect::{GetRequest, Order, SortBy};
+use crate::pb::etcdserverpb::ResponseHeader;
+use crate::pb::mvccpb::KeyValue;
+
+/// The error of `get --strict`.
+pub(crate) const NO_KEY: &str = "no key matches";
+
+/// A read of the keys that are in both `selector` and `request`.
+pub(crate) struct Get<'a> {
+    pub(crate) selector: &'a Selector,
+    pub(crate) request: &'a GetRequest,
+    pub(crate) header: ResponseHeader,
+    pub(crate) look: Look,
+    pub(crate) printer: Option<&'a KubernetesPrinter>,
+}
+
+impl Get<'_> {
+    /// Prints the live keys. Returns whether any was found.
+    ///
+    /// As in etcd, the count includes the keys that the limit and the revision filters remove.
+    pub(crate) fn write_live(
+        &self,
+        source: &dyn Source,
+        out: &mut dyn Write,
+    ) -> Result<bool, SourceError> {
+        let request = self.request;
+        let needs_values =
+            !request.count_only && (!request.keys_only || request.sort_by == SortBy::Value);
+        let fetch = if needs_values { Fetch::Values } else { Fetch::Keys };
+        let coverage = Coverage::new(self.selector);
+        let descending = request.order == Order::Descending;
+        let is_sorted = descending || request.sort_by != SortBy::Key;
+        let limit = if request.limit > 0 { request.limit } else { i64::MAX };
+        let pairs = source.scan(self.selector, fetch, NO_PROGRESS)?;
+        let mut writer = match request.count_only || self.printer.is_some() {
+            true => None,
+            false => Some(RangeWriter::begin(self.look, Some(&self.header), out)?),
+        };
+        let mut write = |mut pair: KeyValue| {
+            if request.keys_only {
+                pair.value = Bytes::new();
+            }
+            match (&mut writer, self.printer) {
+                (Some(writer), _) => writer.pairs(slice::from_ref(&pair), out),
+                (None, Some(printer)) if !request.count_only => printer.write_pair(&pair, out),
+                (None, _) => Ok(()),
+            }
+        };
+        let mut count = 0;
+        let mut passed = 0;
+        let mut unsorted = Vec::new();
+        for pair in pairs {
+            let pair = pair?;
+            if !request.keys.contain(&pair.key) {
+                continue;
+            }
+            coverage.add(&pair.key);
+            count += 1;
+            if request.created.contains(pair.create_revision)
+                && request.modified.contains(pair.mod_revision)
+            {
+                passed += 1;
+                if is_sorted {
+                    unsorted.push(pair);
+                } else if passed <= limit {
+                    write(pair)?;
+                }
+            }
+        }
+        sort_and_limit(&mut unsorted, descending, limit, |a, b| match request.sort_by {
+            SortBy::Key => a.key.cmp(&b.key),
+            SortBy::Version => a.version.cmp(&b.version),
+            SortBy::Create => a.create_revision.cmp(&b.create_revision),
+            SortBy::Modified => a.mod_revision.cmp(&b.mod_revision),
+            SortBy::Value => a.value.cmp(&b.value),
+        });
+        unsorted.into_iter().try_for_each(write)?;
+        if let Some(writer) = writer {
+            writer.end(passed > limit, count, out)?;
+        } else if request.count_only {
+            write_count(count, Some(&self.header), &self.look, out)?;
+        }
+        out.flush()?;
+        if self.selector.objects().is_set() {
+            coverage.warn();
+        }
+        Ok(if request.count_only { count > 0 } else { passed > 0 })
+    }
+
+    /// Prints the deleted keys. Returns whether any was found.
+    pub(crate) fn write_deleted(
+        &self,
+        source: &dyn Source,
+        out: &mut dyn Write,
+    ) -> Result<bool, SourceError> {
+        let Self { request, printer, .. } = *self;
+        let deletions = source.deleted(self.selector, NO_PROGRESS)?;
+        let mut pairs = Vec::new();
+        let mut keys = Vec::new();
+        for deletion in deletions.keys {
+            let deletion = deletion?;
+            if request.keys.contain(&deletion.last.pair.key) {
+                keys.push(DeletedKey {
+                    last_value: pairs.len(),
+                    deleted_revision: deletion.deleted_revision,
+                    outcome_unknown: false,
+                });
+                pairs.push(deletion.last.pair);
+            }
+        }
+        let compacted = deletions.compacted;
+        let all = DeletedKeys { count: keys.len(), keys, more: false, compacted };
+        let load = &|index: &usize| io::Result::Ok(pairs[*index].clone());
+        let found = arrange(all, request, load)?;
+        warn_compacted(&found, 0);
+        if found.count == 0 {
+            note(
+                "note: found no deleted keys; those deleted before the last compaction need a backup",
+            );
+        }
+        let view = DeletedView { revision: self.header.revision, load, request, found, printer };
+        match self.look.show(&view, out) {
+            Ok(()) => Ok(view.has_keys()),
+            Err(ShowError::Io(error)) => Err(error.into()),
+            Err(error) => Err(SourceError::other(error.to_string())),
+        }
+    }
+}

@@ -1,0 +1,79 @@
+//! The result of `top` for a source that has only the current keys: a cluster or a key file.
+
+use std::io::{self, Write};
+
+use serde_json::{Value, json};
+
+use super::tables::{self, Cell, Table};
+use super::{SummaryFormat, count, warn_empty};
+use crate::analysis::json::member;
+use crate::analysis::{Group, LargeKey, Query, Source, SourceError, UsageSummary, live_usage};
+use crate::cmd::output::humanize;
+use crate::cmd::{Progress, Voice};
+use crate::pb::etcdserverpb::StatusResponse;
+
+pub(crate) struct LiveTop {
+    /// 0 for a key file without a revision.
+    revision: i64,
+    /// `None` for a file, or if the member does not give its status.
+    pub(crate) status: Option<StatusResponse>,
+    /// Has no history, which range requests cannot see.
+    usage: UsageSummary,
+    most_rewritten: Vec<LargeKey>,
+}
+
+impl LiveTop {
+    pub(crate) fn read(source: &dyn Source, query: &Query) -> Result<Self, SourceError> {
+        let progress = Progress::until_done(Voice::Ours, "reading keys");
+        let (usage, most_rewritten) =
+            live_usage(source, query, &|done, total| progress.update(done, total))?;
+        drop(progress);
+        if usage.total.keys == 0 {
+            warn_empty(&query.selector);
+        }
+        Ok(Self { revision: source.revision(), status: None, usage, most_rewritten })
+    }
+
+    pub(crate) fn write(&self, format: SummaryFormat, out: &mut dyn Write) -> io::Result<()> {
+        format.write(&to_json(self), out, |_, out| write_text(self, out))
+    }
+}
+
+/// Uses the names of `ekutl top`, and leaves out the history figures, which are unknown.
+fn to_json(LiveTop { revision, status, usage, most_rewritten }: &LiveTop) -> Value {
+    let groups = usage.groups.iter().map(|Group { name, totals }| {
+        let (field, name) = member("name", name);
+        json!({field: name, "keys": totals.keys, "live_bytes": totals.live_bytes})
+    });
+    json!({
+        "revision": revision,
+        "db_size": status.as_ref().map(|status| status.db_size),
+        "db_size_in_use": status.as_ref().map(|status| status.db_size_in_use),
+        "total": {"keys": usage.total.keys, "live_bytes": usage.total.live_bytes},
+        "by": usage.by,
+        "group_count": usage.group_count,
+        "groups": groups.collect::<Value>(),
+        "largest": usage.largest,
+        "most_rewritten": most_rewritten,
+    })
+}
+
+fn write_text(top: &LiveTop, out: &mut dyn Write) -> io::Result<()> {
+    let (usage, total) = (&top.usage, top.usage.total);
+    if top.revision > 0 {
+        writeln!(out, "Revision:  {}", top.revision)?;
+    }
+    if let Some(status) = &top.status {
+        let [size, used] =
+            [status.db_size, status.db_size_in_use].map(i64::unsigned_abs).map(humanize);
+        writeln!(out, "Database:  {size} ({used} in use)")?;
+    }
+    writeln!(out, "Live:      {} in {}", humanize(total.live_bytes), count(total.keys, "key"))?;
+    let rows = usage.groups.iter().map(|Group { name, totals }| {
+        [Cell::name(name), Cell::Count(totals.keys), Cell::Bytes(totals.live_bytes)]
+    });
+    let groups = Table::new(format!("Space by {}", usage.by), [usage.by, "keys", "live"], rows);
+    groups.out_of(usage.group_count).write(out)?;
+    tables::live_keys("Largest keys", &usage.largest).write(out)?;
+    tables::live_keys("Most rewritten keys", &top.most_rewritten).write(out)
+}

@@ -1,0 +1,178 @@
+//! Follows one watch, and passes its responses to the printer and to the user's command.
+
+use std::ffi::OsString;
+use std::os::unix::ffi::OsStrExt;
+use std::sync::Arc;
+
+use tokio::sync::{Notify, mpsc, oneshot};
+
+use crate::analysis::Selector;
+use crate::client::{Client, WatchError, Watcher};
+use crate::cmd::compat::go_flags::quoted;
+use crate::cmd::ctl::exec;
+use crate::cmd::ctl::session::complain;
+use crate::cmd::output::kv::event_name;
+use crate::pb::etcdserverpb::{RangeRequest, WatchCreateRequest, WatchResponse};
+use crate::pb::mvccpb::{Event, event::EventType};
+
+/// A response to print, and the channel that lets its watch continue afterwards.
+pub(super) struct Message {
+    pub(super) response: Result<WatchResponse, WatchError>,
+    pub(super) printed: oneshot::Sender<()>,
+}
+
+/// Why a task ended.
+pub(super) enum Stop {
+    /// The watch ended. The printer has received any error.
+    Closed,
+    /// `--count` events were delivered.
+    Counted,
+    /// The user's command failed, which ends the program.
+    CommandFailed(String),
+}
+
+pub(super) struct Task {
+    pub(super) client: Client,
+    pub(super) request: WatchCreateRequest,
+    /// Narrows the watched range.
+    pub(super) selector: Option<Selector>,
+    pub(super) command: Vec<OsString>,
+    pub(super) resync: bool,
+    pub(super) initial: bool,
+    /// The number of events after which the task stops.
+    pub(super) remaining: Option<usize>,
+    pub(super) sender: mpsc::Sender<Message>,
+    /// Notified to request a progress notification.
+    pub(super) progress: Arc<Notify>,
+}
+
+impl Task {
+    pub(super) async fn run(mut self) -> Stop {
+        self.follow().await.err().unwrap_or(Stop::Closed)
+    }
+
+    async fn follow(&mut self) -> Result<(), Stop> {
+        let mut watcher = match self.initial {
+            true => self.deliver_current().await?,
+            false => self.watch(self.request.start_revision).await?,
+        };
+        loop {
+            let response = tokio::select! {
+                response = watcher.next() => response,
+                () = self.progress.notified() => {
+                    watcher.request_progress();
+                    continue;
+                }
+            };
+            match response {
+                Ok(None) => return Ok(()),
+                Ok(Some(response)) => self.deliver(response).await?,
+                Err(WatchError::Compacted { wanted, compacted, .. }) if self.resync => {
+                    complain(&format!(
+                        "note: revisions {wanted} to {} were compacted; printing the current keys, without the deletions in that gap\n",
+                        compacted - 1
+                    ));
+                    watcher = self.deliver_current().await?;
+                }
+                Err(error) => return Err(self.fail(error).await),
+            }
+        }
+    }
+
+    async fn watch(&self, start_revision: i64) -> Result<Watcher, Stop> {
+        let request = WatchCreateRequest { start_revision, ..self.request.clone() };
+        match self.client.watch(request).await {
+            Ok(watcher) => Ok(watcher),
+            Err(error) => Err(self.fail(error).await),
+        }
+    }
+
+    /// Delivers every current key as a put, and watches from that revision.
+    async fn deliver_current(&mut self) -> Result<Watcher, Stop> {
+        let range = RangeRequest {
+            key: self.request.key.clone(),
+            range_end: self.request.range_end.clone(),
+            ..RangeRequest::default()
+        };
+        let client = self.client.clone();
+        let mut pages = client.pages(range, None).expect("the range is in ascending key order");
+        let mut revision = 0;
+        loop {
+            let page = match pages.next().await {
+                Ok(Some(page)) => page,
+                Ok(None) => return self.watch(revision + 1).await,
+                Err(error) => return Err(self.fail(WatchError::Failed(error)).await),
+            };
+            if revision == 0 {
+                revision = page.header.unwrap_or_default().revision;
+            }
+            let put = |pair| Event { r#type: EventType::Put as i32, kv: Some(pair), prev_kv: None };
+            let events: Vec<_> = page.kvs.into_iter().map(put).collect();
+            if !events.is_empty() {
+                self.deliver(WatchResponse { header: page.header, events, ..Default::default() })
+                    .await?;
+            }
+        }
+    }
+
+    /// Prints the selected events of a response, and runs the command for each.
+    async fn deliver(&mut self, mut response: WatchResponse) -> Result<(), Stop> {
+        if let Some(selector) = self.selector.as_ref().filter(|_| !response.events.is_empty()) {
+            response
+                .events
+                .retain(|event| event.kv.as_ref().is_some_and(|pair| selector.contains(&pair.key)));
+            // An empty response would pass for a progress notification.
+            if response.events.is_empty() {
+                return Ok(());
+            }
+        }
+        if let Some(remaining) = &mut self.remaining {
+            response.events.truncate(*remaining);
+            *remaining -= response.events.len();
+        }
+        let for_command = (!self.command.is_empty()).then(|| response.clone());
+        self.print(Ok(response)).await;
+        if let Some(response) = for_command {
+            run_command(&self.command, response).await?;
+        }
+        if self.remaining == Some(0) { Err(Stop::Counted) } else { Ok(()) }
+    }
+
+    async fn fail(&self, error: WatchError) -> Stop {
+        self.print(Err(error)).await;
+        Stop::Closed
+    }
+
+    /// Sends a response to the printer, and waits until it is printed.
+    async fn print(&self, response: Result<WatchResponse, WatchError>) {
+        let (printed, done) = oneshot::channel();
+        if self.sender.send(Message { response, printed }).await.is_ok() {
+            // The channel closes only when the program is exiting.
+            let _ = done.await;
+        }
+    }
+}
+
+async fn run_command(command: &[OsString], response: WatchResponse) -> Result<(), Stop> {
+    let revision = response.header.unwrap_or_default().revision;
+    for event in response.events {
+        let (words, variables) = (command.to_vec(), variables(revision, &event));
+        let text = match exec::run_in_background(&words, &variables, false).await {
+            Ok(()) => continue,
+            Err(ended) => ended.to_string(),
+        };
+        let words: Vec<_> = command.iter().map(|word| quoted(word.as_bytes())).collect();
+        return Err(Stop::CommandFailed(format!("command [{}] error ({text})\n", words.join(" "))));
+    }
+    Ok(())
+}
+
+fn variables(revision: i64, event: &Event) -> [(&'static str, OsString); 4] {
+    let pair = event.kv.clone().unwrap_or_default();
+    [
+        ("ETCD_WATCH_REVISION", revision.to_string().into()),
+        ("ETCD_WATCH_EVENT_TYPE", quoted(event_name(event).as_bytes()).into()),
+        ("ETCD_WATCH_KEY", quoted(&pair.key).into()),
+        ("ETCD_WATCH_VALUE", quoted(&pair.value).into()),
+    ]
+}
