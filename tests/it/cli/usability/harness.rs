@@ -56,6 +56,21 @@ impl Home {
         got.stdout
     }
 
+    /// Runs a script on a terminal until it has printed `end`, and returns what it printed.
+    pub(super) fn on_terminal_until(&self, script: &str, end: &str) -> String {
+        let (mut user, program) = terminal();
+        let stdout = program.try_clone().unwrap();
+        let mut child = self.command(script).stdout(stdout).stderr(program).spawn().unwrap();
+        let mut screen = Vec::new();
+        let mut byte = [0];
+        while !screen.ends_with(end.as_bytes()) && user.read_exact(&mut byte).is_ok() {
+            screen.extend(byte);
+        }
+        child.kill().unwrap();
+        child.wait().unwrap();
+        String::from_utf8_lossy(&screen).replace("\r\n", "\n")
+    }
+
     /// Types `keys` into a script on a terminal, and returns what the terminal received.
     pub(super) fn on_terminal(&self, columns: u16, script: &str, keys: &str) -> String {
         let (mut user, program) = terminal();

@@ -1,6 +1,7 @@
 //! Behavior that all commands share: completion, suggestions, formats and terminal layout.
 
 mod completion;
+mod control_characters;
 mod flags;
 mod formats;
 mod harness;
