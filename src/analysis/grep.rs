@@ -2,16 +2,23 @@
 //!
 //! A plain value is searched line by line. A Kubernetes object becomes one line per field, such as
 //! `spec.containers[0].image: nginx`. Patterns are tried on that line and on the value alone.
+//! If no field matches, an object that is stored as JSON is also searched as a plain value.
 
 use std::io::Write;
-use std::ops::ControlFlow;
+use std::ops::Range;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use regex::bytes::{Regex, RegexBuilder};
 use serde_json::Value;
 
 use super::decode_under;
+use super::search_budget::{Budget, Limit, first_prefix};
 use crate::kubernetes::{DecodeError, Decoder, Prefilter, Root, mask_secret};
+
+/// The start of the lines that [`Found::hide_managed_fields`] removes.
+const MANAGED_FIELDS: &[u8] = b"metadata.managedFields[";
+/// The memory per thread for the states of a pattern. A pattern that needs more is much slower.
+const MAX_DFA_BYTES: usize = 32 << 20;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct MatchOptions {
@@ -41,11 +48,22 @@ pub(crate) struct Found {
     pub(crate) masked: bool,
     /// Why the value could not be searched.
     pub(crate) error: Option<DecodeError>,
+    /// Why only a part of the value was searched.
+    pub(crate) limit: Option<Limit>,
+    /// The lines that come from `metadata.managedFields`.
+    managed: Option<Range<usize>>,
 }
 
 impl Found {
     pub(crate) fn is_match(&self) -> bool {
         self.key || !self.lines.is_empty()
+    }
+
+    /// Removes the lines of `metadata.managedFields`, unless no other line matches. Returns whether
+    /// it removed any.
+    pub(crate) fn hide_managed_fields(&mut self) -> bool {
+        let managed = self.managed.take().filter(|managed| managed.len() < self.lines.len());
+        managed.is_some_and(|managed| self.lines.drain(managed).len() > 0)
     }
 }
 
@@ -56,6 +74,8 @@ pub(crate) struct Matcher {
     /// match next to an invalid byte.
     ascii_words: Option<Regex>,
     prefilter: Option<Prefilter>,
+    /// The length of text above which a search is timed.
+    first_prefix: usize,
     options: MatchOptions,
 }
 
@@ -74,7 +94,10 @@ impl Matcher {
         let any = alternatives.join("|");
         let between = |start: &str, end: &str| {
             let pattern = format!("{start}(?:{any}){end}");
-            RegexBuilder::new(&pattern).case_insensitive(options.ignore_case).build()
+            RegexBuilder::new(&pattern)
+                .dfa_size_limit(MAX_DFA_BYTES)
+                .case_insensitive(options.ignore_case)
+                .build()
         };
         let (regex, ascii_words) = match (options.line, options.word) {
             (true, _) => (between("^", "$")?, None),
@@ -85,23 +108,11 @@ impl Matcher {
             _ => (between("", "")?, None),
         };
         let prefilter = Prefilter::new(&words, options.ignore_case).filter(|_| !options.decode_all);
-        Ok(Self { regex, ascii_words, prefilter, options })
+        Ok(Self { regex, ascii_words, prefilter, first_prefix: first_prefix(&any), options })
     }
 
     fn regex_for(&self, text: &[u8]) -> &Regex {
         self.ascii_words.as_ref().filter(|_| str::from_utf8(text).is_err()).unwrap_or(&self.regex)
-    }
-
-    /// Returns whether the key or the value matches. Fails if the key does not match and the value
-    /// cannot be searched.
-    pub(crate) fn test(
-        &self,
-        decoder: &Decoder,
-        key: &[u8],
-        value: &[u8],
-    ) -> Result<bool, DecodeError> {
-        let found = self.find_first(decoder, key, value);
-        if found.is_match() { Ok(true) } else { found.error.map_or(Ok(false), Err) }
     }
 
     pub(crate) fn find(&self, decoder: &Decoder, key: &[u8], value: &[u8]) -> Found {
@@ -124,18 +135,20 @@ impl Matcher {
         {
             return found;
         }
-        let mut search =
-            Search { matcher: self, found, report, path: Vec::new(), is_secret: false };
+        let mut search = Search {
+            matcher: self,
+            found,
+            report,
+            path: Vec::new(),
+            is_secret: false,
+            budget: Budget::default(),
+        };
         match self.decode(decoder, key, value) {
-            Ok(Some(mut object)) => {
-                search.is_secret = object["kind"] == "Secret" && object["apiVersion"] == "v1";
-                if !self.options.show_secrets {
-                    mask_secret(&mut object, None);
-                    search.found.masked = search.is_secret;
-                }
-                let _ = search.field(&object);
+            Ok(Some(object)) => search.object(object, value),
+            Ok(None) => {
+                let result = search.text(value);
+                search.finish(result);
             }
-            Ok(None) => _ = search.text(value),
             Err(error) => search.found.error = Some(error),
         }
         search.found
@@ -157,27 +170,6 @@ impl Matcher {
             return Ok(None);
         }
         Ok(decode_under(root, decoder, key, value, 0)?.map(|decoded| decoded.object))
-    }
-
-    /// Adds `line` or its matches to `lines` if any of `parts` matches. Returns `Break` if the
-    /// search is complete.
-    fn record(
-        &self,
-        line: &[u8],
-        parts: &[&[u8]],
-        report: Report,
-        lines: &mut Vec<Vec<u8>>,
-    ) -> ControlFlow<()> {
-        let Some(part) = parts.iter().find(|part| self.regex_for(part).is_match(part)) else {
-            return ControlFlow::Continue(());
-        };
-        if report == Report::Matches {
-            let matches = self.regex_for(part).find_iter(part).filter(|found| !found.is_empty());
-            lines.extend(matches.map(|found| found.as_bytes().to_vec()));
-        } else {
-            lines.push(line.to_vec());
-        }
-        if report == Report::FirstLine { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     }
 }
 
@@ -217,6 +209,18 @@ enum Report {
     Matches,
 }
 
+/// Why the search of a value ends early.
+enum Stop {
+    Found,
+    Limit(Limit),
+}
+
+impl From<Limit> for Stop {
+    fn from(limit: Limit) -> Self {
+        Self::Limit(limit)
+    }
+}
+
 /// The search of one value.
 struct Search<'m> {
     matcher: &'m Matcher,
@@ -225,11 +229,38 @@ struct Search<'m> {
     /// The path of the current field. Empty for a plain value.
     path: Vec<u8>,
     is_secret: bool,
+    budget: Budget,
 }
 
 impl Search<'_> {
+    /// Searches the fields of an object. If none matches, it searches `stored` if that is JSON.
+    fn object(&mut self, mut object: Value, stored: &[u8]) {
+        let options = &self.matcher.options;
+        self.is_secret = object["kind"] == "Secret" && object["apiVersion"] == "v1";
+        if !options.show_secrets {
+            mask_secret(&mut object, None);
+            self.found.masked = self.is_secret;
+        }
+        let result = self.field(&object);
+        self.finish(result);
+        if self.found.lines.is_empty()
+            && !self.found.masked
+            && stored.trim_ascii_start().starts_with(b"{")
+        {
+            self.path.clear();
+            let result = self.text(stored);
+            self.finish(result);
+        }
+    }
+
+    fn finish(&mut self, result: Result<(), Stop>) {
+        if let Err(Stop::Limit(limit)) = result {
+            self.found.limit = Some(limit);
+        }
+    }
+
     /// Searches a field and its children. The decoder's nesting limit bounds the recursion.
-    fn field(&mut self, value: &Value) -> ControlFlow<()> {
+    fn field(&mut self, value: &Value) -> Result<(), Stop> {
         let parent = self.path.len();
         match value {
             Value::Object(members) if !members.is_empty() => {
@@ -249,8 +280,9 @@ impl Search<'_> {
             }
             // The name of a masked field can match. Its placeholder cannot.
             Value::String(text) if self.found.masked && text == "<masked>" => {
+                self.budget.add_line(parent)?;
                 let line = [&self.path[..], b": ", text.as_bytes()].concat();
-                self.matcher.record(&line, &[&self.path], self.report, &mut self.found.lines)
+                self.record(&line, &[&line[..parent]])
             }
             Value::String(text) if self.is_secret && self.path.starts_with(b"data.") => {
                 self.text(BASE64_STANDARD.decode(text).as_deref().unwrap_or(text.as_bytes()))
@@ -260,20 +292,55 @@ impl Search<'_> {
         }
     }
 
-    fn text(&mut self, text: &[u8]) -> ControlFlow<()> {
+    fn text(&mut self, text: &[u8]) -> Result<(), Stop> {
         let text = text.strip_suffix(b"\n").unwrap_or(text);
-        let (mut start, path) = (0, self.path.len());
-        memchr::memchr_iter(b'\n', text).chain([text.len()]).try_for_each(|end| {
+        let mut start = 0;
+        let mut whole = std::mem::take(&mut self.path);
+        let path = whole.len();
+        let result = memchr::memchr_iter(b'\n', text).chain([text.len()]).try_for_each(|end| {
             let line = &text[std::mem::replace(&mut start, end + 1)..end];
             if path == 0 {
-                self.matcher.record(line, &[line], self.report, &mut self.found.lines)
-            } else {
-                self.path.truncate(path);
-                self.path.extend_from_slice(b": ");
-                self.path.extend_from_slice(line);
-                let parts = [&self.path, line];
-                self.matcher.record(&self.path, &parts, self.report, &mut self.found.lines)
+                return self.record(line, &[line]);
             }
-        })
+            self.budget.add_line(path + line.len())?;
+            whole.truncate(path);
+            whole.extend_from_slice(b": ");
+            whole.extend_from_slice(line);
+            self.record(&whole, &[&whole, line])
+        });
+        self.path = whole;
+        result
+    }
+
+    /// Adds `line` or its matches to the result if any of `parts` matches.
+    fn record(&mut self, line: &[u8], parts: &[&[u8]]) -> Result<(), Stop> {
+        for part in parts {
+            let regex = self.matcher.regex_for(part);
+            self.budget.add_pass(part.len())?;
+            if !self.budget.is_match(regex, self.matcher.first_prefix, part)? {
+                continue;
+            }
+            let before = self.found.lines.len();
+            let result = self.add(line, part);
+            if line.starts_with(MANAGED_FIELDS) && parts.len() > 1 {
+                let end = self.found.lines.len();
+                self.found.managed.get_or_insert(before..end).end = end;
+            }
+            return result;
+        }
+        Ok(())
+    }
+
+    fn add(&mut self, line: &[u8], part: &[u8]) -> Result<(), Stop> {
+        if self.report != Report::Matches {
+            self.found.lines.push(line.to_vec());
+            return if self.report == Report::FirstLine { Err(Stop::Found) } else { Ok(()) };
+        }
+        // Finding each match can take a pass over the rest of the line.
+        for found in self.matcher.regex_for(part).find_iter(part) {
+            self.found.lines.extend((!found.is_empty()).then(|| found.as_bytes().to_vec()));
+            self.budget.add_pass((part.len() - found.end()) / 16)?;
+        }
+        Ok(())
     }
 }

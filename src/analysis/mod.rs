@@ -17,6 +17,7 @@ pub(crate) mod json;
 mod key_map;
 pub(crate) mod manifests;
 mod ranking;
+mod search_budget;
 pub(crate) mod seed;
 mod selection;
 mod source;

@@ -1,7 +1,7 @@
 //! The flags and the work of both `grep` commands.
 
 use std::ffi::OsString;
-use std::io::{self, Write};
+use std::io::{self, IsTerminal, Write};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
 
@@ -9,7 +9,8 @@ use serde_json::{Value, json};
 
 use super::tally::Tally;
 use super::{
-    KubernetesArgs, SelectorArgs, SummaryFormat, check_revision, count, escape, load_decoder, note,
+    Coverage, KubernetesArgs, SelectorArgs, SummaryFormat, check_revision, count, escape,
+    load_decoder, note,
 };
 use crate::analysis::json::member;
 use crate::analysis::{Fetch, Found, MatchOptions, Matcher, Selector, Source, SourceError};
@@ -63,9 +64,12 @@ pub(crate) struct GrepFlags {
     /// Stop after this many keys
     #[arg(short, long, value_name = "uint")]
     max_count: Option<usize>,
-    /// Decode every value, and exit with 2 if one is encrypted or damaged
+    /// Decode every value, and exit with 2 if one cannot be fully searched
     #[arg(long)]
     strict: bool,
+    /// On a terminal, also print the matches in metadata.managedFields
+    #[arg(long)]
+    show_managed_fields: bool,
     /// Search the keys as they were at this revision
     #[arg(long, value_name = "int")]
     rev: Option<i64>,
@@ -134,9 +138,24 @@ impl Grep<'_> {
         out: &mut dyn Write,
     ) -> Result<Exit, SourceError> {
         let flags = self.flags;
-        let (unsearched, masked) = (Mutex::new(Tally::default()), AtomicU64::new(0));
+        let unsearched = Mutex::new(Tally::default());
+        let unfinished = Mutex::new(Tally::default());
+        let masked = AtomicU64::new(0);
+        let coverage = Coverage::new(&self.selector);
+        let add_unfinished = |found: &Found, key: &[u8]| {
+            if let Some(limit) = found.limit {
+                unfinished.lock().unwrap_or_else(PoisonError::into_inner).add(limit, key);
+            }
+        };
+        let prints_keys = !flags.quiet && !flags.count;
+        let prints_lines = prints_keys && !flags.keys_only && !flags.invert_match;
         let accepts = |key: &[u8], value: &[u8], _: i64| {
+            coverage.add(key);
             let found = self.matcher.find_first(&self.decoder, key, value);
+            // If the lines of a match are printed, that search reports its own limit.
+            if !found.is_match() {
+                add_unfinished(&found, key);
+            }
             if let Some(error) = &found.error {
                 unsearched.lock().unwrap_or_else(PoisonError::into_inner).add(error, key);
             } else if found.masked {
@@ -144,7 +163,7 @@ impl Grep<'_> {
             }
             // A value that was not searched is not known to lack a match.
             if flags.invert_match {
-                !found.is_match() && found.error.is_none()
+                !found.is_match() && found.error.is_none() && found.limit.is_none()
             } else {
                 found.is_match()
             }
@@ -159,12 +178,21 @@ impl Grep<'_> {
         });
         let limit =
             flags.max_count.unwrap_or(if flags.quiet && !flags.strict { 1 } else { usize::MAX });
+        let hides_managed_fields = format == SummaryFormat::Text
+            && !flags.show_managed_fields
+            && io::stdout().is_terminal();
+        let mut has_hidden = false;
         let mut keys = 0_u64;
         for pair in pairs.take(limit) {
             let pair = pair?;
             keys += 1;
-            if !flags.quiet && !flags.count {
-                self.write_key(&pair, format, out)?;
+            if prints_lines {
+                let mut found = self.matcher.find(&self.decoder, &pair.key, &pair.value);
+                add_unfinished(&found, &pair.key);
+                has_hidden |= hides_managed_fields && found.hide_managed_fields();
+                write_key(&pair, Some(&found), format, out)?;
+            } else if prints_keys {
+                write_key(&pair, None, format, out)?;
             }
         }
         drop(progress);
@@ -174,6 +202,14 @@ impl Grep<'_> {
         out.flush()?;
         let unsearched = unsearched.into_inner().unwrap_or_else(PoisonError::into_inner);
         unsearched.print("warning: could not search the value of");
+        let unfinished = unfinished.into_inner().unwrap_or_else(PoisonError::into_inner);
+        unfinished.print("warning: did not fully search the value of");
+        if keys < limit as u64 {
+            coverage.warn();
+        }
+        if has_hidden {
+            note("note: pass --show-managed-fields to see the matches in metadata.managedFields");
+        }
         if let (secrets @ 1.., false) = (masked.into_inner(), flags.quiet) {
             note(format_args!(
                 "note: pass --show-secrets to search the data of {}",
@@ -181,44 +217,37 @@ impl Grep<'_> {
             ));
         }
         Ok(match keys {
-            _ if flags.strict && unsearched.total() > 0 => Exit::CannotTell,
+            _ if flags.strict && unsearched.total() + unfinished.total() > 0 => Exit::CannotTell,
             0 => Exit::Error,
             _ => Exit::Success,
         })
     }
+}
 
-    fn write_key(
-        &self,
-        pair: &KeyValue,
-        format: SummaryFormat,
-        out: &mut dyn Write,
-    ) -> io::Result<()> {
-        let has_lines = !self.flags.keys_only && !self.flags.invert_match;
-        let found = if has_lines {
-            self.matcher.find(&self.decoder, &pair.key, &pair.value)
-        } else {
-            Found::default()
-        };
-        if format != SummaryFormat::Text {
-            let mut record = Value::from_iter([member("key", &pair.key)]);
-            record["mod_revision"] = pair.mod_revision.into();
-            if has_lines {
-                record["key_matches"] = found.key.into();
-                record["lines"] = found
-                    .lines
-                    .iter()
-                    .map(|line| Value::from_iter([member("text", line)]))
-                    .collect();
-            }
-            return format.write(&record, out, |_, _| Ok(()));
+/// Prints a key, with the lines of `found` if it is given.
+fn write_key(
+    pair: &KeyValue,
+    found: Option<&Found>,
+    format: SummaryFormat,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let lines = found.map_or(&[][..], |found| &found.lines);
+    if format != SummaryFormat::Text {
+        let mut record = Value::from_iter([member("key", &pair.key)]);
+        record["mod_revision"] = pair.mod_revision.into();
+        if let Some(found) = found {
+            record["key_matches"] = found.key.into();
+            record["lines"] =
+                lines.iter().map(|line| Value::from_iter([member("text", line)])).collect();
         }
-        let key = escape(&pair.key);
-        if found.lines.is_empty() {
-            return writeln!(out, "{key}");
-        }
-        found.lines.iter().try_for_each(|line| match str::from_utf8(line) {
-            Ok(text) => writeln!(out, "{key}:{}", legible(text)),
-            Err(_) => writeln!(out, "{key}:{}", escape(line)),
-        })
+        return format.write(&record, out, |_, _| Ok(()));
     }
+    let key = escape(&pair.key);
+    if lines.is_empty() {
+        return writeln!(out, "{key}");
+    }
+    lines.iter().try_for_each(|line| match str::from_utf8(line) {
+        Ok(text) => writeln!(out, "{key}:{}", legible(text)),
+        Err(_) => writeln!(out, "{key}:{}", escape(line)),
+    })
 }

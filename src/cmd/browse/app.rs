@@ -69,6 +69,8 @@ pub(super) struct Detail {
     pub(super) subject: Option<Subject>,
     pub(super) document: Option<Document>,
     pub(super) scroll: usize,
+    /// The row of the current match of [`App::sought`].
+    pub(super) found_row: Option<usize>,
     /// The tick of the last request for this subject.
     requested: Option<u64>,
     /// The key has changed since the last request.
@@ -80,6 +82,8 @@ pub(super) struct Detail {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Prompt {
     Search,
+    /// Searches the text of the detail pane.
+    Find,
     GoTo,
 }
 
@@ -91,6 +95,7 @@ pub(super) struct App {
     pub(super) notice: Option<String>,
     pub(super) prompt: Option<(Prompt, String)>,
     pub(super) help: bool,
+    pub(super) delimiter: u8,
     pub(super) tree: Tree,
     pub(super) keys: List,
     pub(super) results: Option<Results>,
@@ -100,6 +105,11 @@ pub(super) struct App {
     pub(super) zoomed: bool,
     /// The Secret that the user has unmasked, while it stays selected.
     pub(super) unmasked: Option<Vec<u8>>,
+    pub(super) shows_managed_fields: bool,
+    /// The text of the last search in the detail pane.
+    pub(super) sought: Option<String>,
+    /// The path that was selected when the user typed `target`.
+    pub(super) origin: Option<Vec<u8>>,
     /// The path to select as soon as it is loaded.
     pub(super) target: Option<Vec<u8>>,
     /// The level whose only directory opens by itself. Any key press ends this.
@@ -125,6 +135,7 @@ impl App {
             notice: None,
             prompt: None,
             help: false,
+            delimiter,
             tree: Tree::new(delimiter),
             keys: List::default(),
             results: None,
@@ -133,6 +144,9 @@ impl App {
             detail_focused: false,
             zoomed: false,
             unmasked: None,
+            shows_managed_fields: false,
+            sought: None,
+            origin: None,
             target: None,
             descending: Some(Vec::new()),
             height: 1,
@@ -205,7 +219,14 @@ impl App {
             }
             Reply::Finished(job, outcome) => {
                 if let Some(results) = self.results_of(&job) {
+                    let is_empty = outcome.is_ok() && results.list.rows.is_empty();
                     results.outcome = Some(outcome);
+                    if let (Query::Resource(name), true) = (&job.query, is_empty) {
+                        self.results = None;
+                        self.notice = Some(format!(
+                            "No key starts with {name}, and no object has that resource"
+                        ));
+                    }
                 }
             }
             Reply::Idle(lane) => self.busy[lane] = false,
@@ -255,10 +276,16 @@ impl App {
         if let Some(target) = reached {
             keys.seek(&target, 0);
             keys.top = keys.cursor.saturating_sub(self.height / 2);
+            let origin = self.origin.take();
             if keys.selected().is_none_or(|row| {
                 !row.path.starts_with(&target) && !matches!(row.kind, RowKind::Failed(_))
             }) {
                 self.notice = Some(format!("No key starts with {}", show_key(&target)));
+                if origin.is_some() {
+                    self.list_resource(&target);
+                    self.target = origin;
+                    return self.refresh();
+                }
             }
         } else if let Some(row) = selected {
             keys.seek(&row.path, row.depth);
@@ -276,17 +303,26 @@ impl App {
         }
         let (deleted, pattern) = match self.results.as_ref().map(|results| &results.job.query) {
             Some(Query::Search(pattern)) => (false, Some(pattern.clone())),
-            query => (query.is_some(), None),
+            query => (matches!(query, Some(Query::Deleted(_))), None),
         };
         let subject = key.map(|key| Subject {
             key,
             tab: self.tab,
             unmasked: self.unmasked.is_some(),
+            shows_managed_fields: self.shows_managed_fields,
             deleted,
             pattern,
         });
         if self.detail.subject != subject {
             self.detail = Detail { subject, ..Detail::default() };
+        }
+    }
+
+    /// Lists the objects of a Kubernetes resource, if `name` can be the name of one.
+    fn list_resource(&mut self, name: &[u8]) {
+        if name.iter().all(|byte| byte.is_ascii_alphanumeric() || b".-".contains(byte)) {
+            self.notice = None;
+            self.results = Some(Results::new(Query::Resource(show_key(name))));
         }
     }
 
@@ -310,11 +346,12 @@ impl App {
         if self.status == Status::Opening {
             return Vec::new();
         }
-        let Detail { subject, requested, changed, .. } = &self.detail;
+        let Detail { subject, requested, changed, document, .. } = &self.detail;
+        let is_due = *changed || document.as_ref().is_some_and(|document| document.is_timed);
         let detail = subject.clone().filter(|subject| {
             let wait =
                 if subject.tab == Tab::Value && !subject.deleted { 1 } else { HISTORY_TICKS };
-            requested.is_none_or(|tick| *changed && self.ticks >= tick + wait)
+            requested.is_none_or(|tick| is_due && self.ticks >= tick + wait)
         });
         let wanted = [
             self.next_listing().map(Request::List),

@@ -1,6 +1,7 @@
 //! Renders the value and the history of a key.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use super::document::{Document, Tone};
 use crate::analysis::browse::Store;
@@ -31,6 +32,7 @@ pub(super) struct Subject {
     pub(super) key: Vec<u8>,
     pub(super) tab: Tab,
     pub(super) unmasked: bool,
+    pub(super) shows_managed_fields: bool,
     /// The key comes from the list of deleted keys.
     pub(super) deleted: bool,
     /// The search that found the key.
@@ -40,25 +42,13 @@ pub(super) struct Subject {
 pub(super) struct Renderer {
     pub(super) decoder: Arc<Decoder>,
     root: Root,
-    printer: KubernetesPrinter,
-    unmasked: KubernetesPrinter,
     show_secrets: bool,
 }
 
 impl Renderer {
     pub(super) fn new(args: &KubernetesArgs, root: &Root) -> Result<Self, String> {
         let decoder = Arc::new(load_decoder(args.encryption_config.as_deref())?);
-        Ok(Self {
-            printer: KubernetesPrinter::quiet(decoder.clone(), args.show_secrets)
-                .under(root)
-                .hiding_managed_fields(true),
-            unmasked: KubernetesPrinter::quiet(decoder.clone(), true)
-                .under(root)
-                .hiding_managed_fields(true),
-            root: root.clone(),
-            decoder,
-            show_secrets: args.show_secrets,
-        })
+        Ok(Self { root: root.clone(), decoder, show_secrets: args.show_secrets })
     }
 
     /// A pattern without capital letters ignores case.
@@ -86,8 +76,10 @@ impl Renderer {
         out
     }
 
-    fn printer(&self, subject: &Subject) -> &KubernetesPrinter {
-        if subject.unmasked { &self.unmasked } else { &self.printer }
+    fn printer(&self, subject: &Subject) -> KubernetesPrinter {
+        KubernetesPrinter::quiet(self.decoder.clone(), self.show_secrets || subject.unmasked)
+            .under(&self.root)
+            .hiding_managed_fields(!subject.shows_managed_fields)
     }
 
     fn current(
@@ -100,9 +92,22 @@ impl Renderer {
             out.push(Tone::Warning, "This key was deleted. Press 2 for its history.");
             return Ok(());
         };
-        out.push(Tone::Note, &format!("{} · created {}", describe(&pair), pair.create_revision));
+        let ttl = (pair.lease != 0).then(|| store.remaining_ttl(pair.lease)).flatten();
+        out.is_timed = ttl.is_some();
+        let left = ttl.map(|seconds| {
+            let time = Duration::from_secs(seconds.unsigned_abs());
+            format!(" ({} left)", humantime::format_duration(time))
+        });
+        let summary = describe(&pair) + &left.unwrap_or_default();
+        out.push(Tone::Note, &format!("{summary} · created {}", pair.create_revision));
         if let Some(pattern) = &subject.pattern {
-            let found = self.matcher(pattern)?.find(&self.decoder, &pair.key, &pair.value);
+            let mut found = self.matcher(pattern)?.find(&self.decoder, &pair.key, &pair.value);
+            if !subject.shows_managed_fields {
+                found.hide_managed_fields();
+            }
+            if let Some(limit) = found.limit {
+                out.push(Tone::Warning, &format!("Not fully searched: {limit}"));
+            }
             for line in found.lines.iter().take(MAX_MATCHED_LINES) {
                 out.push(
                     Tone::Added,
@@ -189,6 +194,11 @@ impl Renderer {
                 }
                 let object = self.printer(subject).object(key, value, *mod_revision);
                 out.push(Tone::Plain, &yaml::to_string(&object.unwrap_or_default())?);
+                if !subject.shows_managed_fields
+                    && decoded.object["metadata"].get("managedFields").is_some()
+                {
+                    out.push(Tone::Note, "# Press m to show managedFields.");
+                }
             }
             Ok(None) => match str::from_utf8(value) {
                 Ok("") => out.push(Tone::Note, "(empty value)"),

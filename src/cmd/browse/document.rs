@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use ratatui::style::Style;
 use ratatui::text::Span;
+use regex::RegexBuilder;
 use unicode_width::UnicodeWidthStr;
 
 use crate::cmd::analysis::escape;
@@ -28,6 +29,8 @@ pub(super) struct Document {
     lines: Vec<(Tone, String)>,
     bytes: usize,
     pub(super) is_full: bool,
+    /// The text has a remaining time, so it must be renewed every second.
+    pub(super) is_timed: bool,
     /// The line and the byte range of each screen row at `width`.
     rows: Vec<(usize, Range<usize>)>,
     width: usize,
@@ -105,6 +108,24 @@ impl Document {
             }
         }
         self.rows.len()
+    }
+
+    /// Returns each row in which `text` starts. Case is ignored unless `text` has a capital letter.
+    pub(super) fn find(&self, text: &str) -> Vec<usize> {
+        let regex = RegexBuilder::new(&regex::escape(text))
+            .case_insensitive(!text.contains(char::is_uppercase))
+            .build();
+        let Ok(regex) = regex else { return Vec::new() };
+        let mut rows = Vec::new();
+        for (number, (_, line)) in self.lines.iter().enumerate() {
+            for found in regex.find_iter(line) {
+                let position = (number, found.start());
+                let after =
+                    self.rows.partition_point(|(line, range)| (*line, range.start) <= position);
+                rows.extend(after.checked_sub(1).filter(|row| rows.last() != Some(row)));
+            }
+        }
+        rows
     }
 
     /// Returns the rows from `first` on, and whether each one starts a line.

@@ -102,6 +102,7 @@ fn draw_list(frame: &mut Frame<'_>, area: Rect, app: &mut App) {
     let title = match app.results.as_ref().map(|results| &results.job.query) {
         None => "Keys".to_owned(),
         Some(Query::Search(pattern)) => format!("Search: {pattern}"),
+        Some(Query::Resource(name)) => format!("Resource: {name}"),
         Some(Query::Deleted(prefix)) if prefix.is_empty() => "Deleted keys".to_owned(),
         Some(Query::Deleted(prefix)) => format!("Deleted: {}", show_key(prefix)),
     };
@@ -116,13 +117,28 @@ fn draw_list(frame: &mut Frame<'_>, area: Rect, app: &mut App) {
     }
     let inner = block.inner(area);
     frame.render_widget(block.title(fit(&title, width).bold()), area);
+    let shared = if app.results.is_some() { shared_length(app, width.into()) } else { 0 };
     for ((index, row), area) in list.rows.iter().enumerate().skip(list.top).zip(inner.rows()) {
-        let line = row_line(app, row, index, width.into());
+        let line = row_line(app, row, index, shared, width.into());
         frame.render_widget(if index == list.cursor { line.reversed() } else { line }, area);
     }
 }
 
-fn row_line(app: &App, row: &Row, index: usize, width: usize) -> Line<'static> {
+/// Returns the length of the directory that all results share, or 0 if they fit without cutting it.
+fn shared_length(app: &App, width: usize) -> usize {
+    let rows = &app.list().rows;
+    let Some((first, last)) = rows.first().zip(rows.last()) else { return 0 };
+    if rows.iter().all(|row| row.path.len() + 2 <= width) {
+        return 0;
+    }
+    // The rows are in key order. Each keeps at least its last byte.
+    let pairs = first.path.iter().zip(&last.path).take(first.path.len().saturating_sub(1));
+    let shared = &first.path[..pairs.take_while(|(a, b)| a == b).count()];
+    shared.iter().rposition(|byte| *byte == app.delimiter).map_or(0, |at| at + 1)
+}
+
+/// `shared` is the number of leading bytes to leave out.
+fn row_line(app: &App, row: &Row, index: usize, shared: usize, width: usize) -> Line<'static> {
     let cursor = app.list().cursor;
     let (icon, style) = match row.kind {
         RowKind::Key if app.results.is_some() => ("", Style::new()),
@@ -134,8 +150,11 @@ fn row_line(app: &App, row: &Row, index: usize, width: usize) -> Line<'static> {
     };
     let is_marked =
         app.marks.contains_key(&row.path) && matches!(row.kind, RowKind::Key | RowKind::Directory);
-    let name =
-        if row.kind == RowKind::More && index >= cursor { "loading…".into() } else { label(row) };
+    let name = match row.kind {
+        RowKind::More if index >= cursor => "loading…".into(),
+        RowKind::Key if shared > 0 => show_key(row.path.get(shared..).unwrap_or(&row.path)),
+        _ => label(row),
+    };
     let indent = " ".repeat((2 * row.depth).min(width / 3));
     let name = elide(&name, width.saturating_sub(indent.len() + icon.chars().count() + 2));
     let pointer = if index == cursor { '>' } else { ' ' };
@@ -223,7 +242,11 @@ fn draw_detail(frame: &mut Frame<'_>, area: Rect, app: &mut App) {
                 .right_aligned(),
         );
     }
-    let lines: Vec<_> = document.rows(first).take(app.height).map(text_line).collect();
+    let rows = document.rows(first).take(app.height).map(text_line).zip(first..);
+    let found_row = app.detail.found_row;
+    let lines: Vec<_> = rows
+        .map(|(line, row)| if Some(row) == found_row { line.reversed() } else { line })
+        .collect();
     frame.render_widget(Paragraph::new(lines).block(block), area);
 }
 
@@ -248,7 +271,11 @@ fn text_line((tone, text, starts_line): (Tone, &str, bool)) -> Line<'_> {
 
 fn draw_footer(frame: &mut Frame<'_>, area: Rect, app: &App) {
     if let Some((prompt, text)) = &app.prompt {
-        let label = if *prompt == Prompt::Search { " Search:" } else { " Go to:" };
+        let label = match prompt {
+            Prompt::Search => " Search:",
+            Prompt::Find => " Find in value:",
+            Prompt::GoTo => " Go to:",
+        };
         let line = Line::from(vec![
             label.cyan().bold(),
             fit(text, area.width.saturating_sub(label.len() as u16)),
@@ -258,10 +285,10 @@ fn draw_footer(frame: &mut Frame<'_>, area: Rect, app: &App) {
     }
     let hints: &[_] = match app.results.as_ref().map(|results| &results.job.query) {
         _ if app.detail_focused => {
-            &[("Esc", "back"), ("j/k", "scroll"), ("x", "unmask"), ("y", "copy key")]
+            &[("Esc", "back"), ("/", "find"), ("x", "unmask"), ("y", "copy key")]
         }
         Some(Query::Search(_)) => &[("Esc", "back"), ("o", "show in tree"), ("r", "search again")],
-        Some(Query::Deleted(_)) => &[("Esc", "back"), ("Enter", "open"), ("r", "reload")],
+        Some(_) => &[("Esc", "back"), ("Enter", "open"), ("r", "reload")],
         None => &[("Enter", "open"), ("/", "search"), (":", "go to"), ("d", "deleted")],
     };
     let hints = hints.iter().chain(&[("z", "zoom"), ("?", "help"), ("q", "quit")]);

@@ -11,7 +11,7 @@ use super::document::parse_key;
 use super::work::Query;
 use crate::analysis::browse::RowKind;
 
-pub(super) const HELP: [(&str, &str); 17] = [
+pub(super) const HELP: [(&str, &str); 19] = [
     ("j k ↓ ↑", "Move, or scroll the focused pane"),
     ("PgDn PgUp", "Move by a page (Ctrl-D, Ctrl-U: by half a page)"),
     ("g G", "Go to the first or the last loaded row"),
@@ -21,11 +21,13 @@ pub(super) const HELP: [(&str, &str); 17] = [
     ("Tab", "Focus the other pane"),
     ("z", "Zoom the focused pane"),
     ("1 2 3", "Show the value, its diffs, or all its versions"),
-    ("/", "Search all keys and values (regular expression)"),
-    (":", "Go to a key or a prefix"),
+    ("/", "Search all keys (regex), or the focused value"),
+    ("n N", "Go to the next or previous match in the value"),
+    (":", "Go to a key, a prefix or a resource, as in :pods"),
     ("o", "Show a search result in the tree"),
     ("d D", "List deleted keys: all, or in this directory"),
     ("x", "Unmask or mask the selected Secret"),
+    ("m", "Show or hide managedFields"),
     ("y", "Copy the key to the clipboard"),
     ("r", "Reload"),
     ("Esc q", "Go back, or quit"),
@@ -41,6 +43,10 @@ pub(super) enum Action {
     },
     Redraw,
     Copy(Vec<u8>),
+}
+
+fn is_quit(command: &str) -> bool {
+    matches!(command, "q" | "q!" | "quit")
 }
 
 impl App {
@@ -69,6 +75,9 @@ impl App {
         }
         let selected = self.list().selected().cloned();
         match key.code {
+            Enter if matches!(&self.prompt, Some((Prompt::GoTo, text)) if is_quit(text)) => {
+                return Some(Action::Quit);
+            }
             code if self.prompt.is_some() => self.edit(code),
             _ if self.help => self.help = false,
             Char('q') => return Some(Action::Quit),
@@ -91,6 +100,12 @@ impl App {
             Char('1') => self.tab = Tab::Value,
             Char('2') => self.tab = Tab::History,
             Char('3') => self.tab = Tab::Versions,
+            Char('m') => self.shows_managed_fields ^= true,
+            Char('n') => self.next_match(true),
+            Char('N') => self.next_match(false),
+            Char('/') if self.detail_focused && self.detail.subject.is_some() => {
+                self.prompt = Some((Prompt::Find, String::new()));
+            }
             Char('/') => self.prompt = Some((Prompt::Search, String::new())),
             Char(':') => self.prompt = Some((Prompt::GoTo, String::new())),
             Char('o') => self.go_to(selected?.path),
@@ -129,12 +144,42 @@ impl App {
             Esc => return,
             Enter | Backspace if text.is_empty() => return,
             Enter if prompt == Prompt::Search => return self.find(Query::Search(text)),
-            Enter => return self.go_to(parse_key(text)),
+            Enter if prompt == Prompt::Find => {
+                self.sought = Some(text);
+                self.detail.found_row = None;
+                return self.next_match(true);
+            }
+            Enter => {
+                self.go_to(parse_key(text));
+                self.origin = self.keys.selected().map(|row| row.path.clone());
+                return;
+            }
             Backspace => _ = text.pop(),
             Char(character) => text.push(character),
             _ => {}
         }
         self.prompt = Some((prompt, text));
+    }
+
+    /// Scrolls to the next or the previous match in the detail pane, and wraps at the ends.
+    fn next_match(&mut self, forward: bool) {
+        let Some((text, document)) = self.sought.as_ref().zip(self.detail.document.as_ref()) else {
+            return;
+        };
+        let rows = document.find(text);
+        if rows.is_empty() {
+            self.notice = Some(format!("This value does not contain {text}"));
+            return;
+        }
+        let from = match self.detail.found_row {
+            Some(row) => row + usize::from(forward),
+            None => self.detail.scroll,
+        };
+        let later = rows.partition_point(|row| *row < from);
+        let index = if forward { later } else { later + rows.len() - 1 } % rows.len();
+        self.detail.found_row = Some(rows[index]);
+        self.detail.scroll = rows[index].saturating_sub(self.height / 2);
+        self.notice = Some(format!("Match {} of {}", index + 1, rows.len()));
     }
 
     fn find(&mut self, query: Query) {

@@ -12,12 +12,13 @@ use super::app::App;
 use super::detail::Renderer;
 use super::document::{Document, Tone};
 use super::draw::draw;
+use super::keys::Action;
 use super::work::{Reply, Worker};
 use crate::analysis::Selector;
 use crate::analysis::browse::{Change, Update};
 use crate::client::analysis::browse::ClusterStore;
 use crate::cmd::analysis::KubernetesArgs;
-use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest};
+use crate::pb::etcdserverpb::{DeleteRangeRequest, LeaseGrantRequest, PutRequest};
 use crate::server::embedded::Server;
 
 struct Fixture {
@@ -227,4 +228,82 @@ fn only_a_literal_capital_makes_a_search_case_sensitive() {
     let mut test = Fixture::new(&[("a", "Host=db"), ("b", "host=db")]);
     test.expect("/host=\\S+\n", &["2 keys"]);
     test.expect("/Host=\\S+\n", &["1 key at"]);
+}
+
+fn widget(manager: &str, spec: &str) -> String {
+    let metadata = format!(r#"{{"managedFields":[{{"manager":"{manager}"}}],"name":"w"}}"#);
+    format!(r#"{{"apiVersion":"a.test/v1","kind":"Widget","metadata":{metadata},"spec":{spec}}}"#)
+}
+
+#[test]
+fn managed_fields_are_hidden_until_asked_for() {
+    let mut test = Fixture::new(&[("w", &widget("helm", "1")), ("w", &widget("argo", "1"))]);
+    test.expect("", &["name: ", "Press m", "!argo"]);
+    test.expect("2", &["only hidden fields changed", "!argo"]);
+    test.expect("m", &["manager: helm", "manager: argo"]);
+    test.expect("1", &["manager: argo", "!Press m"]);
+}
+
+#[test]
+fn go_to_takes_a_resource_and_keeps_the_cursor_on_a_miss() {
+    let mut test = Fixture::new(&[
+        ("/registry/a.test/widgets/shop/w", "a widget"),
+        ("/registry/pods/shop/web", "a pod"),
+        ("flat", "selected"),
+        ("zz", "last"),
+    ]);
+    test.expect(":flat\n:po\n", &["Resource: po", ">/registry/pods/shop/web", "a pod"]);
+    test.expect(":widget\n", &["1 key at", "a widget"]);
+    test.expect(":nothing\n", &["No key starts with nothing", ">  flat", "selected"]);
+    test.expect(":/b/\n", &["No key starts with /b/", ">  flat"]);
+    test.expect(":q", &[]);
+    assert_eq!(test.app.press(KeyCode::Enter.into()), Some(Action::Quit));
+}
+
+#[test]
+fn a_focused_value_is_searched_on_its_own() {
+    let value = format!("{0}first Needle\n{0}second needle", "hay\n".repeat(50));
+    let mut test = Fixture::new(&[("a", &value), ("b", "needle")]);
+    test.expect("\n/needle\n", &["Match 1 of 2", "first Needle", "!Search:", "!second"]);
+    test.expect("n", &["Match 2 of 2", "second needle"]);
+    test.expect("n", &["Match 1 of 2"]);
+    test.expect("N", &["Match 2 of 2"]);
+    test.expect("/Needle\n", &["Match 1 of 1"]);
+    test.expect("/(\n", &["does not contain ("]);
+}
+
+#[test]
+fn long_results_lose_their_common_directory() {
+    let mut test = Fixture::new(&[
+        ("/registry/pods/shop/web-5cb45b7bdd-8s52c", ""),
+        ("/registry/replicasets/shop/web-5cb45b7bdd", ""),
+    ]);
+    test.expect(
+        "/web\n",
+        &[">pods/shop", "┃ replicase", " /registry/pods/shop/web-5cb45b7bdd-8s52c"],
+    );
+}
+
+#[test]
+fn a_lease_shows_its_remaining_time() {
+    let mut test = Fixture::new(&[]);
+    let client = test.server.client();
+    test.runtime.block_on(async {
+        client.lease_grant(LeaseGrantRequest { ttl: 7000, id: 0xab }).await.unwrap();
+        client
+            .put(PutRequest { key: "a".into(), lease: 0xab, ..Default::default() })
+            .await
+            .unwrap();
+    });
+    test.expect("r\nz", &["lease ab (1h 5", " left)"]);
+    assert!(test.app.requests().is_empty());
+    test.app.tick();
+    assert_eq!(test.app.requests().len(), 1);
+}
+
+#[test]
+fn a_search_reports_a_value_that_it_did_not_finish() {
+    let spec = format!(r#"{{"{}":[{}2]}}"#, "k".repeat(500_000), "1,".repeat(100));
+    let mut test = Fixture::new(&[("a", ""), ("w", &widget("helm", &spec))]);
+    test.expect("/^2$\n", &["0 keys", "1 large value not fully searched"]);
 }

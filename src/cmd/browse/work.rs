@@ -8,6 +8,7 @@ use super::document::Document;
 use crate::analysis::browse::{Listing, Page, Store, Update};
 use crate::analysis::{Fetch, Source, SourceError};
 use crate::cmd::analysis::count;
+use crate::kubernetes::ResourceName;
 
 pub(super) const LANES: usize = 4;
 const MAX_RESULTS: u64 = 10_000;
@@ -17,6 +18,8 @@ pub(super) enum Query {
     Search(String),
     /// The deleted keys with a prefix.
     Deleted(Vec<u8>),
+    /// The objects of a Kubernetes resource.
+    Resource(String),
 }
 
 /// The state of a query that both threads use.
@@ -145,16 +148,21 @@ impl<'a> Worker<'a> {
         match &job.query {
             Query::Search(pattern) => {
                 let matcher = self.renderer.matcher(pattern)?;
-                let (skipped, stopped) = (AtomicU64::new(0), AtomicBool::new(false));
+                let skipped = AtomicU64::new(0);
+                let unfinished = AtomicU64::new(0);
+                let stopped = AtomicBool::new(false);
                 let test = |key: &[u8], value: &[u8], _| {
                     if job.canceled.load(Relaxed) {
                         // One more match returns control to the loop below.
                         return !stopped.swap(true, Relaxed);
                     }
-                    matcher.test(&self.renderer.decoder, key, value).unwrap_or_else(|_| {
+                    let found = matcher.find_first(&self.renderer.decoder, key, value);
+                    if !found.is_match() && found.error.is_some() {
                         skipped.fetch_add(1, Relaxed);
-                        false
-                    })
+                    } else if !found.is_match() && found.limit.is_some() {
+                        unfinished.fetch_add(1, Relaxed);
+                    }
+                    found.is_match()
                 };
                 for pair in source.scan(selector, Fetch::Matching(&test), &progress)? {
                     if !emit(&pair?.key) {
@@ -166,6 +174,18 @@ impl<'a> Worker<'a> {
                         "{} not searched",
                         count(skipped, "encrypted or undecodable value")
                     ));
+                }
+                if let unfinished @ 1.. = unfinished.load(Relaxed) {
+                    gaps.push(format!("{} not fully searched", count(unfinished, "large value")));
+                }
+            }
+            Query::Resource(name) => {
+                let objects = selector.with_resource(ResourceName::new(name));
+                for pair in source.scan(&objects, Fetch::Keys, &progress)? {
+                    let key = pair?.key;
+                    if selector.contains(&key) && !emit(&key) {
+                        break;
+                    }
                 }
             }
             Query::Deleted(prefix) => {

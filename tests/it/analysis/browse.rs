@@ -284,3 +284,14 @@ fn restricted_user_on_etcd() {
         follows_the_prefix_of_a_restricted_user(Sandbox::with_etcd(&program));
     }
 }
+
+#[test]
+fn a_key_file_can_be_browsed_and_searched() {
+    let sandbox = Sandbox::new();
+    fs::write(sandbox.path("map.yaml"), "/app/a: first\n/app/b: needle\n").unwrap();
+    let browser = Browser::start(&sandbox, EKUTL, "/app/ map.yaml");
+    browser.expect(":/app/a\r", &["FILE", "first"]);
+    browser.expect("/needle\r", &["1 key at", "match: needle"]);
+    browser.expect("2", &["has no history"]);
+    assert_eq!(browser.finish(":q\r"), 0);
+}

@@ -128,3 +128,74 @@ fn words_end_at_bytes_that_are_not_utf8() {
     assert_eq!(sandbox.ctl("grep -o --word-regexp db").ok(), "/a:db\n");
     assert_eq!(sandbox.ctl("grep -l (?-u)^.odb").ok(), "/b\n");
 }
+
+fn widget(metadata: &str, spec: &str) -> String {
+    format!(
+        r#"{{"apiVersion":"a.test/v1","kind":"Widget","metadata":{{{metadata}}},"spec":{spec}}}"#
+    )
+}
+
+#[test]
+fn stored_json_matches_unless_it_is_masked() {
+    let sandbox = Sandbox::with_ekd("");
+    let pool = widget("", r#"{"ipipMode":"Always"}"#);
+    let secret = r#"{"apiVersion":"v1","kind":"Secret","data":{"ipipMode":"Always"}}"#;
+    sandbox.fill([("/pool".into(), pool.clone()), ("/secret".into(), secret.into())]);
+    assert_eq!(sandbox.ctl(r#"grep -F "ipipMode":"Always""#).ok(), format!("/pool:{pool}\n"));
+    assert_eq!(
+        sandbox.ctl(r#"grep -lF "ipipMode":"Always" --show-secrets"#).ok(),
+        "/pool\n/secret\n"
+    );
+    assert_eq!(sandbox.ctl("grep Always").ok(), "/pool:spec.ipipMode: Always\n");
+}
+
+#[test]
+fn a_terminal_shows_managed_fields_only_if_nothing_else_matches() {
+    let sandbox = Sandbox::with_ekd("");
+    let managed = r#""managedFields":[{"manager":"helm","fieldsV1":{"f:image":{}}}]"#;
+    sandbox.fill([("/w".into(), widget(managed, r#"{"image":"nginx"}"#))]);
+    let shown = sandbox.on_terminal("ekctl grep image").warns("--show-managed-fields");
+    assert_eq!(shown.ok(), "/w:spec.image: nginx\r\n");
+    let all = sandbox.ctl("grep image").ok();
+    assert_eq!(all.lines().count(), 2);
+    assert_eq!(
+        sandbox.on_terminal("ekctl grep image --show-managed-fields").ok().replace('\r', ""),
+        all
+    );
+    assert_eq!(
+        sandbox.on_terminal("ekctl grep helm").ok(),
+        "/w:metadata.managedFields[0].manager: helm\r\n"
+    );
+}
+
+#[test]
+fn an_object_that_expands_too_far_is_reported() {
+    const WARNING: &str =
+        "did not fully search the value of 1 key: its fields expand to more than 32 MiB";
+    let sandbox = Sandbox::with_ekd("");
+    let spec = format!(r#"{{"{}":[{}2]}}"#, "k".repeat(500_000), "1,".repeat(250_000));
+    sandbox.pipe(&widget("", &spec), "put /w").ok();
+    let matches = sandbox.ctl("grep -o ^1$").warns(WARNING).ok();
+    assert_eq!(matches, "/w:1\n".repeat((32 << 20) / 500_010));
+    sandbox.ctl("grep ^2$").exits(1).warns(WARNING);
+    sandbox.ctl("grep ^2$ --strict").exits(2);
+    assert_eq!(sandbox.ctl("grep -v ^2$").exits(1).warns(WARNING).stdout, "");
+}
+
+#[test]
+fn a_pattern_that_is_too_slow_is_reported() {
+    const WARNING: &str =
+        "did not fully search the value of 1 key: the pattern needs more than 2 s";
+    let sandbox = Sandbox::with_ekd("");
+    let mut random = fastrand::Rng::with_seed(1);
+    let noise: String = (0..1_000_000).map(|_| if random.bool() { 'a' } else { 'b' }).collect();
+    sandbox.pipe(&"a".repeat(1_000_000), "put /same").ok();
+    sandbox.pipe(&noise, "put /noise").ok();
+    // Without a limit, each of these takes many minutes.
+    sandbox.ctl("grep -o .*[^a]|a /same --in values").exits(0).warns(WARNING);
+    sandbox.ctl("grep a[ab]{3000}[^ab] /noise").exits(1).warns(WARNING);
+    // A large pattern that is fast enough still covers the whole line, and only its real end.
+    sandbox.pipe(&format!("{}zq", "a".repeat(100_000)), "put /end").ok();
+    assert_eq!(sandbox.ctl("grep -l a{20}z /end").ok(), "/end\n");
+    assert_eq!(sandbox.ctl("grep -l a{20}$ /end").exits(1).stderr, "");
+}
