@@ -178,6 +178,11 @@ impl<'j> Solver<'j> {
             return false;
         }
         let (mut bounds, _) = self.initial_bounds(&is_damaged, Open::default());
+        // The compacted revision is stored with the index, so it holds even if the rows do not.
+        // Without it, an open end of the WAL can have written every row, and nothing matches.
+        for point in points.iter().filter(|point| is_damaged(point)) {
+            bounds.restrict(point.position, Span::at_least(point.tree.buckets.compacted()));
+        }
         self.aligner.align(&mut bounds, Anchors::Any);
         let is_ahead =
             |point: &Checkpoint<'_>| point.tree.revision.low > bounds.at[point.position].high;
