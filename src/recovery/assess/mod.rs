@@ -9,10 +9,12 @@
 //! | The consistent index, the `.snap` files and the end of the WAL agree. | `inspect::verify` |
 //! | Only compaction makes rows unreachable. | `database::stale` |
 //! | Each row equals its WAL entry, and the last applied write has the newest row. | `screen`, `timeline` |
+//! | A write without a row has failed, or was compacted. | `guard`, `timeline` |
 //!
 //! Replaying the WAL takes several times as long as the other checks. `screen` can usually confirm
 //! the rows without it. It never reports damage: what it cannot confirm goes to the replay.
 
+mod guard;
 mod run;
 mod screen;
 

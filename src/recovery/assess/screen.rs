@@ -1,11 +1,12 @@
-//! Confirms the newest rows by their WAL entries, without evaluating any request.
+//! Confirms the newest rows by their WAL entries, without a replay.
 //!
 //! The rows of a healthy database are a subsequence of the logged writes. One walk back from the
-//! last applied entry matches them by checksum. The walk reads only the rows that the WAL can have
-//! written, so its cost does not grow with the database.
+//! last applied entry matches them by checksum. A write without a row must have failed or been
+//! compacted. The walk reads rows that are older than the WAL only if `guard` needs them for that.
 
 use std::collections::HashSet;
 
+use super::guard::{Failures, Guard};
 use crate::bolt::{self, Reader};
 use crate::disk::Image;
 use crate::inspect::verify::DatabaseFacts;
@@ -13,9 +14,6 @@ use crate::mvcc::{KeyValue, RowKey};
 use crate::pb::wire::{Bad, Wire};
 use crate::schema::Bucket;
 use crate::wal::{Entry, EntryKind};
-
-/// More consecutive conditional writes without a row may be lost instead of failed.
-const MAX_FAILED_RUN: usize = 3;
 
 /// The checksums of a put.
 #[derive(Clone, Copy)]
@@ -42,10 +40,9 @@ struct Write {
     /// The position of its first put in [`LoggedWrites::puts`].
     first_put: usize,
     deletes: bool,
-    /// It is a put that only a permission or an alarm can reject.
-    is_unconditional: bool,
     /// It is a put or a transaction. Other writes often have nothing to delete.
     expects_row: bool,
+    guard: Option<Guard>,
 }
 
 /// The writes in a WAL.
@@ -86,9 +83,17 @@ impl LoggedWrites {
         while let Some(tag) = wire.tag()? {
             write.expects_row |= matches!(tag.number, 4 | 6);
             match tag.number {
-                4 => write.is_unconditional = self.read_put(wire.bytes(tag)?)?,
-                5 | 9 => write.deletes = wire.bytes(tag).map(|_| true)?,
-                6 => self.read_txn(wire.bytes(tag)?, write, 0)?,
+                4 => self.read_put(wire.bytes(tag)?)?,
+                5 => {
+                    write.deletes = true;
+                    write.guard = Guard::of_delete(wire.bytes(tag)?)?;
+                }
+                6 => {
+                    let txn = wire.bytes(tag)?;
+                    self.read_txn(txn, write, 0)?;
+                    write.guard = Guard::of_txn(txn).unwrap_or(None);
+                }
+                9 => write.deletes = wire.bytes(tag).map(|_| true)?,
                 _ => drop(wire.skip(tag)?),
             }
         }
@@ -108,7 +113,7 @@ impl LoggedWrites {
             let mut operation = Wire::new(wire.bytes(tag)?);
             let Some(tag) = operation.tag()? else { continue };
             match tag.number {
-                2 => drop(self.read_put(operation.bytes(tag)?)?),
+                2 => self.read_put(operation.bytes(tag)?)?,
                 3 => write.deletes = true,
                 4 if depth < MAX_DEPTH => self.read_txn(operation.bytes(tag)?, write, depth + 1)?,
                 _ => {}
@@ -117,25 +122,21 @@ impl LoggedWrites {
         Ok(())
     }
 
-    /// Adds a put, and returns whether it needs neither a lease nor an existing key.
-    fn read_put(&mut self, put: &[u8]) -> Result<bool, Bad> {
+    fn read_put(&mut self, put: &[u8]) -> Result<(), Bad> {
         let mut key = &[][..];
         let mut value = &[][..];
         let mut ignores_value = false;
-        let mut is_conditional = false;
         let mut wire = Wire::new(put);
         while let Some(tag) = wire.tag()? {
             match tag.number {
                 1 => key = wire.bytes(tag)?,
                 2 => value = wire.bytes(tag)?,
-                // These are `lease` and `ignore_lease`.
-                3 | 6 => is_conditional |= wire.number(tag)? != 0,
                 5 => ignores_value = wire.number(tag)? != 0,
                 _ => drop(wire.skip(tag)?),
             }
         }
         self.puts.push(Put::new(key, (!ignores_value).then_some(value)));
-        Ok(!is_conditional && !ignores_value)
+        Ok(())
     }
 
     /// Returns the position in `puts` at which write `number` starts.
@@ -163,11 +164,11 @@ impl LoggedWrites {
         let mut walk = Walk {
             log: self,
             compacted: facts.compacted.unwrap_or(1),
-            applied: count,
             write: count,
             put: 0,
             revision: None,
             unmatched_keys: None,
+            failures: Failures::default(),
         };
         let mut cursor = bucket.cursor();
         cursor.last()?;
@@ -176,15 +177,17 @@ impl LoggedWrites {
             else {
                 return Ok(false);
             };
-            if row.revision.main <= older {
-                break;
-            }
-            if !walk.take(row, &kv) {
+            let is_older = row.revision.main <= older;
+            let is_explained = if is_older { walk.skip_rest() } else { walk.take(row, &kv) };
+            if !is_explained || !walk.failures.add_row(&kv) {
                 return Ok(false);
+            }
+            if is_older && !walk.failures.needs_older_rows() {
+                break;
             }
             cursor.backward()?;
         }
-        Ok(walk.revision.is_some() && walk.may_skip(0, 1))
+        Ok(walk.revision.is_some() && walk.skip_rest() && walk.failures.finish())
     }
 }
 
@@ -192,15 +195,14 @@ impl LoggedWrites {
 struct Walk<'l> {
     log: &'l LoggedWrites,
     compacted: i64,
-    /// The number of applied writes.
-    applied: usize,
-    /// The write and the put that matched last.
+    /// The write and the put that matched last. The writes from there on are explained.
     write: usize,
     put: usize,
     /// The revision of that match.
     revision: Option<i64>,
     /// The keys of the remaining puts, once a row has matched none of them.
     unmatched_keys: Option<HashSet<u32>>,
+    failures: Failures,
 }
 
 impl Walk<'_> {
@@ -216,39 +218,56 @@ impl Walk<'_> {
         let find = |write: usize, end: usize| {
             let start = log.start_of(write);
             if row.tombstone {
-                return log.writes[write].deletes.then_some(end);
+                let Write { deletes, guard, .. } = log.writes[write];
+                return (deletes && guard.is_none_or(|one| one.key == stored.key)).then_some(end);
             }
             log.puts[start..end].iter().rposition(|put| put.can_write(stored)).map(|at| start + at)
         };
-        if self.revision == Some(row.revision.main) {
-            return find(self.write, self.put).map(|put| self.put = put).is_some();
-        }
-        let mut earlier = (0..self.write).rev();
-        let Some((write, put)) =
+        let main = row.revision.main;
+        let found = if self.revision == Some(main) {
+            let Some(put) = find(self.write, self.put) else { return false };
+            Some((self.write, put))
+        } else {
+            let mut earlier = (0..self.write).rev();
             earlier.find_map(|write| Some((write, find(write, log.start_of(write + 1))?)))
-        else {
+        };
+        let Some((write, put)) = found else {
             let remaining = &log.puts[..log.start_of(self.write)];
             self.unmatched_keys = Some(remaining.iter().map(|put| put.key).collect());
-            return self.take(row, kv);
+            return self.skip_rest() && self.take(row, kv);
         };
-        let is_plausible = match self.revision {
-            Some(_) => self.may_skip(write + 1, row.revision.main),
-            None => write + 1 == self.applied,
-        };
+        if write < self.write && !self.skip(write + 1, main) {
+            return false;
+        }
+        if main <= self.compacted {
+            self.failures.supersede(stored.key);
+        }
         self.write = write;
         self.put = put;
-        self.revision = Some(row.revision.main);
-        is_plausible
+        self.revision = Some(main);
+        true
     }
 
-    /// Returns whether the writes from `first` up to the last match may have no row, because they
-    /// failed or were compacted. `previous` is the revision of the row before them.
-    fn may_skip(&self, first: usize, previous: i64) -> bool {
-        let missing = self.revision.filter(|revision| *revision <= self.compacted + 1);
-        let missing = missing.and_then(|revision| usize::try_from(revision - previous - 1).ok());
-        let missing = missing.unwrap_or(0);
-        let skipped = self.log.writes[first..self.write].iter();
-        skipped.clone().filter(|write| write.is_unconditional).count() <= missing
-            && skipped.filter(|write| write.expects_row).count() <= missing + MAX_FAILED_RUN
+    /// Passes over the writes before the oldest match.
+    fn skip_rest(&mut self) -> bool {
+        self.write == 0 || self.skip(0, 1)
+    }
+
+    /// Passes over the writes from `first` up to the last match. Returns whether they may have no
+    /// row, because they failed or were compacted. `previous` is the revision of the row before them.
+    fn skip(&mut self, first: usize, previous: i64) -> bool {
+        let next = self.revision.filter(|revision| *revision <= self.compacted + 1);
+        let mut compacted_revisions = next.map_or(0, |revision| revision - previous - 1);
+        let is_compacted = next.is_some() && previous < self.compacted;
+        for write in self.log.writes[first..self.write].iter().rev() {
+            match write.guard {
+                Some(guard) => self.failures.add_write(guard, is_compacted),
+                // An outdated root page lacks the last writes, whatever their kind.
+                None if self.revision.is_none() => return false,
+                None => compacted_revisions -= i64::from(write.expects_row),
+            }
+        }
+        self.write = first;
+        compacted_revisions >= 0
     }
 }

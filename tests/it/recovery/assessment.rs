@@ -148,9 +148,41 @@ fn writes_that_are_lost_between_consecutive_revisions_are_damage() {
 }
 
 #[test]
+fn one_lost_conditional_write_is_damage() {
+    let losses = || {
+        [
+            guarded(0, put("new", "x")),
+            guarded(2, put("old", "y")),
+            guarded(2, delete("old", "")),
+            delete("old", ""),
+        ]
+    };
+    for is_compacted in [false, true] {
+        for lost in losses() {
+            let full = Workspace::serving([put("old", "x")]);
+            let start = full.serve(puts("before", 5, "x"));
+            full.serve(puts("first", 12, "x"));
+            let old = fs::read(full.path(DB)).unwrap();
+            let index = full.serve([lost]);
+            fs::write(full.path(DB), old).unwrap();
+            set(&full.path(DB), "meta", b"consistent_index", Some(&index.to_be_bytes()));
+            // The overwritten puts leave gaps, in which the lost write could have been compacted.
+            let later = (0..4).map(|_| put("later", "x"));
+            full.serve(later.chain(is_compacted.then(|| compact(23))));
+            assert!(full.expect(1, "ekutl verify data").stdout.contains("WAL"));
+            let work = full.purged(start);
+            let [verify, doctor] =
+                ["verify", "doctor"].map(|command| work.run(&format!("ekutl {command} data")).code);
+            assert_eq!(verify, doctor);
+        }
+    }
+}
+
+#[test]
 #[cfg(target_os = "linux")]
 fn replay_needs_no_temporary_directory() {
-    let work = Workspace::serving([put("k", "x"), guarded(0, put("k", "fails"))]);
+    // Only a replay evaluates the delete of a range.
+    let work = Workspace::serving([put("k", "x"), delete("a", "b")]);
     for command in ["verify", "doctor"] {
         work.expect(0, &format!("TMPDIR=missing ekutl {command} data"));
     }
@@ -184,6 +216,17 @@ fn old_index_over_later_rows_does_not_replay_the_wal_twice() {
     let report = work.salvage(1, "data");
     assert_eq!(report["revision"], 53);
     assert_eq!(work.keys("out.db"), full.keys("data"));
+}
+
+#[test]
+fn base_with_an_old_index_over_later_rows_replaces_no_row() {
+    let work = Workspace::archived("base-ahead-3.7.1");
+    work.salvage(1, "data --base peer");
+    // etcd wrote `config/N` at revision 15 + N.
+    for number in 0..40 {
+        let row = work.json(0, &format!("ekutl get config/{number} out.db"))["kvs"][0].take();
+        assert_eq!((&row["mod_revision"], &row["version"]), (&(15 + number).into(), &1.into()));
+    }
 }
 
 #[test]
