@@ -156,8 +156,8 @@ fn find_split(subjects: &[Subject<'_>]) -> Option<String> {
     })
 }
 
-/// Ignores the index of a damaged member that is ahead of all intact ones, unless a checksum or a
-/// later revision confirms it. Returns a warning for each such member.
+/// Ignores the index of a damaged member that is ahead of all intact ones, if no checksum confirms
+/// it and the member's rows are not ahead. Returns a warning for each such member.
 fn discard_unproven_indexes(subjects: &mut [Subject<'_>]) -> Vec<String> {
     let is_damaged = |evidence: &Evidence| evidence.report.verdict() == Severity::Damaged;
     // An entry that is not yet applied adds at most one revision.
@@ -174,7 +174,9 @@ fn discard_unproven_indexes(subjects: &mut [Subject<'_>]) -> Vec<String> {
     for subject in subjects.iter_mut().filter(|subject| is_damaged(&subject.evidence)) {
         let claimed = subject.evidence.wal.highest_committed;
         let proven = subject.evidence.proven_commit();
-        if claimed <= last_index.max(proven) || subject.evidence.revision() > revision {
+        let may_be_ahead =
+            !subject.evidence.has_all_rows() || subject.evidence.revision() > revision;
+        if claimed <= last_index.max(proven) || may_be_ahead {
             continue;
         }
         warnings.push(format!(
@@ -183,6 +185,7 @@ fn discard_unproven_indexes(subjects: &mut [Subject<'_>]) -> Vec<String> {
             subject.path().display()
         ));
         let wal = &mut subject.evidence.wal;
+        wal.ignored_index = Some(claimed);
         wal.highest_committed = proven;
         wal.committed = wal.committed.min(proven);
         wal.last_index = wal.last_logged;

@@ -109,8 +109,13 @@ impl<'a> Planner<'a> {
         let running = [usable, absent].concat();
         let facts: Vec<_> = running.iter().filter_map(|id| evidence.members.get(id)).collect();
         let ekctl = self.keeper.ekctl(&facts) + " --wait-for-ready";
-        let outcome = match absent {
-            [] => " without loss.".to_owned(),
+        let ignored =
+            self.ranked.iter().filter_map(|(one, _)| one.evidence.wal.ignored_index).max();
+        let outcome = match (absent, ignored) {
+            ([], None) => " without loss.".to_owned(),
+            (_, Some(index)) => {
+                format!(". If entry {index} was committed, the members that lack it lose writes.")
+            }
             _ => format!(
                 ". Nothing is lost if {} still has its own, current data, which was not examined.",
                 self.names(absent)

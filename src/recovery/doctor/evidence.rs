@@ -158,6 +158,12 @@ impl Evidence {
         facts.and_then(|facts| facts.last_revision.max(facts.compacted)).unwrap_or(1)
     }
 
+    /// Returns whether every row of the database was readable, as far as any check shows.
+    pub(super) fn has_all_rows(&self) -> bool {
+        self.report.database.as_ref().is_some_and(|facts| facts.exact)
+            && !self.has(&Cause::StaleRoot)
+    }
+
     pub(super) fn removal(&self) -> Option<Removal> {
         let id = self.own_id?;
         // A restore by etcd 3.4 keeps the removed IDs of the old cluster, and can reuse one.

@@ -21,6 +21,8 @@ pub(super) struct WalContent {
     pub(super) committed: u64,
     /// The highest index that any file shows to be committed, even if the entry is lost.
     pub(super) highest_committed: u64,
+    /// A higher index that a damaged file names, and that the comparison of members ignores.
+    pub(super) ignored_index: Option<u64>,
     /// The last index that the WAL holds. Unlike the database's index, it has a checksum.
     pub(super) last_logged: u64,
     /// The highest index that the WAL records as committed.

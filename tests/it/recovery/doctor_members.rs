@@ -9,7 +9,7 @@ use etcdkit::wal::Entry;
 use prost::Message;
 use serde_json::{Value, json};
 
-use super::workspace::{DB, Workspace};
+use super::workspace::{DB, PAGE, Workspace};
 use crate::inspect::verify_log::{entry, state};
 use crate::server::recover::set;
 use crate::support::files::copy_dir;
@@ -73,12 +73,28 @@ fn index_of_a_damaged_member_counts_only_with_a_later_revision() {
     assert!(report["warnings"].to_string().contains("c names entry 65701"), "{report}");
     assert!(!report["summary"].to_string().contains("newer log"), "{report}");
     assert!(!work.json(1, "ekutl doctor c").to_string().contains("at least 65701"));
+    assert!(!steps.contains("without loss") && steps.contains("If entry 65701 was"), "{report}");
 
     // This row creates the key `k` at revision 9000.
     let row = b"\x0a\x01k\x10\xa8\x46\x18\xa8\x46\x20\x01";
     set(&database, "key", &Revision::new(9000, 0).encode(), Some(row));
     let report = work.json(1, "ekutl doctor a b c");
     assert!(report["differences"].to_string().contains("a quorum lacks it"), "{report}");
+}
+
+#[test]
+fn index_counts_if_the_rows_that_could_confirm_it_are_lost() {
+    let work = three_voters([0; 3], "");
+    set(&work.path("c/member/snap/db"), "meta", b"consistent_index", Some(&900_u64.to_be_bytes()));
+    work.edit("c/member/snap/db", |db| {
+        let has_revisions =
+            |page: &&mut [u8]| page.windows(9).any(|key| key == b"_\0\0\0\0\0\0\0\0");
+        let is_branch = |page: &&mut [u8]| page[8..10] == [1, 0];
+        db.chunks_mut(PAGE).filter(is_branch).filter(has_revisions).for_each(|page| page.fill(0));
+    });
+    let report = work.json(1, "ekutl doctor a b c");
+    assert!(report["differences"].to_string().contains("a quorum lacks it"), "{report}");
+    assert!(!report.to_string().contains("without loss"), "{report}");
 }
 
 #[test]
