@@ -5,6 +5,8 @@ use std::collections::HashSet;
 
 use crate::bolt::{Metas, Page, Pgid, Root, Tx, check};
 use crate::disk::Image;
+use crate::recovery::links::{Links, link};
+use crate::recovery::rows::{Row, Table};
 
 const USUAL_PAGE_SIZE: u32 = 4096;
 /// Deeper than any tree that fits in a file.
@@ -77,6 +79,12 @@ impl<'i> Pages<'i> {
             ),
         };
         std::iter::successors(Some(2), next).take_while(move |id| *id < self.count()).map(Pgid)
+    }
+
+    /// Links each of this file's rows to the next row of its key.
+    pub(super) fn links(&self, rows: &[Row]) -> Option<Links> {
+        let table = Table { rows: Vec::new(), files: vec![self.tx.reader().image()], spill: None };
+        link(&table, rows).ok()
     }
 
     /// Visits the leaves of a tree in key order, each with its depth.

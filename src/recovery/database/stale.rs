@@ -12,7 +12,7 @@ use crate::disk::Image;
 use crate::inspect::verify::Cause;
 use crate::mvcc::{Revision, RowKey};
 use crate::recovery::buckets::Buckets;
-use crate::recovery::rows::{START, Source};
+use crate::recovery::rows::{Row, START, Source};
 use crate::schema::Bucket;
 
 /// An interrupted commit can leave this many later revisions in a small database.
@@ -80,6 +80,62 @@ pub(super) fn root_state<'i>(
         }
         None => RootState::Unknown,
     }
+}
+
+/// The damage that a walk has found below a root. `verify` reports each kind by itself.
+#[derive(Clone, Copy)]
+pub(super) struct Signs {
+    /// The commit is not the last one, so its pages may have been reused.
+    pub(super) may_be_stale: bool,
+    /// A revision after the compacted one is missing.
+    pub(super) has_gap: bool,
+    pub(super) has_loss: bool,
+    pub(super) has_misplaced_page: bool,
+    pub(super) compacted: i64,
+}
+
+/// Returns whether the root of a damaged tree may be an old branch, so that rows lie outside it.
+///
+/// This decides how much is lost, not whether anything is. A mass deletion also leaves a small
+/// tree among old branches, so a tree without other damage never counts.
+pub(super) fn may_be_subtree(
+    pages: &Pages<'_>,
+    root: &Root<'_>,
+    rows: &[Row],
+    reach: Reach,
+    state: &RootState,
+    signs: Signs,
+) -> bool {
+    let is_short = signs.has_loss && rows.last().is_some_and(|row| row.main < signs.compacted);
+    let lacks_predecessor = || {
+        !signs.has_loss && pages.links(rows).is_none_or(|links| links.last_break > signs.compacted)
+    };
+    let is_damaged = || {
+        signs.may_be_stale
+            || signs.has_gap
+            || is_short
+            || *state == RootState::Unknown && (signs.has_misplaced_page || lacks_predecessor())
+    };
+    !matches!(state, RootState::Stale(_))
+        && reach.pages * 2 < pages.count()
+        && is_subtree(pages, root)
+        && is_damaged()
+}
+
+/// Returns whether another branch page starts before the page at `root`, or has it as a child.
+fn is_subtree(pages: &Pages<'_>, root: &Root<'_>) -> bool {
+    let Root::Page(id) = root else { return false };
+    let Some(root) = pages.get(*id) else { return false };
+    let mut branches = pages.ids().filter_map(|id| pages.get(id)).filter(|page| !page.is_leaf());
+    let contains_root = |page: &Page<'_>| {
+        (0..page.count()).any(|index| {
+            page.branch(index)
+                .is_ok_and(|child| child.child == *id && Some(child.key) == root.key(0))
+        })
+    };
+    branches.any(|page| {
+        first_row(&page).is_some() && (first_row(&page) < first_row(&root) || contains_root(&page))
+    })
 }
 
 /// Looks for unreachable rows that the tree must have, if it ends earlier than bucket `meta` says.
@@ -241,6 +297,6 @@ fn meta_of<'i>(pages: &Pages<'i>, commit: &Commit<'i>) -> Buckets {
     buckets
 }
 
-pub(super) fn first_row(page: &Page<'_>) -> Option<Revision> {
+fn first_row(page: &Page<'_>) -> Option<Revision> {
     Some(RowKey::decode(page.key(0)?).ok()?.revision)
 }

@@ -4,12 +4,11 @@ use std::ops::Range;
 
 use super::pages::{Pages, Step};
 use super::roots::Commit;
-use super::stale::{Reach, RootState, first_row, root_state};
+use super::stale::{Reach, RootState, Signs, may_be_subtree, root_state};
 use crate::bolt::{Page, Root};
 use crate::mvcc::{Revision, RowKey};
 use crate::recovery::buckets::Buckets;
-use crate::recovery::links::{Links, link};
-use crate::recovery::rows::{END, Holes, Row, START, Source, Table, gaps};
+use crate::recovery::rows::{END, Holes, Row, START, Source, gaps};
 use crate::recovery::span::{Span, union};
 use crate::schema::Bucket;
 
@@ -96,7 +95,7 @@ impl Walk {
         // A leaf that holds a compacted row is an old copy, and may lack rows too. Finding all such
         // rows takes another pass, so that needs a first sign of stale pages.
         if meta_is_intact && (has_misplaced_page || rows.iter().any(is_old_tombstone)) {
-            let next = links(pages, &rows).map(|links| links.next).unwrap_or_default();
+            let next = pages.links(&rows).map(|links| links.next).unwrap_or_default();
             let is_compacted = |(row, next): &(&Row, u32)| {
                 is_old_tombstone(row)
                     || rows.get(*next as usize).is_some_and(|next| next.main <= finished)
@@ -122,21 +121,14 @@ impl Walk {
         let gaps = gaps(&rows, compacted);
         // The row after a gap is suspect too, because its own revision may be corrupt.
         holes.add(gaps.iter().map(|gap| gap.start..Revision::new(gap.end.main, gap.end.sub + 1)));
-        // A mass deletion also leaves a small tree, so that alone is no sign of damage.
-        let is_suspect = || {
-            let is_short =
-                rows.last().is_some_and(|row| row.main < compacted) && !losses.is_empty();
-            let lacks_predecessor = || {
-                losses.is_empty()
-                    && links(pages, &rows).is_none_or(|links| links.last_break > compacted)
-            };
-            may_be_stale
-                || is_short
-                || !gaps.is_empty()
-                || state == RootState::Unknown && (has_misplaced_page || lacks_predecessor())
+        let signs = Signs {
+            may_be_stale,
+            has_gap: !gaps.is_empty(),
+            has_loss: !losses.is_empty(),
+            has_misplaced_page,
+            compacted,
         };
-        let is_stale = matches!(state, RootState::Stale(_));
-        if !is_stale && reach.pages * 2 < pages.count() && is_subtree(pages, root) && is_suspect() {
+        if may_be_subtree(pages, root, &rows, reach, &state, signs) {
             let first = rows.first().map_or(END, Row::revision);
             holes.add([START..first, rows.last().map_or(END, Row::successor)..END]);
         }
@@ -160,7 +152,7 @@ impl Walk {
             file: 0,
         };
         let mut walk = Self { tree, rows, holes, losses, is_last: commit.is_last, damaged, used };
-        if is_stale {
+        if matches!(state, RootState::Stale(_)) {
             walk.discard();
         }
         Some(walk)
@@ -225,27 +217,6 @@ fn read_rows<'i>(
         Loss { rows, leaves, estimate }
     });
     (rows, losses.collect(), has_misplaced_page)
-}
-
-fn links(pages: &Pages<'_>, rows: &[Row]) -> Option<Links> {
-    let table = Table { rows: Vec::new(), files: vec![pages.tx.reader().image()], spill: None };
-    link(&table, rows).ok()
-}
-
-/// Returns whether another branch page starts before the page at `root`, or has it as a child.
-fn is_subtree(pages: &Pages<'_>, root: &Root<'_>) -> bool {
-    let Root::Page(id) = root else { return false };
-    let Some(root) = pages.get(*id) else { return false };
-    let mut branches = pages.ids().filter_map(|id| pages.get(id)).filter(|page| !page.is_leaf());
-    let contains_root = |page: &Page<'_>| {
-        (0..page.count()).any(|index| {
-            page.branch(index)
-                .is_ok_and(|child| child.child == *id && Some(child.key) == root.key(0))
-        })
-    };
-    branches.any(|page| {
-        first_row(&page).is_some() && (first_row(&page) < first_row(&root) || contains_root(&page))
-    })
 }
 
 /// Fills `rows` with the rows of a leaf. Returns `None` unless all are valid and ascend from `next`.

@@ -233,6 +233,9 @@ fn assert_no_silent_loss(case: &Case<'_>) {
 fn stale_pages_never_pass_unnoticed(case: &mut Case<'_>, random: &mut Rng) {
     case.revert_pages(random);
     assert_no_silent_loss(case);
+    if read(&std::fs::read(case.path(DB)).unwrap()).0.damaged {
+        assert_ne!(case.assess(Depth::Never), [""; 0], "only salvage sees the damage");
+    }
     let model = case.model;
     let commit = model.commits.iter().find(|commit| case.reaches(commit.index)).unwrap();
     let options = SalvageOptions { bases: case.backup(commit), ..SalvageOptions::default() };
