@@ -32,3 +32,5 @@ pub(crate) use space::fits;
 pub(super) use survey::quota_of;
 pub(crate) use survey::{Member, Survey, SurveyOptions, survey};
 pub(crate) use upgrade::Release;
+#[cfg(test)]
+pub(crate) use upgrade::removed_flag_names;

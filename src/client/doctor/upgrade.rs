@@ -64,6 +64,13 @@ impl Release {
     }
 }
 
+/// Returns the flags that a release has removed under one exact name.
+#[cfg(test)]
+pub(crate) fn removed_flag_names() -> impl Iterator<Item = &'static str> {
+    let patterns = RELEASES.iter().flat_map(|release| release.removed).copied();
+    patterns.filter(|pattern| !pattern.contains(['=', '*']))
+}
+
 impl fmt::Display for Release {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "3.{}", self.minor)

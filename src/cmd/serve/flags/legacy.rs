@@ -150,6 +150,13 @@ mod tests {
     }
 
     #[test]
+    fn flags_that_the_upgrade_check_rejects_are_known() {
+        for name in crate::client::doctor::removed_flag_names() {
+            assert!(find(name).is_some() && flag(name).is_none(), "{name}");
+        }
+    }
+
+    #[test]
     fn current_flag_wins_in_either_order() {
         for line in [
             "--experimental-max-learners=2 --max-learners=3",
