@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import resource
 import socket
 import subprocess
 import time
@@ -31,6 +32,18 @@ def seconds(*argv: object) -> float:
     start = time.perf_counter()
     output(*argv, keep=False)
     return time.perf_counter() - start
+
+
+def child_cpu_seconds() -> float:
+    """Returns the CPU time of all child processes that have ended."""
+    return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
+
+
+def times(*argv: object) -> tuple[float, float]:
+    """Returns the wall time and the CPU time of a command."""
+    before = child_cpu_seconds()
+    wall = seconds(*argv)
+    return wall, child_cpu_seconds() - before
 
 
 def free_ports() -> list[int]:

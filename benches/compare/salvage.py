@@ -6,7 +6,7 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from processes import measure, output, seconds, serve
+from processes import child_cpu_seconds, measure, output, serve, times
 
 TARGET = Path(__file__).resolve().parents[2] / "target"
 DB = "member/snap/db"
@@ -44,9 +44,12 @@ def main() -> None:
         for name, pattern in (("database", DB), ("WAL", "member/wal/*.wal")):
             print(f"{name}: {sum(file.stat().st_size for file in (work / 'data').glob(pattern)) >> 20} MiB")
         for _ in range(3):
-            defrag = seconds(etcd / "etcdutl", "defrag", "--data-dir", work / "healthy")
+            defrag, defrag_cpu = times(etcd / "etcdutl", "defrag", "--data-dir", work / "healthy")
+            before = child_cpu_seconds()
             elapsed, peak = salvage(ekutl, work)
+            cpu = child_cpu_seconds() - before
             print(f"defrag {defrag:.1f} s, salvage {elapsed:.1f} s in {peak:.0f} MiB, ratio {elapsed / defrag:.2f}")
+            print(f"  CPU: defrag {defrag_cpu:.1f} s, salvage {cpu:.1f} s, ratio {cpu / defrag_cpu:.2f}", flush=True)
         files = (work / "healthy" / DB, work / "out.db")
         expected, found = (json.loads(output(etcd / "etcdutl", "hashkv", file, "-w=json")) for file in files)
         if expected != found:
