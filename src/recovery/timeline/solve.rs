@@ -178,10 +178,10 @@ impl<'j> Solver<'j> {
             return false;
         }
         let (mut bounds, _) = self.initial_bounds(&is_damaged, Open::default());
-        // The compacted revision is stored with the index, so it holds even if the rows do not.
-        // Without it, an open end of the WAL can have written every row, and nothing matches.
+        // An open end of the WAL can have written every row, so nothing would match. Keep the weaker
+        // claim that the rows of each tree were written by the last known entry.
         for point in points.iter().filter(|point| is_damaged(point)) {
-            bounds.restrict(point.position, Span::at_least(point.tree.buckets.compacted()));
+            bounds.restrict(last, Span::at_least(point.tree.revision.low));
         }
         self.aligner.align(&mut bounds, Anchors::Any);
         let is_ahead =

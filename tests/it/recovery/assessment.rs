@@ -220,12 +220,14 @@ fn old_index_over_later_rows_does_not_replay_the_wal_twice() {
 
 #[test]
 fn base_with_an_old_index_over_later_rows_replaces_no_row() {
-    let work = Workspace::archived("base-ahead-3.7.1");
-    work.salvage(1, "data --base peer");
-    // etcd wrote `config/N` at revision 15 + N.
-    for number in 0..40 {
-        let row = work.json(0, &format!("ekutl get config/{number} out.db"))["kvs"][0].take();
-        assert_eq!((&row["mod_revision"], &row["version"]), (&(15 + number).into(), &1.into()));
+    for arguments in ["data --base peer", "uncompacted/data --base uncompacted/peer"] {
+        let work = Workspace::archived("base-ahead-3.7.1");
+        work.salvage(1, arguments);
+        // etcd wrote `config/N` at revision 15 + N.
+        for number in 0..40 {
+            let row = work.json(0, &format!("ekutl get config/{number} out.db"))["kvs"][0].take();
+            assert_eq!((&row["mod_revision"], &row["version"]), (&(15 + number).into(), &1.into()));
+        }
     }
 }
 
