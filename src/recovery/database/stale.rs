@@ -73,7 +73,7 @@ pub(super) fn root_state<'i>(
     reach: Reach,
 ) -> RootState {
     let Some(root) = key_root(pages, commit) else { return RootState::Unknown };
-    match lacks_newest_rows(pages, buckets, reach) {
+    match lacks_newest_rows(pages, buckets, reach, commit.is_last) {
         Some(reason) => RootState::Stale(reason),
         None if commit.is_last => {
             compare_with_previous(pages, &root, buckets).unwrap_or(RootState::Unknown)
@@ -141,19 +141,22 @@ fn is_subtree(pages: &Pages<'_>, root: &Root<'_>) -> bool {
 /// Looks for unreachable rows that the tree must have, if it ends earlier than bucket `meta` says.
 ///
 /// Later rows alone prove nothing. A crash during a commit leaves some, and so do the writes that
-/// a server takes while it sends a snapshot.
-fn lacks_newest_rows(pages: &Pages<'_>, buckets: &Buckets, reach: Reach) -> Option<String> {
+/// a server takes while it sends a snapshot. That excuses only the last commit. An earlier one is
+/// read because the file is damaged, and a stale root there would hide every other leaf.
+fn lacks_newest_rows(
+    pages: &Pages<'_>,
+    buckets: &Buckets,
+    reach: Reach,
+    is_last: bool,
+) -> Option<String> {
     let last = reach.revision;
     let compacted = buckets.compacted();
     if last < compacted {
         // Older releases remove the tombstones of the compacted revision, so a healthy tree can end
         // below it. They keep a put of that revision.
         let is_covered = |newest: &i64| {
-            buckets.meta().consistent_index.is_some_and(|index| {
-                *newest > compacted
-                    && newest.cast_unsigned() <= index
-                    && !has_later_commit(pages, index)
-            })
+            let covers = |index| newest.cast_unsigned() <= index && !has_later_commit(pages, index);
+            *newest > compacted && (!is_last || buckets.meta().consistent_index.is_some_and(covers))
         };
         let kept = newest_row(pages, compacted, |main, tombstone| main == compacted && !tombstone)
             .or_else(|| newest_revision(pages).filter(is_covered))?;
@@ -170,7 +173,8 @@ fn lacks_newest_rows(pages: &Pages<'_>, buckets: &Buckets, reach: Reach) -> Opti
         return None;
     }
     let newest = newest_revision(pages)?;
-    (hidden.contains(&newest.cast_unsigned()) && !has_later_commit(pages, index)).then(|| {
+    let is_excused = || is_last && has_later_commit(pages, index);
+    (hidden.contains(&newest.cast_unsigned()) && !is_excused()).then(|| {
         format!(
             "the tree ends at revision {last} after {index} entries, but an unreachable page has \
              revision {newest}"

@@ -85,6 +85,19 @@ fn root_that_starts_after_the_previous_commit_is_damage() {
 }
 
 #[test]
+fn stale_root_of_the_previous_commit_hides_no_leaf() {
+    for later in [vec![delete("pods/1", ""), compact(152), put("later", "x")], Vec::new()] {
+        let work = three_levels(later);
+        let keys = work.keys("data");
+        // This commit shares the root of bucket `key` with the previous one.
+        set(&work.path(DB), "meta", b"consistent_index", Some(&9000_u64.to_be_bytes()));
+        replace_root(&work, &[false, false]);
+        work.salvage(1, DB);
+        assert_eq!(work.keys("out.db"), keys);
+    }
+}
+
+#[test]
 fn mass_deletion_is_sound() {
     for (start, end) in [("pods/", "pods0"), ("pods/1", "pods0"), ("pods/", "pods/899")] {
         let work = three_levels([]);
