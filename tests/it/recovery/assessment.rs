@@ -126,7 +126,12 @@ fn rows_beyond_the_index_are_not_damage() {
     // This row creates the key `k` at revision 75.
     let row = b"\x0a\x01k\x10\x4b\x18\x4b\x20\x01";
     set(&work.path(DB), "key", &Revision::new(75, 0).encode(), Some(row));
-    work.edit(DB, |db| db[..2 * PAGE].copy_from_slice(&before[..2 * PAGE]));
+    // The leaf goes to the end, because the pages that a commit reuses depend on the server's timing.
+    work.edit(DB, |db| {
+        let start = db.windows(row.len()).position(|bytes| bytes == row).unwrap() / PAGE * PAGE;
+        let id = (before.len() / PAGE) as u64;
+        *db = [&before[..], &id.to_le_bytes(), &db[start + 8..start + PAGE]].concat();
+    });
     work.expect(0, &format!("ekutl verify {DB}"));
     assert_eq!(work.salvage(0, DB)["keys"], 30);
 }
