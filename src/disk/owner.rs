@@ -61,9 +61,29 @@ impl Owner {
 }
 
 /// Root may not be allowed to chown in a container or on NFS. The data is still usable.
+///
+/// A user namespace that does not map the owner gives EINVAL. Some FUSE file systems lack chown.
 fn if_allowed(result: io::Result<()>) -> io::Result<()> {
+    use io::ErrorKind::{InvalidInput, PermissionDenied, Unsupported};
     match result {
-        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
+        Err(error) if matches!(error.kind(), PermissionDenied | InvalidInput | Unsupported) => {
+            Ok(())
+        }
         result => result,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use rustix::io::Errno;
+
+    use super::*;
+
+    #[test]
+    fn an_impossible_chown_is_not_an_error() {
+        for errno in [Errno::PERM, Errno::INVAL, Errno::NOSYS, Errno::OPNOTSUPP] {
+            assert!(if_allowed(Err(errno.into())).is_ok(), "{errno}");
+        }
+        assert!(if_allowed(Err(Errno::IO.into())).is_err());
     }
 }
