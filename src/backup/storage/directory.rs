@@ -3,8 +3,11 @@
 use std::collections::BTreeMap;
 use std::fs::{self, DirBuilder, File, Permissions};
 use std::io::{self, ErrorKind, Read, Write};
+use std::os::fd::{AsRawFd, OwnedFd};
 use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
 use std::path::{Path, PathBuf};
+
+use rustix::fs::{Mode, OFlags};
 
 use super::store::{Download, Store};
 use crate::backup::Error;
@@ -19,15 +22,50 @@ impl Directory {
     }
 
     /// Creates a file that the directory's owner can read, even if this process is root.
-    fn new_file(&self, path: &Path) -> io::Result<AtomicFile> {
+    ///
+    /// The caller must keep the [`OpenDirectory`] until it has published the file.
+    fn new_file(&self, name: &str) -> io::Result<(OpenDirectory, AtomicFile)> {
+        let (directory, name) = name.rsplit_once('/').unwrap_or(("", name));
         let owner = Owner::of_target(&self.0);
         let create = || {
-            create_directory(parent_of(path), owner)?;
-            Ok(AtomicFile::create(path)?.owned_by(owner))
+            let path = if directory.is_empty() { self.0.clone() } else { self.0.join(directory) };
+            create_directory(&path, owner)?;
+            let directory = self.open_directory(directory)?;
+            let file = AtomicFile::create(&directory.path.join(name))?.owned_by(owner);
+            Ok((directory, file))
         };
         // Another process can remove the directory while it is empty.
         unless(ErrorKind::NotFound, create())?.map_or_else(create, Ok)
     }
+
+    /// Opens a subdirectory in which to create or remove files.
+    ///
+    /// If this process is root, the location's owner could redirect it with a symlink.
+    fn open_directory(&self, name: &str) -> io::Result<OpenDirectory> {
+        let path = self.0.join(name);
+        if name.is_empty() || Owner::of_target(&self.0).is_none() {
+            return Ok(OpenDirectory { path, _descriptor: None });
+        }
+        if path.is_symlink() {
+            return Err(io::Error::new(
+                ErrorKind::PermissionDenied,
+                "root does not follow a symlink in another user's backup\n\
+                 hint: run the command as the owner of the location",
+            ));
+        }
+        let flags = OFlags::RDONLY | OFlags::DIRECTORY | OFlags::NOFOLLOW | OFlags::CLOEXEC;
+        let descriptor = rustix::fs::open(&path, flags, Mode::empty())?;
+        // On Linux, this path stays valid if the owner replaces the directory with a symlink.
+        let pinned = PathBuf::from(format!("/proc/self/fd/{}", descriptor.as_raw_fd()));
+        let path = if pinned.is_dir() { pinned } else { path };
+        Ok(OpenDirectory { path, _descriptor: Some(descriptor) })
+    }
+}
+
+/// The path of a directory, and the descriptor that the path may refer to.
+struct OpenDirectory {
+    path: PathBuf,
+    _descriptor: Option<OwnedFd>,
 }
 
 impl Store for Directory {
@@ -36,7 +74,10 @@ impl Store for Directory {
             let mut entries = BTreeMap::new();
             for entry in unless(ErrorKind::NotFound, fs::read_dir(path))?.into_iter().flatten() {
                 let entry = entry?;
-                if let Some(metadata) = unless(ErrorKind::NotFound, entry.path().metadata())? {
+                // A symlink that cannot be followed must not hide the other entries.
+                let metadata = unless(ErrorKind::NotFound, entry.path().metadata())
+                    .or_else(|_| unless(ErrorKind::NotFound, entry.metadata()))?;
+                if let Some(metadata) = metadata {
                     entries.insert(entry.file_name().to_string_lossy().into(), metadata.len());
                 }
             }
@@ -47,15 +88,17 @@ impl Store for Directory {
     fn open(&self, name: &str) -> Result<Option<Download>, Error> {
         self.at(name, |path| match unless(ErrorKind::NotFound, path.metadata())? {
             Some(metadata) if metadata.is_file() => {
-                Ok(Some((Box::new(File::open(path)?) as Box<dyn Read>, metadata.len())))
+                let file = unless(ErrorKind::NotFound, File::open(path))?;
+                Ok(file.map(|file| (Box::new(file) as Box<dyn Read>, metadata.len())))
             }
             _ => Ok(None),
         })
     }
 
     fn create(&self, name: &str, content: &[u8]) -> Result<bool, Error> {
-        self.at(name, |path| {
-            let mut file = self.new_file(path)?.keep_existing();
+        self.at(name, |_| {
+            let (_directory, file) = self.new_file(name)?;
+            let mut file = file.keep_existing();
             file.write_all(content)?;
             Ok(unless(ErrorKind::AlreadyExists, commit(file))?.is_some())
         })
@@ -63,7 +106,7 @@ impl Store for Directory {
 
     fn write(&self, name: &str, content: &mut dyn Read) -> Result<u64, Error> {
         self.at(name, |path| {
-            let written = self.new_file(path).and_then(|mut file| {
+            let written = self.new_file(name).and_then(|(_directory, mut file)| {
                 let size = io::copy(content, &mut file)?;
                 commit(file).map(|()| size)
             });
@@ -74,10 +117,13 @@ impl Store for Directory {
 
     fn remove(&self, directory: &str, names: &[String]) -> Result<(), Error> {
         self.at(directory, |path| {
+            let Some(open) = unless(ErrorKind::NotFound, self.open_directory(directory))? else {
+                return Ok(());
+            };
             for name in names {
-                unless(ErrorKind::NotFound, fs::remove_file(path.join(name)))?;
+                unless(ErrorKind::NotFound, fs::remove_file(open.path.join(name)))?;
             }
-            let changed = if fs::remove_dir(path).is_ok() { parent_of(path) } else { path };
+            let changed = if fs::remove_dir(path).is_ok() { parent_of(path) } else { &open.path };
             unless(ErrorKind::NotFound, File::open(changed))?.map_or(Ok(()), |open| open.sync_all())
         })
     }

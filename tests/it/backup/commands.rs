@@ -125,3 +125,26 @@ fn new_files_belong_to_the_owner_of_the_directory() {
     assert_eq!(found.trim(), owner);
     assert_eq!(setup.run("ls b | wc -l | xargs; find b/* -type d ! -perm 700"), "3\n");
 }
+
+#[test]
+fn root_follows_no_symlink_in_the_backup_of_another_user() {
+    let setup = Setup::new();
+    setup.run("once; once --full; cp -a b other; ekctl put a 2");
+    setup.run("cd b; for chain in chain-*; do rm -r $chain; ln -s ../other/$chain .; done");
+    if setup.run("id -u").trim() != "0" {
+        // The links are this user's own.
+        setup.run("once");
+        return setup.assert_equals_server("b", 2);
+    }
+    let before = setup.run("chown -hR 65534:65534 b; cksum other/*/*");
+    setup.expect(1, "once", "does not follow a symlink");
+    setup.expect(1, "ekutl backup prune b --keep 1", "does not follow a symlink");
+    assert_eq!(setup.run("cksum other/*/*"), before);
+}
+
+#[test]
+fn a_broken_symlink_does_not_block_the_backup() {
+    let setup = Setup::new();
+    setup.run("once; ln -s loop b/loop; ekctl put a 2; once");
+    setup.assert_equals_server("b", 2);
+}
