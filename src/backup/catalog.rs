@@ -28,15 +28,23 @@ pub(super) fn read_latest(store: &dyn Store) -> Result<String, Error> {
 }
 
 /// Returns the number below which an absent chain was pruned, and is not missing.
-pub(super) fn read_pruned_before(store: &dyn Store) -> Result<u64, Error> {
-    let Some(content) = store.read(PRUNED_BEFORE)? else { return Ok(0) };
-    // If the file is damaged, the pruned chains count as missing until `prune` replaces it.
-    let Ok((header, _)) = finding(format::decode(PRUNED_BEFORE, &content))? else { return Ok(0) };
-    Ok(if header.kind == kind::PRUNED && header.origin.name.is_empty() {
-        header.sequence
-    } else {
-        0
-    })
+///
+/// `newest` is the highest chain number. A file with a higher number is left from an earlier backup.
+pub(super) fn read_pruned_before(store: &dyn Store, newest: u64) -> Result<u64, Error> {
+    let content = match store.read(PRUNED_BEFORE) {
+        // The file can be as old as a chain, so its KMS key can be disabled too.
+        Err(error) if error.is_permanent() => {
+            store.list("")?;
+            return Err(Error::Damaged(error.to_string().replace('\n', "; ")));
+        }
+        content => content?,
+    };
+    let Some(content) = content else { return Ok(0) };
+    let (header, _) = format::decode(PRUNED_BEFORE, &content)?;
+    if header.kind != kind::PRUNED || !header.origin.name.is_empty() {
+        return Err(misplaced(PRUNED_BEFORE));
+    }
+    Ok(if header.sequence <= newest { header.sequence } else { 0 })
 }
 
 /// Returns the last component of `location` if that is the name of a chain.
@@ -161,18 +169,26 @@ impl Backup {
             return Ok(());
         }
         // `prune` writes this file first, so reading it last cannot show a chain as missing.
-        let pruned_before = read_pruned_before(&**store)?;
+        let marker = finding(read_pruned_before(&**store, self.newest_number()))?;
+        // If the file is damaged, the pruned chains count as missing until `prune` replaces it.
+        let pruned_before = *marker.as_ref().unwrap_or(&0);
+        let doubt = marker.err().map(|cause| format!(", or was pruned ({cause})"));
+        let doubt = doubt.unwrap_or_default();
         for index in holes.into_iter().rev() {
             let expected = self.chains[index - 1].number + 1;
             let number = expected.max(pruned_before);
             if number < self.chains[index].number {
                 let mut absent = Chain::new(store.clone(), format!("chain-{number:08}"), number);
-                absent.end_problem = Some(missing(&absent.name).to_string());
+                absent.end_problem = Some(format!("{}{doubt}", missing(&absent.name)));
                 self.chains.insert(index, absent);
             }
             self.chains[index].follows_pruned = expected < pruned_before;
         }
         Ok(())
+    }
+
+    pub(super) fn newest_number(&self) -> u64 {
+        self.chains.last().map_or(0, |chain| chain.number)
     }
 
     /// Returns the history of the chain with `number`, if the head of a later chain implies it.
@@ -279,8 +295,10 @@ fn is_unfinished(chain: &Chain, all: &[Chain], latest: Option<&str>) -> bool {
         return false;
     }
     let is_newer = latest.and_then(chain_number).is_some_and(|latest| chain.number > latest);
-    let is_replaced =
-        all.iter().any(|other| other.number == chain.number && other.end_problem.is_none());
+    // An attempt that never caught up has the head of a pruned chain, and replaces nothing.
+    let is_replaced = all.iter().any(|other| {
+        other.number == chain.number && other.end_problem.is_none() && !other.is_pruned()
+    });
     if chain.is_unreadable && chain.head.is_none() {
         return is_replaced;
     }

@@ -58,14 +58,14 @@ impl Backup {
             }
             let leaves_hole = !kept.is_empty();
             if leaves_hole && !is_hole_recorded {
-                is_hole_recorded = unless_full(record_hole(plan.kept[0]))?;
+                is_hole_recorded = unless_full(record_hole(plan.kept[0], self.newest_number()))?;
             }
             if !is_absent(chain) && !remove(chain)? {
                 kept.push(chain);
             }
             // The removal has made room.
             if leaves_hole && !is_hole_recorded {
-                is_hole_recorded = unless_full(record_hole(plan.kept[0]))?;
+                is_hole_recorded = unless_full(record_hole(plan.kept[0], self.newest_number()))?;
             }
         }
         let kept = kept.into_iter().chain(plan.kept).filter(|chain| !is_absent(chain));
@@ -92,8 +92,8 @@ fn is_absent(chain: &Chain) -> bool {
 }
 
 /// Records that the chains before `first` are absent on purpose.
-fn record_hole(first: &Chain) -> Result<(), Error> {
-    if read_pruned_before(&*first.store)? >= first.number {
+fn record_hole(first: &Chain, newest: u64) -> Result<(), Error> {
+    if finding(read_pruned_before(&*first.store, newest))?.unwrap_or(0) >= first.number {
         return Ok(());
     }
     let marker = Header { sequence: first.number, ..Header::naming(kind::PRUNED, "") };

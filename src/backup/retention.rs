@@ -96,15 +96,15 @@ impl Backup {
 
     /// Separates the abandoned leftovers from chains that have lost everything but the snapshot.
     fn sort_leftovers<'a>(&'a self, plan: &mut Plan<'a>) -> Result<(), Error> {
-        let newest = self.chains.last().map_or(0, |chain| chain.number);
+        let newest = self.newest_number();
         // A writer may still be uploading a chain with a higher number.
         for chain in self.leftovers.iter().filter(|chain| chain.number < newest) {
             // A writer uses the next number only after some chain with this number is finished.
-            let is_replaced = (self.chains.iter().chain(&self.leftovers))
+            let is_replaced = (self.chains.iter())
                 .any(|other| other.number == chain.number && other.head.is_some());
             if chain.is_unreadable {
                 plan.warnings.extend(chain.end_problem.clone());
-            } else if is_replaced || !has_snapshot(chain)? {
+            } else if chain.head.is_some() || is_replaced || !has_snapshot(chain)? {
                 plan.abandoned.push(chain);
             } else {
                 let index = plan.kept.partition_point(|other| other.number < chain.number);

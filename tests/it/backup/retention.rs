@@ -1,6 +1,6 @@
 //! Which chains `prune` keeps.
 
-use super::damage::extend_header;
+use super::damage::{extend_header, forge};
 use super::harness::{Setup, now};
 
 /// Returns a backup whose chain N begins at revision N + 1.
@@ -90,4 +90,53 @@ fn one_run_with_a_clock_far_ahead_does_not_stop_pruning() {
     setup.run("ekutl backup prune b --keep-for 0s");
     assert_eq!(snapshots(&setup), "3");
     setup.assert_equals_server("b@now", 3);
+}
+
+/// Adds a chain `number` that never caught up: it has a snapshot, and a head of kind 4.
+fn add_unfinished_chain(setup: &Setup, number: u8) {
+    let original = setup.run("cd b; echo chain-00000001-*");
+    let name = format!("chain-{number:08}-00000000");
+    setup.run(&format!("mkdir b/{name}; cp b/{}/{{head,*.zst}} b/{name}", original.trim()));
+    let head = format!("b/{name}/head");
+    forge(setup, &head, original.trim().as_bytes(), name.as_bytes());
+    // This sets `kind` to 4 and `sequence` to 0.
+    extend_header(setup, &head, b"\x08\x04\x18\x00");
+}
+
+#[test]
+fn an_unfinished_chain_stays_until_a_later_chain_exists() {
+    let setup = with_three_chains();
+    add_unfinished_chain(&setup, 4);
+    setup.expect(0, "ekutl backup prune b --keep 1", "Removed 2 chains");
+    assert_eq!(snapshots(&setup), "3 4");
+    assert_eq!(setup.reasons(), ["scheduled"]);
+    setup.assert_equals_server("b", 4);
+    setup.run("once --full; once --full; ekutl backup prune b --keep 3");
+    assert_eq!(snapshots(&setup), "3 4 5");
+}
+
+#[test]
+fn an_unfinished_chain_does_not_replace_a_damaged_one() {
+    let setup = with_three_chains();
+    let damaged = setup.run("echo b/chain-00000002-*");
+    let damaged = damaged.trim();
+    add_unfinished_chain(&setup, 2);
+    setup.run(&format!("rm {damaged}/{{head,*.changes}}"));
+    setup.expect(0, "ekutl backup prune b --keep-for 7d", "Removed 1 chain");
+    setup.run(&format!("test -f {damaged}/snapshot.db.zst"));
+
+    // A file in place of the directory makes the chain unreadable for root too.
+    add_unfinished_chain(&setup, 2);
+    setup.run(&format!("rm -r {damaged}; touch {damaged}"));
+    setup.expect(1, "ekutl backup list b", "cannot be read");
+}
+
+#[test]
+fn the_prune_marker_of_an_earlier_backup_hides_no_chain() {
+    let mut setup = with_three_chains();
+    setup.restart("rm -r data");
+    setup.run("once; once --full; ekutl backup prune b --keep 1; test -f b/etcdkit-pruned");
+    setup.run("rm -r b/chain-* b/etcdkit-latest; for n in 1 2 3; do once --full; done");
+    setup.run("rm -r b/chain-00000002-*");
+    setup.expect(1, "ekutl backup list b", "chain-00000002 is missing");
 }
