@@ -15,7 +15,7 @@ use tokio::net::TcpListener;
 
 use super::harness::Setup;
 
-/// A status, and `CODE` or `CODE: MESSAGE`.
+/// A status, and `CODE` or `CODE: MESSAGE`. An empty code imitates a proxy.
 pub(super) type Refusal = Option<(u16, &'static str)>;
 type Rule = Box<dyn FnMut(&Parts) -> Refusal + Send>;
 
@@ -72,6 +72,7 @@ async fn serve(listener: TcpListener, state: Arc<Mutex<State>>) {
                 let response = Response::builder()
                     .status(status)
                     .header("etag", "\"1\"")
+                    .header("location", "/redirected")
                     .header("x-amz-bucket-region", "basement-1")
                     .header("last-modified", "Wed, 01 Jan 2025 00:00:00 GMT");
                 Ok::<_, Infallible>(response.body(Full::new(body)).unwrap())

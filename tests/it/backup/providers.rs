@@ -174,8 +174,86 @@ fn wrong_settings_are_named() {
     let (setup, s3) = with_chains(0);
     let virtual_host = "AWS_VIRTUAL_HOSTED_STYLE_REQUEST=true ekctl backup run s3://other/bucket";
     setup.expect(1, virtual_host, "the endpoint is an IP address");
+    for endpoint in ["http://127.0.0.1:99999", "$AWS_ENDPOINT_URL#a"] {
+        let list = format!("AWS_ENDPOINT_URL={endpoint} ekutl backup list $B");
+        setup.expect(2, &list, "must have the form");
+    }
     assert_eq!(s3.take_requests(), [""; 0]);
     s3.set_rule(|_| Some((301, "PermanentRedirect")));
     setup.expect(1, "ekctl snapshot save s3://bucket/s.db", "set AWS_REGION=basement-1");
     setup.expect(1, "ekctl backup run $B", "set AWS_REGION=basement-1");
+}
+
+#[test]
+fn a_redirect_is_not_followed() {
+    let (setup, s3) = with_chains(0);
+    for status in [302, 307, 308] {
+        s3.set_rule(move |_| Some((status, "")));
+        setup.expect(2, "ekutl backup list $B", "redirects are not followed");
+        assert_eq!(s3.take_requests(), ["GET /bucket/etcd/etcdkit-latest"]);
+    }
+}
+
+#[test]
+fn a_404_from_a_proxy_is_not_a_missing_file() {
+    let (setup, s3) = with_chains(2);
+    let mut is_down = false;
+    s3.set_rule(move |request| {
+        is_down |= request.uri.path().ends_with(".zst");
+        is_down.then_some((404, ""))
+    });
+    setup.expect(2, "ekutl backup verify $B --chain 2", "404 Not Found");
+    s3.set_rule(|request| request.uri.path().ends_with("/head").then_some((404, "")));
+    setup.expect(2, "ekutl backup list $B", "404 Not Found");
+}
+
+#[test]
+fn a_service_whose_404_has_no_code_works() {
+    let (setup, s3) = with_chains(2);
+    let objects = s3.objects();
+    s3.set_rule(move |request| {
+        let key = request.uri.path().strip_prefix("/bucket/").unwrap_or_default();
+        let is_missing = match request.method {
+            Method::GET => !key.is_empty() && !objects.contains_key(key),
+            Method::DELETE => !objects.contains_key(key),
+            _ => request.method == Method::POST,
+        };
+        is_missing.then_some((404, ""))
+    });
+    setup.expect(0, "ekutl backup prune $B --keep 1", "Removed 1 chain");
+    assert!(!s3.objects().keys().any(|key| key.contains("chain-00000001")));
+    setup.assert_equals_server("$B", 3);
+}
+
+#[test]
+fn a_file_that_appears_after_a_denial_is_read() {
+    let (setup, s3) = with_chains(1);
+    let mut is_denied = false;
+    // Keys that are limited to the prefix get this if they ask just before the file is written.
+    s3.set_rule(move |request| {
+        request.uri.path().strip_suffix("/head")?;
+        is_denied = !is_denied;
+        is_denied.then_some((403, "AccessDenied"))
+    });
+    setup.expect(0, "ekutl backup verify $B", "No problems found");
+}
+
+#[test]
+fn an_unreadable_prune_marker_does_not_block_the_backup() {
+    let (setup, s3) = with_chains(3);
+    s3.set_rule(|request| reads_chain(request, 1).then_some((400, "KMS.DisabledException")));
+    setup.expect(0, "ekutl backup prune $B --keep 1", "Removed 1 chain");
+    let mut is_replaced = false;
+    s3.set_rule(move |request| {
+        let is_marker = request.uri.path().ends_with("/etcdkit-pruned");
+        is_replaced |= is_marker && request.method == Method::PUT;
+        (is_marker && !is_replaced || reads_chain(request, 1))
+            .then_some((400, "KMS.DisabledException"))
+    });
+    setup.run("ekctl put a 5; once");
+    setup.assert_equals_server("$B", 5);
+    setup.expect(1, "ekutl backup list $B", "is missing, or was pruned");
+    setup.run("ekutl backup prune $B --keep 1");
+    let listing = setup.expect(1, "ekutl backup list $B", "cannot be read");
+    assert!(!listing.contains("is missing"), "{listing}");
 }

@@ -5,7 +5,7 @@ use std::fmt;
 use std::io::{self, ErrorKind};
 
 use http::{HeaderMap, StatusCode};
-use tokio_rustls::rustls;
+use tokio_rustls::rustls::{self, CertificateError};
 
 use crate::tls;
 
@@ -95,11 +95,12 @@ impl Rejection {
             _ if code.contains("QuotaExceeded") => ErrorKind::QuotaExceeded,
             (405 | 501, _) | (_, "NotImplemented") => ErrorKind::Unsupported,
             (_, "NoSuchBucket") => ErrorKind::InvalidInput,
+            _ if self.is_bare_not_found() => ErrorKind::Other,
             (404, _) | (_, "NoSuchKey") => ErrorKind::NotFound,
             (304 | 412, _) => ErrorKind::AlreadyExists,
             (409, _) => ErrorKind::ResourceBusy,
             (401 | 403, _) => ErrorKind::PermissionDenied,
-            (301 | 400 | 411 | 413, _) => ErrorKind::InvalidInput,
+            (301 | 308 | 400 | 411 | 413, _) => ErrorKind::InvalidInput,
             _ => ErrorKind::Other,
         }
     }
@@ -119,6 +120,13 @@ impl Rejection {
             && (self.code == "MissingContentMD5"
                 || message.contains("content-md5")
                 || message.contains("x-amz-checksum"))
+    }
+
+    /// Returns whether this is a 404 without an S3 error. A proxy sends that while its backend is down.
+    pub(super) fn is_bare_not_found(&self) -> bool {
+        self.status == StatusCode::NOT_FOUND
+            && self.code.is_empty()
+            && self.credentials != Credentials::Requested
     }
 
     /// Returns whether the service may be hiding that the object does not exist.
@@ -141,9 +149,13 @@ impl fmt::Display for Rejection {
         if !self.message.is_empty() {
             write!(f, ": {}", self.message)?;
         }
-        let is_wrong_region = self.status == StatusCode::MOVED_PERMANENTLY
+        let is_from_s3 = !self.code.is_empty() || self.region.is_some();
+        let is_wrong_region = self.status == StatusCode::MOVED_PERMANENTLY && is_from_s3
             || matches!(&*self.code, "AuthorizationHeaderMalformed" | "InvalidRegion");
         match &self.region {
+            _ if !is_wrong_region && self.status.is_redirection() => {
+                f.write_str("\nhint: redirects are not followed; check AWS_ENDPOINT_URL")
+            }
             _ if !is_wrong_region => Ok(()),
             Some(region) => write!(f, "\nhint: set AWS_REGION={region}"),
             None => f.write_str("\nhint: set AWS_REGION to the bucket's region"),
@@ -175,6 +187,13 @@ pub(super) fn to_io(error: object_store::Error) -> io::Error {
     if let Some(error) = causes().find_map(|cause| cause.downcast_ref::<rustls::Error>()) {
         let problem = tls::describe(error, "S3 service's");
         return match error {
+            // The service can get a new certificate, and a wrong clock can be corrected.
+            rustls::Error::InvalidCertificate(
+                CertificateError::Expired
+                | CertificateError::ExpiredContext { .. }
+                | CertificateError::NotValidYet
+                | CertificateError::NotValidYetContext { .. },
+            ) => io::Error::other(problem),
             rustls::Error::InvalidCertificate(_) => io::Error::new(
                 ErrorKind::InvalidInput,
                 format!("{problem}\nhint: AWS_CA_BUNDLE names more certificates to trust"),
@@ -220,6 +239,7 @@ mod tests {
             (400, "ExpiredToken", Renewed, false),
             (400, "ExpiredTokenException", Requested, false),
             (404, "", Requested, false),
+            (404, "", Static, false),
             (400, "RequestTimeout", Static, false),
             (400, "KMS.ThrottlingException", Static, false),
             (400, "XMinioAdminBucketQuotaExceeded", Static, false),
@@ -235,6 +255,19 @@ mod tests {
             let body = format!("<Error><Code>{code}</Code></Error>");
             let error = Error::io("name")(rejection(status, &body, credentials).kind().into());
             assert_eq!(error.is_permanent(), is_permanent, "{status} {code} {credentials:?}");
+        }
+    }
+
+    #[test]
+    fn an_expired_certificate_is_temporary() {
+        for (problem, is_permanent) in [
+            (CertificateError::Expired, false),
+            (CertificateError::NotValidYet, false),
+            (CertificateError::UnknownIssuer, true),
+        ] {
+            let source = Box::new(io::Error::other(rustls::Error::InvalidCertificate(problem)));
+            let error = to_io(object_store::Error::Generic { store: "S3", source });
+            assert_eq!(Error::io("name")(error).is_permanent(), is_permanent);
         }
     }
 

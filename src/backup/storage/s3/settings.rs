@@ -27,9 +27,8 @@ const VIRTUAL_HOSTED: &str = "AWS_VIRTUAL_HOSTED_STYLE_REQUEST";
 const ENCRYPTION: &str = "AWS_SERVER_SIDE_ENCRYPTION";
 const KMS_KEY: &str = "AWS_SSE_KMS_KEY_ID";
 const CUSTOMER_KEY: &str = "AWS_SSE_CUSTOMER_KEY_BASE64";
+const REGIONS: &[&str] = &["AWS_REGION", "AWS_DEFAULT_REGION"];
 const OTHERS: &[&str] = &[
-    "AWS_REGION",
-    "AWS_DEFAULT_REGION",
     VIRTUAL_HOSTED,
     "AWS_CHECKSUM_ALGORITHM",
     "AWS_SSE_BUCKET_KEY_ENABLED",
@@ -44,9 +43,18 @@ type Settings = BTreeMap<&'static str, String>;
 pub(super) fn settings(bucket: &str, environment: &Environment) -> Result<Settings, Error> {
     let get = |name: &&'static str| Some((*name, environment.get(*name)?.as_str()));
     for (name, url) in ENDPOINTS.iter().filter_map(get) {
-        let is_http = |uri: Uri| matches!(uri.scheme_str(), Some("http" | "https"));
-        if !url.parse().is_ok_and(is_http) || url.contains(['@', '?']) {
+        if !is_endpoint(url) {
             return Err(Error::Invalid(format!("{name} must have the form https://HOST[:PORT]")));
+        }
+    }
+    // Without an endpoint, the region is part of the host name.
+    if ENDPOINTS.iter().find_map(get).is_none() {
+        for (name, region) in REGIONS.iter().filter_map(get) {
+            if !region.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-') {
+                return Err(Error::Invalid(format!(
+                    "{name} must be a region such as us-east-1, found {region:?}"
+                )));
+            }
         }
     }
     // The client would ignore the key and store the data without it.
@@ -56,7 +64,7 @@ pub(super) fn settings(bucket: &str, environment: &Environment) -> Result<Settin
         }
     }
     let source = credential_source(environment)?;
-    let values = [source, OTHERS].into_iter().flatten().filter_map(get);
+    let values = [source, REGIONS, OTHERS].into_iter().flatten().filter_map(get);
     let mut settings: Settings = values.map(|(name, value)| (name, value.to_owned())).collect();
     if let Some((name, url)) = ENDPOINTS.iter().rev().find_map(get) {
         let is_true =
@@ -68,7 +76,7 @@ pub(super) fn settings(bucket: &str, environment: &Environment) -> Result<Settin
         // The token of another service must not go to AWS's STS, which is the client's default.
         let other = ENDPOINTS[..2].iter().rev().find_map(get);
         if let Some((_, url)) = get(&STS_ENDPOINT).or(other.filter(|(_, url)| !is_aws(url))) {
-            if !url.starts_with("https://") || url.parse::<Uri>().is_err() {
+            if !url.starts_with("https://") || !is_endpoint(url) {
                 return Err(Error::Invalid(format!(
                     "a web identity needs an STS endpoint with TLS\n\
                      hint: set {STS_ENDPOINT}=https://HOST[:PORT]"
@@ -92,6 +100,14 @@ pub(super) fn has_static_keys(environment: &Environment) -> bool {
 /// Returns the SSE-C key in base64.
 pub(super) fn customer_key(environment: &Environment) -> Option<&str> {
     environment.get(CUSTOMER_KEY).map(String::as_str)
+}
+
+/// Returns whether both of the client's URL parsers accept `url`. The client panics otherwise.
+fn is_endpoint(url: &str) -> bool {
+    let is_http = |uri: Uri| matches!(uri.scheme_str(), Some("http" | "https"));
+    url.parse().is_ok_and(is_http)
+        && reqwest::Url::parse(url).is_ok()
+        && !url.contains(['@', '?', '#'])
 }
 
 fn host(url: &str) -> String {
@@ -170,9 +186,21 @@ mod tests {
 
     #[test]
     fn the_client_knows_every_variable() {
-        for name in [KEYS, WEB_IDENTITY, METADATA, ENDPOINTS, OTHERS].concat() {
+        for name in [KEYS, WEB_IDENTITY, METADATA, ENDPOINTS, REGIONS, OTHERS].concat() {
             name.to_lowercase().parse::<object_store::aws::AmazonS3ConfigKey>().unwrap();
         }
+    }
+
+    #[test]
+    fn a_region_must_fit_into_a_host_name() {
+        let is_accepted = |region| {
+            let variables = [(KEYS[0], "a"), (KEYS[1], "b"), ("AWS_REGION", region)];
+            settings("b", &environment(&variables)).is_ok()
+        };
+        assert_eq!(
+            ["eu-west-1", "eu-west-1 ", "example.com/"].map(is_accepted),
+            [true, false, false]
+        );
     }
 
     #[test]

@@ -63,18 +63,25 @@ impl S3 {
     }
 
     fn get(&self, path: &Path, purpose: Purpose) -> io::Result<Option<Download>> {
-        let object = match self.runtime.run(self.client(purpose).get(path)) {
-            Ok(object) => object,
-            Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
-            // Keys that may list only a prefix can get this answer for a missing object.
-            Err(error) if Rejection::of(&error).is_some_and(Rejection::is_access_denied) => {
-                return match self.is_listed(path) {
-                    Ok(false) => Ok(None),
+        let request = || self.runtime.run(self.client(purpose).get(path));
+        // Keys that may list only a prefix can get a denial for a missing object.
+        let is_unclear =
+            |rejection: &Rejection| rejection.is_access_denied() || rejection.is_bare_not_found();
+        let response = match request() {
+            Err(error) if Rejection::of(&error).is_some_and(is_unclear) => {
+                match self.is_listed(path) {
+                    Ok(false) => return Ok(None),
+                    // Another process may have created the object since the first request.
+                    Ok(true) => request(),
                     Err(other) if other.kind() == ErrorKind::Other => Err(other),
-                    _ => Err(error),
-                };
+                    Err(_) => Err(error),
+                }
             }
-            Err(error) => return Err(error),
+            response => response,
+        };
+        let object = match response {
+            Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
+            response => response?,
         };
         let size = object.meta.size;
         let runtime = self.runtime.clone();
@@ -181,17 +188,25 @@ impl S3 {
     }
 
     fn delete(&self, paths: &[Path], purpose: Purpose) -> io::Result<()> {
-        let paths = Vec::from_iter(paths.iter().cloned().map(Ok));
-        let mut results = self.client(purpose).delete_stream(stream::iter(paths).boxed());
+        let requests = Vec::from_iter(paths.iter().cloned().map(Ok));
+        let mut results = self.client(purpose).delete_stream(stream::iter(requests).boxed());
         while let Some(result) = self.runtime.handle.block_on(results.next()) {
             match (result.map_err(to_io), purpose) {
                 // Some services answer 404 if the object is already gone.
                 (Err(error), Purpose::SingleDeletes) if error.kind() == ErrorKind::NotFound => {}
+                // A listing fails too if the 404 came from a proxy.
+                (Err(error), Purpose::SingleDeletes) if is_bare_not_found(&error) => {
+                    self.is_listed(&paths[0])?;
+                }
                 (result, _) => drop(result?),
             }
         }
         Ok(())
     }
+}
+
+fn is_bare_not_found(error: &io::Error) -> bool {
+    Rejection::of(error).is_some_and(Rejection::is_bare_not_found)
 }
 
 fn read_part(content: &mut dyn Read) -> io::Result<Bytes> {
@@ -242,6 +257,9 @@ impl Store for S3 {
         match delete(Purpose::Small) {
             // Services without DeleteObjects reject it in many ways.
             Err(error) if error.is_permanent() => delete(Purpose::SingleDeletes),
+            Err(Error::Io { source, .. }) if is_bare_not_found(&source) => {
+                delete(Purpose::SingleDeletes)
+            }
             result => result,
         }
     }

@@ -56,6 +56,8 @@ impl Transport {
             .user_agent(concat!("etcdkit/", env!("CARGO_PKG_VERSION")))
             .connect_timeout(CONNECT_TIMEOUT)
             .http1_only()
+            // A redirect would take the data, the session token and the SSE-C key to another host.
+            .redirect(reqwest::redirect::Policy::none())
             .build()
             .map_err(|error| Error::Invalid(format!("cannot create the S3 client: {error}")))?;
         Ok(Self { client: HttpClient::new(client), credentials })
