@@ -9,7 +9,8 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
 use serde_saphyr::granit_parser::{Event, Options, Parser, ScalarStyle, StructureStyle, Tag};
 
-use super::{Error, json};
+use super::Error;
+use super::json::{self, InvalidJson};
 use crate::analysis::export::MAX_RECORD_BYTES;
 
 /// Bounds the recursion of `Drop`. A valid seed has at most five levels.
@@ -49,13 +50,21 @@ pub(super) struct Entry {
 }
 
 /// Parses a file with exactly one document.
-pub(super) fn parse(text: &str) -> Result<Node, Error> {
-    json::check(text)?;
+pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error> {
+    let invalid_json_lines: Vec<_> = match json::check(text) {
+        Ok(()) => Vec::new(),
+        Err(error)
+            if invalid_json == InvalidJson::Reject || json::is_comment(text.trim_start()) =>
+        {
+            return Err(error);
+        }
+        Err(_) => text.lines().collect(),
+    };
     let mut alias_bytes = 0;
     let mut is_flow_map = false;
     let mut anchors = HashMap::<usize, Node>::new();
     let (mut parents, mut nodes) = (Vec::new(), Vec::<Node>::new());
-    let is_json = text.trim_start().starts_with('{');
+    let is_json = text.trim_start().starts_with('{') || !invalid_json_lines.is_empty();
     let escaped = escape_json(text);
     for event in Parser::new_from_str_with_options(escaped.as_deref().unwrap_or(text), options()) {
         let (event, span) =
@@ -76,6 +85,13 @@ pub(super) fn parse(text: &str) -> Result<Node, Error> {
                 if is_flow_map && (text.contains("\":") || text.contains("':")) =>
             {
                 return Err(Error::new(line, "a comma is missing; otherwise quote the value"));
+            }
+            // YAML replaces a line break with a space, unless a backslash precedes it.
+            Event::Scalar(_, ScalarStyle::DoubleQuoted, ..)
+                if (invalid_json_lines.get(line - 1..span.end.line() - 1))
+                    .is_some_and(|lines| lines.iter().any(|it| !it.ends_with('\\'))) =>
+            {
+                return Err(Error::new(line, json::NO_LINE_BREAKS));
             }
             Event::Scalar(text, ..) if text.len() as u64 > MAX_RECORD_BYTES => {
                 return Err(Error::new(line, "the value exceeds 256 MiB"));

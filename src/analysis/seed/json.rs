@@ -9,6 +9,15 @@ use serde::de::IgnoredAny;
 
 use super::Error;
 
+/// What to do with a document that starts like JSON, but is not valid JSON.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum InvalidJson {
+    Reject,
+    /// Reads it as a YAML flow map, unless that would join members or drop line breaks.
+    ReadAsYaml,
+}
+
+pub(super) const NO_LINE_BREAKS: &str = "invalid JSON: write a line break in a string as \\n";
 pub(super) const NO_COMMENTS: &str = "JSON has no comments; remove it or start it with #";
 
 /// Checks the syntax of a document that starts with `{` and a name in double quotes. Any other

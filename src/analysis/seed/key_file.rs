@@ -6,6 +6,7 @@ use std::os::unix::fs::FileExt;
 use std::path::Path;
 
 use super::form::Form;
+use super::json::InvalidJson;
 use super::{Seed, document};
 use crate::analysis::export::{GetOutput, Pairs, ReadError, ValidatedExport};
 use crate::pb::etcdserverpb::PutRequest;
@@ -72,6 +73,15 @@ impl KeyFile {
         file: Option<File>,
         verify: Verify,
     ) -> Result<Self, ReadError> {
+        Self::read_with(input, file, verify, InvalidJson::Reject)
+    }
+
+    pub(super) fn read_with(
+        input: &mut dyn Read,
+        file: Option<File>,
+        verify: Verify,
+        invalid_json: InvalidJson,
+    ) -> Result<Self, ReadError> {
         let mut head = Vec::new();
         input.take(HEAD_BYTES).read_to_end(&mut head)?;
         let head = head.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&head);
@@ -82,11 +92,11 @@ impl KeyFile {
                 // A long first value can hide the fields that identify another format.
                 let text = read_text(input)?;
                 match Form::detect(&text) {
-                    Form::Document => parse_document(&text).map(Self::Document),
-                    form => Self::read_as(form, &mut text.as_bytes(), file, verify),
+                    Form::Document => parse_document(&text, invalid_json).map(Self::Document),
+                    form => Self::read_as(form, &mut text.as_bytes(), file, verify, invalid_json),
                 }
             }
-            form => Self::read_as(form, input, file, verify),
+            form => Self::read_as(form, input, file, verify, invalid_json),
         }
     }
 
@@ -95,13 +105,16 @@ impl KeyFile {
         input: &mut dyn Read,
         file: Option<File>,
         verify: Verify,
+        invalid_json: InvalidJson,
     ) -> Result<Self, ReadError> {
         let verify = match form {
             Form::Export => verify != Verify::Never,
             Form::ExportLines => verify == Verify::Always,
             Form::Range => return GetOutput::from_json(input).map(Self::Get),
             Form::Pairs => return GetOutput::from_ndjson(input).map(Self::Get),
-            Form::Document => return parse_document(&read_text(input)?).map(Self::Document),
+            Form::Document => {
+                return parse_document(&read_text(input)?, invalid_json).map(Self::Document);
+            }
         };
         Ok(Self::Export(match file {
             Some(file) => ValidatedExport::new(file, verify)?,
@@ -173,13 +186,13 @@ fn read_text(input: &mut dyn Read) -> Result<String, ReadError> {
     Ok(text)
 }
 
-fn parse_document(text: &str) -> Result<Seed, ReadError> {
+fn parse_document(text: &str, invalid_json: InvalidJson) -> Result<Seed, ReadError> {
     let count = text.trim().strip_prefix(r#"{"count":"#).and_then(|rest| rest.strip_suffix('}'));
     if count.is_some_and(|count| count.parse::<u64>().is_ok()) {
         let reason = "this is the output of `get --count-only`; to store the number, quote it";
         return Err(ReadError::Content(reason.into()));
     }
-    let seed = document::parse(text).and_then(|root| Seed::from_document(&root));
+    let seed = document::parse(text, invalid_json).and_then(|root| Seed::from_document(&root));
     seed.map_err(|error| match error.line {
         Some(line) => ReadError::Invalid { line: line as u64, reason: error.reason },
         None => ReadError::Content(error.reason),

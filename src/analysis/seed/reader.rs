@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use super::document::{Entry, Node, quoted};
 use super::form::Form;
+use super::json::InvalidJson;
 use super::{Error, KeyFile, Role, User, Verify, accounts};
 use crate::analysis::export::ReadError;
 use crate::pb::etcdserverpb::PutRequest;
@@ -26,8 +27,16 @@ pub(crate) struct Seed {
 
 impl Seed {
     /// Parses any format that [`KeyFile`] reads.
+    ///
+    /// A seed may also be a YAML flow map that starts like JSON, because a server must still start
+    /// with the seed file of an earlier release.
     pub(crate) fn parse(text: &str) -> Result<Self, Error> {
-        let file = KeyFile::read(&mut text.as_bytes(), None, Verify::IfHeader);
+        let file = KeyFile::read_with(
+            &mut text.as_bytes(),
+            None,
+            Verify::IfHeader,
+            InvalidJson::ReadAsYaml,
+        );
         file.and_then(Self::from_file).map_err(|error| match error {
             ReadError::Empty => Error::new(None, "the file is empty; write {} for no keys"),
             ReadError::Invalid { line, reason } => Error::new(usize::try_from(line).ok(), reason),

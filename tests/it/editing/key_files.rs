@@ -114,6 +114,30 @@ fn invalid_json_is_not_read_as_yaml() {
 }
 
 #[test]
+fn seed_may_be_a_yaml_flow_map_that_starts_like_json() {
+    let cluster = Cluster::with("");
+    let values = "ekd run --seed file -- ekctl get / --prefix --print-value-only";
+    for (text, expected) in [
+        ("{\"/a\": yes}", "yes\n"),
+        ("{\n  \"/a\": \"1\",\n  \"/b\": \"2\" # note\n  ,\n}", "1\n2\n"),
+        ("{\"/a\": &x 'y', /b: *x, /c: !!binary eg==}", "y\ny\nz\n"),
+        ("{\"keys\": {/a: \"b\\\n  c\"\n}}", "bc\n"),
+    ] {
+        fs::write(cluster.path("file"), text).unwrap();
+        assert_eq!(cluster.ok(values), expected, "{text}");
+    }
+    for (text, message) in [
+        ("{\n\"/port\":8080\n\"/host\":\"db\"\n}", "file:2: a comma is missing"),
+        ("{\"/ca\": \"BEGIN\nEND\"}", "file:1: invalid JSON: write a line break"),
+        ("// note\n{\"/a\": 1}", "JSON has no comments"),
+        ("# note\n{\"/a\": 1 // note\n}", "JSON has no comments"),
+    ] {
+        fs::write(cluster.path("file"), text).unwrap();
+        cluster.exits(values, 1, message);
+    }
+}
+
+#[test]
 fn format_is_detected_after_a_long_first_field() {
     let cluster = Cluster::with("");
     let long = "x".repeat(1_100_000);
