@@ -26,11 +26,13 @@ pub(super) struct ObjectReview<'a> {
     decoder: &'a Decoder,
     /// Whether the plan writes or skips a claim, by UID. In key order, claims precede volumes.
     claims: HashMap<String, bool>,
+    /// The plan has a claim whose UID cannot be read.
+    has_unread_claim: bool,
 }
 
 impl<'a> ObjectReview<'a> {
     pub(super) fn new(root: &'a Root, decoder: &'a Decoder) -> Self {
-        Self { root, decoder, claims: HashMap::new() }
+        Self { root, decoder, claims: HashMap::new(), has_unread_claim: false }
     }
 
     pub(super) fn record_claim(&mut self, uid: Option<String>, is_written: bool) {
@@ -39,7 +41,7 @@ impl<'a> ObjectReview<'a> {
 
     /// Finds the risks of replacing `old` with `new`. `None` means that the key is absent.
     pub(super) fn assess(
-        &self,
+        &mut self,
         survey: &mut Survey<'_>,
         old: Option<&KeyValue>,
         new: Option<&KeyValue>,
@@ -52,6 +54,8 @@ impl<'a> ObjectReview<'a> {
             return Ok(found);
         }
         let location = old.or(new).and_then(|pair| Location::of(self.root, &pair.key));
+        self.has_unread_claim |= matches!(after, Inspection::Encrypted | Inspection::Damaged)
+            && location.is_some_and(|it| it.key.resource == b"persistentvolumeclaims");
         // The API server never changes the UID under an existing key.
         let is_same_key =
             old.zip(new).is_some_and(|(old, new)| old.create_revision == new.create_revision);
@@ -86,7 +90,7 @@ impl<'a> ObjectReview<'a> {
         }
         if let Some(name) = new.and_then(|pair| self.decoder.encryption_key(&pair.value))
             && let Some(location) = location
-            && !survey.uses_encryption_key(location, &name)?
+            && survey.is_retired_key(location, &name)?
         {
             found.risks.push(Risk::EncryptionKey);
             found.encryption_key = name.to_string();
@@ -108,7 +112,13 @@ impl<'a> ObjectReview<'a> {
         let (Some(claim), Some(location)) = (&new.claim, location) else { return Ok(false) };
         let is_at_risk = match (old, self.claims.get(claim)) {
             (_, Some(true)) => false,
-            (None, skipped) => skipped.is_some(),
+            (None, Some(false)) => true,
+            (None, None) if !new.is_erased_on_release || self.has_unread_claim => false,
+            (None, None) => {
+                // No controller watches a root without objects.
+                let objects = survey.objects(location.root, None)?;
+                objects.is_complete && !objects.uids.is_empty()
+            }
             (Some(old), _) => {
                 new.is_erased_on_release && (!old.is_erased_on_release || old.claim.is_none())
             }

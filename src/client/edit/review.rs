@@ -1,10 +1,14 @@
 //! Finds the changes that cannot be undone or that act on a running system.
 
+use std::collections::HashMap;
+use std::ops::ControlFlow;
+
 use tokio::runtime::Runtime;
 
 use super::object_review::ObjectReview;
 use super::survey::Survey;
 use super::{Action, Change, Cutoff, EditError, Plan, Risk};
+use crate::analysis::{Selector, SourceError};
 use crate::client::Client;
 use crate::kubernetes::{Decoder, Location, Root};
 use crate::pb::mvccpb::KeyValue;
@@ -30,6 +34,8 @@ pub(crate) struct Review<'a> {
     options: ReviewOptions<'a>,
     pub(super) survey: Survey<'a>,
     objects: ObjectReview<'a>,
+    /// Whether a lock is held, by the prefix of its keys.
+    held_locks: HashMap<Vec<u8>, bool>,
     pub(super) plan: Plan,
 }
 
@@ -43,6 +49,7 @@ impl<'a> Review<'a> {
             options,
             survey: Survey::new(client, runtime, options.decoder),
             objects: ObjectReview::new(options.root, options.decoder),
+            held_locks: HashMap::new(),
             plan: Plan::default(),
         }
     }
@@ -84,9 +91,6 @@ impl<'a> Review<'a> {
         let (replaced, written) =
             if change.action() == Action::Keep { (None, None) } else { (current, wanted) };
         let mut risks: Vec<_> = change.risks().collect();
-        if [replaced, written, source.as_ref()].into_iter().flatten().any(is_lock) {
-            risks.push(Risk::Lock);
-        }
         let is_leased = [replaced, source.as_ref()].into_iter().flatten().any(|it| it.lease != 0)
             || change.lease != 0 && self.survey.has_lease(change.lease)?;
         if is_leased && self.options.skip_leased {
@@ -94,12 +98,20 @@ impl<'a> Review<'a> {
             change.risks.clear();
             return Ok(());
         }
+        let has_lock = [replaced, written, source.as_ref()].into_iter().flatten().any(is_lock);
+        // A lock key that nobody holds or waits for is restored with a new grant of its lease. It
+        // expires unless its client returns.
+        let is_idle_lock =
+            has_lock && !is_leased && change.lease != 0 && !self.is_lock_held(&change.key)?;
+        if has_lock && !is_idle_lock {
+            risks.push(Risk::Lock);
+        }
         // Every Kubernetes Event has a lease, and no client depends on it.
         let is_event =
             || Location::of(self.options.root, &change.key).is_some_and(|it| it.is_event());
         let is_new_copy =
             risks.contains(&Risk::SharedLease) && replaced.is_none_or(|it| it.lease == 0);
-        if is_leased && !is_new_copy && !risks.contains(&Risk::Lock) && !is_event() {
+        if is_leased && !is_new_copy && !has_lock && !is_event() {
             risks.push(Risk::LiveLease);
         }
         if let Some(source) = &source {
@@ -112,11 +124,28 @@ impl<'a> Review<'a> {
         if risks.first().is_some_and(|risk| risk.is_blocking()) && !self.options.allow_unsafe {
             change.set_action(Action::Protected);
             risks.truncate(1);
+        } else if is_idle_lock {
+            risks.push(Risk::Lock);
+            risks.sort();
         }
         change.risks = risks.into_iter().map(Into::into).collect();
         change.encryption_key = found.encryption_key;
         self.objects.record_claim(found.claim, change.writes());
         Ok(())
+    }
+
+    /// Returns whether the cluster has a key of the same lock as `key`, or may have one.
+    fn is_lock_held(&mut self, key: &[u8]) -> Result<bool, SourceError> {
+        let name = &key[..key.iter().rposition(|byte| *byte == b'/').map_or(0, |slash| slash + 1)];
+        if let Some(is_held) = self.held_locks.get(name) {
+            return Ok(*is_held);
+        }
+        let mut is_held = false;
+        let is_readable = self.survey.scan(&Selector::prefix(name), &mut |pair| {
+            is_held = is_lock(&pair);
+            if is_held { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        })?;
+        Ok(*self.held_locks.entry(name.to_vec()).or_insert(is_held || !is_readable))
     }
 }
 

@@ -30,7 +30,7 @@ pub(crate) enum Risk {
 }
 
 impl Risk {
-    /// Returns whether the change is skipped by default. Any other risk is only a warning.
+    /// Returns whether the change is normally skipped. Any other risk is only a warning.
     pub(crate) fn is_blocking(self) -> bool {
         self <= Self::Lock
     }

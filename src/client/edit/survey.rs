@@ -36,7 +36,7 @@ pub(super) struct Survey<'a> {
     decoder: &'a Decoder,
     leases: HashMap<i64, bool>,
     objects: HashMap<Area, Objects>,
-    /// Whether an encryption key is in use, by the prefix of a resource.
+    /// Whether an encryption key is retired, by the prefix of a resource.
     encryption_keys: BTreeMap<(Vec<u8>, KeyName), bool>,
 }
 
@@ -62,31 +62,33 @@ impl<'a> Survey<'a> {
         Ok(*self.leases.entry(id).or_insert(reply.granted_ttl > 0))
     }
 
-    /// Returns whether a live object of the same resource is encrypted with `name`.
+    /// Returns whether no live object of the same resource is encrypted with `name`.
     ///
     /// Key names are unique only within a resource. The other resources count only if this one has
-    /// no objects.
-    pub(super) fn uses_encryption_key(
+    /// no objects. An empty root has no API server, so none of its keys is retired.
+    pub(super) fn is_retired_key(
         &mut self,
         location: Location<'_>,
         name: &KeyName,
     ) -> Result<bool, SourceError> {
         let entry = (location.key.collection.to_vec(), name.clone());
-        if let Some(is_used) = self.encryption_keys.get(&entry) {
-            return Ok(*is_used);
+        if let Some(is_retired) = self.encryption_keys.get(&entry) {
+            return Ok(*is_retired);
         }
         let mut has_objects = false;
         let mut is_used = false;
+        let mut is_readable = true;
         for prefix in [location.key.collection, location.root] {
             if !has_objects {
-                self.scan(&Selector::prefix(prefix), &mut |pair| {
+                is_readable &= self.scan(&Selector::prefix(prefix), &mut |pair| {
                     has_objects = true;
                     is_used = self.decoder.encryption_key(&pair.value).as_ref() == Some(name);
                     if is_used { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
                 })?;
             }
         }
-        Ok(*self.encryption_keys.entry(entry).or_insert(is_used))
+        let is_retired = !is_used && (has_objects || !is_readable);
+        Ok(*self.encryption_keys.entry(entry).or_insert(is_retired))
     }
 
     /// Returns the objects under `root`. With a `namespace`, the result may omit all others.
@@ -148,7 +150,7 @@ impl<'a> Survey<'a> {
     }
 
     /// Returns false if the user may not read the selected keys.
-    fn scan(
+    pub(super) fn scan(
         &self,
         selector: &Selector,
         visit: &mut dyn FnMut(KeyValue) -> ControlFlow<()>,

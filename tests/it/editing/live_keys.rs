@@ -41,6 +41,19 @@ fn election_is_neither_ended_nor_restored() {
 }
 
 #[test]
+fn lock_of_an_export_is_restored_only_if_nobody_holds_it() {
+    let cluster = Cluster::with("");
+    cluster.ok("ekd run -- ekctl lock /mutex -- sh -c 'ekctl put /plain x --ttl 1h >&2; ekctl export' > old");
+    let held = "ekd run -- ekctl lock /mutex -- sh -c 'ekctl import old; echo exit $?'";
+    assert!(cluster.exits(held, 0, "as unsafe").ends_with("exit 7\n"));
+    // Without its lease, the key would block the lock forever.
+    cluster.exits("ekctl import old --ignore-leases --dry-run", 7, "as unsafe");
+    let summary = cluster.exits("ekctl import old", 0, "warning: 1 key: the key belongs to a lock");
+    assert_eq!(summary, "Imported: 2 new, 0 overwritten, 0 unchanged, 0 skipped\n");
+    assert_eq!(cluster.state().matches('*').count(), 2);
+}
+
+#[test]
 fn leader_key_is_named_and_can_be_left_alone() {
     let cluster = Cluster::with("/pg/config=good");
     cluster.ok("ekctl put /pg/leader one --ttl 1h; ekctl export > old

@@ -148,6 +148,34 @@ fn volume_is_not_released() {
 }
 
 #[test]
+fn deleted_volume_is_not_restored_to_be_erased() {
+    let cluster = Cluster::with("");
+    cluster.put_object("namespaces/shop", "Namespace", json!({"metadata": {"uid": "ns"}}));
+    put_claim(&cluster, json!({"uid": "first"}));
+    put_volume(&cluster, "first", "Delete");
+    cluster.ok("ekctl export --resource pv > volume");
+    put_volume(&cluster, "first", "Retain");
+    cluster.ok(&format!("ekctl del /registry/{VOLUME}"));
+    assert_eq!(plan(&cluster, "ekctl import volume"), ["added disk"]);
+    cluster.ok(&format!("ekctl del /registry/{CLAIM}"));
+    for command in ["ekctl import volume", "ekctl revert --resource pv --rev 4"] {
+        assert_eq!(plan(&cluster, command), ["protected disk release"]);
+    }
+    assert_eq!(plan(&cluster, "ekctl revert --resource pv --rev 5"), ["added disk"]);
+    assert_eq!(plan(&cluster, &revert(4)), ["added data", "added disk"]);
+    assert_eq!(plan(&cluster, "ekd run -- ekctl import volume"), ["added disk"]);
+}
+
+#[test]
+fn restore_into_an_empty_cluster_has_no_warning() {
+    let cluster = Cluster::with("");
+    let import =
+        "ekutl export $FIXTURES/kubernetes/snapshot.db.gz > all; grep -q 'k8s:enc\\|azhzOmVuYz' all
+        ekctl import all 2>&1 >/dev/null";
+    assert_eq!(cluster.ok(import), "");
+}
+
+#[test]
 fn encrypted_objects_are_judged_by_resource_and_history() {
     let cluster = Cluster::with("");
     let put = |path: &str, text: &str| {
