@@ -19,6 +19,14 @@ pub(crate) struct Import<'a> {
     pub(crate) ignore_leases: bool,
 }
 
+pub(crate) struct Prune {
+    pub(crate) plan: Plan,
+    /// The number of selected keys in the file.
+    pub(crate) selected: u64,
+    /// A prefix, namespace or resource that has keys to delete, but no key in the file.
+    pub(crate) emptied: Option<Selector>,
+}
+
 impl Import<'_> {
     /// Compares the keys of the file with the cluster. It reads no other key of the selection.
     pub(crate) fn plan(
@@ -34,30 +42,36 @@ impl Import<'_> {
     }
 
     /// Like [`Import::plan`], but also deletes the selected keys that the file lacks.
-    ///
-    /// Returns the plan, and the number of selected keys in the file.
     pub(crate) fn plan_prune(
         &self,
         cluster: &dyn Source,
         mut review: Review<'_>,
         progress: OnProgress<'_>,
-    ) -> Result<(Plan, u64), EditError> {
+    ) -> Result<Prune, EditError> {
         let wanted = self.file.scan(self.selector, Fetch::Values, progress)?;
         let current = cluster.scan(self.selector, Fetch::Values, NO_PROGRESS)?;
         let mut selected = 0;
+        // Each part of the selection, with whether the cluster has a key in it.
+        let mut unmatched: Vec<_> =
+            self.selector.terms().into_iter().map(|term| (term, false)).collect();
         for pairs in join(wanted, current) {
             match pairs? {
                 [Some(wanted), current] => {
                     selected += 1;
+                    unmatched.retain(|(term, _)| !term.contains(&wanted.key));
                     self.add(&wanted, current.as_ref(), &mut review)?;
                 }
                 [None, Some(current)] => {
-                    review.add(Change::delete(&current), Some(&current), None)?
+                    for (term, has_keys) in &mut unmatched {
+                        *has_keys |= term.contains(&current.key);
+                    }
+                    review.add(Change::delete(&current), Some(&current), None)?;
                 }
                 [None, None] => {}
             }
         }
-        Ok((review.plan, selected))
+        let emptied = unmatched.into_iter().find_map(|(term, has_keys)| has_keys.then_some(term));
+        Ok(Prune { plan: review.plan, selected, emptied })
     }
 
     /// Plans the rejected changes again, because another client changed their keys or because a

@@ -27,7 +27,7 @@ pub(crate) use change::{Action, Change};
 pub(crate) use copy::{CopyOptions, plan_copy};
 pub(crate) use cutoff::Cutoff;
 pub(crate) use error::EditError;
-pub(crate) use import::Import;
+pub(crate) use import::{Import, Prune};
 pub(crate) use lineage::Lineage;
 pub(crate) use plan::Plan;
 pub(crate) use revert::{Revert, plan_revert};

@@ -42,6 +42,7 @@ fn mistakes_delete_nothing() {
         ("echo /a/1: x", "--prune --prefix", 128, "--prefix needs a value"),
         ("echo /a/1: x", "--prune --prefix /a/ --values", 128, "needs --dry-run"),
         ("echo /b/1: x", "--prune --prefix /a/", 3, "would only delete"),
+        ("echo /b/1: x", "--prune --prefix /b/ --prefix /a/", 3, "matches prefix \"/a/\", so"),
         ("echo {}", "--prune --prefix /a/", 3, "would only delete"),
         ("true", "--prune --prefix /a/ --force", 3, "the input is empty"),
         ("ekctl export | sed 3,4d", "--prune --prefix /a/", 3, "truncated"),
@@ -50,6 +51,21 @@ fn mistakes_delete_nothing() {
         cluster.exits(&format!("{producer} | ekctl import {flags}"), code, message);
     }
     assert_eq!(cluster.state(), "/a/1=x /a/2=x");
+}
+
+#[test]
+fn one_of_several_prefixes_is_emptied_only_with_force() {
+    let cluster = Cluster::with("/a/1=x /b/1=x");
+    let prune = "ekctl import --prune --prefix /a/ --prefix /b/ file";
+    cluster.exits(&format!("echo /a/1: y > file; {prune}"), 3, "would only delete");
+    cluster.ok(&format!("{prune} --force; {prune}"));
+    assert_eq!(cluster.state(), "/a/1=y");
+}
+
+#[test]
+fn file_after_a_bare_prefix_is_not_reported_as_ignored() {
+    let cluster = Cluster::with("/a/1=x");
+    assert_eq!(cluster.ok("ekctl import /a/ seed --prefix --prune 2>&1 >/dev/null"), "");
 }
 
 #[test]

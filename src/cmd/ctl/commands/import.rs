@@ -7,7 +7,7 @@ use std::io::{self, BufWriter, IsTerminal, Read, Write};
 use crate::analysis::export::ReadError;
 use crate::analysis::seed::{KeyFile, Verify};
 use crate::analysis::{Selector, Source};
-use crate::client::edit::{Action, Change, EditError, Import, Plan, Summary};
+use crate::client::edit::{Action, Change, EditError, Import, Plan, Prune, Summary};
 use crate::cmd::analysis::{
     ChecksumArgs, Positional, SelectorArgs, SummaryFormat, count, escape, key_file_hint,
 };
@@ -25,7 +25,7 @@ const MAX_ATTEMPTS: u32 = 32;
 
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "import [options] [file]",
+    override_usage = "import [options] [prefix... --prefix] [file]",
     after_help = "The input is an export, the output of `get -w json` or `-w ndjson`, or a YAML or \
                   JSON map of keys to values. It is read from stdin if no file is given, and may be \
                   compressed with gzip, zstd or xz. It is checked completely before the first \
@@ -129,9 +129,11 @@ fn prune(
     let plan =
         import.plan_prune(&cluster, bulk.review(), &|done, total| progress.update(done, total));
     drop(progress);
-    let (plan, selected) = plan.map_err(|error| bulk.explain(error))?;
-    if selected == 0 && !args.force {
-        let reason = format!("no key in the file matches {selector}, so --prune would only delete");
+    let Prune { plan, selected, emptied } = plan.map_err(|error| bulk.explain(error))?;
+    let unmatched = if selected == 0 { Some(selector) } else { emptied.as_ref() };
+    if let Some(part) = unmatched.filter(|_| !args.force) {
+        let reason =
+            format!("no key in the file matches {part}, so --prune would only delete there");
         let hint = "if that is intended, review it with --force --dry-run, then pass --force";
         return Err(rejected(path, &reason, hint));
     }
