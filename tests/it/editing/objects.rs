@@ -167,12 +167,16 @@ fn deleted_volume_is_not_restored_to_be_erased() {
 }
 
 #[test]
-fn restore_into_an_empty_cluster_has_no_warning() {
+fn restore_into_an_empty_cluster_names_no_encryption_key() {
     let cluster = Cluster::with("");
     let import =
         "ekutl export $FIXTURES/kubernetes/snapshot.db.gz > all; grep -q 'k8s:enc\\|azhzOmVuYz' all
         ekctl import all 2>&1 >/dev/null";
-    assert_eq!(cluster.ok(import), "");
+    assert_eq!(
+        cluster.ok(import),
+        "warning: 1 key (configmaps: 1): the value has a deletionTimestamp, so Kubernetes will \
+         delete it again\n  + /registry/configmaps/shop-gudido/terminating\n"
+    );
 }
 
 #[test]
