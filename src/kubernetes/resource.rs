@@ -41,6 +41,15 @@ const BUILT_IN: [(&str, Option<&str>); 33] = [
     ("storageclasses", Some("sc")),
 ];
 
+/// The resources that exist only in the core group, which has no name.
+const CORE: &str = "configmaps endpoints limitranges namespaces nodes persistentvolumeclaims \
+    persistentvolumes pods podtemplates replicationcontrollers resourcequotas secrets \
+    serviceaccounts services";
+
+fn is_core(resource: &[u8]) -> bool {
+    CORE.split(' ').any(|plural| plural.as_bytes() == resource)
+}
+
 pub(super) fn is_built_in(resource: &[u8]) -> bool {
     BUILT_IN.iter().any(|(plural, _)| plural.as_bytes() == resource)
 }
@@ -79,6 +88,8 @@ impl ResourceName {
             && match (&self.group, key.group) {
                 (None, _) => true,
                 (Some(group), Some(stored)) => group.as_bytes() == stored,
+                // `pods.metrics.k8s.io` must not match Pods.
+                (Some(_), None) if is_core(key.resource) => false,
                 // The keys of built-in resources omit the group.
                 (Some(group), None) => {
                     matches!(&group[..], "apps" | "autoscaling" | "batch" | "policy")

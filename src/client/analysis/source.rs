@@ -130,7 +130,10 @@ impl Source for ClusterSource<'_> {
         let scan = Scan::begin(&self.client, selector, &options, progress);
         let mut scan = self.runtime.block_on(scan)?;
         let pairs = batches(move || self.runtime.block_on(scan.next_page()));
+        let has_filter = selector.objects().is_set();
         Ok(Box::new(pairs.filter(move |pair| match (pair, fetch) {
+            // Under a guessed root, the range of a resource can hold other keys.
+            (Ok(pair), _) if has_filter && !selector.contains(&pair.key) => false,
             (Ok(pair), Fetch::Matching(accepts)) => {
                 accepts(&pair.key, &pair.value, pair.mod_revision)
             }

@@ -201,6 +201,35 @@ fn an_ambiguous_selection_deletes_nothing() {
 }
 
 #[test]
+fn del_keeps_a_root_that_has_the_name_of_a_resource() {
+    let sandbox = Sandbox::with_ekd("");
+    // The last key also has the shape of an Event under the root `/k/`.
+    sandbox.script(
+        "put /k/events/events/shop/e v; put /k/events/pods/shop/web v; \
+         put /k/events/ranges/serviceips v; snapshot save s.db",
+    );
+    let get = "get /k/ --prefix --resource events -w ndjson";
+    assert_eq!(keys(&sandbox.ctl(get).ok()), keys(&sandbox.utl(&format!("{get} s.db")).ok()));
+    sandbox.ctl("del /k/ --prefix --resource events").exits(1).warns("is ambiguous");
+    assert_eq!(keys(&sandbox.ctl("export").ok()).len(), 3);
+    assert_eq!(sandbox.ctl("del --k8s-root /k/events --resource events").ok(), "1\n");
+}
+
+#[test]
+fn del_tells_resources_of_the_same_name_apart() {
+    let sandbox = Sandbox::with_ekd("");
+    fill(&sandbox, "/registry/");
+    assert_eq!(sandbox.ctl("del --resource pods.metrics.k8s.io").ok(), "0\n");
+    sandbox
+        .ctl("del --resource svc --dry-run")
+        .exits(0)
+        .warns("several API groups: services, services.b.test");
+    let built_in = sandbox.ctl("del /registry/services/ --prefix --resource svc");
+    assert_eq!(built_in.stderr, "");
+    assert_eq!(built_in.ok(), "1\n");
+}
+
+#[test]
 fn read_only_commands_take_a_bare_prefix_and_any_input() {
     let sandbox = Sandbox::with_ekd("");
     sandbox.script("put /app/color green; put /jobs/a green; backup run backups --once");

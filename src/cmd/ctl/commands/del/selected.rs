@@ -1,9 +1,10 @@
 //! `del` with `--namespace` or `--resource`, which deletes one range per resource.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 
 use super::DelArgs;
-use crate::analysis::{Fetch, NO_PROGRESS, Scope, Selector, Source};
+use crate::analysis::{Fetch, NO_PROGRESS, ObjectFilter, Scope, Selector, Source, SourceError};
 use crate::client::prefix_end;
 use crate::cmd::Exit;
 use crate::cmd::analysis::{Coverage, count, escape, note};
@@ -27,6 +28,8 @@ pub(super) fn run(
     let source = session.source(selector, 0)?;
     let coverage = Coverage::new(selector);
     let mut scopes: Vec<Scope> = Vec::new();
+    // The first key of each scope.
+    let mut samples = Vec::new();
     let mut first = Vec::new();
     let mut keys = 0;
     for pair in source.scan(selector, Fetch::Keys, NO_PROGRESS).map_err(explain)? {
@@ -35,6 +38,7 @@ pub(super) fn run(
         keys += 1;
         if !scopes.last().is_some_and(|scope| scope.contains(&key)) {
             scopes.push(selector.exact_scope_of(&key));
+            samples.push(key.to_vec());
         }
         if args.dry_run {
             context.out.write_all(&[&key[..], b"\n"].concat())?;
@@ -44,6 +48,15 @@ pub(super) fn run(
     }
     context.out.flush()?;
     coverage.warn();
+    warn_shared_names(selector, &samples);
+    // Only a prefix makes the selector guess a root.
+    if args.prefix
+        && let Some(key) = find_unselected(&source, selector, &scopes).map_err(explain)?
+    {
+        let text =
+            format!("the Kubernetes root of {} is ambiguous, so nothing was deleted", escape(&key));
+        return Err(Failure::error(text).hint(session.voice, "set the root with --k8s-root"));
+    }
     if args.dry_run {
         note(format_args!("{} would be deleted", count(keys, "key")));
         return Ok(());
@@ -71,6 +84,47 @@ pub(super) fn run(
         })?;
     }
     context.show(&session.look, &all)
+}
+
+/// Warns if `--resource` matches resources of one name in several API groups.
+fn warn_shared_names(selector: &Selector, keys: &[Vec<u8>]) {
+    if selector.objects().resources.is_empty() {
+        return;
+    }
+    let mut names: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    for object in keys.iter().filter_map(|key| selector.root().parse(key)) {
+        let resource = escape(object.resource);
+        let name = match object.group {
+            Some(group) => format!("{resource}.{}", escape(group)),
+            None => resource.clone(),
+        };
+        names.entry(resource).or_default().insert(name);
+    }
+    for shared in names.into_values().filter(|shared| shared.len() > 1) {
+        let shared = Vec::from_iter(shared).join(", ");
+        note(format_args!("warning: --resource matches in several API groups: {shared}"));
+    }
+}
+
+/// Returns a key that a range in `scopes` would delete although it is not selected.
+fn find_unselected(
+    source: &dyn Source,
+    selector: &Selector,
+    scopes: &[Scope],
+) -> Result<Option<Vec<u8>>, SourceError> {
+    let ranges = scopes.iter().filter(|scope| matches!(scope, Scope::Prefix(_)));
+    let prefixes: Vec<_> = ranges.map(|scope| scope.start().to_vec()).collect();
+    if prefixes.is_empty() {
+        return Ok(None);
+    }
+    let covered = Selector::new(prefixes, Vec::new(), ObjectFilter::default());
+    for pair in source.scan(&covered, Fetch::Keys, NO_PROGRESS)? {
+        let key = pair?.key;
+        if !selector.contains(&key) {
+            return Ok(Some(key.to_vec()));
+        }
+    }
+    Ok(None)
 }
 
 /// Deletes `scopes` in one transaction, and adds the result to `all`.
