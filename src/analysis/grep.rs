@@ -2,7 +2,7 @@
 //!
 //! A plain value is searched line by line. A Kubernetes object becomes one line per field, such as
 //! `spec.containers[0].image: nginx`. Patterns are tried on that line and on the value alone.
-//! If no field matches, an object that is stored as JSON is also searched as a plain value.
+//! If no field matches a pattern that may be copied JSON, the stored JSON is searched as well.
 
 use std::io::Write;
 use std::ops::Range;
@@ -76,6 +76,9 @@ pub(crate) struct Matcher {
     prefilter: Option<Prefilter>,
     /// The length of text above which a search is timed.
     first_prefix: usize,
+    /// Whether a pattern may be copied from stored JSON. Other patterns must not see that text,
+    /// because `image.*latest` would match across its fields.
+    searches_stored_json: bool,
     options: MatchOptions,
 }
 
@@ -108,7 +111,9 @@ impl Matcher {
             _ => (between("", "")?, None),
         };
         let prefilter = Prefilter::new(&words, options.ignore_case).filter(|_| !options.decode_all);
-        Ok(Self { regex, ascii_words, prefilter, first_prefix: first_prefix(&any), options })
+        let searches_stored_json = options.fixed || any.contains('"');
+        let first_prefix = first_prefix(&any);
+        Ok(Self { regex, ascii_words, prefilter, first_prefix, searches_stored_json, options })
     }
 
     fn regex_for(&self, text: &[u8]) -> &Regex {
@@ -243,7 +248,8 @@ impl Search<'_> {
         }
         let result = self.field(&object);
         self.finish(result);
-        if self.found.lines.is_empty()
+        if self.matcher.searches_stored_json
+            && self.found.lines.is_empty()
             && !self.found.masked
             && stored.trim_ascii_start().starts_with(b"{")
         {

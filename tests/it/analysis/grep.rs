@@ -147,6 +147,9 @@ fn stored_json_matches_unless_it_is_masked() {
         "/pool\n/secret\n"
     );
     assert_eq!(sandbox.ctl("grep Always").ok(), "/pool:spec.ipipMode: Always\n");
+    assert_eq!(sandbox.ctl(r#"grep -l "ipipMode":"A.*s""#).ok(), "/pool\n");
+    // A pattern without a quote does not match across fields.
+    sandbox.ctl("grep Widget.*Always").exits(1);
 }
 
 #[test]
