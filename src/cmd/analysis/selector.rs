@@ -106,6 +106,7 @@ impl SelectorArgs {
                     || word.is_empty()
                     || is_input(word)
                     || has_file_extension(word)
+                    || is_directory_name(word)
             }
             Positional::Key | Positional::Prefix => false,
         };
@@ -226,10 +227,17 @@ fn is_clearly_prefix(word: &OsString) -> bool {
 
 /// Returns whether an argument ends like the name of a snapshot, an archive or an export.
 fn has_file_extension(word: &OsString) -> bool {
-    const EXTENSIONS: [&str; 12] =
-        ["db", "gz", "json", "jsonl", "ndjson", "tar", "tgz", "xz", "yaml", "yml", "zip", "zst"];
+    const EXTENSIONS: [&str; 16] = [
+        "backup", "bak", "db", "gz", "json", "jsonl", "ndjson", "snap", "snapshot", "tar", "tgz",
+        "xz", "yaml", "yml", "zip", "zst",
+    ];
     let extension = Path::new(word).extension().filter(|_| !word.as_bytes().ends_with(b"/"));
     extension.is_some_and(|found| EXTENSIONS.iter().any(|known| found == *known))
+}
+
+/// Returns whether an argument is a directory of files, and has no slash at either end.
+fn is_directory_name(word: &OsString) -> bool {
+    !word.as_bytes().starts_with(b"/") && !word.as_bytes().ends_with(b"/") && has_files(word)
 }
 
 /// Returns whether an argument names a directory that has a regular file.
