@@ -21,8 +21,15 @@ pub(super) enum Notation {
 }
 
 /// Escapes control characters other than newline and tab.
+///
+/// [`Notation::Terminal`] also escapes the bidirectional controls that reorder the rest of a line.
+/// The other notation is used in pipes too, which keep them.
 pub(super) fn escape_text(text: &str, notation: Notation) -> Cow<'_, str> {
-    let is_command = |c: char| c.is_control() && c != '\n' && c != '\t';
+    let is_command = |c: char| match c {
+        '\n' | '\t' => false,
+        '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => notation == Notation::Terminal,
+        _ => c.is_control(),
+    };
     if !text.contains(is_command) {
         return Cow::Borrowed(text);
     }

@@ -151,3 +151,14 @@ fn json_on_a_terminal_stays_valid() {
     let screen = home.on_terminal(80, "ekctl get k -w ndjson", "");
     assert!(screen.contains(r#""\u001b\u007f\u009b""#), "{screen:?}");
 }
+
+#[test]
+fn bidirectional_overrides_are_escaped_only_on_a_terminal() {
+    let home = Home::with_server(&[]);
+    home.ok(r"ekctl put k $'a\xe2\x80\xaeb\xe2\x81\xa6'");
+    for command in ["ekctl get k", "ekctl get k -w ndjson", "ekctl grep a"] {
+        let screen = home.on_terminal(80, command, "");
+        assert!(screen.contains(r"a\u202eb\u2066"), "{command}: {screen:?}");
+        assert!(home.ok(command).contains("a\u{202e}b\u{2066}"), "{command}");
+    }
+}
