@@ -26,30 +26,7 @@ pub(super) async fn mark_split(client: &Client, candidates: &mut [Candidate]) ->
     if own.len() < 2 {
         return Ok(());
     }
-    let login = &client.core.login;
-    let mut tokens = vec![Token::default(); own.len()];
-    // A server that requires credentials tells its leader only after a login.
-    let is_hidden =
-        |each: &&mut Candidate| each.view.cluster_id.is_some() && each.view.leader.is_none();
-    if own.iter().any(is_hidden) {
-        let options = Options { by: client.limit(), is_part_of_vote: true, ..Options::default() };
-        // The two sides of a split can have different passwords, or one can have none.
-        let shared = match login.obtain(&client.core, options).await {
-            Err(error) if !error.is_text(rpc_errors::AUTH_FAILED) => return Err(error),
-            result => result,
-        };
-        let token = shared.clone().unwrap_or_default();
-        let asked = own.iter().map(|each| learn_leader(client.at(&each.endpoint), token.clone()));
-        let learned = join_all(asked).await;
-        for ((candidate, slot), (leader, token)) in own.iter_mut().zip(&mut tokens).zip(learned) {
-            candidate.view.leader = leader.or(candidate.view.leader);
-            *slot = token;
-        }
-        match tokens.iter().find(|own| token.value.is_none() && own.value.is_some()) {
-            Some(own) => login.store(own),
-            None => login.store(&shared?),
-        }
-    }
+    let tokens = learn_hidden_leaders(client, &mut own).await?;
     let mut led: Vec<_> =
         own.into_iter().zip(tokens).filter(|(each, _)| each.leader().is_some()).collect();
     let Some(most) = majority(led.iter().filter_map(|(each, _)| each.leader()), None) else {
@@ -79,7 +56,7 @@ pub(super) async fn mark_split(client: &Client, candidates: &mut [Candidate]) ->
         candidate.standing = Standing::Split;
         // The client's token may have come from the side that is left out.
         if kept_token.value.is_some() {
-            login.store(&kept_token);
+            client.core.login.store(&kept_token);
         }
         if most.lead == 0 {
             result =
@@ -87,6 +64,39 @@ pub(super) async fn mark_split(client: &Client, candidates: &mut [Candidate]) ->
         }
     }
     result
+}
+
+/// Logs in if a member hides its leader. Returns the token that each member accepts.
+async fn learn_hidden_leaders(
+    client: &Client,
+    own: &mut [&mut Candidate],
+) -> Result<Vec<Token>, Error> {
+    let login = &client.core.login;
+    let mut tokens = vec![Token::default(); own.len()];
+    // A server that requires credentials tells its leader only after a login.
+    let is_hidden =
+        |each: &&mut Candidate| each.view.cluster_id.is_some() && each.view.leader.is_none();
+    if !own.iter().any(is_hidden) {
+        return Ok(tokens);
+    }
+    let options = Options { by: client.limit(), is_part_of_vote: true, ..Options::default() };
+    // The two sides of a split can have different passwords, or one can have none.
+    let shared = match login.obtain(&client.core, options).await {
+        Err(error) if !error.is_text(rpc_errors::AUTH_FAILED) => return Err(error),
+        result => result,
+    };
+    let token = shared.clone().unwrap_or_default();
+    let asked = own.iter().map(|each| learn_leader(client.at(&each.endpoint), token.clone()));
+    let learned = join_all(asked).await;
+    for ((candidate, slot), (leader, token)) in own.iter_mut().zip(&mut tokens).zip(learned) {
+        candidate.view.leader = leader.or(candidate.view.leader);
+        *slot = token;
+    }
+    match tokens.iter().find(|own| token.value.is_none() && own.value.is_some()) {
+        Some(own) => login.store(own),
+        None => login.store(&shared?),
+    }
+    Ok(tokens)
 }
 
 /// Returns the member's leader if it tells, and the token that it accepts.

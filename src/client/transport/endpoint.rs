@@ -1,5 +1,6 @@
 //! Parses endpoint strings.
 
+use std::net::IpAddr;
 use std::path::PathBuf;
 
 use http::uri::{Authority, Scheme, Uri};
@@ -89,9 +90,13 @@ impl Endpoint {
     /// Returns whether the address means the machine on which it is used.
     pub(crate) fn is_local(&self) -> bool {
         let Target::Tcp { host, .. } = &self.target else { return true };
-        let is_own = |ip: std::net::IpAddr| ip.is_loopback() || ip.is_unspecified();
-        host.eq_ignore_ascii_case("localhost") || host.parse().is_ok_and(is_own)
+        is_loopback(host) || host.parse::<IpAddr>().is_ok_and(|ip| ip.is_unspecified())
     }
+}
+
+pub(super) fn is_loopback(host: &str) -> bool {
+    host.eq_ignore_ascii_case("localhost")
+        || host.parse::<IpAddr>().is_ok_and(|ip| ip.to_canonical().is_loopback())
 }
 
 /// Splits off the scheme, which ends in `://`. `unix:` and `unixs:` need no slashes.

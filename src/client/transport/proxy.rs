@@ -1,7 +1,6 @@
 //! HTTP CONNECT proxies: which endpoints use one, and how the tunnel is opened.
 
 use std::fmt;
-use std::net::IpAddr;
 
 use bytes::Bytes;
 use http::header::{HOST, PROXY_AUTHORIZATION};
@@ -12,6 +11,7 @@ use hyper_util::client::proxy::matcher::Matcher;
 use hyper_util::rt::TokioIo;
 use tokio::net::TcpStream;
 
+use super::endpoint::is_loopback;
 use crate::client::error::Cause;
 
 const ERROR_PREFIX: &str = "proxy ";
@@ -94,10 +94,8 @@ impl Proxy {
     }
 
     fn bypasses(&self, host: &str, port: u16) -> bool {
-        let loopback = host.parse::<IpAddr>().is_ok_and(|ip| ip.to_canonical().is_loopback());
         let entries = || self.exceptions.split(',').map(str::trim);
-        if loopback || host.eq_ignore_ascii_case("localhost") || entries().any(|entry| entry == "*")
-        {
+        if is_loopback(host) || entries().any(|entry| entry == "*") {
             return true;
         }
         let entries: Vec<_> =
