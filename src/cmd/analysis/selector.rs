@@ -68,7 +68,15 @@ impl SelectorArgs {
     ) -> Result<(Selector, Vec<OsString>), String> {
         let others = rest.iter().skip_while(|word| is_clearly_prefix(word)).count();
         let is_omitted = is_optional && self.prefix.is_empty() && others + 1 == inputs;
-        self.with_inputs(rest, inputs - usize::from(is_omitted))
+        let inputs = inputs - usize::from(is_omitted);
+        // A mistyped file must not become a prefix, because no key would then differ.
+        let mut leading = rest[..rest.len().saturating_sub(inputs)].iter();
+        if self.prefix.is_empty()
+            && let Some(word) = leading.find(|word| !word.as_bytes().ends_with(b"/"))
+        {
+            return Err(format!("{UNEXPECTED} {word:?}; select keys with --prefix or --exact-key"));
+        }
+        self.with_inputs(rest, inputs)
     }
 
     pub(crate) fn parse(

@@ -258,7 +258,7 @@ fn read_only_commands_take_a_bare_prefix_and_any_input() {
     }
     sandbox.utl("k8s audit /registry/pods/ k8s.db").exits(0);
     sandbox.utl("top k8s.db k8s.db").exits(128).warns("unexpected argument");
-    for file in ["missing.snap", "snapshots"] {
+    for file in ["missing.snap", "snapshots", "typo"] {
         sandbox.ctl(&format!("diff {file} snapshots/s.db")).exits(2).warns("unexpected argument");
     }
 }
