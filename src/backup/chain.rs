@@ -39,6 +39,11 @@ pub(super) struct ChangeFile {
 }
 
 impl ChangeFile {
+    pub(super) fn decode(name: &str, content: &[u8]) -> Result<Self, Error> {
+        let (header, rows) = format::decode(name, content)?;
+        Ok(Self { head: header.to_head(content), header, rows })
+    }
+
     /// Returns the error for rows that cannot be read.
     pub(super) fn corrupt(&self) -> Error {
         let name = changes_name(&self.header.origin.name, self.header.sequence);
@@ -161,13 +166,14 @@ impl Chain {
     fn find_file(&self, sequence: u64) -> Result<Option<ChangeFile>, Error> {
         let name = changes_name(&self.name, sequence);
         let Some(content) = self.store.read(&name)? else { return Ok(None) };
-        let (header, rows) = format::decode(&name, &content)?;
+        let file = ChangeFile::decode(&name, &content)?;
+        let header = &file.header;
         if (header.kind, &header.origin.name, header.sequence)
             != (kind::CHANGES, &self.name, sequence)
         {
             return Err(misplaced(&name));
         }
-        Ok(Some(ChangeFile { head: header.to_head(&content), header, rows }))
+        Ok(Some(file))
     }
 
     /// Returns the stored size.
@@ -275,7 +281,7 @@ impl Chain {
         if is_whole { Ok(self.whole()) } else { self.scan(&|_, _| {}) }
     }
 
-    fn whole(&self) -> Extent {
+    pub(super) fn whole(&self) -> Extent {
         Extent { intact: self.head.clone(), problem: self.end_problem.clone() }
     }
 }

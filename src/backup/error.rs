@@ -1,6 +1,7 @@
 //! The errors of backups.
 
 use std::io::{self, ErrorKind};
+use std::path::{Path, PathBuf};
 
 use crate::{bolt, client, disk, inspect};
 
@@ -15,6 +16,8 @@ pub(crate) enum Error {
     /// A store expresses the class of the failure as the source's kind. See [`Error::is_permanent`].
     #[error("{name}: {source}")]
     Io { name: String, source: io::Error },
+    #[error("cannot buffer the snapshot in {} (TMPDIR): {source}", directory.display())]
+    Buffer { directory: PathBuf, source: io::Error },
     #[error(transparent)]
     Cluster(Box<client::Error>),
     /// The member cannot be followed any further. Another one may do.
@@ -33,6 +36,11 @@ impl Error {
     /// Returns a function that adds `name` to an I/O error.
     pub(super) fn io(name: impl ToString) -> impl FnOnce(io::Error) -> Self {
         move |source| Self::Io { name: name.to_string(), source }
+    }
+
+    /// Like [`Error::io`], for the recorder's temporary files in `directory`.
+    pub(super) fn buffer(directory: &Path) -> impl FnOnce(io::Error) -> Self {
+        move |source| Self::Buffer { directory: directory.to_owned(), source }
     }
 
     /// Returns whether no retry by this process can help.

@@ -16,6 +16,7 @@ pub(super) const DIGEST_LENGTH: usize = 32;
 
 pub(super) const LATEST: &str = "etcdkit-latest";
 pub(super) const PRUNED_BEFORE: &str = "etcdkit-pruned";
+pub(super) const DISPLACED: &str = "etcdkit-displaced";
 pub(super) const HEAD: &str = "head";
 pub(super) const SNAPSHOT: &str = "snapshot.db.zst";
 
@@ -24,18 +25,22 @@ pub(super) mod kind {
     pub(crate) const CHANGES: u32 = 1;
     pub(crate) const HEAD: u32 = 2;
     pub(crate) const LATEST: u32 = 3;
+    /// Also the head of a chain that has not caught up yet. Readers skip both.
     pub(crate) const PRUNED: u32 = 4;
+    pub(crate) const DISPLACED: u32 = 5;
 }
 
 /// The values of [`Origin::reason`].
 pub(super) mod reason {
     pub(crate) const FIRST: &str = "first";
     pub(crate) const SCHEDULED: &str = "scheduled";
+    pub(crate) const REQUESTED: &str = "requested";
     pub(crate) const AUTH_CHANGED: &str = "auth-changed";
     pub(crate) const COMPACTED: &str = "compacted";
     pub(crate) const HISTORY_CHANGED: &str = "history-changed";
     pub(crate) const CLOCK_STEPPED: &str = "clock-stepped";
     pub(crate) const DAMAGED: &str = "damaged";
+    pub(crate) const UNVERIFIED: &str = "unverified";
     pub(crate) const NO_CONDITIONAL_WRITES: &str = "no-conditional-writes";
 }
 
@@ -118,6 +123,59 @@ pub(super) struct State {
     pub(super) file_bytes: u64,
     #[prost(message, repeated, tag = "8")]
     pub(super) catch_ups: Vec<Period>,
+    #[prost(message, optional, tag = "9")]
+    pub(super) writer: Option<Writer>,
+    #[prost(message, optional, tag = "10")]
+    pub(super) due: Option<Due>,
+    #[prost(message, repeated, tag = "11")]
+    pub(super) incidents: Vec<Incident>,
+}
+
+/// The process that wrote a file.
+#[derive(Clone, Copy, PartialEq, Message)]
+pub(super) struct Writer {
+    #[prost(fixed64, tag = "1")]
+    pub(super) id: u64,
+    #[prost(uint64, tag = "2")]
+    pub(super) interval: u64,
+    #[prost(bool, tag = "3")]
+    pub(super) is_running: bool,
+    #[prost(fixed32, tag = "4")]
+    pub(super) endpoints: u32,
+    #[prost(fixed32, tag = "5")]
+    pub(super) former_endpoints: u32,
+}
+
+impl Writer {
+    pub(super) fn interval(self) -> std::time::Duration {
+        std::time::Duration::from_micros(self.interval)
+    }
+}
+
+/// A snapshot has been due since `time`.
+#[derive(Clone, PartialEq, Message)]
+pub(super) struct Due {
+    #[prost(int64, tag = "1")]
+    pub(super) time: i64,
+    #[prost(string, tag = "2")]
+    pub(super) reason: String,
+}
+
+/// A loss or a risk. An `end` of 0 means that it goes on.
+#[derive(Clone, PartialEq, Message)]
+pub(super) struct Incident {
+    #[prost(string, tag = "1")]
+    pub(super) kind: String,
+    #[prost(string, tag = "2")]
+    pub(super) chain: String,
+    #[prost(int64, tag = "3")]
+    pub(super) start: i64,
+    #[prost(int64, tag = "4")]
+    pub(super) end: i64,
+    #[prost(int64, tag = "5")]
+    pub(super) first_revision: i64,
+    #[prost(int64, tag = "6")]
+    pub(super) last_revision: i64,
 }
 
 /// The cluster had reached `revision` by `time`.

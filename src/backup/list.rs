@@ -1,15 +1,10 @@
-//! Lists the restorable ranges of a backup, and checks its age.
-
-use std::time::Duration;
+//! Lists the restorable ranges of a backup, and its incidents.
 
 use serde::Serialize;
 
 use super::chain::{Chain, Extent};
-use super::format::{Period, reason};
-use super::{Backup, Error, Time};
-
-/// How far the writer's clock may be ahead of the reader's.
-const MAX_SKEW: Duration = Duration::from_secs(60);
+use super::format::{Header, Incident, Period, State, reason};
+use super::{Backup, Error, IncidentSummary, Time};
 
 #[derive(Debug, Serialize)]
 pub(crate) struct Listing {
@@ -17,6 +12,9 @@ pub(crate) struct Listing {
     /// When the newest chain was last known to have every revision.
     pub(crate) current_at: Option<Time>,
     pub(crate) problems: Vec<String>,
+    pub(crate) incidents: Vec<IncidentSummary>,
+    /// Describes a cluster that has lost this location to another one.
+    pub(crate) displaced: Option<String>,
 }
 
 #[derive(Debug, Default, Serialize)]
@@ -58,13 +56,21 @@ pub(crate) struct Hashes {
 impl Backup {
     /// Checks that all files are present, without reading them.
     pub(crate) fn list(&self) -> Result<Listing, Error> {
+        self.list_with(Chain::survey)
+    }
+
+    pub(super) fn list_with(
+        &self,
+        survey: fn(&Chain) -> Result<Extent, Error>,
+    ) -> Result<Listing, Error> {
         let mut listing = Listing::new(self);
         for (index, chain) in self.chains.iter().enumerate() {
-            let extent = chain.survey()?;
+            let extent = survey(chain)?;
             if extent.problem.is_none() || !self.is_pruned_since(index)? {
                 listing.add(chain, extent, None);
             }
         }
+        listing.displaced = self.displacement(&listing)?;
         Ok(listing)
     }
 }
@@ -72,7 +78,13 @@ impl Backup {
 impl Listing {
     pub(super) fn new(backup: &Backup) -> Self {
         let problems = Vec::from_iter(backup.end_problem.clone());
-        Self { chains: Vec::new(), current_at: None, problems }
+        Self {
+            chains: Vec::new(),
+            current_at: None,
+            problems,
+            incidents: Vec::new(),
+            displaced: None,
+        }
     }
 
     pub(super) fn add(&mut self, chain: &Chain, extent: Extent, hashes: Option<Hashes>) {
@@ -80,6 +92,7 @@ impl Listing {
         let mut summary = ChainSummary { name, size_bytes, hashes, ..ChainSummary::default() };
         summary.follows_pruned = chain.follows_pruned;
         if let Some(head) = &chain.head {
+            self.add_incidents(head, chain.follows_pruned);
             summary.reason.clone_from(&head.origin.reason);
             summary.history.clone_from(&head.origin.history);
             summary.cluster_id = format!("{:x}", head.origin.cluster_id);
@@ -116,15 +129,25 @@ impl Listing {
         ranges.map(|range| range.last_revision).max()
     }
 
-    /// Adds a problem unless the backup was up to date within `max_age` before `now`.
-    pub(crate) fn check_age(&mut self, max_age: Duration, now: Time) {
-        let Some(current) = self.current_at else { return };
-        if current.since(now) > MAX_SKEW {
-            self.problems
-                .push(format!("the backup ends in the future, at {current}; check the clocks"));
-        } else if now.since(current) > max_age {
-            let limit = humantime::format_duration(max_age);
-            self.problems.push(format!("the backup is older than {limit}: it ends at {current}"));
+    /// Merges the incidents of the next chain with those of the earlier ones.
+    fn add_incidents(&mut self, head: &Header, follows_pruned: bool) {
+        for incident in &mut self.incidents {
+            incident.end.get_or_insert(Time(head.origin.time).max(incident.start));
         }
+        // A release that stored no incidents still left their traces.
+        let times = self.chains.iter().flat_map(|chain| &chain.restorable);
+        let previous = self.last_revision().zip(times.last()).map(|(revision, range)| State {
+            revision,
+            time: range.last_time.0,
+            ..State::default()
+        });
+        let previous = previous.filter(|_| !follows_pruned);
+        let implied = Incident::at_start(&head.origin, previous.as_ref());
+        for incident in implied.iter().map(IncidentSummary::from).chain(head.incidents()) {
+            self.incidents
+                .retain(|each| (&each.kind, &each.chain) != (&incident.kind, &incident.chain));
+            self.incidents.push(incident);
+        }
+        self.incidents.sort_by_key(|incident| incident.start);
     }
 }

@@ -11,8 +11,10 @@ mod catalog;
 mod chain;
 mod error;
 mod format;
+mod incident;
 mod input;
 mod list;
+mod monitor;
 mod prune;
 pub(crate) mod record;
 mod restore;
@@ -25,6 +27,7 @@ mod verify;
 
 pub(crate) use catalog::Backup;
 pub(crate) use error::Error;
+pub(crate) use incident::IncidentSummary;
 pub(crate) use input::{is_backup, open_input, split_location};
 pub(crate) use list::Listing;
 pub(crate) use retention::Retention;

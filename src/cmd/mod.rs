@@ -20,6 +20,7 @@ mod password;
 mod period;
 mod progress;
 pub mod serve;
+mod systemd;
 pub mod utl;
 
 pub use crate::pb::quote::{self, printable, quote, quote_open};

@@ -47,6 +47,7 @@ pub(crate) use bootstrap::seed::{
     PASSWORD_FILE, STAGING_DIR, create_seeded, existing_root_password,
 };
 pub(crate) use bootstrap::seed_file::read_seed;
+pub(crate) use metrics::MetricsText;
 pub(crate) use net::listener::ServerBuilder;
 pub(crate) use net::tls::TlsListener;
 

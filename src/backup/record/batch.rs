@@ -36,6 +36,13 @@ pub(super) struct Sealed {
     pub(super) head: Header,
 }
 
+impl Sealed {
+    pub(super) fn new(header: &Header, rows: &[u8]) -> Self {
+        let file = header.to_file(rows);
+        Self { head: header.to_head(&file), file: Some(file) }
+    }
+}
+
 impl Batch {
     pub(super) fn new(head: Header) -> Self {
         let (revision, waiting) = (head.state.revision, VecDeque::new());
@@ -113,13 +120,13 @@ impl Batch {
         state.hash = hash.or(state.hash);
         let (kind, sequence) = (kind::CHANGES, sequence + 1);
         let header = Header { kind, origin, sequence, link, state, marks, rows_length, ..leases };
-        let file = header.to_file(&rows);
-        *head = header.to_head(&file);
-        Sealed { file: Some(file), head: head.clone() }
+        let sealed = Sealed::new(&header, &rows);
+        head.clone_from(&sealed.head);
+        sealed
     }
 }
 
-fn add_mark(state: &mut State, marks: &mut Vec<Mark>, mut mark: Mark) {
+pub(super) fn add_mark(state: &mut State, marks: &mut Vec<Mark>, mut mark: Mark) {
     mark.time = mark.time.max(state.time);
     state.time = mark.time;
     if mark.confirmed {

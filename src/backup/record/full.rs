@@ -5,107 +5,134 @@ use std::io::{self, Read, Seek};
 use std::path::Path;
 use std::sync::Arc;
 
+use super::Recorder;
 use super::batch::Sealed;
-use super::member::Member;
-use super::{Observer, Recorder};
-use crate::backup::format::{Header, Mark, Origin, SNAPSHOT, State, kind, new_chain_name};
-use crate::backup::{Error, Time};
-use crate::client::{SaveError, Saving};
+use super::peers::compare_hashes;
+use super::source::{Cluster, Member};
+use super::status::Status;
+use crate::backup::Error;
+use crate::backup::format::{Hash, Header, Incident, Mark, Origin, SNAPSHOT, State, kind};
+use crate::backup::format::{new_chain_name, reason};
 use crate::disk;
 use crate::inspect::{Database, current_revision};
 
 /// A chain to start.
+#[derive(Clone)]
 pub(super) struct Plan {
     pub(super) number: u64,
     pub(super) reason: &'static str,
     /// Set if the server is known to continue an earlier chain.
     pub(super) history: Option<String>,
+    pub(super) predecessor: Predecessor,
+}
+
+/// How the chain before a new one ends.
+#[derive(Clone)]
+pub(super) enum Predecessor {
+    /// This process extends it until the new chain has caught up.
+    Own,
+    /// Another process extends it, and this was its head.
+    Shared(Header),
+    /// Nobody extends it. `None` if the location has no readable chain.
+    Ended(Option<Header>),
+}
+
+impl Predecessor {
+    pub(super) fn head(&self) -> Option<&Header> {
+        match self {
+            Self::Own => None,
+            Self::Shared(head) => Some(head),
+            Self::Ended(head) => head.as_ref(),
+        }
+    }
+}
+
+impl Plan {
+    pub(super) fn first() -> Self {
+        let predecessor = Predecessor::Ended(None);
+        Self { number: 1, reason: reason::FIRST, history: None, predecessor }
+    }
 }
 
 impl Recorder {
-    /// Stores a snapshot. Readers ignore it until the returned file is stored too.
-    pub(super) async fn snapshot(
-        self: Arc<Self>,
-        member: Member,
-        plan: Plan,
-    ) -> Result<Sealed, Error> {
+    /// Stores a snapshot and its change file 0, and returns the head. Readers skip the chain until
+    /// [`Recorder::publish`] stores a head.
+    pub(super) async fn snapshot<C: Cluster>(
+        &self,
+        cluster: &C,
+        member: &C::Member,
+        plan: &Plan,
+    ) -> Result<Header, Error> {
         let name = new_chain_name(plan.number);
-        self.observer.note(&format!("saving a snapshot for {name} (reason: {})", plan.reason));
+        self.status.note(&format!("saving a snapshot for {name} (reason: {})", plan.reason));
         // A change between this call and the snapshot only causes another snapshot.
         let auth = member.auth_fingerprint().await?;
-        let before = member.probe().await?.revision;
-        let (file, time) = tokio::select! {
-            downloaded = self.download(&member) => downloaded?,
-            error = fails(&member) => return Err(error),
-        };
+        let before = member.revision().await?;
+        let (file, time) = self.download(member).await?;
         let (revision, snapshot_digest) = describe(&file)?;
-        if !(before..=member.probe().await?.revision).contains(&revision) {
+        if !(before..=member.revision().await?).contains(&revision) {
             return Err(
                 member.error(format!("the snapshot has the unexpected revision {revision}"))
             );
         }
         let hash = member.hash(revision).await?;
+        for warning in compare_hashes(cluster, member, hash).await? {
+            self.status.note(&format!("warning: {warning}"));
+        }
         let path = format!("{name}/{SNAPSHOT}");
-        let snapshot_bytes = self.blocking(move |recorder| recorder.compress(file, &path)).await?;
+        let source = Reporting::new(file, self.status.clone()).map_err(Error::io(&path))?;
+        let upload = self.blocking(move |store| {
+            let encoder = zstd::stream::read::Encoder::new(source, zstd::DEFAULT_COMPRESSION_LEVEL);
+            store.write(&path, &mut encoder.map_err(Error::io(&path))?)
+        });
         let origin = Origin {
-            history: plan.history.unwrap_or_else(|| name.clone()),
+            history: plan.history.clone().unwrap_or_else(|| name.clone()),
             name,
             reason: plan.reason.to_owned(),
-            cluster_id: member.cluster_id,
+            cluster_id: member.cluster_id(),
             revision,
             time,
             snapshot_digest,
-            snapshot_bytes,
+            snapshot_bytes: upload.await?,
             auth,
         };
-        let confirmed = Mark { time, revision, confirmed: true, catch_up: false };
-        let state = State { revision, time, confirmed, hash, ..State::default() };
-        let header = Header {
-            kind: kind::CHANGES,
-            origin,
-            state,
-            marks: vec![confirmed],
-            ..Header::default()
-        };
-        let file = header.to_file(&[]);
-        Ok(Sealed { head: header.to_head(&file), file: Some(file) })
+        let header = first_header(origin, hash, &plan.predecessor);
+        let sealed = Arc::new(Sealed::new(&header, &[]));
+        self.retry(async || {
+            self.write_head(Header::naming(kind::PRUNED, &header.origin.name)).await?;
+            self.create_file(sealed.clone()).await
+        })
+        .await?;
+        Ok(sealed.head.clone())
     }
 
     /// Returns the snapshot in an unnamed file, and the time at which it began to arrive.
-    async fn download(&self, member: &Member) -> Result<(File, i64), Error> {
+    async fn download(&self, member: &impl Member) -> Result<(File, i64), Error> {
         let directory = &self.settings.temporary;
-        let failed =
-            || Error::io(format!("cannot buffer the snapshot in {} (TMPDIR)", directory.display()));
-        let (mut file, mut time) = (tempfile::tempfile_in(directory).map_err(failed())?, 0);
-        let progress = |step: Saving<'_>| match step {
-            Saving::Fetching => time = Time::now().0,
-            Saving::Written { bytes, left } => self.observer.progress(bytes, bytes + left),
-            _ => {}
+        let mut file = tempfile::tempfile_in(directory).map_err(Error::buffer(directory))?;
+        let mut time = None;
+        let mut progress = |done, total| {
+            time.get_or_insert_with(|| self.now());
+            self.status.progress(done, total);
         };
-        match member.untimed.stream_snapshot(&mut file, directory, None, progress).await {
-            Ok(_) => Ok((file, time)),
-            Err(SaveError::Refused(error) | SaveError::Broken(error)) => Err(error.into()),
-            Err(SaveError::Write { source, .. }) => Err(failed()(source)),
-            Err(error) => Err(member.error(error)),
-        }
-    }
-
-    fn compress(&self, mut file: File, name: &str) -> Result<u64, Error> {
-        let total = file.rewind().and_then(|()| file.metadata()).map_err(Error::io(name))?.len();
-        let source = Reporting { file, done: 0, total, observer: &*self.observer };
-        let encoder = zstd::stream::read::Encoder::new(source, zstd::DEFAULT_COMPRESSION_LEVEL);
-        self.store.write(name, &mut encoder.map_err(Error::io(name))?)
+        member.download(&mut file, directory, &mut progress).await?;
+        Ok((file, time.unwrap_or_else(|| self.now()).0))
     }
 }
 
-/// Returns when the member stops responding. A snapshot stream has no timeout of its own.
-async fn fails(member: &Member) -> Error {
-    loop {
-        tokio::time::sleep(super::events::STALL_TIMEOUT).await;
-        if let Err(error) = member.client.within(super::events::STALL_TIMEOUT).status().await {
-            return error.into();
-        }
+fn first_header(origin: Origin, hash: Option<Hash>, predecessor: &Predecessor) -> Header {
+    let Origin { time, revision, .. } = origin;
+    let confirmed = Mark { time, revision, confirmed: true, catch_up: false };
+    let mut state = State { revision, time, confirmed, hash, ..State::default() };
+    if let Some(previous) = predecessor.head() {
+        state.incidents.clone_from(&previous.state.incidents);
     }
+    if let Predecessor::Ended(previous) = predecessor
+        && let Some(incident) = Incident::at_start(&origin, previous.as_ref().map(|it| &it.state))
+    {
+        state.add_incident(incident);
+    }
+    Header { kind: kind::CHANGES, origin, state, marks: vec![confirmed], ..Header::default() }
 }
 
 /// Returns the revision and the SHA-256 of a snapshot.
@@ -115,18 +142,26 @@ fn describe(file: &File) -> Result<(i64, Vec<u8>), Error> {
     Ok((current_revision(database.tx())?, database.trailer.unwrap_or_default().to_vec()))
 }
 
-struct Reporting<'a> {
+/// Reads a file from its start, and reports the progress.
+struct Reporting {
     file: File,
     done: u64,
     total: u64,
-    observer: &'a dyn Observer,
+    status: Arc<Status>,
 }
 
-impl Read for Reporting<'_> {
+impl Reporting {
+    fn new(mut file: File, status: Arc<Status>) -> io::Result<Self> {
+        file.rewind()?;
+        Ok(Self { total: file.metadata()?.len(), file, done: 0, status })
+    }
+}
+
+impl Read for Reporting {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let count = self.file.read(buffer)?;
         self.done += count as u64;
-        self.observer.progress(self.done, self.total);
+        self.status.progress(self.done, self.total);
         Ok(count)
     }
 }

@@ -2,14 +2,9 @@
 
 use std::collections::{HashMap, HashSet};
 
-use futures_util::{StreamExt, TryStreamExt, stream};
-
-use super::member::Member;
+use super::source::Member;
 use crate::backup::Error;
 use crate::backup::format::{Header, Lease};
-use crate::pb::etcdserverpb::LeaseTimeToLiveRequest;
-
-const CONCURRENT_LOOKUPS: usize = 32;
 
 #[derive(Default)]
 pub(super) struct LeaseTracker {
@@ -32,19 +27,25 @@ impl LeaseTracker {
         }
     }
 
-    pub(super) async fn look_up(&mut self, member: &Member) -> Result<(), Error> {
+    pub(super) fn has_lookups(&self) -> bool {
+        !self.due.is_empty()
+    }
+
+    /// Makes the next file list every lease. A new chain's snapshot can have leases that no listing
+    /// has seen, and only a complete list can end those.
+    pub(super) fn restart(&mut self) {
+        self.known.clear();
+        self.has_drained = false;
+    }
+
+    pub(super) async fn look_up(&mut self, member: &impl Member) -> Result<(), Error> {
         if self.due.is_empty() {
             return Ok(());
         }
-        let lookups = stream::iter(self.due.clone()).map(|lease| async move {
-            let request = LeaseTimeToLiveRequest { id: lease.id, keys: false };
-            let reply = member.client.lease_time_to_live(request).await;
-            reply.map(|reply| Lease { ttl: reply.granted_ttl, ..lease })
-        });
-        let found: Vec<Lease> = lookups.buffered(CONCURRENT_LOOKUPS).try_collect().await?;
-        member.check_connection().await?;
-        self.due.clear();
-        for lease in found {
+        let ids: Vec<_> = self.due.iter().map(|lease| lease.id).collect();
+        let ttls = member.lease_ttls(&ids).await?;
+        for (lease, ttl) in self.due.drain(..).zip(ttls) {
+            let lease = Lease { ttl, ..lease };
             if lease.ttl == 0 || self.known.insert(lease.id, lease.ttl) != Some(lease.ttl) {
                 self.records.push(lease);
             }
@@ -53,12 +54,10 @@ impl LeaseTracker {
     }
 
     /// Finds the leases that have no keys, and those that have ended.
-    pub(super) async fn list(&mut self, member: &Member) -> Result<(), Error> {
+    pub(super) async fn list(&mut self, member: &impl Member) -> Result<(), Error> {
         self.look_up(member).await?;
-        let reply = member.client.lease_leases().await?;
-        member.check_connection().await?;
-        let revision = reply.header.unwrap_or_default().revision;
-        let listed: HashSet<_> = reply.leases.iter().map(|lease| lease.id).collect();
+        let (revision, listed) = member.leases().await?;
+        let listed: HashSet<_> = listed.into_iter().collect();
         let new = listed.iter().filter(|id| !self.known.contains_key(id));
         self.due.extend(new.map(|&id| Lease { id, ttl: 0, revision }));
         self.look_up(member).await?;

@@ -1,18 +1,30 @@
 //! Records a cluster: takes snapshots, follows a watch and stores the changes.
 //!
-//! A session uses one connection to one member. Any failure of that member ends the session. The
-//! next one starts from the stored files, and first checks that the server has the same history.
-//! A reconnect and a restart of the process therefore take the same path.
+//! `machine` has the states, and docs/architecture.md has the invariants that they keep. The
+//! recorder reaches the outside only through [`source::Cluster`], [`host::Host`] and the store, so
+//! `simulation` can replace all three.
 
-mod auth;
 mod batch;
-mod events;
+mod compare;
+mod etcd;
 mod follow;
 mod full;
+mod host;
 mod leases;
-mod member;
+mod machine;
+mod peers;
 mod recorder;
-mod resume;
+mod schedule;
+#[cfg(test)]
+mod simulation;
+mod source;
+mod spool;
+mod standby;
+mod status;
+mod successor;
+mod survey;
+mod tip;
 mod upload;
 
-pub(crate) use recorder::{Observer, Recorder, Settings};
+pub(crate) use recorder::{Observer, OnHistoryChange, Recorded, Recorder, Settings};
+pub(crate) use status::{Failure, Report, Role};

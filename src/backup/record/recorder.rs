@@ -1,34 +1,32 @@
-//! Runs one session after another: chooses a member, and resumes a chain or starts one.
+//! The recorder's settings and shared state, and how it starts and stops.
 
-use std::io::ErrorKind;
+use std::cell::{Cell, RefCell};
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
-use std::sync::atomic::Ordering::Relaxed;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use futures_util::future::LocalBoxFuture;
-use tokio::time::{sleep, timeout};
+use tokio::sync::{Notify, oneshot};
+use tokio::task::LocalSet;
+use tokio::time::timeout;
 
-use super::batch::Sealed;
-use super::follow::{End, follow};
-use super::full::Plan;
-use super::member::Member;
-use super::upload::{has_conditional_writes, write_latest};
+use super::etcd::EtcdCluster;
+use super::host::{Host, System};
+use super::machine::Machine;
+use super::schedule::Schedule;
+use super::source::{Cluster, Member};
+use super::status::{Failure, Report, Role, Status};
 use crate::backup::catalog::chain_in;
-use crate::backup::chain::Chain;
-use crate::backup::format::{Header, reason};
+use crate::backup::format::{Mark, Writer};
 use crate::backup::storage::{self, Store};
-use crate::backup::{Backup, Environment, Error, Time};
-use crate::client::{self, Client};
-use crate::pb::errors;
+use crate::backup::{Backup, Environment, Error, Retention, Time};
+use crate::client::Client;
 
 /// How long a stop waits for the last upload.
 const STOP_TIMEOUT: Duration = Duration::from_secs(20);
-const MAX_RETRY_DELAY: Duration = Duration::from_secs(5);
-/// A chain that was written this recently may still have a recorder with the default interval.
-const ACTIVE_PERIOD: Duration = Duration::from_secs(12);
 
+#[derive(Clone)]
 pub(crate) struct Settings {
     /// The longest time between two uploads. It must not be zero.
     pub(crate) interval: Duration,
@@ -36,13 +34,27 @@ pub(crate) struct Settings {
     /// The age, and the bytes of changes, at which a chain ends.
     pub(crate) full_interval: Duration,
     pub(crate) full_size: u64,
+    /// The shortest time between two snapshots that auth changes start.
+    pub(crate) auth_interval: Duration,
     /// Begin with a snapshot.
     pub(crate) full: bool,
     /// Stop when the backup is up to date.
     pub(crate) once: bool,
+    pub(crate) on_history_change: OnHistoryChange,
+    /// The retention. If neither is set, the recorder does not prune.
+    pub(crate) keep: Option<usize>,
+    pub(crate) keep_for: Option<Duration>,
+    /// How long an incident makes the recorder unhealthy.
+    pub(crate) incident_period: Duration,
     /// The timeout of ordinary requests.
     pub(crate) timeout: Duration,
     pub(crate) temporary: PathBuf,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum OnHistoryChange {
+    Follow,
+    Stop,
 }
 
 pub(crate) trait Observer: Send + Sync {
@@ -61,21 +73,15 @@ pub(crate) struct Recorded {
 pub(crate) struct Recorder {
     pub(super) store: Arc<dyn Store>,
     pub(super) settings: Settings,
-    pub(super) observer: Box<dyn Observer>,
-    stopping: AtomicBool,
-    /// Received changes may be waiting for their upload.
-    following: AtomicBool,
-}
-
-/// What one session passes on to the next.
-#[derive(Default)]
-struct Memory {
-    /// The last chain that this process started.
-    own_chain: Option<String>,
-    /// The cluster that was last followed.
-    cluster_id: Option<u64>,
-    /// A watch could not deliver a revision, so resuming would fail again.
-    compacted: bool,
+    pub(super) status: Arc<Status>,
+    pub(super) schedule: RefCell<Schedule>,
+    /// Identifies this process in the heads that it writes.
+    pub(super) id: u64,
+    /// Wakes the follower after a stop or a request for a snapshot.
+    pub(super) wake: Notify,
+    host: Box<dyn Host>,
+    is_stopping: Cell<bool>,
+    is_pruning: Cell<bool>,
 }
 
 impl Recorder {
@@ -84,263 +90,163 @@ impl Recorder {
         environment: &Environment,
         settings: Settings,
         observer: Box<dyn Observer>,
-    ) -> Result<Arc<Self>, Error> {
+    ) -> Result<Rc<Self>, Error> {
         if let Some(chain) = chain_in(location) {
             return Err(Error::Invalid(format!(
                 "{chain} is one chain of a backup; give its parent"
             )));
         }
-        let store = storage::open(location, environment)?;
-        Ok(Arc::new(Self {
-            store,
-            settings,
-            observer,
-            stopping: false.into(),
-            following: false.into(),
-        }))
+        Ok(Self::on(Box::new(System), storage::open(location, environment)?, settings, observer))
     }
 
-    /// Records until `stop` completes. Returns `None` if it was not following the cluster then.
+    pub(super) fn on(
+        host: Box<dyn Host>,
+        store: Arc<dyn Store>,
+        settings: Settings,
+        observer: Box<dyn Observer>,
+    ) -> Rc<Self> {
+        Rc::new(Self {
+            store,
+            schedule: RefCell::new(Schedule::new(&settings)),
+            settings,
+            status: Arc::new(Status::new(observer)),
+            id: fastrand::u64(1..),
+            wake: Notify::new(),
+            host,
+            is_stopping: Cell::new(false),
+            is_pruning: Cell::new(false),
+        })
+    }
+
+    /// Records until `stop` completes. Returns `None` if it was not extending a chain then.
     ///
     /// This needs a runtime of its own, because it blocks the thread for short periods.
     pub(crate) async fn run(
-        self: Arc<Self>,
+        self: &Rc<Self>,
         client: &Client,
         stop: LocalBoxFuture<'_, ()>,
     ) -> Result<Option<Recorded>, Error> {
-        let mut work = Box::pin(self.retry_sessions(client));
-        tokio::select! {
-            recorded = &mut work => return recorded.map(Some),
-            () = stop => self.stopping.store(true, Relaxed),
-        }
-        if !self.following.load(Relaxed) {
-            return Ok(None);
-        }
-        let late = |_| Error::Invalid("stopped before the last changes could be stored".into());
-        timeout(STOP_TIMEOUT, work).await.map_err(late)?.map(Some)
+        let cluster = EtcdCluster { client: client.clone(), timeout: self.settings.timeout };
+        self.record(cluster, stop).await
+    }
+
+    pub(super) async fn record(
+        self: &Rc<Self>,
+        cluster: impl Cluster,
+        stop: LocalBoxFuture<'_, ()>,
+    ) -> Result<Option<Recorded>, Error> {
+        let tasks = LocalSet::new();
+        let mut work = Box::pin(tasks.run_until(Machine::new(self.clone(), cluster).run()));
+        let head = tokio::select! {
+            biased;
+            () = stop => {
+                self.is_stopping.set(true);
+                self.wake.notify_one();
+                if self.status.role() != Role::Active {
+                    return Ok(None);
+                }
+                let late = "stopped before the last changes could be stored";
+                timeout(STOP_TIMEOUT, work).await.map_err(|_| Error::Invalid(late.into()))??
+            }
+            head = &mut work => head?,
+        };
+        Ok(Some(Recorded { revision: head.state.revision, chain: head.origin.name }))
+    }
+
+    /// Starts a snapshot as soon as this recorder is active and has no other snapshot in progress.
+    pub(crate) fn request_snapshot(&self) {
+        self.status.note(match self.status.role() {
+            Role::Standby => "a snapshot was requested; it waits until this recorder is active",
+            _ => "a snapshot was requested",
+        });
+        self.schedule.borrow_mut().request();
+        self.wake.notify_one();
+    }
+
+    pub(crate) fn report(&self) -> Report {
+        self.status.report(&self.settings, self.now())
+    }
+
+    pub(super) fn now(&self) -> Time {
+        self.host.now()
     }
 
     pub(super) fn is_stopping(&self) -> bool {
-        self.stopping.load(Relaxed)
+        self.is_stopping.get()
     }
 
-    /// Logs a failure, and fewer of them as an outage goes on.
-    pub(super) fn report_retry(&self, error: &Error, failures: &mut u32) {
+    /// Returns how a head describes this process, after it has taken over from `previous`.
+    pub(super) fn writer(&self, cluster: &impl Cluster, previous: Option<Writer>) -> Writer {
+        let endpoints = cluster.fingerprint();
+        let former =
+            |it: Writer| if it.endpoints == endpoints { it.former_endpoints } else { it.endpoints };
+        Writer {
+            id: self.id,
+            interval: self.settings.interval.as_micros().try_into().unwrap_or(u64::MAX),
+            is_running: true,
+            endpoints,
+            former_endpoints: previous.map_or(0, former),
+        }
+    }
+
+    /// Reads the cluster's revision, and notes the time.
+    pub(super) async fn probe(&self, member: &impl Member) -> Result<Mark, Error> {
+        let revision = member.revision().await?;
+        Ok(Mark { time: self.now().0, revision, confirmed: true, catch_up: false })
+    }
+
+    /// Runs storage calls without blocking the runtime.
+    pub(super) async fn blocking<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Arc<dyn Store>) -> Result<T, Error> + Send + 'static,
+    ) -> Result<T, Error> {
+        let (sender, result) = oneshot::channel();
+        let store = self.store.clone();
+        self.host.run_blocking(Box::new(move || drop(sender.send(work(&store))))).await;
+        result.await.expect("the work has run")
+    }
+
+    /// Counts a failure. It logs fewer of them as an outage goes on.
+    pub(super) fn report_retry(&self, part: Failure, error: &Error, failures: &mut u32) {
+        self.status.failed(part, error);
         *failures += 1;
         if failures.is_power_of_two() || failures.is_multiple_of(64) {
-            self.observer.note(&format!("warning: {error}; retrying"));
+            self.status.note(&format!("warning: {error}; retrying"));
         }
     }
 
-    async fn retry_sessions(self: &Arc<Self>, client: &Client) -> Result<Recorded, Error> {
-        let endpoints = client.endpoints();
-        let mut memory = Memory::default();
-        let mut failures = 0;
-        for attempt in 0.. {
-            let started = Instant::now();
-            let error = match self.session(client, attempt, &mut memory).await {
-                Ok(head) => {
-                    return Ok(Recorded { revision: head.state.revision, chain: head.origin.name });
-                }
-                Err(error) => error,
-            };
-            let is_last = self.is_stopping() || self.settings.once && attempt > endpoints.len();
-            if is_last || is_permanent(&error, memory.cluster_id.is_some()) {
-                return Err(error);
-            }
-            if self.following.swap(false, Relaxed) && started.elapsed() > MAX_RETRY_DELAY {
-                failures = 0;
-            }
-            memory.compacted |= matches!(error, Error::Compacted(_));
-            if matches!(error, Error::Conflict) && !self.settings.once {
-                self.stand_by(memory.cluster_id).await?;
-                continue;
-            }
-            self.report_retry(&error, &mut failures);
-            // After a storage error, the next attempt may download a whole snapshot again.
-            let rest = if matches!(error, Error::Io { .. }) && !self.settings.once {
-                started.elapsed() * failures.min(10) / 2
-            } else {
-                Duration::ZERO
-            };
-            sleep(
-                (Duration::from_millis(100) * failures).min(MAX_RETRY_DELAY)
-                    + rest.min(12 * MAX_RETRY_DELAY),
-            )
-            .await;
+    /// Applies the retention, if there is one.
+    pub(super) async fn prune(&self) -> Result<(), Error> {
+        let Settings { keep, keep_for, .. } = self.settings;
+        if keep.is_none() && keep_for.is_none() {
+            return Ok(());
         }
-        unreachable!("the attempts never end")
-    }
-
-    async fn session(
-        self: &Arc<Self>,
-        client: &Client,
-        attempt: usize,
-        memory: &mut Memory,
-    ) -> Result<Header, Error> {
-        let member = Member::choose(client, attempt, self.settings.timeout).await?;
-        let endpoint = &member.endpoint;
-        let mut head = self.open_chain(&member, memory).await?;
-        if memory.cluster_id.replace(member.cluster_id).is_none()
-            && !member.has_auth_status()
-            && !member.client.user_list().await?.users.is_empty()
-        {
-            self.observer.note("warning: etcd 3.4 does not report password changes; only the next snapshot has them");
-        }
-        memory.compacted = false;
-        self.following.store(true, Relaxed);
-        loop {
-            let (chain, revision) = (&head.origin.name, head.state.revision);
-            self.observer
-                .note(&format!("following {endpoint} after revision {revision} in {chain}"));
-            let is_requested = self.settings.full && memory.own_chain.is_none();
-            head = match follow(self, &member, head, is_requested.then_some(reason::SCHEDULED))
-                .await?
-            {
-                End::Stopped(head) => return Ok(head),
-                End::Snapshot(sealed) => self.begin_chain(sealed, memory).await?,
-            };
-        }
-    }
-
-    async fn newest_chain(self: &Arc<Self>) -> Result<Option<Chain>, Error> {
-        self.blocking(|recorder| Ok(Backup::load(&recorder.store)?.chains.pop())).await
-    }
-
-    /// Returns the head of the chain to extend.
-    async fn open_chain(
-        self: &Arc<Self>,
-        member: &Member,
-        memory: &mut Memory,
-    ) -> Result<Header, Error> {
-        let mut plan = Plan { number: 1, reason: reason::FIRST, history: None };
-        if let Some(chain) = self.newest_chain().await? {
-            if let Some(head) = &chain.head
-                && ![Some(member.cluster_id), memory.cluster_id]
-                    .contains(&Some(head.origin.cluster_id))
-            {
-                self.check_abandoned(head).await?;
-            }
-            plan.number = chain.number + 1;
-            plan.reason = match self.continues(member, &chain).await {
-                Ok(true) => {
-                    let head = chain.head()?.clone();
-                    plan.history = Some(head.origin.history.clone());
-                    match self.claim(chain, memory).await? {
-                        Some(obstacle) => obstacle,
-                        None => return Ok(head),
-                    }
-                }
-                Ok(false) => reason::HISTORY_CHANGED,
-                Err(Error::Compacted(_)) => reason::COMPACTED,
-                Err(Error::Damaged(problem)) => self.report_damage(&problem),
-                Err(error) => return Err(error),
-            };
-        }
-        let sealed = self.clone().snapshot(member.clone(), plan).await?;
-        self.begin_chain(sealed, memory).await
-    }
-
-    /// Fails if a process still records the other cluster, whose chain ended with `head`.
-    async fn check_abandoned(self: &Arc<Self>, head: &Header) -> Result<(), Error> {
-        let age = Time::now().since(Time(head.state.time));
-        let deadline = Instant::now() + ACTIVE_PERIOD.saturating_sub(age);
-        while Instant::now() < deadline {
-            sleep(Duration::from_millis(500)).await;
-            if let Some(Chain { head: Some(current), .. }) = self.newest_chain().await?
-                && current.origin.cluster_id == head.origin.cluster_id
-                && current != *head
-            {
-                return Err(shared_location(head));
-            }
-        }
+        let now = self.now();
+        let since = keep_for.map(|age| now.minus(age));
+        let retention =
+            Retention { chains: keep.unwrap_or(1), since, now, earlier_histories: true };
+        let prune = move |store: &_| Backup::load(store)?.prune(retention, false, &|_, _| {});
+        let pruned = self.blocking(prune).await?;
+        pruned.warnings.iter().for_each(|text| self.status.note(&format!("warning: {text}")));
+        pruned.removed.iter().for_each(|chain| self.status.note(&format!("removed {chain}")));
         Ok(())
     }
 
-    /// Prepares to extend `chain`, or returns the reason to start a new one.
-    async fn claim(
-        self: &Arc<Self>,
-        chain: Chain,
-        memory: &Memory,
-    ) -> Result<Option<&'static str>, Error> {
-        if memory.compacted {
-            return Ok(Some(reason::COMPACTED));
+    /// A failure to prune does not end the recording, because the backup itself is intact.
+    pub(super) fn prune_in_background(self: &Rc<Self>) {
+        if self.settings.once || self.is_pruning.replace(true) {
+            return;
         }
-        let is_own = memory.own_chain.as_ref() == Some(&chain.name);
-        self.blocking(move |recorder| {
-            if let Some(problem) = chain.survey()?.problem {
-                return Ok(Some(recorder.report_damage(&problem)));
+        let recorder = self.clone();
+        tokio::task::spawn_local(async move {
+            match recorder.prune().await {
+                Ok(()) => recorder.status.pruned(),
+                Err(error) => {
+                    recorder.status.failed(Failure::Prune, &error);
+                    recorder.status.note(&format!("warning: pruning failed: {error}"));
+                }
             }
-            if !is_own && !has_conditional_writes(&*chain.store, &chain.name)? {
-                return Ok(Some(reason::NO_CONDITIONAL_WRITES));
-            }
-            write_latest(&*chain.store, &chain.name).map(|()| None)
-        })
-        .await
-    }
-
-    fn report_damage(&self, problem: &str) -> &'static str {
-        self.observer.note(&format!("warning: {problem}"));
-        reason::DAMAGED
-    }
-
-    async fn begin_chain(
-        self: &Arc<Self>,
-        sealed: Sealed,
-        memory: &mut Memory,
-    ) -> Result<Header, Error> {
-        let head = sealed.head.clone();
-        self.clone().upload(sealed).await?;
-        memory.own_chain = Some(head.origin.name.clone());
-        Ok(head)
-    }
-
-    /// Waits until no other process extends the backup.
-    async fn stand_by(self: &Arc<Self>, cluster_id: Option<u64>) -> Result<(), Error> {
-        self.observer.note("another process changed the backup; standing by while it writes");
-        let read_head = async || self.newest_chain().await.ok().flatten()?.head;
-        let mut previous = read_head().await;
-        loop {
-            sleep(self.settings.interval.saturating_mul(2).max(Duration::from_secs(2))).await;
-            let current = read_head().await;
-            let Some(head) = current.filter(|head| Some(head) != previous.as_ref()) else {
-                return Ok(());
-            };
-            if cluster_id.is_some_and(|ours| ours != head.origin.cluster_id) {
-                return Err(shared_location(&head));
-            }
-            previous = Some(head);
-        }
-    }
-}
-
-fn shared_location(other: &Header) -> Error {
-    Error::Invalid(format!(
-        "another process writes the cluster {:x} to this location\n\
-         hint: give each cluster its own location",
-        other.origin.cluster_id
-    ))
-}
-
-/// Returns whether the error needs an operator. Storage that has worked is assumed to return.
-fn is_permanent(error: &Error, has_worked: bool) -> bool {
-    use ErrorKind::{InvalidInput, NotADirectory, NotFound, PermissionDenied, ReadOnlyFilesystem};
-    const REJECTIONS: [&str; 3] =
-        [errors::USER_EMPTY, errors::PERMISSION_DENIED, errors::AUTH_FAILED];
-    match error {
-        Error::Invalid(_) => true,
-        Error::Io { source, .. } => {
-            !has_worked
-                && [InvalidInput, NotADirectory, NotFound, PermissionDenied, ReadOnlyFilesystem]
-                    .contains(&source.kind())
-        }
-        Error::Cluster(error) => {
-            // etcd's maintenance service uses the prefix `auth:` instead of `etcdserver:`.
-            let text =
-                error.status().map(|status| status.message.replacen("auth:", "etcdserver:", 1));
-            matches!(**error, client::Error::Config(_))
-                || text.is_some_and(|text| REJECTIONS.contains(&&*text))
-        }
-        _ => false,
+            recorder.is_pruning.set(false);
+        });
     }
 }

@@ -1,73 +1,146 @@
 //! Stores files in an order that survives a crash and a second writer.
+//!
+//! Each function can be repeated after a failure at any step.
 
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use tokio::time::{sleep, timeout};
+
 use super::Recorder;
 use super::batch::Sealed;
-use crate::backup::Error;
+use super::status::Failure;
 use crate::backup::catalog::read_latest;
 use crate::backup::error::finding;
 use crate::backup::format::{HEAD, Header, LATEST, chain_number, changes_name, decode, kind};
 use crate::backup::storage::Store;
+use crate::backup::{Error, Time};
 
 const RETRY_DELAY: Duration = Duration::from_secs(1);
+/// A request for a small file that takes this long is logged.
+const SLOW_REQUEST: Duration = Duration::from_secs(15);
 
 impl Recorder {
-    /// Runs storage calls on another thread.
-    pub(super) async fn blocking<T: Send + 'static>(
-        self: &Arc<Self>,
-        work: impl FnOnce(&Self) -> Result<T, Error> + Send + 'static,
+    /// Repeats `attempt` until a storage outage is over. With `--once`, it tries only once.
+    pub(super) async fn retry<T>(
+        &self,
+        mut attempt: impl AsyncFnMut() -> Result<T, Error>,
     ) -> Result<T, Error> {
-        let recorder = self.clone();
-        tokio::task::spawn_blocking(move || work(&recorder))
-            .await
-            .expect("storage calls do not panic")
-    }
-
-    /// Stores a change file and its head, and waits out a storage outage.
-    pub(super) async fn upload(self: Arc<Self>, sealed: Sealed) -> Result<(), Error> {
-        let (sealed, mut failures) = (Arc::new(sealed), 0);
+        let mut failures = 0;
         loop {
-            let sealed = sealed.clone();
-            match self.blocking(move |recorder| publish(&*recorder.store, &sealed)).await {
-                Err(error @ Error::Io { .. }) if !self.settings.once => {
-                    self.report_retry(&error, &mut failures);
-                    tokio::time::sleep(RETRY_DELAY).await;
+            match attempt().await {
+                Err(error @ Error::Io { .. }) if !error.is_permanent() && !self.settings.once => {
+                    self.report_retry(Failure::Storage, &error, &mut failures);
+                    sleep(RETRY_DELAY).await;
                 }
                 result => {
-                    if failures > 0 {
-                        self.observer.note("the storage is available again");
+                    if failures > 0 && result.is_ok() {
+                        self.status.note("the storage is available again");
                     }
                     return result;
                 }
             }
         }
     }
-}
 
-/// This can be repeated after a failure at any step.
-fn publish(store: &dyn Store, Sealed { file, head }: &Sealed) -> Result<(), Error> {
-    let (chain, is_new) = (&head.origin.name, head.sequence == 0 && file.is_some());
-    if has_rival(store, chain, is_new)?
-        || !is_new && finding(read_latest(store))?.as_ref() != Ok(chain)
-    {
-        return Err(Error::Conflict);
+    /// Like [`Recorder::blocking`], for work that should be quick.
+    pub(super) async fn request<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Arc<dyn Store>) -> Result<T, Error> + Send + 'static,
+    ) -> Result<T, Error> {
+        let mut request = pin!(self.blocking(work));
+        if let Ok(result) = timeout(SLOW_REQUEST, &mut request).await {
+            return result;
+        }
+        let seconds = SLOW_REQUEST.as_secs();
+        self.status.note(&format!("warning: a storage request has taken {seconds} seconds so far"));
+        request.await
     }
-    let name = changes_name(chain, head.sequence);
-    // An earlier attempt may have stored the file and lost the reply.
-    if let Some(content) = file
-        && !store.create(&name, content)?
-        && store.read(&name)? != *file
-    {
-        return Err(Error::Conflict);
+
+    /// Extends the newest chain, and waits out a storage outage.
+    pub(super) async fn append(&self, sealed: Sealed) -> Result<(), Error> {
+        let sealed = Arc::new(sealed);
+        self.retry(async || self.try_append(&sealed).await).await?;
+        self.mark_stored(&sealed.head);
+        Ok(())
     }
-    // On an idle cluster, nothing else would reveal that another writer has extended the chain.
-    if file.is_none() && store.open(&changes_name(chain, head.sequence + 1))?.is_some() {
-        return Err(Error::Conflict);
+
+    async fn try_append(&self, sealed: &Arc<Sealed>) -> Result<(), Error> {
+        let Sealed { file, head } = &**sealed;
+        let chain = head.origin.name.clone();
+        // On an idle cluster, nothing else would reveal that another writer has extended the chain.
+        let next = file.is_none().then(|| changes_name(&chain, head.sequence + 1));
+        let is_superseded = move |store: &Arc<dyn Store>| {
+            Ok(has_rival(&**store, &chain, false)?
+                || finding(read_latest(&**store))? != Ok(chain)
+                || next.map(|next| store.open(&next)).transpose()?.flatten().is_some())
+        };
+        if self.request(is_superseded).await? {
+            return Err(Error::Conflict);
+        }
+        self.create_file(sealed.clone()).await?;
+        self.write_head(head.clone()).await
     }
-    store.write(&format!("{chain}/{HEAD}"), &mut &head.to_file(&[])[..])?;
-    if is_new { write_latest(store, chain) } else { Ok(()) }
+
+    /// Stores the change file of `sealed`, if it has one.
+    pub(super) async fn create_file(&self, sealed: Arc<Sealed>) -> Result<(), Error> {
+        if sealed.file.is_none() {
+            return Ok(());
+        }
+        self.request(move |store| {
+            let name = changes_name(&sealed.head.origin.name, sealed.head.sequence);
+            let content = sealed.file.as_deref().unwrap_or_default();
+            // An earlier attempt may have stored the file and lost the reply.
+            let is_own = store.create(&name, content)? || store.read(&name)? == sealed.file;
+            if is_own { Ok(()) } else { Err(Error::Conflict) }
+        })
+        .await
+    }
+
+    pub(super) async fn write_head(&self, head: Header) -> Result<(), Error> {
+        self.write_header(format!("{}/{HEAD}", head.origin.name), head).await
+    }
+
+    pub(super) async fn write_latest(&self, chain: &str) -> Result<(), Error> {
+        self.write_header(LATEST.to_owned(), Header::naming(kind::LATEST, chain)).await
+    }
+
+    pub(super) async fn write_header(&self, name: String, header: Header) -> Result<(), Error> {
+        self.request(move |store| store.write(&name, &mut &header.to_file(&[])[..]).map(drop)).await
+    }
+
+    /// Makes a new chain the newest one. Its files must already be stored.
+    ///
+    /// A failed attempt may have taken effect, so the previous chain cannot go on after this call.
+    pub(super) async fn publish(&self, head: &Header) -> Result<(), Error> {
+        self.retry(async || {
+            let chain = head.origin.name.clone();
+            let (name, next) = (chain.clone(), changes_name(&chain, head.sequence + 1));
+            // Another process can take the chain over between two attempts.
+            let is_superseded = move |store: &Arc<dyn Store>| {
+                Ok(has_rival(&**store, &name, true)? || store.open(&next)?.is_some())
+            };
+            if self.request(is_superseded).await? {
+                return Err(Error::Conflict);
+            }
+            self.write_head(head.clone()).await?;
+            // Two writers can pass the first check at once. The later one sees the other here.
+            let name = chain.clone();
+            if self.request(move |store| has_rival(&**store, &name, true)).await? {
+                self.write_head(Header::naming(kind::PRUNED, &chain)).await?;
+                return Err(Error::Conflict);
+            }
+            self.write_latest(&chain).await
+        })
+        .await?;
+        self.mark_stored(head);
+        Ok(())
+    }
+
+    fn mark_stored(&self, head: &Header) {
+        self.status.stored(head, self.now().since(Time(head.state.confirmed.time)));
+    }
 }
 
 /// Returns whether another writer has finished a chain that supersedes this one.
@@ -83,10 +156,6 @@ fn has_rival(store: &dyn Store, chain: &str, is_new: bool) -> Result<bool, Error
         }
     }
     Ok(false)
-}
-
-pub(super) fn write_latest(store: &dyn Store, chain: &str) -> Result<(), Error> {
-    store.write(LATEST, &mut &Header::naming(kind::LATEST, chain).to_file(&[])[..]).map(drop)
 }
 
 /// Returns whether the storage refuses to replace a file. Some S3 services ignore the condition.

@@ -79,6 +79,18 @@ impl Backup {
         {
             warnings.push(format!("the previous chain was not checked for later data: {problem}"));
         }
+        if let Some(due) =
+            chain.head()?.state.due.as_ref().filter(|it| it.reason == reason::AUTH_CHANGED)
+            && (selection.point.revision == chain.head()?.state.revision
+                || replayed.time >= Some(due.time))
+            && selection.index + 1 == self.chains.len()
+        {
+            warnings.push(format!(
+                "users or roles changed by {}, but the result has those of {}",
+                Time(due.time),
+                Time(chain.head()?.origin.time)
+            ));
+        }
         warnings.extend(self.history_warning(target, selection.index, selection.point.revision));
         Ok(Restored {
             revision: selection.point.revision,

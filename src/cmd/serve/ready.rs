@@ -1,14 +1,12 @@
 //! Reports that the server is ready: in the ready file, on stdout and to systemd.
 
-use std::ffi::OsStr;
 use std::fs::{self, File, TryLockError};
 use std::io::{self, IsTerminal as _, Read as _, Write as _};
-use std::os::unix::net::UnixDatagram;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use super::error::Error;
-use crate::cmd::{Output, config};
+use crate::cmd::{Output, systemd};
 use crate::maintain::AtomicFile;
 
 /// The file of `--ready-file`. It holds the endpoint, and exists only while the server is ready.
@@ -114,22 +112,9 @@ pub(super) fn announce(
         )
         .and_then(|()| out.flush());
     }
-    if let Some(socket) = config::variable("NOTIFY_SOCKET")
-        && let Err(error) = notify_systemd(&socket)
-    {
+    if let Err(error) = systemd::notify("READY=1") {
         tracing::warn!(%error, "cannot send the readiness notification to NOTIFY_SOCKET");
     }
-}
-
-fn notify_systemd(socket: &OsStr) -> io::Result<()> {
-    let sender = UnixDatagram::unbound()?;
-    #[cfg(target_os = "linux")]
-    if let Some(name) = socket.as_encoded_bytes().strip_prefix(b"@") {
-        use std::os::linux::net::SocketAddrExt as _;
-        let address = std::os::unix::net::SocketAddr::from_abstract_name(name)?;
-        return sender.send_to_addr(b"READY=1\n", &address).map(drop);
-    }
-    sender.send_to(b"READY=1\n", socket).map(drop)
 }
 
 #[cfg(test)]

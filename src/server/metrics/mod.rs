@@ -16,3 +16,4 @@ pub(super) use calls::Calls;
 pub use calls::Traffic;
 pub(super) use counters::{Count, Counters};
 pub(super) use render::{CONTENT_TYPE, render, variables};
+pub(crate) use text::Text as MetricsText;

@@ -5,15 +5,15 @@ use std::time::Duration;
 
 use crate::store::Durations;
 
-pub(super) struct Text(pub(super) String);
+pub(crate) struct Text(pub(crate) String);
 
 impl Text {
-    pub(super) fn head(&mut self, name: &str, kind: &str, help: &str) {
+    pub(crate) fn head(&mut self, name: &str, kind: &str, help: &str) {
         // Writing to a string does not fail.
         let _ = write!(self.0, "# HELP {name} {help}\n# TYPE {name} {kind}\n");
     }
 
-    pub(super) fn sample(&mut self, name: &str, labels: &[(&str, &str)], value: impl Display) {
+    pub(crate) fn sample(&mut self, name: &str, labels: &[(&str, &str)], value: impl Display) {
         self.0.push_str(name);
         for (index, (label, text)) in labels.iter().enumerate() {
             self.0.push(if index == 0 { '{' } else { ',' });
@@ -39,13 +39,13 @@ impl Text {
         self.sample(name, &[], value);
     }
 
-    pub(super) fn gauge(&mut self, name: &str, help: &str, value: impl Display) {
+    pub(crate) fn gauge(&mut self, name: &str, help: &str, value: impl Display) {
         self.head(name, "gauge", help);
         self.sample(name, &[], value);
     }
 
     /// Writes an info gauge, whose value is 1 and whose label carries the data.
-    pub(super) fn named(&mut self, name: &str, help: &str, label: &str, text: &str) {
+    pub(crate) fn named(&mut self, name: &str, help: &str, label: &str, text: &str) {
         self.head(name, "gauge", help);
         self.sample(name, &[(label, text)], 1);
     }

@@ -1,8 +1,9 @@
 //! A server, a backup location and a shell.
 
 use std::fs;
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Stdio};
+use std::process::{Child, ExitStatus, Stdio};
 
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::*;
@@ -11,7 +12,7 @@ use serde_json::Value;
 use tokio::runtime::Runtime;
 
 use crate::live::doctors::site::assert_has;
-use crate::support::process::{Server, eventually, send_signal};
+use crate::support::process::{Server, eventually, free_ports, http_get, send_signal, wait_until};
 use crate::support::requests::{self, txn};
 use crate::support::sandbox::{self, EKCTL, EKD};
 use crate::support::shell::bash;
@@ -22,8 +23,8 @@ pub(super) struct Recorder(Child);
 impl Recorder {
     /// Runs `ekctl backup run` after the shell commands `setup`, and appends its log to `run.log`.
     pub(super) fn start(directory: &Path, setup: &str, arguments: &str) -> Self {
-        let script =
-            format!("{setup}\nexec \"$0\" backup run --interval 50ms {arguments} 2>>run.log");
+        let interval = if arguments.contains("--interval") { "" } else { "--interval 50ms" };
+        let script = format!("{setup}\nexec \"$0\" backup run {interval} {arguments} 2>>run.log");
         let mut command = sandbox::command(directory, "bash");
         Self(command.args(["-c", &script, EKCTL]).stdout(Stdio::null()).spawn().unwrap())
     }
@@ -32,9 +33,13 @@ impl Recorder {
         send_signal(&self.0, signal);
     }
 
-    pub(super) fn stop(mut self) {
+    pub(super) fn stop(self) {
         self.signal(Signal::TERM);
-        assert!(self.0.wait().unwrap().success());
+        assert!(self.wait().success());
+    }
+
+    pub(super) fn wait(mut self) -> ExitStatus {
+        wait_until("the recorder exits", || self.0.try_wait().unwrap())
     }
 }
 
@@ -42,6 +47,36 @@ impl Drop for Recorder {
     fn drop(&mut self) {
         let _ = self.0.kill();
         let _ = self.0.wait();
+    }
+}
+
+/// The address of a recorder's metrics.
+pub(super) struct Monitor(SocketAddr);
+
+impl Monitor {
+    pub(super) fn new() -> Self {
+        Self(([127, 0, 0, 1], free_ports(1)[0]).into())
+    }
+
+    pub(super) fn flag(&self) -> String {
+        format!("--listen-metrics-urls http://{}", self.0)
+    }
+
+    /// Waits until the recorder listens, and returns the status code and the body.
+    pub(super) fn get(&self, path: &str) -> (u16, String) {
+        let response = wait_until("the recorder listens", || http_get(self.0, path).ok());
+        let (head, body) = response.split_once("\r\n\r\n").unwrap();
+        (head.split(' ').nth(1).unwrap().parse().unwrap(), body.to_owned())
+    }
+
+    pub(super) fn health(&self) -> (u16, Value) {
+        let (code, body) = self.get("/health");
+        (code, serde_json::from_str(&body).unwrap())
+    }
+
+    pub(super) fn metric(&self, name: &str) -> Option<f64> {
+        let prefix = format!("etcdkit_backup_{name} ");
+        self.get("/metrics").1.lines().find_map(|line| line.strip_prefix(&prefix)?.parse().ok())
     }
 }
 

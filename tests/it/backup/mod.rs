@@ -3,10 +3,13 @@
 mod commands;
 mod damage;
 mod harness;
+mod identity;
 mod live_cluster;
+mod live_strays;
 mod mock_s3;
 mod providers;
 mod recording;
 mod restores;
 mod retention;
 mod s3;
+mod service;

@@ -158,7 +158,7 @@ fn replaced_history(setup: &mut Setup) {
 fn auth_changes(setup: &mut Setup) {
     setup.run("once; ekctl put a 2; ekctl user add root:pw; ekctl role add root; ekctl user grant-role root root; once; once");
     assert_eq!(setup.reasons(), ["first", "auth-changed"]);
-    let recorder = setup.record("--user root:pw --debug");
+    let recorder = setup.record("--user root:pw --debug --auth-interval 10ms");
     assert!(setup.log().contains("USER=root:***\n") && !setup.log().contains(":pw"));
     let shows =
         |text: &str| eventually(text, || setup.run("ekutl auth show b -w json").contains(text));

@@ -26,6 +26,14 @@ pub(crate) fn free_ports(count: usize) -> Vec<u16> {
     candidates.filter(|port| TcpListener::bind(("127.0.0.1", *port)).is_ok()).take(count).collect()
 }
 
+/// Sends a plaintext GET request, and returns the whole response with its headers.
+pub(crate) fn http_get(address: SocketAddr, path: &str) -> io::Result<String> {
+    let mut stream = TcpStream::connect(address)?;
+    stream.set_read_timeout(Some(Duration::from_secs(30)))?;
+    write!(stream, "GET {path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")?;
+    io::read_to_string(stream)
+}
+
 /// Polls until `check` returns a value. Panics after two minutes.
 #[track_caller]
 pub(crate) fn wait_until<T>(condition: &str, check: impl FnMut() -> Option<T>) -> T {
@@ -190,12 +198,9 @@ impl Server {
         outcome.stdout
     }
 
-    /// Sends a plaintext GET request, and returns the whole response with its headers.
+    /// Calls [`http_get`] on the client port.
     pub(crate) fn try_http(&self, path: &str) -> io::Result<String> {
-        let mut stream = TcpStream::connect(self.address())?;
-        stream.set_read_timeout(Some(Duration::from_secs(30)))?;
-        write!(stream, "GET {path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")?;
-        io::read_to_string(stream)
+        http_get(self.address(), path)
     }
 
     /// Like [`Server::try_http`], but panics on an I/O error.

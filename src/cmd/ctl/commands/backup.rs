@@ -2,22 +2,30 @@
 
 use std::ffi::OsString;
 use std::path::Path;
+use std::rc::Rc;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
+use futures_util::future::try_join_all;
 use tokio::signal::unix::{SignalKind, signal};
 
 use crate::backup::Error;
-use crate::backup::record::{Observer, Recorder, Settings};
+use crate::backup::record::{Observer, OnHistoryChange, Recorded, Recorder, Settings};
+use crate::client::Client;
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::session::{Context, complain};
 use crate::cmd::input::{environment, parse_size};
 use crate::cmd::output::legible;
+use crate::cmd::period::parse_period;
 use crate::cmd::{Exit, Progress, Voice};
 
+mod metrics;
+mod monitoring;
+
 const EXAMPLES: &str = "  ekctl backup run /var/backups/etcd
+  ekctl backup run s3://backups/etcd --keep-for 7d --listen-metrics-urls http://127.0.0.1:9479
   ekctl backup run s3://backups/etcd --once";
 
 #[derive(Debug, clap::Args)]
@@ -34,8 +42,9 @@ pub struct BackupArgs {
 enum Command {
     /// Save a snapshot, and then store every change
     ///
-    /// The command continues an existing backup, and waits out failures of the cluster and of the
-    /// storage. `ekutl backup restore` rebuilds any recorded revision or time.
+    /// The command continues an existing backup, and waits out temporary failures of the cluster
+    /// and of the storage. SIGUSR1 starts a snapshot. `ekutl backup restore` rebuilds any recorded
+    /// revision or time.
     #[command(
         override_usage = "run [options] <directory|s3://bucket/path>",
         next_help_heading = BEYOND,
@@ -66,13 +75,30 @@ struct RunArgs {
     /// Record the server's hash this often, for `ekutl backup verify`
     #[arg(long, value_name = "period", default_value = "5m", value_parser = parse_interval)]
     hash_interval: Duration,
+    /// Wait at least this long between snapshots for changed users or roles
+    #[arg(long, value_name = "period", default_value = "1m", value_parser = parse_interval)]
+    auth_interval: Duration,
+    /// Whether to follow a cluster that was restored or replaced, or to exit
+    #[arg(long, value_name = "action", default_value = "follow", value_parser = ["follow", "stop"])]
+    on_history_change: String,
+    /// Prune after each snapshot, and keep this many of the newest chains
+    #[arg(long, value_name = "uint")]
+    keep: Option<usize>,
+    /// Prune after each snapshot, and keep what is needed to restore this far back
+    #[arg(long, value_name = "period", value_parser = parse_period)]
+    keep_for: Option<Duration>,
+    /// Serve /metrics, /health and /livez on these comma-separated URLs
+    #[arg(long, value_name = "urls", value_delimiter = ',', value_parser = monitoring::parse_url)]
+    listen_metrics_urls: Vec<String>,
+    /// Fail /health for this long after a gap or a change of history
+    #[arg(long, value_name = "period", default_value = "1h", value_parser = parse_period)]
+    incident_period: Duration,
     #[arg(hide = true)]
     args: Vec<OsString>,
 }
 
 fn parse_interval(text: &str) -> Result<Duration, &'static str> {
-    let interval =
-        crate::cmd::period::parse_period(text).ok().filter(|time| time.as_millis() >= 10);
+    let interval = parse_period(text).ok().filter(|time| time.as_millis() >= 10);
     interval.ok_or("expected a duration of at least 10ms, such as 5s or 6h")
 }
 
@@ -92,32 +118,56 @@ pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut Context) -> Resu
         hash_interval: args.hash_interval,
         full_interval: args.full_interval,
         full_size: args.full_size,
+        auth_interval: args.auth_interval,
+        on_history_change: match &*args.on_history_change {
+            "stop" => OnHistoryChange::Stop,
+            _ => OnHistoryChange::Follow,
+        },
+        keep: args.keep,
+        keep_for: args.keep_for,
+        incident_period: args.incident_period,
         full: args.full,
         once: args.once,
         timeout: session.timeout(),
         temporary: std::env::temp_dir(),
     };
     let recorder = Recorder::new(location, &environment(), settings, Box::<Log>::default())?;
-    let recorded = session.block_on(async {
-        let listen = |kind| {
-            signal(kind).map_err(|error| Failure::error(format!("cannot handle signals: {error}")))
-        };
-        let (mut interrupt, mut terminate) =
-            (listen(SignalKind::interrupt())?, listen(SignalKind::terminate())?);
-        let stop = async {
-            tokio::select! {
-                _ = interrupt.recv() => {}
-                _ = terminate.recv() => {}
-            }
-        };
-        Ok::<_, Failure>(recorder.run(&session.client, Box::pin(stop)).await?)
-    })?;
+    let recorded = session.block_on(record(&recorder, &session.client, args))?;
     match recorded {
         Some(recorded) => Ok(format.write(&recorded, &mut context.out, |recorded, out| {
             writeln!(out, "Backed up to revision {} in {}", recorded.revision, recorded.chain)
         })?),
         None if args.once => Err(Failure::with(Exit::Interrupted, "the backup was interrupted")),
         None => Ok(()),
+    }
+}
+
+/// Runs the recorder with its signals and its monitoring.
+async fn record(
+    recorder: &Rc<Recorder>,
+    client: &Client,
+    args: &RunArgs,
+) -> Result<Option<Recorded>, Failure> {
+    let listen = |kind| {
+        signal(kind).map_err(|error| Failure::error(format!("cannot handle signals: {error}")))
+    };
+    let mut interrupt = listen(SignalKind::interrupt())?;
+    let mut terminate = listen(SignalKind::terminate())?;
+    let mut request = listen(SignalKind::user_defined1())?;
+    let stop = async {
+        loop {
+            tokio::select! {
+                _ = interrupt.recv() => break,
+                _ = terminate.recv() => break,
+                _ = request.recv() => recorder.request_snapshot(),
+            }
+        }
+    };
+    let addresses = args.listen_metrics_urls.iter();
+    let listeners = try_join_all(addresses.map(|address| monitoring::bind(address))).await?;
+    tokio::select! {
+        recorded = recorder.run(client, Box::pin(stop)) => Ok(recorded?),
+        never = monitoring::run(recorder, listeners) => match never {},
     }
 }
 

@@ -13,9 +13,15 @@ use crate::cmd::utl::{Context, Failure};
 
 #[derive(Debug, clap::Args)]
 pub(super) struct ListArgs {
-    /// Exit with code 1 unless the backup was up to date this recently
+    /// Check only the newest chain, and exit with code 1 unless it was up to date this recently
     #[arg(long, value_name = "period", value_parser = parse_period)]
     max_age: Option<Duration>,
+    /// Exit with code 1 after a gap, a change of history or an overdue snapshot
+    #[arg(long)]
+    strict: bool,
+    /// Apply --strict only to this last period, such as 24h
+    #[arg(long, value_name = "period", value_parser = parse_period)]
+    since: Option<Duration>,
     #[command(flatten)]
     source: SourceArgs,
 }
@@ -25,8 +31,17 @@ pub(super) fn list(
     format: SummaryFormat,
     context: &mut Context,
 ) -> Result<Exit, Failure> {
-    let (backup, now) = (args.source.open()?, Time::now());
-    let mut listing = with_progress(context, "listing", |_| backup.list())?;
+    if args.since.is_some() && !args.strict {
+        return Err(Failure::Args("--since needs --strict".into()));
+    }
+    let is_brief = args.max_age.is_some();
+    let backup = if is_brief { args.source.open_newest()? } else { args.source.open()? };
+    let now = Time::now();
+    let list = |_: &dyn Fn(u64, u64)| if is_brief { backup.list_briefly() } else { backup.list() };
+    let mut listing = with_progress(context, "listing", list)?;
+    if args.strict {
+        listing.check_incidents(args.since.map(|period| now.minus(period)));
+    }
     if let Some(max_age) = args.max_age {
         listing.check_age(max_age, now);
     }
@@ -90,6 +105,12 @@ fn write_text(listing: &Listing, out: &mut dyn Write) -> io::Result<()> {
             writeln!(out)?;
         }
         writeln!(out)?;
+    }
+    let incidents = listing.incidents.iter().map(ToString::to_string);
+    for text in incidents.chain(listing.displaced.clone()) {
+        if !listing.problems.contains(&text) {
+            writeln!(out, "incident: {}", legible(&text))?;
+        }
     }
     match listing.current_at {
         Some(time) if listing.problems.is_empty() => {

@@ -3,25 +3,24 @@
 use prost::Message;
 use sha2::{Digest, Sha256};
 
-use super::member::Member;
+use super::member::EtcdMember;
 use crate::backup::Error;
 use crate::client::LoggedIn;
 use crate::pb::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest};
 
-impl Member {
+impl EtcdMember {
     pub(super) fn has_auth_status(&self) -> bool {
         !matches!(self.version[..], [3, ..=4, ..])
     }
 
-    /// Returns a value that changes with the auth settings. On etcd 3.4, it ignores passwords.
-    pub(super) async fn auth_fingerprint(&self) -> Result<Vec<u8>, Error> {
+    pub(super) async fn auth_revision(&self) -> Result<Vec<u8>, Error> {
+        let status = self.client.auth_status().await?;
+        Ok([&[u8::from(status.enabled)][..], &status.auth_revision.to_be_bytes()].concat())
+    }
+
+    /// Hashes the users and roles. etcd 3.4 has no auth revision, and does not reveal passwords.
+    pub(super) async fn hash_accounts(&self) -> Result<Vec<u8>, Error> {
         let client = &self.client;
-        if self.has_auth_status() {
-            let status = client.auth_status().await?;
-            return Ok(
-                [&[u8::from(status.enabled)][..], &status.auth_revision.to_be_bytes()].concat()
-            );
-        }
         let mut hash = Sha256::new();
         for name in client.user_list().await?.users {
             let request = AuthUserGetRequest { name };

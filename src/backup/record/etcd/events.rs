@@ -5,19 +5,16 @@
 //! minutes of CPU for a deletion of 150,000 keys. The watch therefore asks for fragments only after
 //! it has rejected a response as too large, and only if that response is not a mass deletion.
 
-use std::time::Duration;
+use futures_util::stream::{self, StreamExt};
 
-use futures_util::stream::{self, LocalBoxStream, StreamExt};
-
-use super::member::Member;
+use super::member::EtcdMember;
 use crate::backup::Error;
+use crate::backup::record::source::{Events, Member, Revisions};
 use crate::client::{self, Code, PinnedWatch};
 use crate::pb::etcdserverpb::{WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::KeyValue;
 use crate::pb::mvccpb::event::EventType;
 
-/// How long a watch may take to deliver a revision that the member is known to have.
-pub(super) const STALL_TIMEOUT: Duration = Duration::from_secs(60);
 const MAX_RESPONSE_SIZE: usize = 32 << 20;
 /// The most revisions that etcd puts into one response.
 const RESPONSE_REVISIONS: i64 = 1000;
@@ -26,39 +23,21 @@ const MASS_DELETION: i64 = 10_000;
 /// A large response is passed on in pieces of about this size, so that change files stay small.
 const PIECE_SIZE: usize = 1 << 20;
 
-/// The stream keeps an unfinished read between calls, which makes [`Events::next`] cancel safe.
-pub(super) struct Events<'a>(LocalBoxStream<'a, Result<Revisions, Error>>);
-
-/// The rows of zero or more whole revisions.
-pub(super) struct Revisions {
-    pub(super) rows: Vec<KeyValue>,
-    /// The server may have read the rows from its database, where compaction can remove some.
-    pub(super) is_backlog: bool,
-}
-
-impl<'a> Events<'a> {
-    /// Watches all keys from the revision after `revision`.
-    ///
-    /// The watch starts one revision early. Old servers accept a start at the compaction revision,
-    /// but omit its deletions. This way they report the compaction instead.
-    pub(super) async fn after(member: &'a Member, revision: i64) -> Result<Self, Error> {
-        let reader = Reader {
-            member,
-            watch: open_watch(member, revision, Delivery::Limited).await?,
-            delivery: Delivery::Limited,
-            assembler: Assembler::after(revision),
-            rest: Vec::new(),
-        };
-        let pieces = stream::unfold(reader, |mut reader: Reader<'a>| async move {
-            Some((reader.next().await, reader))
-        });
-        Ok(Self(pieces.boxed_local()))
-    }
-
-    /// This method is cancel safe.
-    pub(super) async fn next(&mut self) -> Result<Revisions, Error> {
-        self.0.next().await.expect("the stream has no end")
-    }
+/// Watches all keys from the revision after `revision`.
+///
+/// The watch starts one revision early. Old servers accept a start at the compaction revision, but
+/// omit its deletions. This way they report the compaction instead.
+pub(super) async fn watch_after(member: &EtcdMember, revision: i64) -> Result<Events<'_>, Error> {
+    let reader = Reader {
+        member,
+        watch: open_watch(member, revision, Delivery::Limited).await?,
+        delivery: Delivery::Limited,
+        assembler: Assembler::after(revision),
+        rest: Vec::new(),
+    };
+    let pieces =
+        stream::unfold(reader, |mut reader| async move { Some((reader.next().await, reader)) });
+    Ok(Events(pieces.boxed_local()))
 }
 
 /// How a watch receives its responses.
@@ -70,7 +49,11 @@ enum Delivery {
     Fragments,
 }
 
-async fn open_watch(member: &Member, start: i64, delivery: Delivery) -> Result<PinnedWatch, Error> {
+async fn open_watch(
+    member: &EtcdMember,
+    start: i64,
+    delivery: Delivery,
+) -> Result<PinnedWatch, Error> {
     let mut watch = member.watch().await?;
     if delivery == Delivery::Limited {
         watch.limit_responses(MAX_RESPONSE_SIZE);
@@ -86,7 +69,7 @@ async fn open_watch(member: &Member, start: i64, delivery: Delivery) -> Result<P
 }
 
 struct Reader<'a> {
-    member: &'a Member,
+    member: &'a EtcdMember,
     watch: PinnedWatch,
     delivery: Delivery,
     assembler: Assembler,
@@ -132,7 +115,7 @@ impl Reader<'_> {
     /// Chooses how to receive the response that was too large.
     async fn choose_delivery(&self) -> Result<Delivery, Error> {
         let (member, before) = (self.member, self.assembler.revision);
-        let after = member.probe().await?.revision.min(before + RESPONSE_REVISIONS);
+        let after = member.revision().await?.min(before + RESPONSE_REVISIONS);
         if after <= before {
             // The response only repeated the revision at which the watch started.
             return Ok(Delivery::Limited);

@@ -1,0 +1,117 @@
+//! The events that an operator must learn of, as a backup stores them.
+
+use std::fmt;
+
+use serde::Serialize;
+
+use super::Time;
+use super::format::{Header, Incident, Origin, State, reason};
+
+/// A head has the incidents of its own chain and of earlier ones, up to this many.
+const MAX_STORED: usize = 16;
+
+/// The values of [`Incident::kind`].
+pub(super) mod kind {
+    pub(crate) const GAP: &str = "gap";
+    pub(crate) const HISTORY_CHANGED: &str = "history-changed";
+    pub(crate) const DAMAGED: &str = "damaged";
+    pub(crate) const SNAPSHOT_OVERDUE: &str = "snapshot-overdue";
+}
+
+impl Incident {
+    /// Returns what the start of a chain says about the end of its predecessor.
+    pub(super) fn at_start(origin: &Origin, previous: Option<&State>) -> Option<Self> {
+        let gap = previous.and_then(|state| origin.gap_after(state.revision));
+        let kind = match &*origin.reason {
+            reason::HISTORY_CHANGED => kind::HISTORY_CHANGED,
+            reason::DAMAGED => kind::DAMAGED,
+            _ => gap.map(|_| kind::GAP)?,
+        };
+        let [first_revision, last_revision] = gap.unwrap_or_default();
+        Some(Self {
+            kind: kind.to_owned(),
+            chain: origin.name.clone(),
+            start: previous.map_or(origin.time, |state| state.time.min(origin.time)),
+            end: origin.time,
+            first_revision,
+            last_revision,
+        })
+    }
+
+    pub(super) fn is_open(&self) -> bool {
+        self.end == 0
+    }
+}
+
+impl State {
+    /// The oldest incident makes room. Any period that includes it also includes the later ones.
+    pub(super) fn add_incident(&mut self, incident: Incident) {
+        self.incidents.push(incident);
+        self.incidents.drain(..self.incidents.len().saturating_sub(MAX_STORED));
+    }
+}
+
+impl Header {
+    pub(super) fn incidents(&self) -> impl Iterator<Item = IncidentSummary> {
+        self.state.incidents.iter().map(IncidentSummary::from)
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub(crate) struct IncidentSummary {
+    pub(crate) kind: String,
+    /// The chain that began after the incident, or whose snapshot became too old.
+    pub(crate) chain: String,
+    pub(crate) start: Time,
+    /// `None` if the incident goes on.
+    pub(crate) end: Option<Time>,
+    /// The first and last revision that cannot be restored.
+    pub(crate) revisions: Option<[i64; 2]>,
+}
+
+impl From<&Incident> for IncidentSummary {
+    fn from(incident: &Incident) -> Self {
+        let revisions = [incident.first_revision, incident.last_revision];
+        Self {
+            kind: incident.kind.clone(),
+            chain: incident.chain.clone(),
+            start: Time(incident.start),
+            end: (!incident.is_open()).then_some(Time(incident.end)),
+            revisions: (incident.first_revision > 0).then_some(revisions),
+        }
+    }
+}
+
+impl IncidentSummary {
+    /// Returns whether the incident ended at or after `time`, or goes on.
+    pub(crate) fn is_since(&self, time: Time) -> bool {
+        self.end.is_none_or(|end| end >= time)
+    }
+}
+
+impl fmt::Display for IncidentSummary {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { chain, start, .. } = self;
+        let Some(end) = self.end else {
+            return match &*self.kind {
+                kind::SNAPSHOT_OVERDUE => write!(f, "a snapshot has been overdue since {start}"),
+                other => write!(f, "{other:?} since {start}"),
+            };
+        };
+        match (&*self.kind, self.revisions) {
+            (kind::GAP, Some([first, last])) => {
+                write!(f, "revisions {first} to {last} were not recorded between {start} and {end}")
+            }
+            (kind::HISTORY_CHANGED, _) => write!(
+                f,
+                "the cluster was restored or replaced between {start} and {end}; {chain} begins \
+                 the new history"
+            ),
+            (kind::DAMAGED, _) => write!(f, "{chain} replaced a damaged chain at {end}"),
+            (kind::SNAPSHOT_OVERDUE, _) => {
+                write!(f, "a snapshot was overdue from {start} to {end}")
+            }
+            (other, _) => write!(f, "{other:?} from {start} to {end}"),
+        }
+    }
+}

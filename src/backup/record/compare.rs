@@ -1,0 +1,209 @@
+//! Decides whether a server continues a stored chain.
+//!
+//! A restored cluster can have the same ID, a higher revision and even the same last write, so
+//! only the data can decide.
+
+use std::io::ErrorKind;
+
+use super::Recorder;
+use super::source::{Member, STALL_TIMEOUT, add_row};
+use super::successor::rows_after;
+use crate::backup::Error;
+use crate::backup::chain::Chain;
+use crate::backup::format::{Hash, Header, State};
+use crate::backup::restore::with_replay;
+use crate::bolt::Tx;
+use crate::inspect::{self, Between, Database, GetRequest, Keys, Order, SortBy};
+
+/// How many files [`Recorder::contradicts_last_rows`] searches for rows.
+const RECENT_FILES: u64 = 4;
+
+/// The result of a comparison, from the strongest agreement to a disagreement.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Match {
+    /// The server's data at the chain's last revision equals the chain's.
+    Same,
+    /// The server has compacted that revision. Its keys from before then are all in the chain.
+    Plausible,
+    /// The server has compacted that revision, and has no key from before then.
+    Compacted,
+    /// The chain cannot be replayed.
+    Unverified,
+    Different,
+}
+
+/// Compares members with one chain. They share its replays.
+pub(super) struct Comparison<'a> {
+    recorder: &'a Recorder,
+    chain: &'a Chain,
+    head: &'a Header,
+    /// The chain's hash for each compaction revision that was asked for.
+    hashes: Vec<(i64, Option<u32>)>,
+    checksums: Option<Vec<u32>>,
+    /// Why the chain cannot be replayed.
+    pub(super) obstacle: Option<Error>,
+}
+
+impl<'a> Comparison<'a> {
+    pub(super) fn new(recorder: &'a Recorder, chain: &'a Chain, head: &'a Header) -> Self {
+        Self { recorder, chain, head, hashes: Vec::new(), checksums: None, obstacle: None }
+    }
+
+    pub(super) async fn compare(&mut self, member: &impl Member) -> Result<Match, Error> {
+        let revision = self.head.state.revision;
+        let current = member.revision().await?;
+        if member.cluster_id() != self.head.origin.cluster_id || current < revision {
+            return Ok(Match::Different);
+        }
+        if matches_summary(member, &self.head.state).await? {
+            return Ok(Match::Same);
+        }
+        let verdict = |is_same| if is_same { Match::Same } else { Match::Different };
+        // Old servers cannot hash the compaction revision, and some hashes cannot be reproduced.
+        if let Some(hash) = member.hash(revision).await?
+            && let Some(stored) = self.stored_hash(hash).await?
+        {
+            return Ok(verdict(stored == hash.value));
+        }
+        let Some(stored) = self.stored_checksums().await? else { return Ok(Match::Unverified) };
+        if let Some(server) = member.checksums(revision, revision).await? {
+            return Ok(verdict(server == stored));
+        }
+        let unchanged = member.checksums(member.revision().await?, revision).await?;
+        let mut stored = stored.iter();
+        Ok(match unchanged.filter(|unchanged| !unchanged.is_empty()) {
+            Some(rows) if rows.iter().all(|row| stored.any(|each| each == row)) => Match::Plausible,
+            Some(_) => Match::Different,
+            None => Match::Compacted,
+        })
+    }
+
+    async fn stored_hash(&mut self, server: Hash) -> Result<Option<u32>, Error> {
+        let Hash { revision, compact_revision, .. } = server;
+        if let Some((_, hash)) = self.hashes.iter().find(|(each, _)| *each == compact_revision) {
+            return Ok(*hash);
+        }
+        let compute =
+            move |tx: Tx<'_>| Ok(inspect::hashkv_after_compaction(tx, revision, compact_revision)?);
+        let hash = self.replay(compute).await?.flatten();
+        self.hashes.push((compact_revision, hash));
+        Ok(hash)
+    }
+
+    async fn stored_checksums(&mut self) -> Result<Option<&[u32]>, Error> {
+        if self.checksums.is_none() {
+            self.checksums = self.replay(checksum_keys).await?;
+        }
+        Ok(self.checksums.as_deref())
+    }
+
+    /// Returns `None` if no retry could replay the chain.
+    async fn replay<T: Send + 'static>(
+        &mut self,
+        read: impl FnOnce(Tx<'_>) -> Result<T, Error> + Send + 'static,
+    ) -> Result<Option<T>, Error> {
+        if self.obstacle.is_some() {
+            return Ok(None);
+        }
+        let chain = self.chain.clone();
+        let status = self.recorder.status.clone();
+        let temporary = self.recorder.settings.temporary.clone();
+        status.note(&format!("replaying {} to compare it with the server", chain.name));
+        let replay = self.recorder.blocking(move |_| {
+            let progress = |done, total| status.progress(done, total);
+            with_replay(&chain, &temporary, &progress, |tx, _| read(tx))
+        });
+        match replay.await {
+            Ok(result) => Ok(Some(result)),
+            Err(error) if is_outage(&error) => Err(error),
+            Err(error) => {
+                let chain = &self.chain.name;
+                self.recorder.status.note(&format!("warning: cannot replay {chain}: {error}"));
+                self.obstacle = Some(error);
+                Ok(None)
+            }
+        }
+    }
+}
+
+/// A replay writes only to the temporary directory, so a lack of space is no outage of the storage.
+fn is_outage(error: &Error) -> bool {
+    use ErrorKind::{FileTooLarge, QuotaExceeded, StorageFull};
+    !error.is_permanent()
+        && error
+            .io_kind()
+            .is_some_and(|kind| ![StorageFull, QuotaExceeded, FileTooLarge].contains(&kind))
+}
+
+impl Recorder {
+    /// Compares the server with the last rows of a chain. This takes neither a hash nor a replay.
+    pub(super) async fn contradicts_last_rows(
+        &self,
+        member: &impl Member,
+        chain: &Chain,
+    ) -> Result<bool, Error> {
+        let head = chain.head()?;
+        if member.cluster_id() != head.origin.cluster_id
+            || member.revision().await? < head.state.revision
+        {
+            return Ok(true);
+        }
+        for sequence in (1..=head.sequence).rev().take(RECENT_FILES as usize) {
+            let chain = chain.clone();
+            let file = self.request(move |_| chain.file(sequence)).await?;
+            if let (Some(first), rows) = rows_after(&file, 0)? {
+                let server = sum_rows(member, first - 1, head.state.revision).await?;
+                return Ok(server.is_some_and(|crc| crc != crc32c::crc32c(&rows)));
+            }
+        }
+        Ok(false)
+    }
+}
+
+/// Compares the last recorded hash and the rows after it. This works until the next compaction.
+async fn matches_summary(member: &impl Member, state: &State) -> Result<bool, Error> {
+    let Some(hash) = state.hash else { return Ok(false) };
+    Ok(member.hash(hash.revision).await? == Some(hash)
+        && sum_rows(member, hash.revision, state.revision).await? == Some(state.rows_crc))
+}
+
+/// Returns the CRC-32C of the server's rows after `after` up to `last`, unless it lacks some.
+async fn sum_rows(member: &impl Member, after: i64, last: i64) -> Result<Option<u32>, Error> {
+    let mut events = member.events(after).await?;
+    let mut reached = after;
+    let mut crc = 0;
+    while reached < last {
+        let next = tokio::time::timeout(STALL_TIMEOUT, events.next()).await;
+        let rows = match next.map_err(|_| member.error("the watch stalled"))? {
+            Err(Error::Compacted(_)) => return Ok(None),
+            revisions => revisions?.rows,
+        };
+        reached = rows.last().map_or(reached, |row| row.mod_revision);
+        crc = rows.iter().filter(|row| row.mod_revision <= last).fold(crc, add_row);
+    }
+    Ok(Some(crc))
+}
+
+/// Revision 0 is the last one.
+pub(super) fn all_keys(revision: i64) -> GetRequest {
+    GetRequest {
+        keys: Keys::From(vec![0]),
+        revision,
+        limit: 0,
+        sort_by: SortBy::Key,
+        order: Order::Ascending,
+        keys_only: false,
+        count_only: false,
+        created: Between::default(),
+        modified: Between::default(),
+    }
+}
+
+fn checksum_keys(tx: Tx<'_>) -> Result<Vec<u32>, Error> {
+    let mut checksums = Vec::new();
+    inspect::get(&Database::of(tx.reader().image())?, &all_keys(0))?.each(|row| {
+        checksums.push(add_row(0, row));
+        Ok::<_, Error>(())
+    })?;
+    Ok(checksums)
+}

@@ -1,0 +1,29 @@
+//! What the recorder needs from the machine that it runs on.
+
+use futures_util::FutureExt;
+use futures_util::future::LocalBoxFuture;
+
+use crate::backup::Time;
+
+pub(super) type Work = Box<dyn FnOnce() + Send>;
+
+pub(super) trait Host {
+    /// Reads the wall clock. Delays and timeouts use tokio's clock.
+    fn now(&self) -> Time;
+
+    /// Runs storage calls without blocking the runtime.
+    fn run_blocking(&self, work: Work) -> LocalBoxFuture<'_, ()>;
+}
+
+pub(super) struct System;
+
+impl Host for System {
+    fn now(&self) -> Time {
+        Time::now()
+    }
+
+    fn run_blocking(&self, work: Work) -> LocalBoxFuture<'_, ()> {
+        let task = tokio::task::spawn_blocking(work);
+        task.map(|result| result.expect("storage calls do not panic")).boxed_local()
+    }
+}

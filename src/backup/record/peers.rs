@@ -1,0 +1,91 @@
+//! Checks the followed member against the other endpoints.
+//!
+//! A member can be damaged, or can be a copy of the cluster with the same IDs. It cannot reveal
+//! either by itself.
+
+use futures_util::StreamExt;
+use futures_util::future::join_all;
+use futures_util::stream::FuturesUnordered;
+
+use super::source::{Cluster, Member, Standing, Vote};
+use crate::backup::Error;
+use crate::backup::format::Hash;
+
+/// How often a comparison of hashes is tried if a compaction gets in between.
+const HASH_ATTEMPTS: usize = 3;
+
+/// Returns the other endpoints that responded to the vote with one of `standings`.
+fn others<'a>(vote: &'a Vote, member: &impl Member, standings: &[Standing]) -> Vec<&'a str> {
+    let others = vote.endpoints.iter().filter(|(endpoint, standing)| {
+        endpoint != member.endpoint() && standings.contains(standing)
+    });
+    others.map(|(endpoint, _)| &**endpoint).collect()
+}
+
+/// Returns whether more than half of all endpoints belong to another cluster than `member`.
+pub(super) async fn is_outvoted<C: Cluster>(cluster: &C, vote: &Vote, member: &C::Member) -> bool {
+    let needed = vote.endpoints.len() / 2 + 1;
+    let winners = others(vote, member, &[Standing::Current, Standing::Responding]);
+    if vote.endpoints.contains(&(member.endpoint().to_owned(), Standing::Outvoted)) {
+        return winners.len() >= needed;
+    }
+    // Within one cluster, linearizable reads never go back, whichever members serve them.
+    let is_separate = async |endpoint| {
+        let other = cluster.connect(endpoint).await?;
+        let before = member.revision().await?;
+        let between = other.revision().await?;
+        Ok::<_, Error>(!(before..=member.revision().await?).contains(&between))
+    };
+    let mut checks: FuturesUnordered<_> = winners.into_iter().map(is_separate).collect();
+    let mut separate = 0;
+    while separate < needed && separate + checks.len() >= needed {
+        separate += usize::from(matches!(checks.next().await, Some(Ok(true))));
+    }
+    separate >= needed
+}
+
+/// Compares `hash` with the other members' hashes, and returns a warning for each that differs.
+///
+/// Fails if more members agree on another hash than on that of `member`.
+pub(super) async fn compare_hashes<C: Cluster>(
+    cluster: &C,
+    member: &C::Member,
+    mut hash: Option<Hash>,
+) -> Result<Vec<Error>, Error> {
+    if cluster.endpoints().len() == 1 {
+        return Ok(Vec::new());
+    }
+    let vote = cluster.vote().await;
+    let endpoints = others(&vote, member, &[Standing::Current, Standing::Responding]);
+    let peers = join_all(endpoints.into_iter().map(|endpoint| cluster.connect(endpoint))).await;
+    let peers: Vec<_> = peers.into_iter().flatten().collect();
+    for _ in 0..HASH_ATTEMPTS {
+        if hash.is_none() {
+            hash = member.hash(member.revision().await?).await?;
+        }
+        let Some(own) = hash.take() else { continue };
+        let replies = join_all(peers.iter().map(|peer| peer.hash(own.revision))).await;
+        let replies = peers.iter().zip(replies).filter_map(|(peer, hash)| Some((peer, hash.ok()?)));
+        let comparable = replies.map(|(peer, hash)| {
+            let hash = hash.filter(|hash| hash.compact_revision == own.compact_revision)?;
+            Some((peer.endpoint(), hash.value))
+        });
+        if let Some(hashes) = comparable.collect::<Option<Vec<_>>>() {
+            return judge(member, own, &hashes);
+        }
+    }
+    Ok(Vec::new())
+}
+
+fn judge(member: &impl Member, own: Hash, hashes: &[(&str, u32)]) -> Result<Vec<Error>, Error> {
+    let votes = |value| hashes.iter().filter(|(_, each)| *each == value).count();
+    let mut warnings = Vec::new();
+    for &(endpoint, value) in hashes.iter().filter(|(_, value)| *value != own.value) {
+        let problem = format!("its data differs from {endpoint} at revision {}", own.revision);
+        if votes(value) > 1 + votes(own.value) {
+            return Err(member.error(format!("{problem}, and most members agree with {endpoint}")));
+        }
+        warnings.push(member.error(problem));
+    }
+    Ok(warnings)
+}

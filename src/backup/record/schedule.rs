@@ -1,0 +1,144 @@
+//! Decides when a snapshot starts. This file does no I/O.
+//!
+//! The chain's state records that a snapshot is due, so a restart neither forgets it nor delays the
+//! report that it is overdue.
+
+use std::time::Duration;
+
+use tokio::time::Instant;
+
+use super::recorder::Settings;
+use crate::backup::Time;
+use crate::backup::format::{Due, Header, Incident, reason};
+use crate::backup::incident::kind;
+
+/// The delay after a failed snapshot doubles from the first of these to the second.
+const MIN_RETRY_DELAY: Duration = Duration::from_secs(30);
+const MAX_RETRY_DELAY: Duration = Duration::from_secs(1800);
+/// A snapshot is overdue after it has been due for the full interval, within these bounds.
+const MIN_GRACE: Duration = Duration::from_secs(5);
+const MAX_GRACE: Duration = Duration::from_secs(1800);
+
+pub(super) struct Schedule {
+    /// `--full` has not been served yet.
+    pub(super) is_forced: bool,
+    /// The operator has asked for a snapshot that has not started yet.
+    is_requested: bool,
+    /// The chain's times are in the future.
+    pub(super) is_clock_stepped: bool,
+    has_completed: bool,
+    retry_delay: Duration,
+    retry_at: Option<Instant>,
+    /// When an auth change last started a snapshot.
+    auth_started: Option<Instant>,
+}
+
+impl Schedule {
+    pub(super) fn new(settings: &Settings) -> Self {
+        Self {
+            is_forced: settings.full,
+            is_requested: false,
+            is_clock_stepped: false,
+            has_completed: false,
+            retry_delay: MIN_RETRY_DELAY,
+            retry_at: None,
+            auth_started: None,
+        }
+    }
+
+    pub(super) fn request(&mut self) {
+        self.is_requested = true;
+        self.retry_at = None;
+    }
+
+    /// Returns the reason for a snapshot other than an auth change.
+    fn other_reason(&self, settings: &Settings, head: &Header, now: Time) -> Option<&'static str> {
+        let due = head.state.due.as_ref().map(|due| &*due.reason);
+        let is_old = head.state.row_bytes >= settings.full_size
+            || now.since(Time(head.origin.time)) >= settings.full_interval;
+        if self.is_clock_stepped {
+            Some(reason::CLOCK_STEPPED)
+        } else if self.is_requested || due == Some(reason::REQUESTED) {
+            Some(reason::REQUESTED)
+        } else {
+            let is_due = due.is_some_and(|due| due != reason::AUTH_CHANGED);
+            (self.is_forced || is_old || is_due).then_some(reason::SCHEDULED)
+        }
+    }
+
+    /// Records in `head` that a snapshot is due or overdue. Returns whether it became overdue.
+    pub(super) fn update(
+        &self,
+        settings: &Settings,
+        head: &mut Header,
+        has_auth_changed: bool,
+        now: Time,
+    ) -> bool {
+        // `--once` takes at most one snapshot, so it ends even if they are always due.
+        if settings.once && self.has_completed {
+            return false;
+        }
+        let other = self.other_reason(settings, head, now);
+        let Some(reason) = has_auth_changed.then_some(reason::AUTH_CHANGED).or(other) else {
+            return false;
+        };
+        let due = head.state.due.get_or_insert(Due { time: now.0, reason: reason.to_owned() });
+        due.time = due.time.min(now.0);
+        if has_auth_changed {
+            reason.clone_into(&mut due.reason);
+        }
+        let wait = if other.is_some() { Duration::ZERO } else { settings.auth_interval };
+        let grace = settings.full_interval.clamp(MIN_GRACE, MAX_GRACE).saturating_add(wait);
+        let start = due.time;
+        if now.since(Time(start)) <= grace || head.state.incidents.iter().any(Incident::is_open) {
+            return false;
+        }
+        head.state.add_incident(Incident {
+            kind: kind::SNAPSHOT_OVERDUE.to_owned(),
+            chain: head.origin.name.clone(),
+            start,
+            ..Incident::default()
+        });
+        true
+    }
+
+    /// Returns the reason if a snapshot must start now.
+    pub(super) fn start(
+        &mut self,
+        settings: &Settings,
+        head: &Header,
+        now: Time,
+    ) -> Option<&'static str> {
+        let due = head.state.due.as_ref()?;
+        if self.retry_at.is_some_and(|retry_at| Instant::now() < retry_at) {
+            return None;
+        }
+        let other = self.other_reason(settings, head, now);
+        let is_auth_allowed = settings.once
+            || self.auth_started.is_none_or(|at| at.elapsed() >= settings.auth_interval)
+                && (head.origin.reason != reason::AUTH_CHANGED
+                    || now.since(Time(head.origin.time)) >= settings.auth_interval);
+        let reason = if due.reason == reason::AUTH_CHANGED && other.is_none() && is_auth_allowed {
+            self.auth_started = Some(Instant::now());
+            reason::AUTH_CHANGED
+        } else {
+            other?
+        };
+        self.is_requested = false;
+        Some(reason)
+    }
+
+    pub(super) fn completed(&mut self) {
+        self.is_forced = false;
+        self.is_clock_stepped = false;
+        self.has_completed = true;
+        self.retry_delay = MIN_RETRY_DELAY;
+        self.retry_at = None;
+    }
+
+    /// Delays the next attempt, because each one makes the member send its whole database.
+    pub(super) fn failed(&mut self) {
+        self.retry_at = Some(Instant::now() + self.retry_delay);
+        self.retry_delay = (2 * self.retry_delay).min(MAX_RETRY_DELAY);
+    }
+}

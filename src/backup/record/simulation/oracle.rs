@@ -1,0 +1,164 @@
+//! Compares the backup at the end of a run with the model.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::cluster::History;
+use super::scenario::{AUTH_INTERVAL, Run};
+use crate::backup::chain::Chain;
+use crate::backup::format::reason;
+use crate::backup::incident::kind;
+use crate::backup::record::Role;
+use crate::backup::record::compare::all_keys;
+use crate::backup::record::host::Host;
+use crate::backup::restore::with_replay;
+use crate::backup::storage::Store;
+use crate::backup::{Backup, Error, Listing, Target, Time};
+use crate::inspect::{self, Database};
+use crate::pb::mvccpb::KeyValue;
+
+macro_rules! ensure {
+    ($condition:expr, $($problem:tt)*) => {
+        if !$condition {
+            return Err(format!($($problem)*));
+        }
+    };
+}
+
+fn load(run: &Run) -> Backup {
+    Backup::load(&(run.host.store.clone() as Arc<dyn Store>)).unwrap()
+}
+
+/// Returns the result of `list --max-age`.
+fn list_with_max_age(run: &Run) -> Listing {
+    let mut backup = Backup::load_newest(&(run.host.store.clone() as Arc<dyn Store>)).unwrap();
+    backup.chains.drain(..backup.furthest());
+    let mut listing = backup.list_briefly().unwrap();
+    listing.check_age(Duration::from_secs(15), run.host.now());
+    listing
+}
+
+/// Returns whether production is recorded again, or is known to have lost the location.
+pub(super) fn has_settled(run: &Run, healed: Time) -> bool {
+    let is_recording = run.own_services().map(|it| it.recorder.report()).any(|report| {
+        let is_current =
+            report.stored.is_some_and(|it| it.current_at > healed && !it.is_snapshot_overdue);
+        report.role == Role::Active && is_current
+    });
+    if !is_recording {
+        return run.host.now().since(healed) > Duration::from_secs(60)
+            && list_with_max_age(run).displaced.is_some();
+    }
+    let newest = load(run).chains.pop().unwrap();
+    let head = newest.head.unwrap();
+    head.origin.auth == [run.production().auth] && head.state.due.is_none()
+}
+
+pub(super) fn check(run: &Run) -> Result<(), String> {
+    let production = run.production();
+    let backup = load(run);
+    let mut strict = backup.list().unwrap();
+    ensure!(strict.problems.is_empty(), "the backup is damaged: {:?}", strict.problems);
+    strict.check_incidents(None);
+    let has_changed = strict.incidents.iter().any(|each| each.kind == kind::HISTORY_CHANGED);
+    ensure!(!has_changed || run.faults.can_change_history(), "a stray replaced the history");
+    let mut matches = BTreeMap::new();
+    for chain in &backup.chains {
+        matches.insert(&chain.name, matching_revisions(run, chain, &production)?);
+    }
+
+    let latest = backup.select(Target::Latest).unwrap();
+    let is_current = latest.point.revision == production.revision()
+        && matches[&backup.chains[latest.index].name].contains(&production.revision());
+    let max_age = list_with_max_age(run);
+    ensure!(is_current || run.faults.can_change_history(), "the backup does not catch up");
+    ensure!(is_current || !strict.problems.is_empty(), "list --strict passes another cluster");
+    ensure!(
+        is_current || !max_age.problems.is_empty(),
+        "list --max-age passes although production is not recorded"
+    );
+    if is_current {
+        let auth = &backup.chains[latest.index].head().unwrap().origin.auth;
+        ensure!(*auth == [production.auth], "an auth change is lost");
+    }
+
+    let since = run.settings.keep_for.map(|age| run.host.now().minus(age));
+    let is_unhealthy = run.own_services().all(|it| !it.recorder.report().problems.is_empty());
+    for revision in run.first_revision..=production.revision() {
+        if since.is_some_and(|since| run.acknowledged[revision as usize - 2] < since) {
+            continue;
+        }
+        let is_restored = backup
+            .select(Target::Revision(revision))
+            .map(|found| matches[&backup.chains[found.index].name].contains(&revision));
+        if is_restored.as_ref().is_ok_and(|is_right| *is_right) {
+            continue;
+        }
+        ensure!(run.faults.can_break_watch(), "revision {revision} is lost: {is_restored:?}");
+        let is_in_gap = strict
+            .incidents
+            .iter()
+            .flat_map(|incident| incident.revisions)
+            .any(|[first, last]| (first..=last).contains(&revision));
+        // If the server cannot prove that it continues a chain, a rollback looks like a gap.
+        let acknowledged = run.acknowledged[revision as usize - 2];
+        let is_flagged = strict.incidents.iter().any(|incident| {
+            incident.kind != kind::SNAPSHOT_OVERDUE && incident.is_since(acknowledged)
+        });
+        let is_unproven =
+            run.faults.can_change_history() && (is_flagged || strict.displaced.is_some());
+        ensure!(
+            is_in_gap && is_restored.is_err() || is_unproven,
+            "list --strict does not report revision {revision}: {is_restored:?}"
+        );
+        ensure!(is_unhealthy, "the health route does not report revision {revision}");
+    }
+    if !run.faults.can_break_watch() {
+        let is_false = strict.incidents.iter().any(|each| each.kind != kind::SNAPSHOT_OVERDUE);
+        ensure!(!is_false, "false alarm: {:?}", strict.problems);
+    }
+    check_auth_spacing(&backup)
+}
+
+fn check_auth_spacing(backup: &Backup) -> Result<(), String> {
+    let origins = backup.chains.iter().flat_map(|chain| &chain.head).map(|head| &head.origin);
+    let origins: Vec<_> = origins.collect();
+    for pair in origins.windows(2) {
+        let is_close = Time(pair[1].time).since(Time(pair[0].time)) < AUTH_INTERVAL;
+        let is_auth = pair.iter().all(|origin| origin.reason == reason::AUTH_CHANGED);
+        ensure!(!(is_auth && is_close), "{} follows too soon", pair[1].name);
+    }
+    Ok(())
+}
+
+/// Replays a chain, checks its hashes, and returns the revisions at which it equals `history`.
+fn matching_revisions(run: &Run, chain: &Chain, history: &History) -> Result<Vec<i64>, String> {
+    let head = chain.head().unwrap();
+    let replayed = with_replay(chain, &run.settings.temporary, &|_, _| {}, |tx, hashes| {
+        for hash in hashes {
+            let found = inspect::hashkv_after_compaction(tx, hash.revision, hash.compact_revision)?;
+            if found.is_some_and(|found| found != hash.value) && !run.faults.damaged_member {
+                return Err(Error::Damaged(format!("wrong hash at revision {}", hash.revision)));
+            }
+        }
+        let database = Database::of(tx.reader().image())?;
+        let mut matching = Vec::new();
+        for revision in head.origin.revision..=head.state.revision.min(history.revision()) {
+            if keys_at(&database, revision)? == history.keys(revision) {
+                matching.push(revision);
+            }
+        }
+        Ok(matching)
+    });
+    replayed.map_err(|error| format!("{} cannot be replayed: {error}", chain.name))
+}
+
+fn keys_at(database: &Database<'_>, revision: i64) -> Result<Vec<KeyValue>, Error> {
+    let mut keys = Vec::new();
+    inspect::get(database, &all_keys(revision))?.each(|row| {
+        keys.push(row.clone());
+        Ok::<_, Error>(())
+    })?;
+    Ok(keys)
+}

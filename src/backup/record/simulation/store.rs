@@ -1,0 +1,147 @@
+//! A store in memory, and a host that turns its work into simulated time.
+
+use std::collections::BTreeMap;
+use std::io::{Cursor, ErrorKind, Read};
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
+
+use futures_util::FutureExt;
+use futures_util::future::LocalBoxFuture;
+use tokio::time::{Instant, sleep};
+
+use crate::backup::format::SNAPSHOT;
+use crate::backup::record::host::{Host, Work};
+use crate::backup::storage::{Download, Store};
+use crate::backup::{Error, Time};
+
+pub(super) struct Bucket {
+    files: BTreeMap<String, Vec<u8>>,
+    /// Only writes use this, because a replay reads from several threads.
+    random: fastrand::Rng,
+    pub(super) is_down: bool,
+    pub(super) rejects_snapshots: bool,
+    /// The percentage of writes that fail. Half of those take effect anyway.
+    pub(super) failure_rate: u8,
+    pub(super) snapshot_time: Duration,
+    /// The time that the calls since the last [`Host::run_blocking`] take.
+    owed: Duration,
+}
+
+pub(super) struct MemoryStore(Mutex<Bucket>);
+
+impl MemoryStore {
+    pub(super) fn new(random: fastrand::Rng) -> Arc<Self> {
+        Arc::new(Self(Mutex::new(Bucket {
+            files: BTreeMap::new(),
+            random,
+            is_down: false,
+            rejects_snapshots: false,
+            failure_rate: 0,
+            snapshot_time: Duration::ZERO,
+            owed: Duration::ZERO,
+        })))
+    }
+
+    pub(super) fn bucket(&self) -> MutexGuard<'_, Bucket> {
+        self.0.lock().unwrap()
+    }
+
+    fn available(&self, name: &str) -> Result<MutexGuard<'_, Bucket>, Error> {
+        let bucket = self.bucket();
+        if bucket.is_down { Err(outage(name)) } else { Ok(bucket) }
+    }
+
+    fn change<T>(&self, name: &str, work: impl FnOnce(&mut Bucket) -> T) -> Result<T, Error> {
+        let mut bucket = self.available(name)?;
+        let fails = bucket.random.u8(..100) < bucket.failure_rate;
+        if fails && bucket.random.bool() {
+            return Err(outage(name));
+        }
+        let result = work(&mut bucket);
+        if fails { Err(outage(name)) } else { Ok(result) }
+    }
+}
+
+fn outage(name: &str) -> Error {
+    Error::io(name)(ErrorKind::TimedOut.into())
+}
+
+impl Store for MemoryStore {
+    fn list(&self, directory: &str) -> Result<BTreeMap<String, u64>, Error> {
+        let prefix = if directory.is_empty() { String::new() } else { format!("{directory}/") };
+        let bucket = self.available(directory)?;
+        let mut entries = BTreeMap::new();
+        let mut from = prefix.clone();
+        while let Some((name, content)) = bucket.files.range(from..).next()
+            && let Some(name) = name.strip_prefix(&prefix)
+        {
+            let entry = name.split('/').next().unwrap();
+            entries.insert(entry.to_owned(), content.len() as u64);
+            from = format!("{prefix}{entry}/~");
+        }
+        Ok(entries)
+    }
+
+    fn open(&self, name: &str) -> Result<Option<Download>, Error> {
+        let content = self.available(name)?.files.get(name).cloned();
+        Ok(content.map(|content| {
+            let size = content.len() as u64;
+            (Box::new(Cursor::new(content)) as Box<dyn Read>, size)
+        }))
+    }
+
+    fn create(&self, name: &str, content: &[u8]) -> Result<bool, Error> {
+        self.change(name, |bucket| {
+            let is_free = !bucket.files.contains_key(name);
+            bucket.files.entry(name.to_owned()).or_insert_with(|| content.to_vec());
+            is_free
+        })
+    }
+
+    fn write(&self, name: &str, content: &mut dyn Read) -> Result<u64, Error> {
+        if name.ends_with(SNAPSHOT) {
+            let mut bucket = self.available(name)?;
+            if bucket.rejects_snapshots {
+                return Err(outage(name));
+            }
+            bucket.owed = bucket.snapshot_time;
+        }
+        let mut bytes = Vec::new();
+        let size = content.read_to_end(&mut bytes).unwrap() as u64;
+        self.change(name, |bucket| bucket.files.insert(name.to_owned(), bytes)).map(|_| size)
+    }
+
+    fn remove(&self, directory: &str, names: &[String]) -> Result<(), Error> {
+        self.change(directory, |bucket| {
+            for name in names {
+                bucket.files.remove(&format!("{directory}/{name}"));
+            }
+        })
+    }
+}
+
+#[derive(Clone)]
+pub(super) struct FakeHost {
+    pub(super) store: Arc<MemoryStore>,
+    pub(super) started: Instant,
+}
+
+impl Host for FakeHost {
+    fn now(&self) -> Time {
+        const EPOCH: i64 = 1_700_000_000_000_000;
+        Time(EPOCH + i64::try_from(self.started.elapsed().as_micros()).unwrap())
+    }
+
+    fn run_blocking(&self, work: Work) -> LocalBoxFuture<'_, ()> {
+        async {
+            let latency = self.store.bucket().random.u64(1..60);
+            sleep(Duration::from_millis(latency)).await;
+            work();
+            let owed = std::mem::take(&mut self.store.bucket().owed);
+            if !owed.is_zero() {
+                sleep(owed).await;
+            }
+        }
+        .boxed_local()
+    }
+}

@@ -1,0 +1,134 @@
+//! What the recorder needs from a cluster.
+
+use std::fs::File;
+use std::path::Path;
+use std::time::Duration;
+
+use futures_util::stream::{LocalBoxStream, StreamExt};
+use prost::Message;
+
+use crate::backup::Error;
+use crate::backup::format::Hash;
+use crate::pb::mvccpb::KeyValue;
+
+/// How long a watch may take to deliver a revision that the member is known to have.
+pub(super) const STALL_TIMEOUT: Duration = Duration::from_secs(60);
+/// The timeout of requests that read the whole database.
+pub(super) const SCAN_TIMEOUT: Duration = Duration::from_secs(300);
+
+/// The endpoints that the user gave.
+pub(super) trait Cluster: Clone + 'static {
+    type Member: Member;
+
+    fn endpoints(&self) -> Vec<String>;
+
+    /// Returns a checksum of the endpoints that does not depend on their order.
+    fn fingerprint(&self) -> u32 {
+        let mut endpoints = self.endpoints();
+        endpoints.sort();
+        crc32c::crc32c(endpoints.join(",").as_bytes())
+    }
+
+    /// Lets the endpoints vote on the cluster.
+    async fn vote(&self) -> Vote;
+
+    /// Connects to an endpoint that serves linearizable reads.
+    async fn connect(&self, endpoint: &str) -> Result<Self::Member, Error>;
+}
+
+pub(super) struct Vote {
+    /// Every endpoint, with the most trusted one first.
+    pub(super) endpoints: Vec<(String, Standing)>,
+    /// Why no endpoint is current.
+    pub(super) failure: Option<Error>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Standing {
+    /// A member of the winning cluster that has served a linearizable read.
+    Current,
+    /// Any other member of the winning cluster.
+    Responding,
+    Silent,
+    /// A member of another cluster. After a tie, every endpoint is outvoted.
+    Outvoted,
+}
+
+impl Vote {
+    pub(super) fn count(&self, standing: Standing) -> usize {
+        self.endpoints.iter().filter(|(_, each)| *each == standing).count()
+    }
+}
+
+/// One connection to one member. Every method fails once another process may have answered.
+pub(super) trait Member: Clone + 'static {
+    fn endpoint(&self) -> &str;
+
+    fn cluster_id(&self) -> u64;
+
+    /// Returns whether compaction removes the deletions at the compaction revision itself.
+    fn drops_tombstones(&self) -> bool;
+
+    /// Reads the cluster's revision. A stale or partitioned member cannot answer this.
+    async fn revision(&self) -> Result<i64, Error>;
+
+    /// Returns whether `revision` is not yet compacted.
+    async fn has(&self, revision: i64) -> Result<bool, Error>;
+
+    /// Returns `None` if the revision is compacted.
+    async fn hash(&self, revision: i64) -> Result<Option<Hash>, Error>;
+
+    /// Returns the [`add_row`] checksum of each key at `revision` whose last change is no later
+    /// than `changed_by`, in key order. Returns `None` if the revision is compacted.
+    async fn checksums(&self, revision: i64, changed_by: i64) -> Result<Option<Vec<u32>>, Error>;
+
+    /// Watches all keys from the revision after `revision`.
+    async fn events(&self, revision: i64) -> Result<Events<'_>, Error>;
+
+    /// Returns a value that changes with the auth settings.
+    async fn auth_fingerprint(&self) -> Result<Vec<u8>, Error>;
+
+    /// Returns whether there are users whose password changes the fingerprint would miss.
+    async fn hides_password_changes(&self) -> Result<bool, Error>;
+
+    /// Returns the cluster's revision and the IDs of its leases.
+    async fn leases(&self) -> Result<(i64, Vec<i64>), Error>;
+
+    /// Returns the granted TTL of each lease, or 0 if it has ended.
+    async fn lease_ttls(&self, ids: &[i64]) -> Result<Vec<i64>, Error>;
+
+    /// Writes a snapshot to `file`, which is in `directory`. The first call of `progress` marks the
+    /// time at which the snapshot began to arrive.
+    async fn download(
+        &self,
+        file: &mut File,
+        directory: &Path,
+        progress: &mut dyn FnMut(u64, u64),
+    ) -> Result<(), Error>;
+
+    fn error(&self, problem: impl std::fmt::Display) -> Error {
+        Error::Member(format!("{}: {problem}", self.endpoint()))
+    }
+}
+
+/// Whole, consecutive revisions.
+pub(super) struct Events<'a>(pub(super) LocalBoxStream<'a, Result<Revisions, Error>>);
+
+impl Events<'_> {
+    /// This method is cancel safe, because the stream keeps an unfinished read between calls.
+    pub(super) async fn next(&mut self) -> Result<Revisions, Error> {
+        self.0.next().await.expect("the stream has no end")
+    }
+}
+
+/// The rows of zero or more whole revisions.
+pub(super) struct Revisions {
+    pub(super) rows: Vec<KeyValue>,
+    /// The server may have read the rows from its database, where compaction can remove some.
+    pub(super) is_backlog: bool,
+}
+
+/// Extends a CRC-32C with a row, as a change file encodes it.
+pub(super) fn add_row(crc: u32, row: &KeyValue) -> u32 {
+    crc32c::crc32c_append(crc, &row.encode_length_delimited_to_vec())
+}

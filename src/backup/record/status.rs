@@ -1,0 +1,218 @@
+//! What the recorder tells its monitoring.
+
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use tokio::time::Instant;
+
+use super::recorder::{Observer, Settings};
+use crate::backup::format::Header;
+use crate::backup::incident::kind;
+use crate::backup::{Error, IncidentSummary, Time};
+
+/// The backup may be this far behind, plus three intervals, before the recorder is unhealthy.
+const LAG_ALLOWANCE: Duration = Duration::from_secs(15);
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Role {
+    /// The recorder is choosing a member, or taking a snapshot before which it can store nothing.
+    #[default]
+    Starting,
+    Active,
+    Standby,
+}
+
+/// The part that failed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Failure {
+    Cluster,
+    Storage,
+    Snapshot,
+    Prune,
+}
+
+impl Failure {
+    pub(crate) const ALL: [Self; 4] = [Self::Cluster, Self::Storage, Self::Snapshot, Self::Prune];
+
+    pub(super) fn of(error: &Error) -> Self {
+        match error {
+            Error::Cluster(_) | Error::Member(_) | Error::Compacted(_) => Self::Cluster,
+            _ => Self::Storage,
+        }
+    }
+}
+
+/// The recorder's condition at one moment.
+#[derive(Debug, serde::Serialize)]
+pub(crate) struct Report {
+    #[serde(skip)]
+    pub(crate) time: Time,
+    pub(crate) role: Role,
+    pub(crate) endpoint: Option<String>,
+    #[serde(flatten)]
+    pub(crate) stored: Option<Stored>,
+    /// Empty if the recorder is healthy.
+    pub(crate) problems: Vec<String>,
+    /// The recorder has stored changes lately, seen another process do so, or moved a snapshot.
+    #[serde(skip)]
+    pub(crate) is_alive: bool,
+    /// Indexed by [`Failure`].
+    #[serde(skip)]
+    pub(crate) failures: [u64; 4],
+}
+
+/// The end of the backup.
+#[derive(Debug, serde::Serialize)]
+pub(crate) struct Stored {
+    pub(crate) chain: String,
+    pub(crate) cluster_id: String,
+    pub(crate) revision: i64,
+    /// When the backup was last known to have every revision.
+    pub(crate) current_at: Time,
+    pub(crate) snapshot_at: Time,
+    pub(crate) incidents: Vec<IncidentSummary>,
+    #[serde(skip)]
+    pub(crate) gaps: u64,
+    #[serde(skip)]
+    pub(crate) history_changes: u64,
+    #[serde(skip)]
+    pub(crate) is_snapshot_overdue: bool,
+}
+
+#[derive(Default)]
+struct Facts {
+    role: Role,
+    endpoint: Option<String>,
+    head: Option<Header>,
+    /// When the backup was last known to be up to date with this recorder's cluster.
+    current: Option<Instant>,
+    /// When the recorder last did useful work.
+    worked: Option<Instant>,
+    failures: [u64; 4],
+    last_failure: Option<String>,
+    prune_failure: Option<String>,
+}
+
+/// Keeps the facts for a [`Report`], and passes the log on. Storage threads share it.
+pub(super) struct Status {
+    facts: Mutex<Facts>,
+    observer: Box<dyn Observer>,
+}
+
+impl Status {
+    pub(super) fn new(observer: Box<dyn Observer>) -> Self {
+        Self { facts: Mutex::default(), observer }
+    }
+
+    fn facts(&self) -> MutexGuard<'_, Facts> {
+        self.facts.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) fn note(&self, message: &str) {
+        self.observer.note(message);
+    }
+
+    /// Reports the progress of a snapshot or a replay.
+    pub(super) fn progress(&self, done_bytes: u64, total_bytes: u64) {
+        self.facts().worked = Some(Instant::now());
+        self.observer.progress(done_bytes, total_bytes);
+    }
+
+    pub(super) fn role(&self) -> Role {
+        self.facts().role
+    }
+
+    pub(super) fn set_role(&self, role: Role, endpoint: Option<&str>) {
+        let mut facts = self.facts();
+        facts.role = role;
+        facts.endpoint = endpoint.map(str::to_owned);
+    }
+
+    /// Records a head that was read from the storage. That proves nothing about the present.
+    pub(super) fn found(&self, head: &Header) {
+        self.facts().head = Some(head.clone());
+    }
+
+    /// Records a head that had every revision of the recorder's cluster `lag` ago.
+    pub(super) fn stored(&self, head: &Header, lag: Duration) {
+        let mut facts = self.facts();
+        facts.head = Some(head.clone());
+        facts.current = Instant::now().checked_sub(lag);
+        facts.worked = Some(Instant::now());
+        facts.last_failure = None;
+    }
+
+    /// Counts the receipt of unstored revisions as work, because a restart would discard them.
+    pub(super) fn buffered(&self, revision: i64) {
+        let mut facts = self.facts();
+        if facts.head.as_ref().is_some_and(|head| head.state.revision < revision)
+            && facts.role == Role::Active
+        {
+            facts.worked = Some(Instant::now());
+        }
+    }
+
+    pub(super) fn failed(&self, part: Failure, error: &Error) {
+        let mut facts = self.facts();
+        facts.failures[part as usize] += 1;
+        match part {
+            Failure::Prune => facts.prune_failure = Some(error.to_string()),
+            _ => facts.last_failure = Some(error.to_string()),
+        }
+    }
+
+    pub(super) fn pruned(&self) {
+        self.facts().prune_failure = None;
+    }
+
+    pub(super) fn report(&self, settings: &Settings, now: Time) -> Report {
+        let facts = self.facts();
+        let writer = facts.head.as_ref().and_then(|head| head.state.writer);
+        let interval = writer.map_or(settings.interval, |it| it.interval().max(settings.interval));
+        let limit = interval.saturating_mul(3).saturating_add(LAG_ALLOWANCE);
+        let stored = facts.head.as_ref().map(summarize);
+        let mut problems = Vec::new();
+        let cause = facts.last_failure.as_ref().map(|it| format!(": {it}")).unwrap_or_default();
+        match facts.current.map(|current| current.elapsed()) {
+            None => problems.push(format!("recording has not begun{cause}")),
+            Some(lag) if lag > limit => {
+                problems.push(format!("the backup is {} seconds behind{cause}", lag.as_secs()));
+            }
+            Some(_) => {}
+        }
+        let incidents = stored.iter().flat_map(|stored| &stored.incidents);
+        let recent = incidents.filter(|incident| match &*incident.kind {
+            // The snapshot that ended such an incident has repaired it.
+            kind::SNAPSHOT_OVERDUE => incident.end.is_none(),
+            _ => incident.is_since(now.minus(settings.incident_period)),
+        });
+        problems.extend(recent.map(ToString::to_string));
+        problems.extend(facts.prune_failure.iter().map(|cause| format!("pruning failed: {cause}")));
+        Report {
+            time: now,
+            role: facts.role,
+            endpoint: facts.endpoint.clone(),
+            stored,
+            problems,
+            is_alive: facts.worked.is_some_and(|worked| worked.elapsed() <= limit),
+            failures: facts.failures,
+        }
+    }
+}
+
+fn summarize(head: &Header) -> Stored {
+    let incidents: Vec<_> = head.incidents().collect();
+    let count = |kind| incidents.iter().filter(|incident| incident.kind == kind).count() as u64;
+    Stored {
+        chain: head.origin.name.clone(),
+        cluster_id: format!("{:x}", head.origin.cluster_id),
+        revision: head.state.revision,
+        current_at: Time(head.state.confirmed.time),
+        snapshot_at: Time(head.origin.time),
+        gaps: count(kind::GAP),
+        history_changes: count(kind::HISTORY_CHANGED),
+        is_snapshot_overdue: incidents.iter().any(|incident| incident.end.is_none()),
+        incidents,
+    }
+}

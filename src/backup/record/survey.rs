@@ -1,0 +1,258 @@
+//! Chooses a member, and decides whether to extend a chain, begin one or stand by.
+
+use super::compare::{Comparison, Match};
+use super::full::{Plan, Predecessor};
+use super::machine::{Memory, State, is_permanent};
+use super::peers::is_outvoted;
+use super::source::{Cluster, Member, Standing, Vote};
+use super::standby::{has_lost_location, shared_location};
+use super::status::Failure;
+use super::tip::{Patience, Tip};
+use super::upload::has_conditional_writes;
+use super::{OnHistoryChange, Recorder};
+use crate::backup::chain::Chain;
+use crate::backup::format::{Header, reason};
+use crate::backup::{Backup, Error};
+
+pub(super) struct Survey<'a, C> {
+    pub(super) recorder: &'a Recorder,
+    pub(super) cluster: &'a C,
+    pub(super) memory: &'a Memory,
+}
+
+impl<C: Cluster> Survey<'_, C> {
+    pub(super) async fn run(&self) -> Result<State<C::Member>, Error> {
+        let recorder = self.recorder;
+        let mut vote = self.cluster.vote().await;
+        let current = vote.count(Standing::Current);
+        let is_tie = vote.count(Standing::Outvoted) == vote.endpoints.len();
+        if !is_tie && let Some(failure) = vote.failure.take() {
+            return Err(failure);
+        }
+        vote.endpoints[..current].rotate_left(self.memory.attempts % current.max(1));
+
+        let mut tip = recorder.read_tip().await?;
+        let mut has_writer = false;
+        if let Some(Tip { end: Some(end), .. }) = &tip {
+            recorder.status.found(end);
+            let patience = if self.memory.has_rival { Patience::Full } else { Patience::Short };
+            has_writer = recorder.has_live_writer(end, patience).await?;
+            if recorder.silence_limit(end).is_some() {
+                tip = recorder.read_tip().await?;
+            }
+        }
+        let Some(Tip { newest, furthest: Some(furthest), end: Some(end) }) = tip else {
+            return self.begin_without_history(vote, tip).await;
+        };
+        let mut comparison = Comparison::new(recorder, &furthest, furthest.head()?);
+        let (member, verdict) = self.choose(vote, &mut comparison).await?;
+        if has_writer {
+            return self.join(member, verdict, &newest, end).await;
+        }
+        let is_damaged =
+            newest.end_problem.is_some() || matches!(comparison.obstacle, Some(Error::Damaged(_)));
+        let mut history = None;
+        let reason = match verdict {
+            Match::Different => reason::HISTORY_CHANGED,
+            _ if is_damaged => self.report_damage(newest.end_problem.as_deref()),
+            Match::Same => {
+                history = Some(end.origin.history.clone());
+                match self.claim(&newest).await? {
+                    Some(obstacle) => obstacle,
+                    None => return Ok(State::Extend(member, newest.head()?.clone().into())),
+                }
+            }
+            Match::Plausible | Match::Compacted => reason::COMPACTED,
+            Match::Unverified => reason::UNVERIFIED,
+        };
+        if history.is_none() && recorder.has_live_writer(&end, Patience::Full).await? {
+            return Err(Error::Conflict);
+        }
+        if verdict > Match::Plausible {
+            self.accept_new_history(&member, verdict, &end)?;
+        }
+        let predecessor = Predecessor::Ended(Some(end));
+        let plan = Plan { number: newest.number + 1, reason, history, predecessor };
+        Ok(State::Begin(member, plan.into()))
+    }
+
+    /// Begins a chain in a location that has no readable one to compare with.
+    async fn begin_without_history(
+        &self,
+        mut vote: Vote,
+        tip: Option<Tip>,
+    ) -> Result<State<C::Member>, Error> {
+        if let Some(tie) = vote.failure.take() {
+            return Err(tie);
+        }
+        let member = self.cluster.connect(&vote.endpoints[0].0).await?;
+        if is_outvoted(self.cluster, &vote, &member).await {
+            return Err(member.error("most endpoints belong to another cluster"));
+        }
+        let mut plan = Plan::first();
+        if let Some(Tip { newest, .. }) = tip {
+            plan.number = newest.number + 1;
+            plan.reason = self.report_damage(newest.end_problem.as_deref());
+        }
+        Ok(State::Begin(member, plan.into()))
+    }
+
+    /// Returns a member that continues the backup. If none does, more than half of all endpoints
+    /// must agree on that.
+    async fn choose(
+        &self,
+        vote: Vote,
+        comparison: &mut Comparison<'_>,
+    ) -> Result<(C::Member, Match), Error> {
+        let mut others: Vec<(C::Member, Match)> = Vec::new();
+        let mut failure = None;
+        let mut stray = None;
+        for (endpoint, standing) in &vote.endpoints {
+            let compared = async {
+                let member = self.cluster.connect(endpoint).await?;
+                let verdict = comparison.compare(&member).await?;
+                Ok::<_, Error>((member, verdict))
+            };
+            match compared.await {
+                Ok((member, Match::Same | Match::Plausible))
+                    if is_outvoted(self.cluster, &vote, &member).await =>
+                {
+                    stray = Some(endpoint);
+                }
+                Ok(found @ (_, Match::Same | Match::Plausible)) => {
+                    for (odd, _) in others.iter().filter(|(_, each)| *each == Match::Different) {
+                        let error = odd
+                            .error(format!("its data differs from the backup and from {endpoint}"));
+                        self.recorder.status.failed(Failure::Cluster, &error);
+                        self.recorder.status.note(&format!("warning: {error}, so it is not used"));
+                    }
+                    return Ok(found);
+                }
+                _ if *standing == Standing::Outvoted => {}
+                Ok(found) => others.push(found),
+                Err(error) if Failure::of(&error) == Failure::Storage => return Err(error),
+                Err(error) if *standing == Standing::Current && is_permanent(&error) => {
+                    return Err(error);
+                }
+                // Only the winning cluster's own rejection of the user is final.
+                Err(error) => failure = failure.or(Some(error).filter(|it| !is_permanent(it))),
+            }
+        }
+        let total = vote.endpoints.len();
+        let votes = |verdict| others.iter().filter(|(_, each)| *each == verdict).count();
+        if let Some(found) = others.iter().find(|(_, verdict)| 2 * votes(*verdict) > total) {
+            return stray.map_or(Ok(found.clone()), |stray| Err(mixed_endpoints(stray)));
+        }
+        Err(match others.first() {
+            Some((member, _)) => member.error(format!(
+                "it does not continue the backup, but only {} of {total} endpoints can confirm \
+                 that; remove any endpoint that is gone for good",
+                others.len()
+            )),
+            None => vote.failure.or(failure).unwrap_or(Error::Member("no member responds".into())),
+        })
+    }
+
+    /// Decides what to do beside a live writer.
+    async fn join(
+        &self,
+        member: C::Member,
+        verdict: Match,
+        newest: &Chain,
+        end: Header,
+    ) -> Result<State<C::Member>, Error> {
+        let recorder = self.recorder;
+        if verdict == Match::Different {
+            // A writer whose cluster was replaced stores its last changes, and then falls silent.
+            if !recorder.has_live_writer(&end, Patience::Full).await? {
+                return Ok(State::Survey);
+            }
+            if self.is_displaced(&member, &end).await? {
+                recorder.report_displacement(&end).await?;
+            }
+            return Err(shared_location(&end));
+        }
+        // A live writer of this cluster soon stores a revision that can be compared.
+        if verdict != Match::Same {
+            return Err(member.error("cannot confirm that the other recorder follows this cluster"));
+        }
+        if !(recorder.settings.once && recorder.schedule.borrow().is_forced) {
+            return Ok(State::StandBy(member));
+        }
+        let history = Some(end.origin.history.clone());
+        let predecessor = Predecessor::Shared(end);
+        let plan =
+            Plan { number: newest.number + 1, reason: reason::SCHEDULED, history, predecessor };
+        Ok(State::Begin(member, plan.into()))
+    }
+
+    /// Returns whether the live writer has taken the location from the cluster of `member`.
+    async fn is_displaced(&self, member: &C::Member, end: &Header) -> Result<bool, Error> {
+        // A copy that was ahead of the backup can take over without a change of history.
+        if has_lost_location(self.cluster, end) {
+            return Ok(true);
+        }
+        let chains = self.recorder.blocking(Backup::load).await?.chains;
+        let mut heads = chains.iter().rev().filter_map(|chain| Some((chain, chain.head.as_ref()?)));
+        let earlier = heads.find(|(_, head)| head.origin.history != end.origin.history);
+        let Some((chain, head)) = earlier else { return Ok(false) };
+        Ok(Comparison::new(self.recorder, chain, head).compare(member).await? <= Match::Plausible)
+    }
+
+    fn accept_new_history(
+        &self,
+        member: &C::Member,
+        verdict: Match,
+        end: &Header,
+    ) -> Result<(), Error> {
+        let endpoint = member.endpoint();
+        let chain = &end.origin.name;
+        let problem = if verdict == Match::Different {
+            format!("{endpoint} does not continue {chain}: the cluster was restored or replaced")
+        } else {
+            format!("cannot confirm that {endpoint} continues {chain}")
+        };
+        if self.recorder.settings.on_history_change == OnHistoryChange::Stop {
+            return Err(Error::Invalid(format!(
+                "{problem}\nhint: if this is the right cluster, run the command once with --once \
+                 --on-history-change=follow"
+            )));
+        }
+        self.recorder.status.note(&format!("warning: {problem}"));
+        Ok(())
+    }
+
+    /// Prepares to extend `chain`, or returns the reason to start a new one.
+    async fn claim(&self, chain: &Chain) -> Result<Option<&'static str>, Error> {
+        let recorder = self.recorder;
+        let state = &chain.head()?.state;
+        if self.memory.compacted.is_some_and(|revision| revision > state.revision) {
+            return Ok(Some(reason::COMPACTED));
+        }
+        let surveyed = chain.clone();
+        if let Some(problem) = recorder.blocking(move |_| surveyed.survey()).await?.problem {
+            return Ok(Some(self.report_damage(Some(&problem))));
+        }
+        let name = chain.name.clone();
+        if state.writer.is_none_or(|writer| writer.id != recorder.id)
+            && !recorder.request(move |store| has_conditional_writes(&**store, &name)).await?
+        {
+            return Ok(Some(reason::NO_CONDITIONAL_WRITES));
+        }
+        recorder.write_latest(&chain.name).await.map(|()| None)
+    }
+
+    fn report_damage(&self, problem: Option<&str>) -> &'static str {
+        if let Some(problem) = problem {
+            self.recorder.status.note(&format!("warning: {problem}"));
+        }
+        reason::DAMAGED
+    }
+}
+
+fn mixed_endpoints(endpoint: &str) -> Error {
+    Error::Invalid(format!(
+        "{endpoint} continues the backup, but most endpoints belong to another cluster\n\
+         hint: give --endpoints the members of one cluster"
+    ))
+}

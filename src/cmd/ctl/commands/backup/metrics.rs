@@ -1,0 +1,58 @@
+//! Writes a recorder's report in the Prometheus text format.
+
+use crate::backup::record::{Failure, Report, Role};
+use crate::server::MetricsText;
+
+const PREFIX: &str = "etcdkit_backup_";
+
+pub(super) fn render(report: &Report) -> String {
+    let mut text = MetricsText(String::new());
+    let mut gauge = |name: &str, help: &str, value: &dyn std::fmt::Display| {
+        text.gauge(&format!("{PREFIX}{name}"), help, value);
+    };
+    let flag = u8::from;
+    gauge("healthy", "Whether /health succeeds.", &flag(report.problems.is_empty()));
+    gauge("active", "Whether this recorder writes.", &flag(report.role == Role::Active));
+    gauge("standby", "Whether another recorder writes.", &flag(report.role == Role::Standby));
+    if let Some(stored) = &report.stored {
+        gauge("last_stored_revision", "The last revision in the backup.", &stored.revision);
+        gauge(
+            "last_stored_timestamp_seconds",
+            "When the backup was last known to have every revision.",
+            &stored.current_at.seconds(),
+        );
+        let age = report.time.since(stored.snapshot_at).as_secs();
+        gauge("snapshot_age_seconds", "The age of the newest snapshot.", &age);
+        gauge(
+            "snapshot_overdue",
+            "Whether a snapshot is overdue.",
+            &flag(stored.is_snapshot_overdue),
+        );
+        gauge("gaps", "The gaps among the last 16 incidents.", &stored.gaps);
+        gauge(
+            "history_changes",
+            "The changes of history among the last 16 incidents.",
+            &stored.history_changes,
+        );
+        let name = format!("{PREFIX}last_incident_timestamp_seconds");
+        text.head(&name, "gauge", "When the last incident of each kind ended.");
+        let ends = stored.incidents.iter().filter_map(|it| Some((&*it.kind, it.end?)));
+        for (kind, end) in std::collections::BTreeMap::from_iter(ends) {
+            text.sample(&name, &[("kind", kind)], end.seconds());
+        }
+        let name = format!("{PREFIX}cluster_info");
+        text.named(&name, "The cluster in the backup.", "cluster_id", &stored.cluster_id);
+    }
+    let name = format!("{PREFIX}failures_total");
+    text.head(&name, "counter", "The failed attempts since this process started.");
+    for part in Failure::ALL {
+        let label = match part {
+            Failure::Cluster => "cluster",
+            Failure::Storage => "storage",
+            Failure::Snapshot => "snapshot",
+            Failure::Prune => "prune",
+        };
+        text.sample(&name, &[("part", label)], report.failures[part as usize]);
+    }
+    text.0
+}
