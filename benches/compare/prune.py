@@ -48,7 +48,8 @@ def run(args: argparse.Namespace, work: Path, file: str, command: str, is_empty:
 
 def main() -> None:
     args = arguments()
-    print("| File | Cluster | Plain import | With `--prune` | Ratio | Memory with `--prune` |\n|---|---|--:|--:|--:|--:|")
+    print("| File | Cluster | Plain import | With `--prune` | Ratio | Memory with `--prune` |")
+    print("|---|---|--:|--:|--:|--:|")
     TARGET.mkdir(exist_ok=True)
     with tempfile.TemporaryDirectory(dir=TARGET) as scratch:
         work = Path(scratch)
@@ -57,7 +58,9 @@ def main() -> None:
         for file in ("new.yaml", "new.ndjson"):
             write_keys(work / file, range(args.keys), "n", args.value_size)
             for is_empty in (True, False):
-                rounds = [{name: run(args, work, file, name, is_empty) for name in COMMANDS} for _ in range(args.rounds)]
+                rounds = [
+                    {name: run(args, work, file, name, is_empty) for name in COMMANDS} for _ in range(args.rounds)
+                ]
                 plain, prune = (median(each[name][0] for each in rounds) for name in COMMANDS)
                 memory = max(each["prune"][1] for each in rounds)
                 cells = [Path(file).suffix[1:].upper(), "Empty" if is_empty else "Outdated"]
