@@ -94,7 +94,7 @@ fn stop_leaves_a_new_history_to_the_operator() {
     setup.run("once; ekctl put c 5; ekctl put c 6; ekctl compact 6; once --on-history-change=stop");
     assert_eq!(setup.reasons(), ["first", "history-changed", "compacted"]);
     // No key is left that could confirm the history.
-    setup.run("ekctl put b 7; ekctl put c 8; ekctl compact 8");
+    setup.run("ekctl put c 7; once; ekctl put b 8; ekctl put c 9; ekctl compact 9");
     setup.expect(1, "once --on-history-change=stop", "cannot confirm that");
 }
 
