@@ -1,7 +1,6 @@
 //! Runs the real recorder against a fake clock, cluster and store.
 //!
-//! A run depends only on its seed. `ETCDKIT_SEEDS` sets the number of seeds, or a range such as
-//! `7..8`. A failure prints the seed and the log.
+//! A run depends only on its seed. A failure prints the seed and the log.
 
 mod cluster;
 mod oracle;
@@ -10,17 +9,21 @@ mod store;
 
 use scenario::{Faults, simulate};
 
-#[test]
-fn every_revision_is_restorable_or_its_loss_is_reported() {
-    for seed in chosen_seeds().unwrap_or(0..200) {
+fn check_seeds(count: u64) {
+    for seed in 0..count {
         simulate(seed, Faults::of(seed));
     }
 }
 
-fn chosen_seeds() -> Option<std::ops::Range<u64>> {
-    let text = std::env::var("ETCDKIT_SEEDS").ok()?;
-    let (first, end) = text.split_once("..").unwrap_or(("0", &text));
-    Some(first.parse().unwrap()..end.parse().unwrap())
+#[test]
+fn every_revision_is_restorable_or_its_loss_is_reported() {
+    check_seeds(200);
+}
+
+#[test]
+#[ignore = "a longer run of the same check"]
+fn manual_many_seeds() {
+    check_seeds(10_000);
 }
 
 #[test]
