@@ -87,18 +87,19 @@ impl Running {
     /// Fails if the server had already failed, or fails during shutdown.
     pub fn stop(self) -> Result<(), Error> {
         let Self { node, persist, apply } = self;
+        // The last snapshot must queue its WAL record before the persist thread stops.
+        let (reply, finished) = mpsc::sync_channel(1);
         node.state.life.send_if_modified(|life| {
+            // Queue the request under this lock, so that `Stopping` implies that it is queued.
+            let _ = node.apply_tx.send(ApplyMessage::Drain(reply));
             let serving = *life == RunState::Serving;
             if serving {
                 *life = RunState::Stopping;
             }
             serving
         });
-        // The last snapshot must queue its WAL record before the persist thread stops.
-        let (reply, finished) = mpsc::sync_channel(1);
-        if node.apply_tx.send(ApplyMessage::Drain(reply)).is_ok() {
-            let _ = finished.recv();
-        }
+        // This returns at once if the apply thread has stopped.
+        let _ = finished.recv();
         // Sending fails only if the persist thread has stopped and has already reported why.
         let _ = node.persist_tx.send(PersistMessage::Stop);
         for thread in [persist, apply] {

@@ -8,6 +8,7 @@ use etcdkit::client::{
     Cause, Client, Code, Config, Election, Error, Identity, Mutex, Outcome, RecipeError, Session,
 };
 use etcdkit::pb::etcdserverpb::*;
+use futures_util::FutureExt as _;
 use h2::Reason;
 
 use crate::support::fake_server::{Exchange, FakeServer, RawServer, refusing_endpoint, reply_ok};
@@ -158,15 +159,17 @@ async fn waiting_calls_resume_when_a_silent_peer_responds() {
     });
     let call = |client: Client| tokio::spawn(async move { client.range(get("k")).await });
     let first = call(client.clone());
-    // Let the client mark the connection as silent before the second call starts.
-    tokio::time::sleep(Duration::from_millis(300)).await;
-    let second = call(client.clone());
+    slow.wait_for_bytes().await;
+    // The client's timer is now running on this thread, and timers fire in order. So the client
+    // has marked the connection as silent when this sleep ends, however slow the machine is.
     tokio::time::sleep(Duration::from_millis(100)).await;
+    let mut second = std::pin::pin!(client.range(get("k")));
+    assert!(second.as_mut().now_or_never().is_none(), "the second call waits");
     slow.hold(false);
-    for waiting in [first, second] {
-        let done = tokio::time::timeout(Duration::from_secs(30), waiting).await;
-        done.expect("the call resumes when the peer responds").unwrap().unwrap();
-    }
+    let both = tokio::time::timeout(Duration::from_secs(30), async { tokio::join!(first, second) });
+    let (first, second) = both.await.expect("the calls resume when the peer responds");
+    first.unwrap().unwrap();
+    second.unwrap();
     assert_eq!(good.connections.load(Ordering::SeqCst), 1);
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use etcdkit::client::{Error, Identity, KeepAliveError, Observer, Session, WatchError, Watcher};
@@ -345,12 +345,18 @@ async fn slow_reader_misses_no_event() {
 
 async fn read_slowly(shares_stream: bool) {
     const LAST: i64 = 80;
-    let starts = Arc::new(Mutex::new(Vec::new()));
-    let seen = starts.clone();
+    let (cancel_tx, mut canceled) = tokio::sync::mpsc::unbounded_channel();
     let fake = scripted(move |_, mut exchange| async move {
         let mut id = 0;
-        while let Some(request) = next_create(&mut exchange).await {
-            seen.lock().unwrap().push(request.start_revision);
+        while let Some(WatchRequest { request_union }) = exchange.message().await {
+            let request = match request_union {
+                Some(RequestUnion::CreateRequest(request)) => request,
+                Some(RequestUnion::CancelRequest(_)) => {
+                    let _ = cancel_tx.send(());
+                    continue;
+                }
+                _ => continue,
+            };
             id += 1;
             exchange.send(&created(id, LAST));
             for revision in request.start_revision..=LAST {
@@ -365,11 +371,9 @@ async fn read_slowly(shares_stream: bool) {
     let _idle =
         if shares_stream { Some(client.watch(watch_from(LAST + 1)).await.unwrap()) } else { None };
     let mut watcher = client.watch(watch_from(1)).await.unwrap();
-    while starts.lock().unwrap().is_empty() {
-        tokio::task::yield_now().await;
-    }
-    // Let the queue fill. If this is too short, the test covers less but still passes.
-    tokio::time::sleep(Duration::from_millis(500)).await;
+    // The client cancels the watch on the server when its queue is full.
+    let full = tokio::time::timeout(Duration::from_secs(60), canceled.recv()).await;
+    full.expect("the queue fills").unwrap();
     let seen = revisions(&mut watcher, 80).await;
     assert_eq!(seen, (1..=LAST).collect::<Vec<_>>());
 }

@@ -1,7 +1,7 @@
 //! Tests of offline defragmentation and migration, including crashes at every disk operation.
 
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, mpsc};
 use std::time::Duration;
 
 use etcdkit::bolt::{Db, Options, check};
@@ -15,6 +15,7 @@ use etcdkit::wal;
 use prost::Message as _;
 
 use crate::live::offline_tools::{Rows, rows_of};
+use crate::support::faulty_fs::{FaultInjector, with_faults};
 
 const DB: &str = "d/member/snap/db";
 /// The `meta` bucket of an etcd 3.6 database.
@@ -92,6 +93,16 @@ fn defragmented_database_does_not_look_like_a_snapshot() {
     }
 }
 
+/// Reports each failed attempt to lock a file.
+#[derive(Debug)]
+struct LockObserver(mpsc::Sender<()>);
+
+impl FaultInjector for LockObserver {
+    fn found_locked(&self, _: &Path) {
+        let _ = self.0.send(());
+    }
+}
+
 /// A server can defragment, and so replace the file, while another process waits for its lock.
 #[test]
 fn defrag_reopens_a_database_that_was_replaced_during_the_wait() {
@@ -111,9 +122,11 @@ fn defrag_reopens_a_database_that_was_replaced_during_the_wait() {
     };
     let old = make(&path, b"old");
     let directory = DataDir::at(&dir.path().join("d"));
+    let (waiting_tx, waiting) = mpsc::channel();
+    let observed = with_faults(Arc::clone(&storage), Arc::new(LockObserver(waiting_tx)));
     std::thread::scope(|scope| {
-        let waits = scope.spawn(|| defrag(&storage, &directory, Duration::ZERO).unwrap());
-        std::thread::sleep(Duration::from_millis(120));
+        let waits = scope.spawn(move || defrag(&observed, &directory, Duration::ZERO).unwrap());
+        waiting.recv().expect("defrag waits for the lock");
         drop(make(&place, b"new"));
         storage.rename(&place, &path).unwrap();
         drop(old);

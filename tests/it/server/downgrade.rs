@@ -4,7 +4,7 @@
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use etcdkit::disk::{OnDisk, Unsynced};
 use etcdkit::pb::write::Release;
@@ -100,9 +100,8 @@ fn version_change_that_is_queued_at_shutdown_gets_its_snapshot() {
     gate.set_closed(true);
     gate.wait_until_blocked();
     let stopping = std::thread::spawn(move || running.stop());
+    // The apply thread now sees the shutdown before it sees the entry.
     eventually("shutdown begins", || node.life() == RunState::Stopping);
-    // Let the apply thread see the shutdown before it sees the entry.
-    std::thread::sleep(Duration::from_millis(100));
     gate.set_closed(false);
     stopping.join().unwrap().unwrap();
     assert!(is_downgraded(&node));

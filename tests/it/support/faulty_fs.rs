@@ -37,6 +37,9 @@ pub(crate) trait FaultInjector: Send + Sync + Debug {
     fn grow(&self, _path: &Path) -> Action {
         Action::Through
     }
+
+    /// Called after an attempt to lock a file has found it locked.
+    fn found_locked(&self, _path: &Path) {}
 }
 
 #[derive(Debug, Clone)]
@@ -91,6 +94,10 @@ impl Handle for FaultyFile {
         Arc::new(Self { inner: self.inner.named(path), injector: Arc::clone(&self.injector) })
     }
 
+    fn is_current(&self) -> Result<bool, Error> {
+        self.inner.is_current()
+    }
+
     fn length(&self) -> Result<u64, Error> {
         self.inner.length()
     }
@@ -126,7 +133,11 @@ impl Handle for FaultyFile {
     }
 
     fn try_lock(&self, lock: Lock) -> Result<bool, Error> {
-        self.inner.try_lock(lock)
+        let is_acquired = self.inner.try_lock(lock)?;
+        if !is_acquired {
+            self.injector.found_locked(self.path());
+        }
+        Ok(is_acquired)
     }
 
     fn window(&self, reserve: u64) -> Result<Arc<dyn Window>, Error> {

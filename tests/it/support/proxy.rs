@@ -20,6 +20,8 @@ struct Rule {
 pub(crate) struct Proxy {
     pub(crate) address: SocketAddr,
     rule: watch::Sender<Rule>,
+    /// Whether any connection has received bytes.
+    has_bytes: watch::Receiver<bool>,
     _tasks: JoinSet<()>,
 }
 
@@ -29,16 +31,18 @@ impl Proxy {
         let address = listener.local_addr().unwrap();
         let rule = watch::Sender::new(Rule::default());
         let rules = rule.clone();
+        let (has_bytes_tx, has_bytes) = watch::channel(false);
         let mut tasks = JoinSet::new();
         tasks.spawn(async move {
             let mut running = JoinSet::new();
             loop {
                 let (socket, _) = listener.accept().await.unwrap();
                 while running.try_join_next().is_some() {}
-                running.spawn(proxy_connection(socket, to, rules.subscribe()));
+                let has_bytes = has_bytes_tx.clone();
+                running.spawn(proxy_connection(socket, to, rules.subscribe(), has_bytes));
             }
         });
-        Self { address, rule, _tasks: tasks }
+        Self { address, rule, has_bytes, _tasks: tasks }
     }
 
     pub(crate) fn endpoint(&self) -> String {
@@ -50,13 +54,23 @@ impl Proxy {
         self.rule.send_modify(|rule| rule.held = held);
     }
 
+    /// Waits until the proxy has received its first bytes, whether or not it holds them.
+    pub(crate) async fn wait_for_bytes(&self) {
+        self.has_bytes.clone().wait_for(|has_bytes| *has_bytes).await.unwrap();
+    }
+
     /// While `closed` is true, closes every existing and new connection.
     pub(crate) fn close(&self, closed: bool) {
         self.rule.send_modify(|rule| rule.closed = closed);
     }
 }
 
-async fn proxy_connection(from: TcpStream, to: SocketAddr, rule: watch::Receiver<Rule>) {
+async fn proxy_connection(
+    from: TcpStream,
+    to: SocketAddr,
+    rule: watch::Receiver<Rule>,
+    has_bytes: watch::Sender<bool>,
+) {
     if rule.borrow().closed {
         return;
     }
@@ -66,8 +80,8 @@ async fn proxy_connection(from: TcpStream, to: SocketAddr, rule: watch::Receiver
     let mut closing = rule.clone();
     let forward = async {
         tokio::join!(
-            pump(from_read, to_write, rule.clone()),
-            pump(to_read, from_write, rule.clone()),
+            pump(from_read, to_write, rule.clone(), &has_bytes),
+            pump(to_read, from_write, rule.clone(), &has_bytes),
         );
     };
     tokio::select! {
@@ -80,6 +94,7 @@ async fn pump(
     mut from: impl AsyncRead + Unpin,
     mut to: impl AsyncWrite + Unpin,
     mut rule: watch::Receiver<Rule>,
+    has_bytes: &watch::Sender<bool>,
 ) {
     let mut buffer = vec![0; 16 << 10];
     while let Ok(read) = from.read(&mut buffer).await {
@@ -87,6 +102,7 @@ async fn pump(
             let _ = to.shutdown().await;
             return;
         }
+        has_bytes.send_replace(true);
         // The result of `wait_for` holds a lock, so it must be dropped at once.
         let open = rule.wait_for(|rule| !rule.held).await.is_ok();
         if !open || to.write_all(&buffer[..read]).await.is_err() {
