@@ -16,7 +16,7 @@ jobs:
     container:
       image: rust:1.95-bookworm
       options: --init
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - run: apt-get update && apt-get install -y python3-pip python3-venv
       - run: rustup component add clippy rustfmt
@@ -28,4 +28,37 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      # .ci/run covers every version that it finds in this directory.
+      - name: Download etcd 3.6 and 3.7
+        run: |
+          for version in 3.6.14 3.7.1; do
+            archive=etcd-v$version-linux-amd64.tar.gz
+            mkdir -p "target/ci/etcd/$version"
+            (
+              cd "target/ci/etcd/$version"
+              curl -fsSL --remote-name-all "https://github.com/etcd-io/etcd/releases/download/v$version/{$archive,SHA256SUMS}"
+              sha256sum --check --ignore-missing SHA256SUMS
+              tar -xzf "$archive" --strip-components 1 --no-same-owner
+            )
+          done
       - run: .ci/run
+
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: cargo build --locked --profile quick
+      - name: Smoke test
+        shell: bash
+        working-directory: ${{ runner.temp }}
+        run: |
+          PATH=$GITHUB_WORKSPACE/target/quick:$PATH
+          ekd run --data-dir data -- sh -c 'ekctl put color blue && ekctl snapshot save backup.db'
+          test "$(ekd run --data-dir data -- ekctl get color --print-value-only)" = blue
+          ekutl verify data
+          ekutl verify backup.db
+          ek-dump-db iterate-bucket data key --decode | grep blue
+          ek-dump-logs data | grep blue
