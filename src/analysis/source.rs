@@ -40,6 +40,19 @@ pub(crate) enum Fetch<'a> {
     Matching(Predicate<'a>),
 }
 
+impl Fetch<'_> {
+    /// Returns what a scan yields for a selected pair.
+    pub(crate) fn apply(self, pair: KeyValue) -> Option<KeyValue> {
+        match self {
+            Self::Keys => Some(KeyValue { value: Default::default(), ..pair }),
+            Self::Values => Some(pair),
+            Self::Matching(accepts) => {
+                accepts(&pair.key, &pair.value, pair.mod_revision).then_some(pair)
+            }
+        }
+    }
+}
+
 /// The retained changes of some keys, ordered by key and then by revision.
 pub(crate) struct KeyHistory<'a> {
     /// 0 if nothing was compacted.

@@ -62,13 +62,7 @@ impl Source for &MemoryStore {
         _: OnProgress<'a>,
     ) -> Result<Stream<'a, KeyValue>, SourceError> {
         let pairs = self.pairs.iter().filter(|pair| selector.contains(&pair.key)).cloned();
-        Ok(Box::new(pairs.filter_map(move |pair| match fetch {
-            Fetch::Keys => Some(Ok(KeyValue { value: Default::default(), ..pair })),
-            Fetch::Values => Some(Ok(pair)),
-            Fetch::Matching(accepts) => {
-                accepts(&pair.key, &pair.value, pair.mod_revision).then_some(Ok(pair))
-            }
-        })))
+        Ok(Box::new(pairs.filter_map(move |pair| fetch.apply(pair).map(Ok))))
     }
 
     fn changes(&self, _: &Selector, _: OnProgress<'_>) -> Result<KeyHistory<'_>, SourceError> {

@@ -29,14 +29,10 @@ impl Source for KeyFile {
     ) -> Result<Stream<'a, KeyValue>, SourceError> {
         Ok(Box::new(self.sorted_pairs()?.zip(1..).filter_map(move |(pair, done)| {
             progress(done, self.key_count());
-            match (pair, fetch) {
-                (Err(error), _) => Some(Err(error.into())),
-                (Ok(pair), _) if !selector.contains(&pair.key) => None,
-                (Ok(pair), Fetch::Keys) => Some(Ok(KeyValue { value: Default::default(), ..pair })),
-                (Ok(pair), Fetch::Values) => Some(Ok(pair)),
-                (Ok(pair), Fetch::Matching(accepts)) => {
-                    accepts(&pair.key, &pair.value, pair.mod_revision).then_some(Ok(pair))
-                }
+            match pair {
+                Err(error) => Some(Err(error.into())),
+                Ok(pair) if selector.contains(&pair.key) => fetch.apply(pair).map(Ok),
+                Ok(_) => None,
             }
         })))
     }

@@ -131,13 +131,11 @@ impl Source for ClusterSource<'_> {
         let mut scan = self.runtime.block_on(scan)?;
         let pairs = batches(move || self.runtime.block_on(scan.next_page()));
         let has_filter = selector.objects().is_set();
-        Ok(Box::new(pairs.filter(move |pair| match (pair, fetch) {
+        Ok(Box::new(pairs.filter_map(move |pair| match pair {
+            Err(error) => Some(Err(error)),
             // Under a guessed root, the range of a resource can hold other keys.
-            (Ok(pair), _) if has_filter && !selector.contains(&pair.key) => false,
-            (Ok(pair), Fetch::Matching(accepts)) => {
-                accepts(&pair.key, &pair.value, pair.mod_revision)
-            }
-            _ => true,
+            Ok(pair) if has_filter && !selector.contains(&pair.key) => None,
+            Ok(pair) => fetch.apply(pair).map(Ok),
         })))
     }
 
