@@ -46,8 +46,33 @@ const CORE: &str = "configmaps endpoints limitranges namespaces nodes persistent
     persistentvolumes pods podtemplates replicationcontrollers resourcequotas secrets \
     serviceaccounts services";
 
-fn is_core(resource: &[u8]) -> bool {
-    CORE.split(' ').any(|plural| plural.as_bytes() == resource)
+fn lists(plurals: &str, resource: &[u8]) -> bool {
+    plurals.split(' ').any(|plural| plural.as_bytes() == resource)
+}
+
+/// The API groups of the resources in [`BUILT_IN`] that are not in [`CORE`].
+const GROUPS: [(&str, &str); 12] = [
+    ("apiextensions.k8s.io", "customresourcedefinitions"),
+    ("apps", "controllerrevisions daemonsets deployments replicasets statefulsets"),
+    ("autoscaling", "horizontalpodautoscalers"),
+    ("batch", "cronjobs jobs"),
+    ("certificates.k8s.io", "certificatesigningrequests"),
+    ("coordination.k8s.io", "leases"),
+    ("discovery.k8s.io", "endpointslices"),
+    ("events.k8s.io", "events"),
+    ("networking.k8s.io", "ingresses networkpolicies"),
+    ("policy", "poddisruptionbudgets"),
+    ("rbac.authorization.k8s.io", "clusterrolebindings clusterroles rolebindings roles"),
+    ("storage.k8s.io", "storageclasses"),
+];
+
+/// Returns whether `group` can be the group of a resource whose keys omit it.
+fn is_omitted_group(group: &str, resource: &[u8]) -> bool {
+    match GROUPS.iter().find(|(_, plurals)| lists(plurals, resource)) {
+        Some((own, _)) => group == *own,
+        None if lists(CORE, resource) => false,
+        None => group.ends_with(".k8s.io") || group.ends_with(".openshift.io"),
+    }
 }
 
 pub(super) fn is_built_in(resource: &[u8]) -> bool {
@@ -89,13 +114,7 @@ impl ResourceName {
                 (None, _) => true,
                 (Some(group), Some(stored)) => group.as_bytes() == stored,
                 // `pods.metrics.k8s.io` must not match Pods.
-                (Some(_), None) if is_core(key.resource) => false,
-                // The keys of built-in resources omit the group.
-                (Some(group), None) => {
-                    matches!(&group[..], "apps" | "autoscaling" | "batch" | "policy")
-                        || group.ends_with(".k8s.io")
-                        || (group.ends_with(".openshift.io") && !is_built_in(key.resource))
-                }
+                (Some(group), None) => is_omitted_group(group, key.resource),
             }
     }
 }

@@ -220,6 +220,11 @@ fn del_tells_resources_of_the_same_name_apart() {
     let sandbox = Sandbox::with_ekd("");
     fill(&sandbox, "/registry/");
     assert_eq!(sandbox.ctl("del --resource pods.metrics.k8s.io").ok(), "0\n");
+    sandbox.script("put /registry/deployments/shop/other x");
+    for group in ["batch", "metrics.k8s.io"] {
+        assert_eq!(sandbox.ctl(&format!("del --resource deployments.{group}")).ok(), "0\n");
+    }
+    assert_ne!(sandbox.ctl("del --resource deployments.apps").ok(), "0\n");
     sandbox
         .ctl("del --resource svc --dry-run")
         .exits(0)
