@@ -67,6 +67,15 @@ impl Found {
     }
 }
 
+/// The patterns that may be copied from stored JSON. Other patterns must not see that text, because
+/// `image.*latest` would match across its fields.
+#[derive(Debug)]
+enum StoredJson {
+    None,
+    Some(Box<Matcher>),
+    All,
+}
+
 #[derive(Debug)]
 pub(crate) struct Matcher {
     regex: Regex,
@@ -76,9 +85,7 @@ pub(crate) struct Matcher {
     prefilter: Option<Prefilter>,
     /// The length of text above which a search is timed.
     first_prefix: usize,
-    /// Whether a pattern may be copied from stored JSON. Other patterns must not see that text,
-    /// because `image.*latest` would match across its fields.
-    searches_stored_json: bool,
+    stored_json: StoredJson,
     options: MatchOptions,
 }
 
@@ -111,9 +118,15 @@ impl Matcher {
             _ => (between("", "")?, None),
         };
         let prefilter = Prefilter::new(&words, options.ignore_case).filter(|_| !options.decode_all);
-        let searches_stored_json = options.fixed || any.contains('"');
+        let lines = patterns.iter().flat_map(|pattern| pattern.split('\n'));
+        let quoted: Vec<_> = lines.filter(|it| it.contains('"')).map(str::to_owned).collect();
+        let stored_json = match quoted.len() {
+            count if options.fixed || count == alternatives.len() => StoredJson::All,
+            0 => StoredJson::None,
+            _ => StoredJson::Some(Box::new(Self::new(&quoted, options.clone())?)),
+        };
         let first_prefix = first_prefix(&any);
-        Ok(Self { regex, ascii_words, prefilter, first_prefix, searches_stored_json, options })
+        Ok(Self { regex, ascii_words, prefilter, first_prefix, stored_json, options })
     }
 
     fn regex_for(&self, text: &[u8]) -> &Regex {
@@ -248,8 +261,12 @@ impl Search<'_> {
         }
         let result = self.field(&object);
         self.finish(result);
-        if self.matcher.searches_stored_json
-            && self.found.lines.is_empty()
+        match &self.matcher.stored_json {
+            StoredJson::None => return,
+            StoredJson::Some(matcher) => self.matcher = matcher,
+            StoredJson::All => {}
+        }
+        if self.found.lines.is_empty()
             && !self.found.masked
             && stored.trim_ascii_start().starts_with(b"{")
         {

@@ -150,6 +150,8 @@ fn stored_json_matches_unless_it_is_masked() {
     assert_eq!(sandbox.ctl(r#"grep -l "ipipMode":"A.*s""#).ok(), "/pool\n");
     // A pattern without a quote does not match across fields.
     sandbox.ctl("grep Widget.*Always").exits(1);
+    sandbox.ctl(r#"grep -e Widget.*Always -e absent""#).exits(1);
+    assert_eq!(sandbox.ctl(r#"grep -l -e absent -e "Always""#).ok(), "/pool\n");
 }
 
 #[test]
