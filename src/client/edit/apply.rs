@@ -42,8 +42,16 @@ impl Applier<'_> {
         let mut writer = Writer::new(self.client).on_split(self.on_split);
         let mut granted = HashSet::new();
         let mut done = 0;
+        let mut pending = Vec::new();
+        let mut unwritten = HashSet::new();
         while done < plan.writes {
-            let batch = changes.next().await?;
+            if pending.is_empty() {
+                pending = changes.next().await?;
+            }
+            let mut batch = take_independent(&mut pending);
+            for volume in batch.iter_mut().filter(|it| unwritten.contains(&it.claim_key)) {
+                volume.set_action(Action::Modified);
+            }
             done += batch.len() as u64;
             if done < plan.writes {
                 (self.on_split)();
@@ -52,11 +60,19 @@ impl Applier<'_> {
                 self.grant(change.lease).await?;
             }
             let mut failed = Vec::new();
-            let mut count = |change: Change| match change.action() {
-                Action::Modified | Action::Expired | Action::TooLarge if rejected.is_some() => {
-                    failed.push(change);
+            let mut count = |change: Change| {
+                let has_failed = matches!(
+                    change.action(),
+                    Action::Modified | Action::Expired | Action::TooLarge
+                );
+                if has_failed && plan.claim_keys.contains(&change.key) {
+                    unwritten.insert(change.key.clone());
                 }
-                _ => summary.count(&change),
+                if has_failed && rejected.is_some() {
+                    failed.push(change);
+                } else {
+                    summary.count(&change);
+                }
             };
             writer.write(batch, &mut count).await?;
             if let Some(rejected) = &mut rejected {
@@ -75,6 +91,17 @@ impl Applier<'_> {
             _ => Ok(()),
         }
     }
+}
+
+/// Takes the changes before the first volume whose claim is among them. That volume must wait for the
+/// claim's result.
+fn take_independent(changes: &mut Vec<Change>) -> Vec<Change> {
+    let waits = |index: &usize| {
+        let claim = &changes[*index].claim_key;
+        !claim.is_empty() && changes[..*index].iter().any(|earlier| earlier.key == claim)
+    };
+    let length = (0..changes.len()).find(waits).unwrap_or(changes.len());
+    changes.drain(..length).collect()
 }
 
 fn is_write(change: &io::Result<Change>) -> bool {

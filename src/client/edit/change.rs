@@ -57,6 +57,10 @@ pub(crate) struct Change {
     /// The value that is replaced. It is set only for a dry run that shows values.
     #[prost(bytes = "bytes", tag = "9")]
     pub(crate) previous: Bytes,
+    /// For a volume, the key of the claim that the same plan restores. The volume is written only
+    /// after that claim, because Kubernetes releases a volume whose claim is missing.
+    #[prost(bytes = "bytes", tag = "10")]
+    pub(crate) claim_key: Bytes,
 }
 
 impl Change {

@@ -70,7 +70,7 @@ pub(crate) fn plan_copy(
         }
         review.add(change, current.as_ref(), Some(&copy))?;
     }
-    Ok(review.plan)
+    review.finish()
 }
 
 /// Returns whether the value is a Kubernetes object that is valid only under its original key. An

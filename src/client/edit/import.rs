@@ -3,7 +3,7 @@
 //! A plan omits the keys that already match, so running an interrupted import again completes it.
 
 use super::writer::next_batch;
-use super::{Action, Change, EditError, Plan, Review, Summary, Writer};
+use super::{Action, Change, Coverage, EditError, Plan, Review, Summary, Writer};
 use crate::analysis::seed::KeyFile;
 use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Selector, Source, join};
 use crate::client::Client;
@@ -21,10 +21,7 @@ pub(crate) struct Import<'a> {
 
 pub(crate) struct Prune {
     pub(crate) plan: Plan,
-    /// The number of selected keys in the file.
-    pub(crate) selected: u64,
-    /// A prefix, namespace or resource that has keys to delete, but no key in the file.
-    pub(crate) emptied: Option<Selector>,
+    pub(crate) coverage: Coverage,
 }
 
 impl Import<'_> {
@@ -50,28 +47,21 @@ impl Import<'_> {
     ) -> Result<Prune, EditError> {
         let wanted = self.file.scan(self.selector, Fetch::Values, progress)?;
         let current = cluster.scan(self.selector, Fetch::Values, NO_PROGRESS)?;
-        let mut selected = 0;
-        // Each part of the selection, with whether the cluster has a key in it.
-        let mut unmatched: Vec<_> =
-            self.selector.terms().into_iter().map(|term| (term, false)).collect();
+        let mut coverage = Coverage::new(self.selector);
         for pairs in join(wanted, current) {
             match pairs? {
                 [Some(wanted), current] => {
-                    selected += 1;
-                    unmatched.retain(|(term, _)| !term.contains(&wanted.key));
+                    coverage.record_wanted(&wanted.key);
                     self.add(&wanted, current.as_ref(), &mut review)?;
                 }
                 [None, Some(current)] => {
-                    for (term, has_keys) in &mut unmatched {
-                        *has_keys |= term.contains(&current.key);
-                    }
+                    coverage.record_deletion(&current.key);
                     review.add(Change::delete(&current), Some(&current), None)?;
                 }
                 [None, None] => {}
             }
         }
-        let emptied = unmatched.into_iter().find_map(|(term, has_keys)| has_keys.then_some(term));
-        Ok(Prune { plan: review.plan, selected, emptied })
+        Ok(Prune { plan: review.finish()?, coverage })
     }
 
     /// Plans the rejected changes again, because another client changed their keys or because a
@@ -131,7 +121,7 @@ impl Import<'_> {
         loop {
             let batch = next_batch(pairs, |pair| pair.key.len() + pair.value.len())?;
             if batch.is_empty() {
-                return Ok(review.plan);
+                return review.finish();
             }
             let keys = batch.iter().map(|pair| pair.key.clone()).collect();
             for (wanted, current) in

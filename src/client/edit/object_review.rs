@@ -4,9 +4,12 @@
 //! whose claim is gone, and they delete an object whose owner is gone. Both compare UIDs, so an
 //! object that gets another UID counts as deleted.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
+
+use bytes::Bytes;
 
 use super::Risk;
+use super::orphans::{Orphans, Replacement};
 use super::survey::Survey;
 use crate::analysis::SourceError;
 use crate::kubernetes::{Decoder, Inspection, Lifecycle, Location, Root};
@@ -17,26 +20,70 @@ pub(super) struct Findings {
     pub(super) risks: Vec<Risk>,
     /// The key that [`Risk::EncryptionKey`] refers to.
     pub(super) encryption_key: String,
+    /// The key of the restored claim that the new value is bound to.
+    pub(super) claim_key: Bytes,
+    pub(super) effect: Effect,
+}
+
+/// What later changes of the plan need to know about a change.
+#[derive(Debug, Default)]
+pub(super) struct Effect {
     /// The UID of the new value, if that is a claim.
-    pub(super) claim: Option<String>,
+    claim: Option<String>,
+    replacement: Replacement,
+}
+
+/// What the plan does with a claim.
+enum Claim {
+    Skipped,
+    Updated,
+    /// The claim's UID does not exist until this key is written.
+    Restored(Bytes),
 }
 
 pub(super) struct ObjectReview<'a> {
     root: &'a Root,
     decoder: &'a Decoder,
-    /// Whether the plan writes or skips a claim, by UID. In key order, claims precede volumes.
-    claims: HashMap<String, bool>,
+    /// The claims of the plan, by UID. In key order, claims precede volumes.
+    claims: HashMap<String, Claim>,
+    orphans: Orphans,
+    /// The plan writes an object that can own a claim, and whose UID cannot be read.
+    has_unread_owner: bool,
     /// The plan has a claim whose UID cannot be read.
     has_unread_claim: bool,
 }
 
 impl<'a> ObjectReview<'a> {
     pub(super) fn new(root: &'a Root, decoder: &'a Decoder) -> Self {
-        Self { root, decoder, claims: HashMap::new(), has_unread_claim: false }
+        Self {
+            root,
+            decoder,
+            claims: HashMap::new(),
+            orphans: Orphans::default(),
+            has_unread_owner: false,
+            has_unread_claim: false,
+        }
     }
 
-    pub(super) fn record_claim(&mut self, uid: Option<String>, is_written: bool) {
-        self.claims.extend(uid.map(|uid| (uid, is_written)));
+    /// Records whether the plan writes a change that was assessed.
+    pub(super) fn record(&mut self, key: &Bytes, effect: Effect, is_written: bool) {
+        let claim = match (is_written, &effect.replacement.added) {
+            (false, _) => Claim::Skipped,
+            (true, None) => Claim::Updated,
+            (true, Some(_)) => Claim::Restored(key.clone()),
+        };
+        self.claims.extend(effect.claim.map(|uid| (uid, claim)));
+        if is_written {
+            self.orphans.record(key, effect.replacement);
+        }
+    }
+
+    /// Returns the keys of the restored claims that would have no owner.
+    pub(super) fn orphaned_claims(
+        &self,
+        survey: &mut Survey<'_>,
+    ) -> Result<HashSet<Bytes>, SourceError> {
+        if self.has_unread_owner { Ok(HashSet::new()) } else { self.orphans.find(survey) }
     }
 
     /// Finds the risks of replacing `old` with `new`. `None` means that the key is absent.
@@ -54,8 +101,10 @@ impl<'a> ObjectReview<'a> {
             return Ok(found);
         }
         let location = old.or(new).and_then(|pair| Location::of(self.root, &pair.key));
-        self.has_unread_claim |= matches!(after, Inspection::Encrypted | Inspection::Damaged)
-            && location.is_some_and(|it| it.key.resource == b"persistentvolumeclaims");
+        if let (Inspection::Encrypted | Inspection::Damaged, Some(location)) = (&after, location) {
+            self.has_unread_claim |= location.key.resource == b"persistentvolumeclaims";
+            self.has_unread_owner |= !location.is_plain_data();
+        }
         // The API server never changes the UID under an existing key.
         let is_same_key =
             old.zip(new).is_some_and(|(old, new)| old.create_revision == new.create_revision);
@@ -79,6 +128,9 @@ impl<'a> ObjectReview<'a> {
             _ if location.is_some_and(|it| it.usually_has_finalizers()) => Some(Risk::Undecodable),
             _ => Some(Risk::Unchecked),
         });
+        let [old_uid, new_uid] = [&before, &after].map(|it| it.object().map(|it| &it.uid));
+        let changes_uid = old_uid != new_uid;
+        found.effect.replacement.removed = old_uid.filter(|_| changes_uid).cloned();
         if let Inspection::Object(new) = after {
             if self.releases_volume(survey, location, before.object(), &new)? {
                 found.risks.push(Risk::Release);
@@ -86,7 +138,14 @@ impl<'a> ObjectReview<'a> {
             if new.is_terminating && !before.object().is_some_and(|old| old.is_terminating) {
                 found.risks.push(Risk::Terminating);
             }
-            found.claim = new.is_claim.then_some(new.uid);
+            if let Some(Claim::Restored(key)) =
+                new.claim.as_ref().and_then(|it| self.claims.get(it))
+            {
+                found.claim_key = key.clone();
+            }
+            found.effect.claim = new.is_claim.then(|| new.uid.clone());
+            found.effect.replacement.added =
+                location.filter(|_| changes_uid).map(|location| (new, location.root.to_vec()));
         }
         if let Some(name) = new.and_then(|pair| self.decoder.encryption_key(&pair.value))
             && let Some(location) = location
@@ -111,8 +170,8 @@ impl<'a> ObjectReview<'a> {
         }
         let (Some(claim), Some(location)) = (&new.claim, location) else { return Ok(false) };
         let is_at_risk = match (old, self.claims.get(claim)) {
-            (_, Some(true)) => false,
-            (None, Some(false)) => true,
+            (_, Some(Claim::Updated | Claim::Restored(_))) => false,
+            (None, Some(Claim::Skipped)) => true,
             (None, None) if !new.is_erased_on_release || self.has_unread_claim => false,
             (None, None) => {
                 // No controller watches a root without objects.

@@ -28,6 +28,8 @@ pub(crate) struct Plan {
     /// The risks of those changes.
     pub(crate) risks: BTreeSet<Risk>,
     pub(crate) summary: Summary,
+    /// The keys that [`Change::claim_key`] names in those changes.
+    pub(super) claim_keys: BTreeSet<Bytes>,
 }
 
 impl Plan {
@@ -41,6 +43,9 @@ impl Plan {
         if change.writes() {
             self.writes += 1;
             self.risks.extend(change.risks());
+            if !change.claim_key.is_empty() {
+                self.claim_keys.insert(change.claim_key.clone());
+            }
         }
         self.tail.extend(change.encoded_len().to_le_bytes());
         change.encode(&mut self.tail)?;
@@ -50,6 +55,18 @@ impl Plan {
             self.tail.clear();
         }
         Ok(())
+    }
+
+    /// Returns a plan in which `edit` has been applied to each stored change.
+    pub(super) fn rewrite(self, mut edit: impl FnMut(&mut Change)) -> io::Result<Self> {
+        let summary = Summary { unchanged: self.omitted, ..Summary::default() };
+        let mut plan = Self { omitted: self.omitted, summary, ..Self::default() };
+        for change in self.changes()? {
+            let mut change = change?;
+            edit(&mut change);
+            plan.push(&change)?;
+        }
+        Ok(plan)
     }
 
     /// Returns the number of stored changes.

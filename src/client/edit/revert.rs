@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{Action, Change, EditError, Lineage, Plan, Review};
+use super::{Action, Change, Coverage, EditError, Lineage, Plan, Review};
 use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Selector, Source, join};
 use crate::pb::mvccpb::KeyValue;
 
@@ -11,6 +11,7 @@ use crate::pb::mvccpb::KeyValue;
 pub(crate) struct Revert {
     pub(crate) plan: Plan,
     pub(crate) lineage: Lineage,
+    pub(crate) coverage: Coverage,
     /// The selected key that has the highest mod revision in the target.
     pub(crate) newest: Option<KeyValue>,
     /// The keys that were selected by exact name, but exist in neither the cluster nor the target.
@@ -30,7 +31,7 @@ pub(crate) fn plan_revert(
     let past = target.scan(selector, Fetch::Values, NO_PROGRESS)?;
     let current = cluster.scan(selector, Fetch::Values, progress)?;
     let missing = selector.exact_keys().iter().cloned().collect();
-    let mut revert = Revert { missing, ..Revert::default() };
+    let mut revert = Revert { missing, coverage: Coverage::new(selector), ..Revert::default() };
     for pairs in join(past, current) {
         let [past, current] = pairs?;
         if let Some(current) = &current {
@@ -38,6 +39,7 @@ pub(crate) fn plan_revert(
         }
         let change = match (&past, current.as_ref()) {
             (Some(past), current) => {
+                revert.coverage.record_wanted(&past.key);
                 let put = |lease| Change::put(past.key.clone(), past.value.clone(), lease, current);
                 match put(past.lease) {
                     change if !change.writes() || past.lease == 0 => change,
@@ -46,12 +48,15 @@ pub(crate) fn plan_revert(
                     change => Change { action: Action::Expired.into(), ..change },
                 }
             }
-            (None, Some(current)) => Change::delete(current),
+            (None, Some(current)) => {
+                revert.coverage.record_deletion(&current.key);
+                Change::delete(current)
+            }
             (None, None) => continue,
         };
         revert.missing.remove(&change.key[..]);
         review.add(change, current.as_ref(), past.as_ref())?;
         revert.newest = revert.newest.into_iter().chain(past).max_by_key(|pair| pair.mod_revision);
     }
-    Ok(Revert { plan: review.plan, ..revert })
+    Ok(Revert { plan: review.finish()?, ..revert })
 }

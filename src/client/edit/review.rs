@@ -36,7 +36,7 @@ pub(crate) struct Review<'a> {
     objects: ObjectReview<'a>,
     /// Whether a lock is held, by the prefix of its keys.
     held_locks: HashMap<Vec<u8>, bool>,
-    pub(super) plan: Plan,
+    plan: Plan,
 }
 
 impl<'a> Review<'a> {
@@ -76,6 +76,28 @@ impl<'a> Review<'a> {
             change.risks.clear();
         }
         Ok(self.plan.push(&change)?)
+    }
+
+    /// Applies the rules that need the whole plan, and returns the plan.
+    pub(super) fn finish(mut self) -> Result<Plan, EditError> {
+        let orphans = self.objects.orphaned_claims(&mut self.survey)?;
+        if orphans.is_empty() {
+            return Ok(self.plan);
+        }
+        Ok(self.plan.rewrite(|change| {
+            let risk = match change.writes() {
+                true if orphans.contains(&change.key) => Risk::Collection,
+                true if orphans.contains(&change.claim_key) => Risk::Release,
+                _ => return,
+            };
+            if !self.options.allow_unsafe {
+                change.set_action(Action::Protected);
+                change.risks.clear();
+            }
+            change.push_risks(risk);
+            change.risks.sort_unstable();
+            change.risks.dedup();
+        })?)
     }
 
     fn assess(
@@ -130,7 +152,8 @@ impl<'a> Review<'a> {
         }
         change.risks = risks.into_iter().map(Into::into).collect();
         change.encryption_key = found.encryption_key;
-        self.objects.record_claim(found.claim, change.writes());
+        change.claim_key = found.claim_key;
+        self.objects.record(&change.key, found.effect, change.writes());
         Ok(())
     }
 

@@ -25,6 +25,8 @@ pub(super) struct Objects {
     pub(super) protected_owners: HashSet<String>,
     /// False if the user may not read the objects, or if a claim cannot be decoded.
     pub(super) is_complete: bool,
+    /// An object that can own a claim cannot be decoded, so `uids` may lack an owner.
+    pub(super) has_unread_owner: bool,
 }
 
 /// A root, and optionally one of its namespaces.
@@ -137,6 +139,8 @@ impl<'a> Survey<'a> {
                     let object = selector.root().parse(&key);
                     has_unread_claim |=
                         object.is_some_and(|it| it.resource == b"persistentvolumeclaims");
+                    objects.has_unread_owner |=
+                        Location::of(selector.root(), &key).is_some_and(|it| !it.is_plain_data());
                 }
                 Inspection::Foreign => {}
             }

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::harness::Cluster;
 
-const CLAIM: &str = "persistentvolumeclaims/shop/data";
+pub(super) const CLAIM: &str = "persistentvolumeclaims/shop/data";
 const VOLUME: &str = "persistentvolumes/disk";
 
 /// Returns each change of a dry run as `CHANGE KEY RISK...`, with the last segment of the key.
@@ -23,12 +23,12 @@ fn revert(revision: i64) -> String {
     format!("ekctl revert --prefix /registry/ --rev {revision}")
 }
 
-fn put_claim(cluster: &Cluster, metadata: Value) {
+pub(super) fn put_claim(cluster: &Cluster, metadata: Value) {
     let fields = json!({"metadata": metadata, "spec": {"volumeName": "disk"}});
     cluster.put_object(CLAIM, "PersistentVolumeClaim", fields);
 }
 
-fn put_volume(cluster: &Cluster, claim: &str, policy: &str) {
+pub(super) fn put_volume(cluster: &Cluster, claim: &str, policy: &str) {
     let spec = json!({"claimRef": {"uid": claim}, "persistentVolumeReclaimPolicy": policy});
     cluster.put_object(
         VOLUME,
@@ -145,6 +145,40 @@ fn volume_is_not_released() {
     assert_eq!(plan(&cluster, &revert(4)), skipped);
     cluster.ok(&format!("ekctl del /registry/{VOLUME}"));
     assert_eq!(plan(&cluster, &revert(4)), skipped);
+}
+
+#[test]
+fn claim_is_not_restored_without_an_owner() {
+    let cluster = Cluster::with("");
+    let put_set = |metadata| {
+        cluster.put_object("statefulsets/shop/set", "StatefulSet", json!({"metadata": metadata}))
+    };
+    cluster.put_object("namespaces/shop", "Namespace", json!({"metadata": {"uid": "ns"}}));
+    put_set(json!({"uid": "old"}));
+    put_claim(&cluster, json!({"uid": "first", "ownerReferences": [{"uid": "old"}]}));
+    put_volume(&cluster, "first", "Delete");
+    cluster.ok("ekctl export --resource pvc,pv > storage");
+    put_volume(&cluster, "first", "Retain");
+    cluster.ok(&format!("ekctl del /registry/{CLAIM}"));
+    let commands = ["ekctl revert --resource pvc,pv --rev 5", "ekctl import storage --overwrite"];
+    for command in commands {
+        assert_eq!(plan(&cluster, command), ["added data", "changed disk"]);
+    }
+    put_set(json!({"uid": "new"}));
+    let before = cluster.state();
+    for command in commands {
+        assert_eq!(
+            plan(&cluster, command),
+            ["protected data collection", "protected disk release"]
+        );
+        let forced = plan(&cluster, &format!("{command} --allow-unsafe"));
+        assert_eq!(forced, ["added data collection", "changed disk release"]);
+        cluster.exits(command, 7, "as unsafe");
+    }
+    assert_eq!(cluster.state(), before);
+    // The owner comes after its claim in key order.
+    assert_eq!(plan(&cluster, &revert(5)), ["added data", "changed disk", "changed set"]);
+    assert_eq!(plan(&cluster, "ekd run -- ekctl import storage"), ["added data", "added disk"]);
 }
 
 #[test]

@@ -7,6 +7,7 @@ use std::time::Duration;
 use serde_json::json;
 
 use super::harness::Cluster;
+use super::objects::{CLAIM, put_claim, put_volume};
 use crate::cli::ctl::terminal::terminal;
 
 /// Waits for `prompt`, and types the result of `answer`. Returns the screen and the exit code.
@@ -159,6 +160,28 @@ fn object_that_gets_a_finalizer_during_the_prompt_stays() {
         };
         assert_eq!(converse(&cluster, &format!("ekctl {command}"), "[y/N] ", &interfere).1, 7);
         assert!(cluster.state().contains("finalizers"), "{command}");
+    }
+}
+
+#[test]
+fn volume_is_skipped_if_its_claim_is_created_again_during_the_prompt() {
+    for command in ["revert --prefix / --from old", "import old --overwrite"] {
+        let cluster = Cluster::with("");
+        put_claim(&cluster, json!({"uid": "first"}));
+        put_volume(&cluster, "first", "Delete");
+        // The encrypted value makes `import` ask.
+        cluster.ok(&format!(
+            "ekctl put /registry/secrets/n/a k8s:enc:aescbc:v1:key1:x; ekctl export > old
+            ekctl del /registry/secrets/n/a; ekctl del /registry/{CLAIM}"
+        ));
+        put_volume(&cluster, "first", "Retain");
+        let interfere = || {
+            put_claim(&cluster, json!({"uid": "second"}));
+            "y\n"
+        };
+        assert_eq!(converse(&cluster, &format!("ekctl {command}"), "[y/N] ", &interfere).1, 7);
+        let state = cluster.state();
+        assert!(state.contains("second") && state.contains("Retain"), "{command}: {state}");
     }
 }
 

@@ -129,15 +129,15 @@ fn prune(
     let plan =
         import.plan_prune(&cluster, bulk.review(), &|done, total| progress.update(done, total));
     drop(progress);
-    let Prune { plan, selected, emptied } = plan.map_err(|error| bulk.explain(error))?;
-    let unmatched = if selected == 0 { Some(selector) } else { emptied.as_ref() };
+    let Prune { plan, coverage } = plan.map_err(|error| bulk.explain(error))?;
+    let unmatched = if coverage.selected == 0 { Some(selector) } else { coverage.emptied() };
     if let Some(part) = unmatched.filter(|_| !args.force) {
         let reason =
             format!("no key in the file matches {part}, so --prune would only delete there");
         let hint = "if that is intended, review it with --force --dry-run, then pass --force";
         return Err(rejected(path, &reason, hint));
     }
-    warn_about_unselected(import.file.key_count() - selected, selector);
+    warn_about_unselected(import.file.key_count() - coverage.selected, selector);
     bulk.confirm(&format!("Make {selector} match {}", name(path)), &plan, Ask::Always)?;
     bulk.run("Imported", &plan, cluster.revision(), out)
 }
@@ -210,7 +210,7 @@ fn write(
     Err(explain(EditError::Contended { key }))
 }
 
-fn warn_about_unselected(keys: u64, selector: &Selector) {
+pub(super) fn warn_about_unselected(keys: u64, selector: &Selector) {
     if keys > 0 {
         let keys = count(keys, "key");
         complain(&format!("warning: ignored {keys} of the file outside {selector}\n"));

@@ -3,9 +3,10 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
+use super::import::warn_about_unselected;
 use crate::analysis::seed::{KeyFile, Verify};
 use crate::analysis::{Selector, Source};
-use crate::client::edit::{Lineage, Revert, plan_revert};
+use crate::client::edit::{Coverage, Lineage, Revert, plan_revert};
 use crate::cmd::Progress;
 use crate::cmd::analysis::{ChecksumArgs, Positional, SelectorArgs, SummaryFormat, count, escape};
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, is_compacted, name_permission, read_at};
@@ -99,7 +100,9 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
                 StoredKeys::Database(file) => file,
                 StoredKeys::File(file) => {
                     check_key_file(file, &target, args.force)?;
-                    return compare(file);
+                    let revert = compare(file)?;
+                    check_coverage(file, &revert.coverage, selector, &target, args.force)?;
+                    return Ok(revert);
                 }
             };
             // Scripts pipe a backup to `revert` without `--yes`.
@@ -158,6 +161,27 @@ fn check_key_file(file: &KeyFile, name: &str, force: bool) -> Result<(), Failure
     }
     if file.doubts().is_some() && !force {
         return Err(refusal(&format!("{name} may not be an exact copy of the keys")));
+    }
+    Ok(())
+}
+
+/// Applies the checks of `import --prune`, because nothing ties a key file to this cluster.
+fn check_coverage(
+    file: &KeyFile,
+    coverage: &Coverage,
+    selector: &Selector,
+    name: &str,
+    force: bool,
+) -> Result<(), Failure> {
+    if let Some(part) = coverage.emptied().filter(|_| coverage.selected > 0 && !force) {
+        let reason =
+            format!("nothing in {name} matches {part}, so the revert would only delete there");
+        return Err(refusal(&reason));
+    }
+    // A selection is the usual way to take a part of an export. A map is typed, so a key outside
+    // the selection may be a mistake.
+    if matches!(file, KeyFile::Document(_)) {
+        warn_about_unselected(file.key_count() - coverage.selected, selector);
     }
     Ok(())
 }

@@ -1,0 +1,36 @@
+//! Finds the parts of a selection in which a plan would only delete. A mistyped prefix or the wrong
+//! file has that effect.
+
+use crate::analysis::Selector;
+
+#[derive(Default)]
+pub(crate) struct Coverage {
+    /// The number of selected keys in the wanted state.
+    pub(crate) selected: u64,
+    /// The prefixes, namespaces and resources without a wanted key, each with whether the cluster
+    /// has a key in it.
+    unmatched: Vec<(Selector, bool)>,
+}
+
+impl Coverage {
+    pub(super) fn new(selector: &Selector) -> Self {
+        let unmatched = selector.terms().into_iter().map(|term| (term, false)).collect();
+        Self { selected: 0, unmatched }
+    }
+
+    pub(super) fn record_wanted(&mut self, key: &[u8]) {
+        self.selected += 1;
+        self.unmatched.retain(|(term, _)| !term.contains(key));
+    }
+
+    pub(super) fn record_deletion(&mut self, key: &[u8]) {
+        for (term, has_keys) in &mut self.unmatched {
+            *has_keys |= term.contains(key);
+        }
+    }
+
+    /// Returns a prefix, namespace or resource that has keys to delete, but no wanted key.
+    pub(crate) fn emptied(&self) -> Option<&Selector> {
+        self.unmatched.iter().find_map(|(term, has_keys)| has_keys.then_some(term))
+    }
+}
