@@ -20,6 +20,8 @@ const MAX_DEPTH: usize = 32;
 const MAX_NAME_CHARS: usize = 65_536;
 /// The total size that the aliases of one document may stand for.
 const MAX_ALIAS_BYTES: u64 = 256 << 20;
+/// Bounds the memory of a document, because a node takes over 100 bytes however short its text is.
+const MAX_NODES: usize = 10_000_000;
 /// What each node adds to the size of an alias, so that empty values also count.
 const NODE_BYTES: u64 = 32;
 
@@ -61,6 +63,7 @@ pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error
         Err(_) => text.lines().collect(),
     };
     let mut alias_bytes = 0;
+    let mut node_count = 0;
     let mut is_flow_map = false;
     let mut anchors = HashMap::<usize, Node>::new();
     let (mut parents, mut nodes) = (Vec::new(), Vec::<Node>::new());
@@ -79,6 +82,12 @@ pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error
                 if is_json && text.split_whitespace().any(json::is_comment) =>
             {
                 return Err(Error::new(line, json::NO_COMMENTS));
+            }
+            // Word processors and chat tools replace quotes. YAML would store them as text.
+            Event::Scalar(text, ScalarStyle::Plain, ..)
+                if is_json && text.starts_with(['“', '”', '„']) =>
+            {
+                return Err(Error::new(line, "replace the typographic quotes with straight ones"));
             }
             // Without a comma, YAML reads the next quoted name as part of an unquoted value.
             Event::Scalar(text, ScalarStyle::Plain, ..)
@@ -128,6 +137,13 @@ pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error
             }
             _ => continue,
         };
+        node_count += 1;
+        if node_count > MAX_NODES {
+            return Err(Error::new(
+                line,
+                "the file has more than 10 million names and values; use NDJSON",
+            ));
+        }
         if anchor != 0 {
             anchors.insert(anchor, node.clone());
         }

@@ -16,6 +16,10 @@ pub(crate) fn choose_compression(
         .into_iter()
         .find(|(extension, _)| path.extension() == Some(extension.as_ref()));
     let format = match (flag, named) {
+        (Some("auto"), None) if path.extension().is_some_and(|it| it == "zstd" || it == "gzip") => {
+            note("warning: this file is not compressed; --compress auto knows only .gz and .zst");
+            None
+        }
         (Some("auto"), _) => named.map(|(_, format)| format),
         (None, Some((extension, format))) if warns => {
             note(format_args!(

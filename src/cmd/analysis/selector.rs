@@ -118,7 +118,9 @@ impl SelectorArgs {
             }
             Positional::Key | Positional::Prefix => false,
         };
-        if let Some(word) = rest.iter().find(is_unexpected) {
+        // In `P --prefix A B`, the surplus file A must not become a second prefix.
+        let surplus_file = || rest.iter().skip(1).find(|word| is_bare && is_input(word));
+        if let Some(word) = rest.iter().find(is_unexpected).or_else(surplus_file) {
             return Err(format!("{UNEXPECTED} {word:?}; select keys with --prefix or --exact-key"));
         }
         match positional {

@@ -168,7 +168,7 @@ impl App {
         };
         let rows = document.find(text);
         if rows.is_empty() {
-            self.notice = Some(format!("This value does not contain {text}"));
+            self.notice = Some(format!("The text shown does not contain {text}"));
             return;
         }
         let from = match self.detail.found_row {

@@ -45,6 +45,53 @@ fn doubtful_key_file_reverts_nothing() {
 }
 
 #[test]
+fn revert_has_the_safeguards_of_prune() {
+    let cluster = Cluster::with("/app/a=1 /db/a=1");
+    cluster.ok("printf '/app/a: 1\\n/other: 1\\n' > a.yaml");
+    let revert = "ekctl revert --prefix /app/ --from a.yaml";
+    cluster.exits(&format!("{revert} --prefix /db/"), 1, "matches prefix \"/db/\"");
+    cluster.exits(revert, 0, "ignored 1 key of the file");
+    assert_eq!(cluster.state(), "/app/a=1 /db/a=1");
+    cluster.ok(&format!("{revert} --prefix /db/ --force"));
+    assert_eq!(cluster.state(), "/app/a=1");
+}
+
+#[test]
+fn second_file_does_not_become_a_prefix() {
+    let cluster = Cluster::with("/app/a=1 /app/b=1");
+    cluster.ok("echo '/app/a: 1' > a.yaml; echo '/app/b: 1' > b.yaml");
+    for command in [
+        "import --prune /app/ a.yaml b.yaml --prefix",
+        "import --prune /app/ --prefix -y a.yaml b.yaml",
+        "revert /app/ --prefix --from a.yaml b.yaml",
+    ] {
+        cluster.exits(&format!("ekctl {command}"), 128, ".yaml\"");
+    }
+    assert_eq!(cluster.state(), "/app/a=1 /app/b=1");
+}
+
+#[test]
+fn saved_error_message_is_not_read_as_a_backup() {
+    let cluster = Cluster::with("/a=1");
+    cluster.ok(r#"echo '{"error":"AccessDenied"}' | tee backup.db db.json > download"#);
+    for command in ["ekutl export", "ekutl get /a", "ekctl revert --prefix / --force --from"] {
+        cluster.exits(&format!("{command} backup.db"), 1, "not a snapshot");
+    }
+    cluster.exits("ekutl get /a download", 0, "reading it as a map of keys");
+    assert_eq!(cluster.ok("ekutl get error db.json 2>&1"), "error\nAccessDenied\n");
+}
+
+#[test]
+fn export_does_not_vouch_for_the_output_of_get() {
+    let cluster = Cluster::with("a1=x a2=x");
+    cluster.ok("ekctl get a --prefix -w json --limit 1 > partial; ekctl put leased x --ttl 600
+        ekctl get '' --prefix -w ndjson > pairs");
+    cluster.exits("ekutl export partial", 1, "may not be an exact copy");
+    cluster.exits("ekutl export pairs", 1, "not the TTLs");
+    assert_eq!(cluster.ok("ekutl export pairs --prefix a | grep -c '\"key\":'"), "2\n");
+}
+
+#[test]
 fn diff_reports_a_selection_without_keys() {
     let cluster = Cluster::with("/same/a=1 /registry/example.com/widgets/shop/w=1");
     cluster.ok("ekctl snapshot save a.db; ekctl export > a.ndjson");
@@ -100,6 +147,7 @@ fn invalid_json_is_not_read_as_yaml() {
         ("{\n\"/a\": 1,\n  /* note */\n\"/b\": 1}", "line 3: JSON has no comments"),
         ("/host: *.example.com", "quote a value that starts with `*`"),
         ("/msg: Error: failed", "quote a value that contains `: `"),
+        ("{“/a”: “x”, “/b”: “y”}", "line 1: replace the typographic quotes"),
         ("/user: @me", "quote a value that starts with `@`"),
     ] {
         fs::write(cluster.path("file"), text).unwrap();
@@ -164,6 +212,14 @@ fn endless_record_is_rejected() {
 #[ignore = "parses 256 MiB, which is slow without optimization"]
 fn manual_endless_range_response_is_rejected() {
     import_endless_value(r#"{"header":{},"kvs":[{"key":"YQ==","value":""#);
+}
+
+#[test]
+#[ignore = "parses 10 million values, which is slow without optimization"]
+fn manual_node_count_is_limited() {
+    let cluster = Cluster::with("");
+    fs::write(cluster.path("file"), format!("a:\n{}", "- 0\n".repeat(10_000_000))).unwrap();
+    cluster.exits("ekctl import file", 3, "more than 10 million names and values");
 }
 
 #[test]

@@ -5,6 +5,8 @@ use std::ffi::OsString;
 use super::deleted::{FROM_WAL_HINT, NO_WAL, check_from_wal};
 use super::key_file::KeyInput;
 use super::source::{SourceArgs, file_source, native_look, one_input, warn_if_damaged};
+use crate::analysis::seed::KeyFile;
+use crate::analysis::{Selector, SourceError};
 use crate::cmd::Exit;
 use crate::cmd::analysis::{ExportFlags, SummaryFormat};
 use crate::cmd::utl::source::Purpose;
@@ -30,6 +32,9 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Fail
         KeyInput::Database(path) => path,
         KeyInput::File(_) if args.from_wal => return Err(Failure::new(NO_WAL)),
         file => {
+            if let KeyInput::File(keys) = &file {
+                check_convertible(keys, &export.selector)?;
+            }
             let purpose = Purpose::Complete;
             file.read(&args.source, export.revision, purpose, context, |keys, context| {
                 Ok(export.run(keys.source(), format, &mut context.out)?)
@@ -62,4 +67,26 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Fail
         }
         Ok(Exit::Success)
     })
+}
+
+/// Rejects the output of `get` if an export would claim more than that file shows. A checksum would
+/// vouch for an incomplete file, and a lease without a TTL would count as ended.
+fn check_convertible(file: &KeyFile, selector: &Selector) -> Result<(), Failure> {
+    let refusal = |reason: &str| {
+        let hint = "export the cluster or a snapshot instead, or pass this file to `ekctl import`";
+        Err(Failure::new(format_args!("cannot export this file: {reason}")).with_hint(hint))
+    };
+    if !matches!(file, KeyFile::Get(_)) {
+        return Ok(());
+    }
+    if file.doubts().is_some() {
+        return refusal("it may not be an exact copy of the keys");
+    }
+    for pair in file.pairs() {
+        let pair = pair.map_err(SourceError::from)?;
+        if pair.lease != 0 && selector.contains(&pair.key) {
+            return refusal("it has keys with leases, but not the TTLs of those leases");
+        }
+    }
+    Ok(())
 }

@@ -59,6 +59,9 @@ impl KeyInput {
         let file = file.and_then(|file| KeyFile::open(file, verify)).map_err(|error| {
             Failure::new(format_args!("{name}: {error}")).with_hint(key_file_hint(&error))
         })?;
+        if let KeyFile::Document(_) = file {
+            check_map(&file, &name, context)?;
+        }
         if let Some(doubts) = file.doubts() {
             context.note(format_args!("warning: {name}: {doubts}"));
         }
@@ -91,4 +94,26 @@ impl KeyInput {
     pub(super) fn is_data_dir(&self) -> bool {
         matches!(self, Self::Database(path) if path.is_dir())
     }
+}
+
+/// Checks that the user meant to give a map. A failed download can save an error message such as
+/// `{"error":"expired"}`, which is a valid one.
+fn check_map(file: &KeyFile, name: &str, context: &Context) -> Result<(), Failure> {
+    let file_name = name.rsplit('/').next().unwrap_or(name);
+    let has_part = |parts: &[&str]| file_name.split('.').any(|part| parts.contains(&part));
+    if has_part(&["json", "yaml", "yml"]) {
+        return Ok(());
+    }
+    if has_part(&["db", "snap", "snapshot"]) {
+        return Err(Failure::new(format_args!(
+            "{name}: is a JSON or YAML document, not a snapshot"
+        ))
+        .with_hint(
+            "a failed download can save an error message; name a map of keys *.yaml or *.json",
+        ));
+    }
+    if !file.pairs().any(|pair| pair.is_ok_and(|pair| pair.key.contains(&b'/'))) {
+        context.note(format_args!("note: {name} is not a snapshot; reading it as a map of keys"));
+    }
+    Ok(())
 }
