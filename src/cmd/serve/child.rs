@@ -11,6 +11,7 @@ use nix::unistd::Pid;
 
 use super::credentials::Credentials;
 use super::error::Error;
+use super::file_limit;
 use super::signals::Event;
 use crate::local_cluster::reset_inherited_state;
 
@@ -47,8 +48,12 @@ pub(super) fn command(
 #[expect(unsafe_code, reason = "only pre_exec can change the signal mask of one child")]
 pub(super) fn spawn(mut child: Command, events: Sender<Event>) -> Result<u32, Error> {
     let program = child.get_program().to_owned();
-    // SAFETY: `reset_inherited_state` only makes system calls. It does not allocate or take locks.
-    let spawned = unsafe { child.pre_exec(reset_inherited_state) }.spawn();
+    let reset = || {
+        file_limit::restore();
+        reset_inherited_state()
+    };
+    // SAFETY: `reset` only makes system calls. It does not allocate or take locks.
+    let spawned = unsafe { child.pre_exec(reset) }.spawn();
     let mut child = spawned.map_err(|source| Error::Command { program: program.into(), source })?;
     let pid = child.id();
     let wait = move || {

@@ -10,7 +10,7 @@ use super::flags::{self, Parsed, Values};
 use super::log::{self, Log};
 use super::process::{self, Ended, Plan};
 use super::settings::Settings;
-use super::{cluster, help, load, signals};
+use super::{cluster, file_limit, help, load, signals};
 use crate::cmd::compat::go_error;
 use crate::cmd::{Exit, Output, Voice, completion};
 use crate::server;
@@ -71,7 +71,7 @@ fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
     let signals = signals::block(settings.is_temporary() || command.is_some())
         .map_err(|error| reject(format!("cannot block signals: {error}")))?;
     crate::inspect::discard_nonfatal_signals();
-    raise_file_limit();
+    file_limit::raise();
 
     let (quiet, plain) = (command.is_some() || log.uses_stdout() || as_etcd, log.is_plain_text());
     // This fails only if the calling program has its own subscriber.
@@ -126,19 +126,6 @@ fn log_configuration(values: &Values) {
     }
     for flag in values.without_effect() {
         tracing::info!(flag, "flag has no effect in ekd");
-    }
-}
-
-/// Raises the soft limit on open files to the hard limit, as Go's runtime does.
-pub(super) fn raise_file_limit() {
-    use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-    /// macOS reports no hard limit, but may reject a soft limit above `OPEN_MAX`.
-    const OPEN_MAX: u64 = 10_240;
-    let limit = getrlimit(Resource::Nofile);
-    let raise = |current| setrlimit(Resource::Nofile, Rlimit { current, ..limit });
-    if raise(limit.maximum).is_err() && limit.current.is_some_and(|current| current < OPEN_MAX) {
-        // On failure the server accepts fewer connections.
-        let _ = raise(Some(OPEN_MAX));
     }
 }
 

@@ -20,6 +20,7 @@ mod default_host;
 mod entry;
 mod environment;
 mod error;
+mod file_limit;
 mod flags;
 mod help;
 mod load;

@@ -13,8 +13,9 @@ use super::initial_data;
 use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::child;
 use crate::cmd::serve::credentials::Credentials;
-use crate::cmd::serve::entry::{print, print_error, raise_file_limit, report_exec_failure};
+use crate::cmd::serve::entry::{print, print_error, report_exec_failure};
 use crate::cmd::serve::error::Error;
+use crate::cmd::serve::file_limit;
 use crate::cmd::serve::log::Log;
 use crate::cmd::serve::process::{Ended, private_temp_dir};
 use crate::cmd::serve::ready::ReadyFile;
@@ -80,7 +81,7 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
     let etcd = locate_etcd(args.etcd.as_deref().unwrap_or(Path::new("etcd")))?;
     let signals = signals::block(true).map_err(|error| Error::Thread(error.into()))?;
     crate::inspect::discard_nonfatal_signals();
-    raise_file_limit();
+    file_limit::raise();
     args.values.put("log-level", "warn");
     let log = Log::new(&args.values, false).map_err(Error::Flags)?;
     // This fails only if the calling program has its own subscriber.

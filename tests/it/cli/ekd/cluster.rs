@@ -143,6 +143,13 @@ fn command_of_ekd_run_inherits_no_other_cluster() {
 }
 
 #[test]
+fn command_of_ekd_run_keeps_the_file_limit() {
+    let dir = tempfile::tempdir().unwrap();
+    let script = "ulimit -Sn 300; ekd run -- sh -c 'ulimit -Sn'";
+    assert_eq!(run(&dir, script).ok(), "300\n");
+}
+
+#[test]
 fn rerun_after_a_failed_start_deletes_no_file() {
     let dir = with_fake_etcd("3.7.1");
     let start = "ekd cluster --etcd ./etcd --size 1 --data-dir data";
