@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use tokio_rustls::rustls::{
     self, AlertDescription, CertificateError, InvalidMessage, OtherError, PeerIncompatible,
+    PeerMisbehaved,
 };
 
 /// Why a TLS configuration cannot be built.
@@ -110,6 +111,9 @@ pub(crate) fn describe(error: &rustls::Error, peer: &str) -> String {
         E::AlertReceived(Alert::DecodeError) => "could not parse a certificate or another message",
         E::AlertReceived(alert) => {
             &format!("closed the connection with alert {}", u8::from(*alert))
+        }
+        E::PeerMisbehaved(PeerMisbehaved::ServerNameMustContainOneHostName) => {
+            "sent a server name (SNI) that is neither a DNS name nor an IP address"
         }
         E::InvalidMessage(_)
         | E::PeerMisbehaved(_)

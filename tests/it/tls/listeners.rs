@@ -60,6 +60,29 @@ fn client_needs_a_certificate_and_its_key() {
     }
 }
 
+/// rustls has no setting that accepts such a name.
+#[test]
+fn invalid_server_name_is_named_in_the_log() {
+    let site = Site::new();
+    let mut server = site.serve(&[]);
+    let provider = rustls::crypto::ring::default_provider();
+    let config = rustls::ClientConfig::builder_with_provider(provider.into())
+        .with_safe_default_protocol_versions()
+        .unwrap()
+        .with_root_certificates(rustls::RootCertStore::empty())
+        .with_no_client_auth();
+    let session =
+        rustls::ClientConnection::new(config.into(), "localhost.test".try_into().unwrap());
+    let mut hello = Vec::new();
+    session.unwrap().write_tls(&mut hello).unwrap();
+    let at = hello.windows(14).position(|name| name == b"localhost.test").unwrap();
+    hello[at..at + 14].copy_from_slice(b"localhost:2379");
+    let mut socket = TcpStream::connect(server.address()).unwrap();
+    socket.write_all(&hello).unwrap();
+    let cause = "sent a server name (SNI) that is neither a DNS name nor an IP address";
+    server.wait_until("the cause is logged", |server| server.read_log().find(cause));
+}
+
 #[test]
 fn versions_and_cipher_suites_are_enforced() {
     let site = Site::new();
