@@ -43,6 +43,24 @@ struct Lease {
     checkpoint: Option<Instant>,
     /// Keepalives that arrived after the deadline. Dropping the lease wakes them.
     waiting: Vec<oneshot::Sender<()>>,
+    /// The number of [`Hold`]s. The lease does not expire while it has one.
+    holds: usize,
+}
+
+/// Keeps a lease from expiring while a keepalive that arrived in time waits for the apply thread.
+#[derive(Debug)]
+pub(super) struct Hold<'l> {
+    lessor: &'l Lessor,
+    id: i64,
+}
+
+impl Drop for Hold<'_> {
+    fn drop(&mut self) {
+        if let Some(lease) = self.lessor.state().leases.get_mut(&self.id) {
+            // The ID may have been revoked and granted again.
+            lease.holds = lease.holds.saturating_sub(1);
+        }
+    }
 }
 
 /// The result of a keepalive.
@@ -120,6 +138,7 @@ impl Lessor {
                         retry_at: None,
                         checkpoint: None,
                         waiting: Vec::new(),
+                        holds: 0,
                     };
                     lease.deadline += seconds(lease.initial_ttl());
                     state.deadlines.push(Reverse((lease.deadline, id)));
@@ -194,20 +213,31 @@ impl Lessor {
         }
     }
 
+    /// Postpones the expiry of a lease until the result is dropped. Returns `None` if the lease is
+    /// gone or its deadline has passed, so that a series of holds cannot keep a lease alive.
+    pub(super) fn hold(&self, id: i64, now: Instant) -> Option<Hold<'_>> {
+        self.state().leases.get_mut(&id).filter(|lease| lease.deadline > now)?.holds += 1;
+        Some(Hold { lessor: self, id })
+    }
+
     /// Handles a keepalive.
     pub fn renew(&self, id: i64, now: Instant) -> Renewal {
         let mut state = self.state();
         let Some(lease) = state.leases.get_mut(&id) else { return Renewal::Gone };
-        if lease.deadline <= now {
+        if lease.deadline <= now && lease.holds == 0 {
             let (end, woken) = oneshot::channel();
-            lease.waiting.retain(|waiting| !waiting.is_closed());
+            // Prune only before the list grows, so that a burst of keepalives takes linear time.
+            if lease.waiting.len() == lease.waiting.capacity() {
+                lease.waiting.retain(|waiting| !waiting.is_closed());
+            }
             lease.waiting.push(end);
             return Renewal::Expired(woken);
         }
+        // Move the deadline first, because clearing a checkpoint waits for the disk.
+        lease.deadline = now + seconds(lease.ttl);
         if self.checkpoints && lease.remaining > 0 {
             return Renewal::Checkpointed;
         }
-        lease.deadline = now + seconds(lease.ttl);
         let ttl = lease.ttl;
         state.renewed += 1;
         Renewal::Renewed(ttl)
@@ -269,7 +299,10 @@ impl Lessor {
             }
             deadlines.pop();
             let Some(lease) = leases.get_mut(&id) else { continue };
-            let due = lease.retry_at.unwrap_or(lease.deadline).max(lease.deadline);
+            let mut due = lease.retry_at.unwrap_or(lease.deadline).max(lease.deadline);
+            if lease.holds > 0 {
+                due = due.max(now + EXPIRY_INTERVAL);
+            }
             if due <= now {
                 lease.retry_at = Some(now + REVOKE_RETRY_DELAY);
                 expired.push(id);
@@ -375,6 +408,29 @@ mod tests {
         lessor.follow(&[LeaseChange::Revoked { id: 1 }], after(start, 2100));
         assert_eq!(woken.try_recv(), Err(oneshot::error::TryRecvError::Closed));
         assert_eq!(renewed(&lessor, 1, after(start, 2100)), None);
+    }
+
+    #[test]
+    fn hold_postpones_expiry_only_if_it_began_in_time() {
+        let lessor = Lessor::new(false);
+        let start = Instant::now();
+        lessor.follow(&[grant(1, 2), grant(2, 2)], start);
+        let holds = [1, 2].map(|id| lessor.hold(id, after(start, 1999)).unwrap());
+        assert!(lessor.hold(2, after(start, 2000)).is_none());
+        assert_eq!(lessor.expired(after(start, 60_000), 10), [0; 0]);
+        assert_eq!(renewed(&lessor, 1, after(start, 60_000)), Some(2));
+        drop(holds);
+        assert_eq!(lessor.expired(after(start, 61_000), 10), [2]);
+        assert_eq!(lessor.expired(after(start, 62_000), 10), [1]);
+    }
+
+    #[test]
+    fn lease_does_not_expire_while_its_checkpoint_is_cleared() {
+        let lessor = Lessor::new(true);
+        let start = Instant::now();
+        lessor.follow(&[LeaseChange::Granted { id: 1, ttl: 1000, remaining: 2 }], start);
+        assert!(matches!(lessor.renew(1, after(start, 1000)), Renewal::Checkpointed));
+        assert_eq!(lessor.expired(after(start, 60_000), 10), [0; 0]);
     }
 
     #[test]

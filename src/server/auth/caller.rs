@@ -153,7 +153,10 @@ impl Node {
         }
         let state = Arc::clone(&self.state);
         let checked = self.ask(move |applier| -> Result<(), Refused> {
-            if let Some(found) = applier.writer().leases().get(lease) {
+            // An earlier keepalive of the same burst may have checked the keys meanwhile.
+            if !state.auth.renewals.is_approved(lease, &identity)
+                && let Some(found) = applier.writer().leases().get(lease)
+            {
                 applier.auth.check_lease(Some(&identity), Access::Write, Some(found))?;
                 state.auth.renewals.approve(lease, identity);
             }

@@ -40,13 +40,15 @@ pub(super) async fn track_leader(local: Rc<Local>, lost: watch::Sender<bool>) {
 }
 
 /// Revokes expired leases and checkpoints the remaining TTL of long ones.
-pub(super) async fn expire_leases(local: Rc<Local>) {
+///
+/// Nothing expires once `shutdown` is set, because clients can no longer renew their leases.
+pub(super) async fn expire_leases(local: Rc<Local>, shutdown: watch::Receiver<Option<Instant>>) {
     let (node, lessor) = (&local.node, local.node.lessor());
     let mut revoking = JoinSet::new();
     loop {
         tokio::time::sleep(lessor::EXPIRY_INTERVAL).await;
         while revoking.try_join_next().is_some() {}
-        if !node.has_leader() {
+        if !node.has_leader() || shutdown.borrow().is_some() {
             continue;
         }
         for id in lessor.expired(Instant::now(), lessor::MAX_EXPIRED_PER_SCAN) {

@@ -113,7 +113,7 @@ impl Runtime {
         tasks.spawn_local(background::catch_up_watchers(Rc::clone(&state)));
         tasks.spawn_local(background::track_leader(Rc::clone(&state), lost));
         if index == 0 {
-            tasks.spawn_local(background::expire_leases(Rc::clone(&state)));
+            tasks.spawn_local(background::expire_leases(Rc::clone(&state), shutdown.clone()));
         }
         let (stop, answers) = (Stop::default(), PingAcks::default());
         if let Some(controls) = &self.controls {

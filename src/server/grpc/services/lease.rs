@@ -5,6 +5,8 @@ use std::rc::Rc;
 use std::time::Instant;
 
 use bytes::Bytes;
+use futures_util::stream::FuturesOrdered;
+use futures_util::{FutureExt as _, StreamExt as _};
 
 use crate::pb::etcdserverpb::{
     LeaseCheckpoint, LeaseCheckpointRequest, LeaseGrantRequest, LeaseGrantResponse,
@@ -20,6 +22,9 @@ use crate::server::node::REQUEST_TIMEOUT;
 use crate::server::write::propose::WriteRequest;
 use crate::server::write::validate;
 use crate::store::auth::Access;
+
+/// The most keepalives of one stream that can wait for their replies.
+const MAX_PENDING_KEEPALIVES: usize = 4096;
 
 pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
     table
@@ -127,20 +132,44 @@ async fn keep_alive(
     mut requests: Incoming<LeaseKeepAliveRequest>,
     out: Outgoing<LeaseKeepAliveResponse>,
 ) -> Result<(), Refused> {
+    // A keepalive can wait for the disk. Later ones run meanwhile, or their leases would expire.
     let work = async {
-        while let Some(LeaseKeepAliveRequest { id }) = requests.next().await? {
-            // As in etcd, read the revision before renewing. The header then never has a revision
-            // at which a successfully renewed lease was already revoked.
-            let header = Some(local.node.header_now());
-            local.node.check_renewal(&call, id).await?;
-            let ttl = renew(&local, id).await?;
-            if out.send(LeaseKeepAliveResponse { header, id, ttl }).await.is_err() {
-                break;
+        let mut pending = FuturesOrdered::new();
+        loop {
+            tokio::select! {
+                biased;
+                Some(reply) = pending.next() => {
+                    if out.send(reply?).await.is_err() {
+                        return Ok(());
+                    }
+                }
+                Some(request) = requests.next().map(Result::transpose),
+                    if pending.len() < MAX_PENDING_KEEPALIVES =>
+                {
+                    pending.push_back(answer_keepalive(&local, &call, request));
+                }
+                else => return Ok(()),
             }
         }
-        Ok(())
     };
     local.unless_leaderless(&call, work).await
+}
+
+async fn answer_keepalive(
+    local: &Local,
+    call: &Call,
+    request: Result<LeaseKeepAliveRequest, Refused>,
+) -> Result<LeaseKeepAliveResponse, Refused> {
+    let LeaseKeepAliveRequest { id } = request?;
+    let node = &local.node;
+    // As in etcd, read the revision before renewing. The header then never has a revision at which
+    // a successfully renewed lease was already revoked.
+    let header = Some(node.header_now());
+    // The permission check can wait for the apply thread.
+    let _hold = node.auth_enabled().then(|| node.lessor().hold(id, Instant::now()));
+    node.check_renewal(call, id).await?;
+    let ttl = renew(local, id).await?;
+    Ok(LeaseKeepAliveResponse { header, id, ttl })
 }
 
 /// Renews a lease and returns its TTL, or 0 if it does not exist.
