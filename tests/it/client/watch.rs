@@ -1,8 +1,8 @@
 //! Tests of watches and lease keep-alives against scripted servers that fail mid-stream.
 
 use std::collections::HashMap;
-use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use etcdkit::client::{Error, Identity, KeepAliveError, Observer, Session, WatchError, Watcher};

@@ -15,7 +15,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
-use bytes::BufMut as _;
 use etcdkit::client::{Client, Config};
 use etcdkit::disk::simulator::Random;
 use etcdkit::pb::etcdserverpb::watch_request::RequestUnion;
@@ -25,65 +24,24 @@ use etcdkit::pb::etcdserverpb::{
 use etcdkit::pb::write::varint;
 
 use crate::server::node::block_on;
+use crate::support::frames::{
+    ACK, CONTINUATION, DATA, END_HEADERS, END_STREAM, Frame, HEADERS, PING, PREFACE, RST_STREAM,
+    SETTINGS, WINDOW_UPDATE, call_headers, fields, frame, read_frame,
+};
 use crate::support::in_memory::InMemoryServer;
 use crate::support::process::Server;
 use crate::support::sandbox::EKD;
 use crate::support::wire::{framed, raw};
 
-const DATA: u8 = 0;
-const HEADERS: u8 = 1;
-const RST_STREAM: u8 = 3;
-const SETTINGS: u8 = 4;
-const PING: u8 = 6;
-const WINDOW_UPDATE: u8 = 8;
-const CONTINUATION: u8 = 9;
-const END_STREAM: u8 = 1;
-const END_HEADERS: u8 = 4;
-
 /// An HTTP/2 connection that can send arbitrary frames.
 struct Connection(TcpStream);
-
-fn frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Vec<u8> {
-    let mut out = Vec::with_capacity(9 + payload.len());
-    out.extend_from_slice(&u32::try_from(payload.len()).unwrap().to_be_bytes()[1..]);
-    out.put_u8(kind);
-    out.put_u8(flags);
-    out.put_u32(stream);
-    out.extend_from_slice(payload);
-    out
-}
-
-/// Encodes header fields as HPACK literals.
-fn fields(fields: &[(&str, &str)]) -> Vec<u8> {
-    let mut out = Vec::new();
-    for (name, value) in fields {
-        out.put_u8(0);
-        for text in [name, value] {
-            assert!(text.len() < 127, "the length is one byte");
-            out.put_u8(u8::try_from(text.len()).unwrap());
-            out.extend_from_slice(text.as_bytes());
-        }
-    }
-    out
-}
-
-fn call_headers(path: &str) -> Vec<u8> {
-    fields(&[
-        (":method", "POST"),
-        (":scheme", "http"),
-        (":path", path),
-        (":authority", "localhost"),
-        ("content-type", "application/grpc"),
-        ("te", "trailers"),
-    ])
-}
 
 impl Connection {
     fn open(address: SocketAddr) -> Self {
         let mut connection = Self(TcpStream::connect(address).unwrap());
         connection.0.set_write_timeout(Some(Duration::from_millis(500))).unwrap();
         connection.0.set_read_timeout(Some(Duration::from_millis(500))).unwrap();
-        let mut hello = Vec::from(&b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"[..]);
+        let mut hello = Vec::from(PREFACE);
         hello.extend(frame(SETTINGS, 0, 0, &[]));
         let _ = connection.0.write_all(&hello);
         connection
@@ -94,15 +52,9 @@ impl Connection {
         self.0.write_all(bytes).is_ok()
     }
 
-    /// Returns the type, flags, stream and payload of the next frame.
-    fn read_frame(&mut self) -> std::io::Result<(u8, u8, u32, Vec<u8>)> {
+    fn read_frame(&mut self) -> std::io::Result<Frame> {
         self.0.set_read_timeout(Some(Duration::from_secs(60)))?;
-        let mut header = [0; 9];
-        self.0.read_exact(&mut header)?;
-        let [a, b, c, kind, flags, stream @ ..] = header;
-        let mut payload = vec![0; u32::from_be_bytes([0, a, b, c]) as usize];
-        self.0.read_exact(&mut payload)?;
-        Ok((kind, flags, u32::from_be_bytes(stream), payload))
+        read_frame(&mut self.0)
     }
 
     /// Closes the sending side and waits until the server has read everything.
@@ -577,7 +529,6 @@ fn misbehaving_clients_do_not_disturb_a_bystander_or_exhaust_memory() {
 #[test]
 fn burst_of_lease_renewals_is_answered() {
     const RENEWALS: usize = 60_000;
-    const ACK: u8 = 1;
     let server = InMemoryServer::start();
     let mut connection = Connection::open(server.address);
     connection.0.set_write_timeout(Some(Duration::from_secs(60))).unwrap();

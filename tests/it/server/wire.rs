@@ -17,6 +17,7 @@ use etcdkit::server::grpc::{
 use etcdkit::server::{Refused, texts};
 use http::Response;
 use prost::Message;
+use tokio::sync::Semaphore;
 
 use crate::server::gateway::http_client::bounded;
 use crate::server::node::block_on;
@@ -94,6 +95,35 @@ async fn echo(
     Ok(())
 }
 
+/// Gets a permit for each handler below that has ended.
+static ENDED: [Semaphore; 2] = [const { Semaphore::const_new(0) }; 2];
+
+/// Streams replies until one waits too long for the client, as a snapshot download does.
+async fn impatient(_: Rc<Echo>, _: Call, _: (), out: Outgoing<PutRequest>) -> Result<(), Refused> {
+    let send = || out.send(put_request("k", 10_000));
+    while let Ok(Ok(())) = tokio::time::timeout(Duration::from_millis(200), send()).await {}
+    ENDED[0].add_permits(1);
+    Ok(())
+}
+
+/// Streams replies until it is dropped.
+async fn endless(
+    _: Rc<Echo>,
+    _: Call,
+    _: Incoming<()>,
+    out: Outgoing<PutRequest>,
+) -> Result<(), Refused> {
+    struct OnDrop;
+    impl Drop for OnDrop {
+        fn drop(&mut self) {
+            ENDED[1].add_permits(1);
+        }
+    }
+    let _on_drop = OnDrop;
+    while out.send(put_request("k", 10_000)).await.is_ok() {}
+    Ok(())
+}
+
 async fn plain(_: Rc<Echo>, request: hyper::Request<hyper::body::Incoming>) -> Response<Body> {
     Response::new(Body::plain(format!("plain {}", request.uri().path())))
 }
@@ -103,7 +133,9 @@ fn table() -> Table<Echo> {
         .unary("/test.Echo/Put", put)
         .unary("/test.Echo/PreEncoded", pre_encoded)
         .server_stream("/test.Echo/Count", count)
+        .server_stream("/test.Echo/Impatient", impatient)
         .bidi("/test.Echo/Echo", echo)
+        .bidi("/test.Echo/Endless", endless)
 }
 
 /// Serves [`table`] on its own thread, until it is dropped.
@@ -389,6 +421,22 @@ async fn client_that_does_not_read_blocks_only_its_own_handler() {
         assert_eq!(answer.revisions(), [1]);
     }
     drop(unread);
+}
+
+#[tokio::test]
+async fn timers_fire_while_the_client_does_not_read() {
+    let server = start(Limits::default());
+    let sender = connect(server.address).await;
+    let calls = [("Impatient", "1H", "0"), ("Endless", "1S", "4")];
+    for ((method, timeout, status), ended) in calls.into_iter().zip(&ENDED) {
+        let headers = [GRPC, ("grpc-timeout", timeout)];
+        let head = request(&format!("/test.Echo/{method}"), "POST", &headers);
+        let mut sender = sender.clone().ready().await.unwrap();
+        let (answer, mut body) = sender.send_request(head, false).unwrap();
+        body.send_data(raw(0, &[]).into(), true).unwrap();
+        bounded(ended.acquire()).await.unwrap().forget();
+        assert_eq!(finish(answer).await.status().0, status, "{method}");
+    }
 }
 
 #[tokio::test]

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use etcdkit::disk::{InMemory, Storage};
-use etcdkit::server::{self, Address, Listen, Options, Serving, Socket};
+use etcdkit::server::{self, Address, Listen, Node, Options, Serving, Socket};
 
 /// Listens on a random port. Dropping it stops the server, unless the test is panicking.
 pub(crate) struct InMemoryServer {
@@ -35,6 +35,10 @@ impl InMemoryServer {
         let (node, running) = parts.run(storage).unwrap();
         let serving = Some(server::serve(listen, node, running).unwrap());
         Self { address, serving }
+    }
+
+    pub(crate) fn node(&self) -> Node {
+        self.serving.as_ref().unwrap().node().clone()
     }
 
     pub(crate) fn stop(mut self) {

@@ -7,6 +7,7 @@ pub(crate) mod fake_server;
 pub(crate) mod faulty_fs;
 pub(crate) mod files;
 pub(crate) mod fixtures;
+pub(crate) mod frames;
 pub(crate) mod in_memory;
 pub(crate) mod linearizability;
 pub(crate) mod process;

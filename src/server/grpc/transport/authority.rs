@@ -1,11 +1,11 @@
-//! Rewrites invalid `:authority` headers from old Go clients, which etcd accepts and h2 rejects.
+//! Rewrites invalid `:authority` headers, which etcd accepts and h2 rejects.
 //!
 //! etcdctl 3.4 sends `http://127.0.0.1:2379` with `--cluster`. Versions 3.4 and 3.5.1 send
-//! `/run/a.sock` for a Unix socket.
+//! `/run/a.sock` for a Unix socket. gRPC's C core sends `run%2Fa.sock`, and spells out the field's
+//! name.
 //!
 //! ```text
-//!  frame     9-byte header, payload              other frame types pass through
-//!  HEADERS   [pad] [priority] fields [padding]   buffered until complete
+//!  HEADERS   [pad] [priority] fields [padding]
 //!  field     01...001  H length  value           static table entry 1 is :authority
 //!  becomes   01...001  0 length  xxxxx           same size, so no length changes
 //! ```
@@ -14,65 +14,27 @@
 //! dynamic table. The new value is never longer than the decoded original, because clients use
 //! Huffman coding only when it is shorter. The server therefore never evicts an entry before the
 //! client does.
-//!
-//! The rewriter stops after the first HEADERS frame if that frame was valid. Otherwise it keeps
-//! running, because the client sends the field again after evicting it.
 
 use std::ops::Range;
 
-use bytes::{Buf as _, BytesMut};
 use http::uri::Authority;
 
-const FRAME_HEADER_BYTES: usize = 9;
-const HEADERS: u8 = 1;
 const PADDED: u8 = 0x8;
 const PRIORITY: u8 = 0x20;
-
-/// HTTP/2's default maximum frame size, which this server does not raise.
-const MAX_FRAME_BYTES: usize = 1 << 14;
 
 /// The index of `:authority` in HPACK's static table.
 const AUTHORITY: usize = 1;
 
+/// `:authority` in HPACK's Huffman code.
+const HUFFMAN_NAME: &[u8] = b"\xb8\x3b\x53\x39\xec\x32\x7d\x7f";
+
 /// The bit in a string's length byte that marks Huffman coding.
 const HUFFMAN: u8 = 0x80;
 
-/// Filters the bytes that a client sends after the HTTP/2 preface.
-#[derive(Debug, Default)]
-pub(crate) struct AuthorityRewriter {
-    held: BytesMut,
-    /// The number of bytes to forward before the next frame header.
-    forward_bytes: usize,
-    rewritten: bool,
-}
-
-impl AuthorityRewriter {
-    /// Consumes `input`, and appends the bytes that are ready to `out`.
-    ///
-    /// Returns `false` when nothing is buffered and the rest of the stream needs no filtering.
-    pub(crate) fn pass(&mut self, input: &[u8], out: &mut BytesMut) -> bool {
-        self.held.extend_from_slice(input);
-        loop {
-            let count = self.forward_bytes.min(self.held.len());
-            out.extend_from_slice(&self.held[..count]);
-            self.held.advance(count);
-            self.forward_bytes -= count;
-            let Some(&[a, b, c, kind, flags, ..]) = self.held.first_chunk::<FRAME_HEADER_BYTES>()
-            else {
-                return true;
-            };
-            let length = usize::from(a) << 16 | usize::from(b) << 8 | usize::from(c);
-            let end = FRAME_HEADER_BYTES + length;
-            if kind == HEADERS && length <= MAX_FRAME_BYTES {
-                let Some(payload) = self.held.get_mut(FRAME_HEADER_BYTES..end) else { return true };
-                self.rewritten |= fields(payload, flags).is_some_and(rewrite);
-            }
-            if kind == HEADERS && !self.rewritten {
-                out.extend_from_slice(&self.held);
-                return false;
-            }
-            self.forward_bytes = end;
-        }
+/// Overwrites an invalid authority in the payload of a HEADERS frame.
+pub(super) fn rewrite_headers(payload: &mut [u8], flags: u8) {
+    if let Some(block) = fields(payload, flags) {
+        rewrite(block);
     }
 }
 
@@ -136,11 +98,16 @@ impl Fields<'_> {
             if !literal {
                 continue;
             }
-            if name == 0 {
-                self.text()?;
-            }
+            let is_authority = match name {
+                0 => {
+                    let name = self.text()?;
+                    let wanted = if name.huffman { HUFFMAN_NAME } else { b":authority" };
+                    self.block[name.value] == *wanted
+                }
+                index => index == AUTHORITY,
+            };
             let value = self.text()?;
-            if name == AUTHORITY {
+            if is_authority {
                 return Some(value);
             }
         }
@@ -218,6 +185,10 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
+    use crate::server::grpc::transport::frame_filter::filter_in_chunks;
+
+    const HEADERS: u8 = 1;
+    const MAX_FRAME_BYTES: usize = 1 << 14;
 
     /// The frames that etcdctl 3.4 sends after its preface with `--cluster`: SETTINGS, a SETTINGS
     /// acknowledgement, HEADERS, DATA and PING.
@@ -232,22 +203,8 @@ mod tests {
         hex::decode(text.replace(' ', "")).unwrap()
     }
 
-    /// Filters `bytes` in chunks. Returns all output, and whether the rewriter is still active.
-    fn filter(bytes: &[u8], chunk_size: usize) -> (Vec<u8>, bool) {
-        let (mut frames, mut out, mut active) =
-            (AuthorityRewriter::default(), BytesMut::new(), true);
-        for chunk in bytes.chunks(chunk_size) {
-            if active {
-                active = frames.pass(chunk, &mut out);
-                assert!(frames.held.len() < FRAME_HEADER_BYTES + MAX_FRAME_BYTES);
-            } else {
-                out.extend_from_slice(chunk);
-            }
-        }
-        if active {
-            out.extend_from_slice(&frames.held);
-        }
-        (out.into(), active)
+    fn filter(bytes: &[u8], chunk_size: usize) -> Vec<u8> {
+        filter_in_chunks(bytes, chunk_size).0
     }
 
     fn frame(kind: u8, flags: u8, payload: &[u8]) -> Vec<u8> {
@@ -288,18 +245,30 @@ mod tests {
         wanted[at + 1] = 0x10;
         wanted[at + 2..at + 18].fill(b'x');
         for chunk_size in 1..=bytes.len() {
-            assert_eq!(filter(&bytes, chunk_size), (wanted.clone(), true), "{chunk_size}");
+            assert_eq!(filter(&bytes, chunk_size), wanted, "{chunk_size}");
         }
     }
 
     #[test]
-    fn valid_authority_is_kept_and_stops_the_rewriter() {
+    fn valid_authority_is_kept_before_an_invalid_one() {
         for value in ["127.0.0.1:2379", "[::1]:2379", "etcd.test", "u@h:1", ""] {
-            let first = frame(HEADERS, 4, &authority(value));
-            // A real client never sends an invalid authority after a valid one.
-            let bytes = [first, frame(HEADERS, 4, &authority("/run/a.sock"))].concat();
+            let frames = |second| [value, second].map(|it| frame(HEADERS, 4, &authority(it)));
+            let bytes = frames("/a/b").concat();
             for chunk_size in 1..=bytes.len() {
-                assert_eq!(filter(&bytes, chunk_size), (bytes.clone(), false), "{value}");
+                assert_eq!(filter(&bytes, chunk_size), frames("xxxx").concat(), "{value}");
+            }
+        }
+    }
+
+    #[test]
+    fn authority_with_a_literal_name_is_overwritten() {
+        assert_eq!(decode_huffman(HUFFMAN_NAME).unwrap(), b":authority");
+        for name in [text(b":authority"), [&[HUFFMAN | 8], HUFFMAN_NAME].concat()] {
+            for first in [0x40, 0x10, 0] {
+                let block = |value| [vec![first], name.clone(), text(value)].concat();
+                let mut given = block(b"a%2Fb");
+                assert!(rewrite(&mut given));
+                assert_eq!(given, block(b"xxxxx"));
             }
         }
     }
@@ -336,7 +305,7 @@ mod tests {
         };
         let (bytes, wanted) = (frames("/a/b"), frames("xxxx"));
         for chunk_size in 1..=bytes.len() {
-            assert_eq!(filter(&bytes, chunk_size), (wanted.clone(), true));
+            assert_eq!(filter(&bytes, chunk_size), wanted);
         }
     }
 
@@ -374,10 +343,10 @@ mod tests {
         assert!(fields(&mut [0; 4], PRIORITY).is_none() && fields(&mut [], PADDED).is_none());
         let mut large = authority("/run/a.sock");
         large.resize(MAX_FRAME_BYTES, 0);
-        assert_ne!(filter(&frame(HEADERS, 4, &large), 1000).0, frame(HEADERS, 4, &large));
+        assert_ne!(filter(&frame(HEADERS, 4, &large), 1000), frame(HEADERS, 4, &large));
         large.push(0);
         let refused = frame(HEADERS, 4, &large);
-        assert_eq!(filter(&refused, 1000), (refused.clone(), false));
+        assert_eq!(filter(&refused, 1000), refused);
     }
 
     /// Generates a header field that is not `:authority`, in any HPACK representation.
@@ -414,24 +383,27 @@ mod tests {
 
         #[test]
         fn only_headers_payloads_can_change(
-            frames in vec((0..10u8, any::<u8>(), vec(any::<u8>(), 0..40)), 0..8),
-            noise in vec(any::<u8>(), 0..40), chunk_size in 1..60usize,
+            // The filter may remove frames of the other types.
+            frames in vec(
+                (prop::sample::select(&[1u8, 2, 4, 5, 6, 7, 9]), any::<u8>(), vec(any::<u8>(), 0..40)),
+                0..8,
+            ),
+            chunk_size in 1..60usize,
         ) {
             let mut bytes: Vec<u8> = Vec::new();
             for (kind, flags, payload) in &frames {
                 bytes.extend(frame(*kind, *flags, payload));
             }
-            bytes.extend(&noise);
-            let (out, _) = filter(&bytes, chunk_size);
+            let out = filter(&bytes, chunk_size);
             prop_assert_eq!(out.len(), bytes.len());
             let mut at = 0;
             for (kind, _, payload) in &frames {
-                let head = at + FRAME_HEADER_BYTES;
+                let head = at + 9;
                 prop_assert_eq!(&out[at..head], &bytes[at..head]);
                 at = head + payload.len();
                 prop_assert!(*kind == HEADERS || out[head..at] == bytes[head..at]);
             }
-            prop_assert_eq!(filter(&bytes, bytes.len().max(1)).0, out);
+            prop_assert_eq!(filter(&bytes, bytes.len().max(1)), out);
         }
     }
 }

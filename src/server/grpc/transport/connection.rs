@@ -6,10 +6,12 @@
 //! | HTTP/2 | gRPC | gRPC or the HTTP handler, by content type |
 
 use std::convert::Infallible;
+use std::future::{pending, poll_fn};
 use std::io;
 use std::net::SocketAddr;
 use std::pin::pin;
 use std::rc::Rc;
+use std::task::Poll;
 use std::time::Duration;
 
 use bytes::BytesMut;
@@ -23,6 +25,7 @@ use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite};
 
 use super::call::{Peer, is_grpc};
 use super::coalesce::{Coalescing, PingAcks};
+use super::guarded::{Activity, Guarded, MAX_FRAMES_PER_TURN};
 use super::half_close::HalfClose;
 use super::hooks::Admit;
 use super::rewind::Rewind;
@@ -73,10 +76,6 @@ const CONNECTION_WINDOW: u32 = 128 * STREAM_WINDOW;
 
 /// The reply bytes buffered per call while the client's window is full.
 const SEND_BUFFER: usize = 256 << 10;
-
-/// The limit on calls that a client has reset but that the server has not yet accepted. The server
-/// closes a connection that exceeds the limit.
-const MAX_PENDING_RESETS: usize = 2000;
 
 /// How long a client has to send its first bytes or its HTTP/1 headers. The value is etcd's.
 pub(crate) const HEADER_TIMEOUT: Duration = Duration::from_secs(5 * 60);
@@ -159,7 +158,7 @@ pub(crate) async fn serve_connection<S: Admit>(
         () = served.stop.begun() => return Ok(None),
     };
     if *head == *PREFACE {
-        serve_http2(served, Rewind::http2(head, stream), peer, http).await?;
+        serve_http2(served, stream, peer, http).await?;
         Ok(None)
     } else {
         Ok(Some(serve_http1(&served.stop, Rewind::new(head, stream), http).await?))
@@ -168,10 +167,10 @@ pub(crate) async fn serve_connection<S: Admit>(
 
 async fn serve_http2<S: Admit>(
     served: &Served<S>,
-    stream: Rewind<Box<dyn Io>>,
+    stream: Box<dyn Io>,
     peer: &Peer,
     http: &dyn Fn(Request<Incoming>) -> Answer,
-) -> hyper::Result<()> {
+) -> Result<(), ConnectionError> {
     let Served { table, state, limits, stop, answers } = served;
     let service = service_fn(|request: Request<Incoming>| {
         let answer = if peer.tls && !is_grpc(request.headers()) {
@@ -189,19 +188,37 @@ async fn serve_http2<S: Admit>(
         .max_concurrent_streams(limits.streams)
         .max_header_list_size(MAX_HEADER_BYTES)
         .max_send_buf_size(SEND_BUFFER)
-        .max_pending_accept_reset_streams(MAX_PENDING_RESETS)
+        // `Guarded` bounds floods, so no client can reach these two limits.
+        .max_pending_accept_reset_streams(MAX_FRAMES_PER_TURN)
+        .max_local_error_reset_streams(None)
         .initial_stream_window_size(STREAM_WINDOW)
         .initial_connection_window_size(CONNECTION_WINDOW)
         .keep_alive_interval(limits.ping_after)
         .keep_alive_timeout(limits.ping_timeout);
 
+    let activity = Rc::<Activity>::default();
+    let stream = Guarded::new(PREFACE, stream, Rc::clone(&activity));
     let io = TokioIo::new(Coalescing::new(stream, answers.clone()));
     let mut connection = pin!(builder.serve_connection(io, service));
-    tokio::select! {
-        done = connection.as_mut() => return done,
-        () = stop.begun() => connection.as_mut().graceful_shutdown(),
-    }
-    connection.await
+    let mut stopping = pin!(stop.begun().fuse());
+    // After an unanswered ping, hyper waits until it can write GOAWAY to a full socket.
+    let mut stalled = pin!(async {
+        match limits.ping_after {
+            Some(after) => activity.stalled(after.saturating_add(limits.ping_timeout)).await,
+            None => pending().await,
+        }
+    });
+    poll_fn(|cx| {
+        if stopping.as_mut().poll(cx).is_ready() {
+            connection.as_mut().graceful_shutdown();
+        }
+        if stalled.as_mut().poll(cx).is_ready() {
+            return Poll::Ready(Err("the client has stopped reading".into()));
+        }
+        activity.begin_turn();
+        connection.as_mut().poll(cx).map_err(ConnectionError::from)
+    })
+    .await
 }
 
 async fn serve_http1(

@@ -3,11 +3,11 @@
 //! Each function accepts any bytes and panics if an invariant fails. The first byte sets the size
 //! of the chunks in which the rest arrives.
 
-use bytes::{Bytes, BytesMut};
+use bytes::Bytes;
 use futures_util::{FutureExt as _, StreamExt as _, stream};
 
-use super::authority::AuthorityRewriter;
 use super::frame::{Bounds, Encoding, Messages, Reservation, Source, Unfinished};
+use super::frame_filter::filter_in_chunks;
 use crate::server::error::Refused;
 
 const MAX_MESSAGE_BYTES: usize = 1 << 16;
@@ -37,22 +37,15 @@ fn read_messages(body: &[u8], chunk_bytes: usize) -> (Vec<Bytes>, Option<Refused
     (messages, error)
 }
 
-/// Checks that the `:authority` rewriter moves no bytes and does not depend on chunk boundaries.
+/// Checks that the frame filter, with its `:authority` rewriter, adds no bytes and does not depend
+/// on chunk boundaries.
 pub(crate) fn hpack_rewriter(input: &[u8]) {
     let Some((&size, frames)) = input.split_first() else { return };
-    let output = rewrite(frames, usize::from(size) + 1);
-    assert_eq!(output, rewrite(frames, usize::MAX));
-    assert!(output.len() <= frames.len());
-    // A byte is unchanged, loses its Huffman flag, or becomes filler.
-    assert!(frames.iter().zip(&output).all(|(old, new)| [*old, old & 0x7f, b'x'].contains(new)));
-}
-
-fn rewrite(frames: &[u8], chunk_bytes: usize) -> BytesMut {
-    let (mut rewriter, mut output) = (AuthorityRewriter::default(), BytesMut::new());
-    let mut chunks = frames.chunks(chunk_bytes);
-    while chunks.next().is_some_and(|chunk| rewriter.pass(chunk, &mut output)) {}
-    output.extend(chunks.flatten());
-    output
+    let filtered = filter_in_chunks(frames, usize::from(size) + 1);
+    assert_eq!(filtered, filter_in_chunks(frames, usize::MAX));
+    // A byte is removed, is unchanged, loses its Huffman flag, or becomes filler.
+    let mut rest = frames.iter();
+    assert!(filtered.0.iter().all(|new| rest.any(|old| [*old, old & 0x7f, b'x'].contains(new))));
 }
 
 #[cfg(test)]

@@ -2,31 +2,20 @@
 
 use std::io;
 use std::pin::Pin;
-use std::task::{Context, Poll, ready};
+use std::task::{Context, Poll};
 
 use bytes::{Buf as _, BytesMut};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
-use super::authority::AuthorityRewriter;
-
-/// The read size while the rewriter inspects the stream.
-const READ_BYTES: usize = 4 << 10;
-
 /// Yields `head`, then the rest of `stream`.
 pub(crate) struct Rewind<T> {
     head: BytesMut,
-    rewriter: Option<AuthorityRewriter>,
     stream: T,
 }
 
 impl<T> Rewind<T> {
     pub(crate) fn new(head: BytesMut, stream: T) -> Self {
-        Self { head, rewriter: None, stream }
-    }
-
-    /// Like `new`, but rewrites invalid `:authority` headers in the frames after the preface.
-    pub(crate) fn http2(preface: BytesMut, stream: T) -> Self {
-        Self { head: preface, rewriter: Some(AuthorityRewriter::default()), stream }
+        Self { head, stream }
     }
 }
 
@@ -37,17 +26,8 @@ impl<T: AsyncRead + Unpin> AsyncRead for Rewind<T> {
         buf: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
         let this = &mut *self;
-        while this.head.is_empty() {
-            let Some(rewriter) = &mut this.rewriter else {
-                return Pin::new(&mut this.stream).poll_read(cx, buf);
-            };
-            let mut space = [0; READ_BYTES];
-            let mut piece = ReadBuf::new(&mut space);
-            ready!(Pin::new(&mut this.stream).poll_read(cx, &mut piece))?;
-            let ended = piece.filled().is_empty();
-            if ended || !rewriter.pass(piece.filled(), &mut this.head) {
-                this.rewriter = None;
-            }
+        if this.head.is_empty() {
+            return Pin::new(&mut this.stream).poll_read(cx, buf);
         }
         let count = this.head.len().min(buf.remaining());
         buf.put_slice(&this.head[..count]);

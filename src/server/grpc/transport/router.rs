@@ -16,6 +16,7 @@ use tokio::time::{Instant, timeout_at};
 use super::body::{self, Body};
 use super::call::{self, Call, Peer, content_type, quoted};
 use super::connection::Limits;
+use super::detached::{on_own_task, until_deadline};
 use super::frame::{self, Bounds, Chunks, Encoding, Messages, Reply, Source, Undecodable};
 use super::hooks::{Admit, CallTracker};
 use super::stream::{Incoming, Outgoing, Running, Streams};
@@ -141,6 +142,8 @@ impl<S: Admit> Table<S> {
     }
 
     /// Adds a method with one request and a stream of replies.
+    ///
+    /// The handler has its own task, so its timers fire even if the client does not read.
     #[must_use]
     pub fn server_stream<Q, R, F, A>(self, path: &'static str, handler: F) -> Self
     where
@@ -162,7 +165,7 @@ impl<S: Admit> Table<S> {
                     let text = "cardinality violation: received multiple request messages for non-client-streaming RPC";
                     return Err(Refused::new(Code::Internal, text));
                 }
-                handler(state, call, request, outgoing).await
+                on_own_task(handler(state, call, request, outgoing)).await
             })
         })
     }
@@ -387,7 +390,7 @@ where
         let work = handler(state, call, messages, own);
         let outcome = match deadline {
             None => work.await,
-            Some(at) => timeout_at(at, work).await.unwrap_or(Err(texts::DEADLINE)),
+            Some(at) => until_deadline(at, work).await,
         };
         tracker.done(&outcome);
         outcome

@@ -1,6 +1,6 @@
 //! Streaming calls: the handler's request and reply streams, and the driver that polls it.
 //!
-//! hyper polls the handler only while the client's flow-control window has room. A client that
+//! hyper polls the driver only while the client's flow-control window has room. A client that
 //! stops reading therefore stalls only its own handler, and the server buffers at most
 //! [`Outgoing::ROOM`] bytes plus one reply for it. Other tasks on the same thread can
 //! [`push`](Outgoing::push) replies through a clone of [`Outgoing`].

@@ -1,0 +1,196 @@
+//! The stream between a client and h2. It filters frames and bounds the work of one connection.
+//!
+//! h2 reads until the socket is empty before it accepts a call or writes a frame. Its own defense
+//! against floods is to close the connection, which also ends the watches and leases of a client
+//! that only canceled many calls. This stream pauses reading instead.
+
+use std::cell::Cell;
+use std::io;
+use std::mem::MaybeUninit;
+use std::pin::Pin;
+use std::rc::Rc;
+use std::task::{Context, Poll, ready};
+use std::time::Duration;
+
+use bytes::{Buf as _, BufMut as _, BytesMut};
+use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+
+use super::frame_filter::{FrameFilter, WINDOW_UPDATE};
+
+const READ_BYTES: usize = 16 << 10;
+
+/// The number of frames after which the connection's task yields.
+const FRAMES_PER_TURN: u64 = 1024;
+
+/// An upper bound on the frames of one turn, which always finishes its last read.
+pub(super) const MAX_FRAMES_PER_TURN: usize = FRAMES_PER_TURN as usize + READ_BYTES / 9 + 2;
+
+/// The number of frames to read while the socket is full. Each can make h2 queue a response.
+const MAX_FRAMES_WHILE_BLOCKED: u64 = 16_384;
+
+/// The amount of removed DATA that is worth a WINDOW_UPDATE.
+const WINDOW_UPDATE_BYTES: usize = 16 << 10;
+
+/// The state that a [`Guarded`] stream shares with its connection's task.
+#[derive(Debug, Default)]
+pub(super) struct Activity {
+    /// The frames read since the task was last polled.
+    turn_frames: Cell<u64>,
+    /// Whether the last write found the socket full.
+    blocked: Cell<bool>,
+    /// Whether any bytes have moved since [`Activity::stalled`] last checked.
+    progressed: Cell<bool>,
+}
+
+impl Activity {
+    /// Must run before each poll of the connection.
+    pub(super) fn begin_turn(&self) {
+        self.turn_frames.set(0);
+    }
+
+    /// Waits until the socket is full and no byte has moved for `period`.
+    pub(super) async fn stalled(&self, period: Duration) {
+        loop {
+            tokio::time::sleep(period).await;
+            if !self.progressed.take() && self.blocked.get() {
+                return;
+            }
+        }
+    }
+}
+
+pub(super) struct Guarded<T> {
+    stream: T,
+    /// The part of the connection preface that h2 has not read yet.
+    preface: &'static [u8],
+    filter: FrameFilter,
+    activity: Rc<Activity>,
+    /// The frames read since the socket became full.
+    blocked_frames: u64,
+    /// The unwritten part of a WINDOW_UPDATE for removed DATA.
+    window_update: BytesMut,
+}
+
+impl<T> Guarded<T> {
+    /// Wraps a stream from which `preface` has already been read.
+    pub(super) fn new(preface: &'static [u8], stream: T, activity: Rc<Activity>) -> Self {
+        Self {
+            stream,
+            preface,
+            filter: FrameFilter::default(),
+            activity,
+            blocked_frames: 0,
+            window_update: BytesMut::new(),
+        }
+    }
+
+    /// Records whether a write or a flush found the socket full.
+    fn track<R>(&mut self, cx: &Context<'_>, poll: Poll<R>) -> Poll<R> {
+        let was_blocked = self.activity.blocked.replace(poll.is_pending());
+        if was_blocked != poll.is_pending() {
+            self.activity.progressed.set(true);
+            if was_blocked && self.blocked_frames >= MAX_FRAMES_WHILE_BLOCKED {
+                cx.waker().wake_by_ref();
+            }
+        }
+        poll
+    }
+}
+
+impl<T: AsyncRead + Unpin> AsyncRead for Guarded<T> {
+    fn poll_read(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        buf: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
+        let this = &mut *self;
+        if !this.preface.is_empty() {
+            let (now, later) = this.preface.split_at(this.preface.len().min(buf.remaining()));
+            buf.put_slice(now);
+            this.preface = later;
+            return Poll::Ready(Ok(()));
+        }
+        let Activity { turn_frames, blocked, progressed } = &*this.activity;
+        let room = buf.remaining();
+        loop {
+            let before = this.filter.frames;
+            this.filter.pull(buf);
+            let frames = this.filter.frames - before;
+            turn_frames.set(turn_frames.get() + frames);
+            this.blocked_frames = if blocked.get() { this.blocked_frames + frames } else { 0 };
+            if buf.remaining() < room || room == 0 {
+                return Poll::Ready(Ok(()));
+            }
+            if this.blocked_frames >= MAX_FRAMES_WHILE_BLOCKED {
+                // The next successful write wakes the task.
+                return Poll::Pending;
+            }
+            if turn_frames.get() >= FRAMES_PER_TURN {
+                cx.waker().wake_by_ref();
+                return Poll::Pending;
+            }
+            let mut space = [const { MaybeUninit::uninit() }; READ_BYTES];
+            let mut input = ReadBuf::uninit(&mut space);
+            ready!(Pin::new(&mut this.stream).poll_read(cx, &mut input))?;
+            if input.filled().is_empty() {
+                return Poll::Ready(Ok(()));
+            }
+            progressed.set(true);
+            this.filter.push(input.filled());
+        }
+    }
+}
+
+impl<T: AsyncWrite + Unpin> Guarded<T> {
+    fn poll_window_update(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        while !self.window_update.is_empty() {
+            let poll = Pin::new(&mut self.stream).poll_write(cx, &self.window_update);
+            match ready!(self.track(cx, poll))? {
+                0 => return Poll::Ready(Err(io::ErrorKind::WriteZero.into())),
+                count => self.window_update.advance(count),
+            }
+        }
+        Poll::Ready(Ok(()))
+    }
+}
+
+impl<T: AsyncWrite + Unpin> AsyncWrite for Guarded<T> {
+    fn poll_write(
+        self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        buf: &[u8],
+    ) -> Poll<io::Result<usize>> {
+        self.poll_write_vectored(cx, &[io::IoSlice::new(buf)])
+    }
+
+    fn poll_write_vectored(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        bufs: &[io::IoSlice<'_>],
+    ) -> Poll<io::Result<usize>> {
+        ready!(self.poll_window_update(cx))?;
+        let poll = Pin::new(&mut self.stream).poll_write_vectored(cx, bufs);
+        self.track(cx, poll)
+    }
+
+    fn is_write_vectored(&self) -> bool {
+        self.stream.is_write_vectored()
+    }
+
+    fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        // h2 flushes only after whole frames, so another frame can be inserted here.
+        if self.filter.removed_data_bytes >= WINDOW_UPDATE_BYTES {
+            let increment = self.filter.removed_data_bytes.min(i32::MAX as usize);
+            self.filter.removed_data_bytes -= increment;
+            self.window_update.put_slice(&[0, 0, 4, WINDOW_UPDATE, 0, 0, 0, 0, 0]);
+            self.window_update.put_u32(increment as u32);
+        }
+        ready!(self.poll_window_update(cx))?;
+        let poll = Pin::new(&mut self.stream).poll_flush(cx);
+        self.track(cx, poll)
+    }
+
+    fn poll_shutdown(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.stream).poll_shutdown(cx)
+    }
+}
