@@ -11,7 +11,8 @@
 //!
 //! The segment is filled with zeros to make later appends sync faster. The first write to a block
 //! that was only allocated makes the filesystem update the extent's metadata too. The zeros are
-//! written in chunks so that they do not delay WAL syncs.
+//! written in chunks so that they do not delay WAL syncs. The background thread writes them only
+//! once the current segment is half full, because a lightly used server never needs the next one.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -126,12 +127,24 @@ pub(super) enum Preparer {
         steps: bool,
         next: Option<PreparedSegment>,
     },
-    /// Both fields are `Some` until the preparer is dropped.
-    Thread { sender: Option<RequestSender>, thread: Option<JoinHandle<()>> },
+    /// `sender` and `thread` are `Some` until the preparer is dropped.
+    Thread {
+        sender: Option<Sender<Request>>,
+        thread: Option<JoinHandle<()>>,
+        length: u64,
+        /// Whether [`Request::Zero`] was sent for the next segment.
+        zeroing: bool,
+    },
 }
 
-/// Requests the next segment from the background thread. Each message is a reply channel.
-type RequestSender = Sender<Sender<Result<PreparedSegment, Error>>>;
+/// A message to the background thread.
+#[derive(Debug)]
+pub(super) enum Request {
+    /// Starts to fill the next segment with zeros.
+    Zero,
+    /// Asks for the next segment.
+    Take(Sender<Result<PreparedSegment, Error>>),
+}
 
 impl Preparer {
     pub(super) fn new(
@@ -157,13 +170,19 @@ impl Preparer {
             .name("wal-prepare".to_owned())
             .spawn(move || background(factory, pause, &requests))
             .map_err(failed)?;
-        Ok(Self::Thread { sender: Some(sender), thread: Some(thread) })
+        Ok(Self::Thread { sender: Some(sender), thread: Some(thread), length, zeroing: false })
     }
 
-    /// Performs one step after a batch, in [`Preallocation::Steps`] mode.
-    pub(super) fn step(&mut self) {
-        if let Self::Inline { factory, busy: busy @ true, next, .. } = self {
-            *busy = factory.advance(next);
+    /// Advances the preparation after a batch that ended at `offset` in the current segment.
+    pub(super) fn step(&mut self, offset: u64) {
+        match self {
+            Self::Inline { factory, busy: busy @ true, next, .. } => *busy = factory.advance(next),
+            Self::Thread { sender: Some(sender), length, zeroing: zeroing @ false, .. }
+                if offset >= *length / 2 =>
+            {
+                *zeroing = sender.send(Request::Zero).is_ok();
+            }
+            _ => {}
         }
     }
 
@@ -175,14 +194,15 @@ impl Preparer {
                 *busy = *steps;
                 next.take().map_or_else(|| factory.begin(), Ok)
             }
-            Self::Thread { sender, .. } => {
+            Self::Thread { sender, zeroing, .. } => {
+                *zeroing = false;
                 let (reply, answer) = mpsc::channel();
                 let thread_alive =
                     "the thread ends only when its channel closes, and does not panic";
                 sender
                     .as_ref()
                     .expect("the sender is set until drop")
-                    .send(reply)
+                    .send(Request::Take(reply))
                     .expect(thread_alive);
                 answer.recv().expect(thread_alive)
             }
@@ -198,7 +218,7 @@ impl Drop for Preparer {
                     factory.discard(&prepared.path);
                 }
             }
-            Self::Thread { sender, thread } => {
+            Self::Thread { sender, thread, .. } => {
                 drop(sender.take());
                 // Ignore a panic in the thread, which was already printed.
                 let _ = thread.take().map(JoinHandle::join);
@@ -207,24 +227,23 @@ impl Drop for Preparer {
     }
 }
 
-fn background(
-    mut factory: SegmentFactory,
-    pause: Duration,
-    requests: &Receiver<Sender<Result<PreparedSegment, Error>>>,
-) {
+fn background(mut factory: SegmentFactory, pause: Duration, requests: &Receiver<Request>) {
     let mut next: Option<PreparedSegment> = None;
     let mut busy = true;
+    let mut zeroing = false;
     loop {
-        let request = if busy {
+        let request = if busy && (zeroing || next.is_none()) {
             requests.recv_timeout(pause)
         } else {
             requests.recv().map_err(|_| RecvTimeoutError::Disconnected)
         };
         match request {
-            Ok(reply) => {
+            Ok(Request::Zero) => zeroing = true,
+            Ok(Request::Take(reply)) => {
                 // The send fails only if the requester is gone.
                 let _ = reply.send(next.take().map_or_else(|| factory.begin(), Ok));
                 busy = true;
+                zeroing = false;
             }
             Err(RecvTimeoutError::Timeout) => busy = factory.advance(&mut next),
             Err(RecvTimeoutError::Disconnected) => {

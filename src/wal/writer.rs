@@ -150,7 +150,7 @@ impl Appender {
                 None => {}
             }
             log.last_timing = (written, started.elapsed() - written);
-            log.preparer.step();
+            log.preparer.step(log.offset);
             Ok(())
         })
     }

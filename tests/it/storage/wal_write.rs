@@ -16,6 +16,7 @@ use rustix::io::Errno;
 
 use crate::support::faulty_fs::{Action, FaultInjector, with_faults};
 use crate::support::fixtures;
+use crate::support::process::wait_until;
 
 const WAL_DIR: &str = "member/wal";
 
@@ -655,6 +656,31 @@ fn background_preallocation_is_used_and_leaves_no_file() {
     let opened = wal::open(&storage, &wal_dir, Start { index: 80, term: 1 }, 0, &options).unwrap();
     assert_eq!(opened.summary.last_index, Some(100));
     assert!(!opened.summary.found_start);
+}
+
+#[test]
+fn next_segment_is_zeroed_once_the_current_one_is_half_full() {
+    #[derive(Debug, Default)]
+    struct Zeroing(AtomicBool);
+    impl FaultInjector for Zeroing {
+        fn write(&self, path: &Path, _: &[u8]) -> Action {
+            self.0.fetch_or(path.ends_with("0.tmp"), Ordering::SeqCst);
+            Action::Through
+        }
+    }
+    let zeroing = Arc::new(Zeroing::default());
+    let storage = with_faults(Arc::new(InMemory::new()), Arc::clone(&zeroing) as _);
+    let ahead = Ahead::Background(std::time::Duration::ZERO);
+    let options = Options { ahead, segment_bytes: 20_000, release: Release::V3_7 };
+    let mut writer = wal::create(&storage, Path::new(WAL_DIR), metadata(), &options).unwrap();
+    let next = Path::new(WAL_DIR).join("0.tmp");
+    wait_until("the next segment exists", || storage.kind(&next).unwrap());
+    for index in 1..=10 {
+        assert!(!zeroing.0.load(Ordering::SeqCst), "before entry {index}");
+        let entry = Entry { kind: EntryKind::Normal, term: 1, index, data: Some(&[7; 1000]) };
+        writer.append([entry], Some(state(1, 7, index))).unwrap();
+    }
+    wait_until("the next segment is zeroed", || zeroing.0.load(Ordering::SeqCst).then_some(()));
 }
 
 #[test]
