@@ -63,6 +63,8 @@ pub(super) enum PersistMessage {
 
 pub(super) enum ApplyMessage {
     Batch(Durable),
+    /// Makes the apply thread start the work that is due, and set its timer again.
+    Wake,
     Query(Box<dyn FnOnce(&mut Applier) + Send>),
     /// Commits everything applied so far to the database, then replies.
     Commit(oneshot::Sender<()>),

@@ -54,7 +54,7 @@ pub enum LeaseChange {
     },
 }
 
-/// A callback for lease changes. It runs on the apply thread, after the view is published and
+/// A callback for lease changes. It runs in the apply stage, after the view is published and
 /// before the replies are sent, so it must not block.
 pub type LeaseHook = Arc<dyn Fn(&[LeaseChange]) + Send + Sync>;
 

@@ -1,9 +1,12 @@
-//! The apply thread: applies durable batches and delivers their results.
+//! The apply stage: applies durable batches and delivers their results.
 //!
-//! Between batches, the thread answers queries and schedules database commits and disk snapshots.
+//! The apply thread runs this stage, so that the next batch is written meanwhile. If there is no
+//! next batch, the persist thread runs the stage itself and saves a wakeup. Between batches, the
+//! stage answers queries and schedules database commits and disk snapshots.
 
-use std::sync::Arc;
+use std::ops::ControlFlow;
 use std::sync::mpsc::{Receiver, RecvTimeoutError};
+use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
@@ -11,17 +14,63 @@ use crate::schema::Version;
 use crate::store::{self, Background};
 
 use super::apply::{Applier, BatchResult};
+use super::persist::Durable;
 use super::propose::{ClusterChange, Proposal, WriteRequest};
 use crate::server::bootstrap::start::Error;
 use crate::server::cluster::downgrade;
 use crate::server::maintenance::snapshot::{Pending, Snapshots};
 use crate::server::node::{ApplyMessage, Node, PersistMessage};
 
-pub(crate) struct ApplyThread {
+/// The apply stage, until it stops or fails. Its lock is poisoned if a batch was applied in part.
+pub(crate) struct SharedApplyStage(Mutex<Option<ApplyStage>>);
+
+impl SharedApplyStage {
+    pub(crate) fn new(stage: ApplyStage) -> Self {
+        Self(Mutex::new(Some(stage)))
+    }
+
+    /// Runs the apply thread. `in_flight_rx` holds one token for each batch in `apply_rx`.
+    pub(crate) fn run(&self, apply_rx: &Receiver<ApplyMessage>, in_flight_rx: &Receiver<()>) {
+        // Recovery can leave a version change or a snapshot due, with no message to trigger it.
+        let mut message = Ok(ApplyMessage::Wake);
+        loop {
+            let Ok(mut slot) = self.0.lock() else { return };
+            let Some(stage) = &mut *slot else { return };
+            if let ControlFlow::Break(outcome) = stage.handle(message, in_flight_rx) {
+                return slot.take().map_or((), |stage| stage.stop(outcome));
+            }
+            let now = Instant::now();
+            let timeout = stage.timeout(now);
+            stage.wake_at = timeout.map(|timeout| now + timeout);
+            drop(slot);
+            message = match timeout {
+                None => apply_rx.recv().map_err(|_| RecvTimeoutError::Disconnected),
+                Some(timeout) => apply_rx.recv_timeout(timeout),
+            };
+        }
+    }
+
+    /// Applies `batch` on the calling thread. Returns it if the stage is busy, behind or stopped.
+    pub(crate) fn try_apply(&self, batch: Durable) -> Option<Durable> {
+        let Ok(mut slot) = self.0.try_lock() else { return Some(batch) };
+        let is_next = |stage: &&mut ApplyStage| stage.applier.writer.applied().0 + 1 == batch.first;
+        let Some(stage) = slot.as_mut().filter(is_next) else { return Some(batch) };
+        let outcome = stage.apply(batch).and_then(|()| stage.schedule());
+        if outcome.is_ok() {
+            stage.wake_thread_if_due_earlier();
+        } else if let Some(stage) = slot.take() {
+            let _ = stage.node.apply_tx.send(ApplyMessage::Stop);
+            stage.stop(outcome);
+        }
+        None
+    }
+}
+
+pub(crate) struct ApplyStage {
     pub(crate) node: Node,
     pub(crate) applier: Applier,
-    pub(crate) apply_rx: Receiver<ApplyMessage>,
-    pub(crate) in_flight_rx: Receiver<()>,
+    /// When the apply thread wakes up without a message.
+    pub(crate) wake_at: Option<Instant>,
     pub(crate) background: Background,
     /// `None` while the snapshot thread owns the `Snapshots`, and during shutdown.
     pub(crate) snapshots: Option<Snapshots>,
@@ -55,9 +104,9 @@ const MAX_PENDING_ROWS: usize = 80_000;
 /// The apply thread waits for the commit thread while more bytes than this are uncommitted.
 const MAX_PENDING_BYTES: usize = 4 * store::BATCH_BYTES;
 
-impl ApplyThread {
-    pub(crate) fn run(mut self) {
-        let outcome = self.serve().and_then(|()| self.finish_snapshot());
+impl ApplyStage {
+    fn stop(mut self, outcome: Result<(), Error>) {
+        let outcome = outcome.and_then(|()| self.finish_snapshot());
         let Self { node, background, .. } = self;
         let outcome = outcome.and_then(|()| background.stop().map(drop).map_err(Error::from));
         if let Err(error) = outcome {
@@ -77,65 +126,96 @@ impl ApplyThread {
         [due, snapshot, version, self.applier.writer.untidy()].into_iter().flatten().min()
     }
 
-    fn serve(&mut self) -> Result<(), Error> {
-        // Recovery can leave a version change or a snapshot due, with no message to trigger it.
+    fn wake_thread_if_due_earlier(&mut self) {
+        let now = Instant::now();
+        let Some(timeout) = self.timeout(now) else { return };
+        if self.wake_at.is_none_or(|at| now + timeout < at) {
+            self.wake_at = Some(now);
+            // Sending fails only if the apply thread has stopped.
+            let _ = self.node.apply_tx.send(ApplyMessage::Wake);
+        }
+    }
+
+    /// Handles one message or timeout of the apply thread. Breaks if the stage must stop.
+    fn handle(
+        &mut self,
+        message: Result<ApplyMessage, RecvTimeoutError>,
+        in_flight_rx: &Receiver<()>,
+    ) -> ControlFlow<Result<(), Error>> {
+        let outcome = match message {
+            Ok(ApplyMessage::Batch(batch)) => {
+                self.apply(batch).inspect(|()| in_flight_rx.recv().unwrap_or_default())
+            }
+            Ok(ApplyMessage::Wake) => Ok(()),
+            Ok(ApplyMessage::Query(query)) => {
+                query(&mut self.applier);
+                Ok(())
+            }
+            Ok(ApplyMessage::Commit(reply)) => {
+                self.commit_all().map(|()| reply.send(()).unwrap_or_default()).map_err(Error::from)
+            }
+            Ok(ApplyMessage::Drain(reply)) => {
+                // A queued version change still needs its snapshot, so snapshots stay enabled until
+                // the persist thread has passed on every queued proposal.
+                self.stopping = true;
+                let finish = ApplyMessage::FinishSnapshots(reply);
+                let _ = self.node.persist_tx.send(PersistMessage::Forward(finish));
+                Ok(())
+            }
+            Ok(ApplyMessage::FinishSnapshots(reply)) => {
+                self.disable_snapshots().inspect(|()| reply.send(()).unwrap_or_default())
+            }
+            Ok(ApplyMessage::Stop) | Err(RecvTimeoutError::Disconnected) => {
+                return ControlFlow::Break(self.commit_all().map_err(Error::from));
+            }
+            Err(RecvTimeoutError::Timeout) => {
+                self.applier.writer.tidy();
+                Ok(())
+            }
+        };
+        match outcome.and_then(|()| self.schedule()) {
+            Ok(()) => ControlFlow::Continue(()),
+            failed => ControlFlow::Break(failed),
+        }
+    }
+
+    fn apply(&mut self, batch: Durable) -> Result<(), Error> {
+        let started = Instant::now();
+        let version = self.applier.cluster().version().cloned();
+        let mut stepped = self.applier.step(batch, &self.node.state, started)?;
+        self.force_snapshot |= self.applier.cluster().version() != version.as_ref();
+        self.record_latency(started.elapsed(), &stepped);
+        let wanted = std::mem::take(&mut stepped.proposals);
+        if let Some(before) = stepped.compacted_before {
+            self.node.state.hashes.start(before, Arc::clone(&stepped.changes.view));
+        }
+        self.node.state.deliver(stepped);
+        wanted.into_iter().for_each(|request| self.propose(request));
+        Ok(())
+    }
+
+    /// Starts the version change, disk snapshot and database commit that are due.
+    fn schedule(&mut self) -> Result<(), Error> {
         self.update_cluster_version();
         self.step_snapshot()?;
-        loop {
-            let message = match self.timeout(Instant::now()) {
-                None => self.apply_rx.recv().map_err(|_| RecvTimeoutError::Disconnected),
-                Some(timeout) => self.apply_rx.recv_timeout(timeout),
-            };
-            match message {
-                Ok(ApplyMessage::Batch(batch)) => {
-                    let started = Instant::now();
-                    let version = self.applier.cluster().version().cloned();
-                    let mut stepped = self.applier.step(batch, &self.node.state, started)?;
-                    self.force_snapshot |= self.applier.cluster().version() != version.as_ref();
-                    self.record_latency(started.elapsed(), &stepped);
-                    let wanted = std::mem::take(&mut stepped.proposals);
-                    if let Some(before) = stepped.compacted_before {
-                        self.node.state.hashes.start(before, Arc::clone(&stepped.changes.view));
-                    }
-                    self.node.state.deliver(stepped);
-                    let _ = self.in_flight_rx.recv();
-                    wanted.into_iter().for_each(|request| self.propose(request));
-                }
-                Ok(ApplyMessage::Query(query)) => query(&mut self.applier),
-                Ok(ApplyMessage::Commit(reply)) => {
-                    self.commit_all()?;
-                    let _ = reply.send(());
-                }
-                Ok(ApplyMessage::Drain(reply)) => {
-                    // A queued version change still needs its snapshot, so snapshots stay enabled
-                    // until the persist thread has passed on every queued proposal.
-                    self.stopping = true;
-                    let finish = ApplyMessage::FinishSnapshots(reply);
-                    let _ = self.node.persist_tx.send(PersistMessage::Forward(finish));
-                }
-                Ok(ApplyMessage::FinishSnapshots(reply)) => {
-                    while !matches!(self.snapshot, SnapshotStage::None) {
-                        self.step_snapshot()?;
-                        std::thread::sleep(POLL_INTERVAL);
-                    }
-                    self.snapshots = None;
-                    let _ = reply.send(());
-                }
-                Ok(ApplyMessage::Stop) | Err(RecvTimeoutError::Disconnected) => {
-                    return Ok(self.commit_all()?);
-                }
-                Err(RecvTimeoutError::Timeout) => self.applier.writer.tidy(),
-            }
-            self.update_cluster_version();
-            self.step_snapshot()?;
-            if self.applier.writer.due(Instant::now()).is_some_and(|due| due.is_zero()) {
+        if self.applier.writer.due(Instant::now()).is_some_and(|due| due.is_zero()) {
+            self.freeze()?;
+            while self.is_backlogged() {
+                std::thread::sleep(POLL_INTERVAL);
                 self.freeze()?;
-                while self.is_backlogged() {
-                    std::thread::sleep(POLL_INTERVAL);
-                    self.freeze()?;
-                }
             }
         }
+        Ok(())
+    }
+
+    /// Finishes the disk snapshot in progress, and starts no further one.
+    fn disable_snapshots(&mut self) -> Result<(), Error> {
+        while !matches!(self.snapshot, SnapshotStage::None) {
+            self.step_snapshot()?;
+            std::thread::sleep(POLL_INTERVAL);
+        }
+        self.snapshots = None;
+        Ok(())
     }
 
     /// Records how long a batch took to apply, and logs a warning if it was slow.

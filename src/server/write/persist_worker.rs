@@ -1,12 +1,14 @@
-//! The persist thread: batches proposals, makes them durable and passes them to the apply thread.
+//! The persist thread: batches proposals, makes them durable and passes them to the apply stage.
 
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::sync::mpsc::{self, Receiver, Sender, SyncSender};
 
 use crate::wal::{EntryKind, SnapshotRecord, WriteError};
 
 use super::apply::Applier;
-use super::persist::Persister;
+use super::apply_worker::SharedApplyStage;
+use super::persist::{Durable, Persister};
 use super::propose::{Proposal, Waiter};
 use crate::server::maintenance::snapshot::Purge;
 use crate::server::node::{ApplyMessage, Node, PersistMessage};
@@ -15,10 +17,14 @@ use crate::server::node::{ApplyMessage, Node, PersistMessage};
 const MAX_BATCH_ENTRIES: usize = 8192;
 const MAX_BATCH_BYTES: usize = 16 << 20;
 
+/// The largest batch that this thread applies itself. A larger one shows that the server is busy.
+const MAX_INLINE_ENTRIES: usize = 16;
+
 pub(crate) struct PersistThread {
     pub(crate) node: Node,
     pub(crate) persister: Persister,
     pub(crate) persist_rx: Receiver<PersistMessage>,
+    pub(crate) apply: Arc<SharedApplyStage>,
     pub(crate) apply_tx: Sender<ApplyMessage>,
     /// Holds one token per unapplied batch, so its capacity limits the apply thread's backlog.
     pub(crate) in_flight_tx: SyncSender<()>,
@@ -46,7 +52,7 @@ impl PersistThread {
             let (mut mark, mut forward) = (None, None);
             let stop = loop {
                 let message = match deferred.take() {
-                    Some(proposal) => Some(PersistMessage::Propose(proposal)),
+                    Some(message) => Some(message),
                     None if batch.is_empty() => self.persist_rx.recv().ok(),
                     None => match self.persist_rx.try_recv() {
                         Ok(message) => Some(message),
@@ -60,7 +66,7 @@ impl PersistThread {
                         // commit the entries after the change without that voter.
                         let is_conf_change = proposal.command.kind() != EntryKind::Normal;
                         if is_conf_change && !batch.is_empty() {
-                            deferred = Some(proposal);
+                            deferred = Some(PersistMessage::Propose(proposal));
                             break false;
                         }
                         bytes += proposal.data.len();
@@ -100,11 +106,8 @@ impl PersistThread {
                     counters.log_syncs.record(synced);
                     counters.log_bytes.add(bytes as u64);
                     self.node.state.set_durable(self.persister.last_index());
-                    // Sending blocks while the apply thread is too far behind. It fails only if the
-                    // apply thread has stopped and has already reported why.
-                    if self.in_flight_tx.send(()).is_err()
-                        || self.apply_tx.send(ApplyMessage::Batch(durable)).is_err()
-                    {
+                    deferred = deferred.or_else(|| self.persist_rx.try_recv().ok());
+                    if !self.pass_on(durable, deferred.is_none()) {
                         return Ok(());
                     }
                     if has_conf_change {
@@ -123,6 +126,18 @@ impl PersistThread {
                 return Ok(());
             }
         }
+    }
+
+    /// Applies a batch or queues it for the apply thread. Returns `false` if that thread has
+    /// stopped, in which case it has already reported why.
+    fn pass_on(&self, batch: Durable, is_idle: bool) -> bool {
+        let is_inline = is_idle && batch.proposals.len() <= MAX_INLINE_ENTRIES;
+        let unapplied = if is_inline { self.apply.try_apply(batch) } else { Some(batch) };
+        unapplied.is_none_or(|batch| {
+            // Sending blocks while the apply thread is too far behind.
+            self.in_flight_tx.send(()).is_ok()
+                && self.apply_tx.send(ApplyMessage::Batch(batch)).is_ok()
+        })
     }
 
     fn mark(&mut self, record: &SnapshotRecord, purge: &Purge) -> Result<(), WriteError> {

@@ -8,7 +8,7 @@ use std::thread::JoinHandle;
 use crate::disk::Storage;
 use crate::store::{self, Background};
 
-use super::apply_worker::{ApplyThread, SnapshotStage};
+use super::apply_worker::{ApplyStage, SharedApplyStage, SnapshotStage};
 use super::persist_worker::PersistThread;
 use crate::server::bootstrap::start::{Error, Parts};
 use crate::server::node::{ApplyMessage, Node, PersistMessage};
@@ -44,26 +44,25 @@ impl Parts {
             storage,
             runtime: None,
         };
-        let abandoned = Vec::new();
-        let persist = PersistThread {
-            node: node.clone(),
-            persister,
-            persist_rx,
-            apply_tx,
-            in_flight_tx,
-            abandoned,
-        };
-        let apply = ApplyThread {
+        let apply = Arc::new(SharedApplyStage::new(ApplyStage {
             node: node.clone(),
             applier,
-            apply_rx,
-            in_flight_rx,
+            wake_at: None,
             background,
             snapshots: Some(snapshots),
             snapshot: SnapshotStage::None,
             next_version: None,
             force_snapshot: false,
             stopping: false,
+        }));
+        let persist = PersistThread {
+            node: node.clone(),
+            persister,
+            persist_rx,
+            apply: Arc::clone(&apply),
+            apply_tx,
+            in_flight_tx,
+            abandoned: Vec::new(),
         };
         let spawn = |name: &'static str, run: Box<dyn FnOnce() + Send>| {
             let (state, apply_tx) = (Arc::clone(&node.state), node.apply_tx.clone());
@@ -76,7 +75,7 @@ impl Parts {
             };
             std::thread::Builder::new().name(name.to_owned()).spawn(run).map_err(thread(name))
         };
-        let apply = spawn("apply", Box::new(move || apply.run()))?;
+        let apply = spawn("apply", Box::new(move || apply.run(&apply_rx, &in_flight_rx)))?;
         let persist = spawn("persist", Box::new(move || persist.run()))?;
         Ok((node.clone(), Running { node, persist, apply }))
     }
