@@ -15,12 +15,12 @@ pub(crate) mod transport;
 
 pub use transport::body::Body;
 pub use transport::call::Call;
-pub use transport::coalesce::PingAcks;
 pub use transport::connection::{Limits, Served, Stop, connection};
 pub use transport::frame::{Encoded, Reply};
 pub use transport::hooks::{Admit, Ended};
 pub use transport::router::Table;
 pub use transport::stream::{Incoming, Outgoing, StreamClosed};
+pub use transport::wait::PingAcks;
 
 // Former names, kept for compatibility.
 #[doc(hidden)]

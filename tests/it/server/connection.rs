@@ -19,8 +19,8 @@ use tokio_rustls::rustls::pki_types::pem::PemObject as _;
 use crate::cli::ekd::start_ekd;
 use crate::support::fixtures::fixture;
 use crate::support::frames::{
-    ACK, DATA, END_HEADERS, END_STREAM, Frame, GOAWAY, HEADERS, PREFACE, RST_STREAM, SETTINGS,
-    WINDOW_UPDATE, call_headers, fields, frame, read_frame,
+    ACK, DATA, END_HEADERS, END_STREAM, Frame, GOAWAY, HEADERS, PING, PREFACE, RST_STREAM,
+    SETTINGS, WINDOW_UPDATE, call_headers, fields, frame, read_frame,
 };
 use crate::support::process::{Server, eventually, free_ports, send_signal};
 use crate::support::requests;
@@ -254,6 +254,22 @@ fn ignored_data_is_returned_to_the_connection_window() {
 fn empty_frames_are_ignored() {
     on_every_transport(|client, _| {
         client.send(&[frame(DATA, 0, 1, &[]).repeat(1000), frame(WINDOW_UPDATE, 0, 1, &[0; 4])]);
+    });
+}
+
+/// The server delays the acknowledgement of grpc-go's bandwidth probe, and of no other ping.
+#[test]
+fn every_ping_is_acknowledged() {
+    on_every_transport(|client, _| {
+        let probe: &[u8] = &[2, 4, 16, 16, 9, 14, 7, 7];
+        for pings in [vec![probe], vec![probe, b"ordinary", probe]] {
+            client.send(&pings.iter().map(|ping| frame(PING, 0, 0, ping)).collect::<Vec<_>>());
+            let mut acks: Vec<_> = pings.iter().map(|_| client.wait_for(PING, 0)).collect();
+            let mut wanted = pings;
+            wanted.sort_unstable();
+            acks.sort_unstable();
+            assert_eq!(acks, wanted);
+        }
     });
 }
 

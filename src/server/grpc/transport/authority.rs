@@ -241,7 +241,8 @@ mod tests {
         let bytes = unhex(CLUSTER);
         let at = bytes.windows(2).position(|two| two == [0x41, 0x90]).unwrap();
         assert_eq!(decode_huffman(&bytes[at + 2..at + 18]).unwrap(), b"http://127.0.0.1:32011");
-        let mut wanted = bytes.clone();
+        // The filter removes the last frame, which is a bandwidth probe of 17 bytes.
+        let mut wanted = bytes[..bytes.len() - 17].to_vec();
         wanted[at + 1] = 0x10;
         wanted[at + 2..at + 18].fill(b'x');
         for chunk_size in 1..=bytes.len() {

@@ -1,23 +1,21 @@
 //! Delays HTTP/2 frames so that several share one write.
 //!
-//! A Go client sends a PING with nearly every request, and h2 flushes the acknowledgement before
-//! the handler runs. That costs an extra system call and packet per request. This stream holds a
-//! small write until the thread's other tasks have run once. If the write is only a PING
-//! acknowledgement, the stream holds it for [`PING_ACK_DELAY`] instead. The delay cannot be a
-//! number of flushes, because h2 flushes several times per poll.
+//! h2 flushes acknowledgements and window updates before the handlers run. That costs an extra
+//! system call and packet. This stream holds a small write until the thread's other tasks have run
+//! once. The delay cannot be a number of flushes, because h2 flushes several times per poll.
 //!
 //! h2 also writes and flushes each DATA frame of 256 bytes or more by itself. This stream collects
 //! such frames until another write follows, or until the other tasks have run once.
 
-use std::cell::{Cell, RefCell};
 use std::io;
 use std::pin::Pin;
 use std::rc::Rc;
-use std::task::{Context, Poll, Waker, ready};
-use std::time::Duration;
+use std::task::{Context, Poll, ready};
 
 use bytes::{Buf as _, BytesMut};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+
+use super::wait::Wait;
 
 /// The limit for held control frames, such as acknowledgements and window updates.
 const MAX_HELD_BYTES: usize = 64;
@@ -25,72 +23,18 @@ const MAX_HELD_BYTES: usize = 64;
 /// The limit for collected DATA frames.
 const MAX_COLLECTED_BYTES: usize = 64 << 10;
 
-const PING_ACK_HEADER: [u8; 5] = [0, 0, 8, 6, 1];
-const PING_ACK_BYTES: usize = 17;
-
-/// How long a PING acknowledgement waits for other data. A timer shorter than the kernel's tick
-/// would cost as much as the packets that it saves.
-const PING_ACK_DELAY: Duration = Duration::from_millis(10);
-
 /// A stream that merges small writes. It must be used on a [`tokio::task::LocalSet`].
 #[derive(Debug)]
 pub(crate) struct Coalescing<T> {
     stream: T,
     held: BytesMut,
-    /// Whether `held` contains anything other than PING acknowledgements.
-    urgent: bool,
     /// The current delay. It starts at the first flush after bytes are held.
     wait: Option<Rc<Wait>>,
-    ping_acks: PingAcks,
-}
-
-/// The delayed PING acknowledgements of one runtime's connections, which share one timer.
-#[derive(Debug, Clone, Default)]
-pub struct PingAcks(Rc<RefCell<Vec<Rc<Wait>>>>);
-
-impl PingAcks {
-    fn wait(&self) -> Rc<Wait> {
-        let wait = Rc::<Wait>::default();
-        let mut all = self.0.borrow_mut();
-        all.push(Rc::clone(&wait));
-        if all.len() == 1 {
-            let all = Rc::clone(&self.0);
-            tokio::task::spawn_local(async move {
-                tokio::time::sleep(PING_ACK_DELAY).await;
-                all.take().iter().for_each(|wait| wait.end());
-            });
-        }
-        wait
-    }
-}
-
-/// A delay after which the held bytes must be written.
-#[derive(Debug, Default)]
-struct Wait {
-    over: Cell<bool>,
-    waker: RefCell<Option<Waker>>,
-}
-
-impl Wait {
-    /// Returns a delay that ends once the thread's other tasks have run.
-    fn turn() -> Rc<Self> {
-        let turn = Rc::<Self>::default();
-        let own = Rc::clone(&turn);
-        tokio::task::spawn_local(async move { own.end() });
-        turn
-    }
-
-    fn end(&self) {
-        self.over.set(true);
-        if let Some(waker) = self.waker.take() {
-            waker.wake();
-        }
-    }
 }
 
 impl<T: AsyncWrite + Unpin> Coalescing<T> {
-    pub(crate) fn new(stream: T, ping_acks: PingAcks) -> Self {
-        Self { stream, held: BytesMut::new(), urgent: false, wait: None, ping_acks }
+    pub(crate) fn new(stream: T) -> Self {
+        Self { stream, held: BytesMut::new(), wait: None }
     }
 
     fn hold(&mut self, bufs: &[io::IoSlice<'_>]) {
@@ -100,19 +44,6 @@ impl<T: AsyncWrite + Unpin> Coalescing<T> {
             self.held.reserve(MAX_COLLECTED_BYTES - start);
         }
         bufs.iter().for_each(|buf| self.held.extend_from_slice(buf));
-        let added = &self.held[start..];
-        let is_ping_ack = added.len() == PING_ACK_BYTES && added.starts_with(&PING_ACK_HEADER);
-        if !is_ping_ack && !self.urgent {
-            self.urgent = true;
-            self.cancel_wait();
-        }
-    }
-
-    fn cancel_wait(&mut self) {
-        if let Some(wait) = self.wait.take() {
-            // The timer still holds the `Wait`, so remove the waker to avoid a spurious wakeup.
-            wait.waker.take();
-        }
     }
 
     fn poll_release(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
@@ -132,12 +63,13 @@ impl<T: AsyncWrite + Unpin> Coalescing<T> {
         let held = count.min(self.held.len());
         self.held.advance(held);
         if self.held.is_empty() {
-            self.urgent = false;
             if self.held.try_reclaim(16 * MAX_HELD_BYTES) {
                 // An idle connection must not keep a large buffer.
                 self.held = BytesMut::new();
             }
-            self.cancel_wait();
+            if let Some(wait) = self.wait.take() {
+                wait.cancel();
+            }
         }
         Ok(count - held)
     }
@@ -195,10 +127,7 @@ impl<T: AsyncWrite + Unpin> AsyncWrite for Coalescing<T> {
     fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         if !self.held.is_empty() {
             let this = &mut *self;
-            let begin = || if this.urgent { Wait::turn() } else { this.ping_acks.wait() };
-            let wait = this.wait.get_or_insert_with(begin);
-            if !wait.over.get() {
-                wait.waker.replace(Some(cx.waker().clone()));
+            if this.wait.get_or_insert_with(Wait::turn).poll(cx).is_pending() {
                 // While collecting, report the flush as done, because h2 encodes the next frame
                 // only after a flush. When the delay ends, the waker makes h2 flush again.
                 let is_collecting = this.held.len() > MAX_HELD_BYTES;
@@ -275,7 +204,7 @@ mod tests {
     #[test]
     fn small_write_is_merged_with_the_next_one() {
         let writes = Rc::default();
-        let mut held = Coalescing::new(Writes(Rc::clone(&writes), usize::MAX), PingAcks::default());
+        let mut held = Coalescing::new(Writes(Rc::clone(&writes), usize::MAX));
         run(async {
             held.write_all(&[1; 17]).await.unwrap();
             for _ in 0..3 {
@@ -294,46 +223,9 @@ mod tests {
     }
 
     #[test]
-    fn ping_ack_waits_briefly_for_other_data() {
-        let ack = [&PING_ACK_HEADER[..], &[9; 12]].concat();
-        let ping_acks = PingAcks::default();
-        let writes = Rc::default();
-        let mut held = [usize::MAX; 2]
-            .map(|max| Coalescing::new(Writes(Rc::clone(&writes), max), ping_acks.clone()));
-        run(async {
-            for held in &mut held {
-                held.write_all(&ack).await.unwrap();
-                for _ in 0..3 {
-                    assert!(!flushed(held).await && writes.borrow().is_empty());
-                    tokio::task::yield_now().await;
-                }
-            }
-            assert_eq!(ping_acks.0.borrow().len(), 2);
-            let begun = tokio::time::Instant::now();
-            for held in &mut held {
-                held.flush().await.unwrap();
-            }
-            assert!(begun.elapsed() >= PING_ACK_DELAY && begun.elapsed() < PING_ACK_DELAY * 3);
-            assert_eq!(*writes.borrow(), [&*ack, &*ack]);
-
-            // Any other frame, large or small, releases the acknowledgement without a delay.
-            let held = &mut held[0];
-            for (reply, size) in [([7; 65].to_vec(), 65 + 17), ([7; 9].to_vec(), 9 + 17)] {
-                held.write_all(&ack).await.unwrap();
-                assert!(!flushed(held).await);
-                let begun = tokio::time::Instant::now();
-                held.write_all(&reply).await.unwrap();
-                held.flush().await.unwrap();
-                assert_eq!(begun.elapsed(), Duration::ZERO);
-                assert_eq!(writes.borrow().last().unwrap().len(), size);
-            }
-        });
-    }
-
-    #[test]
     fn data_frames_share_writes_and_leave_after_one_turn() {
         let writes = Rc::default();
-        let mut held = Coalescing::new(Writes(Rc::clone(&writes), usize::MAX), PingAcks::default());
+        let mut held = Coalescing::new(Writes(Rc::clone(&writes), usize::MAX));
         let mut wanted = Vec::new();
         run(async {
             for number in 0..100 {
@@ -355,7 +247,7 @@ mod tests {
     fn partial_writes_lose_nothing() {
         for max in 1..40 {
             let writes = Rc::default();
-            let mut held = Coalescing::new(Writes(Rc::clone(&writes), max), PingAcks::default());
+            let mut held = Coalescing::new(Writes(Rc::clone(&writes), max));
             let mut wanted = Vec::new();
             run(async {
                 for (at, size) in [17, 30, 100, 3, 64, 65, 1, 200].into_iter().enumerate() {

@@ -24,13 +24,14 @@ use hyper_util::rt::{TokioIo, TokioTimer};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite};
 
 use super::call::{Peer, is_grpc};
-use super::coalesce::{Coalescing, PingAcks};
+use super::coalesce::Coalescing;
 use super::guarded::{Activity, Guarded, MAX_FRAMES_PER_TURN};
 use super::half_close::HalfClose;
 use super::hooks::Admit;
 use super::rewind::Rewind;
 use super::router::{Answer, Table};
 use super::stream::Streams;
+use super::wait::PingAcks;
 use crate::server::error::Refused;
 
 /// Limits on what clients can make the server hold.
@@ -197,8 +198,8 @@ async fn serve_http2<S: Admit>(
         .keep_alive_timeout(limits.ping_timeout);
 
     let activity = Rc::<Activity>::default();
-    let stream = Guarded::new(PREFACE, stream, Rc::clone(&activity));
-    let io = TokioIo::new(Coalescing::new(stream, answers.clone()));
+    let stream = Guarded::new(PREFACE, stream, Rc::clone(&activity), answers.clone());
+    let io = TokioIo::new(Coalescing::new(stream));
     let mut connection = pin!(builder.serve_connection(io, service));
     let mut stopping = pin!(stop.begun().fuse());
     // After an unanswered ping, hyper waits until it can write GOAWAY to a full socket.

@@ -7,7 +7,8 @@
 //! | DATA with no bytes and no END_STREAM | any | |
 //! | WINDOW_UPDATE of zero bytes | any | |
 //!
-//! The filter also passes each HEADERS frame to [`authority::rewrite_headers`].
+//! The filter also passes each HEADERS frame to [`authority::rewrite_headers`], and removes
+//! grpc-go's bandwidth probe so that its acknowledgement can be delayed.
 
 use std::collections::VecDeque;
 
@@ -21,9 +22,13 @@ const HEADER_BYTES: usize = 9;
 const DATA: u8 = 0;
 const HEADERS: u8 = 1;
 const RST_STREAM: u8 = 3;
+pub(super) const PING: u8 = 6;
 pub(super) const WINDOW_UPDATE: u8 = 8;
 
 const END_STREAM: u8 = 1;
+
+/// The payload of the PING with which grpc-go measures bandwidth.
+pub(super) const PROBE: [u8; 8] = [2, 4, 16, 16, 9, 14, 7, 7];
 
 /// HTTP/2's default maximum frame size, which this server does not raise.
 const MAX_FRAME_BYTES: usize = 1 << 14;
@@ -44,6 +49,8 @@ pub(super) struct FrameFilter {
     pub(super) frames: u64,
     /// The size of the removed DATA payloads. The caller must return it to the client's window.
     pub(super) removed_data_bytes: usize,
+    /// Whether a [`PROBE`] was removed. The caller must acknowledge it and clear this flag.
+    pub(super) removed_probe: bool,
 }
 
 impl FrameFilter {
@@ -79,7 +86,11 @@ impl FrameFilter {
         let payload = HEADER_BYTES..HEADER_BYTES + length;
         let ends = flags & END_STREAM != 0;
         self.forward = match kind {
-            // h2 handles the frames that concern the whole connection, and oversized frames.
+            PING if (stream, flags, length) == (0, 0, PROBE.len()) && !self.removed_probe => {
+                self.removed_probe = *self.input.get(payload)? == PROBE;
+                !self.removed_probe
+            }
+            // h2 handles the other frames that concern the whole connection, and oversized frames.
             _ if stream == 0 || length > MAX_FRAME_BYTES => true,
             HEADERS => {
                 authority::rewrite_headers(self.input.get_mut(payload)?, flags);

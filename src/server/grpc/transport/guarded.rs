@@ -15,7 +15,10 @@ use std::time::Duration;
 use bytes::{Buf as _, BufMut as _, BytesMut};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
-use super::frame_filter::{FrameFilter, WINDOW_UPDATE};
+use super::frame_filter::{FrameFilter, PING, PROBE, WINDOW_UPDATE};
+use super::wait::{PingAcks, Wait};
+
+const ACK: u8 = 1;
 
 const READ_BYTES: usize = 16 << 10;
 
@@ -67,20 +70,48 @@ pub(super) struct Guarded<T> {
     activity: Rc<Activity>,
     /// The frames read since the socket became full.
     blocked_frames: u64,
-    /// The unwritten part of a WINDOW_UPDATE for removed DATA.
-    window_update: BytesMut,
+    /// The unwritten responses to the frames that the filter removed.
+    responses: BytesMut,
+    ping_acks: PingAcks,
+    /// The delay before a removed probe is acknowledged.
+    probe_wait: Option<Rc<Wait>>,
 }
 
 impl<T> Guarded<T> {
     /// Wraps a stream from which `preface` has already been read.
-    pub(super) fn new(preface: &'static [u8], stream: T, activity: Rc<Activity>) -> Self {
+    pub(super) fn new(
+        preface: &'static [u8],
+        stream: T,
+        activity: Rc<Activity>,
+        ping_acks: PingAcks,
+    ) -> Self {
         Self {
             stream,
             preface,
             filter: FrameFilter::default(),
             activity,
             blocked_frames: 0,
-            window_update: BytesMut::new(),
+            responses: BytesMut::new(),
+            ping_acks,
+            probe_wait: None,
+        }
+    }
+
+    /// Encodes the responses to removed frames that are due.
+    fn queue_responses(&mut self, cx: &Context<'_>) {
+        if self.filter.removed_data_bytes >= WINDOW_UPDATE_BYTES {
+            let increment = self.filter.removed_data_bytes.min(i32::MAX as usize);
+            self.filter.removed_data_bytes -= increment;
+            self.responses.put_slice(&[0, 0, 4, WINDOW_UPDATE, 0, 0, 0, 0, 0]);
+            self.responses.put_u32(increment as u32);
+        }
+        if self.filter.removed_probe
+            && self.probe_wait.get_or_insert_with(|| self.ping_acks.wait()).poll(cx).is_ready()
+        {
+            self.filter.removed_probe = false;
+            self.probe_wait = None;
+            self.responses.put_slice(&[0, 0, 8, PING, ACK, 0, 0, 0, 0]);
+            self.responses.put_slice(&PROBE);
         }
     }
 
@@ -142,12 +173,12 @@ impl<T: AsyncRead + Unpin> AsyncRead for Guarded<T> {
 }
 
 impl<T: AsyncWrite + Unpin> Guarded<T> {
-    fn poll_window_update(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        while !self.window_update.is_empty() {
-            let poll = Pin::new(&mut self.stream).poll_write(cx, &self.window_update);
+    fn poll_responses(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        while !self.responses.is_empty() {
+            let poll = Pin::new(&mut self.stream).poll_write(cx, &self.responses);
             match ready!(self.track(cx, poll))? {
                 0 => return Poll::Ready(Err(io::ErrorKind::WriteZero.into())),
-                count => self.window_update.advance(count),
+                count => self.responses.advance(count),
             }
         }
         Poll::Ready(Ok(()))
@@ -168,7 +199,7 @@ impl<T: AsyncWrite + Unpin> AsyncWrite for Guarded<T> {
         cx: &mut Context<'_>,
         bufs: &[io::IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        ready!(self.poll_window_update(cx))?;
+        ready!(self.poll_responses(cx))?;
         let poll = Pin::new(&mut self.stream).poll_write_vectored(cx, bufs);
         self.track(cx, poll)
     }
@@ -178,14 +209,10 @@ impl<T: AsyncWrite + Unpin> AsyncWrite for Guarded<T> {
     }
 
     fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        // h2 flushes only after whole frames, so another frame can be inserted here.
-        if self.filter.removed_data_bytes >= WINDOW_UPDATE_BYTES {
-            let increment = self.filter.removed_data_bytes.min(i32::MAX as usize);
-            self.filter.removed_data_bytes -= increment;
-            self.window_update.put_slice(&[0, 0, 4, WINDOW_UPDATE, 0, 0, 0, 0, 0]);
-            self.window_update.put_u32(increment as u32);
-        }
-        ready!(self.poll_window_update(cx))?;
+        // h2 flushes only after whole frames, so other frames can be inserted here.
+        ready!(self.poll_responses(cx))?;
+        self.queue_responses(cx);
+        ready!(self.poll_responses(cx))?;
         let poll = Pin::new(&mut self.stream).poll_flush(cx);
         self.track(cx, poll)
     }

@@ -16,3 +16,4 @@ pub(crate) mod rewind;
 pub(crate) mod router;
 pub(crate) mod stream;
 mod unary;
+pub(crate) mod wait;
