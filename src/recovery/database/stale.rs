@@ -73,7 +73,7 @@ pub(super) fn root_state<'i>(
     reach: Reach,
 ) -> RootState {
     let Some(root) = key_root(pages, commit) else { return RootState::Unknown };
-    match lacks_newest_rows(pages, buckets, reach, commit.is_last) {
+    match lacks_newest_rows(pages, &root, buckets, reach, commit.is_last) {
         Some(reason) => RootState::Stale(reason),
         None if commit.is_last => {
             compare_with_previous(pages, &root, buckets).unwrap_or(RootState::Unknown)
@@ -145,12 +145,14 @@ fn is_subtree(pages: &Pages<'_>, root: &Root<'_>) -> bool {
 /// read because the file is damaged, and a stale root there would hide every other leaf.
 fn lacks_newest_rows(
     pages: &Pages<'_>,
+    root: &Page<'_>,
     buckets: &Buckets,
     reach: Reach,
     is_last: bool,
 ) -> Option<String> {
     let last = reach.revision;
     let compacted = buckets.compacted();
+    let missing_row = || missing_row_in_later_page(pages, root, last, compacted);
     if last < compacted {
         // Older releases remove the tombstones of the compacted revision, so a healthy tree can end
         // below it. They keep a put of that revision.
@@ -159,17 +161,27 @@ fn lacks_newest_rows(
             *newest > compacted && (!is_last || buckets.meta().consistent_index.is_some_and(covers))
         };
         let kept = newest_row(pages, compacted, |main, tombstone| main == compacted && !tombstone)
-            .or_else(|| newest_revision(pages).filter(is_covered))?;
+            .or_else(|| newest_revision(pages).filter(is_covered))
+            .or_else(missing_row)?;
         return Some(format!(
             "the tree ends at revision {last}, before the compaction at {compacted}, but an \
              unreachable page has revision {kept}"
         ));
     }
-    // An entry adds at most one revision. Most rows can be hidden only if the index leaves room for
-    // them, and most pages are unreachable.
     let index = buckets.meta().consistent_index?;
+    if reach.pages * 2 >= pages.high_water_mark {
+        return None;
+    }
+    // A restore lowers the index, and keeps the later pages of the history that it abandons.
+    if let Some(missing) = missing_row()
+        && newest_revision(pages).is_some_and(|newest| newest.cast_unsigned() <= index)
+    {
+        return Some(format!("the tree lacks revision {missing}, but a later page still has it"));
+    }
+    // An entry adds at most one revision. Most rows can be hidden only if the index leaves room for
+    // them.
     let hidden = last.cast_unsigned() + reach.rows.max(MIN_LATER_REVISIONS)..=index;
-    if hidden.is_empty() || reach.pages * 2 >= pages.high_water_mark {
+    if hidden.is_empty() {
         return None;
     }
     let newest = newest_revision(pages)?;
@@ -180,6 +192,45 @@ fn lacks_newest_rows(
              revision {newest}"
         )
     })
+}
+
+/// Returns a revision that the tree lacks, although a page from a later commit still has it.
+///
+/// The tree ends at revision `last`. If it is healthy, a page with a revision after `last` and
+/// `compacted` is from a later commit. A commit only appends rows and removes rows, so the tree
+/// has all earlier rows of that page. The keys of a branch page count too, because each names a row.
+///
+/// An old branch can lead to later rows through a reused page. The rows below a branch therefore
+/// count only if the tree also looks like one of its subtrees.
+fn missing_row_in_later_page(
+    pages: &Pages<'_>,
+    root: &Page<'_>,
+    last: i64,
+    compacted: i64,
+) -> Option<i64> {
+    let first = first_row(root).unwrap_or(START);
+    let end = last.max(compacted);
+    let is_later = |page: &Page<'_>| {
+        let names_later_row =
+            row_at(page, page.count().saturating_sub(1)).is_some_and(|row| row.main > end);
+        let leads_to_later_row =
+            || is_parent_level(pages, page, root) && last_revision(pages, page.id()) > Some(end);
+        (names_later_row || leads_to_later_row()) && page.is_well_formed()
+    };
+    let is_missing = |row: &Revision| row.main <= end && (*row < first || row.main > last);
+    let mut later = pages.ids().filter_map(|id| pages.get(id)).filter(is_later);
+    later
+        .find_map(|page| (0..page.count()).filter_map(|at| row_at(&page, at)).find(is_missing))
+        .map(|row| row.main)
+}
+
+/// Returns whether a child of `page`, other than the first, is a branch that starts where `root` does.
+fn is_parent_level(pages: &Pages<'_>, page: &Page<'_>, root: &Page<'_>) -> bool {
+    !page.is_leaf()
+        && (1..page.count()).filter_map(|at| page.branch(at).ok()).any(|element| {
+            Some(element.key) == root.key(0)
+                && pages.get(element.child).is_some_and(|child| !child.is_leaf())
+        })
 }
 
 /// Returns whether the file has the root page of a commit after `index`, such as an interrupted one.
@@ -204,10 +255,8 @@ fn newest_row(
     let mut newest = None;
     let mut rows = Vec::new();
     for page in pages.ids().filter_map(|id| pages.get(id)).filter(Page::is_leaf) {
-        let last =
-            page.key(page.count().saturating_sub(1)).and_then(|key| RowKey::decode(key).ok());
-        if last
-            .is_some_and(|last| Some(last.revision.main) > newest && last.revision.main >= lowest)
+        let last = row_at(&page, page.count().saturating_sub(1));
+        if last.is_some_and(|last| Some(last.main) > newest && last.main >= lowest)
             && leaf_rows(&page, Source::OrphanPage, START, &mut rows).is_some()
         {
             let wanted = rows.iter().filter(|row| is_wanted(row.main, row.tombstone));
@@ -302,5 +351,9 @@ fn meta_of<'i>(pages: &Pages<'i>, commit: &Commit<'i>) -> Buckets {
 }
 
 fn first_row(page: &Page<'_>) -> Option<Revision> {
-    Some(RowKey::decode(page.key(0)?).ok()?.revision)
+    row_at(page, 0)
+}
+
+fn row_at(page: &Page<'_>, index: usize) -> Option<Revision> {
+    Some(RowKey::decode(page.key(index)?).ok()?.revision)
 }

@@ -98,6 +98,39 @@ fn stale_root_of_the_previous_commit_hides_no_leaf() {
 }
 
 #[test]
+fn later_commit_does_not_excuse_a_root_that_lacks_earlier_rows() {
+    let work = three_levels([delete("pods/1", ""), compact(152), put("later", "x")]);
+    let keys = work.keys("data");
+    work.expect(0, "cp -r data peer");
+    // Both meta pages miss the last commit, so it looks interrupted.
+    let before = fs::read(work.path(DB)).unwrap();
+    set(&work.path(DB), "meta", b"consistent_index", Some(&9000_u64.to_be_bytes()));
+    work.edit(DB, |db| db[..2 * PAGE].copy_from_slice(&before[..2 * PAGE]));
+    work.expect(0, &format!("ekutl verify {DB}"));
+    replace_root(&work, &[false, false]);
+    assert!(work.expect(1, &format!("ekutl verify {DB}")).stdout.contains("is outdated"));
+    for arguments in [DB.to_owned(), format!("{DB} --base peer"), format!("peer --base {DB}")] {
+        work.expect(0, "rm -f out.db");
+        work.salvage(1, &arguments);
+        assert_eq!(work.keys("out.db"), keys, "{arguments}");
+    }
+}
+
+#[test]
+fn old_branch_that_ends_at_the_compaction_is_damage() {
+    let work = three_levels([compact(151)]);
+    let before = fs::read(work.path(DB)).unwrap();
+    // This row creates the key `k` at revision 152. Its commit rewrites the root.
+    let row = b"\x0a\x01k\x10\x98\x01\x18\x98\x01\x20\x01";
+    set(&work.path(DB), "key", &Revision::new(152, 0).encode(), Some(row));
+    work.edit(DB, |db| db[..2 * PAGE].copy_from_slice(&before[..2 * PAGE]));
+    work.expect(0, &format!("ekutl verify {DB}"));
+    replace_root(&work, &[true]);
+    assert!(work.expect(1, &format!("ekutl verify {DB}")).stdout.contains("a later page"));
+    assert_eq!(work.salvage(1, DB)["keys"], 901);
+}
+
+#[test]
 fn mass_deletion_is_sound() {
     for (start, end) in [("pods/", "pods0"), ("pods/1", "pods0"), ("pods/", "pods/899")] {
         let work = three_levels([]);
