@@ -113,9 +113,14 @@ impl<'a> Planner<'a> {
             self.ranked.iter().filter_map(|(one, _)| one.evidence.wal.ignored_index).max();
         let outcome = match (absent, ignored) {
             ([], None) => " without loss.".to_owned(),
-            (_, Some(index)) => {
+            ([], Some(index)) => {
                 format!(". If entry {index} was committed, the members that lack it lose writes.")
             }
+            (_, Some(index)) => format!(
+                ". Nothing is lost if entry {index} was never committed and {} still has its own, \
+                 current data, which was not examined.",
+                self.names(absent)
+            ),
             _ => format!(
                 ". Nothing is lost if {} still has its own, current data, which was not examined.",
                 self.names(absent)

@@ -74,6 +74,8 @@ fn index_of_a_damaged_member_counts_only_with_a_later_revision() {
     assert!(!report["summary"].to_string().contains("newer log"), "{report}");
     assert!(!work.json(1, "ekutl doctor c").to_string().contains("at least 65701"));
     assert!(!steps.contains("without loss") && steps.contains("If entry 65701 was"), "{report}");
+    let steps = work.json(1, "ekutl doctor a c")["steps"].to_string();
+    assert!(steps.contains("entry 65701 was never") && steps.contains("not examined"), "{steps}");
 
     // This row creates the key `k` at revision 9000.
     let row = b"\x0a\x01k\x10\xa8\x46\x18\xa8\x46\x20\x01";
