@@ -4,9 +4,18 @@
 //! compare-and-swap that Kubernetes sends. The stored rows show the state that such a write saw.
 
 use std::collections::{HashMap, HashSet};
+use std::hash::BuildHasher;
+
+use foldhash::fast::RandomState;
+use foldhash::quality::FixedState;
 
 use crate::mvcc::KeyValue;
 use crate::pb::wire::{Bad, Wire};
+
+/// Returns the checksum of a key or a value. A CRC takes several times as long on short input.
+pub(super) fn checksum(bytes: &[u8]) -> u32 {
+    FixedState::default().hash_one(bytes) as u32
+}
 
 /// A comparison for equality. A missing key has 0 in every field.
 #[derive(Clone, Copy)]
@@ -47,7 +56,7 @@ impl Guard {
 
     /// Returns the guard of a `DeleteRangeRequest` for one key.
     pub(super) fn of_delete(request: &[u8]) -> Result<Option<Self>, Bad> {
-        let key = deleted_key(request)?.map(crc32c::crc32c);
+        let key = deleted_key(request)?.map(checksum);
         Ok(key.map(|key| Self { key, condition: Condition::Always, effect: Effect::Delete }))
     }
 
@@ -77,7 +86,7 @@ impl Guard {
         let Some(((key, condition), (written, effect))) = compare.flatten().zip(write) else {
             return Ok(None);
         };
-        Ok((written == Some(key)).then(|| Self { key: crc32c::crc32c(key), condition, effect }))
+        Ok((written == Some(key)).then(|| Self { key: checksum(key), condition, effect }))
     }
 }
 
@@ -138,9 +147,9 @@ fn deleted_key(delete: &[u8]) -> Result<Option<&[u8]>, Bad> {
 #[derive(Default)]
 pub(super) struct Failures {
     /// The writes that wait for the next older row of their key.
-    pending: HashMap<u32, Vec<Guard>>,
+    pending: HashMap<u32, Vec<Guard>, RandomState>,
     /// The keys whose earlier rows a compaction can have removed.
-    superseded: HashSet<u32>,
+    superseded: HashSet<u32, RandomState>,
 }
 
 impl Failures {
@@ -164,7 +173,7 @@ impl Failures {
         if self.pending.is_empty() {
             return true;
         }
-        let guards = self.pending.remove(&crc32c::crc32c(row.key)).unwrap_or_default();
+        let guards = self.pending.remove(&checksum(row.key)).unwrap_or_default();
         !guards.iter().any(|guard| guard.writes_after(row))
     }
 

@@ -6,7 +6,7 @@
 
 use std::collections::HashSet;
 
-use super::guard::{Failures, Guard};
+use super::guard::{Failures, Guard, checksum};
 use crate::bolt::{self, Reader};
 use crate::disk::Image;
 use crate::inspect::verify::DatabaseFacts;
@@ -25,7 +25,7 @@ struct Put {
 
 impl Put {
     fn new(key: &[u8], value: Option<&[u8]>) -> Self {
-        Self { key: crc32c::crc32c(key), value: value.map(crc32fast::hash) }
+        Self { key: checksum(key), value: value.map(checksum) }
     }
 
     fn can_write(self, row: Self) -> bool {
@@ -164,6 +164,11 @@ impl LoggedWrites {
         let mut walk = Walk {
             log: self,
             compacted: facts.compacted.unwrap_or(1),
+            first_guard: self
+                .writes
+                .iter()
+                .position(|write| write.guard.is_some())
+                .unwrap_or(count),
             write: count,
             put: 0,
             revision: None,
@@ -195,6 +200,8 @@ impl LoggedWrites {
 struct Walk<'l> {
     log: &'l LoggedWrites,
     compacted: i64,
+    /// The oldest write with a guard. Only such writes need to know which keys were superseded.
+    first_guard: usize,
     /// The write and the put that matched last. The writes from there on are explained.
     write: usize,
     put: usize,
@@ -212,7 +219,7 @@ impl Walk<'_> {
         // The first row without a write should be older than the WAL, and so should the rest. The
         // WAL can then put their keys only in requests that failed.
         if let Some(keys) = &self.unmatched_keys {
-            return !keys.contains(&crc32c::crc32c(kv.key));
+            return !keys.contains(&checksum(kv.key));
         }
         let stored = Put::new(kv.key, Some(kv.value));
         let find = |write: usize, end: usize| {
@@ -239,7 +246,7 @@ impl Walk<'_> {
         if write < self.write && !self.skip(write + 1, main) {
             return false;
         }
-        if main <= self.compacted {
+        if main <= self.compacted && self.first_guard < write {
             self.failures.supersede(stored.key);
         }
         self.write = write;
@@ -248,12 +255,12 @@ impl Walk<'_> {
         true
     }
 
-    /// Passes over the writes before the oldest match.
+    /// Skips the writes before the oldest match.
     fn skip_rest(&mut self) -> bool {
         self.write == 0 || self.skip(0, 1)
     }
 
-    /// Passes over the writes from `first` up to the last match. Returns whether they may have no
+    /// Skips the writes from `first` up to the last match. Returns whether they may have no
     /// row, because they failed or were compacted. `previous` is the revision of the row before them.
     fn skip(&mut self, first: usize, previous: i64) -> bool {
         let next = self.revision.filter(|revision| *revision <= self.compacted + 1);
