@@ -228,6 +228,20 @@ impl<'i> Parts<'i> {
         Cursor::new(self.bucket.tx, root, Some(Arc::clone(&self.budget)))
     }
 
+    /// Calls `visit` with the index of each part, in file order and on several threads.
+    ///
+    /// Prefer this to key order, which reads an aged file many times if it does not fit in memory.
+    /// Each piece of the file gets a state from `start`. The states are returned in file order.
+    pub(crate) fn in_file_order<S: Send, E: Send>(
+        &self,
+        start: impl Fn() -> S + Sync,
+        visit: impl Fn(&mut S, usize) -> Result<(), E> + Sync,
+    ) -> Result<Vec<S>, E> {
+        let page_of = |part| self.pages.get(part).copied().unwrap_or(Pgid(0));
+        let parts = (0..self.len()).map(|part| (page_of(part), part)).collect();
+        super::file_order::scan(parts, start, visit)
+    }
+
     /// Visits every entry of the parts in `range`, in key order.
     pub fn each<E: From<Error>>(
         &self,

@@ -19,6 +19,7 @@ use std::sync::{Arc, OnceLock};
 
 use super::alloc::{Alloc, Bitmap, Readers};
 use super::bucket::{Bucket, Root};
+use super::check::reachable_if_sound;
 use super::commit;
 use super::meta::Meta;
 use super::node::{Arena, Span, Tree};
@@ -292,6 +293,13 @@ fn scan_free_pages(image: &dyn disk::Image) -> Result<(Meta, Alloc), WriteError>
     if let Some(page) = tx.freelist()? {
         mark(&mut used, page.id(), page.header().overflow)?;
     }
+    if let Some(reached) = reachable_if_sound(&tx)? {
+        let mut pages = (0..meta.hwm.0).map(Pgid).filter(|id| reached.contains(*id));
+        pages.try_for_each(|id| mark(&mut used, id, 0))?;
+        return Ok((meta, Alloc::rebuild(meta.hwm.0, &used)));
+    }
+    // The check is stricter than bbolt. This slower walk rejects only what would break a commit or
+    // a lookup.
     let mut todo = vec![Subtree { root: meta.root, from: Vec::new(), until: None }];
     while let Some(Subtree { root: id, from, until }) = todo.pop() {
         let page = tx.tree_page(id)?;

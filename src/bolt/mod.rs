@@ -44,6 +44,7 @@ pub mod check;
 mod commit;
 mod cursor;
 mod db;
+mod file_order;
 mod meta;
 mod multi_get;
 mod node;

@@ -44,6 +44,8 @@
 //! # Ok::<(), HistoryError>(())
 //! ```
 
+#[cfg(test)]
+mod aged_image;
 pub(crate) mod analysis;
 pub mod db;
 mod keyspace;

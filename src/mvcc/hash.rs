@@ -118,8 +118,11 @@ impl Checksum {
     /// Returns the checksum of this input followed by the input of `next`.
     #[must_use]
     pub fn then(self, next: Self) -> Self {
-        let length = usize::try_from(next.length).expect("the input length fits in usize");
-        let crc = crc32c::crc32c_combine(self.crc, next.crc, length);
+        // Appending a byte multiplies a CRC by x^8. `crc32c_combine` builds matrices for that on each
+        // call, which is too slow for one call per page.
+        let bits =
+            (0..u64::BITS - next.length.leading_zeros()).filter(|bit| next.length >> bit & 1 == 1);
+        let crc = bits.fold(self.crc, |crc, bit| multiply(crc, SHIFTS[bit as usize])) ^ next.crc;
         Self { crc, length: self.length + next.length }
     }
 
@@ -128,10 +131,45 @@ impl Checksum {
     }
 }
 
+/// The CRC-32C polynomial. The highest bit is the coefficient of x^0.
+const POLYNOMIAL: u32 = 0x82f6_3b78;
+
+/// `SHIFTS[n]` is the factor for 2^n bytes: x^(8 * 2^n).
+const SHIFTS: [u32; 64] = {
+    let mut shifts = [1 << (31 - 8); 64];
+    let mut n = 1;
+    while n < shifts.len() {
+        shifts[n] = multiply(shifts[n - 1], shifts[n - 1]);
+        n += 1;
+    }
+    shifts
+};
+
+/// Multiplies two polynomials modulo [`POLYNOMIAL`].
+const fn multiply(a: u32, mut b: u32) -> u32 {
+    let mut product = 0;
+    let mut bit = u32::BITS;
+    while bit > 0 {
+        bit -= 1;
+        product ^= b * (a >> bit & 1);
+        b = (b >> 1) ^ (POLYNOMIAL * (b & 1));
+    }
+    product
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::mvcc::Revision;
+
+    #[test]
+    fn long_parts_combine_as_in_the_crc32c_crate() {
+        for length in [1, 4095, 4096, 1_000_003, (1 << 33) + 5] {
+            let combined =
+                Checksum { crc: 0xdead_beef, length: 9 }.then(Checksum { crc: 77, length });
+            assert_eq!(combined.value(), crc32c::crc32c_combine(0xdead_beef, 77, length as usize));
+        }
+    }
 
     #[test]
     fn combined_checksums_equal_the_checksum_of_the_whole() {

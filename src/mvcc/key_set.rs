@@ -112,7 +112,7 @@ impl<S: BuildHasher> KeySet<S> {
 
     /// Like [`KeySet::replace`], but keeps the old location if `replaces(old location)` is false.
     #[inline]
-    pub(super) fn upsert<T, E>(
+    pub(crate) fn upsert<T, E>(
         &mut self,
         hash: u64,
         location: u64,

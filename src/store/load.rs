@@ -46,7 +46,7 @@ pub fn load(mut db: Db, options: Options) -> Result<Loaded, Error> {
         Some(bucket) => scan::scan(&bucket)?,
         None => Vec::new(),
     };
-    let last = stripes.iter().rev().find_map(|stripe| stripe.last_revision);
+    let last = stripes.iter().filter_map(|stripe| stripe.last).max().map(|(_, revision)| revision);
     // The scan read the whole bucket. Release its pages from this process's resident memory.
     base.forget();
     let bounds = meta.bounds(last);

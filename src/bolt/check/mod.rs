@@ -7,16 +7,19 @@
 //!  3  compare the high-water mark with the length of the file and with the marked pages
 //!  4  compare the freelist with the marked pages
 //! ```
-//! Step 2 first runs on all cores, and stops at the first finding. If there is a finding, the walk
+//! Step 2 first runs in file order on all cores, and stops at the first finding. If there is a finding, the walk
 //! runs again on one core in key order, and lists every finding. A healthy file is therefore
 //! checked quickly, and a damaged file always produces the same list.
 
+mod by_level;
 mod finding;
 mod run;
+mod task;
 mod walk;
 
 #[doc(hidden)]
 pub use finding::Problem as Wrong;
 pub use finding::{Finding, Problem, WithoutByte};
-pub(crate) use run::guess_page_size;
+pub(super) use run::reachable_if_sound;
 pub use run::{Reached, Report, check, check_below, reachable};
+pub(crate) use run::{check_and_scan, guess_page_size};

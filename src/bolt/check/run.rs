@@ -3,10 +3,11 @@
 use std::ops::Range;
 use std::sync::atomic::{AtomicU8, Ordering};
 
+use super::by_level;
 use super::finding::{Finding, Problem};
 use super::walk::{self, FREE, REACHABLE};
 use crate::bolt::meta::Meta;
-use crate::bolt::page::{Fault, Kind, PageHeader, Pgid};
+use crate::bolt::page::{Fault, Kind, Page, PageHeader, Pgid};
 use crate::bolt::reader::{Metas, Reader, meta_at};
 use crate::bolt::tx::Tx;
 use crate::disk::{self, Fields, Image};
@@ -27,10 +28,23 @@ pub struct Report {
 
 /// Checks a whole file. Damage is reported as findings, so this fails only on a read error.
 pub fn check(image: &dyn Image) -> Result<Report, disk::Error> {
+    Ok(check_and_scan(image, b"", &|(), _| {})?.0)
+}
+
+/// Like [`check`], but also passes each leaf of a top-level bucket to `visit`. That saves the caller
+/// a second pass over the file.
+///
+/// The leaves arrive in file order, on several threads. Each piece of the file has its own state.
+/// The result has those states only if the tree has no finding.
+pub(crate) fn check_and_scan<'i, S: Default + Send>(
+    image: &'i dyn Image,
+    bucket: &[u8],
+    visit: &(dyn Fn(&mut S, &Page<'i>) + Sync),
+) -> Result<(Report, Option<Vec<S>>), disk::Error> {
     let mut report = Report::default();
     if image.is_empty() {
         report.findings.push(Finding::of_file(Problem::Empty));
-        return Ok(report);
+        return Ok((report, None));
     }
     let metas = Metas::read(image)?;
     check_metas(image, &metas, &mut report.findings)?;
@@ -41,12 +55,13 @@ pub fn check(image: &dyn Image) -> Result<Report, disk::Error> {
             page_size,
             leaves,
         }));
-        return Ok(report);
+        return Ok((report, None));
     };
     let tx = reader.tx();
     let mut marks = Marks::new(&tx);
     let mut found = Vec::new();
-    if !walk::all_cores(&tx, &marks)? {
+    let states = by_level::walk(&tx, &marks, bucket, visit)?;
+    if states.is_none() {
         marks = Marks::new(&tx);
         found = walk::in_order(&tx, &marks)?;
     }
@@ -54,7 +69,7 @@ pub fn check(image: &dyn Image) -> Result<Report, disk::Error> {
     report.in_use = 2 + marks.count(REACHABLE);
     report.hwm = tx.meta().hwm.0;
     report.present = tx.meta().hwm.0.min(image.len() / u64::from(reader.page_size()));
-    Ok(report)
+    Ok((report, states))
 }
 
 /// Checks only the subtree at `page`, without the freelist, like `bbolt check --from-page`.
@@ -74,12 +89,18 @@ impl Reached {
 
 /// Returns the reachable pages. Damage is not an error here, but can make the set smaller.
 pub fn reachable(tx: &Tx<'_>) -> Result<Reached, disk::Error> {
-    let mut marks = Marks::new(tx);
-    if !walk::all_cores(tx, &marks)? {
-        marks = Marks::new(tx);
-        walk::in_order(tx, &marks)?;
+    if let Some(reached) = reachable_if_sound(tx)? {
+        return Ok(reached);
     }
+    let marks = Marks::new(tx);
+    walk::in_order(tx, &marks)?;
     Ok(Reached(marks))
+}
+
+/// Returns the reachable pages, or `None` if the tree has a finding.
+pub(in crate::bolt) fn reachable_if_sound(tx: &Tx<'_>) -> Result<Option<Reached>, disk::Error> {
+    let marks = Marks::new(tx);
+    Ok(by_level::walk(tx, &marks, b"", &|(), _| {})?.map(|_| Reached(marks)))
 }
 
 /// The `REACHABLE` and `FREE` flags of each page in the file.

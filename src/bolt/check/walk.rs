@@ -3,105 +3,55 @@
 
 use std::cmp::Ordering as Order;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::finding::{Finding, Problem};
 use super::run::Marks;
+use super::task::{Children, Task};
 use crate::bolt::bucket::{Bucket, Root};
 use crate::bolt::cursor::DEPTH;
 use crate::bolt::page::{Fault, Page, PageHeader, Pgid};
 use crate::bolt::tx::Tx;
-use crate::{disk, parallel};
+use crate::disk;
 
 /// The flags that [`Marks`] stores for each page.
 pub(super) const REACHABLE: u8 = 1;
 pub(super) const FREE: u8 = 2;
 
-const MAX_THREADS: usize = 16;
-
 /// The longest key that bbolt writes.
 const MAX_KEY_BYTES: usize = 32768;
-/// The number of subtrees to divide among the threads, so that they finish at about the same time.
-const MIN_SUBTREES: usize = 256;
 
-/// A page to check, with the path that leads to it and the bounds on its keys.
-#[derive(Clone)]
-struct Task {
-    id: Pgid,
-    /// The ancestor pages, root first.
-    path: Vec<Pgid>,
-    bucket: Arc<Vec<Vec<u8>>>,
-    low: Option<Vec<u8>>,
-    high: Option<Vec<u8>>,
-    /// The page, element index and file offset of the reference to this page.
-    from: (Pgid, Option<usize>, u64),
+/// What the check of one page hands on.
+pub(super) enum Found<'a, 'i> {
+    Children(Children<'i>),
+    /// A leaf page, or the page of an inline bucket. It may have findings.
+    Leaf(&'a Task, &'a Page<'i>),
 }
 
-struct Walk<'w, 'i> {
+type OnFound<'f, 'i> = dyn FnMut(Found<'_, 'i>) + 'f;
+
+pub(super) struct Walk<'w, 'i> {
     tx: &'w Tx<'i>,
     marks: &'w Marks,
-    findings: Vec<Finding>,
-    /// If this is `Some`, the walk ends at its first finding. All parallel walks share the flag. It
-    /// is set at the first finding in any of them, so that the remaining subtrees are skipped.
-    stop: Option<&'w AtomicBool>,
+    pub(super) findings: Vec<Finding>,
 }
 
-fn root_task(tx: &Tx<'_>) -> Task {
-    let metas = tx.reader().metas();
-    let current = metas.current().unwrap_or(0);
-    let at = metas.at.get(current).copied().unwrap_or(0);
-    task_at(tx.meta().root, (Pgid(current as u64), None, at + 32))
-}
-
-fn task_at(id: Pgid, from: (Pgid, Option<usize>, u64)) -> Task {
-    Task { id, path: Vec::new(), bucket: Arc::default(), low: None, high: None, from }
-}
-
+/// Returns every finding, in key order.
 pub(super) fn in_order(tx: &Tx<'_>, marks: &Marks) -> Result<Vec<Finding>, disk::Error> {
-    let mut walk = Walk { tx, marks, findings: Vec::new(), stop: None };
-    walk.check_subtree(root_task(tx))?;
-    Ok(walk.findings)
+    Walk::new(tx, marks).check_subtree(Task::root(tx))
 }
 
 /// Returns every finding in the subtree at page `id`, in key order.
 pub(super) fn below(tx: &Tx<'_>, marks: &Marks, id: Pgid) -> Result<Vec<Finding>, disk::Error> {
-    let mut walk = Walk { tx, marks, findings: Vec::new(), stop: None };
-    walk.check_subtree(task_at(id, (id, None, tx.reader().offset(id))))?;
-    Ok(walk.findings)
+    Walk::new(tx, marks).check_subtree(Task::at(id, (id, None, tx.reader().offset(id))))
 }
 
-/// Walks the tree on all cores, and stops at the first finding. Returns true if there is none.
-pub(super) fn all_cores(tx: &Tx<'_>, marks: &Marks) -> Result<bool, disk::Error> {
-    let stop = AtomicBool::new(false);
-    let mut walk = Walk { tx, marks, findings: Vec::new(), stop: Some(&stop) };
-    // Expand the tree breadth first until there are enough subtrees for all threads.
-    let mut tasks = std::collections::VecDeque::from([root_task(tx)]);
-    let mut visited = 0;
-    while tasks.len() < MIN_SUBTREES && visited < 4 * MIN_SUBTREES {
-        let Some(task) = tasks.pop_front() else { break };
-        visited += 1;
-        walk.visit(&task, &mut |child| tasks.push_back(child))?;
+impl<'w, 'i> Walk<'w, 'i> {
+    pub(super) fn new(tx: &'w Tx<'i>, marks: &'w Marks) -> Self {
+        Self { tx, marks, findings: Vec::new() }
     }
-    if !walk.findings.is_empty() {
-        return Ok(false);
-    }
-    let results = parallel::map_on(parallel::cores(MAX_THREADS), tasks, |task| {
-        let mut walk = Walk { tx, marks, findings: Vec::new(), stop: Some(&stop) };
-        walk.check_subtree(task)?;
-        if !walk.findings.is_empty() {
-            stop.store(true, Ordering::Relaxed);
-        }
-        Ok::<_, disk::Error>(walk.findings.is_empty())
-    });
-    results.into_iter().try_fold(true, |all, one| Ok(all & one?))
-}
 
-impl<'i> Walk<'_, 'i> {
     /// Checks a page and its descendants, to at most [`DEPTH`] levels. No page is visited twice.
-    fn check_subtree(&mut self, task: Task) -> Result<(), disk::Error> {
-        if self.stop.is_some_and(|stop| stop.load(Ordering::Relaxed)) {
-            return Ok(());
-        }
+    fn check_subtree(mut self, task: Task) -> Result<Vec<Finding>, disk::Error> {
         // The stack has one list of unvisited children per tree level, so `DEPTH` bounds its size.
         let mut waiting = vec![vec![task]];
         while let Some(level) = waiting.last_mut() {
@@ -109,15 +59,16 @@ impl<'i> Walk<'_, 'i> {
                 waiting.pop();
                 continue;
             };
-            let mut children = Vec::new();
-            self.visit(&task, &mut |child| children.push(child))?;
-            if self.stop.is_some() && !self.findings.is_empty() {
-                return Ok(());
-            }
-            children.reverse();
-            waiting.push(children);
+            let mut tasks = Vec::new();
+            self.visit(&task, &mut |found| {
+                if let Found::Children(children) = found {
+                    tasks.extend(children.pages().map(|(id, index)| children.task(id, index)));
+                }
+            })?;
+            tasks.reverse();
+            waiting.push(tasks);
         }
-        Ok(())
+        Ok(self.findings)
     }
 
     fn add(
@@ -150,8 +101,12 @@ impl<'i> Walk<'_, 'i> {
         self.add(task, false, task.from.1, task.from.2, wrong);
     }
 
-    /// Checks one page, and calls `enqueue` for each of its children.
-    fn visit(&mut self, task: &Task, enqueue: &mut dyn FnMut(Task)) -> Result<(), disk::Error> {
+    /// Checks one page.
+    pub(super) fn visit(
+        &mut self,
+        task: &Task,
+        on_found: &mut OnFound<'_, 'i>,
+    ) -> Result<(), disk::Error> {
         let (tx, id) = (self.tx, task.id);
         let hwm = tx.meta().hwm;
         if id.0 < 2 {
@@ -217,9 +172,10 @@ impl<'i> Walk<'_, 'i> {
             self.add(task, true, None, at + 10, Problem::NoElements);
         }
         if page.is_leaf() {
-            self.check_leaf(task, &page, false, enqueue);
+            self.check_leaf(task, &page, false, on_found);
         } else {
-            self.branch(task, &page, enqueue);
+            self.branch(task, &page);
+            on_found(Found::Children(Children::OfBranch(task.clone(), page)));
         }
         Ok(())
     }
@@ -234,7 +190,7 @@ impl<'i> Walk<'_, 'i> {
         task: &Task,
         page: &Page<'i>,
         inline: bool,
-        enqueue: &mut dyn FnMut(Task),
+        on_found: &mut OnFound<'_, 'i>,
     ) {
         let mut keys = KeyChecker::new(page);
         for index in 0..page.count() {
@@ -257,10 +213,11 @@ impl<'i> Walk<'_, 'i> {
                 self.report(task, inline, index, byte, Problem::ElementFlags { flags });
             }
             if flags & 1 != 0 {
-                self.bucket(task, page, inline, index, key, enqueue);
+                self.bucket(task, page, inline, index, key, on_found);
             }
         }
         keys.end(task, &mut |index, byte, wrong| self.report(task, inline, index, byte, wrong));
+        on_found(Found::Leaf(task, page));
     }
 
     fn report(&mut self, task: &Task, inline: bool, element: usize, byte: u64, wrong: Problem) {
@@ -277,7 +234,7 @@ impl<'i> Walk<'_, 'i> {
         inline: bool,
         index: usize,
         key: &[u8],
-        enqueue: &mut dyn FnMut(Task),
+        on_found: &mut OnFound<'_, 'i>,
     ) {
         let byte = page.offset() + (PageHeader::SIZE * (index + 1)) as u64;
         if inline {
@@ -297,7 +254,8 @@ impl<'i> Walk<'_, 'i> {
                     let mut path = task.path.clone();
                     path.push(task.id);
                     let from = (task.id, Some(index), byte);
-                    enqueue(Task { path, bucket, ..task_at(*root, from) });
+                    let root = Task { path, bucket, ..Task::at(*root, from) };
+                    on_found(Found::Children(Children::Root(root)));
                 }
                 Root::Inline(inner) => {
                     let task = Task { bucket, low: None, high: None, ..task.clone() };
@@ -310,23 +268,21 @@ impl<'i> Walk<'_, 'i> {
                             Fault::Overflow { overflow: inner.header().overflow, hwm: Pgid(0) };
                         self.report(&task, true, index, inner.offset() + 12, Problem::Page(fault));
                     }
-                    self.check_leaf(&task, inner, true, enqueue);
+                    self.check_leaf(&task, inner, true, on_found);
                 }
             },
         }
     }
 
-    fn branch(&mut self, task: &Task, page: &Page<'i>, enqueue: &mut dyn FnMut(Task)) {
+    fn branch(&mut self, task: &Task, page: &Page<'i>) {
         let mut keys = KeyChecker::new(page);
-        let mut children = Vec::with_capacity(page.count());
         for index in 0..page.count() {
             match page.branch_range(index) {
-                Ok((start, end, child)) => {
+                Ok((start, end, _)) => {
                     let key = page.bytes().get(start..end).unwrap_or_default();
                     keys.next(task, index, key, start, end, &mut |byte, wrong| {
                         self.report(task, false, index, byte, wrong);
                     });
-                    children.push((child, index));
                 }
                 Err(fault) => {
                     let byte = keys.element_offset(index);
@@ -336,20 +292,6 @@ impl<'i> Walk<'_, 'i> {
             }
         }
         keys.end(task, &mut |index, byte, wrong| self.report(task, false, index, byte, wrong));
-        let mut path = task.path.clone();
-        path.push(task.id);
-        let key_of = |index: usize| page.branch(index).ok().map(|element| element.key.to_vec());
-        for (id, index) in children {
-            let byte = page.offset() + (PageHeader::SIZE * (index + 1)) as u64 + 8;
-            enqueue(Task {
-                id,
-                path: path.clone(),
-                bucket: Arc::clone(&task.bucket),
-                low: key_of(index),
-                high: key_of(index + 1).or_else(|| task.high.clone()),
-                from: (task.id, Some(index), byte),
-            });
-        }
     }
 }
 

@@ -11,6 +11,7 @@ mod diff;
 mod divergence;
 mod key_table;
 mod report;
+mod row_sizes;
 mod rows;
 mod select;
 mod source;

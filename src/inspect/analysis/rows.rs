@@ -19,7 +19,11 @@ pub(crate) struct RowId(NonZeroU64);
 
 impl RowId {
     pub(super) fn of(row: &Row<'_>) -> Self {
-        Self(NonZeroU64::MIN.saturating_add(row.place.packed()))
+        Self::at(row.place)
+    }
+
+    pub(super) fn at(place: Place) -> Self {
+        Self(NonZeroU64::MIN.saturating_add(place.packed()))
     }
 }
 

@@ -1,16 +1,19 @@
-//! Measures which keys take up a database's space, in one pass.
+//! Measures which keys take up a database's space.
+//!
+//! It reads the file twice, in file order. The first pass finds the newest row of each key. The
+//! second adds each row to its group, as live data or as history.
 
 use std::collections::HashMap;
 
 use serde::Serialize;
 
-use super::defrag_size::{Packer, size_without_keys, stored_size};
-use super::key_table::KeyTable;
+use super::defrag_size::{Packer, size_without_keys};
+use super::row_sizes::{RowKind, RowSize, SizeTable, read_sizes, size};
 use super::rows::is_put;
 use super::{RowId, Rows};
 use crate::analysis::{OnProgress, Query, Ranking, Usage, UsageCounter, UsageSummary, json};
 use crate::inspect::HistoryError;
-use crate::inspect::keyspace::history::Row;
+use crate::inspect::keyspace::history::Place;
 
 /// Space usage. The size fields cover the whole database, and the rest covers the selected keys.
 #[derive(Debug, Serialize)]
@@ -42,13 +45,28 @@ pub(crate) struct KeyUsage {
     pub(crate) version: i64,
 }
 
-/// The totals of one key. Keep this struct small, because ten million of them must fit in memory.
-#[derive(Debug, Clone, Copy, Default)]
+/// The totals of one key.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Tally {
     bytes: u64,
     revisions: u32,
     tombstones: u32,
 }
+
+impl Tally {
+    fn add(&mut self, row: &RowSize) {
+        self.bytes += u64::from(row.bytes);
+        self.revisions = self.revisions.saturating_add(1);
+        self.tombstones = self.tombstones.saturating_add((row.kind == RowKind::Tombstone).into());
+    }
+}
+
+/// The totals of the older rows of each key that has any, by the location of its newest row.
+type OlderRows = HashMap<u64, Tally, foldhash::fast::RandomState>;
+
+/// Ranks keys by a score. The first field counts from the newest row, so a more recent write breaks
+/// a tie.
+type KeyRanking = Ranking<(u64, RowId, Tally)>;
 
 pub(crate) fn top(
     rows: &Rows<'_>,
@@ -56,41 +74,26 @@ pub(crate) fn top(
     progress: OnProgress<'_>,
 ) -> Result<Top, HistoryError> {
     let tx = &rows.history.tx;
-    let mut table = KeyTable::<Tally>::new(rows);
-    let mut counter = UsageCounter::new(query);
-    let mut keys_by_lease = HashMap::new();
-    let (mut all_rows, mut live_rows) = (Packer::new(tx), Packer::new(tx));
-    table.scan(
-        rows,
-        |_| true,
-        progress,
-        |table, row, hash| {
-            let (tally, newest) = table.hashed_entry(row, hash)?;
-            let (live, stored) = (newest && is_put(row), stored_size(row));
-            all_rows.add(stored);
-            if live {
-                live_rows.add(stored);
+    let table = read_sizes(rows, &query.selector)?;
+    let mut older = OlderRows::default();
+    let mut all_rows = Packer::new(tx);
+    let mut live_rows = Packer::new(tx);
+    table.newest_first(
+        |row| row.key,
+        |row, newest| {
+            row.is_newest.set(newest.is_none());
+            all_rows.add(row.stored_bytes());
+            if row.is_live() {
+                live_rows.add(row.stored_bytes());
             }
-            if !query.selector.contains(row.kv.key) {
-                return Ok(());
+            if let Some(newest) = newest.filter(|_| row.is_selected) {
+                older.entry(newest).or_default().add(row);
             }
-            tally.bytes += size(row);
-            tally.revisions = tally.revisions.saturating_add(1);
-            tally.tombstones = tally.tombstones.saturating_add(row.row.tombstone.into());
-            if live {
-                counter.add_live(row.kv.key, size(row), row.kv.version);
-            } else {
-                counter.add_history(row.kv.key, size(row), row.row.tombstone);
-            }
-            if live && row.kv.lease != 0 {
-                *keys_by_lease.entry(row.kv.lease).or_default() += 1;
-            }
-            Ok(())
         },
-    )?;
-
-    let tallies = table.into_entries();
-    let rewrites = |tally: &Tally| u64::from(tally.revisions.saturating_sub(1));
+    );
+    let [most_rewritten, heaviest] = rank(&table, &older, query.limit);
+    drop(older);
+    let (usage, keys_by_lease) = count_groups(rows, &table, query, progress)?;
     let base = size_without_keys(tx)?;
     Ok(Top {
         revision: rows.revision(),
@@ -98,31 +101,70 @@ pub(crate) fn top(
         db_size: tx.reader().offset(tx.meta().hwm),
         size_after_defrag: base + all_rows.finish(),
         size_after_compact_and_defrag: base + live_rows.finish(),
-        usage: counter.finish(),
-        most_rewritten: rank(rows, &tallies, query.limit, rewrites)?,
-        heaviest: rank(rows, &tallies, query.limit, |tally| tally.bytes)?,
+        usage,
+        most_rewritten: describe(rows, most_rewritten)?,
+        heaviest: describe(rows, heaviest)?,
         keys_by_lease,
     })
 }
 
-fn size(row: &Row<'_>) -> u64 {
-    (row.kv.key.len() + row.kv.value.len()) as u64
+/// Adds up the selected rows. Also returns the number of live keys of each lease.
+fn count_groups(
+    rows: &Rows<'_>,
+    table: &SizeTable,
+    query: &Query,
+    progress: OnProgress<'_>,
+) -> Result<(UsageSummary, HashMap<i64, u64>), HistoryError> {
+    let mut counter = UsageCounter::new(query);
+    let mut keys_by_lease = HashMap::new();
+    let mut leaves: Vec<_> = table.leaves.iter().collect();
+    leaves.retain(|leaf| table.items(leaf).iter().any(|row| row.is_selected));
+    leaves.sort_unstable_by_key(|leaf| leaf.facts.page);
+    for (leaf, done) in leaves.iter().zip(1..) {
+        let page = rows.history.leaf(leaf.facts.page)?;
+        for (element, known) in table.items(leaf).iter().enumerate() {
+            if !known.is_selected {
+                continue;
+            }
+            let row = rows.history.row(&page, element)?;
+            if !known.is_live() {
+                counter.add_history(row.kv.key, size(&row), row.row.tombstone);
+                continue;
+            }
+            counter.add_live(row.kv.key, size(&row), row.kv.version);
+            if row.kv.lease != 0 {
+                *keys_by_lease.entry(row.kv.lease).or_default() += 1;
+            }
+        }
+        progress(done, leaves.len() as u64);
+    }
+    Ok((counter.finish(), keys_by_lease))
 }
 
-/// Returns the keys with the highest nonzero scores. A more recent write breaks a tie.
-fn rank(
-    rows: &Rows<'_>,
-    tallies: &[(RowId, Tally)],
-    limit: usize,
-    score: impl Fn(&Tally) -> u64,
-) -> Result<Vec<KeyUsage>, HistoryError> {
-    let mut ranking = Ranking::new(limit);
-    for (index, (_, tally)) in tallies.iter().enumerate() {
-        if score(tally) > 0 {
-            ranking.offer(score(tally), || index);
+/// Ranks the selected keys by their rewrites, and by their bytes. It omits keys that score 0.
+fn rank(table: &SizeTable, older: &OlderRows, limit: usize) -> [KeyRanking; 2] {
+    let mut rankings = [Ranking::new(limit), Ranking::new(limit)];
+    let mut age = 0;
+    for leaf in table.leaves.iter().rev() {
+        let rows = table.items(leaf).iter().enumerate().rev();
+        for (element, row) in rows.filter(|(_, row)| row.is_newest.get() && row.is_selected) {
+            let mut tally = older.get(&table.location(leaf, element)).copied().unwrap_or_default();
+            let rewrites = tally.revisions.into();
+            tally.add(row);
+            age += 1;
+            let item = || (age, RowId::at(Place { page: leaf.facts.page, element }), tally);
+            for (ranking, score) in rankings.iter_mut().zip([rewrites, tally.bytes]) {
+                if score > 0 {
+                    ranking.offer(score, item);
+                }
+            }
         }
     }
-    let describe = |(newest, tally): (RowId, Tally)| {
+    rankings
+}
+
+fn describe(rows: &Rows<'_>, ranking: KeyRanking) -> Result<Vec<KeyUsage>, HistoryError> {
+    let describe = |(_, newest, tally): (u64, RowId, Tally)| {
         rows.read(newest, |row| {
             let (keys, live_bytes) = if is_put(row) { (1, size(row)) } else { (0, 0) };
             let usage = Usage {
@@ -135,5 +177,42 @@ fn rank(
             KeyUsage { key: row.kv.key.to_vec(), usage, version: row.kv.version }
         })
     };
-    ranking.finish().map(|index| describe(tallies[index])).collect()
+    ranking.finish().map(describe).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::analysis::{Grouping, NO_PROGRESS, Selector};
+    use crate::inspect::Database;
+    use crate::inspect::aged_image::AgedImage;
+    use crate::pb::mvccpb::KeyValue;
+
+    #[test]
+    fn scattered_leaves_are_read_in_file_order() {
+        let image = AgedImage::new(|_| {});
+        let rows = Rows::open(&Database::of(&image).unwrap()).unwrap();
+        let query =
+            Query { selector: Selector::prefix(b"/"), grouping: Grouping::Resource, limit: 1 };
+        let top = top(&rows, &query, NO_PROGRESS).unwrap();
+        image.assert_read_in_file_order();
+
+        let size = |kv: &KeyValue| (kv.key.len() + kv.value.len()) as u64;
+        let all = || image.rows.iter().map(|(_, kv)| kv);
+        let live_bytes = image.live.values().map(size).sum();
+        let expected = Usage {
+            keys: image.live.len() as u64,
+            live_bytes,
+            history_bytes: all().map(size).sum::<u64>() - live_bytes,
+            revisions: all().count() as u64,
+            tombstones: all().filter(|kv| kv.version == 0).count() as u64,
+        };
+        assert_eq!(top.usage.total, expected);
+        // The key with the most rows. Of several, it is the one that was written last.
+        let mut counts = HashMap::<_, u64>::new();
+        all().for_each(|kv| *counts.entry(&kv.key).or_default() += 1);
+        let busiest = &all().max_by_key(|kv| counts[&kv.key]).unwrap().key;
+        assert_eq!(top.most_rewritten[0].key, *busiest);
+        assert_eq!(top.most_rewritten[0].usage.revisions, counts[busiest]);
+    }
 }

@@ -5,7 +5,7 @@
 
 use super::buckets;
 use crate::bolt::{self, Tx};
-use crate::inspect::keyspace::leaves::Leaves;
+use crate::inspect::keyspace::leaves::{Leaves, sum_page};
 use crate::mvcc::Checksum;
 use crate::parallel::in_ranges;
 use crate::schema::Bucket as EtcdBucket;
@@ -24,7 +24,7 @@ pub fn database_hash(tx: &Tx<'_>) -> Result<u32, bolt::Error> {
             for part in range {
                 leaves.pages(part, |page| {
                     leaves.page_in_order(page, &mut before)?;
-                    leaves.sum_page(page, &mut sum, exclude)
+                    sum_page(bucket.tx(), page, &mut sum, exclude)
                 })?;
             }
             Ok::<_, bolt::Error>(sum)

@@ -186,17 +186,7 @@ impl<'i> History<'i> {
         page: &'p Page<'_>,
         element: usize,
     ) -> Result<Row<'p>, HistoryError> {
-        let place = Place { page: page.id(), element };
-        let leaf = page.leaf(element).map_err(|fault| {
-            HistoryError::Bolt(self.tx.reader().corrupt(page.offset(), page.id(), &fault))
-        })?;
-        let bad = |fault| bad_row(&self.tx, place, leaf.key, leaf.value, fault);
-        if leaf.is_bucket() {
-            return Err(bad(RowFault::Bucket));
-        }
-        let row = RowKey::decode(leaf.key).map_err(|error| bad(RowFault::Key(error)))?;
-        let kv = KeyValue::decode(leaf.value).map_err(|error| bad(RowFault::Value(error)))?;
-        Ok(Row { row, kv, place })
+        read_row(&self.tx, page, element)
     }
 
     /// Visits every row, oldest first.
@@ -301,6 +291,26 @@ fn prefetch(page: &Page<'_>) -> u8 {
     (0..page.count()).filter_map(first).fold(0, |all, byte| all ^ byte)
 }
 
+/// Decodes one row of a leaf of the `key` bucket.
+#[inline]
+pub(super) fn read_row<'p>(
+    tx: &Tx<'_>,
+    page: &'p Page<'_>,
+    element: usize,
+) -> Result<Row<'p>, HistoryError> {
+    let place = Place { page: page.id(), element };
+    let leaf = page.leaf(element).map_err(|fault| {
+        HistoryError::Bolt(tx.reader().corrupt(page.offset(), page.id(), &fault))
+    })?;
+    let bad = |fault| bad_row(tx, place, leaf.key, leaf.value, fault);
+    if leaf.is_bucket() {
+        return Err(bad(RowFault::Bucket));
+    }
+    let row = RowKey::decode(leaf.key).map_err(|error| bad(RowFault::Key(error)))?;
+    let kv = KeyValue::decode(leaf.value).map_err(|error| bad(RowFault::Value(error)))?;
+    Ok(Row { row, kv, place })
+}
+
 #[cold]
 fn bad_row(tx: &Tx<'_>, place: Place, key: &[u8], value: &[u8], fault: RowFault) -> HistoryError {
     HistoryError::Row {
@@ -380,6 +390,12 @@ impl History<'_> {
                 Ok(look(&self.row(&page, place.element)?))
             }
         }
+    }
+
+    /// Returns the leaf that a [`Place`] names.
+    pub(crate) fn leaf(&self, id: Pgid) -> Result<Page<'_>, bolt::Error> {
+        let inline = self.leaves.as_ref().and_then(Leaves::inline);
+        inline.map_or_else(|| self.tx.tree_page(id), |page| Ok(page.clone()))
     }
 
     /// Returns the rows that a compaction at revision `at` would keep.

@@ -29,6 +29,10 @@ impl<'i> Leaves<'i> {
         self.parts.len()
     }
 
+    pub(crate) fn parts(&self) -> &Parts<'i> {
+        &self.parts
+    }
+
     pub(crate) fn inline(&self) -> Option<&Page<'i>> {
         self.inline.as_ref()
     }
@@ -141,33 +145,33 @@ impl<'i> Leaves<'i> {
     pub(crate) fn sum(&self, range: Range<usize>) -> Result<Checksum, bolt::Error> {
         let mut sum = Checksum::default();
         for part in range {
-            self.pages(part, |page| self.sum_page(page, &mut sum, |_| false))?;
+            self.pages(part, |page| sum_page(&self.tx, page, &mut sum, |_| false))?;
         }
         Ok(sum)
     }
+}
 
-    /// Adds one page to `sum`, and skips each key for which `exclude` returns true.
-    #[inline]
-    pub(crate) fn sum_page(
-        &self,
-        page: &Page<'_>,
-        sum: &mut Checksum,
-        exclude: impl Fn(&[u8]) -> bool,
-    ) -> Result<(), bolt::Error> {
-        let mut run = Run::default();
-        for element in 0..page.count() {
-            let (flags, start, middle, end) = page
-                .leaf_range(element)
-                .map_err(|fault| self.tx.reader().corrupt(page.offset(), page.id(), &fault))?;
-            if exclude(&page.bytes()[start..middle]) {
-                continue;
-            }
-            let end = if flags & 1 == 0 { end } else { middle };
-            run.take(sum, page.bytes(), start..end);
+/// Adds one page to `sum`, and skips each key for which `exclude` returns true.
+#[inline]
+pub(crate) fn sum_page(
+    tx: &Tx<'_>,
+    page: &Page<'_>,
+    sum: &mut Checksum,
+    exclude: impl Fn(&[u8]) -> bool,
+) -> Result<(), bolt::Error> {
+    let mut run = Run::default();
+    for element in 0..page.count() {
+        let (flags, start, middle, end) = page
+            .leaf_range(element)
+            .map_err(|fault| tx.reader().corrupt(page.offset(), page.id(), &fault))?;
+        if exclude(&page.bytes()[start..middle]) {
+            continue;
         }
-        run.end(sum, page.bytes());
-        Ok(())
+        let end = if flags & 1 == 0 { end } else { middle };
+        run.take(sum, page.bytes(), start..end);
     }
+    run.end(sum, page.bytes());
+    Ok(())
 }
 
 /// Returns `key > before`. Comparing the first eight bytes as integers usually avoids `memcmp`.

@@ -1,11 +1,12 @@
 //! Computes `snapshot status`: the checksum, revision, keys, size and version.
 
+use std::hash::RandomState;
 use std::path::PathBuf;
 
 use super::history::{History, HistoryError, read_meta};
-use super::key_count::{KeyCount, count_keys};
+use super::key_count::{add_leaf, count_keys};
 use super::leaves::Leaves;
-use crate::bolt::check::{Finding, check};
+use crate::bolt::check::{Finding, check_and_scan};
 use crate::inspect::{Database, OpenError};
 use crate::mvcc::Checksum;
 use crate::parallel;
@@ -58,12 +59,16 @@ impl From<OpenError> for StatusError {
 /// Fails if the structure is damaged or a row of the `key` bucket cannot be decoded.
 pub fn status(database: &Database<'_>) -> Result<Status, StatusError> {
     let image = database.reader().image();
-    let report = check(image).map_err(OpenError::from)?;
+    let tx = database.tx();
+    let seed = RandomState::new();
+    let key_bucket = Bucket::Key.name().as_bytes();
+    let (report, chunks) =
+        check_and_scan(image, key_bucket, &|chunk, page| add_leaf(chunk, &tx, page, &seed))
+            .map_err(OpenError::from)?;
     if !report.findings.is_empty() {
         let file = image.path().to_owned();
         return Err(StatusError::Damaged { file, findings: report.findings });
     }
-    let tx = database.tx();
     let (meta, _) = read_meta(&tx)?;
     let version = match meta.storage_version {
         Some(Ok(version)) => version.to_string(),
@@ -78,17 +83,19 @@ pub fn status(database: &Database<'_>) -> Result<Status, StatusError> {
             let file = tx.reader().image().path().to_owned();
             return Err(StatusError::NilBucket { file, key: name });
         };
-        buckets.push((name, Leaves::of(&bucket)?));
+        buckets.push((name, bucket));
         root.forward()?;
     }
     let history = History::open(tx)?;
-    let (mut sum, mut keys) = (Checksum::default(), KeyCount::default());
-    for (name, leaves) in &buckets {
+    let keys =
+        count_keys(chunks.unwrap_or_default()).map_err(|error| history.first_fault(error))?;
+    let mut sum = Checksum::default();
+    for (name, bucket) in &buckets {
         sum.bytes(name);
-        if name == Bucket::Key.name().as_bytes() {
-            keys = count_keys(&history, leaves)?;
+        if name == key_bucket {
             sum = sum.then(keys.checksum);
         } else {
+            let leaves = Leaves::of(bucket)?;
             let parts = parallel::in_ranges(leaves.len(), |range| leaves.sum(range))?;
             sum = parts.into_iter().fold(sum, Checksum::then);
         }
@@ -102,4 +109,23 @@ pub fn status(database: &Database<'_>) -> Result<Status, StatusError> {
         total_size: tx.meta().hwm.0.saturating_mul(page_size),
         version,
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use prost::Message as _;
+
+    use super::*;
+    use crate::inspect::aged_image::AgedImage;
+
+    #[test]
+    fn scattered_leaves_are_read_in_file_order() {
+        let image = AgedImage::new(|_| {});
+        let status = status(&Database::of(&image).unwrap()).unwrap();
+        image.assert_read_in_file_order();
+        let rows = image.rows.iter().flat_map(|(row, kv)| [row.clone(), kv.encode_to_vec()]);
+        let hashed = [b"key".to_vec(), rows.flatten().collect(), b"meta".to_vec()].concat();
+        assert_eq!(status.hash, crc32c::crc32c(&hashed));
+        assert_eq!(status.total_key, image.live.len() as u64);
+    }
 }

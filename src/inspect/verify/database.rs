@@ -1,6 +1,9 @@
 //! Checks one database file: its SHA-256, its page structure and its rows.
 
+use std::hash::RandomState;
+
 use super::findings::{Cause, Findings};
+use super::key_scan;
 use super::rows::Rows;
 use super::{DatabaseFacts, Kind, Place, Severity, VerifyError};
 use crate::bolt::check::{self, Problem};
@@ -65,7 +68,12 @@ fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseF
     let mut find = |severity, cause, place: Place, what: String| {
         findings.add(severity, cause, image.path(), place, what);
     };
-    let structure = check::check(image).map_err(OpenError::from)?;
+    let seed = RandomState::new();
+    let (structure, key_chunks) =
+        check::check_and_scan(image, Bucket::Key.name().as_bytes(), &|chunk, page| {
+            key_scan::add_leaf(chunk, page, &seed)
+        })
+        .map_err(OpenError::from)?;
     facts.pages_in_use = structure.in_use;
     facts.high_water_mark = structure.hwm;
     for finding in &structure.findings {
@@ -89,7 +97,8 @@ fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseF
 
     let mut rows = Rows::new(image);
     let structure_is_sound = structure.findings.is_empty();
-    facts.complete = rows.read(&reader.tx(), structure_is_sound, &mut find);
+    let summary = key_chunks.and_then(|chunks| key_scan::summarize(chunks).ok());
+    facts.complete = rows.read(&reader.tx(), structure_is_sound, summary, &mut find);
     facts.exact = facts.complete && structure.findings.iter().all(|found| found.path.is_empty());
     facts.revisions = rows.history.rows;
     facts.keys = rows.history.live_keys;
@@ -139,8 +148,7 @@ fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseF
         _ => {}
     }
     if facts.complete {
-        let outdated = rows.history.outdated(finished.min(scheduled).unwrap_or(0));
-        for loss in rows.history.lost(facts.compacted.unwrap_or(0)).into_iter().chain(outdated) {
+        for loss in rows.history.losses(&rows.meta) {
             find(Severity::Damaged, Cause::Inconsistent(Bucket::Key), loss.byte.into(), loss.what);
         }
         for bucket in Bucket::ALL {
@@ -219,4 +227,45 @@ fn hashed_to(image: &dyn Image, length: u64) -> Result<Option<[u8; 32]>, VerifyE
         return Ok(None);
     }
     Ok(Some(bolt::trailer::digest(image, length).map_err(OpenError::from)?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::inspect::aged_image::AgedImage;
+
+    fn check_image(image: &AgedImage) -> (DatabaseFacts, Vec<String>) {
+        let mut findings = Findings::default();
+        let facts = check_content(image, &mut findings).unwrap();
+        let all = findings.0.into_iter().map(|(finding, _)| finding.what);
+        (facts, all.filter(|what| !what.ends_with(" is missing")).collect())
+    }
+
+    #[test]
+    fn scattered_leaves_are_read_in_file_order() {
+        let image = AgedImage::new(|_| {});
+        let (facts, findings) = check_image(&image);
+        image.assert_read_in_file_order();
+        assert_eq!(findings, [""; 0]);
+        assert_eq!(facts.revisions, image.rows.len() as u64);
+        assert_eq!(facts.keys, image.live.len() as u64);
+    }
+
+    #[test]
+    fn problem_in_scattered_leaves_is_named_with_its_key() {
+        let expect = |text: &str, edit: fn(&mut crate::pb::mvccpb::KeyValue)| {
+            let mut key = String::new();
+            let image = AgedImage::new(|rows| {
+                let (_, kv) = rows.iter_mut().rfind(|(_, kv)| kv.version > 1).unwrap();
+                edit(kv);
+                key = format!("\"{}\"", kv.key.escape_ascii());
+            });
+            let (_, findings) = check_image(&image);
+            let is_named = |what: &String| what.contains(text) && what.contains(&key);
+            assert!(findings.iter().any(is_named), "{findings:?}");
+        };
+        expect("a version after", |kv| kv.version += 1);
+        expect("expected an earlier row", |kv| kv.key = "/other".into());
+        expect("is not in bucket lease", |kv| kv.lease = 5);
+    }
 }

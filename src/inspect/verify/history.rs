@@ -9,6 +9,7 @@
 //! revision nothing is removed, so a missing revision or a missing predecessor is damage.
 
 use crate::mvcc::{KeyValue, Revision, RowKey};
+use crate::schema::Meta;
 
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Previous {
@@ -55,7 +56,7 @@ pub(super) struct History {
 }
 
 impl History {
-    /// Checks the next row in file order and returns any problem. `byte` is the offset of its key.
+    /// Checks the next row in revision order and returns any problem. `byte` is the offset of its key.
     pub(super) fn take(
         &mut self,
         row: RowKey,
@@ -97,8 +98,17 @@ impl History {
         if row.tombstone { wrong } else { wrong.or_else(|| check_put(at, kv, before)) }
     }
 
+    /// Reports the rows that are missing or outdated, given the compactions in `meta`.
+    pub(super) fn losses(&self, meta: &Meta) -> Vec<Loss> {
+        let [finished, scheduled] = [meta.finished_compact, meta.scheduled_compact]
+            .map(|mark| mark.map(|row| row.revision.main));
+        let mut losses = self.lost(finished.max(scheduled).unwrap_or(0));
+        losses.extend(self.outdated(finished.min(scheduled).unwrap_or(0)));
+        losses
+    }
+
     /// Reports a row that a finished compaction must have removed. Its page is an old copy.
-    pub(super) fn outdated(&self, finished: i64) -> Option<Loss> {
+    fn outdated(&self, finished: i64) -> Option<Loss> {
         let (_, at, byte) = self.removable.filter(|(revision, ..)| *revision <= finished)?;
         let what = format!(
             "bucket key, revision {}/{}: this key has a row that the compaction at {finished} \
@@ -110,7 +120,7 @@ impl History {
 
     /// Reports rows that are missing above the compacted revision. Only the last revision gap and
     /// the last row without a predecessor are reported.
-    pub(super) fn lost(&self, compacted: i64) -> Vec<Loss> {
+    fn lost(&self, compacted: i64) -> Vec<Loss> {
         let above = |at: Revision| at.main > compacted;
         let gap = self.gap.filter(|(_, at, _)| above(*at)).and_then(|(before, at, byte)| {
             // Revisions up to `compacted` may be missing, so ignore that part of the gap.

@@ -34,6 +34,7 @@ mod cross_check;
 mod database;
 mod findings;
 mod history;
+mod key_scan;
 mod report;
 mod rows;
 mod run;

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::database::version_problem;
 use super::history::{History, Previous, is_revision_bump};
+use super::key_scan::Summary;
 use super::zeros::{ZeroScan, Zeros};
 use super::{Cause, Place, Severity};
 use crate::bolt::{self, Cursor, Entry, Tx};
@@ -74,13 +75,16 @@ impl<'i> Rows<'i> {
     ///
     /// Read errors are reported only if `structure_is_sound` is true. Otherwise the structural
     /// check has already reported their cause.
+    ///
+    /// `summary` replaces the walk of bucket `key` if the other buckets agree with it.
     pub(super) fn read(
         &mut self,
         tx: &Tx<'_>,
         structure_is_sound: bool,
+        mut summary: Option<Summary>,
         find: &mut Find<'_>,
     ) -> bool {
-        let buckets = match tx.buckets() {
+        let mut buckets = match tx.buckets() {
             Ok(buckets) => buckets,
             Err(error) => {
                 if structure_is_sound {
@@ -89,12 +93,23 @@ impl<'i> Rows<'i> {
                 return false;
             }
         };
+        if summary.is_some() {
+            buckets.sort_by_key(|(name, _)| Bucket::named(name) == Some(Bucket::Key));
+        }
         let mut complete = true;
         for (name, bucket) in &buckets {
             let known = Bucket::named(name);
             match known {
                 Some(known) => drop(self.seen.insert(known)),
                 None => self.unknown.push((name.clone(), name_at(tx, name))),
+            }
+            if let Some(Summary { history, leases }) =
+                summary.take_if(|_| known == Some(Bucket::Key))
+                && leases.is_subset(&self.leases)
+                && history.losses(&self.meta).is_empty()
+            {
+                self.history = history;
+                continue;
             }
             let read = self.bucket(name, bucket, find);
             self.members_in_part |= known == Some(Bucket::Members) && !matches!(read, Ok(0));

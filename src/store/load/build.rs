@@ -1,6 +1,6 @@
 //! The second step of a load: sorts each partition, and builds the index and the history.
 //!
-//! The first step, `scan`, reads the `key` bucket in stripes, which are runs of consecutive rows.
+//! The first step, `scan`, reads the `key` bucket in stripes, which are pieces of the file.
 //! It splits the rows of each stripe into partitions, which are ranges of user keys.
 //!
 //! `Entry::link` is a position in the history, but positions are unknown until all partitions are
@@ -21,21 +21,19 @@ pub(super) struct KeySpace {
     pub(super) leased: Vec<(Box<[u8]>, i64)>,
 }
 
-/// The packed records that one stripe adds to a partition, and the ordinal of the stripe's first
-/// row.
-type Run = (Vec<u8>, u64);
+/// The packed records that one stripe adds to a partition.
+type Run = Vec<u8>;
 
 pub(super) fn build(stripes: Vec<Stripe>) -> KeySpace {
+    let (first_ordinals, rows) = first_ordinals(&stripes);
     let mut partitions: Vec<Vec<Run>> = Vec::new();
-    let mut rows = 0;
     for stripe in stripes {
         partitions.resize_with(stripe.partitions.len(), Vec::new);
         for (runs, packed) in partitions.iter_mut().zip(stripe.partitions) {
-            runs.push((packed, rows));
+            runs.push(packed);
         }
-        rows += stripe.rows;
     }
-    let partitions = parallel::map(partitions, |runs| Partition::build(&runs));
+    let partitions = parallel::map(partitions, |runs| Partition::build(&runs, &first_ordinals));
 
     let linked = partitions.iter().flat_map(|partition| &partition.links);
     let positions = Positions::new(rows, linked.map(|(ordinal, _)| *ordinal));
@@ -53,6 +51,18 @@ pub(super) fn build(stripes: Vec<Stripe>) -> KeySpace {
     KeySpace { index: Index::from_sorted(leaves, relink), history, leased }
 }
 
+/// Returns the ordinal of the first row of each part, and the number of all rows.
+fn first_ordinals(stripes: &[Stripe]) -> (Vec<u64>, u64) {
+    let parts = || stripes.iter().flat_map(|stripe| &stripe.parts);
+    let mut ordinals = vec![0; parts().map(|(part, _)| part + 1).max().unwrap_or(0)];
+    parts().for_each(|(part, rows)| ordinals[*part] = *rows);
+    let mut rows = 0;
+    for ordinal in &mut ordinals {
+        rows += std::mem::replace(ordinal, rows);
+    }
+    (ordinals, rows)
+}
+
 #[derive(Default)]
 struct Partition {
     leaves: SortedLeaves,
@@ -61,9 +71,9 @@ struct Partition {
 }
 
 impl Partition {
-    fn build(runs: &[Run]) -> Self {
+    fn build(runs: &[Run], first_ordinals: &[u64]) -> Self {
         let mut partition = Self::default();
-        let mut records = sorted(runs).peekable();
+        let mut records = sorted(runs, first_ordinals).peekable();
         let mut previous = None;
         while let Some(record) = records.next() {
             let entry = next_entry(previous.take(), &record, |previous_row| {
@@ -84,17 +94,18 @@ impl Partition {
 }
 
 /// Returns the records ordered by key and then by revision. Each returned ordinal counts from the
-/// start of the bucket instead of the start of the stripe.
-fn sorted(runs: &[Run]) -> impl Iterator<Item = Record<'_>> {
+/// start of the bucket instead of the start of the part.
+fn sorted<'a>(runs: &'a [Run], first_ordinals: &[u64]) -> impl Iterator<Item = Record<'a>> {
     let key_of = |packed| Record::split(packed).0;
     let mut order = Vec::new();
     let mut common_prefix = None;
-    for (packed, first_ordinal) in runs {
+    for packed in runs {
         let mut rest = packed.as_slice();
         while !rest.is_empty() {
-            order.push((0, rest, *first_ordinal));
-            let key;
-            (key, _, rest) = Record::split(rest);
+            let (key, numbers, later) = Record::split(rest);
+            let (part, ordinal) = Record::position(numbers);
+            order.push((0, rest, first_ordinals[part] + ordinal));
+            rest = later;
             let prefix = common_prefix.get_or_insert(key);
             *prefix = &key[..prefix.iter().zip(key).take_while(|(a, b)| a == b).count()];
         }
@@ -103,15 +114,11 @@ fn sorted(runs: &[Run]) -> impl Iterator<Item = Record<'_>> {
     for (rank, packed, _) in &mut order {
         *rank = sort_prefix(&key_of(*packed)[skip..]);
     }
-    // Both sorts are stable, which keeps each key's rows in revision order.
     order.sort_by_key(|item| item.0);
     for ties in order.chunk_by_mut(|a, b| a.0 == b.0) {
-        ties.sort_by_key(|item| key_of(item.1));
+        ties.sort_by_key(|item| (key_of(item.1), item.2));
     }
-    order.into_iter().map(|(_, packed, first_ordinal)| {
-        let record = Record::unpack(packed);
-        Record { ordinal: first_ordinal + record.ordinal, ..record }
-    })
+    order.into_iter().map(|(_, packed, ordinal)| Record { ordinal, ..Record::unpack(packed) })
 }
 
 /// Returns a key's index entry after applying `record`. Calls `add_link` if the row belongs in the
@@ -183,16 +190,19 @@ mod tests {
             };
             let boundaries = Boundaries::from_sample((0..64).map(|_| key(&mut random)).collect());
             let (mut entries, mut history) = (BTreeMap::new(), History::default());
-            let mut stripes = Vec::new();
+            let mut stripes: Vec<_> = (0..25).map(|_| Stripe::new(&boundaries)).collect();
+            let mut stripe = 0;
             for main in 0..rows {
-                if main % 777 == 0 {
-                    stripes.push(Stripe::new(&boundaries));
+                // Neighboring parts lie in different pieces of the file.
+                let part = main as usize / 9;
+                if main % 9 == 0 {
+                    stripe = random.usize(..stripes.len());
                 }
                 let (key, lease) = (key(&mut random), random.i64(-1..2));
                 let row = RowId { main, sub: random.u32(..1 << 31), tombstone: main % 5 == 0 };
                 let record =
-                    Record { key: &key, ordinal: 0, row, created: main, version: 7, lease };
-                stripes.last_mut().unwrap().push(&boundaries, record);
+                    Record { key: &key, part, ordinal: 0, row, created: main, version: 7, lease };
+                stripes[stripe].push(&boundaries, part, record);
                 let previous = entries.get(&key).map(|(entry, _)| *entry);
                 let entry =
                     next_entry(previous, &record, |previous_row| history.push(row, previous_row));

@@ -1,13 +1,10 @@
-//! The first step of a load: reads the `key` bucket in parallel and partitions its rows by key.
+//! The first step of a load: reads the `key` bucket in file order and partitions its rows by key.
 //!
-//! The file is ordered by revision and the index by key. Inserting rows into the index in file
-//! order would miss the CPU cache on every row, so the load sorts cache-sized partitions instead.
-
-use std::ops::Range;
+//! The bucket is ordered by revision and the index by key. Inserting rows into the index one by
+//! one would miss the CPU cache on every row, so the load sorts cache-sized partitions instead.
 
 use crate::bolt::{self, Parts, Tx};
 use crate::mvcc::{KeyValue, Revision, RowKey};
-use crate::parallel;
 use crate::pb::wire::Wire;
 use crate::pb::write::varint;
 use crate::store::Error;
@@ -21,7 +18,9 @@ const SAMPLES_PER_PARTITION: usize = 8;
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Record<'a> {
     pub(super) key: &'a [u8],
-    /// The row's number within its [`Stripe`].
+    /// The position of the row's leaf in the bucket. See [`Parts`].
+    pub(super) part: usize,
+    /// The row's number within its part.
     pub(super) ordinal: u64,
     pub(super) row: RowId,
     pub(super) created: i64,
@@ -33,13 +32,14 @@ impl<'a> Record<'a> {
     /// Appends the record to `out` in a compact form, which keeps peak memory low at startup.
     ///
     /// ```text
-    /// key length: u32 | key | length of the numbers: u8 | six varints
+    /// key length: u32 | key | length of the numbers: u8 | seven varints
     /// ```
     fn pack(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&(self.key.len() as u32).to_le_bytes());
         out.extend_from_slice(self.key);
         out.push(0);
         let start = out.len();
+        varint(out, self.part as u64);
         varint(out, self.ordinal);
         varint(out, u64::from(self.row.sub) << 1 | u64::from(self.row.tombstone));
         for number in [self.row.main, self.created, self.version, self.lease] {
@@ -57,15 +57,32 @@ impl<'a> Record<'a> {
         (key, numbers, rest)
     }
 
+    /// Decodes `part` and `ordinal` from the varints that `split` returns.
+    #[inline]
+    pub(super) fn position(numbers: &[u8]) -> (usize, u64) {
+        let mut numbers = Wire::new(numbers);
+        let [part, ordinal] =
+            [(); 2].map(|()| numbers.varint().expect("`pack` wrote the position"));
+        (part as usize, ordinal)
+    }
+
     /// Decodes the first record of `packed`.
     #[inline]
     pub(super) fn unpack(packed: &'a [u8]) -> Self {
         let (key, numbers, _) = Self::split(packed);
         let mut numbers = Wire::new(numbers);
-        let [ordinal, sub, main, created, version, lease] =
-            [(); 6].map(|()| numbers.varint().expect("`pack` wrote six varints").cast_signed());
+        let [part, ordinal, sub, main, created, version, lease] =
+            [(); 7].map(|()| numbers.varint().expect("`pack` wrote seven varints").cast_signed());
         let row = RowId { main, sub: (sub >> 1) as u32, tombstone: sub & 1 == 1 };
-        Self { key, ordinal: ordinal.cast_unsigned(), row, created, version, lease }
+        Self {
+            key,
+            part: part as usize,
+            ordinal: ordinal.cast_unsigned(),
+            row,
+            created,
+            version,
+            lease,
+        }
     }
 }
 
@@ -79,26 +96,32 @@ pub(super) fn sort_prefix(key: &[u8]) -> u64 {
     }))
 }
 
-/// The rows of consecutive leaf pages.
+/// The rows of one piece of the file.
 #[derive(Debug)]
 pub(super) struct Stripe {
-    /// The packed records of each partition, in revision order.
+    /// The packed records of each partition.
     pub(super) partitions: Vec<Vec<u8>>,
-    pub(super) rows: u64,
-    pub(super) last_revision: Option<i64>,
+    /// The parts that are not empty, each with its number of rows.
+    pub(super) parts: Vec<(usize, u64)>,
+    /// The highest part, and the revision of its last row.
+    pub(super) last: Option<(usize, i64)>,
 }
 
 impl Stripe {
     pub(super) fn new(boundaries: &Boundaries) -> Self {
         let partitions = vec![Vec::new(); boundaries.0.len() + 1];
-        Self { partitions, rows: 0, last_revision: None }
+        Self { partitions, parts: Vec::new(), last: None }
     }
 
-    pub(super) fn push(&mut self, boundaries: &Boundaries, record: Record<'_>) {
-        let out = &mut self.partitions[boundaries.partition_of(record.key)];
-        Record { ordinal: self.rows, ..record }.pack(out);
-        self.rows += 1;
-        self.last_revision = Some(record.row.main);
+    /// Adds a row. The rows of one part must be added together, in order.
+    pub(super) fn push(&mut self, boundaries: &Boundaries, part: usize, record: Record<'_>) {
+        let ordinal = self.parts.pop_if(|(last, _)| *last == part).map_or(0, |(_, rows)| rows);
+        self.parts.push((part, ordinal + 1));
+        Record { part, ordinal, ..record }
+            .pack(&mut self.partitions[boundaries.partition_of(record.key)]);
+        if self.last.is_none_or(|(highest, _)| highest <= part) {
+            self.last = Some((part, record.row.main));
+        }
     }
 }
 
@@ -121,25 +144,21 @@ impl Boundaries {
     }
 }
 
-/// Reads every row of the `key` bucket. The stripes are in revision order.
+/// Reads every row of the `key` bucket. The stripes are in file order.
 pub(super) fn scan(bucket: &bolt::Bucket<'_>) -> Result<Vec<Stripe>, Error> {
     // Each `Parts` limits how many pages its cursors may read. Sampling uses a separate `Parts`,
     // so that its reads do not count against the limit of the full scan.
     let boundaries = Boundaries::from_sample(sample(&bucket.parts()?));
     let leaves = bucket.parts()?;
-    let read = |range: Range<usize>| {
-        let mut stripe = Stripe::new(&boundaries);
-        for leaf in range {
-            let mut cursor = leaves.cursor(leaf);
-            cursor.first()?;
-            while let Some(entry) = cursor.entry()? {
-                stripe.push(&boundaries, decode(bucket.tx(), entry.key, entry.value)?);
-                cursor.forward()?;
-            }
-        }
-        Ok(stripe)
-    };
-    parallel::in_ranges(leaves.len(), read)
+    leaves.in_file_order(
+        || Stripe::new(&boundaries),
+        |stripe, part| {
+            leaves.each(part..part + 1, |entry| {
+                stripe.push(&boundaries, part, decode(bucket.tx(), entry.key, entry.value)?);
+                Ok(())
+            })
+        },
+    )
 }
 
 /// Returns keys from evenly spaced leaves. Skips damaged leaves, which the full scan reports.
@@ -171,5 +190,5 @@ fn decode<'a>(tx: &Tx<'_>, key: &[u8], value: &'a [u8]) -> Result<Record<'a>, Er
         .filter(|sub| *sub < 1 << 31)
         .ok_or_else(|| invalid("expected a sub revision below 2^31".to_owned()))?;
     let row = RowId { main: row.revision.main, sub, tombstone: row.tombstone };
-    Ok(Record { key, ordinal: 0, row, created: create, version, lease })
+    Ok(Record { key, part: 0, ordinal: 0, row, created: create, version, lease })
 }

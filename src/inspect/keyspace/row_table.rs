@@ -1,0 +1,156 @@
+//! Holds a few facts about every row of the `key` bucket, so that the file is read only once.
+//!
+//! A scan in [file order](crate::bolt::Parts::in_file_order) adds each leaf to a [`Chunk`]. A
+//! [`RowTable`] then presents the leaves in revision order.
+//!
+//! The table identifies keys by [`Fingerprint`], because a comparison of the keys themselves would
+//! need random reads of the file.
+
+use std::convert::Infallible;
+use std::hash::{BuildHasher as _, Hasher as _, RandomState};
+use std::ops::Range;
+
+use crate::bolt::Page;
+use crate::mvcc::{KeySet, Revision, RowKey};
+
+/// 96 bits of a key's SipHash.
+///
+/// The seed is random, so no input can force a collision. The chance of a collision among a billion
+/// keys is below 2^-37.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Fingerprint(pub(crate) [u8; 12]);
+
+impl Fingerprint {
+    #[inline]
+    pub(crate) fn new(seed: &RandomState, key: &[u8]) -> Self {
+        let mut hasher = seed.build_hasher();
+        hasher.write(key);
+        let mut bytes = [0; 12];
+        bytes[..8].copy_from_slice(&hasher.finish().to_le_bytes());
+        hasher.write_u8(0xff);
+        bytes[8..].copy_from_slice(&hasher.finish().to_le_bytes()[..4]);
+        Self(bytes)
+    }
+
+    /// Returns the hash for a [`KeySet`].
+    #[inline]
+    pub(crate) fn hash(self) -> u64 {
+        let [hash @ .., _, _, _, _] = self.0;
+        u64::from_le_bytes(hash)
+    }
+}
+
+/// A leaf that is not empty. `L` holds the caller's facts about it.
+#[derive(Debug)]
+pub(crate) struct Leaf<L> {
+    pub(crate) facts: L,
+    pub(crate) first: Revision,
+    chunk: usize,
+    items: Range<usize>,
+}
+
+/// The leaves of one piece of the file. `T` holds the caller's facts about a row, or a part of them.
+pub(crate) struct Chunk<L, T, E> {
+    leaves: Vec<Leaf<L>>,
+    items: Vec<T>,
+    error: Option<E>,
+}
+
+impl<L, T, E> Default for Chunk<L, T, E> {
+    fn default() -> Self {
+        Self { leaves: Vec::new(), items: Vec::new(), error: None }
+    }
+}
+
+impl<L, T, E> Chunk<L, T, E> {
+    /// Adds a leaf. `read` appends the items of its rows, and must fail on an invalid row key.
+    pub(crate) fn add(&mut self, page: &Page<'_>, read: impl FnOnce(&mut Vec<T>) -> Result<L, E>) {
+        if self.error.is_some() || page.count() == 0 {
+            return;
+        }
+        let start = self.items.len();
+        match read(&mut self.items) {
+            Ok(facts) => {
+                let first = page.key(0).and_then(|key| RowKey::decode(key).ok());
+                let first = first.map(|row| row.revision).unwrap_or_default();
+                self.leaves.push(Leaf { facts, first, chunk: 0, items: start..self.items.len() });
+            }
+            Err(error) => self.error = Some(error),
+        }
+    }
+}
+
+/// The facts about all rows. A *location* identifies an item.
+pub(crate) struct RowTable<L, T> {
+    /// In revision order.
+    pub(crate) leaves: Vec<Leaf<L>>,
+    chunks: Vec<Vec<T>>,
+    /// A location has the chunk's number in this many low bits, and the item's index above them.
+    chunk_bits: u32,
+}
+
+impl<L, T> RowTable<L, T> {
+    /// Joins the chunks of a scan, or returns the first error that one of them has met.
+    pub(crate) fn new<E>(scanned: Vec<Chunk<L, T, E>>) -> Result<Self, E> {
+        let mut leaves = Vec::with_capacity(scanned.iter().map(|chunk| chunk.leaves.len()).sum());
+        let mut chunks = Vec::new();
+        for mut chunk in scanned {
+            chunk.error.map_or(Ok(()), Err)?;
+            leaves.extend(chunk.leaves.into_iter().map(|it| Leaf { chunk: chunks.len(), ..it }));
+            chunk.items.shrink_to_fit();
+            chunks.push(chunk.items);
+        }
+        leaves.sort_unstable_by_key(|leaf| leaf.first);
+        Ok(Self { leaves, chunk_bits: chunks.len().next_power_of_two().ilog2(), chunks })
+    }
+
+    pub(crate) fn items(&self, leaf: &Leaf<L>) -> &[T] {
+        &self.chunks[leaf.chunk][leaf.items.clone()]
+    }
+
+    /// Returns the location of one of a leaf's [`RowTable::items`].
+    #[inline]
+    pub(crate) fn location(&self, leaf: &Leaf<L>, index: usize) -> u64 {
+        ((leaf.items.start + index) as u64) << self.chunk_bits | leaf.chunk as u64
+    }
+
+    /// Returns a number above every location.
+    pub(crate) fn location_limit(&self) -> u64 {
+        let longest = self.chunks.iter().map(Vec::len).max().unwrap_or(0);
+        (longest as u64 + 1) << self.chunk_bits
+    }
+
+    /// Returns the item at a location, followed by the rest of its chunk.
+    #[inline]
+    pub(crate) fn at(&self, location: u64) -> &[T] {
+        let chunk = location & ((1 << self.chunk_bits) - 1);
+        &self.chunks[chunk as usize][(location >> self.chunk_bits) as usize..]
+    }
+
+    /// Visits a table that has one item per row, newest row first.
+    ///
+    /// `visit` also receives the location of the key's newest row, or `None` for that row itself.
+    pub(crate) fn newest_first(
+        &self,
+        key_of: impl Fn(&T) -> Fingerprint,
+        mut visit: impl FnMut(&T, Option<u64>),
+    ) {
+        let mut keys = KeySet::new(self.location_limit());
+        let mut hashes = Vec::new();
+        for leaf in self.leaves.iter().rev() {
+            let rows = self.items(leaf);
+            hashes.clear();
+            hashes.extend(rows.iter().map(|row| key_of(row).hash()));
+            std::hint::black_box(keys.warm(&hashes));
+            for (index, (row, hash)) in rows.iter().zip(&hashes).enumerate().rev() {
+                let read = |other| {
+                    Ok::<_, Infallible>(
+                        (key_of(&self.at(other)[0]) == key_of(row)).then_some(other),
+                    )
+                };
+                let Ok(newest) = keys.upsert(*hash, self.location(leaf, index), read, |_| false);
+                visit(row, newest);
+            }
+        }
+    }
+}
