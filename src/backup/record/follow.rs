@@ -1,55 +1,35 @@
 //! Stores what one watch delivers. The watch stays open from one chain to the next.
 //!
 //! Uploads, hashes and snapshots run as tasks, so that events keep their arrival times meanwhile.
+//! This file has the event loop. `watch` fills the batch, `flush` stores it, and `rotation` starts
+//! the next chain.
 
-use std::mem::take;
 use std::pin::pin;
 use std::rc::Rc;
 use std::time::Duration;
 
-use futures_util::FutureExt;
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::{Instant, sleep_until, timeout};
 
+use self::flush::Uploaded;
 use super::Recorder;
 use super::batch::Batch;
 use super::full::Plan;
 use super::leases::LeaseTracker;
-use super::peers::is_outvoted;
-use super::source::{Cluster, Events, Member, Revisions, SCAN_TIMEOUT, STALL_TIMEOUT};
+use super::source::{Cluster, Member, SCAN_TIMEOUT};
 use super::spool::Spool;
 use super::status::{Failure, Role};
 use super::successor::{Log, Successor};
 use crate::backup::chain::Chain;
-use crate::backup::format::{Hash, Header, Mark, chain_number};
+use crate::backup::format::{Hash, Header, chain_number};
 use crate::backup::{Error, Time};
 
+mod flush;
 mod rotation;
+mod watch;
 
-/// The longest delay before a new lease is looked up.
-const TICK: Duration = Duration::from_millis(100);
-const PROBE_INTERVAL: Duration = Duration::from_secs(1);
-/// How often the endpoints vote on whether the member still belongs to their cluster.
-const VOTE_INTERVAL: Duration = Duration::from_secs(30);
 /// How long a final hash may delay a stop.
 const LAST_HASH_TIMEOUT: Duration = Duration::from_secs(5);
-/// A smaller backward step of the clock only holds the recorded time still.
-const MAX_CLOCK_STEP: Duration = Duration::from_secs(2);
-/// The row bytes that end a file early. The watch pauses until that file can be uploaded.
-const FILE_SIZE: usize = 4 << 20;
-/// Beyond this many responses in a tick, they are read in groups, [`COALESCE`] apart.
-const BUSY_RESPONSES: usize = 20;
-const COALESCE: Duration = Duration::from_millis(5);
-
-/// How an upload ended.
-enum Uploaded {
-    Appended,
-    /// The successor is now the newest chain, and this is its head.
-    Switched(Box<Header>),
-    /// The batch is stored, but the successor could not copy it.
-    Postponed(Box<Successor>, Error),
-}
-
 pub(super) struct Follower<'a, C: Cluster> {
     recorder: &'a Rc<Recorder>,
     cluster: &'a C,
@@ -240,189 +220,6 @@ impl<'a, C: Cluster> Follower<'a, C> {
         }
         self.successor = None;
         self.store().await
-    }
-
-    fn is_full(&self) -> bool {
-        self.batch.rows.len() >= FILE_SIZE
-    }
-
-    /// Takes all responses that have already arrived.
-    fn receive(
-        &mut self,
-        first: Result<Revisions, Error>,
-        events: &mut Events<'_>,
-    ) -> Result<(), Error> {
-        let is_late = self.batch.lag() > 1 || self.probed.elapsed() > 2 * PROBE_INTERVAL;
-        let (mut next, size) = (Some(first), self.batch.rows.len());
-        while let Some(Ok(Revisions { rows, is_backlog })) = &next {
-            if let Some(row) = rows.first()
-                && (*is_backlog || is_late)
-                && self.member.drops_tombstones()
-            {
-                self.batch.suspect.get_or_insert((row.mod_revision, self.batch.rows.len()));
-            }
-            for row in rows {
-                self.batch.add_row(row);
-                self.leases.note_use(row.lease, row.mod_revision);
-            }
-            self.responses += 1;
-            next = if self.is_full() { None } else { events.next().now_or_never() };
-        }
-        self.batch.add_arrival(self.recorder.now());
-        self.received = Instant::now();
-        let is_trickle = self.batch.rows.len() - size < 64 << 10 && self.batch.lag() == 0;
-        if self.responses > BUSY_RESPONSES && is_trickle && self.building.is_empty() {
-            // A wakeup costs more than an event. An async sleep would still wake for each packet.
-            std::thread::sleep(COALESCE);
-        }
-        next.transpose().map(drop)
-    }
-
-    fn next_tick(&self) -> Instant {
-        let interval = self.recorder.settings.interval;
-        let mut next = self.probed + PROBE_INTERVAL.min(interval);
-        if self.upload.is_empty() {
-            next = self.stored.checked_add(interval).map_or(next, |store| store.min(next));
-        }
-        if self.responses > 0 || self.leases.has_lookups() {
-            next = next.min(self.ticked + TICK);
-        }
-        next
-    }
-
-    async fn tick(&mut self) -> Result<(), Error> {
-        self.responses = 0;
-        self.clear_suspect().await?;
-        self.leases.look_up(self.member).await?;
-        if self.batch.lag() == 0 || self.is_full() {
-            self.received = Instant::now();
-        } else if self.received.elapsed() > STALL_TIMEOUT {
-            return Err(self.member.error("the watch stalled"));
-        }
-        if self.probed.elapsed() >= PROBE_INTERVAL.min(self.recorder.settings.interval) {
-            self.probe(false).await?;
-        }
-        // A member that was forced into a cluster of its own keeps its data and its cluster ID.
-        let can_be_outvoted = self.cluster.endpoints().len() > 2;
-        if can_be_outvoted && self.voting.is_empty() && self.voted.elapsed() >= VOTE_INTERVAL {
-            let cluster = self.cluster.clone();
-            let member = self.member.clone();
-            self.voting.spawn_local(async move {
-                is_outvoted(&cluster, &cluster.vote().await, &member).await
-            });
-            self.voted = Instant::now();
-        }
-        self.ticked = Instant::now();
-        Ok(())
-    }
-
-    /// Records the cluster's current revision, and returns it.
-    async fn probe(&mut self, catch_up: bool) -> Result<i64, Error> {
-        let mark = self.recorder.probe(self.member).await?;
-        // A proxy can hide a replaced server behind one connection.
-        if mark.revision < self.batch.head.state.confirmed.revision - 1 {
-            return Err(self.member.error("the revision went backwards"));
-        }
-        if self.clock.since(Time(mark.time)) > MAX_CLOCK_STEP {
-            self.recorder.schedule.borrow_mut().is_clock_stepped = true;
-        }
-        self.clock = self.clock.max(Time(mark.time));
-        self.probed = Instant::now();
-        if !self.is_full() {
-            self.recorder.status.buffered(self.batch.revision);
-        }
-        self.batch.add_probe(Mark { catch_up, ..mark });
-        Ok(mark.revision)
-    }
-
-    /// A backlog is whole if compaction has still not reached its first revision.
-    async fn clear_suspect(&mut self) -> Result<(), Error> {
-        if let Some((revision, _)) = self.batch.suspect
-            && !self.member.has(revision - 1).await?
-        {
-            return Err(Error::Compacted(revision));
-        }
-        self.batch.suspect = None;
-        Ok(())
-    }
-
-    /// Starts the upload of the batch. No other upload may be running.
-    async fn store(&mut self) -> Result<(), Error> {
-        self.stored = Instant::now();
-        self.clear_suspect().await?;
-        self.leases.list(self.member).await?;
-        self.probe(false).await?;
-        let is_last = self.can_switch();
-        // One more hash lets `verify` check the old chain up to the new snapshot.
-        let needs_hash = is_last && take(&mut self.needs_last_hash) && self.has_unhashed_rows();
-        if is_last && !needs_hash {
-            let successor = self.successor.take();
-            return self.start_upload(successor);
-        }
-        self.start_upload(None)?;
-        let is_steady = self.successor.is_none() && matches!(self.log, Log::Chain(_));
-        if needs_hash || is_steady && self.hashed.elapsed() >= self.recorder.settings.hash_interval
-        {
-            self.request_hash();
-        }
-        Ok(())
-    }
-
-    /// Seals the batch and stores it. A `successor` then copies it and replaces the log.
-    fn start_upload(&mut self, successor: Option<Successor>) -> Result<(), Error> {
-        let sealed = self.batch.seal(self.leases.drain(), self.hash.take());
-        if let Log::Spool(spool) = &self.log {
-            spool.append(&sealed)?;
-        }
-        let recorder = self.recorder.clone();
-        let log = self.log.clone();
-        self.upload.spawn_local(async move {
-            let last = sealed.head.clone();
-            if let Log::Chain(_) = log {
-                recorder.append(sealed).await?;
-            }
-            let Some(mut successor) = successor else { return Ok(Uploaded::Appended) };
-            // One attempt, because the log cannot grow in the meantime.
-            if let Err(error) = successor.copy(&recorder, &log, last.sequence).await {
-                return Ok(Uploaded::Postponed(successor.into(), error));
-            }
-            successor.publish(&recorder, &last).await.map(|head| Uploaded::Switched(head.into()))
-        });
-        Ok(())
-    }
-
-    fn upload_ended(&mut self, uploaded: Uploaded) {
-        self.logged = self.batch.head.sequence;
-        match uploaded {
-            Uploaded::Appended => {}
-            Uploaded::Switched(head) => self.switch_to(*head),
-            Uploaded::Postponed(successor, error) => {
-                self.recorder.report_retry(Failure::Storage, &error, &mut 0);
-                self.start_copy(*successor);
-            }
-        }
-    }
-
-    async fn finish_upload(&mut self) -> Result<(), Error> {
-        if let Some(done) = self.upload.join_next().await {
-            self.upload_ended(joined(done)?);
-        }
-        Ok(())
-    }
-
-    fn has_unhashed_rows(&self) -> bool {
-        self.batch.head.state.hash.is_none_or(|hash| hash.revision < self.batch.revision)
-    }
-
-    /// Requests the hash of what was just sealed.
-    fn request_hash(&mut self) {
-        if self.hashing.is_empty() && self.has_unhashed_rows() {
-            let member = self.member.clone();
-            let revision = self.batch.revision;
-            self.hashing.spawn_local(async move { member.hash(revision).await });
-            self.hashed = Instant::now();
-            self.batch.crc_since_hash_request = 0;
-        }
     }
 }
 

@@ -140,21 +140,4 @@ impl<C: Cluster> Follower<'_, C> {
         self.hashed = Instant::now();
         self.announce();
     }
-
-    /// Stores what the watch has delivered, without asking the member for anything more.
-    pub(super) async fn store_remainder(&mut self) -> Result<(), Error> {
-        self.start_upload(None)?;
-        self.finish_upload().await?;
-        // A chain can go on with another member, but a spool ends here. Its snapshot may be the
-        // only copy of the cluster.
-        while let Log::Spool(_) = self.log {
-            if let Some(done) = self.building.join_next().await {
-                self.building_ended(super::joined(done))?;
-            }
-            let Some(successor) = self.successor.take() else { break };
-            self.start_upload(Some(successor))?;
-            self.finish_upload().await?;
-        }
-        Ok(())
-    }
 }
