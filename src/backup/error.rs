@@ -10,6 +10,9 @@ pub(crate) enum Error {
     /// The request cannot be met, and a retry would not help.
     #[error("{0}")]
     Invalid(String),
+    /// A revision or a time can mean different data in two chains.
+    #[error("{0}")]
+    Ambiguous(String),
     /// A stored file is missing or has the wrong content.
     #[error("{0}")]
     Damaged(String),
@@ -48,7 +51,7 @@ impl Error {
     /// Errors of the cluster are not classed here, and count as temporary.
     pub(crate) fn is_permanent(&self) -> bool {
         match self {
-            Self::Invalid(_) => true,
+            Self::Invalid(_) | Self::Ambiguous(_) => true,
             Self::Io { source, .. } => is_permanent(source.kind()),
             _ => false,
         }

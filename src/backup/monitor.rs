@@ -8,8 +8,8 @@ use super::format::{self, DISPLACED, SNAPSHOT, changes_name};
 use super::incident::kind;
 use super::{Backup, Error, Listing, Time};
 
-/// How far the writer's clock may be ahead of the reader's.
-pub(super) const MAX_SKEW: Duration = Duration::from_secs(60);
+/// How far a reader's clock may differ from the writer's before the reader reports a problem.
+pub(super) const MAX_READER_SKEW: Duration = Duration::from_secs(60);
 /// S3 lists up to 1,000 names in one request. A chain has three files besides its numbered ones.
 const MAX_LISTED_FILES: u64 = 990;
 
@@ -60,7 +60,7 @@ impl Listing {
     pub(crate) fn check_age(&mut self, max_age: Duration, now: Time) {
         self.check_present();
         let Some(current) = self.current_at else { return };
-        if current.since(now) > MAX_SKEW {
+        if current.since(now) > MAX_READER_SKEW {
             self.problems
                 .push(format!("the backup ends in the future, at {current}; check the clocks"));
         } else if now.since(current) > max_age {

@@ -204,7 +204,7 @@ fn marks_around(chain: &Chain, time: Time) -> Result<(Mark, Option<Mark>, u64), 
 fn ambiguous(target: &str, first: &Chain, detail: &str, second: &Chain) -> Error {
     let cause =
         first.end_problem.as_ref().map(|problem| format!(" ({problem})")).unwrap_or_default();
-    Error::Invalid(format!(
+    Error::Ambiguous(format!(
         "{target} is ambiguous: it may mean different data in {}{detail}{cause} and {}\n\
          hint: choose one with `ekutl backup restore --chain`, or append /CHAIN to the location",
         first.name, second.name

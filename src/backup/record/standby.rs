@@ -10,7 +10,7 @@ use super::status::Role;
 use super::tip::{Patience, Tip};
 use crate::backup::chain::Chain;
 use crate::backup::format::{DISPLACED, Header, Mark, kind};
-use crate::backup::monitor::MAX_SKEW;
+use crate::backup::monitor::MAX_READER_SKEW;
 use crate::backup::{Error, Time};
 
 /// The number of heads that must confirm an old revision. Three can predate our own read: one
@@ -84,7 +84,7 @@ impl Recorder {
                     return Err(Error::Conflict);
                 }
                 let lag = self.now().since(Time(end.state.confirmed.time));
-                self.status.stored(&end, lag.saturating_sub(MAX_SKEW));
+                self.status.stored(&end, lag.saturating_sub(MAX_READER_SKEW));
             } else if changed.elapsed() >= limit {
                 return Ok(None);
             }

@@ -15,8 +15,8 @@ const DEFAULT_INTERVAL: Duration = Duration::from_secs(5);
 const UPLOAD_ALLOWANCE: Duration = Duration::from_secs(2);
 /// The longest that [`Patience::Short`] waits.
 const MAX_SHORT_WAIT: Duration = Duration::from_secs(30);
-/// How far the clocks of two recorders may differ.
-const MAX_SKEW: Duration = Duration::from_secs(600);
+/// How far a live writer's clock may be behind ours without causing a takeover.
+const MAX_TAKEOVER_SKEW: Duration = Duration::from_secs(600);
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// The end of a backup that has at least one chain.
@@ -81,7 +81,7 @@ impl Recorder {
         let age = self.now().since(Time(end.state.time));
         let wait = match patience {
             Patience::Short => limit.saturating_sub(age).min(MAX_SHORT_WAIT),
-            Patience::Full => limit.saturating_sub(age.saturating_sub(MAX_SKEW)),
+            Patience::Full => limit.saturating_sub(age.saturating_sub(MAX_TAKEOVER_SKEW)),
         };
         if wait > DEFAULT_INTERVAL {
             self.status.note("checking whether another process is recording to this location");

@@ -97,8 +97,7 @@ pub(super) fn check(run: &Run) -> Result<(), String> {
         }
         ensure!(run.faults.can_break_watch(), "revision {revision} is lost: {is_restored:?}");
         // After a change of history, a revision number with two meanings needs `--chain`.
-        let is_ambiguous =
-            is_restored.as_ref().is_err_and(|it| it.to_string().contains("ambiguous"));
+        let is_ambiguous = matches!(is_restored, Err(Error::Ambiguous(_)));
         if is_ambiguous && matches.values().any(|revisions| revisions.contains(&revision)) {
             continue;
         }
