@@ -294,6 +294,10 @@ fn is_unfinished(chain: &Chain, all: &[Chain], latest: Option<&str>) -> bool {
     if chain.end_problem.is_none() || latest == Some(&chain.name) {
         return false;
     }
+    // Such a chain counts as absent. If it was lost, it leaves a hole in the numbers.
+    if chain.is_remnant {
+        return true;
+    }
     let is_newer = latest.and_then(chain_number).is_some_and(|latest| chain.number > latest);
     // An attempt that never caught up has the head of a pruned chain, and replaces nothing.
     let is_replaced = all.iter().any(|other| {

@@ -26,6 +26,9 @@ pub(super) struct Chain {
     pub(super) end_problem: Option<String>,
     /// The storage refused to serve a file that shows where the chain ends. The file may be intact.
     pub(super) is_unreadable: bool,
+    /// The directory has neither a snapshot nor a `head`. A writer leaves it so if it adds change
+    /// files to a chain that `prune` has removed.
+    pub(super) is_remnant: bool,
     /// `prune` removed the chains between the previous one and this one. That is not a gap.
     pub(super) follows_pruned: bool,
 }
@@ -76,6 +79,7 @@ impl Chain {
             head: None,
             end_problem: None,
             is_unreadable: false,
+            is_remnant: false,
             follows_pruned: false,
         }
     }
@@ -99,6 +103,7 @@ impl Chain {
             Err(problem) => {
                 self.end_problem = Some(problem);
                 let files = self.store.list(&self.name)?;
+                self.is_remnant = !files.contains_key(SNAPSHOT) && !files.contains_key(HEAD);
                 for sequence in files.keys().rev().filter_map(|name| changes_number(name)) {
                     if let Ok(Some(file)) = finding(self.find_file(sequence))? {
                         self.head = Some(file.head);

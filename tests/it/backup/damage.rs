@@ -116,6 +116,26 @@ fn a_crash_between_writes_is_not_damage() {
     setup.assert_equals_server("b", 3);
 }
 
+#[test]
+fn change_files_that_arrive_after_a_prune_are_not_damage() {
+    let setup = Setup::new();
+    setup.run("once; ekctl put a 2; once; mkdir late; cp -a b/chain-* late; once --full");
+    setup.run("ekutl backup prune b --keep 1; rm late/*/{head,snapshot.db.zst}; cp -a late/* b");
+    setup.run("ekutl backup list b --strict; ekutl backup verify b");
+    assert_eq!(setup.reasons(), ["scheduled"]);
+    setup.expect(0, "ekutl backup prune b --keep 1", "chain-00000001");
+    assert_eq!(setup.run("ls b | grep -c chain-").trim(), "1");
+}
+
+#[test]
+fn a_chain_without_its_snapshot_and_head_is_missing() {
+    let setup = Setup::new();
+    setup.run("once; once --full; once --full; rm b/chain-00000002-*/{head,snapshot.db.zst}");
+    setup.expect(1, "ekutl backup list b", "chain-00000002 is missing");
+    setup.run("rm b/chain-00000003-*/{head,snapshot.db.zst}");
+    setup.expect(1, "ekutl backup list b --max-age 1h", "snapshot.db.zst is missing");
+}
+
 /// Changes a file's content and gives it a correct digest.
 pub(super) fn rewrite(setup: &Setup, pattern: &str, change: impl FnOnce(&mut Vec<u8>)) {
     let path = setup.path(setup.run(&format!("ls {pattern}")).trim());
