@@ -52,6 +52,18 @@ impl State {
 }
 
 impl Header {
+    /// Ends the incidents that this new chain resolves, and corrects times that lie after `now`.
+    ///
+    /// Readers learn of the chain's own incident only now. If that incident ended at the snapshot's
+    /// time, a slow upload would move it out of the period that monitoring checks.
+    pub(super) fn end_incidents(&mut self, now: Time) {
+        for incident in &mut self.state.incidents {
+            let ends_now = incident.is_open() || incident.chain == self.origin.name;
+            incident.start = incident.start.min(now.0);
+            incident.end = if ends_now { now.0 } else { incident.end.min(now.0) };
+        }
+    }
+
     pub(super) fn incidents(&self) -> impl Iterator<Item = IncidentSummary> {
         self.state.incidents.iter().map(IncidentSummary::from)
     }

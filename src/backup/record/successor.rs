@@ -11,9 +11,9 @@ use super::Recorder;
 use super::batch::{Sealed, add_mark};
 use super::full::{Plan, Predecessor};
 use super::spool::Spool;
+use crate::backup::Error;
 use crate::backup::chain::{Chain, ChangeFile};
 use crate::backup::format::{Header, Mark, kind, reason};
-use crate::backup::{Error, Time};
 use crate::mvcc::KeyValue;
 
 /// Where the follower puts its change files.
@@ -65,23 +65,14 @@ impl Successor {
             Predecessor::Ended(expected) => recorder.check_ended(expected.as_ref()).await?,
         }
         add_marks(&mut head, &last.marks);
-        let now = recorder.now();
         if head.origin.reason == reason::CLOCK_STEPPED {
-            let mark = Mark { time: now.0, revision: head.state.revision, ..Mark::default() };
+            let time = recorder.now().0;
+            let mark = Mark { time, revision: head.state.revision, ..Mark::default() };
             add_mark(&mut head.state, &mut head.marks, mark);
         }
-        end_incidents(&mut head, now);
         head.state.writer = last.state.writer;
-        recorder.publish(&head).await?;
+        recorder.publish(&mut head).await?;
         Ok(head)
-    }
-}
-
-/// Ends the open incidents. It also corrects the times of a clock that was ahead.
-fn end_incidents(head: &mut Header, now: Time) {
-    for incident in &mut head.state.incidents {
-        incident.start = incident.start.min(now.0);
-        incident.end = if incident.is_open() { now.0 } else { incident.end.min(now.0) };
     }
 }
 

@@ -113,8 +113,9 @@ impl Recorder {
     /// Makes a new chain the newest one. Its files must already be stored.
     ///
     /// A failed attempt may have taken effect, so the previous chain cannot go on after this call.
-    pub(super) async fn publish(&self, head: &Header) -> Result<(), Error> {
+    pub(super) async fn publish(&self, head: &mut Header) -> Result<(), Error> {
         self.retry(async || {
+            head.end_incidents(self.now());
             let chain = head.origin.name.clone();
             let (name, next) = (chain.clone(), changes_name(&chain, head.sequence + 1));
             // Another process can take the chain over between two attempts.
