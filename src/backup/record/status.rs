@@ -129,6 +129,11 @@ impl Status {
         facts.endpoint = endpoint.map(str::to_owned);
     }
 
+    /// Returns the newest chain that this process has read or written.
+    pub(super) fn chain(&self) -> Option<String> {
+        self.facts().head.as_ref().map(|head| head.origin.name.clone())
+    }
+
     /// Records a head that was read from the storage. That proves nothing about the present.
     pub(super) fn found(&self, head: &Header) {
         self.facts().head = Some(head.clone());

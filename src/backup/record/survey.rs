@@ -93,6 +93,9 @@ impl<C: Cluster> Survey<'_, C> {
         if let Some(Tip { newest, .. }) = tip {
             plan.number = newest.number + 1;
             plan.reason = self.report_damage(newest.end_problem.as_deref());
+        } else if let Some(chain) = self.recorder.status.chain() {
+            let problem = format!("{chain} has disappeared, and the location has no other chain");
+            plan.reason = self.report_damage(Some(&problem));
         }
         Ok(State::Begin(member, plan.into()))
     }
