@@ -121,6 +121,8 @@ impl<C: Cluster> Machine<C> {
     }
 
     async fn stand_by(&mut self, member: &C::Member) -> Result<State<C::Member>, Error> {
+        // The other writer is past that revision, or follows a history in which it means nothing.
+        self.memory.compacted = None;
         let head = self.recorder.stand_by(&self.cluster, member).await?;
         Ok(head.map_or(State::Survey, |head| State::Done(head.into())))
     }
