@@ -20,10 +20,14 @@ use crate::backup::record::source::{Cluster, Events, Member, Revisions, Standing
 use crate::bolt::Bulk;
 use crate::disk::{OnDisk, Open, Storage, Unsynced};
 use crate::mvcc::Revision;
+use crate::pb::leasepb::Lease;
 use crate::pb::mvccpb::KeyValue;
 
 /// The key that is written once, at revision 2.
 const FIRST_KEY: &str = "first";
+const LEASE_TTL: i64 = 600;
+/// The time that a slow watch takes for each revision.
+const SLOW_WATCH_DELAY: Duration = Duration::from_secs(3);
 
 /// One cluster's data. Every revision changes one key, and a deletion has version 0.
 #[derive(Clone)]
@@ -33,11 +37,14 @@ pub(super) struct History {
     pub(super) rows: Vec<KeyValue>,
     pub(super) compacted: i64,
     pub(super) auth: u8,
+    /// The IDs of the leases, in order. No key uses them.
+    pub(super) leases: Vec<i64>,
 }
 
 impl History {
     pub(super) fn new(cluster_id: u64) -> Self {
-        let mut history = Self { cluster_id, rows: Vec::new(), compacted: -1, auth: 0 };
+        let mut history =
+            Self { cluster_id, rows: Vec::new(), compacted: -1, auth: 0, leases: Vec::new() };
         history.write(FIRST_KEY, Some(cluster_id));
         history
     }
@@ -48,7 +55,12 @@ impl History {
 
     /// Returns this history as a restore of `revision` has it.
     pub(super) fn restored(&self, revision: i64) -> Self {
-        Self { rows: self.up_to(revision).to_vec(), compacted: -1, ..*self }
+        Self {
+            rows: self.up_to(revision).to_vec(),
+            compacted: -1,
+            leases: self.leases.clone(),
+            ..*self
+        }
     }
 
     /// Puts `value`, or deletes the key if it exists.
@@ -101,6 +113,10 @@ impl History {
             bulk.put(&key, &value).unwrap();
         }
         bulk.bucket(b"lease", 0).unwrap();
+        for &id in &self.leases {
+            let lease = Lease { id, ttl: LEASE_TTL, remaining_ttl: 0 };
+            bulk.put(&id.to_be_bytes(), &lease.encode_to_vec()).unwrap();
+        }
         bulk.bucket(b"meta", 0).unwrap();
         if self.compacted > 0 {
             for name in ["finishedCompactRev", "scheduledCompactRev"] {
@@ -120,6 +136,8 @@ pub(super) struct Endpoint {
     pub(super) history: Option<usize>,
     /// The value of [`FIRST_KEY`] is wrong on this member's disk.
     pub(super) is_damaged: bool,
+    /// Watches fall behind, so a compaction can cancel them.
+    pub(super) is_slow: bool,
     /// Changes when connections break.
     pub(super) process: u64,
 }
@@ -218,6 +236,13 @@ impl FakeMember {
         loop {
             let changed = self.world.changed.notified();
             let rows = self.read(|history| history.rows[after as usize - 1..].to_vec())?;
+            if !rows.is_empty() && self.world.endpoints.borrow()[self.at].is_slow {
+                sleep(SLOW_WATCH_DELAY).await;
+                if !self.has(after).await? {
+                    return Err(Error::Compacted(after + 1));
+                }
+                return Ok(Revisions { rows: rows[..1].to_vec(), is_backlog: true });
+            }
             if !rows.is_empty() {
                 return Ok(Revisions { rows, is_backlog: after == start });
             }
@@ -297,11 +322,13 @@ impl Member for FakeMember {
 
     async fn leases(&self) -> Result<(i64, Vec<i64>), Error> {
         sleep(Duration::from_millis(2)).await;
-        self.read(|history| (history.revision(), Vec::new()))
+        self.read(|history| (history.revision(), history.leases.clone()))
     }
 
     async fn lease_ttls(&self, ids: &[i64]) -> Result<Vec<i64>, Error> {
-        Ok(vec![0; ids.len()])
+        self.read(|history| {
+            ids.iter().map(|id| if history.leases.contains(id) { LEASE_TTL } else { 0 }).collect()
+        })
     }
 
     async fn download(

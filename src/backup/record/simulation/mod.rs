@@ -5,14 +5,25 @@
 mod cluster;
 mod oracle;
 mod scenario;
+mod scripts;
 mod store;
+
+use std::panic::catch_unwind;
 
 use scenario::{Faults, simulate};
 
+/// Runs every seed below `count`, and then fails if any of them did.
 fn check_seeds(count: u64) {
+    let mut failed = Vec::new();
     for seed in 0..count {
-        simulate(seed, Faults::of(seed));
+        if catch_unwind(|| simulate(seed, Faults::of(seed))).is_err() {
+            failed.push(seed);
+        }
+        if (seed + 1).is_multiple_of(200) {
+            eprintln!("{} of {count} seeds have run; failed: {failed:?}", seed + 1);
+        }
     }
+    assert!(failed.is_empty(), "these seeds failed: {failed:?}");
 }
 
 #[test]
@@ -24,6 +35,11 @@ fn every_revision_is_restorable_or_its_loss_is_reported() {
 #[ignore = "a longer run of the same check"]
 fn manual_many_seeds() {
     check_seeds(10_000);
+}
+
+#[test]
+fn a_losing_recorder_writes_to_its_pruned_chain() {
+    simulate(3164, Faults::of(3164));
 }
 
 #[test]

@@ -26,7 +26,7 @@ macro_rules! ensure {
     };
 }
 
-fn load(run: &Run) -> Backup {
+pub(super) fn load(run: &Run) -> Backup {
     Backup::load(&(run.host.store.clone() as Arc<dyn Store>)).unwrap()
 }
 

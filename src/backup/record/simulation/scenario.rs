@@ -28,7 +28,7 @@ const RESTART_DELAY: Duration = Duration::from_secs(3);
 const DRILL: usize = 3;
 
 /// What can go wrong in a run. Every run has slow uploads, compactions and auth changes.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Faults {
     pruning: bool,
     storage_errors: bool,
@@ -122,7 +122,7 @@ pub(super) struct Service {
     name: &'static str,
     endpoints: Vec<usize>,
     pub(super) recorder: Rc<Recorder>,
-    process: JoinHandle<()>,
+    pub(super) process: JoinHandle<()>,
     restart_at: Option<Instant>,
 }
 
@@ -136,7 +136,7 @@ pub(super) struct Run {
     pub(super) acknowledged: Vec<Time>,
     /// Production's revision when the backup first existed.
     pub(super) first_revision: i64,
-    world: Rc<World>,
+    pub(super) world: Rc<World>,
     /// The index of production's history.
     production: usize,
     random: fastrand::Rng,
@@ -145,15 +145,25 @@ pub(super) struct Run {
 
 /// Runs one seed, checks the result, and returns the log.
 pub(super) fn simulate(seed: u64, faults: Faults) -> Vec<String> {
+    with_run(seed, faults, async |run| {
+        run.play().await;
+        oracle::check(run)
+    })
+}
+
+/// Runs `script` on a paused clock, and returns the log. Panics with the log if `script` fails.
+pub(super) fn with_run(
+    seed: u64,
+    faults: Faults,
+    script: impl AsyncFnOnce(&mut Run) -> Result<(), String>,
+) -> Vec<String> {
     let temporary = tempfile::tempdir().unwrap();
     let lines = Arc::new(Mutex::new(Vec::new()));
     let mut runtime = tokio::runtime::Builder::new_current_thread();
     let runtime = runtime.enable_time().start_paused(true).build().unwrap();
     let result = LocalSet::new().block_on(&runtime, async {
         let log = Log { lines: lines.clone(), started: Instant::now(), source: "world" };
-        let mut run = Run::new(seed, faults, log, temporary.path().to_owned());
-        run.play().await;
-        oracle::check(&run)
+        script(&mut Run::new(seed, faults, log, temporary.path().to_owned())).await
     });
     let lines = std::mem::take(&mut *lines.lock().unwrap());
     if let Err(problem) = result {
@@ -167,7 +177,7 @@ impl Run {
         let mut random = fastrand::Rng::with_seed(seed ^ 0x5eed);
         // Chain names and recorder IDs come from the thread's generator.
         fastrand::seed(seed);
-        let endpoint = Endpoint { history: Some(0), is_damaged: false, process: 0 };
+        let endpoint = Endpoint { history: Some(0), is_damaged: false, is_slow: false, process: 0 };
         let world = World {
             histories: RefCell::new(vec![History::new(1)]),
             endpoints: RefCell::new(vec![endpoint; DRILL + 1]),
@@ -261,13 +271,15 @@ impl Run {
                 && *service.restart_at.get_or_insert(Instant::now() + RESTART_DELAY)
                     <= Instant::now()
             {
+                let outcome = (&mut service.process).await;
+                assert!(!outcome.is_err_and(|error| error.is_panic()), "a recorder panicked");
                 let (name, endpoints) = (service.name, service.endpoints.clone());
                 self.services[index] = self.start(name, endpoints);
             }
         }
     }
 
-    fn add_service(&mut self, name: &'static str, endpoints: Vec<usize>) {
+    pub(super) fn add_service(&mut self, name: &'static str, endpoints: Vec<usize>) {
         let service = self.start(name, endpoints);
         self.services.push(service);
     }
@@ -294,7 +306,7 @@ impl Run {
         self.add_history(production.restored(revision))
     }
 
-    fn add_history(&self, history: History) -> usize {
+    pub(super) fn add_history(&self, history: History) -> usize {
         let mut histories = self.world.histories.borrow_mut();
         histories.push(history);
         histories.len() - 1

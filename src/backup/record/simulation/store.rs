@@ -15,7 +15,7 @@ use crate::backup::storage::{Download, Store};
 use crate::backup::{Error, Time};
 
 pub(super) struct Bucket {
-    files: BTreeMap<String, Vec<u8>>,
+    pub(super) files: BTreeMap<String, Vec<u8>>,
     /// Only writes use this, because a replay reads from several threads.
     random: fastrand::Rng,
     pub(super) is_down: bool,
