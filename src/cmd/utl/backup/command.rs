@@ -24,8 +24,8 @@ enum Command {
     #[command(
         override_usage = "list [options] <location>",
         next_help_heading = BEYOND,
-        after_help = "Exit codes: 0 if all files are present, 1 if not or if --max-age is exceeded, \
-                      2 if the backup cannot be read.",
+        after_help = "Exit codes: 0 if all files are present, 1 if not or if --max-age or --strict \
+                      fails, 2 if the backup cannot be read.",
         after_long_help = "  ekutl backup list s3://backups/etcd --max-age 1m"
     )]
     List(list::ListArgs),

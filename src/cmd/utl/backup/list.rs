@@ -16,7 +16,7 @@ pub(super) struct ListArgs {
     /// Check only the newest chain, and exit with code 1 unless it was up to date this recently
     #[arg(long, value_name = "period", value_parser = parse_period)]
     max_age: Option<Duration>,
-    /// Exit with code 1 after a gap, a change of history or an overdue snapshot
+    /// Exit with code 1 after a gap, a change of history, a damaged chain or an overdue snapshot
     #[arg(long)]
     strict: bool,
     /// Apply --strict only to this last period, such as 24h
