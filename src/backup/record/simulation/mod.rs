@@ -14,15 +14,8 @@ use scenario::{Faults, simulate};
 
 /// Runs every seed below `count`, and then fails if any of them did.
 fn check_seeds(count: u64) {
-    let mut failed = Vec::new();
-    for seed in 0..count {
-        if catch_unwind(|| simulate(seed, Faults::of(seed))).is_err() {
-            failed.push(seed);
-        }
-        if (seed + 1).is_multiple_of(200) {
-            eprintln!("{} of {count} seeds have run; failed: {failed:?}", seed + 1);
-        }
-    }
+    let fails = |&seed: &u64| catch_unwind(move || simulate(seed, Faults::of(seed))).is_err();
+    let failed: Vec<_> = (0..count).filter(fails).collect();
     assert!(failed.is_empty(), "these seeds failed: {failed:?}");
 }
 
