@@ -43,24 +43,8 @@ struct Lease {
     checkpoint: Option<Instant>,
     /// Keepalives that arrived after the deadline. Dropping the lease wakes them.
     waiting: Vec<oneshot::Sender<()>>,
-    /// The number of [`Hold`]s. The lease does not expire while it has one.
+    /// The number of calls of `hold` without a `release`. The lease does not expire while it has one.
     holds: usize,
-}
-
-/// Keeps a lease from expiring while a keepalive that arrived in time waits for the apply thread.
-#[derive(Debug)]
-pub(super) struct Hold<'l> {
-    lessor: &'l Lessor,
-    id: i64,
-}
-
-impl Drop for Hold<'_> {
-    fn drop(&mut self) {
-        if let Some(lease) = self.lessor.state().leases.get_mut(&self.id) {
-            // The ID may have been revoked and granted again.
-            lease.holds = lease.holds.saturating_sub(1);
-        }
-    }
 }
 
 /// The result of a keepalive.
@@ -213,11 +197,21 @@ impl Lessor {
         }
     }
 
-    /// Postpones the expiry of a lease until the result is dropped. Returns `None` if the lease is
-    /// gone or its deadline has passed, so that a series of holds cannot keep a lease alive.
-    pub(super) fn hold(&self, id: i64, now: Instant) -> Option<Hold<'_>> {
-        self.state().leases.get_mut(&id).filter(|lease| lease.deadline > now)?.holds += 1;
-        Some(Hold { lessor: self, id })
+    /// Postpones the expiry of a lease until [`Lessor::release`]. Returns false if the lease is gone
+    /// or its deadline has passed, so that a series of holds cannot keep a lease alive.
+    pub(super) fn hold(&self, id: i64, now: Instant) -> bool {
+        let mut state = self.state();
+        let lease = state.leases.get_mut(&id).filter(|lease| lease.deadline > now);
+        lease.map(|lease| lease.holds += 1).is_some()
+    }
+
+    /// Ends a hold. With `renewed_at`, the lease starts over from that time.
+    pub(super) fn release(&self, id: i64, renewed_at: Option<Instant>) {
+        // The ID may have been revoked and granted again.
+        if let Some(lease) = self.state().leases.get_mut(&id).filter(|lease| lease.holds > 0) {
+            lease.holds -= 1;
+            lease.deadline = renewed_at.map_or(lease.deadline, |now| now + seconds(lease.ttl));
+        }
     }
 
     /// Handles a keepalive.
@@ -415,11 +409,11 @@ mod tests {
         let lessor = Lessor::new(false);
         let start = Instant::now();
         lessor.follow(&[grant(1, 2), grant(2, 2)], start);
-        let holds = [1, 2].map(|id| lessor.hold(id, after(start, 1999)).unwrap());
-        assert!(lessor.hold(2, after(start, 2000)).is_none());
+        assert!(lessor.hold(1, after(start, 1999)) && lessor.hold(2, after(start, 1999)));
+        assert!(!lessor.hold(2, after(start, 2000)));
         assert_eq!(lessor.expired(after(start, 60_000), 10), [0; 0]);
-        assert_eq!(renewed(&lessor, 1, after(start, 60_000)), Some(2));
-        drop(holds);
+        lessor.release(1, Some(after(start, 60_000)));
+        lessor.release(2, None);
         assert_eq!(lessor.expired(after(start, 61_000), 10), [2]);
         assert_eq!(lessor.expired(after(start, 62_000), 10), [1]);
     }

@@ -1,6 +1,7 @@
 //! Identifies the caller of an RPC, and reads and writes with that caller's permissions.
 
 use std::sync::Arc;
+use std::time::Instant;
 
 use crate::server::error::{Refused, texts};
 use crate::server::grpc::Call;
@@ -152,15 +153,25 @@ impl Node {
             return Ok(());
         }
         let state = Arc::clone(&self.state);
+        // The lease must not expire while the check waits for the apply thread. That thread ends
+        // the hold, because the call may time out or stop being polled. If it never does, the
+        // server has stopped.
+        let is_held = state.lessor.hold(lease, Instant::now());
         let checked = self.ask(move |applier| -> Result<(), Refused> {
+            let mut checked = Ok(());
             // An earlier keepalive of the same burst may have checked the keys meanwhile.
             if !state.auth.renewals.is_approved(lease, &identity)
                 && let Some(found) = applier.writer().leases().get(lease)
             {
-                applier.auth.check_lease(Some(&identity), Access::Write, Some(found))?;
-                state.auth.renewals.approve(lease, identity);
+                checked = applier.auth.check_lease(Some(&identity), Access::Write, Some(found));
+                if checked.is_ok() {
+                    state.auth.renewals.approve(lease, identity);
+                }
             }
-            Ok(())
+            if is_held {
+                state.lessor.release(lease, checked.is_ok().then(Instant::now));
+            }
+            Ok(checked?)
         });
         checked.await?
     }

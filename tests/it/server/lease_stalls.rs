@@ -109,10 +109,13 @@ async fn lease_does_not_expire_while_its_permission_check_waits() {
     let mut stream =
         Stream::open(&sender, "Lease/LeaseKeepAlive", &[("token", &login.token)]).await;
 
-    for id in [1, 2] {
+    for id in [3, 1, 2] {
         grant(&node, id, 4).await;
     }
     let stall = stall_apply(&node);
+    let headers = [("token", &login.token[..]), ("grpc-timeout", "1S")];
+    let mut short_call = Stream::open(&sender, "Lease/LeaseKeepAlive", &headers).await;
+    short_call.send(&LeaseKeepAliveRequest { id: 3 });
     for id in [1, 2] {
         stream.send(&LeaseKeepAliveRequest { id });
     }
@@ -121,4 +124,7 @@ async fn lease_does_not_expire_while_its_permission_check_waits() {
     for id in [1, 2] {
         assert_eq!(next_reply(&mut stream).await, (id, 4));
     }
+    // The keepalive that timed out has still renewed its lease.
+    stream.send(&LeaseKeepAliveRequest { id: 3 });
+    assert_eq!(next_reply(&mut stream).await, (3, 4));
 }

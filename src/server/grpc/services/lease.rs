@@ -165,8 +165,6 @@ async fn answer_keepalive(
     // As in etcd, read the revision before renewing. The header then never has a revision at which
     // a successfully renewed lease was already revoked.
     let header = Some(node.header_now());
-    // The permission check can wait for the apply thread.
-    let _hold = node.auth_enabled().then(|| node.lessor().hold(id, Instant::now()));
     node.check_renewal(call, id).await?;
     let ttl = renew(local, id).await?;
     Ok(LeaseKeepAliveResponse { header, id, ttl })
