@@ -34,6 +34,10 @@ const MAX_FRAMES_WHILE_BLOCKED: u64 = 16_384;
 /// The amount of removed DATA that is worth a WINDOW_UPDATE.
 const WINDOW_UPDATE_BYTES: usize = 16 << 10;
 
+/// After this many written bytes, a probe is acknowledged at once. The client enlarges its window
+/// only then, and half of its first window is in use.
+const BULK_BYTES: usize = 32 << 10;
+
 /// The state that a [`Guarded`] stream shares with its connection's task.
 #[derive(Debug, Default)]
 pub(super) struct Activity {
@@ -75,6 +79,7 @@ pub(super) struct Guarded<T> {
     ping_acks: PingAcks,
     /// The delay before a removed probe is acknowledged.
     probe_wait: Option<Rc<Wait>>,
+    written_since_probe: usize,
 }
 
 impl<T> Guarded<T> {
@@ -94,6 +99,7 @@ impl<T> Guarded<T> {
             responses: BytesMut::new(),
             ping_acks,
             probe_wait: None,
+            written_since_probe: 0,
         }
     }
 
@@ -106,10 +112,14 @@ impl<T> Guarded<T> {
             self.responses.put_u32(increment as u32);
         }
         if self.filter.removed_probe
-            && self.probe_wait.get_or_insert_with(|| self.ping_acks.wait()).poll(cx).is_ready()
+            && (self.written_since_probe >= BULK_BYTES
+                || self.probe_wait.get_or_insert_with(|| self.ping_acks.wait()).poll(cx).is_ready())
         {
             self.filter.removed_probe = false;
-            self.probe_wait = None;
+            self.written_since_probe = 0;
+            if let Some(wait) = self.probe_wait.take() {
+                wait.cancel();
+            }
             self.responses.put_slice(&[0, 0, 8, PING, ACK, 0, 0, 0, 0]);
             self.responses.put_slice(&PROBE);
         }
@@ -201,6 +211,9 @@ impl<T: AsyncWrite + Unpin> AsyncWrite for Guarded<T> {
     ) -> Poll<io::Result<usize>> {
         ready!(self.poll_responses(cx))?;
         let poll = Pin::new(&mut self.stream).poll_write_vectored(cx, bufs);
+        if let Poll::Ready(Ok(count)) = poll {
+            self.written_since_probe = self.written_since_probe.saturating_add(count);
+        }
         self.track(cx, poll)
     }
 
@@ -219,5 +232,33 @@ impl<T: AsyncWrite + Unpin> AsyncWrite for Guarded<T> {
 
     fn poll_shutdown(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         Pin::new(&mut self.stream).poll_shutdown(cx)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures_util::FutureExt as _;
+    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn only_a_large_reply_releases_the_acknowledgement_of_a_probe() {
+        let test = async {
+            let (mut client, server) = tokio::io::duplex(1 << 20);
+            let mut server = Guarded::new(b"", server, Rc::default(), PingAcks::default());
+            client
+                .write_all(&[&[0, 0, 8, PING, 0, 0, 0, 0, 0][..], &PROBE[..]].concat())
+                .await
+                .unwrap();
+            assert!(server.read(&mut [0; 64]).now_or_never().is_none());
+            for (size, acknowledgement) in [(100, 0), (BULK_BYTES, 17)] {
+                server.write_all(&vec![0; size]).await.unwrap();
+                server.flush().await.unwrap();
+                let received = client.read(&mut vec![0; 1 << 20]).await.unwrap();
+                assert_eq!(received, size + acknowledgement);
+            }
+        };
+        tokio::task::LocalSet::new().run_until(test).await;
     }
 }
