@@ -1,7 +1,7 @@
 //! The flag and the hints of the commands that read a key file.
 
 use crate::analysis::export::ReadError;
-use crate::analysis::seed::Verify;
+use crate::analysis::seed::{KeyFile, Verify};
 
 // A doc comment here would replace the description of each command that flattens these flags.
 #[derive(Debug, Clone, Copy, Default, clap::Args)]
@@ -16,6 +16,33 @@ impl ChecksumArgs {
     pub(crate) fn verify(&self, default: Verify) -> Verify {
         if self.skip_checksum { Verify::Never } else { default }
     }
+}
+
+/// Returns a reason and a hint if `file` is a map with the name of a snapshot.
+///
+/// A failed download can save an error message such as `{"error":"expired"}`, which is a valid map.
+pub(crate) fn misnamed_map(file: &KeyFile, name: &str) -> Option<(&'static str, &'static str)> {
+    (is_map_without_extension(file, name) && has_extension(name, &["db", "snap", "snapshot"]))
+        .then_some((
+            "is a JSON or YAML document, not a snapshot",
+            "a failed download can save an error message; name a map of keys *.yaml or *.json",
+        ))
+}
+
+/// Returns whether neither the name nor the keys of a map suggest that it is meant as one.
+pub(crate) fn may_be_error_message(file: &KeyFile, name: &str) -> bool {
+    is_map_without_extension(file, name)
+        && !file.pairs().any(|pair| pair.is_ok_and(|pair| pair.key.contains(&b'/')))
+}
+
+fn is_map_without_extension(file: &KeyFile, name: &str) -> bool {
+    matches!(file, KeyFile::Document(_)) && !has_extension(name, &["json", "yaml", "yml"])
+}
+
+/// Tests every extension, because a name can end in `.db.gz`.
+fn has_extension(name: &str, extensions: &[&str]) -> bool {
+    let file_name = name.rsplit('/').next().unwrap_or(name);
+    file_name.split('.').skip(1).any(|part| extensions.contains(&part))
 }
 
 /// Returns the next step for a key file that cannot be read.

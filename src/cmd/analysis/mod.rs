@@ -33,7 +33,7 @@ pub(crate) use format::{SummaryFormat, escape};
 pub(crate) use get::{Get, NO_KEY};
 pub(crate) use grep::{GREP_HELP, GrepFlags};
 pub(crate) use history::{HistoryFlags, HistoryView, Logged};
-pub(crate) use key_file::{ChecksumArgs, key_file_hint};
+pub(crate) use key_file::{ChecksumArgs, key_file_hint, may_be_error_message, misnamed_map};
 pub(crate) use kubernetes::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
 pub(crate) use live_top::LiveTop;
 pub(crate) use out_file::OutFile;

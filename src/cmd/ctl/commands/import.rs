@@ -10,6 +10,7 @@ use crate::analysis::{Selector, Source};
 use crate::client::edit::{Action, Change, EditError, Import, Plan, Prune, Summary};
 use crate::cmd::analysis::{
     ChecksumArgs, Positional, SelectorArgs, SummaryFormat, count, escape, key_file_hint,
+    misnamed_map,
 };
 use crate::cmd::ctl::bulk::{
     Ask, Bulk, BulkArgs, Report, list_protected, list_skipped, name_permission,
@@ -104,6 +105,9 @@ fn read(args: &ImportArgs, path: Option<&OsStr>, session: &Session) -> Result<Ke
         .map_err(|error| rejected(path, &error.to_string(), key_file_hint(&error)))?;
     if let Some(doubts) = file.doubts().filter(|_| !args.force) {
         return Err(rejected(path, &doubts, "pass --force to import it as it is"));
+    }
+    if let Some((reason, hint)) = misnamed_map(&file, &name(path)).filter(|_| args.prune) {
+        return Err(rejected(path, reason, hint));
     }
     if file.has_accounts() {
         let hint = "remove those sections, or load the file with `ekd --seed`";

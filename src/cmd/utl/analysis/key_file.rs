@@ -8,7 +8,7 @@ use super::source::{SourceArgs, file_source};
 use crate::analysis::Source;
 use crate::analysis::export::ReadError;
 use crate::analysis::seed::{KeyFile, Verify};
-use crate::cmd::analysis::key_file_hint;
+use crate::cmd::analysis::{key_file_hint, may_be_error_message, misnamed_map};
 use crate::cmd::input;
 use crate::cmd::utl::source::Purpose;
 use crate::cmd::utl::{Context, Failure};
@@ -59,8 +59,12 @@ impl KeyInput {
         let file = file.and_then(|file| KeyFile::open(file, verify)).map_err(|error| {
             Failure::new(format_args!("{name}: {error}")).with_hint(key_file_hint(&error))
         })?;
-        if let KeyFile::Document(_) = file {
-            check_map(&file, &name, context)?;
+        if let Some((reason, hint)) = misnamed_map(&file, &name) {
+            return Err(Failure::new(format_args!("{name}: {reason}")).with_hint(hint));
+        }
+        if may_be_error_message(&file, &name) {
+            context
+                .note(format_args!("note: {name} is not a snapshot; reading it as a map of keys"));
         }
         if let Some(doubts) = file.doubts() {
             context.note(format_args!("warning: {name}: {doubts}"));
@@ -94,26 +98,4 @@ impl KeyInput {
     pub(super) fn is_data_dir(&self) -> bool {
         matches!(self, Self::Database(path) if path.is_dir())
     }
-}
-
-/// Checks that the user meant to give a map. A failed download can save an error message such as
-/// `{"error":"expired"}`, which is a valid one.
-fn check_map(file: &KeyFile, name: &str, context: &Context) -> Result<(), Failure> {
-    let file_name = name.rsplit('/').next().unwrap_or(name);
-    let has_part = |parts: &[&str]| file_name.split('.').any(|part| parts.contains(&part));
-    if has_part(&["json", "yaml", "yml"]) {
-        return Ok(());
-    }
-    if has_part(&["db", "snap", "snapshot"]) {
-        return Err(Failure::new(format_args!(
-            "{name}: is a JSON or YAML document, not a snapshot"
-        ))
-        .with_hint(
-            "a failed download can save an error message; name a map of keys *.yaml or *.json",
-        ));
-    }
-    if !file.pairs().any(|pair| pair.is_ok_and(|pair| pair.key.contains(&b'/'))) {
-        context.note(format_args!("note: {name} is not a snapshot; reading it as a map of keys"));
-    }
-    Ok(())
 }
