@@ -152,7 +152,17 @@ fn lacks_newest_rows(
 ) -> Option<String> {
     let last = reach.revision;
     let compacted = buckets.compacted();
-    let missing_row = || missing_row_in_later_page(pages, root, last, compacted);
+    // A restore lowers the index, and keeps the later pages of the history that it abandons. A
+    // compaction can then remove their earlier rows from a healthy tree.
+    let missing_row = || {
+        let may_be_restored = compacted.cast_unsigned() > buckets.meta().consistent_index?;
+        let deletion = RowKey { revision: Revision::new(compacted, 0), tombstone: true };
+        let starts_at_deletion = RowKey::decode(root.key(0)?).is_ok_and(|first| first == deletion);
+        if may_be_restored || starts_at_deletion {
+            return None;
+        }
+        missing_row_in_later_page(pages, root, last, compacted)
+    };
     if last < compacted {
         // Older releases remove the tombstones of the compacted revision, so a healthy tree can end
         // below it. They keep a put of that revision.
@@ -172,7 +182,6 @@ fn lacks_newest_rows(
     if reach.pages * 2 >= pages.high_water_mark {
         return None;
     }
-    // A restore lowers the index, and keeps the later pages of the history that it abandons.
     if let Some(missing) = missing_row()
         && newest_revision(pages).is_some_and(|newest| newest.cast_unsigned() <= index)
     {

@@ -131,6 +131,13 @@ fn old_branch_that_ends_at_the_compaction_is_damage() {
 }
 
 #[test]
+fn pages_of_a_history_that_a_restore_abandoned_are_not_damage() {
+    let work = Workspace::archived("restored-3.7.1");
+    work.expect(0, "ekutl verify data");
+    assert_eq!(work.salvage(0, "data")["keys"], 0);
+}
+
+#[test]
 fn mass_deletion_is_sound() {
     for (start, end) in [("pods/", "pods0"), ("pods/1", "pods0"), ("pods/", "pods/899")] {
         let work = three_levels([]);
