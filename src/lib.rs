@@ -62,12 +62,14 @@ mod kubernetes;
 mod local_cluster;
 pub mod maintain;
 pub mod mvcc;
+mod ops;
 mod parallel;
 pub mod pb;
 mod recovery;
 pub mod schema;
 pub mod server;
 mod shell;
+mod signals;
 mod size;
 pub mod snap;
 #[doc(hidden)]

@@ -9,9 +9,9 @@
 //!
 //! [`Snap::read`] decodes a file, and [`list`] classifies the files of a `snap` directory. The
 //! newest file is the last by name. Unlike etcd, reading never renames or deletes a file.
-//!
-//! To write a file, build the JSON with [`generate`] or [`update_membership`], then call [`encode`]
-//! and [`save`]. The file must be durable before its snapshot record is added to the WAL.
+
+// To write a file, build the JSON with `generate` or `update_membership`, then call `encode` and
+// `save`. The file must be durable before its snapshot record is added to the WAL.
 
 #![cfg_attr(
     not(test),
@@ -33,7 +33,9 @@ use crate::pb::wire::{BYTES, Bad, Wire, conf_state, low_32};
 
 pub(crate) use store::Node;
 pub use store::{Attributes, Key, Member, Store};
+#[doc(hidden)]
 pub use v2::{Membership, generate, update_membership};
+#[doc(hidden)]
 pub use write::{Chosen, Saved, choose, encode, purge, release_databases, remove_leftovers, save};
 
 // Aliases for names that earlier releases exported.

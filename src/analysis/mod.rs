@@ -1,6 +1,6 @@
 //! The analyses that `ekutl` runs on files and `ekctl` runs on a cluster.
 //!
-//! Nothing here opens a database or a connection. `inspect::analysis` and `client::analysis` each
+//! Nothing here opens a database or a connection. `inspect::analysis` and `ops::analysis` each
 //! implement [`Source`], and a [`Selector`] says which keys to read.
 
 pub(crate) mod audit;

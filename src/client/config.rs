@@ -198,7 +198,7 @@ impl Keepalive {
     }
 
     /// Returns the timeout after applying the default.
-    pub(super) fn limit(&self) -> Duration {
+    pub(crate) fn limit(&self) -> Duration {
         if self.timeout.is_zero() { Duration::from_secs(20) } else { self.timeout }
     }
 }

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 pub(super) use super::Code;
 use super::rpc_errors;
+use crate::pb::errors;
 
 /// Whether a failed write took effect. A failed read is always `NotApplied`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -283,7 +284,7 @@ impl Error {
     }
 
     /// Returns whether a later attempt may succeed.
-    pub(super) fn is_transient(&self) -> bool {
+    pub(crate) fn is_transient(&self) -> bool {
         match self {
             Self::Unreachable(_) | Self::Deadline { .. } | Self::Lost { .. } => true,
             Self::Status { status, .. } => status.upstream_code() == Code::Unavailable,
@@ -383,10 +384,15 @@ impl Error {
         self.status().is_some_and(|status| rpc_errors::bare(&status.message) == text)
     }
 
+    /// Returns whether the server sent `message`, which is a constant of [`crate::pb::errors`].
+    pub(crate) fn is(&self, message: &str) -> bool {
+        self.is_text(rpc_errors::bare(message))
+    }
+
     /// Returns whether the request exceeded the client's or the server's size limit.
     pub fn is_request_too_large(&self) -> bool {
         matches!(self, Self::RequestTooLarge { .. })
-            || self.is_text("request is too large")
+            || self.is(errors::REQUEST_TOO_LARGE)
             || self
                 .status()
                 .is_some_and(|status| status.message.starts_with(rpc_errors::MESSAGE_TOO_LARGE))

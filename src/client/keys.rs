@@ -28,7 +28,7 @@ pub(super) fn key_of(parts: &[&[u8]]) -> Bytes {
 }
 
 /// Returns a request for all keys with a prefix. The empty prefix selects every key.
-pub(super) fn range_of_prefix(prefix: &[u8]) -> RangeRequest {
+pub(crate) fn range_of_prefix(prefix: &[u8]) -> RangeRequest {
     let key = if prefix.is_empty() { Bytes::from_static(b"\0") } else { key_of(&[prefix]) };
     RangeRequest { key, range_end: prefix_end(prefix), ..Default::default() }
 }

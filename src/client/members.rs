@@ -51,25 +51,25 @@ fn describe<'m>(members: impl IntoIterator<Item = &'m Member>) -> String {
 }
 
 /// Returns the member's name, or its ID if it has not started.
-pub(super) fn display_name(member: &Member) -> String {
+pub(crate) fn display_name(member: &Member) -> String {
     if member.name.is_empty() { format!("{:x}", member.id) } else { member.name.clone() }
 }
 
 /// The members of the cluster that most of a client's endpoints belong to.
 #[derive(Debug)]
 pub(crate) struct Topology {
-    pub(super) cluster_id: u64,
+    pub(crate) cluster_id: u64,
     /// In name order.
     pub(crate) members: Vec<Member>,
     /// The error from `MemberList`, if it failed. `members` then holds only the members that
     /// responded at the client's endpoints.
     pub(crate) list_error: Option<Error>,
     /// The endpoints that the client was configured with, and the status reply of each.
-    pub(super) seeds: Vec<Probe>,
+    pub(crate) seeds: Vec<Probe>,
     /// The seeds that belong to another cluster.
-    pub(super) foreign: Vec<String>,
+    pub(crate) foreign: Vec<String>,
     /// The seeds that belong to another cluster with the same ID.
-    pub(super) split: Vec<String>,
+    pub(crate) split: Vec<String>,
 }
 
 /// The endpoint that was chosen for a member, and the result of probing it.
@@ -165,7 +165,7 @@ impl Topology {
         Location { endpoint: found.map(|probe| probe.0.clone()).unwrap_or_default(), status }
     }
 
-    pub(super) fn reaches(&self, (url, status): &Probe, member: &Member) -> bool {
+    pub(crate) fn reaches(&self, (url, status): &Probe, member: &Member) -> bool {
         if self.split.iter().any(|seed| same_address(seed, url)) {
             return false;
         }
@@ -194,7 +194,7 @@ fn unlisted(status: &StatusResponse) -> Member {
     Member { id: header(status).member_id, is_learner: status.is_learner, ..Default::default() }
 }
 
-pub(super) fn header(status: &StatusResponse) -> ResponseHeader {
+pub(crate) fn header(status: &StatusResponse) -> ResponseHeader {
     status.header.unwrap_or_default()
 }
 
@@ -203,7 +203,7 @@ pub(crate) fn same_address(a: &str, b: &str) -> bool {
 }
 
 /// Describes the failure of a request to one endpoint, without naming the endpoint.
-pub(super) fn reason(error: &Error) -> String {
+pub(crate) fn reason(error: &Error) -> String {
     error.failures().first().map_or_else(|| error.to_string(), |failure| failure.cause.to_string())
 }
 

@@ -32,7 +32,7 @@ impl Client {
     }
 
     /// Like [`Client::metrics`], for any path.
-    pub(super) async fn http_page(&self, path: &str) -> Result<String, Error> {
+    pub(crate) async fn http_page(&self, path: &str) -> Result<String, Error> {
         self.core.open_for_calls()?;
         let channel = match &self.options.named {
             Some(channel) => channel.clone(),

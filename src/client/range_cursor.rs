@@ -13,7 +13,7 @@ use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 /// Plans the requests for one range. No request reaches outside that range.
 #[derive(Debug, Clone)]
-pub(super) struct RangeCursor {
+pub(crate) struct RangeCursor {
     /// The part of the range that is unread.
     rest: RangeRequest,
     /// The `range_end` of the next request.
@@ -24,19 +24,19 @@ pub(super) struct RangeCursor {
 }
 
 impl RangeCursor {
-    pub(super) fn new(range: RangeRequest) -> Self {
+    pub(crate) fn new(range: RangeRequest) -> Self {
         Self { window_end: range.range_end.clone(), rest: range, step: 0, is_done: false }
     }
 
     /// Returns the next request, or `None` at the end. The first request covers the whole range.
-    pub(super) fn request(&self, limit: i64) -> Option<RangeRequest> {
+    pub(crate) fn request(&self, limit: i64) -> Option<RangeRequest> {
         let range_end = self.window_end.clone();
         (!self.is_done).then(|| RangeRequest { limit, range_end, ..self.rest.clone() })
     }
 
     /// Moves past the keys in `reply`. If the original request has no revision, later requests use
     /// the revision of the first reply.
-    pub(super) fn advance(&mut self, reply: &RangeResponse) {
+    pub(crate) fn advance(&mut self, reply: &RangeResponse) {
         if self.rest.revision <= 0 {
             self.rest.revision = reply.header.map_or(0, |header| header.revision);
         }
@@ -58,7 +58,7 @@ impl RangeCursor {
     }
 
     /// Skips the remaining keys under `prefix`. The last key read must be under that prefix.
-    pub(super) fn skip_prefix(&mut self, prefix: &[u8]) {
+    pub(crate) fn skip_prefix(&mut self, prefix: &[u8]) {
         let end = prefix_end(prefix);
         if !self.is_inside(&end) {
             self.is_done = true;

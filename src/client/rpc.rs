@@ -7,12 +7,13 @@ use tokio::time::Instant;
 
 use super::config::Config;
 use super::core::{Core, Options};
-use super::error::{Error, Outcome};
+use super::error::{Cause, Error, Outcome};
 use super::grpc::method::UnaryRpc;
 use super::layers::call::TokenChoice;
 use super::login::{LoggedIn, Token};
 use super::rpc_errors;
-use super::transport::dial::Peer;
+use super::transport::dial::{Peer, try_connect};
+use super::transport::endpoint::Endpoint;
 use super::transport::proxy::Proxy;
 use crate::pb::etcdserverpb::*;
 use crate::pb::{v3electionpb, v3lockpb};
@@ -54,6 +55,20 @@ impl Client {
     /// ```
     pub fn new(config: Config) -> Result<Self, Error> {
         Self::with_proxy(config, Proxy::default())
+    }
+
+    pub(crate) fn config(&self) -> &Config {
+        &self.core.config
+    }
+
+    /// Returns the certificate that `endpoint` presented on its current connection, in DER.
+    pub(crate) fn server_certificate(&self, endpoint: &str) -> Option<Vec<u8>> {
+        self.core.channel(endpoint).server_certificate()
+    }
+
+    /// Tests whether an address accepts a connection, through the client's proxy.
+    pub(crate) async fn try_connect(&self, to: &Endpoint, timeout: Duration) -> Result<(), Cause> {
+        try_connect(to, &self.core.balancer.shared.proxy, timeout).await
     }
 
     #[doc(hidden)]
@@ -168,7 +183,7 @@ impl Client {
     }
 
     /// Returns the deadline of a call that starts now.
-    pub(super) fn limit(&self) -> Option<Instant> {
+    pub(crate) fn limit(&self) -> Option<Instant> {
         let within = self.options.within.map(|time| Instant::now() + time);
         [within, self.options.by].into_iter().flatten().min()
     }

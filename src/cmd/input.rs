@@ -11,8 +11,9 @@ use super::{Progress, Voice};
 use crate::backup::{self, Environment};
 use crate::cmd::output::stderr;
 use crate::input::{self, Input, Options};
-use crate::inspect::{self, TerminationHook};
+use crate::inspect::{self};
 use crate::shell::quote_path;
+use crate::signals::TerminationHook;
 
 // The flags that control unpacking. A doc comment here would replace the tool's description.
 #[derive(Debug, Clone, Default, PartialEq, Eq, clap::Args)]

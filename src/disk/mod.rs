@@ -4,7 +4,8 @@
 //! `pread`, or held in [`Memory`]. [`Fields`] decodes fixed-width integers from its bytes.
 //!
 //! Writers go through the [`Storage`] trait, which [`OnDisk`] implements for the real filesystem.
-//! The `test-util` feature adds `InMemory` and the crash-injecting `Simulator`.
+//! The `test-util` feature adds `InMemory` and the crash-injecting `Simulator`, for this crate's
+//! own tests.
 
 mod atomic_file;
 mod error;
@@ -18,8 +19,8 @@ mod open;
 mod owner;
 mod positioned;
 mod real;
-mod signals;
 #[cfg(any(test, feature = "test-util"))]
+#[doc(hidden)]
 pub mod simulator;
 mod sparse;
 mod storage;
@@ -32,16 +33,14 @@ pub use image::{Image, Memory, has_large_hole};
 pub use lockable::Lockable;
 pub use mapped::Mapped;
 #[cfg(any(test, feature = "test-util"))]
+#[doc(hidden)]
 pub use memory::InMemory;
 pub use open::{image, open_read_only};
 pub(crate) use owner::Owner;
 pub use positioned::Positioned;
 pub use real::OnDisk;
-#[cfg(feature = "browse")]
-pub(crate) use signals::SignalTrap;
-pub(crate) use signals::{TerminationHook, enable_termination_as_init};
-pub use signals::{discard_nonfatal_signals, exit_on_sigbus, ignore_signal};
 #[cfg(any(test, feature = "test-util"))]
+#[doc(hidden)]
 pub use simulator::Simulator;
 pub use sparse::copy_sparse;
 pub use storage::{Handle, Lock, Name, Open, Storage, Window, clean, parent_of, with_suffix};
@@ -49,7 +48,9 @@ pub use unsynced::Unsynced;
 
 // Aliases for names that earlier releases exported.
 #[doc(hidden)]
-pub use self::{
-    discard_nonfatal_signals as outlive_signals, exit_on_sigbus as tell_of_lost_bytes,
-    has_large_hole as is_hollow, with_suffix as beside,
+pub use self::{has_large_hole as is_hollow, with_suffix as beside};
+#[doc(hidden)]
+pub use crate::signals::{
+    discard_nonfatal_signals, discard_nonfatal_signals as outlive_signals, exit_on_sigbus,
+    exit_on_sigbus as tell_of_lost_bytes, ignore_signal,
 };

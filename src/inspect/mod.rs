@@ -62,11 +62,6 @@ pub use crate::bolt::Error as BoltError;
 pub(crate) use crate::data_dir::Kind as PathKind;
 pub use crate::data_dir::{DataDir, Error as DataDirError};
 pub use crate::disk::Error as DiskError;
-#[cfg(feature = "browse")]
-pub(crate) use crate::disk::SignalTrap;
-pub(crate) use crate::disk::{
-    TerminationHook, discard_nonfatal_signals, enable_termination_as_init, exit_on_sigbus,
-};
 #[doc(hidden)]
 pub use crate::disk::{clean, outlive_signals, tell_of_lost_bytes};
 pub use crate::mvcc::OutOfRange;

@@ -1,6 +1,6 @@
 //! Runs the server's async operations from synchronous code.
 
-use super::bootstrap::start::Error;
+use crate::server::bootstrap::error::Error;
 
 /// Runs `work` to completion on a new thread. The caller's thread may already be running a tokio
 /// runtime, and runtimes cannot be nested.

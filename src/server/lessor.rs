@@ -14,8 +14,8 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::oneshot;
 
-use super::write::apply::LeaseChange;
 use crate::pb::etcdserverpb::LeaseCheckpoint;
+use crate::server::write::batch::LeaseChange;
 
 /// The interval between scans for expired leases. This value and the limits below are etcd's.
 pub(super) const EXPIRY_INTERVAL: Duration = Duration::from_millis(500);

@@ -36,9 +36,12 @@ mod maintenance;
 mod metrics;
 mod net;
 mod node;
+mod options;
+mod paths;
 #[doc(hidden)]
 pub mod read;
 mod state;
+mod sync;
 #[doc(hidden)]
 pub mod watch;
 mod write;
@@ -53,12 +56,14 @@ pub(crate) use net::tls::TlsListener;
 
 #[doc(hidden)]
 pub use self::{
+    bootstrap::error::Error,
     bootstrap::from_backup::{Error as FromError, is_write_error, on_backup},
-    bootstrap::recover::Refused as DirectoryRefused,
-    bootstrap::start::{Error, MAX_REQUEST_BYTES, NewMember, Options, Parts, QUOTA, start},
+    bootstrap::refused::Refused as DirectoryRefused,
+    bootstrap::start::{Parts, start},
     cluster::downgrade::{Downgrade, Refused as DowngradeRefused},
     cluster::features::{FEATURES, Feature},
     cluster::members::{Cluster, MemberChange, Refused as MembersRefused, Rules},
+    cluster::version::VERSION,
     error::{Refused, texts},
     lessor::{Lessor, Renewal, TimeToLive},
     maintenance::auto_compact::{Compactor, Retention},
@@ -66,15 +71,15 @@ pub use self::{
     maintenance::snapshot::{Pending, Snapshots},
     metrics::{Tally, Traffic},
     net::context::{Local, Rules as LocalRules},
-    net::http::VERSION,
-    net::listener::{
-        GRACE, Listen, ListenerKind, RESERVED_FILES, Serving, file_limit, on_disk, serve,
-    },
+    net::listener::{GRACE, Listen, RESERVED_FILES, Serving, file_limit, on_disk, serve},
+    net::listener_kind::ListenerKind,
     net::socket::{Address, Socket, SocketFile},
     node::{DefragmentError, Ids, Node, NodeStatus, REQUEST_TIMEOUT},
+    options::{MAX_REQUEST_BYTES, NewMember, Options, QUOTA},
     state::{AppliedBatch, ClusterState, Inbox, Interest, RunState, State},
     watch::driver::NOTIFY_INTERVAL,
-    write::apply::{Applier, ApplyOptions, BatchResult, Changes, LeaseChange, LeaseHook, RangeFn},
+    write::apply::{Applier, ApplyOptions},
+    write::batch::{BatchResult, Changes, LeaseChange, LeaseHook, RangeFn},
     write::entry::UnsupportedEntry,
     write::persist::{Durable, Persister},
     write::propose::{ClusterChange, Conf, Outcome, Proposal, Unanswered, Waiter, WriteRequest},
@@ -91,4 +96,4 @@ pub use self::{
 };
 
 #[doc(hidden)]
-pub use crate::disk::ignore_signal;
+pub use crate::signals::ignore_signal;

@@ -18,9 +18,7 @@ use std::time::Duration;
 use tokio::sync::{mpsc as channel, oneshot};
 
 use crate::disk::Storage;
-use crate::pb::etcdserverpb::{
-    AlarmMember, AlarmRequest, AlarmType, LeaseRevokeRequest, ResponseHeader,
-};
+use crate::pb::etcdserverpb::{AlarmMember, AlarmType, LeaseRevokeRequest, ResponseHeader};
 use crate::pb::write::Release;
 use crate::schema::{Member, Version};
 use crate::store::auth::Identity;
@@ -34,12 +32,14 @@ use super::lessor::Lessor;
 use super::maintenance::hashes::CompactionHash;
 use super::maintenance::snapshot::Purge;
 use super::metrics::Counters;
-use super::state::{ClusterState, Inbox, Interest, RunState, Runtime, State, lock};
+use super::state::{ClusterState, Inbox, Interest, RunState, Runtime, State};
 use super::write::apply::Applier;
 use super::write::persist::Durable;
 use super::write::propose::{
     ClusterChange, Command, Outcome, Proposal, ProposalError, Unanswered, Waiter, WriteRequest,
+    no_space_alarm,
 };
+use crate::server::sync::lock;
 
 /// The timeout of a proposal or a linearizable read: etcd's 5 seconds plus two election timeouts.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(7);
@@ -458,10 +458,4 @@ pub enum DefragmentError {
     Unanswered(#[from] Unanswered),
     #[error("{0}")]
     Failed(String),
-}
-
-/// Builds the request with which a member raises its own NOSPACE alarm.
-pub(super) fn no_space_alarm(member: u64) -> WriteRequest {
-    let alarm = AlarmType::Nospace as i32;
-    WriteRequest::Alarm(AlarmRequest { action: 1, member_id: member, alarm })
 }

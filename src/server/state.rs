@@ -2,7 +2,7 @@
 
 use std::fmt;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use tokio::sync::{mpsc as channel, watch};
@@ -13,14 +13,15 @@ use crate::store;
 use crate::store::auth::AuthError;
 
 use super::auth::Auth;
-use super::bootstrap::start::Options;
 use super::cluster::features::Feature;
 use super::cluster::members::{Cluster, Rules};
 use super::lessor::Lessor;
 use super::maintenance::hashes::Hashes;
 use super::metrics::Counters;
-use super::write::apply::{BatchResult, Changes, LeaseChange, LeaseHook};
+use super::sync::lock;
 use super::write::propose::{Outcome, Unanswered, Waiter};
+use crate::server::options::Options;
+use crate::server::write::batch::{BatchResult, Changes, LeaseChange, LeaseHook};
 
 /// The membership and alarms that readers see.
 #[derive(Debug, Default)]
@@ -86,10 +87,6 @@ impl fmt::Debug for State {
 pub(super) struct Runtime {
     pub(super) inbox: channel::UnboundedSender<AppliedBatch>,
     pub(super) watches: Arc<AtomicBool>,
-}
-
-pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl State {

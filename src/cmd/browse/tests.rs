@@ -16,8 +16,8 @@ use super::keys::Action;
 use super::work::{Reply, Worker};
 use crate::analysis::Selector;
 use crate::analysis::browse::{Change, Update};
-use crate::client::analysis::browse::ClusterStore;
 use crate::cmd::analysis::KubernetesArgs;
+use crate::ops::analysis::browse::ClusterStore;
 use crate::pb::etcdserverpb::{DeleteRangeRequest, LeaseGrantRequest, PutRequest};
 use crate::server::embedded::Server;
 

@@ -11,6 +11,7 @@ use super::session::{Session, complain};
 use crate::client::{self, RecipeError, Session as Lease};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::{Exit, Voice};
+use crate::pb::errors;
 use crate::pb::etcdserverpb::LeaseGrantRequest;
 
 /// Converts an argument for a protobuf string field, which must be UTF-8.
@@ -59,7 +60,7 @@ pub(crate) async fn grant_ordered_lease(
         match granting.lease_grant(request).await {
             Ok(lease) => return Ok(Lease::adopt(&client, lease.id, lease.ttl, sent)),
             // Another client or a retry of this request took the ID. Try a new one.
-            Err(error) if error.is_text("lease already exists") => {}
+            Err(error) if error.is(errors::LEASE_EXISTS) => {}
             Err(error) => {
                 return Err(session.failed("Lease/LeaseGrant", &session.explained(error).await));
             }
@@ -77,7 +78,7 @@ pub(crate) fn recipe_failure(error: &RecipeError, session: &Session) -> Failure 
 
 /// Reports a failed revocation, unless the lease no longer exists.
 pub(crate) fn report_failed_revoke(error: &client::Error) {
-    if !error.is_text("requested lease not found") {
+    if !error.is(errors::LEASE_NOT_FOUND) {
         complain(&format!(
             "note: could not revoke the lease, so it will expire on its own: {error}\n"
         ));

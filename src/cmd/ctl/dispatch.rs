@@ -22,8 +22,8 @@ const API_VERSION: &str = "3.7";
 
 /// Runs `ekctl`. The first item of `argv` is the program name, which selects the mode.
 pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
-    crate::inspect::discard_nonfatal_signals();
-    crate::inspect::enable_termination_as_init();
+    crate::signals::discard_nonfatal_signals();
+    crate::signals::enable_termination_as_init();
     let mut argv = argv.into_iter();
     let name = argv.next().unwrap_or_else(|| STYLE.our_name.into());
     let words: Vec<OsString> = argv.collect();

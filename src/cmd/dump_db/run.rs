@@ -14,9 +14,9 @@ use crate::cmd::{Exit, Output, Progress, Voice, completion};
 
 /// Runs `ek-dump-db`. The first item of `argv` is the program name, which selects the mode.
 pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
-    crate::inspect::discard_nonfatal_signals();
-    crate::inspect::enable_termination_as_init();
-    crate::inspect::exit_on_sigbus(Exit::CannotTell.code());
+    crate::signals::discard_nonfatal_signals();
+    crate::signals::enable_termination_as_init();
+    crate::signals::exit_on_sigbus(Exit::CannotTell.code());
     let mut argv = argv.into_iter();
     let called = argv.next().unwrap_or_else(|| OURS.our_name.into());
     let line: Vec<OsString> = argv.collect();

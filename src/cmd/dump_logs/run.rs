@@ -18,9 +18,9 @@ use crate::inspect::{PathKind, expect_data_dir};
 
 /// Runs `ek-dump-logs`. The first argument is the program name, which selects the mode.
 pub fn run(args: &[OsString]) -> Exit {
-    crate::inspect::discard_nonfatal_signals();
-    crate::inspect::enable_termination_as_init();
-    crate::inspect::exit_on_sigbus(Exit::CannotTell.code());
+    crate::signals::discard_nonfatal_signals();
+    crate::signals::enable_termination_as_init();
+    crate::signals::exit_on_sigbus(Exit::CannotTell.code());
     let name = args.first().cloned().unwrap_or_else(|| "ek-dump-logs".into());
     let voice = Voice::of(&name);
     voice.prepare_stderr();

@@ -22,7 +22,7 @@ pub fn main(args: impl Iterator<Item = OsString>) -> ExitCode {
 
 /// Like [`main`], and calls `on_ready` once the server accepts requests.
 pub fn main_with(mut args: impl Iterator<Item = OsString>, on_ready: fn()) -> ExitCode {
-    crate::inspect::enable_termination_as_init();
+    crate::signals::enable_termination_as_init();
     let program = args.next().unwrap_or_default();
     let as_etcd = Path::new(&program).file_name() == Some(OsStr::new("etcd"));
     run(&args.collect::<Vec<_>>(), as_etcd, on_ready).unwrap_or_else(|exit| exit).into()
@@ -70,7 +70,7 @@ fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
     })?;
     let signals = signals::block(settings.is_temporary() || command.is_some())
         .map_err(|error| reject(format!("cannot block signals: {error}")))?;
-    crate::inspect::discard_nonfatal_signals();
+    crate::signals::discard_nonfatal_signals();
     file_limit::raise();
 
     let (quiet, plain) = (command.is_some() || log.uses_stdout() || as_etcd, log.is_plain_text());

@@ -2,7 +2,7 @@
 
 use super::evidence::Removal;
 use super::steps::{Step, Subject, rename, unused};
-use crate::client::doctor::{Fix, fits, quorum};
+use crate::ops::doctor::{Fix, fits, quorum};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::shell::quote_path;
 

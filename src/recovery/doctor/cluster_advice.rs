@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::cluster::State;
 use super::evidence::Removal;
 use super::steps::{Identity, Step, Subject};
-use crate::client::doctor::{Fix, quorum};
+use crate::ops::doctor::{Fix, quorum};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::recovery::sources::MAX_BASES;
 

@@ -10,8 +10,8 @@ use serde::{Serialize, Serializer};
 use super::evidence::Evidence;
 use super::v2;
 use crate::bolt::check::Problem;
-use crate::client::doctor::quorum;
 use crate::inspect::verify::{Cause, Finding, Severity};
+use crate::ops::doctor::quorum;
 use crate::schema::{Bucket, MAX_LEARNERS, NEWEST_MINOR, Support, Version};
 use crate::wal::Fault;
 

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use serde::Serialize;
 
 use super::evidence::Evidence;
-use crate::client::doctor::{Fix, unique_name};
 use crate::disk::{parent_of, with_suffix};
 use crate::inspect::MemberFacts;
+use crate::ops::doctor::{Fix, unique_name};
 use crate::recovery::{Depth, Error, Input};
 use crate::shell::{quote, quote_path};
 

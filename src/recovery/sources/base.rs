@@ -5,7 +5,7 @@ use super::lineage::{Fit, member_ids, removed_ids};
 use super::overlap::Overlap;
 use super::{Coverage, Logs, Sources};
 use crate::bolt::trailer;
-use crate::client::doctor::quorum;
+use crate::ops::doctor::quorum;
 use crate::recovery::Error;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::database::{Database, Distrust, Tree};

@@ -9,7 +9,7 @@ use super::sessions::{Session, Sessions};
 use super::{Auth, TokenProvider};
 use crate::pb::status::Code;
 use crate::server::error::{Refused, texts};
-use crate::server::state::lock;
+use crate::server::sync::lock;
 use crate::store::auth::{AuthError, AuthState, Identity};
 
 const MAX_SIMPLE_TOKENS: usize = 100_000;

@@ -8,7 +8,7 @@ use std::collections::HashMap;
 use std::sync::Mutex;
 
 use crate::pb::etcdserverpb::request_op::Request;
-use crate::server::state::lock;
+use crate::server::sync::lock;
 use crate::store::Op;
 use crate::store::auth::Identity;
 

@@ -74,7 +74,7 @@ pub(crate) fn admit(node: &Node, call: &Call) -> Result<(), Refused> {
 mod tests {
     use super::*;
     use crate::server::ListenerKind;
-    use crate::server::net::context::table;
+    use crate::server::net::routes::table;
 
     #[test]
     fn every_served_rpc_has_a_rule() {

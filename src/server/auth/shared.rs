@@ -7,7 +7,7 @@ use super::AuthOptions;
 use super::login::Tokens;
 use super::passwords::Passwords;
 use super::renewals::Renewals;
-use crate::server::state::lock;
+use crate::server::sync::lock;
 use crate::store::auth::AuthState;
 
 pub(crate) struct Auth {

@@ -21,9 +21,11 @@ use crate::schema::{Bucket, Member, keys};
 use crate::store::{self, Alarms, Loaded};
 use crate::wal::{self, ConfChangeType, Entry, EntryKind, Metadata};
 
-use super::recover::Paths;
-use super::start::{Error, NewMember, OpenedDir, Options};
+use crate::server::bootstrap::directory::OpenedDir;
+use crate::server::bootstrap::error::Error;
 use crate::server::cluster::members::Cluster;
+use crate::server::options::{NewMember, Options};
+use crate::server::paths::Paths;
 use crate::server::write::apply::{Applier, ApplyOptions};
 use crate::server::write::propose::{ClusterChange, Conf, WriteRequest};
 

@@ -14,9 +14,8 @@ use crate::data_dir;
 use crate::disk::{self, OnDisk, Storage, Unsynced};
 use crate::maintain::{self, InitialCluster, Restore};
 use crate::pb::write::Release;
+use crate::server::options::{NewMember, Options};
 use crate::store::OverlayFs;
-
-use super::start::{NewMember, Options};
 
 /// Why a backup cannot be served.
 #[derive(Debug, thiserror::Error)]

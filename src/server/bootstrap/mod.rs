@@ -1,8 +1,11 @@
 //! Startup: creates a data directory, or recovers one by replaying its WAL.
 
 pub(crate) mod create;
+pub(crate) mod directory;
+pub(crate) mod error;
 pub(crate) mod from_backup;
 pub(crate) mod recover;
+pub(crate) mod refused;
 pub(crate) mod seed;
 pub(crate) mod seed_file;
 pub(crate) mod start;

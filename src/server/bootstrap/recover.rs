@@ -10,11 +10,9 @@
 //! `<index>.snap.db` and replaces the database with it. Recovery keeps the storage version as is.
 
 mod downgrade;
-mod error;
 mod release;
 mod replay;
 
-use std::path::PathBuf;
 use std::sync::Arc;
 
 use crate::bolt::Db;
@@ -27,28 +25,17 @@ use crate::store::auth::AuthState;
 use crate::store::{self, Alarms, Loaded};
 use crate::wal::{self, ConfChangeType, Entry, Opened, SnapshotRecord, Start, Summary, Wal};
 
-pub use self::error::Refused;
 use self::release::{detect_release, minor};
 use super::create;
-use super::start::{Error, OpenedDir, Options};
+use super::refused::Refused;
+use crate::server::bootstrap::directory::OpenedDir;
+use crate::server::bootstrap::error::Error;
 use crate::server::cluster::members::{Cluster, ClusterRows};
+use crate::server::options::Options;
+use crate::server::paths::Paths;
 use crate::server::write::apply::{Applier, ApplyOptions};
 use crate::server::write::entry::{self, UnsupportedEntry};
 use crate::server::write::propose::{ClusterChange, Conf, WriteRequest};
-
-#[derive(Debug, Clone)]
-pub(crate) struct Paths {
-    pub(crate) snap: PathBuf,
-    pub(crate) db: PathBuf,
-    pub(crate) wal: PathBuf,
-}
-
-impl Paths {
-    /// Returns the path of the database that a leader sent with the snapshot at `index`.
-    fn received_db(&self, index: u64) -> PathBuf {
-        self.snap.join(format!("{index:016x}.snap.db"))
-    }
-}
 
 /// The metadata that recovery needs from a database.
 struct Database {

@@ -11,15 +11,17 @@ use std::sync::Arc;
 use futures_util::future::try_join_all;
 
 use super::create::DIR_MODE;
-use super::start::{Error, Options, start_with_auth};
+use super::start::start_with_auth;
 use crate::analysis::seed::{self, Role, Seed, User};
 use crate::disk::{self, AtomicFile, Storage, parent_of};
 use crate::pb::authpb::UserAddOptions;
 use crate::pb::etcdserverpb as pb;
 use crate::server::auth::{AuthOptions, random_secret};
 use crate::server::blocking::block_on;
+use crate::server::bootstrap::error::Error;
 use crate::server::error::{Refused, texts};
 use crate::server::node::Node;
+use crate::server::options::Options;
 use crate::server::write::propose::WriteRequest;
 use crate::server::write::validate;
 use crate::store::auth::{AuthChange, ROOT};

@@ -1,4 +1,4 @@
-//! Server options and the startup sequence.
+//! The startup sequence.
 //!
 //! ```text
 //!   directory -> database, WAL, cluster          recover, or create if it is new
@@ -8,208 +8,28 @@
 //! ```
 //! Crash simulations drive [`Parts`] directly, without the threads.
 
-use std::fmt;
-use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::Instant;
 
-use crate::bolt;
-use crate::data_dir;
-use crate::disk::{self, Storage};
+use crate::disk::Storage;
 use crate::pb::write::Release;
-use crate::schema::Version;
-use crate::snap::{self, Snap};
-use crate::store::{self, Committer};
-use crate::wal;
+use crate::snap::{self};
+use crate::store::Committer;
 
 use super::create::{self, DIR_MODE};
-use super::recover::{self, Paths};
+use super::directory::OpenedDir;
+use super::error::Error;
+use super::recover::{self};
 use crate::server::auth::{Auth, AuthOptions};
-use crate::server::cluster::features::{FEATURES, Feature};
-use crate::server::cluster::members::Rules;
+use crate::server::cluster::version::version_of;
 use crate::server::maintenance::snapshot::Snapshots;
+use crate::server::options::Options;
+use crate::server::paths::Paths;
 use crate::server::state::State;
-use crate::server::write::apply::{Applier, BatchResult, LeaseChange, LeaseHook, RangeFn};
+use crate::server::write::apply::Applier;
+use crate::server::write::batch::{BatchResult, LeaseChange};
 use crate::server::write::persist::Persister;
 use crate::server::write::propose::{ClusterChange, Proposal, WriteRequest};
-
-/// The settings of a server. [`Options::new`] returns etcd's defaults.
-#[derive(Clone)]
-pub struct Options {
-    pub data_dir: PathBuf,
-    /// Defaults to `<data_dir>/member/wal`.
-    pub wal_dir: Option<PathBuf>,
-    /// The member for a new data directory.
-    pub new: NewMember,
-    /// `--name`, if it was given. With `None`, an existing member keeps its name, whereas etcd
-    /// would reset the name to the default.
-    pub name: Option<String>,
-    /// `--advertise-client-urls`.
-    pub client_urls: Vec<String>,
-    pub rules: Rules,
-    /// `--quota-backend-bytes`, or `None` for no limit.
-    pub quota: Option<u64>,
-    /// `--max-request-bytes`, which limits the size of an encoded WAL entry.
-    pub max_request_bytes: usize,
-    /// `--snapshot-count`. `None` selects the default of the directory's etcd release.
-    pub snapshot_count: Option<u64>,
-    /// `--max-wals` and `--max-snapshots`. 0 keeps all files.
-    pub max_wals: usize,
-    pub max_snapshots: usize,
-    /// The minimum lease TTL in seconds, which etcd sets to 1.5 election timeouts.
-    pub least_ttl: i64,
-    /// The start time in Unix milliseconds, from which request IDs are derived.
-    pub now: u64,
-    /// `--force-new-cluster`.
-    pub force_new_cluster: bool,
-    /// Evaluates the ranges inside transactions.
-    pub ranges: RangeFn,
-    /// An additional observer of lease changes.
-    pub leases: Option<LeaseHook>,
-    /// The `LeaseCheckpoint` feature gate, which periodically stores the TTL left on long leases.
-    pub lease_checkpoint: bool,
-    /// The state of each feature gate, for the metrics.
-    pub features: Vec<(Feature, bool)>,
-    /// `--warning-apply-duration`. A batch that takes longer to apply is logged.
-    pub warn_apply: Duration,
-    /// How WAL segments are prepared in advance.
-    pub ahead: wal::Preallocation,
-    /// The preallocated size of a WAL segment. etcd uses 64,000,000 bytes.
-    pub segment_bytes: u64,
-    /// How the database file is grown and mapped.
-    pub bolt: bolt::Options,
-    /// How often the database is committed, and how much each commit writes.
-    pub pace: store::Pace,
-    /// Defragments at startup if at least this many bytes are free. Set by
-    /// `--bootstrap-defrag-threshold-megabytes`.
-    pub defrag_from: Option<u64>,
-}
-
-impl fmt::Debug for Options {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Options")
-            .field("data_dir", &self.data_dir)
-            .field("wal_dir", &self.wal_dir)
-            .field("new", &self.new)
-            .finish_non_exhaustive()
-    }
-}
-
-/// The only member of a new data directory.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct NewMember {
-    pub name: String,
-    /// The advertised peer URLs. The caller must have validated them.
-    pub peer_urls: Vec<String>,
-    pub token: String,
-    /// The etcd release whose format to write: 3.5, 3.6 or 3.7.
-    pub release: Release,
-    /// If set, starting without an existing member fails with this message instead of creating one.
-    pub refused: Option<String>,
-}
-
-impl Default for NewMember {
-    fn default() -> Self {
-        Self {
-            name: "default".to_owned(),
-            peer_urls: vec!["http://localhost:2380".to_owned()],
-            token: "etcd-cluster".to_owned(),
-            release: Release::V3_7,
-            refused: None,
-        }
-    }
-}
-
-/// etcd's default quota.
-pub const QUOTA: u64 = 2 << 30;
-/// etcd's default for `--max-request-bytes`.
-pub const MAX_REQUEST_BYTES: usize = 1536 * 1024;
-
-impl Options {
-    /// Returns etcd's defaults. `ranges` evaluates the ranges inside transactions.
-    pub fn new(data_dir: impl Into<PathBuf>, ranges: RangeFn) -> Self {
-        Self {
-            data_dir: data_dir.into(),
-            wal_dir: None,
-            new: NewMember::default(),
-            name: None,
-            client_urls: vec!["http://localhost:2379".to_owned()],
-            rules: Rules::default(),
-            quota: Some(QUOTA),
-            max_request_bytes: MAX_REQUEST_BYTES,
-            snapshot_count: None,
-            max_wals: 5,
-            max_snapshots: 5,
-            least_ttl: 2,
-            now: unix_millis(),
-            force_new_cluster: false,
-            ranges,
-            leases: None,
-            lease_checkpoint: false,
-            features: FEATURES.map(|feature| (feature, feature.is_open(&[]))).to_vec(),
-            warn_apply: Duration::from_millis(100),
-            ahead: wal::Preallocation::DEFAULT,
-            segment_bytes: crate::maintain::SEGMENT_BYTES,
-            bolt: bolt::Options::default(),
-            pace: store::Pace::default(),
-            defrag_from: None,
-        }
-    }
-
-    /// Reserves less disk space, for a temporary server. Preallocation only speeds up fsync.
-    pub(crate) fn minimize_preallocation(&mut self) {
-        self.ahead = wal::Preallocation::Never;
-        // Segments stay open until purged, so a size below 8 MiB would use too many descriptors.
-        self.segment_bytes = 8 << 20;
-        self.bolt.headroom = 1 << 20;
-    }
-
-    /// Sets the quota to the size of `backup` plus 1 GiB, or to etcd's default if that is larger.
-    pub(crate) fn fit_quota_to(&mut self, backup: &Path) {
-        // Ignore errors here. Opening the backup reports them later.
-        let database = data_dir::Kind::with_database(backup).ok();
-        let size = database.and_then(|kind| kind.file().metadata().ok()).map_or(0, |it| it.len());
-        self.quota = Some(QUOTA.max(size.saturating_add(1 << 30)));
-    }
-}
-
-/// Why a server failed to start or stopped.
-///
-/// Further variants wrap errors about the data directory, the database and the WAL. Their types
-/// are internal, so use a wildcard pattern and the `Display` message.
-#[derive(Debug, thiserror::Error)]
-pub enum Error {
-    #[doc(hidden)]
-    #[error(transparent)]
-    Disk(#[from] disk::Error),
-    #[doc(hidden)]
-    #[error(transparent)]
-    Database(#[from] bolt::WriteError),
-    #[doc(hidden)]
-    #[error(transparent)]
-    Store(#[from] store::Error),
-    #[doc(hidden)]
-    #[error(transparent)]
-    Log(#[from] wal::WriteError),
-    /// The operating system could not start a thread.
-    #[error("cannot start a thread for {name}: {source}; check the process limit (ulimit -u)")]
-    Thread { name: &'static str, source: std::io::Error },
-    #[doc(hidden)]
-    #[error(transparent)]
-    Open(#[from] wal::OpenError),
-    #[doc(hidden)]
-    #[error(transparent)]
-    Snap(#[from] snap::Error),
-    #[doc(hidden)]
-    #[error(transparent)]
-    Refused(#[from] recover::Refused),
-    /// The data directory has no member, and the options forbid creating one.
-    #[error("{reason}")]
-    NotMade { reason: String },
-    /// A write, an fsync or the store failed while the server was running.
-    #[error("the server has stopped: {reason}")]
-    Failed { reason: String },
-}
 
 /// The parts of a started server. [`Parts::run`] runs them on threads, whereas a simulation calls
 /// them directly.
@@ -287,22 +107,6 @@ pub(crate) fn start_with_auth(
         None => {}
     }
     Ok(parts)
-}
-
-/// An open data directory whose member has not started its term yet.
-pub(crate) struct OpenedDir {
-    pub(crate) applier: Applier,
-    pub(crate) committer: Committer,
-    pub(crate) log: wal::Writer,
-    pub(crate) member: u64,
-    pub(crate) cluster_id: u64,
-    pub(crate) release: Release,
-    /// The index of the last disk snapshot, or 0 if there is none.
-    pub(crate) snapshot: u64,
-    /// Whether the previous run may have stopped before the snapshot that follows a downgrade.
-    pub(crate) force_snapshot: bool,
-    /// For 3.4 and 3.5, the `.snap` file whose v2 store is carried over into new snapshots.
-    pub(crate) v2_store: Option<Snap>,
 }
 
 impl Parts {
@@ -391,13 +195,4 @@ impl Parts {
         self.state.set_durable(self.persister.last_index());
         Ok(self.applier.step(durable, &self.state, now)?)
     }
-}
-
-pub(crate) fn version_of(release: Release) -> Version {
-    Version::new(3, release.minor(), 0)
-}
-
-pub(crate) fn unix_millis() -> u64 {
-    let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
 }

@@ -10,7 +10,8 @@ use crate::schema::Version;
 
 use super::members::Cluster;
 use crate::pb::errors;
-use crate::server::bootstrap::start::version_of;
+use crate::server::cluster::version::version_of;
+use crate::server::error::{self, texts};
 use crate::server::node::Node;
 use crate::server::write::propose::{ClusterChange, Unanswered};
 
@@ -108,6 +109,18 @@ impl Node {
         }
         let version = known.cluster.version().ok_or(Refused::NoVersion)?;
         Ok(format!("{}.{}", version.major, version.minor))
+    }
+}
+
+impl From<Refused> for error::Refused {
+    fn from(refused: Refused) -> Self {
+        match refused {
+            Refused::Format => texts::DOWNGRADE_VERSION_FORMAT,
+            Refused::Target => texts::DOWNGRADE_TARGET,
+            Refused::NoVersion => texts::CLUSTER_VERSION_UNKNOWN,
+            Refused::InProcess => texts::DOWNGRADE_IN_PROCESS,
+            Refused::Unanswered(unanswered) => unanswered.into(),
+        }
     }
 }
 

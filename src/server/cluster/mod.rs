@@ -3,3 +3,4 @@
 pub(crate) mod downgrade;
 pub(crate) mod features;
 pub(crate) mod members;
+pub(crate) mod version;

@@ -4,8 +4,8 @@ use crate::pb::errors;
 use crate::pb::status::Code;
 use crate::server::error::{Refused, texts};
 use crate::server::grpc::transport::router::Injection;
-use crate::server::net::context::table;
-use crate::server::net::listener::ListenerKind;
+use crate::server::net::listener_kind::ListenerKind;
+use crate::server::net::routes::table;
 
 static ERRORS: [(&str, Refused); 16] = [
     ("no-leader", texts::NO_LEADER),

@@ -12,7 +12,7 @@ use crate::server::grpc::Stop;
 use crate::server::grpc::transport::router::Injection;
 use crate::server::lessor::MAX_EXPIRED_PER_SCAN;
 use crate::server::node::Node;
-use crate::server::state::lock;
+use crate::server::sync::lock;
 use crate::server::write::propose::Unanswered;
 use crate::store::Refusal;
 

@@ -30,8 +30,8 @@ mod controls;
 mod error;
 mod handle;
 
-pub use super::bootstrap::start::Error as ServerError;
 pub use super::controls::Fault;
+pub use crate::server::bootstrap::error::Error as ServerError;
 pub use builder::Builder;
 pub use error::Error;
 pub use handle::Server;

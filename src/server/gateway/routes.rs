@@ -101,7 +101,7 @@ fn strip_version(path: &str) -> Option<&str> {
 mod tests {
     use super::*;
     use crate::server::ListenerKind;
-    use crate::server::net::context::table;
+    use crate::server::net::routes::table;
 
     #[test]
     fn every_etcd_rpc_but_range_stream_has_a_route() {

@@ -19,9 +19,9 @@ use crate::pb::write::Release;
 use crate::snap::{self, Membership, SnapName};
 use crate::wal::SnapshotRecord;
 
-use crate::server::bootstrap::recover::Paths;
-use crate::server::bootstrap::start::Error;
+use crate::server::bootstrap::error::Error;
 use crate::server::cluster::members::Cluster;
+use crate::server::paths::Paths;
 
 /// Schedules and writes the disk snapshots of a data directory.
 #[derive(Debug, Clone)]
@@ -45,6 +45,16 @@ pub struct Pending {
     name: SnapName,
     cluster: Cluster,
     conf_state: ConfState,
+}
+
+/// What makes a snapshot due.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Trigger {
+    pub(crate) forced: bool,
+    /// The index of the last snapshot.
+    pub(crate) last: u64,
+    /// The number of entries between snapshots.
+    pub(crate) count: u64,
 }
 
 impl Snapshots {
@@ -74,9 +84,15 @@ impl Snapshots {
         applied.saturating_sub(self.last) > self.count || self.forced && applied > self.last
     }
 
-    /// Returns whether a snapshot is forced, the last snapshot's index, and the entry count.
+    pub(crate) fn trigger(&self) -> Trigger {
+        Trigger { forced: self.forced, last: self.last, count: self.count }
+    }
+
+    /// The released form of `trigger`.
+    #[doc(hidden)]
     pub fn because(&self) -> (bool, u64, u64) {
-        (self.forced, self.last, self.count)
+        let Trigger { forced, last, count } = self.trigger();
+        (forced, last, count)
     }
 
     /// Captures the cluster at an index and term, and restarts the entry count from there.

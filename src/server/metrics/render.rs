@@ -12,7 +12,7 @@ use super::process::Process;
 use super::text::{SECOND, Text};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::pb::status::Code;
-use crate::server::net::http::VERSION;
+use crate::server::cluster::version::VERSION;
 use crate::store::Durations;
 
 /// The content type that Prometheus' Go library uses for the text format.

@@ -7,14 +7,10 @@ use std::time::Duration;
 use hyper::header::HeaderName;
 use tokio::sync::Semaphore;
 
-use super::http;
-use super::listener::ListenerKind;
 use crate::pb::status::Code;
 use crate::server::auth::rules;
-use crate::server::concurrency;
 use crate::server::error::{Refused, texts};
-use crate::server::grpc::services::{auth, cluster, health, kv, lease, maintenance, watch};
-use crate::server::grpc::{Admit, Call, Ended, Table};
+use crate::server::grpc::{Admit, Call, Ended};
 use crate::server::metrics::Calls;
 use crate::server::node::Node;
 use crate::server::read::prefetch::Prefetcher;
@@ -49,7 +45,7 @@ impl Default for Rules {
     fn default() -> Self {
         Self {
             max_txn_ops: 128,
-            max_request_bytes: crate::server::bootstrap::start::MAX_REQUEST_BYTES,
+            max_request_bytes: crate::server::options::MAX_REQUEST_BYTES,
             cors: Vec::new(),
             hosts: Vec::new(),
             least_ttl: 2,
@@ -145,16 +141,4 @@ impl Admit for Local {
             );
         }
     }
-}
-
-pub(crate) fn table(kind: ListenerKind) -> Table<Local> {
-    let table = match kind {
-        ListenerKind::Client => Table::new(http::answer),
-        ListenerKind::Grpc => Table::new(http::answer_not_found),
-        ListenerKind::Http => return Table::new(http::answer),
-        ListenerKind::Metrics => return Table::new(http::answer_metrics_only),
-    };
-    let table = watch::methods(lease::methods(kv::methods(table)));
-    let table = auth::methods(health::methods(table));
-    concurrency::methods(maintenance::methods(cluster::methods(table)))
 }

@@ -10,7 +10,6 @@ use hyper::{Method, Request, Response, StatusCode, Version};
 use tokio::io::AsyncWriteExt as _;
 
 use super::context::Local;
-use super::listener::ListenerKind;
 use super::socket::Stream;
 use super::tls::Security;
 use super::{access, http};
@@ -21,6 +20,7 @@ use crate::server::grpc::transport::call::Peer;
 use crate::server::grpc::transport::connection::{ConnectionError, serve_connection};
 use crate::server::grpc::transport::router::Answer;
 use crate::server::grpc::{Body, Served};
+use crate::server::net::listener_kind::ListenerKind;
 
 /// How long the server discards input after its last HTTP/1 response.
 ///

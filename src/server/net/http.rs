@@ -11,11 +11,9 @@ use hyper::{Method, Request, Response, StatusCode, Version};
 
 use super::context::Local;
 use super::health::{Probe, Query, health};
+use crate::server::cluster::version::VERSION;
 use crate::server::grpc::Body;
 use crate::server::metrics;
-
-/// The etcd version that the server reports. Clients use it to detect features.
-pub const VERSION: &str = "3.7.1";
 
 pub(super) const PLAIN: HeaderValue = HeaderValue::from_static("text/plain; charset=utf-8");
 

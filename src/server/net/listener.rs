@@ -8,12 +8,13 @@ use tokio::sync::{Semaphore, mpsc, watch};
 use tokio::task::LocalSet;
 
 use super::context::Rules;
+use super::listener_kind::ListenerKind;
 use super::runtime::{Balancer, Runtime};
 use super::socket::Socket;
 use super::tls::{Security, TlsListener};
 use crate::disk::{OnDisk, Storage, Unsynced};
 use crate::parallel;
-use crate::server::bootstrap::start::Error;
+use crate::server::bootstrap::error::Error;
 use crate::server::controls::Controls;
 use crate::server::grpc::Limits;
 use crate::server::maintenance::auto_compact::Retention;
@@ -55,23 +56,6 @@ impl Listen {
 pub fn on_disk(syncs: bool, locks: bool) -> Arc<dyn Storage> {
     let disk = OnDisk { locks, ..OnDisk::default() };
     if syncs { Arc::new(disk) } else { Arc::new(Unsynced(disk)) }
-}
-
-/// The protocols that a listener serves.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ListenerKind {
-    /// gRPC and HTTP.
-    Client,
-    /// gRPC only.
-    Grpc,
-    /// HTTP only.
-    Http,
-    /// Metrics and health only.
-    Metrics,
-}
-
-impl ListenerKind {
-    pub(super) const ALL: [Self; 4] = [Self::Client, Self::Grpc, Self::Http, Self::Metrics];
 }
 
 /// Serves the plaintext sockets of `listen`. Fails if a thread or a runtime cannot be created.

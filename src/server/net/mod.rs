@@ -7,6 +7,8 @@ mod frontend;
 pub(super) mod health;
 pub(crate) mod http;
 pub(crate) mod listener;
+pub(crate) mod listener_kind;
+pub(crate) mod routes;
 mod runtime;
 pub(crate) mod socket;
 pub(crate) mod tls;

@@ -15,15 +15,16 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, watch};
 use tokio::task::JoinSet;
 
 use super::background;
-use super::context::{Local, Rules, table};
+use super::context::{Local, Rules};
 use super::frontend::Frontend;
-use super::listener::ListenerKind;
 use super::socket::{Socket, Stream};
 use super::tls::Security;
 use crate::server::controls::Controls;
 use crate::server::error::texts;
 use crate::server::grpc::{Limits, PingAcks, Served, Stop};
 use crate::server::maintenance::auto_compact::{self, Retention};
+use crate::server::net::listener_kind::ListenerKind;
+use crate::server::net::routes::table;
 use crate::server::node::Node;
 use crate::server::state::Inbox;
 

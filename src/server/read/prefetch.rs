@@ -128,7 +128,8 @@ mod tests {
     use super::*;
     use crate::disk::{InMemory, Storage};
     use crate::pb::etcdserverpb::{CompactionRequest, PutRequest};
-    use crate::server::bootstrap::start::{Options, start};
+    use crate::server::bootstrap::start::start;
+    use crate::server::options::Options;
     use crate::server::read;
     use crate::server::write::propose::WriteRequest;
 

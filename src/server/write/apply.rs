@@ -9,69 +9,19 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use crate::pb::etcdserverpb::{AlarmType, RangeRequest, RangeResponse};
+use crate::pb::etcdserverpb::{AlarmType, RangeRequest};
 use crate::pb::write::Release;
 use crate::store::auth::{AuthChange, AuthError, AuthState, Identity};
-use crate::store::{self, Alarms, Applied, Failure, PublishedRows, Refusal, View, Writer};
+use crate::store::{self, Alarms, Applied, Failure, Refusal, View, Writer};
 
+use super::batch::{BatchResult, Changes, LeaseChange, RangeFn};
 use super::persist::Durable;
 use super::propose::{
-    ClusterChange, Command, Outcome, Proposal, ProposalError, Unanswered, Waiter, WriteRequest,
+    ClusterChange, Command, Outcome, Proposal, ProposalError, Unanswered, WriteRequest,
 };
 use crate::server::cluster::members::{Cluster, ClusterRows};
 use crate::server::metrics::Tally;
 use crate::server::state::State;
-
-/// Evaluates a range operation of a transaction, and returns a response without a header. The
-/// server uses `read::range`.
-pub type RangeFn = fn(&View, &RangeRequest) -> Result<RangeResponse, store::Error>;
-
-/// The changes that one batch made to the key space.
-#[derive(Debug)]
-pub struct Changes {
-    /// The state right after the batch.
-    pub view: Arc<View>,
-    /// The rows that the batch added, in revision order.
-    pub rows: PublishedRows,
-}
-
-/// A change to a lease. Changes are reported in WAL order.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum LeaseChange {
-    /// A lease was granted, or was loaded at startup. `ttl` is in seconds and is at least the
-    /// minimum TTL. `remaining` is the checkpointed TTL, or 0.
-    Granted {
-        id: i64,
-        ttl: i64,
-        remaining: i64,
-    },
-    Revoked {
-        id: i64,
-    },
-    Checkpointed {
-        id: i64,
-        remaining: i64,
-    },
-}
-
-/// A callback for lease changes. It runs in the apply stage, after the view is published and
-/// before the replies are sent, so it must not block.
-pub type LeaseHook = Arc<dyn Fn(&[LeaseChange]) + Send + Sync>;
-
-/// The results of a batch, before they are delivered to clients.
-#[derive(Debug)]
-pub struct BatchResult {
-    pub changes: Arc<Changes>,
-    pub outcomes: Vec<(Waiter, Result<Outcome, Unanswered>)>,
-    pub leases: Vec<LeaseChange>,
-    /// NOSPACE alarm requests that the server should propose next.
-    pub proposals: Vec<WriteRequest>,
-    /// The number of entries by request type and success.
-    pub tally: Tally,
-    /// The compacted revision just before the batch's last compaction, or -1 if the store had never
-    /// been compacted. `None` if the batch had no compaction.
-    pub compacted_before: Option<i64>,
-}
 
 /// The settings of an [`Applier`].
 #[derive(Debug, Clone, Copy)]
@@ -146,7 +96,7 @@ impl Applier {
         state: &State,
         now: Instant,
     ) -> Result<BatchResult, store::Error> {
-        let Durable { first, term, proposals } = batch;
+        let (first, term, proposals) = batch.into_parts();
         let mut outcomes = Vec::with_capacity(proposals.len());
         let mut tally = Tally::default();
         let mut denied = Vec::new();
@@ -285,7 +235,8 @@ impl Applier {
         if exceeds_quota {
             // As in etcd, the write is applied, but the client gets NOSPACE.
             if !self.alarms.raised(AlarmType::Nospace) {
-                self.proposals.push(crate::server::node::no_space_alarm(self.options.member));
+                self.proposals
+                    .push(crate::server::write::propose::no_space_alarm(self.options.member));
             }
             return Err(Refusal::NoSpace.into());
         }

@@ -13,13 +13,14 @@ use std::time::{Duration, Instant};
 use crate::schema::Version;
 use crate::store::{self, Background};
 
-use super::apply::{Applier, BatchResult};
+use super::apply::Applier;
 use super::persist::Durable;
 use super::propose::{ClusterChange, Proposal, WriteRequest};
-use crate::server::bootstrap::start::Error;
+use crate::server::bootstrap::error::Error;
 use crate::server::cluster::downgrade;
-use crate::server::maintenance::snapshot::{Pending, Snapshots};
+use crate::server::maintenance::snapshot::{Pending, Snapshots, Trigger};
 use crate::server::node::{ApplyMessage, Node, PersistMessage};
+use crate::server::write::batch::BatchResult;
 
 /// The apply stage, until it stops or fails. Its lock is poisoned if a batch was applied in part.
 pub(crate) struct SharedApplyStage(Mutex<Option<ApplyStage>>);
@@ -51,9 +52,13 @@ impl SharedApplyStage {
     }
 
     /// Applies `batch` on the calling thread. Returns it if the stage is busy, behind or stopped.
+    ///
+    /// Like the apply thread, this waits while the commit thread is too far behind. The WAL then
+    /// stops growing, as it would once the apply thread's queue is full.
     pub(crate) fn try_apply(&self, batch: Durable) -> Option<Durable> {
         let Ok(mut slot) = self.0.try_lock() else { return Some(batch) };
-        let is_next = |stage: &&mut ApplyStage| stage.applier.writer.applied().0 + 1 == batch.first;
+        let is_next =
+            |stage: &&mut ApplyStage| stage.applier.writer.applied().0 + 1 == batch.first_index();
         let Some(stage) = slot.as_mut().filter(is_next) else { return Some(batch) };
         let outcome = stage.apply(batch).and_then(|()| stage.schedule());
         if outcome.is_ok() {
@@ -328,7 +333,7 @@ impl ApplyStage {
         if !snapshots.due(applied.0) {
             return Ok(());
         }
-        let (forced, last, count) = snapshots.because();
+        let Trigger { forced, last, count } = snapshots.trigger();
         if forced {
             // Wait for a running commit, because an idle or stopping server would not try again.
             self.freeze_when_idle()?;

@@ -2,6 +2,7 @@
 
 pub(crate) mod apply;
 pub(crate) mod apply_worker;
+pub(crate) mod batch;
 pub(crate) mod entry;
 pub(crate) mod persist;
 pub(crate) mod persist_worker;

@@ -16,11 +16,28 @@ use crate::wal::{Appender, Batch, Encoder, Entry, SnapshotRecord, WriteError};
 use super::propose::Proposal;
 
 /// A batch of entries that has been written and fsynced.
+///
+/// The fields are private, so that no other module can claim an fsync.
 #[derive(Debug)]
 pub struct Durable {
-    pub(crate) first: u64,
-    pub(crate) term: u64,
-    pub(crate) proposals: Vec<Proposal>,
+    first: u64,
+    term: u64,
+    proposals: Vec<Proposal>,
+}
+
+impl Durable {
+    pub(crate) fn first_index(&self) -> u64 {
+        self.first
+    }
+
+    pub(crate) fn proposals(&self) -> &[Proposal] {
+        &self.proposals
+    }
+
+    /// Returns the index of the first entry, the term and the proposals.
+    pub(crate) fn into_parts(self) -> (u64, u64, Vec<Proposal>) {
+        (self.first, self.term, self.proposals)
+    }
 }
 
 /// Appends batches to the WAL on the caller's thread, so that a simulation can drive it.

@@ -131,7 +131,7 @@ impl PersistThread {
     /// Applies a batch or queues it for the apply thread. Returns `false` if that thread has
     /// stopped, in which case it has already reported why.
     fn pass_on(&self, batch: Durable, is_idle: bool) -> bool {
-        let is_inline = is_idle && batch.proposals.len() <= MAX_INLINE_ENTRIES;
+        let is_inline = is_idle && batch.proposals().len() <= MAX_INLINE_ENTRIES;
         let unapplied = if is_inline { self.apply.try_apply(batch) } else { Some(batch) };
         unapplied.is_none_or(|batch| {
             // Sending blocks while the apply thread is too far behind.

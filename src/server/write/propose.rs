@@ -10,7 +10,7 @@ use super::entry::{self, UnsupportedEntry};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{
-    AlarmRequest, CompactionRequest, DeleteRangeRequest, InternalRaftRequest,
+    AlarmRequest, AlarmType, CompactionRequest, DeleteRangeRequest, InternalRaftRequest,
     LeaseCheckpointRequest, LeaseGrantRequest, LeaseRevokeRequest, PutRequest, RequestHeader,
     RequestOp, TxnRequest,
 };
@@ -423,6 +423,12 @@ impl Proposal {
         let (identity, command) = entry::decode_request(request)?;
         Ok(Self::new_as(identity, command, id, release, None))
     }
+}
+
+/// Builds the request with which a member raises its own NOSPACE alarm.
+pub(crate) fn no_space_alarm(member: u64) -> WriteRequest {
+    let alarm = AlarmType::Nospace as i32;
+    WriteRequest::Alarm(AlarmRequest { action: 1, member_id: member, alarm })
 }
 
 #[cfg(test)]

@@ -10,9 +10,11 @@ use crate::store::{self, Background};
 
 use super::apply_worker::{ApplyStage, SharedApplyStage, SnapshotStage};
 use super::persist_worker::PersistThread;
-use crate::server::bootstrap::start::{Error, Parts};
+use crate::server::bootstrap::error::Error;
+use crate::server::bootstrap::start::Parts;
 use crate::server::node::{ApplyMessage, Node, PersistMessage};
-use crate::server::state::{RunState, lock};
+use crate::server::state::RunState;
+use crate::server::sync::lock;
 
 /// The maximum number of batches that are queued for the apply thread.
 const MAX_QUEUED_BATCHES: usize = 4;

@@ -4,11 +4,13 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The layers, lowest first. A module may use only lower layers.
-const LAYERS: [&[&str]; 6] = [
+const LAYERS: [&[&str]; 8] = [
+    &["signals"],
     &["disk", "pb", "calendar", "duration", "framing", "parallel", "shell", "size", "text"],
     &["bolt", "wal", "snap", "mvcc", "kubernetes", "tls"],
     &["schema", "data_dir", "input", "analysis"],
     &["store", "inspect", "maintain", "client"],
+    &["ops"],
     &["server", "recovery", "backup", "local_cluster"],
     &["cmd"],
 ];
@@ -17,6 +19,8 @@ const LAYERS: [&[&str]; 6] = [
 const CMD_MAY_USE: &[&str] = &[
     "duration",
     "shell",
+    "signals",
+    "ops",
     "size",
     "text",
     "cmd",

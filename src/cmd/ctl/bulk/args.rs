@@ -1,16 +1,12 @@
 //! The flags that control a plan.
 
-use bytes::Bytes;
-
 use super::report::explain;
 use crate::analysis::{Scope, Selector};
-use crate::client::analysis::deleted_between;
-use crate::client::edit::Cutoff;
 use crate::cmd::analysis::KubernetesArgs;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Session, complain};
-use crate::pb::errors;
-use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
+use crate::ops::analysis::deleted_between;
+use crate::ops::edit::{Cutoff, read_at};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct BulkArgs {
@@ -36,19 +32,6 @@ pub(crate) struct BulkArgs {
     pub(super) kubernetes: KubernetesArgs,
 }
 
-/// Reads a key at a revision. Returns `None` if the revision was compacted.
-pub(crate) fn read_at(
-    session: &Session,
-    key: Bytes,
-    revision: i64,
-) -> Result<Option<RangeResponse>, Failure> {
-    let request = RangeRequest { key, revision, ..RangeRequest::default() };
-    match session.block_on(session.patient().range(request)) {
-        Err(error) if error.status().is_some_and(|it| it.message == errors::COMPACTED) => Ok(None),
-        reply => reply.map(Some).map_err(|error| explain(error.into(), session)),
-    }
-}
-
 pub(crate) fn is_compacted(
     session: &Session,
     selector: &Selector,
@@ -59,7 +42,8 @@ pub(crate) fn is_compacted(
         Some(Scope::Key(key) | Scope::Prefix(key)) if !key.is_empty() => key.clone(),
         _ => vec![0],
     };
-    Ok(read_at(session, key.into(), revision)?.is_none())
+    let reply = session.block_on(read_at(&session.patient(), key.into(), revision));
+    Ok(reply.map_err(|error| explain(error.into(), session))?.is_none())
 }
 
 impl BulkArgs {

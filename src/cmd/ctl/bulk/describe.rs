@@ -1,7 +1,7 @@
 //! The names and explanations of actions and risks.
 
-use crate::client::edit::{Action, Change, Risk, Summary};
 use crate::cmd::analysis::escape;
+use crate::ops::edit::{Action, Change, Risk, Summary};
 
 /// Returns the marker, the JSON name and the explanation of an action. `diff` uses the same markers.
 pub(super) fn action_labels(action: Action) -> (char, &'static str, &'static str) {

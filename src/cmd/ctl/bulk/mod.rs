@@ -7,7 +7,7 @@ mod report;
 mod run;
 mod skipped;
 
-pub(super) use args::{BulkArgs, is_compacted, read_at};
-pub(super) use report::{Report, name_permission};
+pub(super) use args::{BulkArgs, is_compacted};
+pub(super) use report::{Report, explain, name_permission};
 pub(super) use run::{Ask, Bulk};
 pub(super) use skipped::{list_protected, list_skipped};

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use std::io;
 
 use super::describe::{describe, risk_hint, risk_labels};
-use crate::client::edit::{Action, Change, Plan, Risk};
 use crate::cmd::analysis::{count, escape};
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, preview};
 use crate::kubernetes::Root;
+use crate::ops::edit::{Action, Change, Plan, Risk};
 
 /// The number of keys that a warning names, except in a dry run.
 const WARNED_KEYS: usize = 10;

@@ -8,11 +8,11 @@ use serde_json::{Value, json};
 
 use super::describe::{action_labels, describe, risk_labels, totals};
 use crate::analysis::json::member;
-use crate::client::edit::{Action, Change, EditError, Plan, Summary};
 use crate::cmd::Exit;
 use crate::cmd::analysis::{KubernetesPrinter, SummaryFormat};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Session;
+use crate::ops::edit::{Action, Change, EditError, Plan, Summary};
 use crate::pb::errors;
 
 #[derive(Serialize)]

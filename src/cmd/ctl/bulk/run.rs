@@ -11,7 +11,6 @@ use super::skipped::{Hints, report_skipped};
 use crate::analysis::Selector;
 use crate::analysis::seed::KeyFile;
 use crate::client::Client;
-use crate::client::edit::{Applier, Cutoff, EditError, Plan, Review, ReviewOptions, Risk, Summary};
 use crate::cmd::analysis::{KubernetesFormat, KubernetesPrinter, SummaryFormat, count};
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::confirm::{can_ask, cluster_name, confirm};
@@ -19,6 +18,7 @@ use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Session, complain};
 use crate::cmd::{Exit, Progress};
 use crate::kubernetes::Root;
+use crate::ops::edit::{Applier, Cutoff, EditError, Plan, Review, ReviewOptions, Risk, Summary};
 
 /// When to ask for confirmation on a terminal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,12 +1,12 @@
 //! Lists the keys that a command skipped, and chooses its exit code.
 
 use super::describe::describe;
-use crate::client::edit::{Action, Change, Risk, Summary};
 use crate::cmd::Exit;
 use crate::cmd::analysis::count;
 use crate::cmd::ctl::confirm::preview;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::complain;
+use crate::ops::edit::{Action, Change, Risk, Summary};
 
 /// The hints that depend on the command and its flags.
 pub(super) struct Hints {

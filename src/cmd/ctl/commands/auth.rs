@@ -6,6 +6,7 @@ use std::io::Write;
 use crate::client;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
+use crate::pb::errors;
 use crate::pb::etcdserverpb::{AuthRoleAddRequest, AuthStatusResponse, AuthUserGrantRoleRequest};
 
 #[derive(Debug, clap::Args)]
@@ -87,7 +88,7 @@ fn enable(args: &AuthArgs, context: &mut Context) -> Result<(), Failure> {
 }
 
 fn lacks_root_role(error: &client::Error) -> bool {
-    error.is_text("root user does not have root role")
+    error.is(errors::ROOT_ROLE_MISSING)
 }
 
 fn disable(args: &AuthArgs, context: &mut Context) -> Result<(), Failure> {

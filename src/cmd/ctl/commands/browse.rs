@@ -19,10 +19,10 @@ pub(in crate::cmd::ctl) fn run(_: &BrowseArgs, _: &mut Context) -> Result<(), Fa
 #[cfg(feature = "browse")]
 pub(in crate::cmd::ctl) fn run(args: &BrowseArgs, context: &mut Context) -> Result<(), Failure> {
     use crate::client::Code;
-    use crate::client::analysis::browse::{ClusterStore, check_access, readable_keys};
     use crate::cmd::Exit;
     use crate::cmd::analysis::{Positional, count};
     use crate::cmd::browse::Browser;
+    use crate::ops::analysis::browse::{ClusterStore, check_access, readable_keys};
 
     let flags = &args.flags;
     let (mut selector, _) =

@@ -9,6 +9,7 @@ use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::compat::go_flags;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
+use crate::pb::errors;
 use crate::pb::etcdserverpb::CompactionRequest;
 
 #[derive(Debug, clap::Args)]
@@ -59,7 +60,7 @@ fn keep(kept: u64, args: &CompactionArgs, context: &mut Context) -> Result<(), F
     let revision = current.saturating_sub_unsigned(kept);
     let compact = async {
         match client.compact(CompactionRequest { revision, physical: args.physical }).await {
-            Err(error) if error.is_text("mvcc: required revision has been compacted") => Ok(false),
+            Err(error) if error.is(errors::COMPACTED) => Ok(false),
             result => result.map(|_| true),
         }
     };

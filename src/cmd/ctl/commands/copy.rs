@@ -4,12 +4,12 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source};
-use crate::client::edit::{CopyOptions, plan_copy};
 use crate::cmd::Progress;
 use crate::cmd::analysis::{SummaryFormat, escape};
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, name_permission};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session, complain};
+use crate::ops::edit::{CopyOptions, plan_copy};
 use crate::shell::quote;
 
 #[derive(Debug, clap::Args)]

@@ -9,13 +9,13 @@ use std::time::{Duration, Instant};
 use serde_json::json;
 
 use crate::client::choice::ClusterPin;
-use crate::client::defrag::{Condition, DefragError, DefragOptions, Event, defragment};
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::failure::{Failure, bracketed};
 use crate::cmd::ctl::session::{Context, Session, Setup, complain, runtime};
 use crate::cmd::output::{humanize, legible};
 use crate::cmd::{Exit, Voice};
+use crate::ops::defrag::{Condition, DefragError, DefragOptions, Event, defragment};
 
 #[derive(Debug, Clone, clap::Args)]
 #[command(

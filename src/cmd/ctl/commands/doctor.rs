@@ -7,14 +7,14 @@ use std::time::UNIX_EPOCH;
 use serde_json::{Value, json};
 
 use crate::client::choice::ClusterPin;
-use crate::client::doctor::{
-    self, Command, Finding, Member, Release, Severity, Survey, SurveyOptions,
-};
 use crate::cmd::Exit;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{Format, Look, Show, fit, humanize, single_line, table};
+use crate::ops::doctor::{
+    self, Command, Finding, Member, Release, Severity, Survey, SurveyOptions,
+};
 
 const DETAILS: &str =
     "Checks reachability, leadership, quorum, linearizable reads, member lists, peer URLs, lag,

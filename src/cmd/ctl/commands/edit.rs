@@ -11,7 +11,6 @@ use serde::de::IgnoredAny;
 use serde_json::json;
 
 use self::draft::{Draft, editor};
-use crate::client::edit::{Action, Change, Writer};
 use crate::cmd::Exit;
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::compat::go_flags::quoted;
@@ -19,6 +18,7 @@ use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session, complain};
 use crate::kubernetes::{json_identity, opaque_format};
+use crate::ops::edit::{Action, Change, Writer};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::KeyValue;
 use crate::shell::quote_path;

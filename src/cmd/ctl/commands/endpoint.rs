@@ -14,6 +14,7 @@ use crate::cmd::ctl::session::{Context, Session, Setup, complain, runtime};
 use crate::cmd::output::Format;
 use crate::cmd::output::endpoint::{self as output, Hashes, Health, Healths, Statuses};
 use crate::cmd::{Exit, Voice};
+use crate::pb::errors;
 use crate::pb::etcdserverpb::{AlarmResponse, AlarmType, HashKvRequest, RangeRequest};
 
 #[derive(Debug, clap::Args)]
@@ -90,7 +91,7 @@ async fn check(at: usize, client: Client) -> Checked {
     let key = RangeRequest { key: b"health"[..].into(), ..RangeRequest::default() };
     let commit = match client.range(key).await {
         // A permission error also proves that the cluster has a quorum.
-        Err(error) if error.is_text("permission denied") => Err(error),
+        Err(error) if error.is(errors::PERMISSION_DENIED) => Err(error),
         result => result.map(|_| ()),
     };
     let took = began.elapsed().into();
@@ -101,7 +102,7 @@ async fn check(at: usize, client: Client) -> Checked {
 fn is_healthy(commit: &Result<(), client::Error>) -> bool {
     match commit {
         Ok(()) => true,
-        Err(error) => error.is_text("permission denied"),
+        Err(error) => error.is(errors::PERMISSION_DENIED),
     }
 }
 

@@ -2,10 +2,10 @@
 
 use std::ffi::OsString;
 
-use crate::client::analysis::AnalysisError;
 use crate::cmd::analysis::{ExportFlags, SummaryFormat};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
+use crate::ops::analysis::AnalysisError;
 
 #[derive(Debug, clap::Args)]
 #[command(

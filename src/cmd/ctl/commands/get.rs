@@ -15,7 +15,7 @@ use crate::cmd::output::permission::prefix_end;
 use crate::cmd::output::{Format, Look, write_count};
 use crate::cmd::{Exit, Voice};
 
-use crate::client::{self, Client, Code};
+use crate::client::{self, Client, Code, RangeReader};
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
@@ -341,7 +341,7 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Failure> {
                 }
             }
         }
-        if !args.no_paging && paged::can_page(&request) {
+        if !args.no_paging && RangeReader::can_read(&request) {
             // The number of pages is unknown, so each request gets the full timeout.
             let client = session.client.within(session.timeout());
             let look = args.look(session.look);

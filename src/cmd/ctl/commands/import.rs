@@ -7,7 +7,6 @@ use std::io::{self, BufWriter, IsTerminal, Read, Write};
 use crate::analysis::export::ReadError;
 use crate::analysis::seed::{KeyFile, Verify};
 use crate::analysis::{Selector, Source};
-use crate::client::edit::{Action, Change, EditError, Import, Plan, Prune, Summary};
 use crate::cmd::analysis::{
     ChecksumArgs, Positional, SelectorArgs, SummaryFormat, count, escape, key_file_hint,
     misnamed_map,
@@ -20,6 +19,7 @@ use crate::cmd::ctl::session::{Context, Session, complain};
 use crate::cmd::output::stderr;
 use crate::cmd::{Exit, Progress};
 use crate::input::{decompress, to_utf8};
+use crate::ops::edit::{Action, Change, EditError, Import, Plan, Prune, Summary};
 
 /// How often a key is compared and written before the import gives up.
 const MAX_ATTEMPTS: u32 = 32;

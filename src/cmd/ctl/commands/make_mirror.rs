@@ -7,12 +7,12 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use crate::client::members::same_address;
-use crate::client::mirror::{Mirror, MirrorError, MirrorOptions};
 use crate::client::{self, Identity, Tls, WatchError};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session, Setup, complain, runtime};
 use crate::cmd::{Exit, Voice};
+use crate::ops::mirror::{Mirror, MirrorError, MirrorOptions};
 use crate::pb::errors;
 
 #[derive(Debug, clap::Args)]

@@ -6,15 +6,14 @@ use std::os::unix::ffi::OsStrExt;
 use super::import::warn_about_unselected;
 use crate::analysis::seed::{KeyFile, Verify};
 use crate::analysis::{Selector, Source};
-use crate::client::edit::{Coverage, Lineage, Revert, plan_revert};
 use crate::cmd::Progress;
 use crate::cmd::analysis::{ChecksumArgs, Positional, SelectorArgs, SummaryFormat, count, escape};
-use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, is_compacted, name_permission, read_at};
+use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, explain, is_compacted, name_permission};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session, complain, with_file};
 use crate::cmd::utl::StoredKeys;
 use crate::inspect::analysis::FileSource;
-use crate::pb::etcdserverpb::MemberListRequest;
+use crate::ops::edit::{Coverage, Mismatch, Revert, find_mismatch, plan_revert};
 
 #[derive(Debug, clap::Args)]
 #[command(
@@ -111,10 +110,8 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
             }
             check_hash(file, &escape(path.as_bytes()))?;
             let revert = compare(file)?;
-            if !args.force
-                && let Some(reason) = mismatch(&revert, file, current, &session)?
-            {
-                return Err(refusal(&format!("{target} may be from another cluster: {reason}")));
+            if !args.force {
+                check_origin(&revert, file, current, &target, &session)?;
             }
             Ok(revert)
         })?,
@@ -197,38 +194,30 @@ fn check_hash(file: &FileSource<'_>, name: &str) -> Result<(), Failure> {
     )))
 }
 
-fn refusal(reason: &str) -> Failure {
-    let hint = "if that is intended, review it with --force --dry-run, then pass --force";
-    Failure::error(format!("{reason}\nhint: {hint}"))
-}
-
-/// Returns a reason to doubt that `file` is an earlier state of the cluster.
-fn mismatch(
+/// Rejects a backup that may not be an earlier state of the cluster.
+fn check_origin(
     revert: &Revert,
     file: &FileSource<'_>,
     current: i64,
+    name: &str,
     session: &Session,
-) -> Result<Option<String>, Failure> {
+) -> Result<(), Failure> {
     let revision = file.revision();
-    if revision > current {
-        return Ok(Some(format!("it is at revision {revision}, but the cluster is at {current}")));
-    }
-    let differs =
-        |key: &[u8]| format!("they disagree about {} at revision {revision}", escape(key));
-    let sample = match (&revert.lineage, &revert.newest) {
-        (Lineage::Diverged(key), _) => return Ok(Some(differs(key))),
-        (_, None) => return Ok(None),
-        (_, Some(sample)) => sample,
+    let mismatch = session.block_on(find_mismatch(&session.patient(), revert, file, current));
+    let reason = match mismatch.map_err(|error| explain(error, session))? {
+        None => return Ok(()),
+        Some(Mismatch::Newer) => {
+            format!("it is at revision {revision}, but the cluster is at {current}")
+        }
+        Some(Mismatch::Key(key)) => {
+            format!("they disagree about {} at revision {revision}", escape(&key))
+        }
+        Some(Mismatch::Unrelated) => "they have no member and no unchanged key in common".into(),
     };
-    if let Some(reply) = read_at(session, sample.key.clone(), revision)? {
-        return Ok((reply.kvs.first() != Some(sample)).then(|| differs(&sample.key)));
-    }
-    if revert.lineage == Lineage::Shared {
-        return Ok(None);
-    }
-    let known = file.rows.member_ids().map_err(|error| Failure::error(error.to_string()))?;
-    let client = session.patient();
-    let list = session.call("Cluster/MemberList", client.member_list(MemberListRequest::default()));
-    let shares_member = session.block_on(list)?.members.iter().any(|it| known.contains(&it.id));
-    Ok((!shares_member).then(|| "they have no member and no unchanged key in common".into()))
+    Err(refusal(&format!("{name} may be from another cluster: {reason}")))
+}
+
+fn refusal(reason: &str) -> Failure {
+    let hint = "if that is intended, review it with --force --dry-run, then pass --force";
+    Failure::error(format!("{reason}\nhint: {hint}"))
 }

@@ -8,13 +8,13 @@ use serde_json::json;
 
 use super::export::explain;
 use crate::analysis::Query;
-use crate::client::analysis::watch_writes;
 use crate::cmd::Progress;
 use crate::cmd::analysis::{LiveTop, QueryArgs, SummaryFormat, note, tables};
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
+use crate::ops::analysis::watch_writes;
 
 #[derive(Debug, clap::Args)]
 #[command(

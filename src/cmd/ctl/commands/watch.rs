@@ -13,7 +13,6 @@ use tokio::sync::{Notify, mpsc};
 use tokio::task::JoinSet;
 
 use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source};
-use crate::client::analysis::enclosing_range;
 use crate::client::{Client, WatchError};
 use crate::cmd::analysis::{KubernetesArgs, ObjectArgs, warn_empty};
 use crate::cmd::compat::cobra::{self, BEYOND};
@@ -27,6 +26,7 @@ use crate::cmd::ctl::session::{Context, Session, complain, diagnose_no_leader};
 use crate::cmd::output::Format;
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::{Exit, Voice};
+use crate::ops::analysis::enclosing_range;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{ResponseHeader, WatchCreateRequest, WatchResponse};
 use task::{Message, Stop, Task};

@@ -6,10 +6,11 @@ use std::io;
 use super::Session;
 use crate::analysis::seed::Verify;
 use crate::analysis::{Selector, SourceError};
-use crate::client::analysis::{AnalysisError, ClusterSource, readable_keys};
 use crate::cmd::ctl::commands::export::explain;
 use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::{Exit, Voice, utl};
+use crate::ops::analysis::{AnalysisError, ClusterSource, readable_keys};
+use crate::pb::errors;
 
 impl Session {
     /// Opens the cluster at a revision. 0 means the current one.
@@ -27,7 +28,7 @@ impl Session {
     pub(crate) fn explain_read(&self, error: SourceError, selector: &Selector) -> Failure {
         let is_denied = matches!(&error, SourceError::Read(error)
             if matches!(error.downcast_ref(), Some(AnalysisError::Rpc(error))
-                if error.is_text("permission denied")));
+                if error.is(errors::PERMISSION_DENIED)));
         let failure = self.explain(error);
         if !is_denied {
             return failure;

@@ -80,7 +80,7 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
     let backup = check(&args)?;
     let etcd = locate_etcd(args.etcd.as_deref().unwrap_or(Path::new("etcd")))?;
     let signals = signals::block(true).map_err(|error| Error::Thread(error.into()))?;
-    crate::inspect::discard_nonfatal_signals();
+    crate::signals::discard_nonfatal_signals();
     file_limit::raise();
     args.values.put("log-level", "warn");
     let log = Log::new(&args.values, false).map_err(Error::Flags)?;

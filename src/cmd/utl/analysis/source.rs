@@ -12,8 +12,8 @@ use crate::cmd::output::{Format, Look, legible};
 use crate::cmd::utl::source::{Purpose, Source};
 use crate::cmd::utl::{Context, Failure, hints};
 use crate::cmd::{Exit, Output, Voice};
+use crate::inspect::Opening;
 use crate::inspect::analysis::{FileSource, Rows};
-use crate::inspect::{self, Opening};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct SourceArgs {
@@ -115,7 +115,7 @@ pub(in crate::cmd) fn read_backup<T>(
     verify: Verify,
     read: impl FnOnce(StoredKeys<'_>) -> T,
 ) -> Result<T, String> {
-    inspect::exit_on_sigbus(Exit::CannotTell.code());
+    crate::signals::exit_on_sigbus(Exit::CannotTell.code());
     let mut context = Context {
         voice: Voice::Ours,
         write_out: String::new(),

@@ -10,7 +10,7 @@ use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::input::environment;
 use crate::cmd::utl::{Context, Failure};
 use crate::cmd::{Exit, Progress};
-use crate::inspect::TerminationHook;
+use crate::signals::TerminationHook;
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct BackupArgs {

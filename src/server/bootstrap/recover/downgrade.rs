@@ -6,7 +6,7 @@
 
 use crate::disk;
 use crate::pb::write::Release;
-use crate::server::bootstrap::start::version_of;
+use crate::server::cluster::version::version_of;
 use crate::server::write::apply::Applier;
 use crate::server::write::entry;
 use crate::server::write::propose::ClusterChange;

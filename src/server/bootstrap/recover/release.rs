@@ -2,10 +2,12 @@
 
 use std::path::Path;
 
-use super::{Database, Paths, Refused};
+use super::Database;
 use crate::pb::write::Release;
 use crate::schema::{StorageVersion, Version};
-use crate::server::bootstrap::start::Options;
+use crate::server::bootstrap::refused::Refused;
+use crate::server::options::Options;
+use crate::server::paths::Paths;
 use crate::server::write::entry;
 use crate::wal::{Cursor, Entry, RecordKind, SnapshotRecord, Wal};
 

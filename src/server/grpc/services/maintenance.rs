@@ -14,11 +14,11 @@ use crate::pb::etcdserverpb::{
     StatusRequest, StatusResponse, alarm_request::AlarmAction,
 };
 use crate::server::cluster::downgrade::Downgrade;
+use crate::server::cluster::version::VERSION;
 use crate::server::error::{Refused, texts};
 use crate::server::grpc::{Call, Outgoing, Table};
 use crate::server::maintenance::backup;
 use crate::server::net::context::Local;
-use crate::server::net::http::VERSION;
 use crate::server::node::{DefragmentError, NodeStatus};
 use crate::server::write::propose::Outcome;
 use crate::server::write::validate;

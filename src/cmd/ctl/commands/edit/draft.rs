@@ -12,7 +12,7 @@ use tempfile::TempDir;
 
 use crate::cmd::config;
 use crate::cmd::ctl::failure::Failure;
-use crate::server::ignore_signal;
+use crate::signals::ignore_signal;
 
 /// Returns the shell command that starts the user's editor.
 pub(super) fn editor() -> Result<OsString, Failure> {

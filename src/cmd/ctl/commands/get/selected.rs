@@ -1,7 +1,6 @@
 //! `get` with `--deleted`, `--namespace` or `--resource`, which takes more than one range request.
 
 use crate::analysis::Selector;
-use crate::client::analysis::ClusterSource;
 use crate::client::prefix_end;
 use crate::cmd::analysis::Get;
 use crate::cmd::analysis::deleted::DeletedView;
@@ -9,6 +8,7 @@ use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::Look;
 use crate::inspect::{Between, GetRequest, Keys, Order, SortBy};
+use crate::ops::analysis::ClusterSource;
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::store::{End, KeyRange};

@@ -3,9 +3,7 @@
 use prost::Message;
 
 use crate::analysis::{OnProgress, Scope, Selector};
-use crate::client::keys::range_of_prefix;
-use crate::client::range_cursor::RangeCursor;
-use crate::client::{Client, Code, Error};
+use crate::client::{Client, Code, Error, RangeCursor, range_of_prefix};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::KeyValue;
 

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-use super::syncer::Syncer;
-use crate::client::{Cause, Client, Code, Error, WatchError};
+use crate::client::{Cause, Client, Code, Error, Syncer, WatchError};
+use crate::pb::errors;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest, RequestOp, TxnRequest};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
@@ -144,7 +144,7 @@ impl<'a> Mirror<'a> {
                 let (key, value_size) = (put.key.clone(), put.value.len());
                 return Err(MirrorError::Put { key, value_size, source });
             }
-            let too_many = source.is_text("too many operations in txn request");
+            let too_many = source.is(errors::TOO_MANY_OPS);
             let over_limit = too_many || source.is_request_too_large();
             if !over_limit || !self.options.retry || batch.len() == 1 {
                 return Err(MirrorError::Txn(source));

@@ -11,10 +11,10 @@ use tokio::time::{Instant, sleep_until};
 
 use crate::analysis::Selector;
 use crate::analysis::browse::{Change, Update};
-use crate::client::analysis::AnalysisError;
-use crate::client::analysis::history::watch_of;
-use crate::client::analysis::scan::range_of;
 use crate::client::{Client, Watcher};
+use crate::ops::analysis::AnalysisError;
+use crate::ops::analysis::history::watch_of;
+use crate::ops::analysis::scan::range_of;
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::event::EventType;
 

@@ -11,7 +11,7 @@ use super::list::Lister;
 use crate::analysis::browse::{Listing, Page, Store, Update};
 use crate::analysis::{Selector, Source, SourceError};
 use crate::client::Client;
-use crate::client::analysis::ClusterSource;
+use crate::ops::analysis::ClusterSource;
 use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest};
 use crate::pb::mvccpb::KeyValue;
 

@@ -12,10 +12,8 @@ use super::checks::note_unchecked;
 use super::finding::{Finding, Severity};
 use super::membership::without;
 use super::survey::{Member, Survey, names};
-use crate::client::Client;
 use crate::client::members::{display_name, reason};
-use crate::client::transport::dial::try_connect;
-use crate::client::transport::endpoint::Endpoint;
+use crate::client::{Client, Endpoint};
 use crate::pb::etcdserverpb::{self as pb, MemberListRequest};
 
 /// Lists that differ are requested again after this time, because a change may be in progress.
@@ -72,7 +70,7 @@ async fn connect(client: &Client, endpoint: &str, urls: &[String]) -> Option<Res
     let is_local = Endpoint::parse(endpoint, false).is_local();
     let urls = urls.iter().map(|url| Endpoint::parse(url, false));
     let attempts = urls.filter(|url| is_local || !url.is_local()).map(async |url| {
-        let result = try_connect(&url, &client.core.balancer.shared.proxy, CONNECT_TIMEOUT).await;
+        let result = client.try_connect(&url, CONNECT_TIMEOUT).await;
         result.map_err(|cause| format!("{}: {cause}", url.text))
     });
     join_all(attempts).await.into_iter().reduce(Result::or)

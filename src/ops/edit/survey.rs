@@ -8,9 +8,9 @@ use std::ops::ControlFlow;
 use tokio::runtime::Runtime;
 
 use crate::analysis::{Fetch, NO_PROGRESS, ObjectFilter, Selector, Source, SourceError};
-use crate::client::analysis::{AnalysisError, ClusterSource};
 use crate::client::{Client, Code, Error};
 use crate::kubernetes::{Decoder, Inspection, KeyName, Location, Root};
+use crate::ops::analysis::{AnalysisError, ClusterSource};
 use crate::pb::etcdserverpb::LeaseTimeToLiveRequest;
 use crate::pb::mvccpb::KeyValue;
 

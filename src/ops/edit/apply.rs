@@ -7,8 +7,8 @@ use super::batches::batches;
 use super::{Action, Change, EditError, Plan, Summary, Writer};
 use crate::analysis::OnProgress;
 use crate::analysis::seed::KeyFile;
-use crate::client::rpc_errors::LEASE_EXISTS;
 use crate::client::{Client, Error};
+use crate::pb::errors;
 use crate::pb::etcdserverpb::LeaseGrantRequest;
 
 pub(crate) struct Applier<'a> {
@@ -87,7 +87,7 @@ impl Applier<'_> {
     async fn grant(&self, id: i64) -> Result<(), Error> {
         let Some(ttl) = self.leases.and_then(|file| file.ttl(id)) else { return Ok(()) };
         match self.client.lease_grant(LeaseGrantRequest { id, ttl }).await {
-            Err(error) if !error.is_text(LEASE_EXISTS) => Err(error),
+            Err(error) if !error.is(errors::LEASE_EXISTS) => Err(error),
             _ => Ok(()),
         }
     }

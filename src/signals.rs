@@ -1,4 +1,4 @@
-//! Signal handling for the tools that read and write files.
+//! Process-wide signal handling for the binaries.
 
 #![expect(unsafe_code, reason = "installs signal handlers; each block states why it is sound")]
 

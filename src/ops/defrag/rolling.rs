@@ -8,9 +8,10 @@ use super::condition::Condition;
 use super::disarm::{disarm, quota};
 use super::leadership::{is_leader, step_down, successor};
 use super::report::{DefragError, Event, Report};
+use crate::client::Client;
 use crate::client::choice::{Candidate, revision_read};
 use crate::client::members::header;
-use crate::client::{Client, rpc_errors};
+use crate::pb::errors;
 use crate::pb::etcdserverpb::{CompactionRequest, StatusResponse};
 
 /// A defragmented member has caught up when it lags by at most this many raft entries.
@@ -180,7 +181,7 @@ impl Run<'_> {
         if !self.options.dry_run {
             let request = CompactionRequest { revision, physical: true };
             match member.within(self.options.work_timeout).compact(request).await {
-                Err(error) if !error.is_text(rpc_errors::COMPACTED) => return Err(failed(error)),
+                Err(error) if !error.is(errors::COMPACTED) => return Err(failed(error)),
                 _ => {}
             }
         }

@@ -10,8 +10,8 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use super::{Action, Change};
-use crate::client::rpc_errors::{COMPACTED, LEASE_NOT_FOUND, TOO_MANY};
 use crate::client::{Client, Code, Error};
+use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     RangeRequest, RequestOp, TxnRequest, request_op::Request, response_op::Response,
 };
@@ -20,7 +20,6 @@ use crate::pb::mvccpb::KeyValue;
 // The initial limits of a transaction. Both are within etcd's default limits.
 const MAX_OPERATIONS: usize = 128;
 const MAX_BYTES: usize = 1 << 20;
-const TOO_MANY_OPERATIONS: &str = "too many operations in txn request";
 /// The first retry delay. The delay doubles with each retry, so the retries outlast an election.
 const FIRST_PAUSE: Duration = Duration::from_millis(100);
 const MAX_RETRIES: u32 = 5;
@@ -105,7 +104,7 @@ impl<'a> Writer<'a> {
                 // a retry, a change that is already applied therefore counts as written.
                 Ok(_) if self.retries > 0 => part = self.untouched(part, done).await?,
                 Ok(_) => part = self.untouched(part, &mut |it| done(not_written(it))).await?,
-                Err(error) if error.is_text(TOO_MANY_OPERATIONS) && length > 1 => {
+                Err(error) if error.is(errors::TOO_MANY_OPS) && length > 1 => {
                     self.max_operations = operations / 2;
                 }
                 Err(error) if error.is_request_too_large() => match length {
@@ -113,7 +112,7 @@ impl<'a> Writer<'a> {
                     _ => self.max_bytes = part.iter().map(Change::size).sum::<usize>() / 2,
                 },
                 // The error does not name the lease, so halve the batch until one change fails.
-                Err(error) if error.is_text(LEASE_NOT_FOUND) => match length {
+                Err(error) if error.is(errors::LEASE_NOT_FOUND) => match length {
                     1 => done(skip(part.remove(0), Action::Expired)),
                     _ => max_changes = length / 2,
                 },
@@ -197,7 +196,7 @@ impl<'a> Writer<'a> {
             match self.ranges(ranges.by_ref().take(MAX_OPERATIONS).collect()).await {
                 Ok(pairs) if pairs.is_empty() => return Ok(false),
                 Ok(pairs) if pairs.iter().all(Option::is_none) => {}
-                Err(error) if !error.is_text(COMPACTED) => return Err(error),
+                Err(error) if !error.is(errors::COMPACTED) => return Err(error),
                 _ => return Ok(true),
             }
         }
@@ -224,7 +223,7 @@ impl<'a> Writer<'a> {
                     }));
                     rest = &rest[length..];
                 }
-                Err(error) if error.is_text(TOO_MANY_OPERATIONS) && length > 1 => {
+                Err(error) if error.is(errors::TOO_MANY_OPS) && length > 1 => {
                     length /= 2;
                     self.max_operations = length;
                 }
@@ -239,10 +238,10 @@ impl<'a> Writer<'a> {
     /// used up, or the cluster has never replied.
     async fn pause(&mut self, error: Error) -> Result<(), Error> {
         let is_transient = error.is_transient()
-            || error.is_text(TOO_MANY)
+            || error.is(errors::TOO_MANY_REQUESTS)
             || error.code() == Code::DeadlineExceeded
             // etcd 3.4 reports a timeout with the code `Unknown`.
-            || error.is_text("context deadline exceeded");
+            || error.is(errors::DEADLINE);
         if !is_transient || self.revision == 0 || self.retries == MAX_RETRIES {
             return Err(error);
         }

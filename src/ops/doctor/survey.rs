@@ -297,7 +297,7 @@ async fn examine(
     join_all(members.iter_mut().map(async |member| {
         let Ok(state) = &mut member.state else { return };
         state.lag = committed.saturating_sub(state.status.raft_applied_index);
-        let certificate = client.core.channel(&member.endpoint).server_certificate();
+        let certificate = client.server_certificate(&member.endpoint);
         state.certificate_expiry = certificate.as_deref().and_then(expiry);
         let page = match pages.get(&member.id) {
             Some(page) => Ok(page.clone()),
@@ -327,7 +327,7 @@ fn read_metrics(page: Result<String, String>, state: &mut State) {
 
 /// Returns a member's quota. The status reply has it since etcd 3.6, and older servers have only
 /// the metric.
-pub(in crate::client) fn quota_of(status: &StatusResponse, metrics: &str) -> Option<i64> {
+pub(in crate::ops) fn quota_of(status: &StatusResponse, metrics: &str) -> Option<i64> {
     let metric = prometheus::value(metrics, QUOTA_METRIC).unwrap_or(0.0) as i64;
     [status.db_size_quota, metric].into_iter().find(|quota| *quota > 0)
 }
@@ -337,7 +337,7 @@ fn local_certificates(client: &Client) -> Vec<(&'static str, i64)> {
         let certificates = path.and_then(|path| read_certificates(path).ok()).unwrap_or_default();
         certificates.into_iter().filter_map(|der| expiry(&der))
     };
-    let tls = &client.core.config.tls;
+    let tls = &client.config().tls;
     let own = expiries(tls.cert.as_deref()).min().map(|at| ("the client certificate", at));
     // A CA bundle may include retired certificates, so only the latest expiry counts.
     let authority = expiries(tls.ca.as_deref()).max().map(|at| ("the CA certificate", at));

@@ -34,7 +34,7 @@ pub(crate) async fn check_access(
 ///
 /// Returns `None` if the selector would be empty, or if the roles cannot be fetched.
 pub(crate) async fn readable_keys(client: &Client) -> Option<(Selector, u64)> {
-    let config = &client.core.config;
+    let config = client.config();
     let name = match &config.identity {
         Identity::Password { user, .. } => user.clone(),
         Identity::None => common_name(read_certificates(config.tls.cert.as_ref()?).ok()?.first()?)?,

@@ -12,6 +12,7 @@ use crate::analysis::{
     SourceError, Stream,
 };
 use crate::client::{Client, Error};
+use crate::pb::errors;
 use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest, ResponseHeader};
 use crate::pb::mvccpb::KeyValue;
 
@@ -87,7 +88,7 @@ impl<'r> ClusterSource<'r> {
             let pair = newer.take().filter(|pair| pair.version > 1)?;
             match self.runtime.block_on(self.value_before(pair.key, pair.mod_revision)) {
                 Ok(value) => value.inspect(|value| newer = Some(value.pair.clone())).map(Ok),
-                Err(error) if error.is_text("mvcc: required revision has been compacted") => None,
+                Err(error) if error.is(errors::COMPACTED) => None,
                 Err(error) => Some(Err(error.into())),
             }
         }))

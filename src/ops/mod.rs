@@ -1,0 +1,9 @@
+//! Operations on a live cluster that take many client calls.
+//!
+//! Nothing here prints. Each operation returns a result or reports events, and `cmd` formats them.
+
+pub(crate) mod analysis;
+pub(crate) mod defrag;
+pub(crate) mod doctor;
+pub(crate) mod edit;
+pub(crate) mod mirror;

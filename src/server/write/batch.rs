@@ -1,0 +1,59 @@
+//! What the apply stage reports about a batch, and the callbacks that it takes.
+
+use std::sync::Arc;
+
+use super::propose::{Outcome, Unanswered, Waiter, WriteRequest};
+use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
+use crate::server::metrics::Tally;
+use crate::store::{self, PublishedRows, View};
+
+/// Evaluates a range operation of a transaction, and returns a response without a header. The
+/// server uses `read::range`.
+pub type RangeFn = fn(&View, &RangeRequest) -> Result<RangeResponse, store::Error>;
+
+/// The changes that one batch made to the key space.
+#[derive(Debug)]
+pub struct Changes {
+    /// The state right after the batch.
+    pub view: Arc<View>,
+    /// The rows that the batch added, in revision order.
+    pub rows: PublishedRows,
+}
+
+/// A change to a lease. Changes are reported in WAL order.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LeaseChange {
+    /// A lease was granted, or was loaded at startup. `ttl` is in seconds and is at least the
+    /// minimum TTL. `remaining` is the checkpointed TTL, or 0.
+    Granted {
+        id: i64,
+        ttl: i64,
+        remaining: i64,
+    },
+    Revoked {
+        id: i64,
+    },
+    Checkpointed {
+        id: i64,
+        remaining: i64,
+    },
+}
+
+/// A callback for lease changes. It runs in the apply stage, after the view is published and
+/// before the replies are sent, so it must not block.
+pub type LeaseHook = Arc<dyn Fn(&[LeaseChange]) + Send + Sync>;
+
+/// The results of a batch, before they are delivered to clients.
+#[derive(Debug)]
+pub struct BatchResult {
+    pub changes: Arc<Changes>,
+    pub outcomes: Vec<(Waiter, Result<Outcome, Unanswered>)>,
+    pub leases: Vec<LeaseChange>,
+    /// NOSPACE alarm requests that the server should propose next.
+    pub proposals: Vec<WriteRequest>,
+    /// The number of entries by request type and success.
+    pub tally: Tally,
+    /// The compacted revision just before the batch's last compaction, or -1 if the store had never
+    /// been compacted. `None` if the batch had no compaction.
+    pub compacted_before: Option<i64>,
+}
