@@ -5,9 +5,9 @@ use std::io::Write;
 use std::ops::Deref;
 use std::path::{Path, PathBuf};
 
-use super::compat::cobra::BEYOND;
-use super::output::legible;
-use super::{Progress, Voice};
+use super::compat::cobra::NATIVE_ONLY;
+use super::output::escape_controls;
+use super::{Mode, Progress};
 use crate::backup::{self, Environment};
 use crate::cmd::output::stderr;
 use crate::input::{self, Input, Options};
@@ -19,13 +19,13 @@ use crate::signals::TerminationHook;
 #[derive(Debug, Clone, Default, PartialEq, Eq, clap::Args)]
 pub(crate) struct InputArgs {
     /// File or directory to read inside an archive
-    #[arg(long, global = true, value_name = "path", help_heading = BEYOND)]
+    #[arg(long, global = true, value_name = "path", help_heading = NATIVE_ONLY)]
     pub(crate) archive_path: Option<PathBuf>,
     /// Largest unpacked size to accept (default 128GiB)
-    #[arg(long, global = true, value_name = "size", value_parser = parse_size, help_heading = BEYOND)]
+    #[arg(long, global = true, value_name = "size", value_parser = parse_size, help_heading = NATIVE_ONLY)]
     pub(crate) max_unpacked_size: Option<u64>,
     /// Most archive entries to accept (default 100000)
-    #[arg(long, global = true, value_name = "uint", help_heading = BEYOND)]
+    #[arg(long, global = true, value_name = "uint", help_heading = NATIVE_ONLY)]
     pub(crate) max_archive_entries: Option<u64>,
 }
 
@@ -72,19 +72,19 @@ pub(crate) fn environment() -> Environment {
 /// Opens a path, a URL or a continuous backup, and shows a progress bar if that takes work.
 ///
 /// Call it outside the async runtime, because a download blocks.
-pub(crate) fn open(path: &Path, options: &Options, voice: Voice) -> Result<Opened, input::Error> {
+pub(crate) fn open(path: &Path, options: &Options, mode: Mode) -> Result<Opened, input::Error> {
     super::period::check_input_age(path);
     let unpacking = OnceCell::new();
     let (input, choice) = backup::open_input(path, options, &environment(), &|done, total| {
         let (_, progress) = unpacking.get_or_init(|| {
             let cleanup = TerminationHook::install(input::remove_all_before_exit);
-            (cleanup, Progress::until_done(voice, "unpacking"))
+            (cleanup, Progress::start(mode, "unpacking"))
         });
         progress.set_total_bytes(total.unwrap_or(0));
         progress.set_position(done);
     })?;
     let cleanup = unpacking.into_inner().map(|(cleanup, _)| cleanup);
-    let name = legible(input.name()).to_string();
+    let name = escape_controls(input.name()).to_string();
     if let Some(choice) = choice {
         let _ = writeln!(stderr(), "{name}: {choice}");
     } else if path.is_dir() && input.path() != path {

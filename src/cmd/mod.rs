@@ -14,6 +14,7 @@ pub mod dump_db;
 pub mod dump_logs;
 mod exit;
 mod input;
+mod mode;
 mod number;
 pub mod output;
 mod password;
@@ -22,11 +23,14 @@ mod progress;
 pub mod serve;
 mod systemd;
 pub mod utl;
+mod voice;
 
 pub use crate::pb::quote::{self, printable, quote, quote_open};
-pub use compat::mode::Voice;
 pub use compat::{cobra, go_flags};
 pub use definitions::definitions;
 pub use exit::Exit;
+use mode::Mode;
 pub use output::Output;
 pub use progress::Progress;
+#[doc(hidden)]
+pub use voice::Voice;

@@ -4,7 +4,7 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::time::Duration;
 
-use super::output::legible;
+use super::output::escape_controls;
 use crate::backup::{Time, split_location};
 use crate::duration;
 
@@ -32,7 +32,7 @@ fn warn_about_months(text: &str) {
         let _ = writeln!(
             io::stderr(),
             "warning: M in \"{}\" means months; write m for minutes, or \"months\" to hide this warning",
-            legible(text)
+            escape_controls(text)
         );
     }
 }

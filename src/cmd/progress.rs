@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-use super::Voice;
+use super::Mode;
 
 /// Most commands finish within this time and draw nothing.
 const DELAY: Duration = Duration::from_secs(1);
@@ -35,8 +35,8 @@ impl Progress {
     /// Starts an indicator for a command that prints only when it is done.
     ///
     /// It is hidden if stderr is not a terminal, and in compatibility mode.
-    pub fn until_done(voice: Voice, activity: &str) -> Self {
-        if voice == Voice::Original || !io::stderr().is_terminal() {
+    pub(crate) fn start(mode: Mode, activity: &str) -> Self {
+        if mode == Mode::Compat || !io::stderr().is_terminal() {
             return Self::default();
         }
         let (stop, stopped) = mpsc::channel();
@@ -50,8 +50,8 @@ impl Progress {
     /// Starts an indicator for a command that prints as it goes.
     ///
     /// It is also hidden if stdout is a terminal, where the two would overwrite each other.
-    pub fn while_printing(voice: Voice, activity: &str) -> Self {
-        if io::stdout().is_terminal() { Self::default() } else { Self::until_done(voice, activity) }
+    pub(crate) fn start_while_printing(mode: Mode, activity: &str) -> Self {
+        if io::stdout().is_terminal() { Self::default() } else { Self::start(mode, activity) }
     }
 
     /// Sets the amount of work, in any unit.

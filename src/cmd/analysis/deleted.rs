@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use bytes::Bytes;
 
 use super::{KubernetesPrinter, count};
-use crate::cmd::output::{Format, Look, Show, json, kv, stderr, table};
+use crate::cmd::output::{Format, OutputOptions, Show, json, kv, stderr, table};
 use crate::inspect::GetRequest;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys};
 use crate::pb::mvccpb::KeyValue;
@@ -51,7 +51,7 @@ impl<R> Show for DeletedView<'_, R> {
     const OURS: &'static [Format] = &[Format::Raw, Format::Grid];
     const IS_LIST: bool = true;
 
-    fn simple(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         if self.request.count_only {
             return writeln!(out, "{}", self.found.count);
         }
@@ -60,7 +60,7 @@ impl<R> Show for DeletedView<'_, R> {
             if let Some(printer) = self.printer {
                 return printer.write_pair(&pair, out);
             }
-            if !look.value_only && !look.keys_only {
+            if !output.value_only && !output.keys_only {
                 let [deleted, written] = [key.deleted_revision.unwrap_or(0), pair.mod_revision]
                     .map(|revision| match revision {
                         0 => "an unknown revision".to_owned(),
@@ -69,7 +69,7 @@ impl<R> Show for DeletedView<'_, R> {
                 let mark = if key.outcome_unknown { " (outcome unknown)" } else { "" };
                 writeln!(out, "# deleted at {deleted}, last written at {written}{mark}")?;
             }
-            kv::simple_pair(&pair, look, out)
+            kv::simple_pair(&pair, output, out)
         })
     }
 
@@ -92,7 +92,7 @@ impl<R> Show for DeletedView<'_, R> {
     }
 
     /// Has the shape of a range response, with `deleted_revision` added to each pair.
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             object.object("header", |header| header.int("revision", self.revision))?;
             object.list("kvs", self.keys(), |out, key| {

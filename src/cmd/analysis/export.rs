@@ -16,7 +16,7 @@ use crate::analysis::{
     Choice, Deletions, Fetch, NO_PROGRESS, ObjectFilter, Selector, Source, SourceError, undelete,
 };
 use crate::client::snapshot::Compression;
-use crate::cmd::{Progress, Voice};
+use crate::cmd::{Mode, Progress};
 use crate::kubernetes::Decoder;
 
 /// How many missing keys are looked up in the history for a hint.
@@ -122,8 +122,8 @@ impl Export<'_> {
     ) -> Result<ExportSummary, SourceError> {
         let fill = |writer: &mut Writer<'_>, findings: &mut Findings| {
             let progress = match self.flags.path() {
-                Some(_) => Progress::until_done(Voice::Ours, "exporting"),
-                None => Progress::while_printing(Voice::Ours, "exporting"),
+                Some(_) => Progress::start(Mode::Native, "exporting"),
+                None => Progress::start_while_printing(Mode::Native, "exporting"),
             };
             let update = |done, total| progress.update(done, total);
             if self.flags.deleted {

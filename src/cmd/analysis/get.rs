@@ -8,7 +8,7 @@ use bytes::Bytes;
 use super::deleted::{DeletedView, warn_compacted};
 use super::{Coverage, KubernetesPrinter, note};
 use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source, SourceError, sort_and_limit};
-use crate::cmd::output::{Look, RangeWriter, ShowError, write_count};
+use crate::cmd::output::{OutputOptions, RangeWriter, ShowError, write_count};
 use crate::inspect::analysis::{DeletedKey, DeletedKeys, arrange};
 use crate::inspect::{GetRequest, Order, SortBy};
 use crate::pb::etcdserverpb::ResponseHeader;
@@ -22,7 +22,7 @@ pub(crate) struct Get<'a> {
     pub(crate) selector: &'a Selector,
     pub(crate) request: &'a GetRequest,
     pub(crate) header: ResponseHeader,
-    pub(crate) look: Look,
+    pub(crate) output: OutputOptions,
     pub(crate) printer: Option<&'a KubernetesPrinter>,
 }
 
@@ -46,7 +46,7 @@ impl Get<'_> {
         let pairs = source.scan(self.selector, fetch, NO_PROGRESS)?;
         let mut writer = match request.count_only || self.printer.is_some() {
             true => None,
-            false => Some(RangeWriter::begin(self.look, Some(&self.header), out)?),
+            false => Some(RangeWriter::begin(self.output, Some(&self.header), out)?),
         };
         let mut write = |mut pair: KeyValue| {
             if request.keys_only {
@@ -90,7 +90,7 @@ impl Get<'_> {
         if let Some(writer) = writer {
             writer.end(passed > limit, count, out)?;
         } else if request.count_only {
-            write_count(count, Some(&self.header), &self.look, out)?;
+            write_count(count, Some(&self.header), &self.output, out)?;
         }
         out.flush()?;
         if self.selector.objects().is_set() {
@@ -131,7 +131,7 @@ impl Get<'_> {
             );
         }
         let view = DeletedView { revision: self.header.revision, load, request, found, printer };
-        match self.look.show(&view, out) {
+        match self.output.show(&view, out) {
             Ok(()) => Ok(view.has_keys()),
             Err(ShowError::Io(error)) => Err(error.into()),
             Err(error) => Err(SourceError::other(error.to_string())),

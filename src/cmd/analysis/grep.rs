@@ -14,8 +14,8 @@ use super::{
 };
 use crate::analysis::json::member;
 use crate::analysis::{Fetch, Found, MatchOptions, Matcher, Selector, Source, SourceError};
-use crate::cmd::output::legible;
-use crate::cmd::{Exit, Progress, Voice};
+use crate::cmd::output::escape_controls;
+use crate::cmd::{Exit, Mode, Progress};
 use crate::kubernetes::Decoder;
 use crate::pb::mvccpb::KeyValue;
 
@@ -168,7 +168,7 @@ impl Grep<'_> {
                 found.is_match()
             }
         };
-        let progress = Progress::while_printing(Voice::Ours, "searching");
+        let progress = Progress::start_while_printing(Mode::Native, "searching");
         let update = |done, total| progress.update(done, total);
         let needs_values = !flags.searches_only("keys");
         let fetch = if needs_values { Fetch::Matching(&accepts) } else { Fetch::Keys };
@@ -247,7 +247,7 @@ fn write_key(
         return writeln!(out, "{key}");
     }
     lines.iter().try_for_each(|line| match str::from_utf8(line) {
-        Ok(text) => writeln!(out, "{key}:{}", legible(text)),
+        Ok(text) => writeln!(out, "{key}:{}", escape_controls(text)),
         Err(_) => writeln!(out, "{key}:{}", escape(line)),
     })
 }

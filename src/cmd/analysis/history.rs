@@ -7,7 +7,7 @@ use super::{
     KubernetesArgs, KubernetesFormat, KubernetesPrinter, Positional, SelectorArgs, escape,
 };
 use crate::analysis::{KeyHistory, Scope, Selector, SourceError};
-use crate::cmd::output::{Format, Look, Show, diff, json, kv};
+use crate::cmd::output::{Format, OutputOptions, Show, diff, json, kv};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
 #[derive(Debug, clap::Args)]
@@ -41,20 +41,20 @@ impl HistoryFlags {
         &self,
         selector: &Selector,
         write_out: &str,
-        look: &Look,
+        output: &OutputOptions,
         decodes: bool,
     ) -> Result<HistoryStyle, String> {
-        if self.kubernetes.is_set() && look.format != Format::Simple {
+        if self.kubernetes.is_set() && output.format != Format::Simple {
             return Err(KubernetesArgs::UNUSED.into());
         }
-        if self.decode && look.format != Format::Simple {
+        if self.decode && output.format != Format::Simple {
             return Err(
                 "--decode applies to the default format; use -w k8s-json for decoded JSON".into()
             );
         }
         let named = KubernetesFormat::named(write_out);
         let decodes =
-            (decodes && (self.diff || !look.hex)) || self.decode || self.kubernetes.is_set();
+            (decodes && (self.diff || !output.hex)) || self.decode || self.kubernetes.is_set();
         let format = named.or(decodes.then_some(KubernetesFormat::Yaml));
         let printer = format.map(|format| self.kubernetes.printer(format)).transpose();
         let printer = printer.map_err(|error| error.to_string())?;
@@ -114,10 +114,15 @@ impl HistoryView<'_> {
         Ok(())
     }
 
-    fn write_value(&self, pair: &KeyValue, look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn write_value(
+        &self,
+        pair: &KeyValue,
+        output: &OutputOptions,
+        out: &mut dyn Write,
+    ) -> io::Result<()> {
         match self.style.printer.as_ref() {
             Some(printer) => printer.write_value(pair, out),
-            None if look.hex => writeln!(out, "{}", escape(&pair.value)),
+            None if output.hex => writeln!(out, "{}", escape(&pair.value)),
             None => {
                 out.write_all(pair.value.strip_suffix(b"\n").unwrap_or(&pair.value))?;
                 writeln!(out)
@@ -129,7 +134,7 @@ impl HistoryView<'_> {
 impl Show for HistoryView<'_> {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
 
-    fn simple(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         if let Some(printer) =
             self.style.printer.as_ref().filter(|_| self.style.as_events && !self.style.diff)
         {
@@ -183,7 +188,7 @@ impl Show for HistoryView<'_> {
                     printer.write_diff(&pair.key, [&old.value, &pair.value], out)?
                 }
                 (Some(old), None) => diff::write(&old.value, &pair.value, out)?,
-                (None, _) if kind == EventType::Put => self.write_value(&pair, look, out)?,
+                (None, _) if kind == EventType::Put => self.write_value(&pair, output, out)?,
                 (None, _) => {}
             }
             previous = Some(pair);
@@ -191,7 +196,7 @@ impl Show for HistoryView<'_> {
         Ok(())
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             object.int("compactRevision", self.history.compact_revision)?;
             object.list("events", &Vec::from_iter(0..self.history.len), |out, &item| {

@@ -12,7 +12,7 @@ use super::escape;
 use crate::analysis::decode_under;
 use crate::analysis::json::member;
 use crate::cmd::compat::cobra;
-use crate::cmd::output::{diff, legible, stderr, yaml};
+use crate::cmd::output::{diff, escape_controls, stderr, yaml};
 use crate::kubernetes::{
     ConfigError, DecodeError, Decoder, Keyring, Root, hide_managed_fields, mask_secret,
 };
@@ -25,10 +25,10 @@ const MAX_WARNINGS: usize = 100;
 #[derive(Debug, Clone, Default, clap::Args)]
 pub(crate) struct KubernetesArgs {
     /// Decrypt Kubernetes objects with the keys in this EncryptionConfiguration
-    #[arg(long, value_name = "file", help_heading = cobra::BEYOND)]
+    #[arg(long, value_name = "file", help_heading = cobra::NATIVE_ONLY)]
     pub(crate) encryption_config: Option<PathBuf>,
     /// Show the data of decoded Kubernetes Secrets instead of masking it
-    #[arg(long, help_heading = cobra::BEYOND)]
+    #[arg(long, help_heading = cobra::NATIVE_ONLY)]
     pub(crate) show_secrets: bool,
 }
 
@@ -254,11 +254,11 @@ impl KubernetesPrinter {
             line
         };
         // A closed stderr must not stop the output.
-        let _ = writeln!(stderr(), "warning: {}", legible(&text));
+        let _ = writeln!(stderr(), "warning: {}", escape_controls(&text));
     }
 }
 
 /// Escapes everything that a terminal would interpret, except line breaks and tabs in text.
 fn readable(value: &[u8]) -> String {
-    str::from_utf8(value).map_or_else(|_| escape(value), |text| legible(text).into_owned())
+    str::from_utf8(value).map_or_else(|_| escape(value), |text| escape_controls(text).into_owned())
 }

@@ -9,7 +9,7 @@ use super::{SummaryFormat, count, warn_empty};
 use crate::analysis::json::member;
 use crate::analysis::{Group, LargeKey, Query, Source, SourceError, UsageSummary, live_usage};
 use crate::cmd::output::humanize;
-use crate::cmd::{Progress, Voice};
+use crate::cmd::{Mode, Progress};
 use crate::pb::etcdserverpb::StatusResponse;
 
 pub(crate) struct LiveTop {
@@ -24,7 +24,7 @@ pub(crate) struct LiveTop {
 
 impl LiveTop {
     pub(crate) fn read(source: &dyn Source, query: &Query) -> Result<Self, SourceError> {
-        let progress = Progress::until_done(Voice::Ours, "reading keys");
+        let progress = Progress::start(Mode::Native, "reading keys");
         let (usage, most_rewritten) =
             live_usage(source, query, &|done, total| progress.update(done, total))?;
         drop(progress);

@@ -7,7 +7,7 @@ use std::path::Path;
 use super::{escape, note};
 use crate::analysis::{ObjectFilter, Selector};
 use crate::backup;
-use crate::cmd::compat::cobra::{BARE_PREFIX, BEYOND};
+use crate::cmd::compat::cobra::{BARE_PREFIX, NATIVE_ONLY};
 use crate::kubernetes::{ResourceName, Root};
 
 /// The start of the error for a positional argument that selects nothing.
@@ -140,13 +140,13 @@ impl SelectorArgs {
 #[derive(Debug, Clone, Default, clap::Args)]
 pub(crate) struct ObjectArgs {
     /// Select a Kubernetes namespace and its objects (repeatable)
-    #[arg(long, value_name = "name", help_heading = BEYOND)]
+    #[arg(long, value_name = "name", help_heading = NATIVE_ONLY)]
     namespace: Vec<String>,
     /// Select a Kubernetes resource, such as pods or widgets.example.com (repeatable)
-    #[arg(long, value_name = "name", help_heading = BEYOND)]
+    #[arg(long, value_name = "name", help_heading = NATIVE_ONLY)]
     resource: Vec<String>,
     /// The API server's --etcd-prefix, if it is not /registry (repeatable)
-    #[arg(long, value_name = "string", help_heading = BEYOND)]
+    #[arg(long, value_name = "string", help_heading = NATIVE_ONLY)]
     k8s_root: Vec<OsString>,
 }
 

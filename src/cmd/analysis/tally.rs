@@ -5,14 +5,14 @@ use std::fmt::Display;
 use std::io::Write;
 
 use super::{count, escape};
-use crate::cmd::output::{legible, stderr};
+use crate::cmd::output::{escape_controls, stderr};
 
 const MAX_MESSAGES: usize = 20;
 const LISTED_KEYS: usize = 5;
 
 /// Prints a line on stderr. A closed stderr does not stop the command.
 pub(crate) fn note(message: impl Display) {
-    let _ = writeln!(stderr(), "{}", legible(&message.to_string()));
+    let _ = writeln!(stderr(), "{}", escape_controls(&message.to_string()));
 }
 
 /// Counts keys by message, and keeps the first few keys of each in key order.

@@ -6,8 +6,8 @@ use std::os::unix::ffi::OsStrExt;
 
 use super::{Coverage, Positional, SelectorArgs};
 use crate::analysis::{Fetch, KeyTree, Scope, Selector, Source, SourceError};
-use crate::cmd::output::{Format, Look, Show, json, printable_bytes};
-use crate::cmd::{Progress, Voice};
+use crate::cmd::output::{Format, OutputOptions, Show, json, printable_bytes};
+use crate::cmd::{Mode, Progress};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct TreeFlags {
@@ -60,7 +60,7 @@ impl TreeFlags {
         };
         let depth = if self.depth == 0 { usize::MAX } else { self.depth };
         let mut root = KeyTree::default();
-        let progress = Progress::until_done(Voice::Ours, "reading keys");
+        let progress = Progress::start(Mode::Native, "reading keys");
         let coverage = Coverage::new(selector);
         for pair in
             source.scan(selector, Fetch::Keys, &|done, total| progress.update(done, total))?
@@ -114,13 +114,13 @@ impl KeyTree {
 impl Show for Tree {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let name = if self.name.is_empty() { &b"."[..] } else { &self.name };
         writeln!(out, "{}", self.root.label(name, self.count))?;
         self.root.draw("", self.count, out)
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         self.root.json(&self.name, out)
     }
 }
@@ -136,7 +136,7 @@ mod tests {
         }
         let tree = Tree { name: b"/r/".to_vec(), root, count };
         let mut out = Vec::new();
-        tree.simple(&Look::of(Format::Simple), &mut out).unwrap();
+        tree.simple(&OutputOptions::of(Format::Simple), &mut out).unwrap();
         String::from_utf8(out).unwrap()
     }
 
@@ -165,10 +165,10 @@ mod tests {
         }
         let tree = Tree { name: b"/".to_vec(), root, count: false };
         let (mut drawn, mut json) = (Vec::new(), Vec::new());
-        tree.simple(&Look::of(Format::Simple), &mut drawn).unwrap();
+        tree.simple(&OutputOptions::of(Format::Simple), &mut drawn).unwrap();
         let drawn = String::from_utf8(drawn).unwrap();
         assert_eq!(drawn, "/\n├── \\n\n├── \\\\n\n├── \\\\xff\n└── \\xff\n");
-        tree.json(&Look::of(Format::Json), &mut json).unwrap();
+        tree.json(&OutputOptions::of(Format::Json), &mut json).unwrap();
         let json: serde_json::Value = serde_json::from_slice(&json).unwrap();
         let names: Vec<_> = (0..4)
             .map(|at| &json["children"][at])
@@ -183,8 +183,8 @@ mod tests {
         root.add("a/".repeat(100_000).as_bytes(), b"/", usize::MAX);
         assert_eq!(root.keys, 1);
         let tree = Tree { name: b"/r/".to_vec(), root, count: false };
-        let look = Look::of(Format::Json);
-        tree.simple(&look, &mut io::sink()).unwrap();
-        tree.json(&look, &mut io::sink()).unwrap();
+        let output = OutputOptions::of(Format::Json);
+        tree.simple(&output, &mut io::sink()).unwrap();
+        tree.json(&output, &mut io::sink()).unwrap();
     }
 }

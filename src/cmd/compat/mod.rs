@@ -4,7 +4,6 @@ pub mod cobra;
 pub(crate) mod go_args;
 pub mod go_flags;
 pub(crate) mod go_log;
-pub(crate) mod mode;
 mod os_error;
 pub(crate) mod zap;
 

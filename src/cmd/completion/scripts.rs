@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::io::{self, Write};
 
-use crate::cmd::Voice;
+use crate::cmd::Mode;
 use crate::cmd::compat::cobra::Style;
 
 pub(in crate::cmd) const SHELLS: &[&str] = &["bash", "zsh", "fish", "powershell"];
@@ -12,7 +12,7 @@ pub(in crate::cmd) const SHELLS: &[&str] = &["bash", "zsh", "fish", "powershell"
 pub(in crate::cmd) fn script(
     args: &[OsString],
     style: &Style,
-    voice: Voice,
+    mode: Mode,
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let script = match args.first().and_then(|shell| shell.to_str()) {
@@ -21,9 +21,9 @@ pub(in crate::cmd) fn script(
         Some("fish") => include_str!("script.fish"),
         _ => include_str!("script.ps1"),
     };
-    let name = match voice {
-        Voice::Original => style.name,
-        Voice::Ours => style.our_name,
+    let name = match mode {
+        Mode::Compat => style.name,
+        Mode::Native => style.our_name,
     };
     let script = script.replace("%NAME%", name).replace("%FUNCTION%", &name.replace('-', "_"));
     out.write_all(script.as_bytes())

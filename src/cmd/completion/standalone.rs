@@ -6,9 +6,9 @@ use std::io;
 use clap::Command;
 
 use super::{SHELLS, script};
-use crate::cmd::compat::cobra::{self, Said, Style};
-use crate::cmd::ctl::{say, unwritable};
-use crate::cmd::{Exit, Voice};
+use crate::cmd::compat::cobra::{self, Message, Style};
+use crate::cmd::ctl::{print_message, unwritable};
+use crate::cmd::{Exit, Mode};
 
 /// Returns the definition of the `completion` command of `tool`.
 pub(in crate::cmd) fn command(tool: &str) -> Command {
@@ -32,23 +32,23 @@ pub(in crate::cmd) fn intercept(
             let arg = arg.global(is_inherited);
             if arg.is_require_equals_set() { arg.value_name("bool") } else { arg }
         });
-        return Some(say(&cobra::complete(&root, &style, args, &|_| None)));
+        return Some(print_message(&cobra::complete(&root, &style, args, &|_| None)));
     }
     let (name, rest) = args.split_first().filter(|(name, _)| *name == "completion")?;
     let help = command(tool).render_help().to_string();
     Some(match rest {
         [shell] if SHELLS.iter().any(|known| shell == known) => {
-            let written = script(rest, &style, Voice::Ours, &mut io::stdout());
+            let written = script(rest, &style, Mode::Native, &mut io::stdout());
             written.map_or_else(|error| unwritable(&error), |()| Exit::Success)
         }
         // The input of `ek-dump-logs` can have this name.
         _ if std::path::Path::new(name).exists() => return None,
         [flag] if flag == "-h" || flag == "--help" => {
-            say(&Said { stdout: help, stderr: String::new(), exit: Exit::Success })
+            print_message(&Message { stdout: help, stderr: String::new(), exit: Exit::Success })
         }
         _ => {
             let stderr = format!("Error: expected one of these shells: {}\n", SHELLS.join(", "));
-            say(&Said { stdout: String::new(), stderr, exit: Exit::Error })
+            print_message(&Message { stdout: String::new(), stderr, exit: Exit::Error })
         }
     })
 }

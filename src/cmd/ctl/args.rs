@@ -7,10 +7,11 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::time::Instant;
 
 use super::failure::Failure;
-use super::session::{Session, complain};
+use super::session::Session;
 use crate::client::{self, RecipeError, Session as Lease};
 use crate::cmd::compat::go_flags::quoted;
-use crate::cmd::{Exit, Voice};
+use crate::cmd::output::write_stderr;
+use crate::cmd::{Exit, Mode};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::LeaseGrantRequest;
 
@@ -23,9 +24,9 @@ pub(crate) fn text(arg: &OsStr) -> Result<String, Failure> {
 }
 
 /// In native mode, warns about arguments that etcdctl would ignore silently.
-pub(crate) fn warn_ignored(arguments: &[OsString], voice: Voice) {
-    if voice == Voice::Ours && !arguments.is_empty() {
-        complain(&format!("warning: {}\n", ignored_message(arguments)));
+pub(crate) fn warn_ignored(arguments: &[OsString], mode: Mode) {
+    if mode == Mode::Native && !arguments.is_empty() {
+        write_stderr(&format!("warning: {}\n", ignored_message(arguments)));
     }
 }
 
@@ -49,7 +50,7 @@ pub(crate) async fn grant_ordered_lease(
 ) -> Result<Lease, Failure> {
     // Native mode applies the command timeout and requires a leader. No lock is held yet, so
     // failing early loses nothing.
-    let native = session.voice == Voice::Ours;
+    let native = session.mode == Mode::Native;
     let client = if native { session.client.require_leader(true) } else { session.client.clone() };
     let granting = if native { client.within(session.timeout()) } else { client.clone() };
     let granting = by.map_or(granting.clone(), |by| granting.by(by));
@@ -79,7 +80,7 @@ pub(crate) fn recipe_failure(error: &RecipeError, session: &Session) -> Failure 
 /// Reports a failed revocation, unless the lease no longer exists.
 pub(crate) fn report_failed_revoke(error: &client::Error) {
     if !error.is(errors::LEASE_NOT_FOUND) {
-        complain(&format!(
+        write_stderr(&format!(
             "note: could not revoke the lease, so it will expire on its own: {error}\n"
         ));
     }

@@ -12,7 +12,7 @@ use super::commands::{
     make_mirror, member, move_leader, put, revert, role, snapshot, top, tree, txn, user, watch,
 };
 use super::globals::Globals;
-use crate::cmd::compat::cobra::{BEYOND, Here, Style, Tree, commands};
+use crate::cmd::compat::cobra::{Here, NATIVE_ONLY, Style, Tree, commands};
 
 const ABOUT: &str = "Read and write keys, and manage an etcd cluster";
 const EXAMPLES: &str = "  ekctl get /app/port\n  ekctl put /app/port 8080\n  ekctl del /app/port";
@@ -63,7 +63,7 @@ commands! {
         "snapshot" Snapshot(snapshot::Snapshot);
         /// Back up continuously, to a directory or S3
         "backup" Backup(backup::BackupArgs)
-            .next_help_heading(BEYOND);
+            .next_help_heading(NATIVE_ONLY);
         /// Copy keys to another cluster and keep them in sync
         "make-mirror" MakeMirror(make_mirror::MirrorArgs);
         /// Hold a lock until interrupted, or while a command runs
@@ -95,46 +95,46 @@ commands! {
         "downgrade" Downgrade(downgrade::Downgrade);
         /// Measure throughput and latency under load
         "bench" Bench(bench::Bench)
-            .next_help_heading(BEYOND);
+            .next_help_heading(NATIVE_ONLY);
         /// Browse keys, values and history in the terminal, with live updates
         "browse" Browse(browse::BrowseArgs)
-            .next_help_heading(BEYOND)
+            .next_help_heading(NATIVE_ONLY)
             .override_usage("browse [options] [prefix]")
             .after_long_help("  ekctl browse\n  ekctl browse /app/");
         /// Show keys as a directory tree
         "tree" Tree(tree::TreeArgs)
-            .next_help_heading(BEYOND)
+            .next_help_heading(NATIVE_ONLY)
             .override_usage("tree [options] [prefix...]")
             .after_long_help("  ekctl tree /registry/ --depth 2 --count");
         /// Show every retained revision of a key
         "history" History(history::HistoryArgs)
-            .next_help_heading(BEYOND)
+            .next_help_heading(NATIVE_ONLY)
             .override_usage("history [options] <key | prefix... --prefix>")
             .after_long_help("  ekctl history /app/config --diff");
         /// Search keys and decoded values
         "grep" Grep(grep::GrepArgs)
-            .next_help_heading(BEYOND);
+            .next_help_heading(NATIVE_ONLY);
         /// Compare the cluster with a backup or an earlier revision
         "diff" Diff(diff::DiffArgs)
-            .next_help_heading(BEYOND);
+            .next_help_heading(NATIVE_ONLY);
         /// Check the health of a cluster and suggest fixes
         "doctor" Doctor(doctor::DoctorArgs)
-            .next_help_heading(BEYOND);
+            .next_help_heading(NATIVE_ONLY);
         /// Show which keys use the most space or change most often
         "top" Top(top::TopArgs)
-            .next_help_heading(BEYOND);
+            .next_help_heading(NATIVE_ONLY);
         /// Write keys and their leases to a portable file
         "export" Export(export::ExportArgs)
-            .next_help_heading(BEYOND);
+            .next_help_heading(NATIVE_ONLY);
         /// Load keys from an export, the output of get, or a YAML map
         "import" Import(import::ImportArgs)
-            .next_help_heading(BEYOND);
+            .next_help_heading(NATIVE_ONLY);
         /// Change a value in your editor
         "edit" Edit(edit::EditArgs)
-            .next_help_heading(BEYOND);
+            .next_help_heading(NATIVE_ONLY);
         /// Copy a key or a prefix
         "cp" Cp(copy::CopyArgs)
-            .next_help_heading(BEYOND)
+            .next_help_heading(NATIVE_ONLY)
             .override_usage("cp [options] <source> <destination>")
             .after_long_help(concat!(
                 "  ekctl cp /app/config /app/config.old\n",
@@ -142,7 +142,7 @@ commands! {
             ));
         /// Rename a key or a prefix
         "mv" Mv(copy::CopyArgs)
-            .next_help_heading(BEYOND)
+            .next_help_heading(NATIVE_ONLY)
             .override_usage("mv [options] <source> <destination>")
             .after_long_help(concat!(
                 "  ekctl mv /app/host /app/hostname\n",
@@ -150,13 +150,13 @@ commands! {
             ));
         /// Return keys to their state at a revision or in a backup
         "revert" Revert(revert::RevertArgs)
-            .next_help_heading(BEYOND);
+            .next_help_heading(NATIVE_ONLY);
         /// Recover, audit and decode Kubernetes objects
         "k8s" K8s(k8s::K8sArgs)
-            .next_help_heading(BEYOND);
+            .next_help_heading(NATIVE_ONLY);
         /// Save connection settings and switch between clusters
         "context" Context(context::ClusterContexts)
-            .next_help_heading(BEYOND);
+            .next_help_heading(NATIVE_ONLY);
         /// List the flags that every command accepts
         "options" Options(Ignored)
             .override_usage("options")

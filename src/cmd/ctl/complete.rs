@@ -9,7 +9,7 @@ use clap::CommandFactory;
 use super::cli::{Ctl, STYLE};
 use super::session::Context;
 use crate::client::{self, Client};
-use crate::cmd::compat::cobra::{self, Said, Slot};
+use crate::cmd::compat::cobra::{self, Message, Slot};
 use crate::cmd::config::contexts::{Contexts, config_path};
 use crate::kubernetes::{ResourceName, Root};
 use crate::pb::etcdserverpb::MemberListRequest;
@@ -31,7 +31,7 @@ enum Subject {
 }
 
 /// Answers a `__complete` command line.
-pub(super) fn run(words: &[OsString]) -> Said {
+pub(super) fn run(words: &[OsString]) -> Message {
     cobra::complete(&cobra::with_help(Ctl::command()), &STYLE, words, &look_up)
 }
 
@@ -74,7 +74,7 @@ fn ask_cluster(subject: Subject, slot: &Slot<'_>) -> Option<Vec<String>> {
     inherited.given.retain(|given| given.name != "write-out");
     inherited.set("write-out", b"simple").ok()?;
     let session = Context::unattended(inherited).ok()?.connect().ok()?;
-    session.block_on(list(&session.by(deadline), subject, slot.typed)).ok()
+    session.block_on(list(&session.client_with_deadline(deadline), subject, slot.typed)).ok()
 }
 
 async fn list(

@@ -77,11 +77,11 @@ pub(super) async fn apply(
 ) -> Result<(Option<Response>, Option<ResponseHeader>), Failure> {
     let op = |request| RequestOp { request: Some(request) };
     // Omit the value, which may be large.
-    let look = RangeRequest { key: key.clone(), keys_only: true, ..Default::default() };
+    let output = RangeRequest { key: key.clone(), keys_only: true, ..Default::default() };
     let txn = TxnRequest {
         compare: vec![condition.compare(key)],
         success: vec![op(request)],
-        failure: vec![op(Request::RequestRange(look))],
+        failure: vec![op(Request::RequestRange(output))],
     };
     let reply = session.call("KV/Txn", client.txn(txn)).await?;
     let answer = reply.responses.first().and_then(|first| first.response.clone());

@@ -5,8 +5,9 @@ use std::io::{self, BufRead, BufReader, IsTerminal};
 use std::os::fd::AsFd;
 
 use super::failure::Failure;
-use super::session::{Session, complain};
+use super::session::Session;
 use crate::cmd::analysis::escape;
+use crate::cmd::output::write_stderr;
 
 /// The number of keys that a prompt names.
 pub(super) const PREVIEW_KEYS: usize = 5;
@@ -41,7 +42,7 @@ pub(super) fn preview(items: impl Iterator<Item = String>, total: u64) -> String
 
 /// Asks a question. If stdin is a pipe, the answer comes from the terminal that shows the question.
 pub(super) fn confirm(question: &str) -> Result<bool, Failure> {
-    complain(&format!("{question} [y/N] "));
+    write_stderr(&format!("{question} [y/N] "));
     let mut answer = String::new();
     let read = if io::stdin().is_terminal() {
         io::stdin().read_line(&mut answer)

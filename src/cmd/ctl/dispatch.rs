@@ -11,10 +11,11 @@ use super::commands::{
     make_mirror, member, move_leader, put, revert, role, snapshot, top, tree, txn, user, watch,
 };
 use super::failure::Failure;
-use super::session::{Context, complain};
+use super::session::Context;
 use super::{complete, log};
-use crate::cmd::compat::cobra::{self, Said};
-use crate::cmd::{Exit, Voice, completion};
+use crate::cmd::compat::cobra::{self, Message};
+use crate::cmd::output::write_stderr;
+use crate::cmd::{Exit, Mode, completion};
 
 /// The etcdctl release that compatibility mode reports.
 const ETCD_VERSION: &str = "3.7.1";
@@ -27,21 +28,21 @@ pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
     let mut argv = argv.into_iter();
     let name = argv.next().unwrap_or_else(|| STYLE.our_name.into());
     let words: Vec<OsString> = argv.collect();
-    run(&words, Voice::of(&name)).into()
+    run(&words, Mode::of(&name)).into()
 }
 
-fn run(words: &[OsString], voice: Voice) -> Exit {
-    voice.prepare_stderr();
-    if voice == Voice::Original {
+fn run(words: &[OsString], mode: Mode) -> Exit {
+    mode.prepare_stderr();
+    if mode == Mode::Compat {
         log::check_client_level();
     } else if cobra::is_completion_request(words) {
-        return say(&complete::run(words));
+        return print_message(&complete::run(words));
     }
-    let (line, surplus) = match cobra::read_with_surplus::<Ctl>(words, voice, &STYLE) {
+    let (line, surplus) = match cobra::parse_with_surplus::<Ctl>(words, mode, &STYLE) {
         Ok(line) => line,
-        Err(said) => return say(&said),
+        Err(message) => return print_message(&message),
     };
-    let mut context = Context::new(voice, words, line.args.globals, line.inherited, surplus);
+    let mut context = Context::new(mode, words, line.args.globals, line.inherited, surplus);
     let done = dispatch(&line.args.command, &mut context);
     if done.is_ok() {
         context.report_surplus();
@@ -54,7 +55,7 @@ fn run(words: &[OsString], voice: Voice) -> Exit {
         Err(Failure::Quiet(exit)) => exit,
         Err(Failure::Stdout(error)) => unwritable(&error),
         Err(Failure::Said { exit, text }) => {
-            complain(&format!("Error: {text}\n"));
+            write_stderr(&format!("Error: {text}\n"));
             exit
         }
     }
@@ -65,11 +66,11 @@ fn explain_format(done: Result<(), Failure>, context: &Context) -> Result<(), Fa
     let (command, typed) = (context.inherited.command(), &context.globals.write_out);
     match done {
         Err(failure) if failure.is_about_format() => {
-            Err(failure.hint(context.voice, &STYLE.format_hint(command, typed)))
+            Err(failure.hint(context.mode, &STYLE.format_hint(command, typed)))
         }
-        Ok(()) if context.voice == Voice::Ours => {
+        Ok(()) if context.mode == Mode::Native => {
             if let Some(warning) = STYLE.ignored_format(command, typed) {
-                complain(&format!("{warning}\n"));
+                write_stderr(&format!("{warning}\n"));
             }
             Ok(())
         }
@@ -111,25 +112,25 @@ fn dispatch(command: &Command, context: &mut Context) -> Result<(), Failure> {
         Command::Export(args) => export::run(args, context),
         Command::Import(args) => import::run(args, context),
         Command::Edit(args) => edit::run(args, context),
-        Command::Cp(args) => copy::run(args, copy::Mode::Copy, context),
-        Command::Mv(args) => copy::run(args, copy::Mode::Move, context),
+        Command::Cp(args) => copy::run(args, copy::Operation::Copy, context),
+        Command::Mv(args) => copy::run(args, copy::Operation::Move, context),
         Command::Revert(args) => revert::run(args, context),
         Command::Context(args) => context::run(&args.command, context),
         Command::Check(args) => check::run(&args.command, context),
         Command::Bench(args) => bench::run(&args.command, context),
-        Command::Version(_) => Ok(version(context.voice, &mut context.out)?),
-        Command::Options(_) => Ok(options(context.voice, &mut context.out)?),
+        Command::Version(_) => Ok(version(context.mode, &mut context.out)?),
+        Command::Options(_) => Ok(options(context.mode, &mut context.out)?),
         Command::Completion(args) => {
-            Ok(completion::script(&args.args, &STYLE, context.voice, &mut context.out)?)
+            Ok(completion::script(&args.args, &STYLE, context.mode, &mut context.out)?)
         }
     }
 }
 
-pub(crate) fn say(said: &Said) -> Exit {
-    let written = io::stdout().write_all(said.stdout.as_bytes());
-    complain(&said.stderr);
+pub(crate) fn print_message(message: &Message) -> Exit {
+    let written = io::stdout().write_all(message.stdout.as_bytes());
+    write_stderr(&message.stderr);
     match written {
-        Ok(()) => said.exit,
+        Ok(()) => message.exit,
         Err(error) => unwritable(&error),
     }
 }
@@ -139,19 +140,19 @@ pub(crate) fn unwritable(error: &io::Error) -> Exit {
     if error.kind() == io::ErrorKind::BrokenPipe {
         return Exit::Status(128 + 13);
     }
-    complain(&format!("Error: writing to stdout: {error}\n"));
+    write_stderr(&format!("Error: writing to stdout: {error}\n"));
     Exit::Error
 }
 
-fn version(voice: Voice, out: &mut dyn Write) -> io::Result<()> {
-    let (name, version) = match voice {
-        Voice::Original => (STYLE.name, ETCD_VERSION),
-        Voice::Ours => (STYLE.our_name, env!("CARGO_PKG_VERSION")),
+fn version(mode: Mode, out: &mut dyn Write) -> io::Result<()> {
+    let (name, version) = match mode {
+        Mode::Compat => (STYLE.name, ETCD_VERSION),
+        Mode::Native => (STYLE.our_name, env!("CARGO_PKG_VERSION")),
     };
     write!(out, "{name} version: {version}\nAPI version: {API_VERSION}\n")
 }
 
-fn options(voice: Voice, out: &mut dyn Write) -> io::Result<()> {
-    let flags = cobra::root_flags::<Ctl>(voice, &STYLE);
+fn options(mode: Mode, out: &mut dyn Write) -> io::Result<()> {
+    let flags = cobra::global_flags::<Ctl>(mode, &STYLE);
     write!(out, "Every command accepts these flags:\n\n{flags}")
 }

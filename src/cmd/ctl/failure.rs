@@ -3,7 +3,7 @@
 use std::io;
 
 use super::super::output::ShowError;
-use super::super::{Exit, Voice};
+use super::super::{Exit, Mode};
 use crate::client::{self, Cause, Code, Outcome};
 use crate::pb::errors;
 
@@ -50,10 +50,10 @@ impl Failure {
     }
 
     /// Adds a hint in native mode. Compatibility mode keeps etcdctl's exact message.
-    pub(crate) fn hint(self, voice: Voice, hint: &str) -> Self {
-        match voice {
-            Voice::Original => self,
-            Voice::Ours => self.map_message(|text| format!("{text}{HINT}{hint}")),
+    pub(crate) fn hint(self, mode: Mode, hint: &str) -> Self {
+        match mode {
+            Mode::Compat => self,
+            Mode::Native => self.map_message(|text| format!("{text}{HINT}{hint}")),
         }
     }
 
@@ -90,10 +90,10 @@ impl From<ShowError> for Failure {
 }
 
 /// Returns the message for a client error, with a hint in native mode.
-pub(crate) fn words(error: &client::Error, voice: Voice) -> String {
-    match voice {
-        Voice::Original => error.upstream_text(),
-        Voice::Ours => match hint(error) {
+pub(crate) fn words(error: &client::Error, mode: Mode) -> String {
+    match mode {
+        Mode::Compat => error.upstream_text(),
+        Mode::Native => match hint(error) {
             Some(hint) => format!("{error}{HINT}{hint}"),
             None => error.to_string(),
         },

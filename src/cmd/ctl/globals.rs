@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 
-use crate::cmd::compat::cobra::BEYOND;
+use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::GoDuration;
 
 /// Connection, authentication and output flags.
@@ -143,7 +143,7 @@ pub struct Globals {
     )]
     pub password: String,
     /// Read the password for --user from the first line of this file
-    #[arg(long, global = true, value_name = "string", help_heading = BEYOND, hide_short_help = true)]
+    #[arg(long, global = true, value_name = "string", help_heading = NATIVE_ONLY, hide_short_help = true)]
     pub(crate) password_file: Option<String>,
     /// Find the endpoints in the SRV records of this domain
     #[arg(
@@ -173,14 +173,14 @@ pub struct Globals {
         value_name = "string",
         default_value = "",
         hide_default_value = true,
-        help_heading = BEYOND
+        help_heading = NATIVE_ONLY
     )]
     pub context: String,
     /// Send the command to these members of the cluster, by name or ID
-    #[arg(long, global = true, value_name = "strings", help_heading = BEYOND, hide_short_help = true)]
+    #[arg(long, global = true, value_name = "strings", help_heading = NATIVE_ONLY, hide_short_help = true)]
     pub(crate) member: Vec<String>,
     /// Retry unreachable endpoints until --command-timeout
-    #[arg(long, global = true, help_heading = BEYOND, hide_short_help = true)]
+    #[arg(long, global = true, help_heading = NATIVE_ONLY, hide_short_help = true)]
     pub wait_for_ready: bool,
 }
 

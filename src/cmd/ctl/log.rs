@@ -1,4 +1,4 @@
-//! Writes to stderr, including the JSON log lines of compatibility mode.
+//! The JSON log lines of compatibility mode.
 //!
 //! The `caller` of a log line is its source location in etcd 3.7.1.
 
@@ -9,7 +9,7 @@ use super::super::config;
 use super::super::output::json::Object;
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::compat::zap;
-use crate::cmd::output::stderr;
+use crate::cmd::output::{stderr, write_stderr};
 
 /// A zap log line. Its members are `level`, `ts`, `logger` if named, `caller`, `msg`, the fields,
 /// and `stacktrace` from the error level up.
@@ -57,7 +57,7 @@ pub(crate) fn client_warns() -> bool {
 pub(crate) fn check_client_level() {
     if client_level().is_none() {
         let date = log_date(SystemTime::now());
-        complain(&format!(
+        write_stderr(&format!(
             "{date} Invalid value for environment variable '{CLIENT_LEVEL}'. Using default level: 'info'\n"
         ));
     }
@@ -96,11 +96,6 @@ impl LogLine<'_> {
         line.push(b'\n');
         Ok(())
     }
-}
-
-/// Writes to stderr. A failure is ignored, because there is nowhere left to report it.
-pub(crate) fn complain(text: &str) {
-    let _ = stderr().write_all(text.as_bytes());
 }
 
 #[cfg(test)]

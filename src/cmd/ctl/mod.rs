@@ -21,4 +21,4 @@ mod session;
 
 pub use cli::{Ctl, STYLE};
 pub use dispatch::main;
-pub(super) use dispatch::{say, unwritable};
+pub(super) use dispatch::{print_message, unwritable};

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use super::kubernetes::DecodeArgs;
-use crate::cmd::compat::cobra::{BEYOND, Style, Tree};
+use crate::cmd::compat::cobra::{NATIVE_ONLY, Style, Tree};
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::completion::SHELLS;
 use crate::cmd::input::InputArgs;
@@ -242,7 +242,7 @@ pub(super) enum Command {
     /// Print a shell completion script
     #[command(
         override_usage = "completion <bash|zsh|fish|powershell>",
-        next_help_heading = BEYOND,
+        next_help_heading = NATIVE_ONLY,
         after_long_help = "  source <(ek-dump-db completion bash)"
     )]
     Completion(Args),

@@ -9,8 +9,8 @@ use crate::cmd::compat::cobra;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::input::damage_hint;
-use crate::cmd::output::{legible, stderr};
-use crate::cmd::{Exit, Voice};
+use crate::cmd::output::{escape_controls, stderr};
+use crate::cmd::{Exit, Mode};
 use crate::input::{self, Input};
 use crate::inspect::OpenError;
 use crate::inspect::db::{BoltError, PageError};
@@ -62,8 +62,8 @@ pub(super) fn report(
     let _ = match name {
         Name::Ours => match fail {
             Fail::Message(text) if command.shape().1.check(command.args().len()).is_err() => {
-                let said = cobra::wrong::<DumpDb>(word, text, Voice::Ours, &OURS);
-                stderr.write_all(said.stderr.as_bytes())
+                let message = cobra::usage_error::<DumpDb>(word, text, Mode::Native, &OURS);
+                stderr.write_all(message.stderr.as_bytes())
             }
             Fail::Open(error) if error.is_timeout() => {
                 let waited = timeout.unwrap_or_default();
@@ -77,7 +77,7 @@ pub(super) fn report(
                 let mut text = fail.to_string();
                 text.extend(hint(command, fail, input).map(|hint| format!("\nhint: {hint}")));
                 let text = input.map(|input| input.display(&text)).unwrap_or(text);
-                writeln!(stderr, "ek-dump-db: {}", legible(&text))
+                writeln!(stderr, "ek-dump-db: {}", escape_controls(&text))
             }
         },
         Name::EtcdDumpDb => {
@@ -85,8 +85,8 @@ pub(super) fn report(
         }
         Name::Bbolt => {
             let text = upstream_message(command, fail);
-            let said = cobra::wrong::<Bbolt>(word, &text, Voice::Original, &BBOLT);
-            stderr.write_all(said.stderr.as_bytes())
+            let message = cobra::usage_error::<Bbolt>(word, &text, Mode::Compat, &BBOLT);
+            stderr.write_all(message.stderr.as_bytes())
         }
     };
     Exit::Error

@@ -8,7 +8,7 @@ use std::time::Duration;
 use super::cli::{self, Command, Globals};
 use super::format::Format;
 use super::{Fail, failure};
-use crate::cmd::Voice;
+use crate::cmd::Mode;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::input::{self, Opened};
 use crate::cmd::quote::quote;
@@ -61,7 +61,7 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
                 "the path is empty: expected a data directory, a db file or a saved snapshot",
             ));
         }
-        let opened = input::open(given, &globals.input.options(), Voice::Ours)?;
+        let opened = input::open(given, &globals.input.options(), Mode::Native)?;
         expect_database(opened.path())
             .map_err(|error| failure(opened.display(&error.to_string())))?;
         input = Some(opened);

@@ -13,7 +13,7 @@ use crate::pb::mvccpb::KeyValue;
 #[derive(Debug, Clone, Default, clap::Args)]
 pub(crate) struct DecodeArgs {
     /// Show Kubernetes values as JSON objects
-    #[arg(long, help_heading = cobra::BEYOND)]
+    #[arg(long, help_heading = cobra::NATIVE_ONLY)]
     k8s: bool,
     #[command(flatten)]
     options: KubernetesArgs,

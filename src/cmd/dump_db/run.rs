@@ -8,9 +8,9 @@ use std::process::ExitCode;
 use super::cli::{BBOLT, Bbolt, Command, DUMP_DB, DumpDb, EtcdDumpDb, Globals, OURS};
 use super::errors::report;
 use super::{Fail, Form, Job, Name, bucket, job, page, row};
-use crate::cmd::compat::cobra::{self, Said};
+use crate::cmd::compat::cobra::{self, Message};
 use crate::cmd::output::stderr;
-use crate::cmd::{Exit, Output, Progress, Voice, completion};
+use crate::cmd::{Exit, Mode, Output, Progress, completion};
 
 /// Runs `ek-dump-db`. The first item of `argv` is the program name, which selects the mode.
 pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
@@ -20,10 +20,10 @@ pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
     let mut argv = argv.into_iter();
     let called = argv.next().unwrap_or_else(|| OURS.our_name.into());
     let line: Vec<OsString> = argv.collect();
-    let name = match (Voice::of(&called), Path::new(&called).file_name()) {
-        (Voice::Original, Some(file)) if file == "bbolt" => Name::Bbolt,
-        (Voice::Original, _) => Name::EtcdDumpDb,
-        (Voice::Ours, _) => Name::Ours,
+    let name = match (Mode::of(&called), Path::new(&called).file_name()) {
+        (Mode::Compat, Some(file)) if file == "bbolt" => Name::Bbolt,
+        (Mode::Compat, _) => Name::EtcdDumpDb,
+        (Mode::Native, _) => Name::Ours,
     };
     run(name, &line).into()
 }
@@ -35,18 +35,16 @@ fn run(name: Name, line: &[OsString]) -> Exit {
     {
         // bbolt 1.5.0 prints this when it is built from its tag.
         let stdout = "bbolt version dev\n".to_owned();
-        return print_usage(name, Said { stdout, stderr: String::new(), exit: Exit::Success });
+        return print_usage(name, Message { stdout, stderr: String::new(), exit: Exit::Success });
     }
     let read = match name {
-        Name::Ours => cobra::read::<DumpDb>(line, Voice::Ours, &OURS)
+        Name::Ours => cobra::parse::<DumpDb>(line, Mode::Native, &OURS)
             .map(|line| (line.args.globals, line.args.command)),
-        Name::EtcdDumpDb => {
-            cobra::read::<EtcdDumpDb>(line, Voice::Original, &DUMP_DB).map(|line| {
-                let timeout = Some(line.args.timeout);
-                (Globals { timeout, ..Globals::default() }, line.args.command.into())
-            })
-        }
-        Name::Bbolt => cobra::read::<Bbolt>(line, Voice::Original, &BBOLT)
+        Name::EtcdDumpDb => cobra::parse::<EtcdDumpDb>(line, Mode::Compat, &DUMP_DB).map(|line| {
+            let timeout = Some(line.args.timeout);
+            (Globals { timeout, ..Globals::default() }, line.args.command.into())
+        }),
+        Name::Bbolt => cobra::parse::<Bbolt>(line, Mode::Compat, &BBOLT)
             .map(|line| (Globals::default(), line.args.command.into())),
     };
     let (globals, command) = match read {
@@ -57,10 +55,10 @@ fn run(name: Name, line: &[OsString]) -> Exit {
         Ok(job) => job,
         Err(fail) => return report(name, &command, &fail, globals.timeout, None),
     };
-    let voice = if name == Name::Ours { Voice::Ours } else { Voice::Original };
-    voice.prepare_stderr();
-    let mut out = Output::for_mode(voice);
-    let progress = Progress::while_printing(voice, "reading");
+    let mode = if name == Name::Ours { Mode::Native } else { Mode::Compat };
+    mode.prepare_stderr();
+    let mut out = Output::for_mode(mode);
+    let progress = Progress::start_while_printing(mode, "reading");
     let done = job.run(&command, &mut out);
     // Print partial results before the error.
     let flushed = out.flush().map_err(Fail::Write);
@@ -93,7 +91,7 @@ impl Job {
             Command::PageItem(args) => page::item(self, args, out),
             Command::Dump(_) => page::dump(self, args, out),
             Command::Version(_) => version(self, out),
-            Command::Completion(_) => Ok(completion::script(args, &OURS, Voice::Ours, out)?),
+            Command::Completion(_) => Ok(completion::script(args, &OURS, Mode::Native, out)?),
         }
     }
 }
@@ -125,7 +123,7 @@ fn version(job: &Job, out: &mut Output) -> Result<(), Fail> {
     Ok(())
 }
 
-fn print_usage(name: Name, usage: Said) -> Exit {
+fn print_usage(name: Name, usage: Message) -> Exit {
     let mut stdout = usage.stdout;
     // etcd-dump-db prints the error again after cobra has printed it.
     if name == Name::EtcdDumpDb

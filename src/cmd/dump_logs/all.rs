@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::io::Write;
 
-use crate::cmd::{Exit, Voice};
+use crate::cmd::{Exit, Mode};
 use crate::inspect::logs::{
     Content, Entry, Finding, Located, Log, Position, Report, Severity, Superseded,
 };
@@ -15,7 +15,7 @@ use super::errors::Failure;
 use super::normal::{Notes, conf_state_json, entry_types};
 use super::row::{self, Shape, Types};
 use super::{Paths, base, json, kubernetes};
-use crate::cmd::output::escape_controls;
+use crate::cmd::output::escape_for_terminal;
 
 /// The status of an entry in the log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -39,16 +39,16 @@ impl State {
 
 pub(super) fn dump(
     options: &Options,
-    voice: Voice,
+    mode: Mode,
     paths: &Paths,
     out: &mut dyn Write,
     errors: &mut dyn Write,
 ) -> Result<Exit, Failure> {
     let listing = paths.list_wal()?;
     let log = Log::open_all(&listing, options.no_mmap).map_err(Failure::Open)?;
-    Notes { voice: Voice::Ours, paths, out, errors }.segments(&log.ignored)?;
+    Notes { mode: Mode::Native, paths, out, errors }.segments(&log.ignored)?;
     let report = log.survey();
-    let types = entry_types(options, voice, errors)?;
+    let types = entry_types(options, mode, errors)?;
     let mut all = All {
         log: &log,
         report: &report,
@@ -148,7 +148,7 @@ impl All<'_> {
         let place = offset.map_or(file.clone(), |offset| format!("{file}:{offset}"));
         let word = if torn { "torn" } else { "damage" };
         let row = format!("{place}\t{word}\t\t\t\t{}\n", finding.fault);
-        let row = if self.options.terminal { escape_controls(&row) } else { row };
+        let row = if self.options.terminal { escape_for_terminal(&row) } else { row };
         Ok(out.write_all(row.as_bytes())?)
     }
 
@@ -190,7 +190,7 @@ impl All<'_> {
                 json::record(line, &file, located.at.offset, content, shape, state);
             } else {
                 let place = format!("{file}:{}\t", located.at.offset);
-                let place = if self.options.terminal { escape_controls(&place) } else { place };
+                let place = if self.options.terminal { escape_for_terminal(&place) } else { place };
                 line.extend_from_slice(place.as_bytes());
                 text(line, content, shape, state, self.options.terminal);
             }

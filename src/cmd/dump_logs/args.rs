@@ -15,7 +15,7 @@ use crate::cmd::compat::go_args::{self, GoArgs};
 use crate::cmd::compat::go_flags;
 use crate::cmd::dump_db::kubernetes::DecodeArgs;
 use crate::cmd::input::InputArgs;
-use crate::cmd::{Exit, Voice};
+use crate::cmd::{Exit, Mode};
 use crate::inspect::logs::{KeyFilter, Wanted};
 
 /// The default of `--entry-type`.
@@ -185,17 +185,17 @@ impl Options {
 pub(super) enum Parsed {
     Options(Box<Options>),
     /// A help page or a usage error to print.
-    Said {
+    Message {
         stdout: String,
         stderr: String,
         exit: Exit,
     },
 }
 
-pub(super) fn parse(voice: Voice, name: &OsStr, args: &[OsString]) -> Parsed {
-    match voice {
-        Voice::Ours => parse_native(args),
-        Voice::Original => parse_go(&name.to_string_lossy(), args),
+pub(super) fn parse(mode: Mode, name: &OsStr, args: &[OsString]) -> Parsed {
+    match mode {
+        Mode::Native => parse_native(args),
+        Mode::Compat => parse_go(&name.to_string_lossy(), args),
     }
 }
 
@@ -213,20 +213,20 @@ fn parse_native(args: &[OsString]) -> Parsed {
     let with_two_dashes = std::iter::once(name).chain(args);
     let cli = match Cli::try_parse_from(with_two_dashes) {
         Ok(cli) => cli,
-        Err(said) => {
-            if said.use_stderr() {
-                return complain(&complaint(&said));
+        Err(message) => {
+            if message.use_stderr() {
+                return write_stderr(&complaint(&message));
             }
-            let stdout = said.render().to_string();
-            return Parsed::Said { stdout, stderr: String::new(), exit: Exit::Success };
+            let stdout = message.render().to_string();
+            return Parsed::Message { stdout, stderr: String::new(), exit: Exit::Success };
         }
     };
     let kubernetes = match cli.kubernetes.printer() {
         Ok(Some(_)) if cli.raw || cli.stream_decoder.is_some() => {
-            return complain("--k8s cannot be used with --raw or --stream-decoder");
+            return write_stderr("--k8s cannot be used with --raw or --stream-decoder");
         }
         Ok(printer) => printer,
-        Err(error) => return complain(&error),
+        Err(error) => return write_stderr(&error),
     };
     let options = Options {
         kubernetes,
@@ -251,13 +251,13 @@ fn parse_native(args: &[OsString]) -> Parsed {
     if let (Some(from), Some(to)) = (options.from, options.to)
         && from > to
     {
-        return complain(&format!("--from {from} is greater than --to {to}"));
+        return write_stderr(&format!("--from {from} is greater than --to {to}"));
     }
     if options.start_snap.is_some() && options.start_index.is_some() {
-        return complain("--start-snap and --start-index cannot be used together");
+        return write_stderr("--start-snap and --start-index cannot be used together");
     }
     if options.raw && conflicts_with_raw(&options) {
-        return complain(
+        return write_stderr(
             "--raw cannot be used with --start-snap, --entry-type or --stream-decoder",
         );
     }
@@ -265,15 +265,15 @@ fn parse_native(args: &[OsString]) -> Parsed {
 }
 
 /// Formats a usage error as the other tools do.
-fn complain(what: &str) -> Parsed {
+fn write_stderr(what: &str) -> Parsed {
     let stderr =
         format!("Error: {what}\n\nUsage: {NATIVE_USAGE}\n\nFor more, try 'ek-dump-logs --help'.\n");
-    Parsed::Said { stdout: String::new(), stderr, exit: Exit::Error }
+    Parsed::Message { stdout: String::new(), stderr, exit: Exit::Error }
 }
 
 /// Rewords a clap error in pflag's style.
-fn complaint(said: &clap::Error) -> String {
-    let text = |kind| match said.get(kind) {
+fn complaint(message: &clap::Error) -> String {
+    let text = |kind| match message.get(kind) {
         Some(ContextValue::String(text)) => text.clone(),
         Some(ContextValue::Strings(texts)) => texts.join(", "),
         _ => String::new(),
@@ -286,7 +286,7 @@ fn complaint(said: &clap::Error) -> String {
         names.collect::<Vec<_>>().join(", ")
     };
     let (given, value) = (text(ContextKind::InvalidArg), text(ContextKind::InvalidValue));
-    match said.kind() {
+    match message.kind() {
         ErrorKind::UnknownArgument if given.starts_with("--") => format!("unknown flag: {given}"),
         ErrorKind::UnknownArgument if given.starts_with('-') => {
             format!("unknown shorthand flag: {given}")
@@ -299,7 +299,7 @@ fn complaint(said: &clap::Error) -> String {
         },
         ErrorKind::InvalidValue | ErrorKind::ValueValidation => {
             let known = text(ContextKind::ValidValue);
-            let why = std::error::Error::source(said)
+            let why = std::error::Error::source(message)
                 .map_or_else(|| format!("expected one of {known}"), ToString::to_string);
             let flag = flags(ContextKind::InvalidArg);
             format!("invalid argument {value:?} for \"{flag}\" flag: {why}")
@@ -312,7 +312,7 @@ fn complaint(said: &clap::Error) -> String {
             }
         }
         _ => {
-            let text = said.render().to_string();
+            let text = message.render().to_string();
             let line = text.lines().next().unwrap_or_default();
             line.strip_prefix("error: ").unwrap_or(line).to_owned()
         }
@@ -389,7 +389,7 @@ const USAGE: &str = r#"  -entry-type string
 
 /// Parses as Go's `flag` package does.
 fn parse_go(name: &str, args: &[OsString]) -> Parsed {
-    let usage = |complaint: String, exit| Parsed::Said {
+    let usage = |complaint: String, exit| Parsed::Message {
         stdout: String::new(),
         stderr: format!("{complaint}Usage of {name}:\n{USAGE}"),
         exit,
@@ -404,7 +404,7 @@ fn parse_go(name: &str, args: &[OsString]) -> Parsed {
         Ok(()) => Parsed::Options(Box::new(options)),
         Err(complaint) => {
             let stderr = super::errors::fatal(&complaint);
-            Parsed::Said { stdout: String::new(), stderr, exit: Exit::Error }
+            Parsed::Message { stdout: String::new(), stderr, exit: Exit::Error }
         }
     }
 }

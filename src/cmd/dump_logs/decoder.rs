@@ -156,7 +156,7 @@ impl Decoder {
         // Drain stdout, so that the child cannot block on it.
         drop(std::io::copy(&mut self.stdout, &mut std::io::sink()));
         let status = self.child.wait();
-        let said = self.stderr.join().unwrap_or_default();
+        let message = self.stderr.join().unwrap_or_default();
         match status {
             Ok(status) if status.success() => {}
             Ok(status) => {
@@ -172,9 +172,9 @@ impl Decoder {
                 return Err(Failure::Decoder { original, ours });
             }
         }
-        if !said.is_empty() {
+        if !message.is_empty() {
             errors.write_all(b"decoder stderr: ")?;
-            errors.write_all(&said)?;
+            errors.write_all(&message)?;
         }
         Ok(())
     }
@@ -190,10 +190,10 @@ fn feed(mut stdin: ChildStdin, lines: &Receiver<Vec<u8>>) {
 }
 
 fn collect(mut stderr: ChildStderr) -> Vec<u8> {
-    let mut said = Vec::new();
+    let mut message = Vec::new();
     // After an error, keep what was read.
-    drop(stderr.read_to_end(&mut said));
-    said
+    drop(stderr.read_to_end(&mut message));
+    message
 }
 
 fn go_status(status: ExitStatus) -> String {

@@ -6,7 +6,7 @@ use std::time::SystemTime;
 
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::compat::{go_error, go_flags};
-use crate::cmd::{Exit, Voice};
+use crate::cmd::{Exit, Mode};
 use crate::inspect::DataDirError;
 use crate::inspect::logs::{
     Break, BreakKind, DiskError, OpenError, Position, ReadAllError, RecordKind, SnapError, describe,
@@ -81,10 +81,10 @@ impl Failure {
     }
 
     /// Returns the message for stderr.
-    pub(super) fn said(&self, voice: Voice) -> String {
-        match voice {
-            Voice::Original => self.original(),
-            Voice::Ours => {
+    pub(super) fn render(&self, mode: Mode) -> String {
+        match mode {
+            Mode::Compat => self.original(),
+            Mode::Native => {
                 let (what, hint) = self.ours();
                 let hint = hint.map_or(String::new(), |hint| format!("  hint: {hint}\n"));
                 format!("ek-dump-logs: {what}\n{hint}")
@@ -365,8 +365,8 @@ mod tests {
         // Go opens a file successfully, and then fails to list it.
         let error = io::Error::from_raw_os_error(20);
         for (path, verb) in [("/dev/null", "readdirent"), ("/dev/null/x", "open")] {
-            let said = go_directory_error(Path::new(path), &error);
-            assert_eq!(said, format!("{verb} {path}: not a directory"));
+            let message = go_directory_error(Path::new(path), &error);
+            assert_eq!(message, format!("{verb} {path}: not a directory"));
         }
     }
 

@@ -13,7 +13,7 @@
 
 use std::io::Write;
 
-use crate::cmd::{Exit, Voice};
+use crate::cmd::{Exit, Mode};
 use crate::inspect::logs::{
     ConfChange, Content, Entry, EntryKind, Superseded, try_each_entry, workers,
 };
@@ -29,14 +29,14 @@ use super::{Paths, base, kubernetes};
 
 pub(super) fn dump(
     options: &Options,
-    voice: Voice,
+    mode: Mode,
     paths: &Paths,
     out: &mut dyn Write,
     errors: &mut dyn Write,
 ) -> Result<Exit, Failure> {
     // Send notes to stderr in both modes, so that stdout has only these objects.
     let opened = {
-        let mut notes = Notes { voice: Voice::Ours, paths, out, errors };
+        let mut notes = Notes { mode: Mode::Native, paths, out, errors };
         open(options, paths, &mut notes, false)?
     };
     let (log, summary) = (&opened.log, &opened.summary);
@@ -62,7 +62,7 @@ pub(super) fn dump(
         summary.last_index.map_or("null".to_owned(), |last| last.to_string()),
         summary.torn.is_some()
     )?;
-    let types = entry_types(options, voice, errors)?;
+    let types = entry_types(options, mode, errors)?;
     let wanted = options.wanted();
     let commit = state.commit();
     let superseded = Superseded::find(log);
@@ -84,7 +84,7 @@ pub(super) fn dump(
     try_each_entry(log, summary, workers(), line, |block| {
         out.write_all(block).map_err(Failure::Output)
     })?;
-    if voice == Voice::Ours {
+    if mode == Mode::Native {
         out.flush()?;
         opened.note_findings(options, paths, errors)?;
     }

@@ -22,4 +22,4 @@ mod run;
 pub use args::Cli;
 pub use run::run;
 
-use paths::{Paths, base, voice_path};
+use paths::{Paths, base, path_for_mode};

@@ -6,7 +6,7 @@ use std::time::SystemTime;
 
 use crate::cmd::compat::go_flags;
 use crate::cmd::compat::go_log::log_date;
-use crate::cmd::{Exit, Voice};
+use crate::cmd::{Exit, Mode};
 use crate::inspect::logs::{
     Entry, Fault, Finding, Found, Log, OpenError, Position, ReadAllError, Severity, Snap,
     SnapError, Start, Summary,
@@ -18,7 +18,7 @@ use super::args::Options;
 use super::decoder::Decoder;
 use super::errors::{Failure, fatal, go_snap};
 use super::row::{self, Shape, Types};
-use super::{Paths, kubernetes, voice_path};
+use super::{Paths, kubernetes, path_for_mode};
 
 /// A log that was opened at the requested start and scanned once.
 pub(super) struct Opened {
@@ -31,7 +31,7 @@ pub(super) struct Opened {
 
 /// Prints warnings: as JSON on stdout in compatibility mode, and on stderr in native mode.
 pub(super) struct Notes<'a> {
-    pub(super) voice: Voice,
+    pub(super) mode: Mode,
     pub(super) paths: &'a Paths,
     pub(super) out: &'a mut dyn Write,
     pub(super) errors: &'a mut dyn Write,
@@ -44,13 +44,13 @@ impl Notes<'_> {
     }
 
     fn warn(&mut self, message: &str, path: &Path) -> Result<(), Failure> {
-        match self.voice {
-            Voice::Original => {
+        match self.mode {
+            Mode::Compat => {
                 let name = path.file_name().unwrap_or(path.as_os_str());
                 let path = serde_json::Value::from(name.to_string_lossy());
                 writeln!(self.out, r#"{{"level":"warn","msg":"{message}","path":{path}}}"#)?;
             }
-            Voice::Ours => self.note(format_args!("{}: {message}", path.display()))?,
+            Mode::Native => self.note(format_args!("{}: {message}", path.display()))?,
         }
         Ok(())
     }
@@ -61,9 +61,9 @@ impl Notes<'_> {
         }
         for skipped in &found.skipped {
             let message = format!("skipped a snapshot: {}", skipped.error);
-            match self.voice {
-                Voice::Original => writeln!(self.errors, "{}", fatal(&message).trim_end())?,
-                Voice::Ours => self.note(message)?,
+            match self.mode {
+                Mode::Compat => writeln!(self.errors, "{}", fatal(&message).trim_end())?,
+                Mode::Native => self.note(message)?,
             }
         }
         Ok(())
@@ -85,7 +85,7 @@ impl Notes<'_> {
                  the leader replaced them"
             ))?;
         }
-        if let (Voice::Ours, Some(torn)) = (self.voice, &summary.torn) {
+        if let (Mode::Native, Some(torn)) = (self.mode, &summary.torn) {
             let (file, offset) = (log.file(torn.at).display(), torn.at.offset);
             let what = crate::inspect::logs::describe(&torn.kind);
             self.note(format_args!("{file}: byte {offset}: the log ends here: {what}"))?;
@@ -95,7 +95,7 @@ impl Notes<'_> {
 
     /// In compatibility mode, logs etcd's warning for an unreadable `-start-snap` file.
     fn named_snapshot(&mut self, path: &Path, error: &SnapError) -> Result<(), Failure> {
-        if self.voice == Voice::Ours {
+        if self.mode == Mode::Native {
             return Ok(());
         }
         let shown = serde_json::Value::from(path.to_string_lossy().as_ref());
@@ -131,7 +131,7 @@ pub(super) fn open(
     if paths.is_segment {
         return open_segment(options, paths, notes, text);
     }
-    let native = notes.voice == Voice::Ours;
+    let native = notes.mode == Mode::Native;
     if native
         && options.anywhere()
         && let Some(opened) = open_from_first_segment(options, paths, notes, text)?
@@ -312,7 +312,7 @@ fn find_start(
     // Without a data directory, `open_from_first_segment` has already read the log or failed.
     let Some(folder) = &paths.snap else { return Ok(None) };
     if let Some(name) = &options.start_snap {
-        let path = voice_path(notes.voice, folder.join(name));
+        let path = path_for_mode(notes.mode, folder.join(name));
         return match Snap::read(&path) {
             Ok(snapshot) => Ok(Some(snapshot)),
             Err(error) => {
@@ -362,12 +362,12 @@ pub(super) fn conf_state_json(state: &ConfState) -> String {
 
 pub(super) fn dump(
     options: &Options,
-    voice: Voice,
+    mode: Mode,
     paths: &Paths,
     out: &mut dyn Write,
     errors: &mut dyn Write,
 ) -> Result<Exit, Failure> {
-    let opened = open(options, paths, &mut Notes { voice, paths, out, errors }, true)?;
+    let opened = open(options, paths, &mut Notes { mode, paths, out, errors }, true)?;
     let Opened { log, summary, .. } = &opened;
     let metadata = summary.metadata.unwrap_or_default();
     let state = &summary.hard_state;
@@ -389,7 +389,7 @@ pub(super) fn dump(
         write!(out, "\tdecoder_status\tdecoded_data")?;
     }
     writeln!(out)?;
-    let types = entry_types(options, voice, errors)?;
+    let types = entry_types(options, mode, errors)?;
     let wanted = options.wanted();
     let escape = options.terminal;
     let shape = |entry: &Entry<'_>| {
@@ -418,7 +418,7 @@ pub(super) fn dump(
     };
     out.write_all(&[b"\nEntry types (", options.types(), b") count is : "].concat())?;
     writeln!(out, "{count}")?;
-    if voice == Voice::Ours {
+    if mode == Mode::Native {
         out.flush()?;
         opened.note_findings(options, paths, errors)?;
     }
@@ -429,23 +429,23 @@ pub(super) fn dump(
 /// them.
 pub(super) fn entry_types(
     options: &Options,
-    voice: Voice,
+    mode: Mode,
     errors: &mut dyn Write,
 ) -> Result<Types, Failure> {
     let (types, unknown) = Types::parse(options.types());
     for word in unknown {
-        let said = match voice {
-            Voice::Original => {
-                let said = [b"[", word, b"] is not a valid entry-type, ignored.\nPlease set entry-type to one or more of the following:\nConfigChange, Normal, Request, InternalRaftRequest,\nIRRRange, IRRPut, IRRDeleteRange, IRRTxn,\nIRRCompaction, IRRLeaseGrant, IRRLeaseRevoke, IRRLeaseCheckpoint\n"];
-                [log_date(SystemTime::now()).as_bytes(), b" ", &said.concat()].concat()
+        let message = match mode {
+            Mode::Compat => {
+                let message = [b"[", word, b"] is not a valid entry-type, ignored.\nPlease set entry-type to one or more of the following:\nConfigChange, Normal, Request, InternalRaftRequest,\nIRRRange, IRRPut, IRRDeleteRange, IRRTxn,\nIRRCompaction, IRRLeaseGrant, IRRLeaseRevoke, IRRLeaseCheckpoint\n"];
+                [log_date(SystemTime::now()).as_bytes(), b" ", &message.concat()].concat()
             }
-            Voice::Ours => format!(
+            Mode::Native => format!(
                 "ek-dump-logs: note: {} is not an entry type and is ignored; see --help\n",
                 go_flags::quoted(word)
             )
             .into_bytes(),
         };
-        errors.write_all(&said)?;
+        errors.write_all(&message)?;
     }
     Ok(types)
 }

@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 
 use super::args::Options;
 use super::errors::Failure;
-use crate::cmd::Voice;
+use crate::cmd::Mode;
 use crate::cmd::input::Opened;
-use crate::cmd::output::legible;
+use crate::cmd::output::escape_controls;
 use crate::inspect;
 use crate::inspect::logs::{Listing, Log};
 
@@ -30,7 +30,9 @@ impl Paths {
     pub(super) fn display(&self, message: impl ToString) -> String {
         let message = message.to_string();
         match &self.input {
-            Some(input) if input.is_unpacked() => legible(&input.display(&message)).into_owned(),
+            Some(input) if input.is_unpacked() => {
+                escape_controls(&input.display(&message)).into_owned()
+            }
             _ => message,
         }
     }
@@ -42,26 +44,26 @@ impl Paths {
         Log::list(&self.wal).map_err(Failure::Open)
     }
 
-    pub(super) fn of(options: &Options, voice: Voice, input: Option<Opened>) -> Self {
+    pub(super) fn of(options: &Options, mode: Mode, input: Option<Opened>) -> Self {
         let member = options.data_dir.as_ref().map(|folder| {
             let member = folder.join("member");
             // Native mode also accepts the `member` directory itself.
             let below = |name: &str| folder.join(name).is_dir();
-            if voice == Voice::Ours && !member.is_dir() && (below("wal") || below("snap")) {
+            if mode == Mode::Native && !member.is_dir() && (below("wal") || below("snap")) {
                 folder.clone()
             } else {
                 member
             }
         });
-        let below = |name| member.as_ref().map(|member| voice_path(voice, member.join(name)));
+        let below = |name| member.as_ref().map(|member| path_for_mode(mode, member.join(name)));
         let wal = options.wal_dir.clone().or_else(|| below("wal")).unwrap_or_default();
         Self { snap: below("snap"), wal, is_segment: false, input }
     }
 }
 
 /// In compatibility mode, cleans a path as Go's `filepath.Join` does.
-pub(super) fn voice_path(voice: Voice, path: PathBuf) -> PathBuf {
-    if voice == Voice::Ours { path } else { inspect::clean(&path) }
+pub(super) fn path_for_mode(mode: Mode, path: PathBuf) -> PathBuf {
+    if mode == Mode::Native { path } else { inspect::clean(&path) }
 }
 
 pub(super) fn base(path: &Path) -> String {
@@ -83,8 +85,8 @@ mod tests {
             ("a/..", "."),
             ("member/snap/../wal/x", "member/wal/x"),
         ] {
-            assert_eq!(voice_path(Voice::Original, path.into()), Path::new(want), "{path}");
-            assert_eq!(voice_path(Voice::Ours, path.into()), Path::new(path));
+            assert_eq!(path_for_mode(Mode::Compat, path.into()), Path::new(want), "{path}");
+            assert_eq!(path_for_mode(Mode::Native, path.into()), Path::new(path));
         }
     }
 }

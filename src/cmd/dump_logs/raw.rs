@@ -2,7 +2,7 @@
 
 use std::io::Write;
 
-use crate::cmd::{Exit, Voice};
+use crate::cmd::{Exit, Mode};
 use crate::inspect::logs::{
     BreakKind, Content, Located, Log, OpenError, RawLog, RecordKind, open_raw,
 };
@@ -18,7 +18,7 @@ use crate::cmd::compat::go_error;
 
 pub(super) fn dump(
     options: &Options,
-    voice: Voice,
+    mode: Mode,
     paths: &Paths,
     out: &mut dyn Write,
     errors: &mut dyn Write,
@@ -31,7 +31,7 @@ pub(super) fn dump(
     };
     let RawLog { log, unopened, others } = match opened {
         Ok(opened) => opened,
-        Err(OpenError::Folder { folder, source }) if voice == Voice::Original => {
+        Err(OpenError::Folder { folder, source }) if mode == Mode::Compat => {
             let (folder, what) = (folder.display(), go_error(&source));
             let what =
                 format!("Error: Failed to read directory '{folder}' error:open {folder}: {what}");
@@ -40,22 +40,22 @@ pub(super) fn dump(
         }
         Err(error) => return Err(Failure::Open(error)),
     };
-    let mut say = |what: String| -> Result<(), Failure> {
-        let line = match voice {
-            Voice::Original => fatal(&what),
-            Voice::Ours => format!("ek-dump-logs: {}\n", paths.display(what)),
+    let mut warn = |what: String| -> Result<(), Failure> {
+        let line = match mode {
+            Mode::Compat => fatal(&what),
+            Mode::Native => format!("ek-dump-logs: {}\n", paths.display(what)),
         };
         Ok(errors.write_all(line.as_bytes())?)
     };
     for other in &others {
-        say(format!("Warning: Ignoring not .wal file: {}", base(other)))?;
+        warn(format!("Warning: Ignoring not .wal file: {}", base(other)))?;
     }
     // etcd-dump-logs ignores `-end-index` in a raw dump.
-    let end_index = options.end_index.filter(|_| voice == Voice::Ours);
+    let end_index = options.end_index.filter(|_| mode == Mode::Native);
     let (from, below) = (options.start_index.unwrap_or(0), end_index.unwrap_or(u64::MAX));
-    let text = match voice {
-        Voice::Ours => text::write,
-        Voice::Original => text::write_as_original,
+    let text = match mode {
+        Mode::Native => text::write,
+        Mode::Compat => text::write_as_original,
     };
     let mut raw = Raw { log: &log, from, below, text, desync: false };
     let mut line = Vec::new();
@@ -65,7 +65,7 @@ pub(super) fn dump(
         let stop = match event {
             Ok(located) => {
                 if let Some(what) = raw.record(&located, &mut line) {
-                    say(what).map_err(Some)?;
+                    warn(what).map_err(Some)?;
                 }
                 return out.write_all(&line).map_err(|error| Some(error.into()));
             }
@@ -78,7 +78,7 @@ pub(super) fn dump(
             BreakKind::Crc { torn: None, .. } => {
                 if !std::mem::replace(&mut raw.desync, true) {
                     let what = format!("Error: Reading entry failed with CRC error: {what}");
-                    say(what).map_err(Some)?;
+                    warn(what).map_err(Some)?;
                 }
             }
             _ if stop.ends_quietly() => {
@@ -88,7 +88,7 @@ pub(super) fn dump(
             }
             _ => {
                 end.clear();
-                say(format!("Error: Reading failed: {what}")).map_err(Some)?;
+                warn(format!("Error: Reading failed: {what}")).map_err(Some)?;
                 return Err(None);
             }
         }
@@ -100,9 +100,9 @@ pub(super) fn dump(
     }
     match unopened.filter(|_| reached_the_end) {
         // etcd-dump-logs stops at a segment that is a directory, but still succeeds.
-        Some(error) if voice == Voice::Original => {
+        Some(error) if mode == Mode::Compat => {
             out.flush()?;
-            say(format!("Error: Reading failed: {}", go_disk(&error)))?;
+            warn(format!("Error: Reading failed: {}", go_disk(&error)))?;
         }
         Some(error) => return Err(Failure::Unopened(error)),
         None if !end.is_empty() => writeln!(out, "{end}")?,

@@ -10,8 +10,8 @@ use super::args::{self, Cli, Format, Options, Parsed};
 use super::errors::Failure;
 use super::{Paths, all, json, normal, raw};
 use crate::cmd::output::Escaping;
-use crate::cmd::output::{self, Look, Show};
-use crate::cmd::{Exit, Output, Progress, Voice, completion, input};
+use crate::cmd::output::{self, OutputOptions, Show};
+use crate::cmd::{Exit, Mode, Output, Progress, completion, input};
 use crate::inspect::logs::Log;
 use crate::inspect::snap::SnapReport;
 use crate::inspect::{PathKind, expect_data_dir};
@@ -22,53 +22,53 @@ pub fn run(args: &[OsString]) -> Exit {
     crate::signals::enable_termination_as_init();
     crate::signals::exit_on_sigbus(Exit::CannotTell.code());
     let name = args.first().cloned().unwrap_or_else(|| "ek-dump-logs".into());
-    let voice = Voice::of(&name);
-    voice.prepare_stderr();
+    let mode = Mode::of(&name);
+    mode.prepare_stderr();
     let rest = args.get(1..).unwrap_or_default();
-    if voice == Voice::Ours
+    if mode == Mode::Native
         && let Some(exit) = completion::intercept("ek-dump-logs", Cli::command, rest)
     {
         return exit;
     }
-    let mut out = Output::for_mode(voice);
+    let mut out = Output::for_mode(mode);
     let mut errors = Escaping::new(io::stderr(), io::stderr().is_terminal());
-    let mut options = match args::parse(voice, &name, rest) {
+    let mut options = match args::parse(mode, &name, rest) {
         Parsed::Options(options) => Options { terminal: out.is_terminal(), ..*options },
-        Parsed::Said { stdout, stderr, exit } => {
+        Parsed::Message { stdout, stderr, exit } => {
             drop(errors.write_all(stderr.as_bytes()));
             return match out.write_all(stdout.as_bytes()).and_then(|()| out.flush()) {
                 Ok(()) => exit,
-                Err(error) => report_failure(Failure::Output(error), voice, None, &mut errors),
+                Err(error) => report_failure(Failure::Output(error), mode, None, &mut errors),
             };
         }
     };
     let mut input = None;
-    if voice == Voice::Ours
+    if mode == Mode::Native
         && let Some(path) = &mut options.data_dir
     {
-        match input::open(path, &options.input.options(), voice) {
+        match input::open(path, &options.input.options(), mode) {
             Ok(opened) => {
                 *path = opened.path().to_owned();
                 input = Some(opened);
             }
-            Err(error) => return report_failure(Failure::Input(error), voice, None, &mut errors),
+            Err(error) => return report_failure(Failure::Input(error), mode, None, &mut errors),
         }
     }
-    let mut paths = Paths::of(&options, voice, input);
-    let progress = Progress::while_printing(voice, "reading");
-    let done = dump(&options, voice, &mut paths, &mut out, &mut errors);
+    let mut paths = Paths::of(&options, mode, input);
+    let progress = Progress::start_while_printing(mode, "reading");
+    let done = dump(&options, mode, &mut paths, &mut out, &mut errors);
     let done = done.and_then(|exit| out.flush().map(|()| exit).map_err(Failure::Output));
     drop(progress);
     done.unwrap_or_else(|failure| {
         // Print partial results before the error.
         drop(out.flush());
-        report_failure(failure, voice, Some(&paths), &mut errors)
+        report_failure(failure, mode, Some(&paths), &mut errors)
     })
 }
 
 fn report_failure(
     failure: Failure,
-    voice: Voice,
+    mode: Mode,
     paths: Option<&Paths>,
     errors: &mut dyn Write,
 ) -> Exit {
@@ -78,7 +78,7 @@ fn report_failure(
             Exit::Status(128 + 13)
         }
         failure => {
-            let message = failure.said(voice);
+            let message = failure.render(mode);
             let message = paths.map(|paths| paths.display(&message)).unwrap_or(message);
             drop(errors.write_all(message.as_bytes()));
             failure.exit()
@@ -88,12 +88,12 @@ fn report_failure(
 
 fn dump(
     options: &Options,
-    voice: Voice,
+    mode: Mode,
     paths: &mut Paths,
     out: &mut dyn Write,
     errors: &mut dyn Write,
 ) -> Result<Exit, Failure> {
-    if let (Voice::Ours, Some(path), None) = (voice, &options.data_dir, &options.wal_dir) {
+    if let (Mode::Native, Some(path), None) = (mode, &options.data_dir, &options.wal_dir) {
         match PathKind::of(path).map_err(Failure::What)? {
             PathKind::Snap(file) => return dump_snap(&file, options, paths, out),
             PathKind::Segment(file) if options.start_snap.is_none() => paths.select_segment(file),
@@ -104,13 +104,13 @@ fn dump(
         expect_records(paths, options)?;
     }
     if options.raw {
-        raw::dump(options, voice, paths, out, errors)
+        raw::dump(options, mode, paths, out, errors)
     } else if options.all {
-        all::dump(options, voice, paths, out, errors)
+        all::dump(options, mode, paths, out, errors)
     } else if options.format == Format::Json {
-        json::dump(options, voice, paths, out, errors)
+        json::dump(options, mode, paths, out, errors)
     } else {
-        normal::dump(options, voice, paths, out, errors)
+        normal::dump(options, mode, paths, out, errors)
     }
 }
 
@@ -134,9 +134,9 @@ fn dump_snap(
     let report = SnapReport::read(file, name.as_deref().unwrap_or(file), options.no_mmap)
         .map_err(Failure::Snap)?;
     match options.format {
-        Format::Simple => report.simple(&Look::of(output::Format::Simple), out)?,
+        Format::Simple => report.simple(&OutputOptions::of(output::Format::Simple), out)?,
         Format::Json => {
-            report.json(&Look::of(output::Format::Json), out)?;
+            report.json(&OutputOptions::of(output::Format::Json), out)?;
             writeln!(out)?;
         }
     }

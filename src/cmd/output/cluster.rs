@@ -4,7 +4,9 @@ use std::io::{self, Write};
 
 use prost::Message;
 
-use super::{COMMON, Format, Headed, Look, Noted, Show, ShowError, WITH_FIELDS, fields, json};
+use super::{
+    COMMON, Format, Headed, Noted, OutputOptions, Show, ShowError, WITH_FIELDS, fields, json,
+};
 use crate::pb::etcdserverpb::{
     AlarmMember, AlarmResponse, AlarmType, DowngradeResponse, MoveLeaderResponse, ResponseHeader,
 };
@@ -30,11 +32,11 @@ impl Show for AlarmResponse {
     const IS_LIST: bool = true;
     const FORMATS: &'static [Format] = WITH_FIELDS;
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         self.alarms.iter().try_for_each(|alarm| writeln!(out, "{}", alarm_text(alarm)))
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             object.header(self.header.as_ref())?;
             object.list("alarms", &self.alarms, |out, alarm| {
@@ -46,10 +48,10 @@ impl Show for AlarmResponse {
         })
     }
 
-    fn fields(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        fields::header(self.header.as_ref(), look, out)?;
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        fields::header(self.header.as_ref(), output, out)?;
         for alarm in &self.alarms {
-            fields::id(out, "MemberID", alarm.member_id, look)?;
+            fields::id(out, "MemberID", alarm.member_id, output)?;
             fields::plain(out, "AlarmType", alarm_name(alarm.alarm))?;
             out.write_all(b"\n")?;
         }

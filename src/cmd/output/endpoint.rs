@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use super::{Format, Look, Show, fields, humanize, json, table};
+use super::{Format, OutputOptions, Show, fields, humanize, json, table};
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::pb::etcdserverpb::{HashKvResponse, StatusResponse};
 
@@ -38,7 +38,7 @@ impl Show for Healths {
     const FORMATS: &'static [Format] = FORMATS;
 
     /// Prints the healthy endpoints. The command reports the others on stderr.
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         for each in self.0.iter().filter(|each| each.error.is_empty()) {
             let (name, took) = (&each.endpoint, each.took());
             writeln!(out, "{name} is healthy: successfully committed proposal: took = {took}")?;
@@ -46,7 +46,7 @@ impl Show for Healths {
         Ok(())
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         list(out, &self.0, |out, each| {
             json::object(out, |object| {
                 object.always_text("endpoint", &each.endpoint)?;
@@ -57,7 +57,7 @@ impl Show for Healths {
         })
     }
 
-    fn fields(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         for each in &self.0 {
             fields::quoted(out, "Endpoint", each.endpoint.as_bytes())?;
             fields::plain(out, "Health", each.healthy)?;
@@ -161,11 +161,11 @@ fn status_row(each: &Status) -> Vec<String> {
 impl Show for Statuses {
     const FORMATS: &'static [Format] = FORMATS;
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         self.0.iter().try_for_each(|each| writeln!(out, "{}", status_row(each).join(", ")))
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         list(out, &self.0, |out, each| {
             json::object(out, |object| {
                 object.always_text("Endpoint", &each.endpoint)?;
@@ -174,11 +174,11 @@ impl Show for Statuses {
         })
     }
 
-    fn fields(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         for each in &self.0 {
             let response = &each.response;
             let downgrade = response.downgrade_info.clone().unwrap_or_default();
-            fields::header(response.header.as_ref(), look, out)?;
+            fields::header(response.header.as_ref(), output, out)?;
             fields::quoted(out, "Version", response.version.as_bytes())?;
             fields::quoted(out, "StorageVersion", response.storage_version.as_bytes())?;
             fields::plain(out, "DBSize", response.db_size)?;
@@ -254,11 +254,11 @@ fn hash_row(each: &Hash) -> Vec<String> {
 impl Show for Hashes {
     const FORMATS: &'static [Format] = FORMATS;
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         self.0.iter().try_for_each(|each| writeln!(out, "{}", hash_row(each).join(", ")))
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         list(out, &self.0, |out, each| {
             json::object(out, |object| {
                 object.always_text("Endpoint", &each.endpoint)?;
@@ -272,9 +272,9 @@ impl Show for Hashes {
         })
     }
 
-    fn fields(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         for each in &self.0 {
-            fields::header(each.response.header.as_ref(), look, out)?;
+            fields::header(each.response.header.as_ref(), output, out)?;
             fields::quoted(out, "Endpoint", each.endpoint.as_bytes())?;
             fields::plain(out, "Hash", each.response.hash)?;
             fields::plain(out, "HashRevision", each.response.hash_revision)?;

@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 
 use super::super::quote::quote;
-use super::Look;
+use super::OutputOptions;
 use crate::pb::etcdserverpb::ResponseHeader;
 
 /// Writes a field with an unquoted value.
@@ -23,13 +23,13 @@ pub fn quoted(out: &mut dyn Write, name: &str, value: &[u8]) -> io::Result<()> {
 }
 
 /// Writes a member or cluster ID: in decimal, or in unpadded hex with `--hex`.
-pub fn id(out: &mut dyn Write, name: &str, id: u64, look: &Look) -> io::Result<()> {
-    if look.hex { plain(out, name, format_args!("{id:x}")) } else { plain(out, name, id) }
+pub fn id(out: &mut dyn Write, name: &str, id: u64, output: &OutputOptions) -> io::Result<()> {
+    if output.hex { plain(out, name, format_args!("{id:x}")) } else { plain(out, name, id) }
 }
 
 /// Writes a lease ID: in decimal, or as 16 hex digits with `--hex`.
-pub fn lease(out: &mut dyn Write, name: &str, id: i64, look: &Look) -> io::Result<()> {
-    if look.hex {
+pub fn lease(out: &mut dyn Write, name: &str, id: i64, output: &OutputOptions) -> io::Result<()> {
+    if output.hex {
         plain(out, name, format_args!("{}", lease_hex(id)))
     } else {
         plain(out, name, id)
@@ -42,10 +42,14 @@ pub fn lease_hex(id: i64) -> String {
 }
 
 /// Writes the fields of a response header. A missing header prints as zeros.
-pub fn header(header: Option<&ResponseHeader>, look: &Look, out: &mut dyn Write) -> io::Result<()> {
+pub fn header(
+    header: Option<&ResponseHeader>,
+    output: &OutputOptions,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     let header = header.copied().unwrap_or_default();
-    id(out, "ClusterID", header.cluster_id, look)?;
-    id(out, "MemberID", header.member_id, look)?;
+    id(out, "ClusterID", header.cluster_id, output)?;
+    id(out, "MemberID", header.member_id, output)?;
     if header.revision > 0 {
         plain(out, "Revision", header.revision)?;
     }

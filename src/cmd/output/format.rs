@@ -62,7 +62,7 @@ impl Format {
 
 /// Output options.
 #[derive(Debug, Clone, Copy)]
-pub struct Look {
+pub struct OutputOptions {
     pub format: Format,
     /// `--hex`. Depending on the format, it applies to keys and values or to IDs.
     pub hex: bool,
@@ -99,12 +99,12 @@ pub trait Show {
     /// Whether the response is a list. An empty list prints no NDJSON lines.
     const IS_LIST: bool = false;
 
-    fn simple(&self, look: &Look, out: &mut dyn Write) -> io::Result<()>;
+    fn simple(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()>;
 
-    fn json(&self, look: &Look, out: &mut dyn Write) -> io::Result<()>;
+    fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()>;
 
     /// Writes the `fields` format. Called only if `FORMATS` lists it.
-    fn fields(&self, _look: &Look, _out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, _output: &OutputOptions, _out: &mut dyn Write) -> io::Result<()> {
         unreachable!("fields are not among the formats")
     }
 
@@ -134,7 +134,7 @@ pub trait Show {
     }
 }
 
-impl Look {
+impl OutputOptions {
     /// Returns the default options for `format`.
     pub fn of(format: Format) -> Self {
         Self { format, hex: false, value_only: false, keys_only: false }

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use prost::Message;
 
 use super::super::quote::quote;
-use super::{Look, Show, ShowError, WITH_FIELDS, fields, json};
+use super::{OutputOptions, Show, ShowError, WITH_FIELDS, fields, json};
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{
     DeleteRangeResponse, PutResponse, RangeResponse, TxnResponse, WatchResponse,
@@ -13,11 +13,11 @@ use crate::pb::etcdserverpb::{
 use crate::pb::mvccpb::{Event, KeyValue};
 
 /// Writes the key and the value on separate lines.
-pub fn simple_pair(pair: &KeyValue, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-    if !look.value_only {
-        simple_bytes(&pair.key, look.hex, out)?;
+pub fn simple_pair(pair: &KeyValue, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    if !output.value_only {
+        simple_bytes(&pair.key, output.hex, out)?;
     }
-    simple_bytes(&pair.value, look.hex, out)
+    simple_bytes(&pair.value, output.hex, out)
 }
 
 /// Writes one line of bytes: unchanged, or as `\xNN` escapes with `hex`.
@@ -53,7 +53,7 @@ pub fn json_pair(pair: &KeyValue, out: &mut dyn Write) -> io::Result<()> {
 pub fn fields_pair(
     prefix: &str,
     pair: &KeyValue,
-    look: &Look,
+    output: &OutputOptions,
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let mut text = Vec::with_capacity(160 + pair.key.len() + pair.value.len());
@@ -78,7 +78,7 @@ pub fn fields_pair(
     quote(&mut text, &pair.value);
     text.push(b'\n');
     out.write_all(&text)?;
-    fields::lease(out, &format!("{prefix}Lease"), pair.lease, look)
+    fields::lease(out, &format!("{prefix}Lease"), pair.lease, output)
 }
 
 pub(crate) const PAIR_HEADINGS: &[&str] =
@@ -124,11 +124,11 @@ impl Show for RangeResponse {
         self.kvs.iter().try_for_each(|pair| out.write_all(&pair.value))
     }
 
-    fn simple(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        self.kvs.iter().try_for_each(|pair| simple_pair(pair, look, out))
+    fn simple(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        self.kvs.iter().try_for_each(|pair| simple_pair(pair, output, out))
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             object.header(self.header.as_ref())?;
             object.list("kvs", &self.kvs, |out, pair| json_pair(pair, out))?;
@@ -137,10 +137,10 @@ impl Show for RangeResponse {
         })
     }
 
-    fn fields(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        fields::header(self.header.as_ref(), look, out)?;
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        fields::header(self.header.as_ref(), output, out)?;
         for pair in &self.kvs {
-            fields_pair("", pair, look, out)?;
+            fields_pair("", pair, output, out)?;
         }
         fields::plain(out, "More", self.more)?;
         fields::plain(out, "Count", self.count)
@@ -154,12 +154,12 @@ impl Show for RangeResponse {
 impl Show for PutResponse {
     const FORMATS: &'static [super::Format] = WITH_FIELDS;
 
-    fn simple(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         out.write_all(b"OK\n")?;
-        self.prev_kv.iter().try_for_each(|pair| simple_pair(pair, look, out))
+        self.prev_kv.iter().try_for_each(|pair| simple_pair(pair, output, out))
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             object.header(self.header.as_ref())?;
             match &self.prev_kv {
@@ -169,9 +169,9 @@ impl Show for PutResponse {
         })
     }
 
-    fn fields(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        fields::header(self.header.as_ref(), look, out)?;
-        self.prev_kv.iter().try_for_each(|pair| fields_pair("Prev", pair, look, out))
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        fields::header(self.header.as_ref(), output, out)?;
+        self.prev_kv.iter().try_for_each(|pair| fields_pair("Prev", pair, output, out))
     }
 
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {
@@ -182,12 +182,12 @@ impl Show for PutResponse {
 impl Show for DeleteRangeResponse {
     const FORMATS: &'static [super::Format] = WITH_FIELDS;
 
-    fn simple(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "{}", self.deleted)?;
-        self.prev_kvs.iter().try_for_each(|pair| simple_pair(pair, look, out))
+        self.prev_kvs.iter().try_for_each(|pair| simple_pair(pair, output, out))
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             object.header(self.header.as_ref())?;
             object.int("deleted", self.deleted)?;
@@ -195,10 +195,10 @@ impl Show for DeleteRangeResponse {
         })
     }
 
-    fn fields(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        fields::header(self.header.as_ref(), look, out)?;
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        fields::header(self.header.as_ref(), output, out)?;
         fields::plain(out, "Deleted", self.deleted)?;
-        self.prev_kvs.iter().try_for_each(|pair| fields_pair("Prev", pair, look, out))
+        self.prev_kvs.iter().try_for_each(|pair| fields_pair("Prev", pair, output, out))
     }
 
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {
@@ -209,22 +209,22 @@ impl Show for DeleteRangeResponse {
 impl Show for TxnResponse {
     const FORMATS: &'static [super::Format] = WITH_FIELDS;
 
-    fn simple(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         out.write_all(if self.succeeded { b"SUCCESS\n" } else { b"FAILURE\n" })?;
         for response in &self.responses {
             out.write_all(b"\n")?;
             match &response.response {
-                Some(Response::ResponseDeleteRange(each)) => each.simple(look, out)?,
-                Some(Response::ResponsePut(each)) => each.simple(look, out)?,
-                Some(Response::ResponseRange(each)) => each.simple(look, out)?,
-                Some(Response::ResponseTxn(each)) => each.simple(look, out)?,
+                Some(Response::ResponseDeleteRange(each)) => each.simple(output, out)?,
+                Some(Response::ResponsePut(each)) => each.simple(output, out)?,
+                Some(Response::ResponseRange(each)) => each.simple(output, out)?,
+                Some(Response::ResponseTxn(each)) => each.simple(output, out)?,
                 None => writeln!(out, "unexpected response")?,
             }
         }
         Ok(())
     }
 
-    fn json(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             object.header(self.header.as_ref())?;
             object.flag("succeeded", self.succeeded)?;
@@ -232,16 +232,16 @@ impl Show for TxnResponse {
                 json::object(out, |object| {
                     object.object("Response", |object| match &response.response {
                         Some(Response::ResponseRange(each)) => {
-                            each.json(look, object.member("response_range")?)
+                            each.json(output, object.member("response_range")?)
                         }
                         Some(Response::ResponsePut(each)) => {
-                            each.json(look, object.member("response_put")?)
+                            each.json(output, object.member("response_put")?)
                         }
                         Some(Response::ResponseDeleteRange(each)) => {
-                            each.json(look, object.member("response_delete_range")?)
+                            each.json(output, object.member("response_delete_range")?)
                         }
                         Some(Response::ResponseTxn(each)) => {
-                            each.json(look, object.member("response_txn")?)
+                            each.json(output, object.member("response_txn")?)
                         }
                         None => Ok(()),
                     })
@@ -250,15 +250,15 @@ impl Show for TxnResponse {
         })
     }
 
-    fn fields(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        fields::header(self.header.as_ref(), look, out)?;
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        fields::header(self.header.as_ref(), output, out)?;
         fields::plain(out, "Succeeded", self.succeeded)?;
         for response in &self.responses {
             match &response.response {
-                Some(Response::ResponseDeleteRange(each)) => each.fields(look, out)?,
-                Some(Response::ResponsePut(each)) => each.fields(look, out)?,
-                Some(Response::ResponseRange(each)) => each.fields(look, out)?,
-                Some(Response::ResponseTxn(each)) => each.fields(look, out)?,
+                Some(Response::ResponseDeleteRange(each)) => each.fields(output, out)?,
+                Some(Response::ResponsePut(each)) => each.fields(output, out)?,
+                Some(Response::ResponseRange(each)) => each.fields(output, out)?,
+                Some(Response::ResponseTxn(each)) => each.fields(output, out)?,
                 None => fields::quoted(out, "Unknown", b"")?,
             }
         }
@@ -279,19 +279,19 @@ impl Show for WatchResponse {
     const IS_LIST: bool = true;
     const FORMATS: &'static [super::Format] = WITH_FIELDS;
 
-    fn simple(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         for event in &self.events {
             writeln!(out, "{}", event_name(event))?;
             if let Some(pair) = &event.prev_kv {
-                simple_pair(pair, look, out)?;
+                simple_pair(pair, output, out)?;
             }
-            simple_pair(&event.kv.clone().unwrap_or_default(), look, out)?;
+            simple_pair(&event.kv.clone().unwrap_or_default(), output, out)?;
         }
         Ok(())
     }
 
     /// etcdctl encodes clientv3's struct, which has capitalized names and omits no fields.
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             match &self.header {
                 Some(header) => object.object("Header", |object| json::header(header, object))?,
@@ -321,14 +321,14 @@ impl Show for WatchResponse {
         })
     }
 
-    fn fields(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        fields::header(self.header.as_ref(), look, out)?;
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        fields::header(self.header.as_ref(), output, out)?;
         for event in &self.events {
             fields::plain(out, "Type", event_name(event))?;
             if let Some(pair) = &event.prev_kv {
-                fields_pair("Prev", pair, look, out)?;
+                fields_pair("Prev", pair, output, out)?;
             }
-            fields_pair("", &event.kv.clone().unwrap_or_default(), look, out)?;
+            fields_pair("", &event.kv.clone().unwrap_or_default(), output, out)?;
         }
         Ok(())
     }

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use prost::Message;
 
 use super::fields::lease_hex;
-use super::{Format, Look, Show, ShowError, WITH_FIELDS, fields, json};
+use super::{Format, OutputOptions, Show, ShowError, WITH_FIELDS, fields, json};
 use crate::pb::etcdserverpb::{
     LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse, LeaseRevokeResponse,
     LeaseTimeToLiveResponse, ResponseHeader,
@@ -25,11 +25,11 @@ fn inlined(header: Option<&ResponseHeader>, object: &mut json::Object<'_>) -> io
 impl Show for LeaseGrantResponse {
     const FORMATS: &'static [Format] = WITH_FIELDS;
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "lease {} granted with TTL({}s)", lease_hex(self.id), self.ttl)
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             inlined(self.header.as_ref(), object)?;
             object.always_int("ID", self.id)?;
@@ -38,9 +38,9 @@ impl Show for LeaseGrantResponse {
         })
     }
 
-    fn fields(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        fields::header(self.header.as_ref(), look, out)?;
-        fields::lease(out, "ID", self.id, look)?;
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        fields::header(self.header.as_ref(), output, out)?;
+        fields::lease(out, "ID", self.id, output)?;
         fields::plain(out, "TTL", self.ttl)
     }
 
@@ -81,27 +81,27 @@ impl Revoked {
 impl Show for Revoked {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json, Format::Fields];
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "lease {} revoked", lease_hex(self.id))
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| object.header(self.response.header.as_ref()))
     }
 
-    fn fields(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        fields::header(self.response.header.as_ref(), look, out)
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        fields::header(self.response.header.as_ref(), output, out)
     }
 }
 
 impl Show for LeaseKeepAliveResponse {
     const FORMATS: &'static [Format] = WITH_FIELDS;
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "lease {} keepalived with TTL({})", lease_hex(self.id), self.ttl)
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             inlined(self.header.as_ref(), object)?;
             object.always_int("ID", self.id)?;
@@ -109,9 +109,9 @@ impl Show for LeaseKeepAliveResponse {
         })
     }
 
-    fn fields(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        fields::header(self.header.as_ref(), look, out)?;
-        fields::lease(out, "ID", self.id, look)?;
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        fields::header(self.header.as_ref(), output, out)?;
+        fields::lease(out, "ID", self.id, output)?;
         fields::plain(out, "TTL", self.ttl)
     }
 
@@ -130,7 +130,7 @@ pub struct TimeToLive {
 impl Show for TimeToLive {
     const FORMATS: &'static [Format] = WITH_FIELDS;
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let LeaseTimeToLiveResponse { id, ttl, granted_ttl, keys, .. } = &self.response;
         let id = lease_hex(*id);
         if *granted_ttl == 0 && *ttl == -1 {
@@ -145,7 +145,7 @@ impl Show for TimeToLive {
         out.write_all(b"\n")
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             inlined(self.response.header.as_ref(), object)?;
             object.always_int("id", self.response.id)?;
@@ -159,9 +159,9 @@ impl Show for TimeToLive {
         })
     }
 
-    fn fields(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        fields::header(self.response.header.as_ref(), look, out)?;
-        fields::lease(out, "ID", self.response.id, look)?;
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        fields::header(self.response.header.as_ref(), output, out)?;
+        fields::lease(out, "ID", self.response.id, output)?;
         fields::plain(out, "TTL", self.response.ttl)?;
         fields::plain(out, "GrantedTTL", self.response.granted_ttl)?;
         self.response.keys.iter().try_for_each(|key| fields::quoted(out, "Key", key))
@@ -182,12 +182,12 @@ impl Show for LeaseLeasesResponse {
         super::table::draw(out, &["lease"], &rows)
     }
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "found {} leases", self.leases.len())?;
         self.leases.iter().try_for_each(|lease| writeln!(out, "{}", lease_hex(lease.id)))
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             inlined(self.header.as_ref(), object)?;
             json::list(object.member("leases")?, &self.leases, |out, lease| {
@@ -196,9 +196,9 @@ impl Show for LeaseLeasesResponse {
         })
     }
 
-    fn fields(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        fields::header(self.header.as_ref(), look, out)?;
-        self.leases.iter().try_for_each(|lease| fields::lease(out, "ID", lease.id, look))
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        fields::header(self.header.as_ref(), output, out)?;
+        self.leases.iter().try_for_each(|lease| fields::lease(out, "ID", lease.id, output))
     }
 
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {

@@ -4,15 +4,15 @@ use std::io::{self, Write};
 
 use prost::Message;
 
-use super::{COMMON, Format, Look, Show, ShowError, fields, json, table};
+use super::{COMMON, Format, OutputOptions, Show, ShowError, fields, json, table};
 use crate::pb::etcdserverpb::{
     Member, MemberAddResponse, MemberListResponse, MemberPromoteResponse, MemberRemoveResponse,
     MemberUpdateResponse, ResponseHeader,
 };
 
-fn json_member(member: &Member, look: &Look, out: &mut dyn Write) -> io::Result<()> {
+fn json_member(member: &Member, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
     json::object(out, |object| {
-        if look.hex {
+        if output.hex {
             object.always_text("ID", &format!("{:x}", member.id))?;
         } else {
             object.uint("ID", member.id)?;
@@ -30,27 +30,27 @@ fn json_answer(
     header: Option<&ResponseHeader>,
     added: Option<Option<&Member>>,
     members: &[Member],
-    look: &Look,
+    output: &OutputOptions,
     out: &mut dyn Write,
 ) -> io::Result<()> {
     json::object(out, |object| {
         match header {
-            Some(header) if look.hex => object.object("header", |object| {
+            Some(header) if output.hex => object.object("header", |object| {
                 object.always_text("cluster_id", &format!("{:x}", header.cluster_id))?;
                 object.always_text("member_id", &format!("{:x}", header.member_id))?;
                 object.int("revision", header.revision)?;
                 object.uint("raft_term", header.raft_term)
             })?,
-            None if look.hex => object.member("header")?.write_all(b"null")?,
+            None if output.hex => object.member("header")?.write_all(b"null")?,
             _ => object.header(header)?,
         }
         match added {
-            Some(Some(member)) => json_member(member, look, object.member("member")?)?,
-            Some(None) if look.hex => object.member("member")?.write_all(b"null")?,
+            Some(Some(member)) => json_member(member, output, object.member("member")?)?,
+            Some(None) if output.hex => object.member("member")?.write_all(b"null")?,
             _ => {}
         }
-        let each = |out: &mut dyn Write, member: &Member| json_member(member, look, out);
-        if look.hex {
+        let each = |out: &mut dyn Write, member: &Member| json_member(member, output, out);
+        if output.hex {
             json::list(object.member("members")?, members, each)
         } else {
             object.list("members", members, each)
@@ -61,16 +61,16 @@ fn json_answer(
 impl Show for MemberAddResponse {
     const FORMATS: &'static [Format] = COMMON;
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let member = self.member.clone().unwrap_or_default();
         let learner = if member.is_learner { " as learner " } else { " " };
         let cluster = self.header.unwrap_or_default().cluster_id;
         writeln!(out, "Member {:16x} added{learner}to cluster {cluster:16x}", member.id)
     }
 
-    fn json(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let added = Some(self.member.as_ref());
-        json_answer(self.header.as_ref(), added, &self.members, look, out)
+        json_answer(self.header.as_ref(), added, &self.members, output, out)
     }
 
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {
@@ -120,14 +120,14 @@ impl Change for MemberPromoteResponse {
 impl<M: Change> Show for Changed<M> {
     const FORMATS: &'static [Format] = COMMON;
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let cluster = self.response.parts().0.copied().unwrap_or_default().cluster_id;
         writeln!(out, "Member {:16x} {} cluster {cluster:16x}", self.id, M::WHAT)
     }
 
-    fn json(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let (header, members) = self.response.parts();
-        json_answer(header, None, members, look, out)
+        json_answer(header, None, members, output, out)
     }
 
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {
@@ -152,18 +152,18 @@ impl Show for MemberListResponse {
     const FORMATS: &'static [Format] =
         &[Format::Simple, Format::Json, Format::Fields, Format::Table, Format::Protobuf];
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         self.members.iter().try_for_each(|member| writeln!(out, "{}", row(member).join(", ")))
     }
 
-    fn json(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        json_answer(self.header.as_ref(), None, &self.members, look, out)
+    fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        json_answer(self.header.as_ref(), None, &self.members, output, out)
     }
 
-    fn fields(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        fields::header(self.header.as_ref(), look, out)?;
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        fields::header(self.header.as_ref(), output, out)?;
         for member in &self.members {
-            fields::id(out, "ID", member.id, look)?;
+            fields::id(out, "ID", member.id, output)?;
             fields::quoted(out, "Name", member.name.as_bytes())?;
             for url in &member.peer_ur_ls {
                 fields::quoted(out, "PeerURL", url.as_bytes())?;

@@ -1,6 +1,6 @@
 //! Prints responses in the formats of `--write-out`.
 //!
-//! Each response type implements [`Show`], and [`Look`] selects the format. The `simple`, `json`,
+//! Each response type implements [`Show`], and [`OutputOptions`] selects the format. The `simple`, `json`,
 //! `fields`, `table` and `protobuf` formats match etcdctl byte for byte.
 
 pub mod cluster;
@@ -24,11 +24,15 @@ mod text;
 pub(crate) mod yaml;
 
 pub use crate::pb::base64::decode as decode_base64;
-pub use format::{COMMON, Format, Look, Show, ShowError, WITH_FIELDS};
+pub use format::{COMMON, Format, OutputOptions, Show, ShowError, WITH_FIELDS};
 pub use note::{Headed, Note, Noted};
 pub use range::RangeWriter;
 pub(crate) use range::write_count;
 pub use stdout::Output;
-pub(crate) use terminal::{Escaping, escape_controls, escape_stderr, stderr};
-pub use text::{humanize, legible};
+pub(crate) use terminal::{Escaping, escape_for_terminal, escape_stderr, stderr, write_stderr};
+pub use text::{escape_controls, humanize};
 pub(crate) use text::{printable_bytes, single_line};
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::{OutputOptions as Look, escape_controls as legible};

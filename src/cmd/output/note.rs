@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use super::{Format, Look, Show, ShowError, fields, json};
+use super::{Format, OutputOptions, Show, ShowError, fields, json};
 use crate::pb::etcdserverpb::ResponseHeader;
 
 /// A response whose `simple` format is one line that the command supplies, such as `User u1
@@ -32,17 +32,17 @@ pub trait Noted: Headed {
 impl<M: Noted, L: AsRef<[u8]>> Show for Note<'_, M, L> {
     const FORMATS: &'static [Format] = M::FORMATS;
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         out.write_all(self.line.as_ref())?;
         out.write_all(b"\n")
     }
 
-    fn json(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        headed(self.message, look, out)
+    fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        headed(self.message, output, out)
     }
 
-    fn fields(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        fields::header(self.message.header(), look, out)
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        fields::header(self.message.header(), output, out)
     }
 
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {
@@ -51,7 +51,11 @@ impl<M: Noted, L: AsRef<[u8]>> Show for Note<'_, M, L> {
 }
 
 /// Writes a response as a JSON object, with the header first.
-pub(super) fn headed<M: Headed>(message: &M, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+pub(super) fn headed<M: Headed>(
+    message: &M,
+    _output: &OutputOptions,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     let mut object = json::Object::open(out)?;
     object.header(message.header())?;
     message.members(&mut object)?;

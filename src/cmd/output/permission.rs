@@ -4,7 +4,9 @@ use std::io::{self, Write};
 
 use prost::Message;
 
-use super::{COMMON, Format, Headed, Look, Noted, Show, ShowError, WITH_FIELDS, fields, json};
+use super::{
+    COMMON, Format, Headed, Noted, OutputOptions, Show, ShowError, WITH_FIELDS, fields, json,
+};
 use crate::pb::authpb::Permission;
 use crate::pb::authpb::permission::Type;
 use crate::pb::etcdserverpb::{
@@ -45,12 +47,12 @@ header_alone! {
 impl Show for AuthStatusResponse {
     const FORMATS: &'static [Format] = COMMON;
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "Authentication Status: {}", self.enabled)?;
         writeln!(out, "AuthRevision: {}", self.auth_revision)
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             object.header(self.header.as_ref())?;
             object.flag("enabled", self.enabled)?;
@@ -96,7 +98,7 @@ impl Show for RoleView<'_> {
     const IS_LIST: bool = true;
     const FORMATS: &'static [Format] = WITH_FIELDS;
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "Role {}", self.role)?;
         let all = self.role == "root" && self.response.perm.is_empty();
         for (title, kind) in [("KV Read:", Type::Read), ("KV Write:", Type::Write)] {
@@ -114,7 +116,7 @@ impl Show for RoleView<'_> {
         Ok(())
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             object.header(self.response.header.as_ref())?;
             object.list("perm", &self.response.perm, |out, permission| {
@@ -127,8 +129,8 @@ impl Show for RoleView<'_> {
         })
     }
 
-    fn fields(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        fields::header(self.response.header.as_ref(), look, out)?;
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        fields::header(self.response.header.as_ref(), output, out)?;
         for permission in &self.response.perm {
             let kind = Type::try_from(permission.perm_type)
                 .map_or(permission.perm_type.to_string(), |kind| kind.as_str_name().to_owned());
@@ -148,19 +150,19 @@ impl Show for RoleView<'_> {
 impl Show for AuthRoleListResponse {
     const FORMATS: &'static [Format] = WITH_FIELDS;
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         self.roles.iter().try_for_each(|role| writeln!(out, "{role}"))
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             object.header(self.header.as_ref())?;
             object.texts("roles", &self.roles)
         })
     }
 
-    fn fields(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        fields::header(self.header.as_ref(), look, out)?;
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        fields::header(self.header.as_ref(), output, out)?;
         let mut line = b"\"Roles\" :".to_vec();
         for role in &self.roles {
             line.push(b' ');
@@ -185,13 +187,13 @@ pub struct UserView<'a> {
 impl Show for UserView<'_> {
     const FORMATS: &'static [Format] = COMMON;
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         write!(out, "User: {}\nRoles:", self.user)?;
         self.response.roles.iter().try_for_each(|role| write!(out, " {role}"))?;
         out.write_all(b"\n")
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             object.header(self.response.header.as_ref())?;
             object.texts("roles", &self.response.roles)
@@ -206,11 +208,11 @@ impl Show for UserView<'_> {
 impl Show for AuthUserListResponse {
     const FORMATS: &'static [Format] = COMMON;
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         self.users.iter().try_for_each(|user| writeln!(out, "{user}"))
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             object.header(self.header.as_ref())?;
             object.texts("users", &self.users)

@@ -7,7 +7,7 @@ use std::io::{self, Write};
 
 use serde_json::{Map, Value};
 
-use super::{Look, yaml};
+use super::{OutputOptions, yaml};
 
 /// The JSON members that hold base64, or a list of base64 strings.
 const BYTES: [&str; 4] = ["key", "value", "range_end", "keys"];
@@ -17,22 +17,22 @@ const IDS: [&str; 7] =
 const LISTS: [&str; 6] = ["kvs", "members", "leases", "events", "alarms", "perm"];
 
 /// Converts etcdctl's JSON to the readable form that NDJSON and YAML use.
-pub(super) fn plain(json: &[u8], look: &Look) -> io::Result<Value> {
+pub(super) fn plain(json: &[u8], output: &OutputOptions) -> io::Result<Value> {
     let value = serde_json::from_slice(json).map_err(io::Error::other)?;
-    Ok(of_value(value, look))
+    Ok(of_value(value, output))
 }
 
-fn of_value(value: Value, look: &Look) -> Value {
+fn of_value(value: Value, output: &OutputOptions) -> Value {
     match value {
         Value::Array(items) => {
-            Value::Array(items.into_iter().map(|item| of_value(item, look)).collect())
+            Value::Array(items.into_iter().map(|item| of_value(item, output)).collect())
         }
-        Value::Object(members) => Value::Object(of_members(members, look)),
+        Value::Object(members) => Value::Object(of_members(members, output)),
         other => other,
     }
 }
 
-fn of_members(members: Map<String, Value>, look: &Look) -> Map<String, Value> {
+fn of_members(members: Map<String, Value>, output: &OutputOptions) -> Map<String, Value> {
     let is_pair = members.contains_key("create_revision") || members.contains_key("mod_revision");
     let is_event = members.contains_key("kv");
     let mut out = Map::new();
@@ -68,12 +68,12 @@ fn of_members(members: Map<String, Value>, look: &Look) -> Map<String, Value> {
             ("canceled" | "created", Value::Bool(false)) => {}
             ("events" | "keys", Value::Null) => {}
             (_, value) => {
-                out.insert(name, of_value(value, look));
+                out.insert(name, of_value(value, output));
             }
         }
     }
     // etcd's JSON omits an empty value, so add it back.
-    let has_value = is_pair && !look.keys_only;
+    let has_value = is_pair && !output.keys_only;
     if has_value && !out.contains_key("value") && !out.contains_key("value_b64") {
         out.insert("value".to_owned(), "".into());
     }
@@ -172,7 +172,7 @@ pub(super) fn write_yaml_item(value: Value, out: &mut dyn Write) -> io::Result<(
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Format, Look, Show};
+    use super::super::{Format, OutputOptions, Show};
     use super::*;
     use crate::pb::etcdserverpb::{
         AlarmResponse, DeleteRangeResponse, LeaseLeasesResponse, Member, MemberListResponse,
@@ -182,8 +182,8 @@ mod tests {
 
     fn shown<T: Show>(format: Format, answer: &T) -> String {
         let mut out = Vec::new();
-        let look = Look::of(format);
-        look.show(answer, &mut out).unwrap();
+        let output = OutputOptions::of(format);
+        output.show(answer, &mut out).unwrap();
         String::from_utf8(out).unwrap()
     }
 
@@ -239,7 +239,9 @@ mod tests {
     fn keys_only_omits_the_value() {
         let answer = range(&[(b"foo", b"", 0)]);
         let mut out = Vec::new();
-        Look { keys_only: true, ..Look::of(Format::Ndjson) }.show(&answer, &mut out).unwrap();
+        OutputOptions { keys_only: true, ..OutputOptions::of(Format::Ndjson) }
+            .show(&answer, &mut out)
+            .unwrap();
         assert_eq!(
             out,
             b"{\"key\":\"foo\",\"create_revision\":2,\"mod_revision\":3,\"version\":1}\n"

@@ -5,14 +5,14 @@ use std::io::{self, Write};
 use prost::Message;
 
 use super::kv::{fields_pair, json_pair, pair_row, simple_pair};
-use super::{Format, Look, fields, json, plain, table};
+use super::{Format, OutputOptions, fields, json, plain, table};
 use crate::pb::etcdserverpb::{RangeResponse, ResponseHeader};
 use crate::pb::mvccpb::KeyValue;
 
 /// Writes a range incrementally. Call `begin`, then `pairs` for each page, and then `end`.
 #[derive(Debug)]
 pub struct RangeWriter {
-    look: Look,
+    output: OutputOptions,
     any: bool,
     /// The buffered table rows. Only a table is buffered, because its column widths depend on all
     /// rows.
@@ -22,11 +22,11 @@ pub struct RangeWriter {
 impl RangeWriter {
     /// Starts the output. `look` must have a format that ranges support.
     pub fn begin(
-        look: Look,
+        output: OutputOptions,
         header: Option<&ResponseHeader>,
         out: &mut dyn Write,
     ) -> io::Result<Self> {
-        match look.format {
+        match output.format {
             Format::Json => {
                 out.write_all(b"{")?;
                 if let Some(header) = header {
@@ -36,16 +36,16 @@ impl RangeWriter {
             }
             Format::Yaml => {
                 let head = RangeResponse { header: header.copied(), ..Default::default() };
-                plain::write_yaml(&plain::plain(&encoded(&head, look)?, &look)?, out)?;
+                plain::write_yaml(&plain::plain(&encoded(&head, output)?, &output)?, out)?;
             }
-            Format::Fields => fields::header(header, &look, out)?,
+            Format::Fields => fields::header(header, &output, out)?,
             Format::Protobuf => {
                 let head = RangeResponse { header: header.copied(), ..Default::default() };
                 out.write_all(&head.encode_to_vec())?;
             }
             _ => {}
         }
-        Ok(Self { look, any: false, rows: Vec::new() })
+        Ok(Self { output, any: false, rows: Vec::new() })
     }
 
     pub fn pairs(&mut self, pairs: &[KeyValue], out: &mut dyn Write) -> io::Result<()> {
@@ -57,18 +57,18 @@ impl RangeWriter {
     }
 
     fn pair(&mut self, pair: &KeyValue, out: &mut dyn Write) -> io::Result<()> {
-        match self.look.format {
-            Format::Simple => simple_pair(pair, &self.look, out),
+        match self.output.format {
+            Format::Simple => simple_pair(pair, &self.output, out),
             Format::Json => {
                 out.write_all(if self.any { &b","[..] } else { b",\"kvs\":[" })?;
                 json_pair(pair, out)
             }
-            Format::Fields => fields_pair("", pair, &self.look, out),
+            Format::Fields => fields_pair("", pair, &self.output, out),
             Format::Raw => out.write_all(&pair.value),
             Format::Ndjson => {
                 let mut text = Vec::new();
                 json_pair(pair, &mut text)?;
-                plain::write_lines(plain::plain(&text, &self.look)?, false, out)
+                plain::write_lines(plain::plain(&text, &self.output)?, false, out)
             }
             Format::Yaml => {
                 if !self.any {
@@ -76,7 +76,7 @@ impl RangeWriter {
                 }
                 let mut text = Vec::new();
                 json_pair(pair, &mut text)?;
-                plain::write_yaml_item(plain::plain(&text, &self.look)?, out)
+                plain::write_yaml_item(plain::plain(&text, &self.output)?, out)
             }
             Format::Protobuf => {
                 let part = RangeResponse { kvs: vec![pair.clone()], ..Default::default() };
@@ -91,7 +91,7 @@ impl RangeWriter {
 
     /// Writes the fields that follow the pairs.
     pub fn end(self, more: bool, count: i64, out: &mut dyn Write) -> io::Result<()> {
-        match self.look.format {
+        match self.output.format {
             Format::Json => {
                 if self.any {
                     out.write_all(b"]")?;
@@ -127,20 +127,20 @@ impl RangeWriter {
 pub(crate) fn write_count(
     count: i64,
     header: Option<&ResponseHeader>,
-    look: &Look,
+    output: &OutputOptions,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    match look.format {
+    match output.format {
         Format::Simple | Format::Raw | Format::Table | Format::Grid => writeln!(out, "{count}"),
         Format::Ndjson => writeln!(out, "{{\"count\":{count}}}"),
-        _ => RangeWriter::begin(*look, header, out)?.end(false, count, out),
+        _ => RangeWriter::begin(*output, header, out)?.end(false, count, out),
     }
 }
 
-fn encoded(answer: &RangeResponse, look: Look) -> io::Result<Vec<u8>> {
+fn encoded(answer: &RangeResponse, output: OutputOptions) -> io::Result<Vec<u8>> {
     use super::Show;
     let mut out = Vec::new();
-    answer.json(&look, &mut out)?;
+    answer.json(&output, &mut out)?;
     Ok(out)
 }
 
@@ -178,11 +178,11 @@ mod tests {
                 Format::Grid,
             ] {
                 for hex in [false, true] {
-                    let look = Look { hex, ..Look::of(format) };
+                    let output = OutputOptions { hex, ..OutputOptions::of(format) };
                     let mut at_once = Vec::new();
-                    look.show(&whole, &mut at_once).unwrap();
+                    output.show(&whole, &mut at_once).unwrap();
                     let mut paged = Vec::new();
-                    let mut writer = RangeWriter::begin(look, Some(&header), &mut paged).unwrap();
+                    let mut writer = RangeWriter::begin(output, Some(&header), &mut paged).unwrap();
                     for page in kvs.chunks(2) {
                         writer.pairs(page, &mut paged).unwrap();
                     }

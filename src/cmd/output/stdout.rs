@@ -3,7 +3,7 @@
 use std::io::{self, BufWriter, IsTerminal, Write};
 
 use super::terminal::Escaping;
-use crate::cmd::Voice;
+use crate::cmd::Mode;
 use crate::kubernetes::contains_binary_object;
 
 /// Buffered stdout that knows whether it is a terminal.
@@ -24,9 +24,9 @@ impl Output {
     }
 
     /// Like [`Output::stdout`]. In native mode, control characters are escaped on a terminal.
-    pub(crate) fn for_mode(voice: Voice) -> Self {
+    pub(crate) fn for_mode(mode: Mode) -> Self {
         let mut output = Self::stdout();
-        output.out.is_enabled = output.terminal && voice == Voice::Ours;
+        output.out.is_enabled = output.terminal && mode == Mode::Native;
         output
     }
 

@@ -46,7 +46,7 @@ pub(super) fn escape_text(text: &str, notation: Notation) -> Cow<'_, str> {
 }
 
 /// Returns `text` as [`Escaping`] would write it.
-pub(crate) fn escape_controls(text: &str) -> String {
+pub(crate) fn escape_for_terminal(text: &str) -> String {
     escape_text(text, Notation::Terminal).into_owned()
 }
 
@@ -127,6 +127,11 @@ pub(crate) fn escape_stderr() {
 /// Returns the stderr for messages and prompts.
 pub(crate) fn stderr() -> Escaping<io::Stderr> {
     Escaping::new(io::stderr(), ESCAPES_STDERR.load(Relaxed))
+}
+
+/// Writes to stderr. A failure is ignored, because there is nowhere left to report it.
+pub(crate) fn write_stderr(text: &str) {
+    let _ = stderr().write_all(text.as_bytes());
 }
 
 #[cfg(test)]

@@ -6,13 +6,13 @@ use super::terminal::{Notation, escape_text};
 use crate::cmd::{printable, quote_open};
 
 /// Escapes control characters other than newline and tab, so that a terminal cannot act on them.
-pub fn legible(text: &str) -> Cow<'_, str> {
+pub fn escape_controls(text: &str) -> Cow<'_, str> {
     escape_text(text, Notation::Rust)
 }
 
-/// Like [`legible`], but also escapes newlines and tabs.
+/// Like [`escape_controls`], but also escapes newlines and tabs.
 pub(crate) fn single_line(text: &str) -> String {
-    legible(text).replace('\n', "\\n").replace('\t', "\\t")
+    escape_controls(text).replace('\n', "\\n").replace('\t', "\\t")
 }
 
 /// Converts bytes to text, and escapes anything unprintable.
@@ -48,12 +48,12 @@ pub fn humanize(bytes: u64) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{humanize, legible};
+    use super::{escape_controls, humanize};
 
     #[test]
     fn control_characters_are_escaped() {
-        assert_eq!(legible("a\tb\nü"), "a\tb\nü");
-        assert_eq!(legible("a\x1b[2J\r\u{9b}b"), "a\\u{1b}[2J\\r\\u{9b}b");
+        assert_eq!(escape_controls("a\tb\nü"), "a\tb\nü");
+        assert_eq!(escape_controls("a\x1b[2J\r\u{9b}b"), "a\\u{1b}[2J\\r\\u{9b}b");
     }
 
     #[test]

@@ -7,7 +7,7 @@ use super::error::Error;
 use super::flags::Values;
 use crate::backup::open_input;
 use crate::cmd::input::{environment, parse_size};
-use crate::cmd::{Progress, Voice};
+use crate::cmd::{Mode, Progress};
 use crate::input::{self, Input};
 use crate::server;
 
@@ -42,10 +42,10 @@ impl Backup {
     }
 
     /// Downloads, rebuilds or unpacks the backup below `temporary`, if it needs that.
-    pub(super) fn unpack(&self, temporary: &Path, voice: Voice) -> Result<Input, Error> {
+    pub(super) fn unpack(&self, temporary: &Path, mode: Mode) -> Result<Input, Error> {
         crate::cmd::period::check_input_age(&self.path);
         let options = input::Options { temporary: temporary.to_owned(), ..self.unpacking.clone() };
-        let progress = Progress::until_done(voice, "unpacking the backup");
+        let progress = Progress::start(mode, "unpacking the backup");
         let report = |done, total: Option<u64>| {
             if let Some(total) = total {
                 progress.set_total_bytes(total);

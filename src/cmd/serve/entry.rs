@@ -12,7 +12,7 @@ use super::process::{self, Ended, Plan};
 use super::settings::Settings;
 use super::{cluster, file_limit, help, load, signals};
 use crate::cmd::compat::go_error;
-use crate::cmd::{Exit, Output, Voice, completion};
+use crate::cmd::{Exit, Mode, Output, completion};
 use crate::server;
 
 /// Runs `ekd` until it is stopped. The first argument is the program name.
@@ -77,8 +77,8 @@ fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
     // This fails only if the calling program has its own subscriber.
     let _ = tracing::subscriber::set_global_default(log);
     log_configuration(&values);
-    let voice = if as_etcd { Voice::Original } else { Voice::Ours };
-    match process::run(Plan { settings, command, quiet, voice, on_ready }, signals) {
+    let mode = if as_etcd { Mode::Compat } else { Mode::Native };
+    match process::run(Plan { settings, command, quiet, mode, on_ready }, signals) {
         Ok(Ended::Signal(signal)) => signals::die_by(signal),
         Ok(Ended::Child(status)) => Ok(Exit::Status(status)),
         Err(Error::Command { program, source }) => Err(report_exec_failure(&program, &source)),
@@ -187,7 +187,7 @@ pub(super) fn print(text: impl std::fmt::Display) -> Exit {
 }
 
 pub(super) fn print_error(text: &str) {
-    let lines: Vec<_> = text.lines().map(log::escape_controls).collect();
+    let lines: Vec<_> = text.lines().map(log::escape_log_line).collect();
     // There is nowhere to report a closed stderr.
     let _ = writeln!(io::stderr(), "ekd: {}", lines.join("\n"));
 }

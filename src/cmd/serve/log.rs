@@ -167,7 +167,7 @@ impl Subscriber for Log {
     fn exit(&self, _: &span::Id) {}
 }
 
-pub(super) fn escape_controls(text: &str) -> String {
+pub(super) fn escape_log_line(text: &str) -> String {
     text.chars().fold(String::new(), |mut escaped, c| {
         match c {
             '"' | '\'' | '\\' => escaped.push(c),
@@ -214,7 +214,7 @@ impl Line {
             }
             Form::Text => {
                 let time = stamp.get(11..23).unwrap_or_default();
-                format!("{time} {level} {}{}\n", escape_controls(&self.message), self.fields)
+                format!("{time} {level} {}{}\n", escape_log_line(&self.message), self.fields)
             }
         }
     }
@@ -304,7 +304,7 @@ mod tests {
             );
         }
         assert_eq!(of("--log-format=").unwrap().form, Form::Json);
-        for (line, said) in [
+        for (line, message) in [
             ("--log-level=Foo", "unrecognized level: \"Foo\""),
             ("--log-format=JSON", "unknown log format: JSON, supported values json, console"),
             ("--log-outputs=", "open sink \"\": open : no such file or directory"),
@@ -313,7 +313,7 @@ mod tests {
                 "multi logoutput for \"default\" is not supported yet",
             ),
         ] {
-            assert_eq!(of(line).unwrap_err(), said);
+            assert_eq!(of(line).unwrap_err(), message);
         }
     }
 

@@ -19,7 +19,7 @@ use super::ready::{self, ReadyFile};
 use super::settings::Settings;
 use super::signals::{self, Event};
 use super::{child, data_dir, sockets};
-use crate::cmd::{Progress, Voice};
+use crate::cmd::{Mode, Progress};
 use crate::input::Input;
 use crate::server::auth::start_with_auth;
 use crate::server::{
@@ -32,7 +32,7 @@ pub(super) struct Plan<'a> {
     pub(super) command: Option<&'a [OsString]>,
     /// Print nothing on stdout.
     pub(super) quiet: bool,
-    pub(super) voice: Voice,
+    pub(super) mode: Mode,
     pub(super) on_ready: fn(),
 }
 
@@ -50,7 +50,7 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
     if limit <= server::RESERVED_FILES {
         return Err(Error::FileLimit { limit });
     }
-    let Plan { mut settings, command, quiet, voice, on_ready } = plan;
+    let Plan { mut settings, command, quiet, mode, on_ready } = plan;
     let mut ready_file = settings.ready_file.take().map(ReadyFile::new).transpose()?;
     // Bind first, so that a port in use leaves no data directory behind.
     let (sockets, endpoint) = bind(&mut settings)?;
@@ -65,8 +65,8 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
     let (sender, events) = mpsc::channel();
     let startup = signals::forward(signals, sender.clone(), temporary.as_ref().map(TempDir::path))
         .map_err(Error::Thread)?;
-    let password = seed(&settings, voice)?;
-    let (serving, input) = start(&settings, sockets, root, voice)?;
+    let password = seed(&settings, mode)?;
+    let (serving, input) = start(&settings, sockets, root, mode)?;
     drop(startup);
     let password = password.filter(|_| serving.node().auth_enabled());
     let credentials = Credentials::new(&settings, root, &endpoint, password);
@@ -153,12 +153,12 @@ fn log_start(settings: &Settings) {
 }
 
 /// Applies `--seed` and `--auto-auth`. Returns root's password, if it is known.
-fn seed(settings: &Settings, voice: Voice) -> Result<Option<String>, Error> {
+fn seed(settings: &Settings, mode: Mode) -> Result<Option<String>, Error> {
     let file = settings.seed.as_deref();
     let Some(seed) = server::read_seed(file, settings.auto_auth).map_err(Error::Seed)? else {
         return Ok(None);
     };
-    let _progress = Progress::until_done(voice, "loading the seed");
+    let _progress = Progress::start(mode, "loading the seed");
     let storage = server::on_disk(settings.fsync, false);
     server::create_seeded(&storage, &settings.options, &settings.auth, seed)
         .map_err(|error| Error::Seed(error.describe(file)))
@@ -169,18 +169,17 @@ fn start(
     settings: &Settings,
     sockets: Vec<Socket>,
     root: &Path,
-    voice: Voice,
+    mode: Mode,
 ) -> Result<(Serving, Option<Input>), Error> {
     let tls = settings.tls.as_ref().map(|tls| tls.load(root)).transpose()?;
-    let input = settings.backup.as_ref().map(|backup| backup.unpack(root, voice)).transpose()?;
+    let input = settings.backup.as_ref().map(|backup| backup.unpack(root, mode)).transpose()?;
     let data_dir = &settings.options.data_dir;
-    let (node, running) =
-        open(settings, input.as_ref(), voice).map_err(|error| {
-            match settings.backup.as_ref().zip(input.as_ref()) {
-                Some((backup, input)) => backup.explain(error, input, data_dir),
-                None => error.in_data(data_dir, error.to_string()),
-            }
-        })?;
+    let (node, running) = open(settings, input.as_ref(), mode).map_err(|error| {
+        match settings.backup.as_ref().zip(input.as_ref()) {
+            Some((backup, input)) => backup.explain(error, input, data_dir),
+            None => error.in_data(data_dir, error.to_string()),
+        }
+    })?;
     tracing::info!(
         local_member_id = format!("{:x}", node.ids().member),
         cluster_id = format!("{:x}", node.ids().cluster),
@@ -205,12 +204,8 @@ fn start(
     Ok((serving, input))
 }
 
-fn open(
-    settings: &Settings,
-    backup: Option<&Input>,
-    voice: Voice,
-) -> Result<(Node, Running), Error> {
-    let _progress = Progress::until_done(voice, "loading the database");
+fn open(settings: &Settings, backup: Option<&Input>, mode: Mode) -> Result<(Node, Running), Error> {
+    let _progress = Progress::start(mode, "loading the database");
     let mut options = settings.options.clone();
     let storage = match settings.backup.as_ref().zip(backup) {
         Some((backup, input)) => {

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::io::Write;
 use std::path::PathBuf;
 
-use super::{Context, Exit, Failure, Voice};
+use super::{Context, Exit, Failure, Mode};
 use crate::recovery::{Input, V2Content};
 use crate::shell::quote_path;
 
@@ -58,7 +58,7 @@ pub(super) fn run(args: &CheckArgs, context: &mut Context) -> Result<Exit, Failu
         }
     };
     context.note(format_args!("Error: {found}"));
-    if context.voice == Voice::Ours {
+    if context.mode == Mode::Native {
         let directory = quote_path(&args.data_dir);
         context.note(format_args!(
             "hint: `ekutl doctor {directory} --etcd-version 3.6` says how to remove it"

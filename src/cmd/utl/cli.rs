@@ -36,10 +36,10 @@ pub(super) struct Globals {
     #[arg(long, short = 'w', global = true, value_name = "string", default_value = "simple")]
     pub(super) write_out: OsString,
     /// Read files with pread instead of mapping them
-    #[arg(long, global = true, help_heading = cobra::BEYOND)]
+    #[arg(long, global = true, help_heading = cobra::NATIVE_ONLY)]
     pub(super) no_mmap: bool,
     /// Exit with 1 only for a finding: with 128 for a usage error, and 2 for other errors
-    #[arg(long, global = true, help_heading = cobra::BEYOND, hide_short_help = true)]
+    #[arg(long, global = true, help_heading = cobra::NATIVE_ONLY, hide_short_help = true)]
     pub(super) strict_exit: bool,
     #[command(flatten)]
     pub(super) input: InputArgs,
@@ -62,7 +62,7 @@ pub(super) enum Command {
     /// List, restore, verify or prune a continuous backup
     #[command(
         override_usage = "backup <subcommand>",
-        next_help_heading = cobra::BEYOND,
+        next_help_heading = cobra::NATIVE_ONLY,
         after_help = "`ekctl backup run` writes the backup, to a directory or an s3:// URL. Other \
             commands read it as LOCATION, LOCATION@REVISION or LOCATION@TIME.",
         after_long_help = "  ekutl backup list /var/backups/etcd\n  \
@@ -73,13 +73,13 @@ pub(super) enum Command {
     Defrag(defrag::DefragArgs),
     Hashkv(hashkv::HashkvArgs),
     Migrate(migrate::MigrateArgs),
-    #[command(next_help_heading = cobra::BEYOND)]
+    #[command(next_help_heading = cobra::NATIVE_ONLY)]
     Members(members::MembersArgs),
-    #[command(next_help_heading = cobra::BEYOND)]
+    #[command(next_help_heading = cobra::NATIVE_ONLY)]
     Snap(snap::SnapArgs),
-    #[command(next_help_heading = cobra::BEYOND)]
+    #[command(next_help_heading = cobra::NATIVE_ONLY)]
     Verify(verify::VerifyArgs),
-    #[command(next_help_heading = cobra::BEYOND)]
+    #[command(next_help_heading = cobra::NATIVE_ONLY)]
     Get(get::GetArgs),
     #[command(flatten)]
     Analysis(analysis::Command),

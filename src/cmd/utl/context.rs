@@ -10,13 +10,13 @@ use std::time::Duration;
 use super::Failure;
 use crate::cmd::compat::cobra;
 use crate::cmd::input::{self, InputArgs, Opened};
-use crate::cmd::output::{Format, Look, Show, legible, stderr};
-use crate::cmd::{Output, Voice};
+use crate::cmd::output::{Format, OutputOptions, Show, escape_controls, stderr};
+use crate::cmd::{Mode, Output};
 use crate::inspect::{self, DataDir, Opening, Unapplied, UnappliedCount};
 use crate::text::count;
 
 pub(super) struct Context {
-    pub(super) voice: Voice,
+    pub(super) mode: Mode,
     pub(super) write_out: String,
     pub(super) opening: Opening,
     /// How long a command that writes waits for the database lock. Zero waits forever.
@@ -35,10 +35,10 @@ impl Context {
     /// Compatibility mode unpacks nothing, because scripts use etcdutl to validate a file.
     pub(super) fn input(&self, argument: impl AsRef<OsStr>) -> Result<PathBuf, Failure> {
         let argument = Path::new(&argument);
-        if self.voice == Voice::Original {
+        if self.mode == Mode::Compat {
             return Ok(argument.to_owned());
         }
-        let opened = input::open(argument, &self.input_args.options(), self.voice)?;
+        let opened = input::open(argument, &self.input_args.options(), self.mode)?;
         let path = opened.path().to_owned();
         self.inputs.borrow_mut().push(opened);
         Ok(path)
@@ -52,7 +52,7 @@ impl Context {
     /// Checks that the path of an opened input is a database, snapshot or data directory.
     pub(super) fn expect_database(&self, path: PathBuf) -> Result<PathBuf, Failure> {
         match std::fs::metadata(&path) {
-            Ok(_) if self.voice == Voice::Ours => inspect::expect_database(&path)?,
+            Ok(_) if self.mode == Mode::Native => inspect::expect_database(&path)?,
             Ok(_) => {}
             Err(source) => return Err(Failure::Stat { path, source }),
         }
@@ -61,16 +61,16 @@ impl Context {
 
     /// Returns the data directory that a command will modify.
     pub(super) fn data_dir(&self, path: &Path) -> Result<DataDir, Failure> {
-        match self.voice {
+        match self.mode {
             // etcdutl cleans the path as Go does, and does not check it.
-            Voice::Original => {
+            Mode::Compat => {
                 let path = inspect::clean(path);
                 Ok(DataDir::at(path.strip_prefix(".").unwrap_or(&path)))
             }
-            Voice::Ours if path.as_os_str().is_empty() => {
+            Mode::Native if path.as_os_str().is_empty() => {
                 Err(Failure::Args("--data-dir is empty".to_owned()))
             }
-            Voice::Ours => Ok(inspect::expect_data_dir(path)?),
+            Mode::Native => Ok(inspect::expect_data_dir(path)?),
         }
     }
 
@@ -98,23 +98,27 @@ impl Context {
     }
 
     /// Returns the format that `--write-out` names.
-    pub(super) fn look(&self) -> Result<Look, Failure> {
-        Format::named(&self.write_out).map(Look::of).ok_or(Failure::UnknownFormat)
+    pub(super) fn output(&self) -> Result<OutputOptions, Failure> {
+        Format::named(&self.write_out).map(OutputOptions::of).ok_or(Failure::UnknownFormat)
     }
 
     /// Prints a report. The caller must have replaced its temporary paths with the inputs' names.
-    pub(super) fn show<T: Show>(&mut self, look: &Look, answer: &T) -> Result<(), Failure> {
-        Ok(look.show(answer, &mut self.out)?)
+    pub(super) fn show<T: Show>(
+        &mut self,
+        output: &OutputOptions,
+        answer: &T,
+    ) -> Result<(), Failure> {
+        Ok(output.show(answer, &mut self.out)?)
     }
 
     /// Prints a line on stderr.
     pub(super) fn note(&self, message: impl Display) {
-        let _ = writeln!(stderr(), "{}", legible(&self.display(&message.to_string())));
+        let _ = writeln!(stderr(), "{}", escape_controls(&self.display(&message.to_string())));
     }
 
     /// In native mode, warns if a data directory's WAL continues after the entry `applied`.
     pub(super) fn warn_unapplied(&self, path: &Path, applied: u64) {
-        if self.voice == Voice::Ours
+        if self.mode == Mode::Native
             && let Some(beyond) = inspect::unapplied(path, None, applied)
             && let Some(message) = describe_unapplied(&beyond)
         {

@@ -9,7 +9,7 @@ use serde_json::json;
 
 use super::super::output::humanize;
 use super::etcd_log::log;
-use super::{Context, Failure, Voice};
+use super::{Context, Failure, Mode};
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::maintain::{self, OnDisk, Storage};
 
@@ -34,7 +34,7 @@ pub(super) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Failur
     let data_dir = context.data_dir(&directory)?;
     let failed =
         |source| Failure::Defrag { directory: directory.clone(), source: Box::new(source) };
-    if context.voice == Voice::Ours {
+    if context.mode == Mode::Native {
         let done = maintain::defrag(&storage, &data_dir, context.wait).map_err(failed)?;
         let (before, after) = (humanize(done.before), humanize(done.after));
         context.note(format_args!(

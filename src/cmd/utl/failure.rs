@@ -5,7 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::super::output::ShowError;
-use super::super::{Exit, Voice};
+use super::super::{Exit, Mode};
 use super::verify::PRINTED;
 use crate::cmd::compat::go_error;
 use crate::cmd::compat::go_flags::quoted;
@@ -152,22 +152,22 @@ impl Failure {
     }
 
     /// Returns the text that follows `Error: `.
-    pub(super) fn text(&self, voice: Voice) -> String {
+    pub(super) fn text(&self, mode: Mode) -> String {
         match self {
             Self::Args(text) | Self::Unknown(text) | Self::Refused(text) | Self::Damaged(text) => {
                 text.clone()
             }
-            Self::WithHint(failure, _) | Self::WithExit(failure, _) => failure.text(voice),
+            Self::WithHint(failure, _) | Self::WithExit(failure, _) => failure.text(mode),
             Self::What(error) => error.to_string(),
             Self::Replay(error) => error.to_string(),
-            Self::Migrate(error) => migrate_message(error, voice),
+            Self::Migrate(error) => migrate_message(error, mode),
             Self::Defrag { source, .. } if matches!(**source, DefragError::Unsynced { .. }) => {
                 source.to_string()
             }
             Self::Defrag { directory, source } => {
                 let source = source
                     .disk()
-                    .and_then(|error| go_disk_error(error, voice))
+                    .and_then(|error| go_disk_error(error, mode))
                     .unwrap_or_else(|| source.to_string());
                 format!("Failed to defragment etcd data[{}] ({source})", directory.display())
             }
@@ -176,10 +176,10 @@ impl Failure {
             Self::Stat { path, source } => {
                 format!("stat {}: {}", path.display(), go_error(source))
             }
-            Self::Status(StatusError::NilBucket { key, .. }) if voice == Voice::Original => {
+            Self::Status(StatusError::NilBucket { key, .. }) if mode == Mode::Compat => {
                 format!("nil bucket: {}", quoted(key))
             }
-            Self::Status(StatusError::Damaged { file, findings }) if voice == Voice::Ours => {
+            Self::Status(StatusError::Damaged { file, findings }) if mode == Mode::Native => {
                 list_findings(file, findings)
             }
             Self::Status(StatusError::Damaged { findings, .. }) => {
@@ -188,29 +188,27 @@ impl Failure {
                 format!("snapshot file integrity check failed. {count} errors found.\n{lines}")
             }
             Self::Status(error) => error.to_string(),
-            Self::History(error) if voice == Voice::Original => etcdutl_message(error),
+            Self::History(error) if mode == Mode::Compat => etcdutl_message(error),
             Self::History(error) => error.to_string(),
             Self::CannotTell(error) => error.to_string(),
-            Self::Restore(error) => restore_message(error, voice),
+            Self::Restore(error) => restore_message(error, mode),
             Self::Stdout(error) => error.to_string(),
         }
     }
 
-    pub(super) fn exit(&self, voice: Voice) -> Exit {
+    pub(super) fn exit(&self, mode: Mode) -> Exit {
         match self {
-            Self::WithHint(failure, _) => failure.exit(voice),
+            Self::WithHint(failure, _) => failure.exit(mode),
             Self::WithExit(_, exit) => *exit,
             Self::Args(_) => Exit::BadArgs,
             Self::UnknownFormat | Self::Unknown(_) | Self::Format(_) => Exit::Unsupported,
             Self::CannotTell(_) => Exit::CannotTell,
             // etcdutl panics if it cannot get the lock.
-            Self::History(error) if voice == Voice::Original && is_locked(error) => {
+            Self::History(error) if mode == Mode::Compat && is_locked(error) => Exit::BadConnection,
+            Self::Defrag { source, .. } if mode == Mode::Compat && source.is_locked() => {
                 Exit::BadConnection
             }
-            Self::Defrag { source, .. } if voice == Voice::Original && source.is_locked() => {
-                Exit::BadConnection
-            }
-            Self::Migrate(error) if voice == Voice::Original && error.is_locked() => {
+            Self::Migrate(error) if mode == Mode::Compat && error.is_locked() => {
                 Exit::BadConnection
             }
             _ => Exit::Error,
@@ -218,8 +216,8 @@ impl Failure {
     }
 }
 
-fn migrate_message(error: &MigrateError, voice: Voice) -> String {
-    if voice == Voice::Original {
+fn migrate_message(error: &MigrateError, mode: Mode) -> String {
+    if mode == Mode::Compat {
         match error {
             MigrateError::NoStart { .. } => {
                 return "failed to read wal: wal: snapshot not found".to_owned();
@@ -233,7 +231,7 @@ fn migrate_message(error: &MigrateError, voice: Voice) -> String {
             _ => {}
         }
     }
-    error.disk().and_then(|error| go_disk_error(error, voice)).unwrap_or_else(|| error.to_string())
+    error.disk().and_then(|error| go_disk_error(error, mode)).unwrap_or_else(|| error.to_string())
 }
 
 /// Lists as many findings as `verify` prints by default.
@@ -254,33 +252,33 @@ fn list_findings(file: &Path, findings: &[impl ToString]) -> String {
 }
 
 /// In compatibility mode, formats a file error as Go does.
-fn go_disk_error(error: &DiskError, voice: Voice) -> Option<String> {
+fn go_disk_error(error: &DiskError, mode: Mode) -> Option<String> {
     match error {
-        DiskError::Failed { operation, file, source } if voice == Voice::Original => {
+        DiskError::Failed { operation, file, source } if mode == Mode::Compat => {
             Some(format!("{operation} {}: {}", file.display(), go_error(source)))
         }
-        DiskError::Io { file, source } if voice == Voice::Original => {
+        DiskError::Io { file, source } if mode == Mode::Compat => {
             Some(format!("open {}: {}", file.display(), go_error(source)))
         }
-        DiskError::Directory { file } if voice == Voice::Original => {
+        DiskError::Directory { file } if mode == Mode::Compat => {
             Some(format!("open {}: is a directory", file.display()))
         }
         _ => None,
     }
 }
 
-fn restore_message(error: &RestoreError, voice: Voice) -> String {
+fn restore_message(error: &RestoreError, mode: Mode) -> String {
     match error {
-        RestoreError::Short { file, length: ..32 } if voice == Voice::Original => {
+        RestoreError::Short { file, length: ..32 } if mode == Mode::Compat => {
             format!("seek {}: invalid argument", file.display())
         }
         RestoreError::Source(DiskError::Failed { operation, file, source }) => {
             format!("{operation} {}: {}", file.display(), go_error(source))
         }
         RestoreError::Disk(failed) => {
-            go_disk_error(failed, voice).unwrap_or_else(|| error.to_string())
+            go_disk_error(failed, mode).unwrap_or_else(|| error.to_string())
         }
-        RestoreError::Hash { expected, found, .. } if voice == Voice::Original => {
+        RestoreError::Hash { expected, found, .. } if mode == Mode::Compat => {
             format!("expected sha256 {}, got {}", go_bytes(expected), go_bytes(found))
         }
         other => other.to_string(),
@@ -323,7 +321,7 @@ fn etcdutl_message(error: &HistoryError) -> String {
             if small { "file size too small 4096" } else { "invalid database" }.to_owned()
         }
         HistoryError::Open(OpenError::Disk(error)) => {
-            go_disk_error(error, Voice::Original).unwrap_or_else(|| error.to_string())
+            go_disk_error(error, Mode::Compat).unwrap_or_else(|| error.to_string())
         }
         other => other.to_string(),
     }

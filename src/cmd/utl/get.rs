@@ -77,19 +77,19 @@ pub(super) struct GetArgs {
     #[arg(long)]
     hex: bool,
     /// Apply the data directory's WAL in memory first
-    #[arg(long, help_heading = cobra::BEYOND)]
+    #[arg(long, help_heading = cobra::NATIVE_ONLY)]
     replay: bool,
     /// WAL directory, if it is outside the data directory
-    #[arg(long, value_name = "string", help_heading = cobra::BEYOND)]
+    #[arg(long, value_name = "string", help_heading = cobra::NATIVE_ONLY)]
     wal_dir: Option<PathBuf>,
     /// Show deleted keys with their last value
-    #[arg(long, help_heading = cobra::BEYOND)]
+    #[arg(long, help_heading = cobra::NATIVE_ONLY)]
     deleted: bool,
     /// With --deleted, also search the WAL for values that were compacted
-    #[arg(long, help_heading = cobra::BEYOND)]
+    #[arg(long, help_heading = cobra::NATIVE_ONLY)]
     from_wal: bool,
     /// Exit with 7 if no key matches
-    #[arg(long, help_heading = cobra::BEYOND)]
+    #[arg(long, help_heading = cobra::NATIVE_ONLY)]
     strict: bool,
     #[command(flatten)]
     objects: ObjectArgs,

@@ -6,7 +6,7 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 
 use super::super::Progress;
-use super::super::output::{Format, Look, Show, table};
+use super::super::output::{Format, OutputOptions, Show, table};
 use super::{Context, Failure};
 use crate::inspect::{self, HashKvReport};
 
@@ -31,17 +31,17 @@ pub(super) struct HashkvArgs {
 }
 
 pub(super) fn run(args: &HashkvArgs, context: &mut Context) -> Result<(), Failure> {
-    let look = context.look()?;
+    let output = context.output()?;
     let file = args.args.first().expect("the line has exactly one argument");
     let path = context.database(file)?;
-    let progress = Progress::until_done(context.voice, "hashing");
+    let progress = Progress::start(context.mode, "hashing");
     let (report, applied) =
         inspect::with_database::<_, inspect::HistoryError>(&path, &context.opening, |database| {
             Ok((inspect::hashkv(database.tx(), args.rev)?, inspect::applied(database)))
         })?;
     drop(progress);
     context.warn_unapplied(&path, applied);
-    context.show(&look, &report)
+    context.show(&output, &report)
 }
 
 impl HashKvReport {
@@ -55,11 +55,11 @@ impl Show for HashKvReport {
     const FORMATS: &'static [Format] =
         &[Format::Simple, Format::Json, Format::Fields, Format::Table];
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "{}", self.row().join(", "))
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let Self { hash, revision, compact_revision } = self;
         write!(
             out,
@@ -67,7 +67,7 @@ impl Show for HashKvReport {
         )
     }
 
-    fn fields(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "\"Hash\" : {}", self.hash)?;
         writeln!(out, "\"Hash revision\" : {}", self.revision)?;
         writeln!(out, "\"Compact revision\" : {}", self.compact_revision)

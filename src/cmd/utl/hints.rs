@@ -1,6 +1,6 @@
 //! The next step that `ekutl` suggests after each kind of error.
 
-use super::{Context, Failure, STYLE, Voice};
+use super::{Context, Failure, Mode, STYLE};
 use crate::cmd::input::damage_hint;
 use crate::inspect::{DiskError, HistoryError, OpenError, StatusError};
 use crate::maintain::{ClusterError, DefragError, MigrateError, Occupant, RestoreError};
@@ -17,7 +17,7 @@ pub(super) fn hint(failure: &Failure, context: &Context) -> Option<String> {
         Failure::Replay(error) if matches!(**error, ReplayError::NoLog { .. }) => {
             "if it is stored elsewhere, use --wal-dir"
         }
-        _ if context.voice == Voice::Original => return None,
+        _ if context.mode == Mode::Compat => return None,
         _ if is_damage(failure) => match &context.inputs.borrow()[..] {
             [input] => return Some(damage_hint(input)),
             _ => "run `ekutl doctor` on the damaged input",
@@ -51,7 +51,7 @@ pub(super) fn hint(failure: &Failure, context: &Context) -> Option<String> {
 pub(super) fn format_hint(failure: &Failure, command: &str, context: &Context) -> Option<String> {
     match failure {
         Failure::WithExit(inner, _) => format_hint(inner, command, context),
-        Failure::UnknownFormat | Failure::Format(_) if context.voice == Voice::Ours => {
+        Failure::UnknownFormat | Failure::Format(_) if context.mode == Mode::Native => {
             Some(STYLE.format_hint(command, &context.write_out))
         }
         _ => None,

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 use std::path::PathBuf;
 
-use super::super::output::{Format, Look, Show, json, legible, table};
+use super::super::output::{Format, OutputOptions, Show, escape_controls, json, table};
 use super::{Context, Exit, Failure};
 use crate::inspect::logs::Metadata;
 use crate::inspect::{self, MemberFacts, MembersReport, Membership};
@@ -32,8 +32,8 @@ pub(super) fn run(args: &MembersArgs, context: &mut Context) -> Result<Exit, Fai
     let [input] = &args.args[..] else {
         return Err(Failure::Args("members takes one data directory or snapshot".into()));
     };
-    let look = context.look()?;
-    look.allows::<MembersReport>()?;
+    let output = context.output()?;
+    output.allows::<MembersReport>()?;
     let wal = args.wal_dir.as_deref();
     let path = context.input(input)?;
     let report = if path.is_file() {
@@ -42,14 +42,14 @@ pub(super) fn run(args: &MembersArgs, context: &mut Context) -> Result<Exit, Fai
             return Err(Failure::new("--wal-dir is for a data directory, and the input is a file"));
         }
         let report = with_names(MembersReport::of_file(&path, &context.opening)?, context);
-        context.show(&look, &FileMembers(&report))?;
+        context.show(&output, &FileMembers(&report))?;
         if report.database.iter().flat_map(|it| it.members.values()).any(|it| it.is_learner) {
             context.note("note: some etcd releases do not record a promotion in the database, so a learner may be a voter");
         }
         report
     } else {
         let report = with_names(inspect::members(&path, wal, &context.opening)?, context);
-        context.show(&look, &report)?;
+        context.show(&output, &report)?;
         report
     };
     Ok(if report.damaged { Exit::Error } else { Exit::Success })
@@ -91,7 +91,7 @@ impl MembersReport {
                 let facts = sources.iter().filter_map(|(_, source)| {
                     what(source.as_ref().ok()?.members.get(&id)?).filter(|text| !text.is_empty())
                 });
-                legible(&facts.into_iter().next().unwrap_or_default()).into_owned()
+                escape_controls(&facts.into_iter().next().unwrap_or_default()).into_owned()
             };
             row.push(known(&|facts| facts.name.clone()));
             row.push(known(&|facts| Some(facts.peer_urls.as_ref()?.join(","))));
@@ -104,11 +104,11 @@ impl MembersReport {
     fn notes(&self, out: &mut dyn Write) -> io::Result<()> {
         for (name, source) in self.sources() {
             if let Err(error) = source {
-                writeln!(out, "{name} not read: {}", legible(error))?;
+                writeln!(out, "{name} not read: {}", escape_controls(error))?;
             }
         }
         for (kind, texts) in [("damaged", &self.left_out), ("disagreement", &self.disagreements)] {
-            texts.iter().try_for_each(|text| writeln!(out, "{kind}: {}", legible(text)))?;
+            texts.iter().try_for_each(|text| writeln!(out, "{kind}: {}", escape_controls(text)))?;
         }
         Ok(())
     }
@@ -117,7 +117,7 @@ impl MembersReport {
 impl Show for MembersReport {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json, Format::Table];
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         match self.writer {
             Some(Metadata { cluster_id, node_id }) => {
                 writeln!(out, "cluster {cluster_id:x}, written by member {node_id:x}")?;
@@ -130,7 +130,7 @@ impl Show for MembersReport {
         for (name, source) in self.sources() {
             if let Ok(Membership { file, index, .. }) = source {
                 let file = file.display().to_string();
-                writeln!(out, "{name} as of entry {index}: {}", legible(&file))?;
+                writeln!(out, "{name} as of entry {index}: {}", escape_controls(&file))?;
             }
         }
         self.table(out)
@@ -142,7 +142,7 @@ impl Show for MembersReport {
         self.notes(out)
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             // Omit unknown IDs, because 0 would look like a real ID.
             if let Some(Metadata { cluster_id, node_id }) = self.writer {
@@ -173,7 +173,7 @@ struct FileMembers<'a>(&'a MembersReport);
 impl Show for FileMembers<'_> {
     const FORMATS: &'static [Format] = MembersReport::FORMATS;
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         self.table(out)
     }
 
@@ -181,11 +181,14 @@ impl Show for FileMembers<'_> {
         let rows = self.0.rows();
         let rows: Vec<_> = rows.iter().map(|row| [&row[..2], &row[4..]].concat()).collect();
         table::draw(out, &["id", "role", "name", "peer addrs", "client addrs"], &rows)?;
-        self.0.left_out.iter().try_for_each(|text| writeln!(out, "damaged: {}", legible(text)))
+        self.0
+            .left_out
+            .iter()
+            .try_for_each(|text| writeln!(out, "damaged: {}", escape_controls(text)))
     }
 
-    fn json(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        self.0.json(look, out)
+    fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        self.0.json(output, out)
     }
 }
 

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use super::etcd_log::log;
-use super::{Context, Failure, Voice};
+use super::{Context, Failure, Mode};
 use crate::cmd::compat::cobra;
 use crate::cmd::compat::go_flags::{int, quoted};
 use crate::maintain::{self, MigrateError, OLDEST_TARGET_VERSION, OnDisk, Plan, Storage, Version};
@@ -38,10 +38,10 @@ pub(super) struct MigrateArgs {
     #[arg(long)]
     force: bool,
     /// Show the steps and what blocks them, without changing anything
-    #[arg(long, help_heading = cobra::BEYOND)]
+    #[arg(long, help_heading = cobra::NATIVE_ONLY)]
     dry_run: bool,
     /// WAL directory, if it is outside the data directory
-    #[arg(long, value_name = "string", value_hint = clap::ValueHint::DirPath, help_heading = cobra::BEYOND)]
+    #[arg(long, value_name = "string", value_hint = clap::ValueHint::DirPath, help_heading = cobra::NATIVE_ONLY)]
     wal_dir: Option<PathBuf>,
     #[arg(hide = true)]
     args: Vec<OsString>,
@@ -64,7 +64,7 @@ pub(super) fn run(args: &MigrateArgs, context: &mut Context) -> Result<(), Failu
         };
     }
     let done = maintain::migrate(&storage, &place, &target, args.force, context.wait)?;
-    if context.voice == Voice::Ours {
+    if context.mode == Mode::Native {
         for warning in &done.plan.warnings {
             context.note(format_args!("{}: {warning}", directory.display()));
         }
@@ -162,7 +162,7 @@ mod tests {
 
     #[test]
     fn version_errors_match_go_semver() {
-        for (text, said) in [
+        for (text, message) in [
             ("3", r#"wrong target version format, expected "X.Y", got "3""#),
             ("3.6.0", r#"wrong target version format, expected "X.Y", got "3.6.0""#),
             (
@@ -185,7 +185,7 @@ mod tests {
             ("03.4", r#"target version "3.4" not supported. Minimal "3.5""#),
         ] {
             match target(text.as_bytes()) {
-                Err(super::Failure::Args(found)) => assert_eq!(found, said),
+                Err(super::Failure::Args(found)) => assert_eq!(found, message),
                 other => panic!("{text}: {other:?}"),
             }
         }

@@ -27,6 +27,6 @@ pub(super) use analysis::{StoredKeys, read_backup};
 pub use cli::{STYLE, Utl};
 pub use run::main;
 
-use super::{Exit, Voice};
+use super::{Exit, Mode};
 use context::Context;
 use failure::Failure;

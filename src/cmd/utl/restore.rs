@@ -17,9 +17,9 @@ use clap::ValueHint::DirPath;
 use serde_json::json;
 
 use super::etcd_log::log;
-use super::{Context, Failure, Voice};
+use super::{Context, Failure, Mode};
 use crate::cmd::Progress;
-use crate::cmd::compat::cobra::BEYOND;
+use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::maintain::{
     ClusterError, InitialCluster, Occupant, OnDisk, PeerUrl, Release, Resolver, Restore,
     RestoreError, RestoreOptions, Restored, SEGMENT_BYTES, Storage,
@@ -61,13 +61,13 @@ pub(super) struct RestoreArgs {
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true, value_hint = DirPath)]
     wal_dir: OsString,
     /// Restore all of these members at once, as name=URL pairs
-    #[arg(long, value_name = "string", default_value = "", hide_default_value = true, help_heading = BEYOND)]
+    #[arg(long, value_name = "string", default_value = "", hide_default_value = true, help_heading = NATIVE_ONLY)]
     member: String,
     /// Directory that receives one data directory per --member
-    #[arg(long, value_name = "string", default_value = "", hide_default_value = true, help_heading = BEYOND)]
+    #[arg(long, value_name = "string", default_value = "", hide_default_value = true, help_heading = NATIVE_ONLY)]
     out: OsString,
     /// WAL directory of the input, if it is outside the input's data directory
-    #[arg(long, value_name = "string", value_hint = DirPath, help_heading = BEYOND)]
+    #[arg(long, value_name = "string", value_hint = DirPath, help_heading = NATIVE_ONLY)]
     source_wal_dir: Option<PathBuf>,
     #[arg(hide = true)]
     args: Vec<OsString>,
@@ -85,21 +85,21 @@ pub(super) fn run(args: &RestoreArgs, context: &mut Context) -> Result<(), Failu
     if !args.member.is_empty() {
         return restore_cluster(args, Path::new(file), context);
     }
-    let (voice, urls) = (context.voice, &args.initial_advertise_peer_urls);
+    let (mode, urls) = (context.mode, &args.initial_advertise_peer_urls);
     let advertised = PeerUrl::parse_all(urls.split(',')).map_err(flag_error(
         "--initial-advertise-peer-urls",
         urls,
-        voice,
+        mode,
     ))?;
     let cluster = InitialCluster::parse(&args.initial_cluster).map_err(flag_error(
         "--initial-cluster",
         &args.initial_cluster,
-        voice,
+        mode,
     ))?;
-    let patience = match voice {
-        Voice::Original => Duration::from_secs(30),
+    let patience = match mode {
+        Mode::Compat => Duration::from_secs(30),
         // Report an unknown host at once.
-        Voice::Ours => Duration::ZERO,
+        Mode::Native => Duration::ZERO,
     };
     cluster.verify(&args.name, &advertised, &Resolver { lookup: &lookup, patience })?;
     let data_dir = match args.data_dir.is_empty() {
@@ -114,11 +114,11 @@ pub(super) fn run(args: &RestoreArgs, context: &mut Context) -> Result<(), Failu
 
 fn check_flags(args: &RestoreArgs, context: &Context) -> Result<(), Failure> {
     if (args.bump_revision > 0) != args.mark_compacted {
-        let text = match (context.voice, args.mark_compacted) {
+        let text = match (context.mode, args.mark_compacted) {
             // etcdutl's message misnames `--bump-revision`.
-            (Voice::Original, _) => "--mark-compacted required if --revision-bump > 0",
-            (Voice::Ours, true) => "--mark-compacted requires a --bump-revision above 0",
-            (Voice::Ours, false) => "--bump-revision requires --mark-compacted",
+            (Mode::Compat, _) => "--mark-compacted required if --revision-bump > 0",
+            (Mode::Native, true) => "--mark-compacted requires a --bump-revision above 0",
+            (Mode::Native, false) => "--bump-revision requires --mark-compacted",
         };
         return Err(Failure::Args(text.into()));
     }
@@ -138,9 +138,9 @@ fn check_flags(args: &RestoreArgs, context: &Context) -> Result<(), Failure> {
 }
 
 /// In native mode, prefixes an error with the flag that caused it.
-fn flag_error(flag: &str, value: &str, voice: Voice) -> impl Fn(ClusterError) -> Failure {
+fn flag_error(flag: &str, value: &str, mode: Mode) -> impl Fn(ClusterError) -> Failure {
     move |error| match error {
-        error if voice == Voice::Original => error.into(),
+        error if mode == Mode::Compat => error.into(),
         ClusterError::Scheme { url } if url.is_empty() => {
             Failure::Refused(format!("{flag}: expected a URL for each name, found {value:?}"))
         }
@@ -150,7 +150,7 @@ fn flag_error(flag: &str, value: &str, voice: Voice) -> impl Fn(ClusterError) ->
 
 /// Restores every member that `--member` lists.
 fn restore_cluster(args: &RestoreArgs, file: &Path, context: &Context) -> Result<(), Failure> {
-    let wrong = flag_error("--member", &args.member, context.voice);
+    let wrong = flag_error("--member", &args.member, context.mode);
     let cluster = InitialCluster::parse(&args.member).map_err(&wrong)?;
     if cluster.names().next().is_none() {
         return Err(Failure::Args(format!("--member: {:?} names no member", args.member)));
@@ -200,12 +200,12 @@ fn restore_members(
     context: &Context,
 ) -> Result<(), Failure> {
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
-    let mut options = RestoreOptions { image: None, adopt_directory: context.voice == Voice::Ours };
+    let mut options = RestoreOptions { image: None, adopt_directory: context.mode == Mode::Native };
     // Check every target before unpacking or creating anything.
     for plan in &plans {
         options
             .check_target(&*storage, plan)
-            .map_err(|error| name_contents(error, context.voice))?;
+            .map_err(|error| name_contents(error, context.mode))?;
     }
     let source = Source::open(input, args.source_wal_dir.as_deref(), context)?;
     if let Some(replayed) = &source.replayed {
@@ -213,11 +213,11 @@ fn restore_members(
     }
     for plan in &plans {
         let plan = Restore { snapshot: &source.path, ..*plan };
-        let progress = Progress::until_done(context.voice, "restoring");
+        let progress = Progress::start(context.mode, "restoring");
         let Restored { member_id, cluster_id, members, revision } =
             options.restore(&storage, &plan).map_err(|error| source.explain(error, context))?;
         drop(progress);
-        if context.voice == Voice::Original {
+        if context.mode == Mode::Compat {
             log_members(plan.cluster, cluster_id, &members);
         }
         context.note(format_args!(
@@ -230,7 +230,7 @@ fn restore_members(
         warn_about_owner(plan.data_dir, context);
     }
     source.warn_about_omitted_writes(context);
-    if let (Some(plan), Voice::Ours) = (plans.first(), context.voice) {
+    if let (Some(plan), Mode::Native) = (plans.first(), context.mode) {
         advice::advise(plan.data_dir, args.bump_revision > 0, context);
     }
     Ok(())
@@ -251,10 +251,10 @@ fn log_members(cluster: &InitialCluster, cluster_id: u64, members: &[(u64, Strin
 }
 
 /// In native mode, adds the contents of an occupied target directory to the error.
-fn name_contents(error: RestoreError, voice: Voice) -> Failure {
+fn name_contents(error: RestoreError, mode: Mode) -> Failure {
     const MAX_NAMES: usize = 5;
-    let (RestoreError::Occupied { data_dir, occupant: Occupant::Other }, Voice::Ours) =
-        (&error, voice)
+    let (RestoreError::Occupied { data_dir, occupant: Occupant::Other }, Mode::Native) =
+        (&error, mode)
     else {
         return error.into();
     };

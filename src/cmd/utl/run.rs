@@ -11,9 +11,9 @@ use super::{
     snapshot, verify,
 };
 use crate::cmd::compat::cobra;
-use crate::cmd::ctl::{say, unwritable};
-use crate::cmd::output::{legible, stderr};
-use crate::cmd::{Exit, Output, Voice, completion};
+use crate::cmd::ctl::{print_message, unwritable};
+use crate::cmd::output::{escape_controls, stderr};
+use crate::cmd::{Exit, Mode, Output, completion};
 use crate::inspect::Opening;
 
 /// The versions that `etcdutl version` prints.
@@ -28,21 +28,21 @@ pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
     let mut argv = argv.into_iter();
     let name = argv.next().unwrap_or_else(|| STYLE.our_name.into());
     let arguments: Vec<OsString> = argv.collect();
-    run(&arguments, Voice::of(&name)).into()
+    run(&arguments, Mode::of(&name)).into()
 }
 
-fn run(arguments: &[OsString], voice: Voice) -> Exit {
-    voice.prepare_stderr();
+fn run(arguments: &[OsString], mode: Mode) -> Exit {
+    mode.prepare_stderr();
     // etcdutl lists its commands without groups.
-    let style = if voice == Voice::Ours { STYLE } else { cobra::Style { groups: &[], ..STYLE } };
+    let style = if mode == Mode::Native { STYLE } else { cobra::Style { groups: &[], ..STYLE } };
     let (line, surplus) =
-        match cobra::read_with_surplus::<Utl>(&expand_snap(arguments), voice, &style) {
+        match cobra::parse_with_surplus::<Utl>(&expand_snap(arguments), mode, &style) {
             Ok(parsed) => parsed,
-            Err(message) => return say(&message),
+            Err(message) => return print_message(&message),
         };
     let Utl { globals, command } = line.args;
     // Native mode reads a database that is in use, unless `--timeout` is given.
-    let waits = voice == Voice::Original || line.inherited.is_given("timeout");
+    let waits = mode == Mode::Compat || line.inherited.is_given("timeout");
     let opening = Opening {
         no_mmap: globals.no_mmap,
         timeout: waits.then(|| globals.timeout.wait()),
@@ -51,23 +51,23 @@ fn run(arguments: &[OsString], voice: Voice) -> Exit {
     let write_out = globals.write_out.to_string_lossy().into_owned();
     let wait = globals.timeout.wait();
     let mut context = Context {
-        voice,
+        mode,
         write_out,
         opening,
         wait,
         given: line.given,
-        out: Output::for_mode(voice),
+        out: Output::for_mode(mode),
         input_args: globals.input,
         inputs: Default::default(),
     };
     // The other commands check their own arguments.
-    if voice == Voice::Ours && matches!(command, Command::Defrag(_) | Command::Migrate(_)) {
+    if mode == Mode::Native && matches!(command, Command::Defrag(_) | Command::Migrate(_)) {
         for argument in surplus {
             context.note(format_args!("warning: ignoring the extra argument {argument:?}"));
         }
     }
     let name = line.inherited.command();
-    if voice == Voice::Ours
+    if mode == Mode::Native
         && let Some(warning) = STYLE.ignored_format(name, &context.write_out)
     {
         context.note(warning);
@@ -87,11 +87,9 @@ fn run(arguments: &[OsString], voice: Voice) -> Exit {
         Command::Backup(args) => super::backup::run(&args, &mut context),
         Command::Recovery(command) => recovery::run(&command, &mut context),
         Command::Version(_) => version(&mut context).map(|()| Exit::Success).map_err(Failure::from),
-        Command::Completion(args) => {
-            completion::script(&args.args, &STYLE, voice, &mut context.out)
-                .map(|()| Exit::Success)
-                .map_err(Failure::from)
-        }
+        Command::Completion(args) => completion::script(&args.args, &STYLE, mode, &mut context.out)
+            .map(|()| Exit::Success)
+            .map_err(Failure::from),
     };
     let done = done.and_then(|exit| {
         context.out.flush()?;
@@ -107,18 +105,18 @@ fn run(arguments: &[OsString], voice: Voice) -> Exit {
         Err(failure) => {
             // Print partial results before the error.
             let _ = context.out.flush();
-            let mut text = failure.text(voice);
+            let mut text = failure.text(mode);
             let formats = hints::format_hint(&failure, name, &context);
             if let Some(hint) = formats.or_else(|| hints::hint(&failure, &context)) {
                 text = format!("{text}\nhint: {hint}");
             }
             let text = context.display(&text);
-            let text = match voice {
-                Voice::Ours => legible(&text).as_bytes().to_vec(),
-                Voice::Original => with_raw_arguments(text, arguments),
+            let text = match mode {
+                Mode::Native => escape_controls(&text).as_bytes().to_vec(),
+                Mode::Compat => with_raw_arguments(text, arguments),
             };
             let _ = stderr().write_all(&[b"Error: ", &text[..], b"\n"].concat());
-            match failure.exit(voice) {
+            match failure.exit(mode) {
                 Exit::Error if globals.strict_exit => Exit::CannotTell,
                 exit => exit,
             }
@@ -152,9 +150,9 @@ fn expand_snap(arguments: &[OsString]) -> Vec<OsString> {
 }
 
 fn version(context: &mut Context) -> io::Result<()> {
-    let (name, version) = match context.voice {
-        Voice::Original => (STYLE.name, ETCD_VERSION),
-        Voice::Ours => (STYLE.our_name, env!("CARGO_PKG_VERSION")),
+    let (name, version) = match context.mode {
+        Mode::Compat => (STYLE.name, ETCD_VERSION),
+        Mode::Native => (STYLE.our_name, env!("CARGO_PKG_VERSION")),
     };
     write!(context.out, "{name} version: {version}\nAPI version: {API_VERSION}\n")
 }

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use serde_json::{Value, json};
 
 use super::{Context, Exit, Failure};
-use crate::cmd::output::{Format, Look, Show, humanize, legible, table};
+use crate::cmd::output::{Format, OutputOptions, Show, escape_controls, humanize, table};
 use crate::inspect::snap::{FileStatus, Member, Node, SnapFile, SnapListing, SnapReport};
 use crate::inspect::{self, OpenError, PathKind};
 
@@ -36,8 +36,8 @@ pub(super) fn run(args: &SnapArgs, context: &mut Context) -> Result<Exit, Failur
     let [input] = &args.args[..] else {
         return Err(Failure::Args("snap takes one .snap file or directory".into()));
     };
-    let look = context.look()?;
-    look.allows::<SnapReport>()?;
+    let output = context.output()?;
+    output.allows::<SnapReport>()?;
     let path = context.input(input)?;
     let errors: Vec<String> = if path.is_dir() {
         if args.data {
@@ -48,7 +48,7 @@ pub(super) fn run(args: &SnapArgs, context: &mut Context) -> Result<Exit, Failur
         listing.directory = context.name_of(&listing.directory);
         context.name_inputs(listing.files.iter_mut().flat_map(|file| &mut file.error));
         context.name_inputs(listing.records.as_mut().err());
-        context.show(&look, &listing)?;
+        context.show(&output, &listing)?;
         listing.files.into_iter().filter_map(|file| file.error).collect()
     } else {
         reject_other_files(&path, context)?;
@@ -57,7 +57,7 @@ pub(super) fn run(args: &SnapArgs, context: &mut Context) -> Result<Exit, Failur
         if args.data {
             context.out.write_all(report.snap.json())?;
         } else {
-            context.show(&look, &report)?;
+            context.show(&output, &report)?;
         }
         report.errors.iter().map(ToString::to_string).collect()
     };
@@ -84,7 +84,7 @@ fn reject_other_files(path: &Path, context: &Context) -> Result<(), Failure> {
 impl Show for SnapReport {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let (snap, state) = (&self.snap, &self.snap.conf_state);
         let mut field = |name: &str, value: &str| {
             let value = if value.is_empty() { "-" } else { value };
@@ -122,7 +122,7 @@ impl Show for SnapReport {
         Ok(())
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let (snap, state, store) = (&self.snap, &self.snap.conf_state, self.store.as_ref());
         let conf_state = json!({
             "voters": state.voters,
@@ -154,7 +154,7 @@ fn hex_ids(ids: &[u64]) -> String {
 }
 
 fn one_line(text: &str) -> String {
-    legible(text).replace('\n', "\\n")
+    escape_controls(text).replace('\n', "\\n")
 }
 
 fn member_row(member: &Member) -> Vec<String> {
@@ -212,7 +212,7 @@ fn node_json(node: &Node) -> Value {
 impl Show for SnapListing {
     const FORMATS: &'static [Format] = SnapReport::FORMATS;
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let number = |number: Option<u64>| number.map_or("-".to_owned(), |n| n.to_string());
         let row = |file: &SnapFile| {
             let (size, status) = (humanize(file.size), status_name(file.status).to_owned());
@@ -249,7 +249,7 @@ impl Show for SnapListing {
         Ok(())
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let file = |file: &SnapFile| {
             json!({
                 "name": file.name,

@@ -7,8 +7,8 @@ use std::io::{self, Write};
 use std::time::Duration;
 
 use super::super::Progress;
-use super::super::output::{Format, Look, Show, humanize, json, table};
-use super::{Context, Failure, Voice, restore};
+use super::super::output::{Format, OutputOptions, Show, humanize, json, table};
+use super::{Context, Failure, Mode, restore};
 use crate::inspect::{self, Status};
 
 /// Show the status of a snapshot, or restore it
@@ -61,20 +61,20 @@ fn status(args: &StatusArgs, context: &mut Context) -> Result<(), Failure> {
         return Err(Failure::Args("snapshot status requires exactly one argument".into()));
     };
     let path = context.database(file)?;
-    let look = context.look()?;
+    let output = context.output()?;
     let mut opening = context.opening.clone();
-    if context.voice == Voice::Original {
+    if context.mode == Mode::Compat {
         // etcdutl ignores `--timeout` here, and waits for the lock forever.
         opening.timeout = Some(Duration::ZERO);
     }
-    let progress = Progress::until_done(context.voice, "checking and hashing");
+    let progress = Progress::start(context.mode, "checking and hashing");
     let (status, applied) =
         inspect::with_database::<_, inspect::StatusError>(&path, &opening, |database| {
             Ok((inspect::status(database)?, inspect::applied(database)))
         })?;
     drop(progress);
     context.warn_unapplied(&path, applied);
-    if status.unnamed && context.voice == Voice::Ours {
+    if status.unnamed && context.mode == Mode::Native {
         context.note(format_args!(
             "{}: one of its {} keys has no name; `snapshot restore --bump-revision` added it, and \
              `get` and `verify` do not count it",
@@ -82,7 +82,7 @@ fn status(args: &StatusArgs, context: &mut Context) -> Result<(), Failure> {
             status.total_key
         ));
     }
-    context.show(&look, &status)
+    context.show(&output, &status)
 }
 
 impl Status {
@@ -101,11 +101,11 @@ impl Show for Status {
     const FORMATS: &'static [Format] =
         &[Format::Simple, Format::Json, Format::Fields, Format::Table];
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "{}", self.row().join(", "))
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         write!(
             out,
             r#"{{"hash":{},"revision":{},"totalKey":{},"totalSize":{},"version":"#,
@@ -115,7 +115,7 @@ impl Show for Status {
         out.write_all(b"}")
     }
 
-    fn fields(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "\"Hash\" : {}", self.hash)?;
         writeln!(out, "\"Revision\" : {}", self.revision)?;
         writeln!(out, "\"Keys\" : {}", self.total_key)?;

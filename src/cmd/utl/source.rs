@@ -56,7 +56,7 @@ impl Source<'_> {
     ) -> Result<T, Failure> {
         let opening = context.opening.clone();
         let input = recovery::Input { path: self.path, wal_dir: self.wal_dir, opening: &opening };
-        let progress = Progress::until_done(context.voice, "reading the WAL");
+        let progress = Progress::start(context.mode, "reading the WAL");
         with_wal_history(input, |history| {
             drop(progress);
             for warning in &history.warnings {
@@ -70,7 +70,7 @@ impl Source<'_> {
     pub(super) fn replay(self, purpose: Purpose, context: &Context) -> Result<Replayed, Failure> {
         let wait = context.opening.timeout.filter(|_| purpose != Purpose::Restore);
         let opening = store::ReplayOptions { no_mmap: context.opening.no_mmap, wait };
-        let progress = Progress::until_done(context.voice, "replaying the WAL");
+        let progress = Progress::start(context.mode, "replaying the WAL");
         let replayed = match store::replay(self.path, self.wal_dir, opening) {
             Err(ReplayError::Disk(DiskError::Locked { file }))
                 if wait.is_none() && purpose != Purpose::Restore =>

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 use std::path::PathBuf;
 
-use super::super::output::{Format, Look, Show, json, legible};
+use super::super::output::{Format, OutputOptions, Show, escape_controls, json};
 use super::{Context, Failure};
 use crate::cmd::compat::cobra;
 use crate::cmd::{Exit, Progress};
@@ -17,7 +17,7 @@ use crate::text;
 /// The exit code is 0 if the input is sound or only torn by a crash, 1 if it is damaged, and 2
 /// if it could not be checked.
 #[derive(Debug, clap::Args)]
-#[command(next_help_heading = cobra::BEYOND)]
+#[command(next_help_heading = cobra::NATIVE_ONLY)]
 #[command(
     override_usage = "verify [options] <path>",
     after_long_help = "  ekutl verify backup.db.gz\n  \
@@ -55,8 +55,8 @@ pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Fail
             return Err(Failure::Args(text));
         }
     };
-    let look = context.look()?;
-    look.allows::<Answer>().map_err(Failure::Format)?;
+    let output = context.output()?;
+    output.allows::<Answer>().map_err(Failure::Format)?;
     let path = PathBuf::from(path);
     if path.as_os_str().is_empty() {
         return Err(Failure::Args("verify takes a path, and the one given is empty".into()));
@@ -76,7 +76,7 @@ pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Fail
             path.display()
         )));
     }
-    let progress = Progress::until_done(context.voice, "verifying");
+    let progress = Progress::start(context.mode, "verifying");
     let input = Input { path: &path, wal_dir: args.wal_dir.as_deref(), opening: &context.opening };
     let assessment = assess(input, taken_for, Depth::AsNeeded).map_err(Failure::CannotTell)?;
     drop(progress);
@@ -92,7 +92,7 @@ pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Fail
         Severity::Unread => Exit::CannotTell,
         Severity::Torn | Severity::Note => Exit::Success,
     };
-    context.show(&look, &Answer { report, unread, all: args.all })?;
+    context.show(&output, &Answer { report, unread, all: args.all })?;
     Ok(exit)
 }
 
@@ -178,11 +178,11 @@ fn log(facts: &LogFacts) -> String {
 impl Show for Answer {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let report = &self.report;
         let printed = if self.all { report.findings.len() } else { PRINTED };
         for finding in report.findings.iter().take(printed) {
-            writeln!(out, "{}", legible(&finding.to_string()))?;
+            writeln!(out, "{}", escape_controls(&finding.to_string()))?;
         }
         if let Some(more) = report.findings.len().checked_sub(printed).filter(|more| *more > 0) {
             writeln!(out, "... and {more} more; use --all to print them")?;
@@ -207,10 +207,10 @@ impl Show for Answer {
             let input = if single { "the data directory" } else { "the same input" };
             writeln!(out, "hint: run `ekutl doctor` on {input} for the steps to recover")?;
         }
-        writeln!(out, "{}: {}", legible(&path), self.verdict())
+        writeln!(out, "{}: {}", escape_controls(&path), self.verdict())
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let report = &self.report;
         let mut object = json::Object::open(out)?;
         json::text(object.member("path")?, report.path.as_os_str().as_encoded_bytes())?;

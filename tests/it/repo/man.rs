@@ -4,7 +4,7 @@ use std::path::Path;
 
 use clap::{Arg, Command};
 use clap_mangen::roff::{Inline, Roff, bold, italic, roman};
-use etcdkit::cmd::cobra::BEYOND;
+use etcdkit::cmd::cobra::NATIVE_ONLY;
 
 const TOOLS: [&str; 5] = ["ekctl", "ekutl", "ekd", "ek-dump-db", "ek-dump-logs"];
 
@@ -95,7 +95,7 @@ impl Page<'_> {
         }
         let mut previous = None;
         for arg in own {
-            let heading = arg.get_help_heading().filter(|heading| *heading != BEYOND);
+            let heading = arg.get_help_heading().filter(|heading| *heading != NATIVE_ONLY);
             if heading != previous {
                 self.roff.control("SS", [heading.unwrap_or("Other options")]);
             }

@@ -8,8 +8,8 @@ use super::{Error, Selected, Task};
 use crate::analysis::audit::{Audit, State};
 use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{SummaryFormat, count, escape, load_decoder};
-use crate::cmd::output::{Format, legible};
-use crate::cmd::{Exit, Progress, Voice};
+use crate::cmd::output::{Format, escape_controls};
+use crate::cmd::{Exit, Mode, Progress};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct AuditFlags {
@@ -44,7 +44,7 @@ impl Task for AuditFlags {
                 Error::Format(format!("-w must be simple, json or yaml, found {format:?}"))
             })?;
         let decoder = load_decoder(self.encryption_config.as_deref()).map_err(Error::Args)?;
-        let progress = Progress::until_done(Voice::Ours, "decoding");
+        let progress = Progress::start(Mode::Native, "decoding");
         let expects_keys = self.encryption_config.is_some();
         let audit = Audit::run(source, selector, &decoder, expects_keys, &|done, total| {
             progress.update(done, total)
@@ -74,7 +74,7 @@ fn write_text(audit: &Audit, out: &mut dyn Write) -> io::Result<()> {
                 && entry.state != State::Encrypted
                 && (entry.state == State::Damaged || explained.insert(problem))
             {
-                writeln!(out, "  {}", legible(problem))?;
+                writeln!(out, "  {}", escape_controls(problem))?;
             }
         }
         writeln!(out)?;

@@ -8,7 +8,7 @@ use super::{Error, Selected, Task};
 use crate::analysis::manifests::{Collector, Manifest, Manifests};
 use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{KubernetesArgs, count, escape, note};
-use crate::cmd::{Exit, Progress, Voice};
+use crate::cmd::{Exit, Mode, Progress};
 use crate::kubernetes::manifest::Omission;
 
 /// Client-side apply copies the object into an annotation, which has this limit.
@@ -59,7 +59,7 @@ impl Task for ManifestFlags {
             return Err(Error::Args("choose --show-secrets or --skip-secrets".into()));
         }
         let printer = self.kubernetes.printer(object_format(format)?)?;
-        let progress = Progress::until_done(Voice::Ours, "decoding");
+        let progress = Progress::start(Mode::Native, "decoding");
         let mut found = Collector {
             source,
             selector,

@@ -12,9 +12,9 @@ use clap::Command;
 use super::pflag::{Flag, Kind, Parsed};
 use super::placeholders::placeholders;
 use super::usage::flag_usages;
-use super::{Grammar, Here, Inherited, Said, Style};
+use super::{Grammar, Here, Inherited, Message, Style};
 use crate::cmd::completion::fixed_values;
-use crate::cmd::{Exit, Voice, printable};
+use crate::cmd::{Exit, Mode, printable};
 use crate::kubernetes::ResourceName;
 
 /// Tells the shell what to offer if there are no candidates, and whether to append a space.
@@ -52,13 +52,13 @@ pub(in crate::cmd) fn complete(
     style: &Style,
     words: &[OsString],
     lookup: Lookup<'_>,
-) -> Said {
-    Grammar { root, voice: Voice::Ours, style }.complete(words, lookup)
+) -> Message {
+    Grammar { root, mode: Mode::Native, style }.complete(words, lookup)
 }
 
 impl<'c> Grammar<'c> {
     /// Completes the last word of a completion request.
-    pub(super) fn complete(&self, words: &[OsString], lookup: Lookup<'_>) -> Said {
+    pub(super) fn complete(&self, words: &[OsString], lookup: Lookup<'_>) -> Message {
         let [request, before @ .., typed] = words else { return no_words(self) };
         let described = request == "__complete";
         let typed = typed.to_string_lossy();
@@ -85,7 +85,7 @@ impl<'c> Grammar<'c> {
                 Directive::Directories => "ShellCompDirectiveFilterDirs",
             }
         ));
-        Said { stdout, stderr, exit: Exit::Success }
+        Message { stdout, stderr, exit: Exit::Success }
     }
 
     fn candidates(&self, typed: &str, before: &[OsString], lookup: Lookup<'_>) -> Found {
@@ -93,7 +93,7 @@ impl<'c> Grammar<'c> {
             .find(before)
             .map_err(|_| format!("unable to find a command for arguments: {}", go_list(before)))?;
         let mut flags = self.all_flags(&found.path);
-        if self.beyond() && found.path.len() == 1 {
+        if self.is_native() && found.path.len() == 1 {
             // A lookup needs the connection flags even before a command is typed.
             flags.0.iter_mut().for_each(|flag| flag.inherited = !flag.is_help);
         }
@@ -154,7 +154,7 @@ impl<'c> Grammar<'c> {
         if let Some(flag) = flag.filter(|_| !flags_end) {
             // Cobra does not filter a flag's values by what is typed; the shell does.
             let values = self.values(&found.path, flag.name);
-            if self.beyond() && values.is_empty() {
+            if self.is_native() && values.is_empty() {
                 return native(&format!("--{}", flag.name))
                     .unwrap_or_else(|| declared_values(flag));
             }
@@ -166,7 +166,7 @@ impl<'c> Grammar<'c> {
         if typed.starts_with('-') && !typed.contains('=') && !flags_end {
             return Ok((flag_names(&flags.0, &parsed, typed), Directive::Nothing));
         }
-        if !self.beyond() || command.has_subcommands() || command.get_name() == "help" {
+        if !self.is_native() || command.has_subcommands() || command.get_name() == "help" {
             return self.arguments(command, &found.path, &parsed, typed);
         }
         let all = placeholders(command);
@@ -266,10 +266,10 @@ impl<'c> Grammar<'c> {
     pub(super) fn values(&self, path: &[&'c Command], flag: &str) -> &'c [&'static str] {
         let here = |name: &str| self.style.here(name, flag);
         let here = here(&self.our_path(path)).or_else(|| here(""));
-        if let (true, "write-out", Some(Here::Says(text))) = (self.beyond(), flag, here) {
+        if let (true, "write-out", Some(Here::Says(text))) = (self.is_native(), flag, here) {
             return if text.contains("--json") { &["ndjson", "simple"] } else { &["simple"] };
         }
-        if let (Voice::Ours, Some(Here::Formats(names))) = (self.voice, here) {
+        if let (Mode::Native, Some(Here::Formats(names))) = (self.mode, here) {
             return names;
         }
         let of = |name: &str| {
@@ -346,7 +346,7 @@ fn go_list(words: &[OsString]) -> String {
     format!("[{}]", words.join(" "))
 }
 
-fn no_words(grammar: &Grammar<'_>) -> Said {
+fn no_words(grammar: &Grammar<'_>) -> Message {
     let mut usage = format!(
         "Usage:\n  {} __complete [command-line]\n\nAliases:\n  __complete, __completeNoDesc\n\n\
          Flags:\n  -h, --help   help for __complete\n",
@@ -361,5 +361,5 @@ fn no_words(grammar: &Grammar<'_>) -> Said {
     let error = "Error: requires at least 1 arg(s), only received 0\n";
     let again = if grammar.style.says_errors_twice { error } else { "" };
     let stderr = format!("{error}{usage}\n{again}");
-    Said { stdout: String::new(), stderr, exit: Exit::Error }
+    Message { stdout: String::new(), stderr, exit: Exit::Error }
 }

@@ -5,7 +5,7 @@ use std::os::unix::ffi::OsStrExt;
 use clap::builder::ValueParser;
 use clap::{Arg, ArgAction, Command};
 
-use super::pflag::{BEYOND, Flags, Parsed, given};
+use super::pflag::{Flags, NATIVE_ONLY, Parsed, given};
 use super::placeholders::{Placeholder, placeholders};
 
 const FLAG: &str = "data-dir";
@@ -26,7 +26,7 @@ pub(in crate::cmd) fn with_data_dir_flag(command: Command) -> Command {
             .value_parser(ValueParser::os_string())
             .action(ArgAction::Append)
             .help("Read this directory; the same as passing it as an argument")
-            .help_heading(BEYOND)
+            .help_heading(NATIVE_ONLY)
             .hide_short_help(true),
     )
 }

@@ -6,7 +6,7 @@ use std::os::unix::ffi::OsStrExt;
 use clap::Command;
 
 use super::Grammar;
-use super::pflag::{BEYOND, Flag, Flags, Kind};
+use super::pflag::{Flag, Flags, Kind, NATIVE_ONLY};
 use crate::cmd::compat::go_flags::quoted;
 
 /// The path from the root to the selected command, and the remaining arguments.
@@ -49,7 +49,7 @@ impl<'c> Grammar<'c> {
 
     /// Returns the flags that cobra recognizes while it searches for the command.
     fn known_flags(&self, path: &[&'c Command]) -> Flags<'c> {
-        let mut flags = Flags::of(path, self.beyond(), false);
+        let mut flags = Flags::of(path, self.is_native(), false);
         if path.len() == 1 && self.style.root_has_help {
             flags.0.push(Flag::help_for("", true));
         }
@@ -58,10 +58,10 @@ impl<'c> Grammar<'c> {
 
     /// Returns the subcommands that exist in this mode, in declaration order.
     pub(super) fn children(&self, command: &'c Command) -> impl Iterator<Item = &'c Command> {
-        let beyond = self.beyond();
+        let is_native = self.is_native();
         command
             .get_subcommands()
-            .filter(move |each| beyond || each.get_next_help_heading() != Some(BEYOND))
+            .filter(move |each| is_native || each.get_next_help_heading() != Some(NATIVE_ONLY))
     }
 
     fn child(&self, command: &'c Command, name: &OsStr) -> Option<&'c Command> {
@@ -70,7 +70,7 @@ impl<'c> Grammar<'c> {
         {
             return Some(exact);
         }
-        if self.beyond()
+        if self.is_native()
             && matches!(name, b"ls" | b"list")
             && let Some(list) =
                 self.children(command).find(|each| matches!(each.get_name(), "ls" | "list"))
@@ -86,7 +86,7 @@ impl<'c> Grammar<'c> {
             .collect();
         // An abbreviation that works in etcd's tool keeps its meaning when we add commands.
         if matches.len() > 1 {
-            matches.retain(|each| each.get_next_help_heading() != Some(BEYOND));
+            matches.retain(|each| each.get_next_help_heading() != Some(NATIVE_ONLY));
         }
         match matches[..] {
             [only] => Some(only),
@@ -97,7 +97,7 @@ impl<'c> Grammar<'c> {
     /// Returns the error for an unknown command after `path`, with suggestions.
     pub(super) fn unknown(&self, path: &[&'c Command], name: &OsStr) -> String {
         let typed = name.to_string_lossy().to_lowercase();
-        let (parent, mut near) = if self.beyond() {
+        let (parent, mut near) = if self.is_native() {
             (self.our_path(path), self.similar_commands(path, &typed))
         } else {
             (self.path_name(path), Vec::new())

@@ -7,15 +7,15 @@ use clap::Command;
 
 use super::native_help::Detail;
 use super::pflag::Parsed;
-use super::{Inherited, Said, Style, data_dir, is_completion_request, usage};
+use super::{Inherited, Message, Style, data_dir, is_completion_request, usage};
 use crate::cmd::compat::go_flags;
-use crate::cmd::{Exit, Voice};
+use crate::cmd::{Exit, Mode};
 
 /// A tool's commands in either native or compatibility mode.
 #[derive(Debug, Clone, Copy)]
 pub struct Grammar<'c> {
     pub(super) root: &'c Command,
-    pub(super) voice: Voice,
+    pub(super) mode: Mode,
     pub(super) style: &'c Style,
 }
 
@@ -26,11 +26,11 @@ type Understood<'c> = (Vec<&'c Command>, Parsed, Inherited);
 
 impl<'c> Grammar<'c> {
     /// Returns whether etcdkit's extra commands and flags are available.
-    pub(super) fn beyond(&self) -> bool {
-        self.voice == Voice::Ours
+    pub(super) fn is_native(&self) -> bool {
+        self.mode == Mode::Native
     }
 
-    pub(super) fn understand(&self, words: &[OsString]) -> Result<Understood<'c>, Said> {
+    pub(super) fn understand(&self, words: &[OsString]) -> Result<Understood<'c>, Message> {
         if is_completion_request(words) {
             return Err(self.complete(words, &|_| None));
         }
@@ -47,13 +47,13 @@ impl<'c> Grammar<'c> {
         }
         if found.command().has_subcommands() {
             // For an unknown subcommand cobra prints help and exits 0, which hides typos in scripts.
-            if let (Voice::Ours, Some(word)) = (self.voice, parsed.args.first()) {
+            if let (Mode::Native, Some(word)) = (self.mode, parsed.args.first()) {
                 let error = self.unknown(&found.path, word);
                 return Err(self.usage_error(&found.path, error.trim_end()));
             }
             return Err(self.page(&found.path, Detail::Short));
         }
-        if self.beyond() {
+        if self.is_native() {
             data_dir::normalize(found.command(), &flags, &mut parsed);
         }
         self.check_arg_count(&found.path, &parsed.args)
@@ -87,9 +87,9 @@ impl<'c> Grammar<'c> {
         match args.iter().find(|arg| !words.is_empty() && !words.iter().any(|word| arg == word)) {
             Some(arg) => {
                 let arg = go_flags::quoted(arg.as_bytes());
-                let name = match self.voice {
-                    Voice::Original => self.path_name(path),
-                    Voice::Ours => self.our_path(path),
+                let name = match self.mode {
+                    Mode::Compat => self.path_name(path),
+                    Mode::Native => self.our_path(path),
                 };
                 Err(format!("invalid argument {arg} for \"{name}\""))
             }
@@ -97,10 +97,10 @@ impl<'c> Grammar<'c> {
         }
     }
 
-    pub(super) fn no_command(&self, error: &str) -> Said {
-        let stderr = match self.voice {
-            Voice::Original if self.style.keeps_errors => String::new(),
-            Voice::Original => {
+    pub(super) fn no_command(&self, error: &str) -> Message {
+        let stderr = match self.mode {
+            Mode::Compat if self.style.keeps_errors => String::new(),
+            Mode::Compat => {
                 let name = self.style.name;
                 let mut text = format!("Error: {error}\nRun '{name} --help' for usage.\n");
                 if self.style.says_errors_twice {
@@ -108,61 +108,61 @@ impl<'c> Grammar<'c> {
                 }
                 text
             }
-            Voice::Ours => {
+            Mode::Native => {
                 format!("Error: {error}\nRun '{} --help' for usage.\n", self.style.our_name)
             }
         };
-        Said { stdout: String::new(), stderr, exit: Exit::Error }
+        Message { stdout: String::new(), stderr, exit: Exit::Error }
     }
 
-    fn flag_error(&self, path: &[&'c Command], error: &str) -> Said {
+    fn flag_error(&self, path: &[&'c Command], error: &str) -> Message {
         let mut lines = vec![error.to_owned()];
-        if self.beyond() {
+        if self.is_native() {
             lines.extend(self.flag_hints(path, error));
         }
         self.usage_error(path, &lines.join("\n"))
     }
 
-    pub(super) fn usage_error(&self, path: &[&'c Command], error: &str) -> Said {
-        let stderr = match self.voice {
-            Voice::Original if self.style.keeps_errors => format!("{}\n", self.usage(path)),
-            Voice::Original => {
+    pub(super) fn usage_error(&self, path: &[&'c Command], error: &str) -> Message {
+        let stderr = match self.mode {
+            Mode::Compat if self.style.keeps_errors => format!("{}\n", self.usage(path)),
+            Mode::Compat => {
                 let mut text = format!("Error: {error}\n{}\n", self.usage(path));
                 if self.style.says_errors_twice {
                     text.push_str(&format!("Error: {error}\n"));
                 }
                 text
             }
-            Voice::Ours => {
+            Mode::Native => {
                 let name = self.our_path(path);
                 let usage = usage::usage_line(path[path.len() - 1]);
                 let rest = usage.strip_prefix(path[path.len() - 1].get_name()).unwrap_or(&usage);
                 format!("Error: {error}\n\nUsage: {name}{rest}\n\nFor more, try '{name} --help'.\n")
             }
         };
-        Said { stdout: String::new(), stderr, exit: Exit::Error }
+        Message { stdout: String::new(), stderr, exit: Exit::Error }
     }
 
-    fn page(&self, path: &[&'c Command], detail: Detail) -> Said {
-        let stdout = match self.voice {
-            Voice::Original => self.help(path),
-            Voice::Ours => self.native_help(path, detail),
+    fn page(&self, path: &[&'c Command], detail: Detail) -> Message {
+        let stdout = match self.mode {
+            Mode::Compat => self.help(path),
+            Mode::Native => self.native_help(path, detail),
         };
-        Said { stdout, stderr: String::new(), exit: Exit::Success }
+        Message { stdout, stderr: String::new(), exit: Exit::Success }
     }
 
-    fn help_topic(&self, topic: &[OsString]) -> Said {
+    fn help_topic(&self, topic: &[OsString]) -> Message {
         match self.find(topic) {
             Ok(found) => self.page(&found.path, Detail::Long),
             Err(_) => {
                 let words: Vec<_> =
                     topic.iter().map(|word| backquote(&word.to_string_lossy())).collect();
-                let usage = match self.voice {
-                    Voice::Original => self.usage_of(&[self.root], false),
-                    Voice::Ours => self.native_help(&[self.root], Detail::Short),
+                let usage = match self.mode {
+                    Mode::Compat => self.usage_of(&[self.root], false),
+                    Mode::Native => self.native_help(&[self.root], Detail::Short),
                 };
                 let stderr = format!("Unknown help topic [{}]\n{usage}", words.join(" "));
-                Said { stdout: String::new(), stderr, exit: Exit::Success }
+                Message { stdout: String::new(), stderr, exit: Exit::Success }
             }
         }
     }

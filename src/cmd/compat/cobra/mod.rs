@@ -34,7 +34,13 @@ pub(crate) use grammar::DASH_HINT;
 pub use grammar::Grammar;
 pub use inherited::Inherited;
 pub(in crate::cmd) use native_help::{with_example_sections, with_full_usage};
-pub use pflag::{BEYOND, Given, Parsed};
-pub use read::{Line, Said, read, read_flags, read_own, root_flags, wrong};
-pub(crate) use read::{read_with_surplus, with_help};
+pub use pflag::{Given, NATIVE_ONLY, Parsed};
+pub use read::{Line, Message, read_flags};
+pub(crate) use read::{global_flags, parse, parse_with_surplus, usage_error, with_help};
 pub use style::{Here, Style};
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::{Message as Said, NATIVE_ONLY as BEYOND};
+#[doc(hidden)]
+pub use crate::cmd::voice::{read, read as read_own, root_flags, wrong};

@@ -9,7 +9,7 @@
 use clap::builder::Styles;
 use clap::{Arg, ArgAction, Command};
 
-use super::pflag::BEYOND;
+use super::pflag::NATIVE_ONLY;
 use super::{Grammar, Style, usage};
 
 const TEMPLATE: &str =
@@ -70,11 +70,12 @@ impl<'c> Grammar<'c> {
     /// Returns the command with its own flags first and the tool's global flags last.
     fn with_flags(&self, path: &[&'c Command]) -> Command {
         let command = path[path.len() - 1];
-        let is_extension = path.iter().any(|each| each.get_next_help_heading() == Some(BEYOND));
+        let is_extension =
+            path.iter().any(|each| each.get_next_help_heading() == Some(NATIVE_ONLY));
         let mut page = command.clone().next_help_heading(None).mut_args(|arg| {
             match arg.get_help_heading() {
-                Some(BEYOND) if is_extension || path.len() == 1 => arg.help_heading(None),
-                Some(BEYOND) => arg.help_heading(EXTENSION_HEADING),
+                Some(NATIVE_ONLY) if is_extension || path.len() == 1 => arg.help_heading(None),
+                Some(NATIVE_ONLY) => arg.help_heading(EXTENSION_HEADING),
                 _ => arg,
             }
             .global(false)

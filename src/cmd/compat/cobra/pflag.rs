@@ -12,7 +12,7 @@ use clap::{Arg, ArgAction, Command, ValueHint};
 use crate::cmd::compat::go_flags::{self, GoDuration, quoted};
 
 /// The help heading of the flags and commands that exist only in native mode.
-pub const BEYOND: &str = "Beyond etcd";
+pub const NATIVE_ONLY: &str = "Beyond etcd";
 
 /// pflag's error for `-h` or `--help` if the command defines neither.
 const HELP: &str = "pflag: help requested";
@@ -308,8 +308,8 @@ impl Parsed {
 impl<'c> Flags<'c> {
     /// Collects the flags of the last command in `path`, and the global flags of its parents.
     ///
-    /// `beyond` includes the native-only flags. `hide` omits the root's flags from the help.
-    pub(super) fn of(path: &[&'c Command], beyond: bool, hide: bool) -> Self {
+    /// `is_native` includes the native-only flags. `hide` omits the root's flags from the help.
+    pub(super) fn of(path: &[&'c Command], is_native: bool, hide: bool) -> Self {
         let last = path.len() - 1;
         let mut flags: Vec<Flag<'c>> = Vec::new();
         for (depth, command) in path.iter().enumerate().rev() {
@@ -317,9 +317,9 @@ impl<'c> Flags<'c> {
                 command
                     .get_arguments()
                     .filter(|arg| depth == last || arg.is_global_set())
-                    .filter(|arg| beyond || arg.get_help_heading() != Some(BEYOND))
+                    .filter(|arg| is_native || arg.get_help_heading() != Some(NATIVE_ONLY))
                     .filter_map(|arg| Flag::of(arg, depth < last, hide && depth == 0))
-                    .map(|flag| Flag { is_size: beyond && flag.counts_bytes(), ..flag }),
+                    .map(|flag| Flag { is_size: is_native && flag.counts_bytes(), ..flag }),
             );
         }
         Self(flags)

@@ -7,11 +7,11 @@ use clap::{Command, CommandFactory};
 use super::pflag::{Flags, Given, Parsed};
 use super::placeholders::max_arguments;
 use super::{Grammar, Inherited, Style, Tree, is_completion_request};
-use crate::cmd::{Exit, Voice};
+use crate::cmd::{Exit, Mode};
 
 /// A help page or usage error, which is printed instead of running a command.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Said {
+pub struct Message {
     pub stdout: String,
     pub stderr: String,
     pub exit: Exit,
@@ -30,9 +30,9 @@ pub struct Line<C> {
 }
 
 /// In native mode, treats a lone `--version` as the `version` command.
-fn expand_version_flag(words: &[OsString], voice: Voice) -> Vec<OsString> {
+fn expand_version_flag(words: &[OsString], mode: Mode) -> Vec<OsString> {
     match words {
-        [only] if voice == Voice::Ours && (only == "--version" || only == "-V") => {
+        [only] if mode == Mode::Native && (only == "--version" || only == "-V") => {
             vec!["version".into()]
         }
         _ => words.to_vec(),
@@ -40,25 +40,24 @@ fn expand_version_flag(words: &[OsString], voice: Voice) -> Vec<OsString> {
 }
 
 /// Parses a command line without the program name. The error holds the help or message to print.
-pub fn read<C: Tree>(words: &[OsString], voice: Voice, style: &Style) -> Result<Line<C>, Said> {
-    read_with_surplus(words, voice, style).map(|(line, _)| line)
-}
-
-/// Parses the process's own command line. Equivalent to [`read`].
-pub fn read_own<C: Tree>(words: &[OsString], voice: Voice, style: &Style) -> Result<Line<C>, Said> {
-    read(words, voice, style)
-}
-
-/// Like [`read`], but also returns the arguments beyond those in the command's usage line.
-pub(crate) fn read_with_surplus<C: Tree>(
+pub(crate) fn parse<C: Tree>(
     words: &[OsString],
-    voice: Voice,
+    mode: Mode,
     style: &Style,
-) -> Result<(Line<C>, Vec<OsString>), Said> {
-    let words = &expand_version_flag(words, voice)[..];
-    let root = tree::<C>(words, voice, style);
-    let grammar = Grammar { root: &root, voice, style };
-    let reject = |said| grammar.distinguish_from_verdict(words, said);
+) -> Result<Line<C>, Message> {
+    parse_with_surplus(words, mode, style).map(|(line, _)| line)
+}
+
+/// Like [`parse`], but also returns the arguments beyond those in the command's usage line.
+pub(crate) fn parse_with_surplus<C: Tree>(
+    words: &[OsString],
+    mode: Mode,
+    style: &Style,
+) -> Result<(Line<C>, Vec<OsString>), Message> {
+    let words = &expand_version_flag(words, mode)[..];
+    let root = tree::<C>(words, mode, style);
+    let grammar = Grammar { root: &root, mode, style };
+    let reject = |message| grammar.distinguish_from_verdict(words, message);
     let (path, parsed, inherited) = grammar.understand(words).map_err(reject)?;
     let line = canonical_line(&path, &parsed, grammar.style);
     let matched = pruned(&path, style)
@@ -80,13 +79,13 @@ pub(crate) fn read_with_surplus<C: Tree>(
 }
 
 /// Builds only the part of the command tree that `words` need.
-fn tree<C: Tree>(words: &[OsString], voice: Voice, style: &Style) -> Command {
+fn tree<C: Tree>(words: &[OsString], mode: Mode, style: &Style) -> Command {
     let full_tree = || with_help(C::command());
     if is_completion_request(words) {
         return full_tree();
     }
     let outline = with_help(C::outline());
-    let name = Grammar { root: &outline, voice, style }.first(words).map(str::to_owned);
+    let name = Grammar { root: &outline, mode, style }.first(words).map(str::to_owned);
     match name {
         // `help` can describe any command.
         Some(name) if name == "help" => full_tree(),
@@ -95,8 +94,8 @@ fn tree<C: Tree>(words: &[OsString], voice: Voice, style: &Style) -> Command {
             None => outline,
         },
         // Suggestions for an unknown command include nested commands.
-        None if voice == Voice::Ours
-            && (Grammar { root: &outline, voice, style }).find(words).is_err() =>
+        None if mode == Mode::Native
+            && (Grammar { root: &outline, mode, style }).find(words).is_err() =>
         {
             full_tree()
         }
@@ -136,9 +135,14 @@ fn pruned(path: &[&Command], style: &Style) -> Command {
 }
 
 /// Formats `error` with the usage of the command `name`.
-pub fn wrong<C: CommandFactory>(name: &str, error: &str, voice: Voice, style: &Style) -> Said {
+pub(crate) fn usage_error<C: CommandFactory>(
+    name: &str,
+    error: &str,
+    mode: Mode,
+    style: &Style,
+) -> Message {
     let root = C::command();
-    let grammar = Grammar { root: &root, voice, style };
+    let grammar = Grammar { root: &root, mode, style };
     match root.find_subcommand(name) {
         Some(command) => grammar.usage_error(&[&root, command], error),
         None => grammar.no_command(error),
@@ -146,8 +150,8 @@ pub fn wrong<C: CommandFactory>(name: &str, error: &str, voice: Voice, style: &S
 }
 
 /// Lists the global flags for `etcdctl options`, one per line.
-pub fn root_flags<C: CommandFactory>(voice: Voice, style: &Style) -> String {
-    Grammar { root: &C::command(), voice, style }.root_flags()
+pub(crate) fn global_flags<C: CommandFactory>(mode: Mode, style: &Style) -> String {
+    Grammar { root: &C::command(), mode, style }.root_flags()
 }
 
 /// Parses the arguments of one interactive command, without its name. Also returns the number of

@@ -4,7 +4,7 @@ use clap::Command;
 
 use super::Grammar;
 use super::pflag::{Flag, Flags, Kind};
-use crate::cmd::Voice;
+use crate::cmd::Mode;
 use crate::cmd::compat::go_flags::quoted;
 
 const NAME_WIDTH: usize = 11;
@@ -22,9 +22,10 @@ impl<'c> Grammar<'c> {
 
     /// Returns the flags for a command's help page, including `--help`.
     pub(super) fn all_flags(&self, path: &[&'c Command]) -> Flags<'c> {
-        let mut flags = Flags::of(path, self.beyond(), self.style.hides_globals && !self.beyond());
+        let mut flags =
+            Flags::of(path, self.is_native(), self.style.hides_globals && !self.is_native());
         if flags.find(b"help").is_none() {
-            let hidden = path.len() == 1 && self.style.root_has_help && !self.beyond();
+            let hidden = path.len() == 1 && self.style.root_has_help && !self.is_native();
             let name =
                 if path.len() == 1 { self.style.name } else { path[path.len() - 1].get_name() };
             flags.0.push(Flag::help_for(name, hidden));
@@ -123,10 +124,10 @@ impl<'c> Grammar<'c> {
     /// Lists the global flags for `etcdctl options`.
     pub(super) fn root_flags(&self) -> String {
         let mut root = self.root.clone();
-        if self.voice == Voice::Ours {
+        if self.mode == Mode::Native {
             root = root.mut_args(|arg| self.style.shown("", arg));
         }
-        flag_usages(Flags::of(&[&root], self.beyond(), false).0.iter().collect())
+        flag_usages(Flags::of(&[&root], self.is_native(), false).0.iter().collect())
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 
-use super::{Grammar, Said};
+use super::{Grammar, Message};
 use crate::cmd::Exit;
 
 /// The flag that reserves exit code 1 for results.
@@ -10,9 +10,13 @@ const STRICT_EXIT: &str = "strict-exit";
 
 impl Grammar<'_> {
     /// Changes the exit code of a usage error, or explains it where scripts may rely on it.
-    pub(super) fn distinguish_from_verdict(&self, words: &[OsString], mut said: Said) -> Said {
-        if !self.beyond() || said.exit != Exit::Error {
-            return said;
+    pub(super) fn distinguish_from_verdict(
+        &self,
+        words: &[OsString],
+        mut message: Message,
+    ) -> Message {
+        if !self.is_native() || message.exit != Exit::Error {
+            return message;
         }
         let path = self.find(words).map_or_else(|_| vec![self.root], |found| found.path);
         let flags = self.all_flags(&path);
@@ -23,13 +27,13 @@ impl Grammar<'_> {
             given.iter().any(|given| given.name == STRICT_EXIT && given.values == ["true"])
         });
         match path[path.len() - 1].get_name() {
-            _ if is_strict => said.exit = Exit::BadArgs,
-            "diff" | "grep" => said.exit = Exit::CannotTell,
-            "verify" | "doctor" | "salvage" | "members" | "snap" if has_flag => said.stderr.push_str(
+            _ if is_strict => message.exit = Exit::BadArgs,
+            "diff" | "grep" => message.exit = Exit::CannotTell,
+            "verify" | "doctor" | "salvage" | "members" | "snap" if has_flag => message.stderr.push_str(
                 "note: nothing was checked; with --strict-exit, a usage error exits with 128 instead of 1\n",
             ),
             _ => {}
         }
-        said
+        message
     }
 }

@@ -4,7 +4,8 @@ use super::report::explain;
 use crate::analysis::{Scope, Selector};
 use crate::cmd::analysis::KubernetesArgs;
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Session, complain};
+use crate::cmd::ctl::session::Session;
+use crate::cmd::output::write_stderr;
 use crate::ops::analysis::deleted_between;
 use crate::ops::edit::{Cutoff, read_at};
 
@@ -42,7 +43,7 @@ pub(crate) fn is_compacted(
         Some(Scope::Key(key) | Scope::Prefix(key)) if !key.is_empty() => key.clone(),
         _ => vec![0],
     };
-    let reply = session.block_on(read_at(&session.patient(), key.into(), revision));
+    let reply = session.block_on(read_at(&session.client_with_timeout(), key.into(), revision));
     Ok(reply.map_err(|error| explain(error.into(), session))?.is_none())
 }
 
@@ -71,12 +72,16 @@ impl BulkArgs {
                 "--keep-after must be between 1 and the current revision, {current}"
             )));
         }
-        let deleted =
-            session.block_on(deleted_between(&session.patient(), selector, revision, current));
+        let deleted = session.block_on(deleted_between(
+            &session.client_with_timeout(),
+            selector,
+            revision,
+            current,
+        ));
         // This check comes second, because a compaction can also happen during the watch.
         let compacted = is_compacted(session, selector, revision)?;
         if compacted {
-            complain(&format!(
+            write_stderr(&format!(
                 "warning: revision {revision} was compacted, so every absent key is skipped in case \
                  it was deleted later\n"
             ));

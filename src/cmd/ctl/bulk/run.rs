@@ -15,7 +15,8 @@ use crate::cmd::analysis::{KubernetesFormat, KubernetesPrinter, SummaryFormat, c
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::confirm::{can_ask, cluster_name, confirm};
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Session, complain};
+use crate::cmd::ctl::session::Session;
+use crate::cmd::output::write_stderr;
 use crate::cmd::{Exit, Progress};
 use crate::kubernetes::Root;
 use crate::ops::edit::{Applier, Cutoff, EditError, Plan, Review, ReviewOptions, Risk, Summary};
@@ -53,12 +54,12 @@ impl<'a> Bulk<'a> {
     ) -> Result<Self, Failure> {
         let printer = args.kubernetes.printer(KubernetesFormat::Yaml);
         let printer = printer.map_err(|error| Failure::args(error.to_string()))?;
-        let format = SummaryFormat::of(session.look.format)?;
+        let format = SummaryFormat::of(session.output.format)?;
         let is_on_screen = format == SummaryFormat::Text && io::stdout().is_terminal();
         Ok(Self {
             args,
             session,
-            client: session.patient(),
+            client: session.client_with_timeout(),
             format,
             root: selector.root(),
             printer: printer.under(selector.root()).hiding_managed_fields(is_on_screen),
@@ -101,7 +102,7 @@ impl<'a> Bulk<'a> {
 
     pub(crate) fn warn(&self, plan: &Plan) -> Result<(), Failure> {
         let warnings = warnings(plan, self.root, self.args.dry_run);
-        complain(&warnings.map_err(|error| self.explain(error.into()))?);
+        write_stderr(&warnings.map_err(|error| self.explain(error.into()))?);
         Ok(())
     }
 
@@ -128,7 +129,7 @@ impl<'a> Bulk<'a> {
         let is_split = Cell::new(false);
         let on_split = || {
             if !is_split.replace(true) {
-                complain(&format!("note: if this is interrupted, {resume}\n"));
+                write_stderr(&format!("note: if this is interrupted, {resume}\n"));
             }
         };
         let mut summary = Summary::default();
@@ -136,8 +137,8 @@ impl<'a> Bulk<'a> {
             let all = count(plan.summary.written(), "change");
             let made = format!("note: made at least {} of {all}", summary.written());
             match is_denied(&failure) {
-                false if is_split.get() => complain(&format!("{made}; to finish, {resume}\n")),
-                true if summary.written() > 0 => complain(&format!("{made}\n")),
+                false if is_split.get() => write_stderr(&format!("{made}; to finish, {resume}\n")),
+                true if summary.written() > 0 => write_stderr(&format!("{made}\n")),
                 _ => {}
             }
             return Err(failure);
@@ -154,7 +155,7 @@ impl<'a> Bulk<'a> {
         rejected: Option<&mut Plan>,
         on_split: &dyn Fn(),
     ) -> Result<(), Failure> {
-        let progress = Progress::until_done(self.session.voice, "writing");
+        let progress = Progress::start(self.session.mode, "writing");
         let progress = &|done, total| progress.update(done, total);
         let applier = Applier { client: &self.client, leases: self.leases, progress, on_split };
         let applied = self.session.block_on(async {

@@ -5,7 +5,7 @@ use crate::cmd::Exit;
 use crate::cmd::analysis::count;
 use crate::cmd::ctl::confirm::preview;
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::complain;
+use crate::cmd::output::write_stderr;
 use crate::ops::edit::{Action, Change, Risk, Summary};
 
 /// The hints that depend on the command and its flags.
@@ -68,7 +68,7 @@ pub(super) fn report_skipped(summary: &Summary, hints: &Hints) -> Result<(), Fai
         return Err(Failure::with(Exit::Conflict, text));
     }
     if !text.is_empty() {
-        complain(&format!("warning: {text}\n"));
+        write_stderr(&format!("warning: {text}\n"));
     }
     Ok(())
 }

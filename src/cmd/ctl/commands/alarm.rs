@@ -48,12 +48,12 @@ pub(crate) fn run(args: &Alarm, context: &mut Context) -> Result<(), Failure> {
     let setup = context.configure()?;
     setup.can_show::<AlarmResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    let client = session.by(context.deadline());
+    let client = session.client_with_deadline(context.deadline());
     let response = session.block_on(async {
         let list = session.call("Maintenance/Alarm", client.alarm(every())).await?;
         if disarm { clear(&session, &client, list).await } else { Ok(list) }
     })?;
-    context.show(&session.look, &response)
+    context.show(&session.output, &response)
 }
 
 /// Clears the alarms one at a time and returns them. As in clientv3, the response has no header.

@@ -57,9 +57,9 @@ fn status(args: &AuthArgs, context: &mut Context) -> Result<(), Failure> {
     let setup = context.configure()?;
     setup.can_show::<AuthStatusResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    let client = session.by(context.deadline());
+    let client = session.client_with_deadline(context.deadline());
     let answer = session.block_on(session.call("Auth/AuthStatus", client.auth_status()))?;
-    context.show(&session.look, &answer)
+    context.show(&session.output, &answer)
 }
 
 /// Enables authentication. Like etcdctl, it creates and grants the `root` role if the user `root`
@@ -67,7 +67,7 @@ fn status(args: &AuthArgs, context: &mut Context) -> Result<(), Failure> {
 fn enable(args: &AuthArgs, context: &mut Context) -> Result<(), Failure> {
     no_args(args, "enable")?;
     let session = context.connect()?;
-    let client = session.by(context.deadline());
+    let client = session.client_with_deadline(context.deadline());
     session.block_on(async {
         loop {
             let enabled = client.auth_enable().await;
@@ -94,7 +94,7 @@ fn lacks_root_role(error: &client::Error) -> bool {
 fn disable(args: &AuthArgs, context: &mut Context) -> Result<(), Failure> {
     no_args(args, "disable")?;
     let session = context.connect()?;
-    let client = session.by(context.deadline());
+    let client = session.client_with_deadline(context.deadline());
     session.block_on(session.call("Auth/AuthDisable", client.auth_disable()))?;
     Ok(context.out.write_all(b"Authentication Disabled\n")?)
 }

@@ -13,13 +13,13 @@ use crate::backup::Error;
 use crate::backup::record::{Observer, OnHistoryChange, Recorded, Recorder, Settings};
 use crate::client::Client;
 use crate::cmd::analysis::SummaryFormat;
-use crate::cmd::compat::cobra::BEYOND;
+use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::ctl::failure::{Failure, words};
-use crate::cmd::ctl::session::{Context, complain};
+use crate::cmd::ctl::session::Context;
 use crate::cmd::input::{environment, parse_size};
-use crate::cmd::output::legible;
+use crate::cmd::output::{escape_controls, write_stderr};
 use crate::cmd::period::parse_period;
-use crate::cmd::{Exit, Progress, Voice};
+use crate::cmd::{Exit, Mode, Progress};
 
 mod metrics;
 mod monitoring;
@@ -47,7 +47,7 @@ enum Command {
     /// revision or time.
     #[command(
         override_usage = "run [options] <directory|s3://bucket/path>",
-        next_help_heading = BEYOND,
+        next_help_heading = NATIVE_ONLY,
         after_help = "S3 settings come from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, \
                       AWS_ENDPOINT_URL and AWS_SERVER_SIDE_ENCRYPTION.",
         after_long_help = EXAMPLES
@@ -112,7 +112,7 @@ pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut Context) -> Resu
         return Err(Failure::args("--full-size must be greater than 0"));
     }
     let session = context.connect()?;
-    let format = SummaryFormat::of(session.look.format)?;
+    let format = SummaryFormat::of(session.output.format)?;
     let settings = Settings {
         interval: args.interval,
         hash_interval: args.hash_interval,
@@ -174,8 +174,8 @@ async fn record(
 impl From<Error> for Failure {
     fn from(error: Error) -> Self {
         match error {
-            Error::Cluster(error) => Self::error(words(&error, Voice::Ours)),
-            other => Self::error(legible(&other.to_string())),
+            Error::Cluster(error) => Self::error(words(&error, Mode::Native)),
+            other => Self::error(escape_controls(&other.to_string())),
         }
     }
 }
@@ -188,12 +188,12 @@ impl Observer for Log {
     fn note(&self, message: &str) {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).take();
         let now = humantime::format_rfc3339_seconds(std::time::SystemTime::now());
-        complain(&format!("{now} {}\n", legible(message)));
+        write_stderr(&format!("{now} {}\n", escape_controls(message)));
     }
 
     fn progress(&self, done: u64, total: u64) {
         let mut bar = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let bar = bar.get_or_insert_with(|| Progress::until_done(Voice::Ours, "copying"));
+        let bar = bar.get_or_insert_with(|| Progress::start(Mode::Native, "copying"));
         bar.set_total_bytes(total);
         bar.set_position(done);
     }

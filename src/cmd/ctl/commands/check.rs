@@ -33,7 +33,7 @@ pub enum CheckCommand {
     #[command(after_long_help = "  ekctl check datascale --load s --auto-compact")]
     Datascale(DatascaleArgs),
     /// Test whether a local disk syncs fast enough for the WAL
-    #[command(next_help_heading = crate::cmd::compat::cobra::BEYOND, override_usage = "disk --dir <directory>")]
+    #[command(next_help_heading = crate::cmd::compat::cobra::NATIVE_ONLY, override_usage = "disk --dir <directory>")]
     #[command(after_long_help = "  ekctl check disk --dir /var/lib/etcd")]
     Disk(disk::DiskArgs),
 }
@@ -128,7 +128,7 @@ fn is_used(prefix: &[u8], session: &Session) -> Result<bool, Failure> {
         limit: 1,
         ..Default::default()
     };
-    let client = session.patient();
+    let client = session.client_with_timeout();
     let found = session.block_on(session.call("KV/Range", client.range(request)))?;
     Ok(!found.kvs.is_empty())
 }

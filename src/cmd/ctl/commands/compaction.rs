@@ -5,7 +5,7 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::client::choice::revision_read;
-use crate::cmd::compat::cobra::BEYOND;
+use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
@@ -26,7 +26,7 @@ pub struct CompactionArgs {
     #[arg(long)]
     pub physical: bool,
     /// Instead of a revision, keep this many revisions before the current one
-    #[arg(long, value_name = "uint", help_heading = BEYOND)]
+    #[arg(long, value_name = "uint", help_heading = NATIVE_ONLY)]
     keep: Option<u64>,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
@@ -54,7 +54,7 @@ fn keep(kept: u64, args: &CompactionArgs, context: &mut Context) -> Result<(), F
         return Err(Failure::args("compaction takes a revision or --keep, not both"));
     }
     let session = context.connect()?;
-    let client = session.patient();
+    let client = session.client_with_timeout();
     let reply = session.block_on(session.call("KV/Range", client.range(revision_read())))?;
     let current = reply.header.unwrap_or_default().revision;
     let revision = current.saturating_sub_unsigned(kept);

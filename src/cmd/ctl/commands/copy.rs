@@ -8,7 +8,8 @@ use crate::cmd::Progress;
 use crate::cmd::analysis::{SummaryFormat, escape};
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, name_permission};
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Context, Session, complain};
+use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::output::write_stderr;
 use crate::ops::edit::{CopyOptions, plan_copy};
 use crate::shell::quote;
 
@@ -38,13 +39,13 @@ pub struct CopyArgs {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Mode {
+pub(crate) enum Operation {
     Copy,
     Move,
 }
 
 impl CopyArgs {
-    fn options(&self, mode: Mode) -> Result<CopyOptions<'_>, Failure> {
+    fn options(&self, operation: Operation) -> Result<CopyOptions<'_>, Failure> {
         let [from, to] = &self.args[..] else {
             return Err(Failure::args("give one source and one destination"));
         };
@@ -58,7 +59,7 @@ impl CopyArgs {
             from: from.as_bytes(),
             to: to.as_bytes(),
             prefix: self.prefix,
-            delete_sources: mode == Mode::Move,
+            delete_sources: operation == Operation::Move,
             overwrite: self.overwrite,
             allow_kubernetes: self.force,
             ignore_leases: self.ignore_leases,
@@ -66,18 +67,22 @@ impl CopyArgs {
     }
 }
 
-pub(crate) fn run(args: &CopyArgs, mode: Mode, context: &mut Context) -> Result<(), Failure> {
-    let options = args.options(mode)?;
+pub(crate) fn run(
+    args: &CopyArgs,
+    operation: Operation,
+    context: &mut Context,
+) -> Result<(), Failure> {
+    let options = args.options(operation)?;
     args.bulk.check()?;
     warn_about_slash(options);
     let [from, to] = options.selectors();
-    let needed = match mode {
-        Mode::Copy => {
+    let needed = match operation {
+        Operation::Copy => {
             format!("cp needs read permission for {from}, and read and write permission for {to}")
         }
-        Mode::Move => format!("mv needs read and write permission for both {from} and {to}"),
+        Operation::Move => format!("mv needs read and write permission for both {from} and {to}"),
     };
-    copy(args, mode, options, context).map_err(|failure| name_permission(failure, &needed))
+    copy(args, operation, options, context).map_err(|failure| name_permission(failure, &needed))
 }
 
 /// Warns if only one name ends with a slash, because a slash has no special meaning in a key.
@@ -99,32 +104,32 @@ fn warn_about_slash(CopyOptions { from, to, prefix, delete_sources, .. }: CopyOp
         true => "/NAME",
     };
     let command = if delete_sources { "mv" } else { "cp" };
-    complain(&format!(
+    write_stderr(&format!(
         "warning: only one of the names ends with a slash, so the key {from}{rest} becomes the key {to}{rest}\n"
     ));
     if !from.is_empty() {
-        complain(&format!("hint: you may have meant `ekctl {command} {arguments}`\n"));
+        write_stderr(&format!("hint: you may have meant `ekctl {command} {arguments}`\n"));
     }
 }
 
 fn copy(
     args: &CopyArgs,
-    mode: Mode,
+    operation: Operation,
     options: CopyOptions<'_>,
     context: &mut Context,
 ) -> Result<(), Failure> {
     let session = context.connect()?;
-    SummaryFormat::of(session.look.format)?;
+    SummaryFormat::of(session.output.format)?;
     let [from, to] = options.selectors();
     let cluster = session.source(&from, 0)?;
     let bulk = Bulk::new(&args.bulk, &session, &to, cluster.revision())?;
-    let progress = Progress::until_done(context.voice, "reading");
+    let progress = Progress::start(context.mode, "reading");
     let plan =
         plan_copy(&cluster, options, bulk.review(), &|done, total| progress.update(done, total));
     drop(progress);
     let plan = plan.map_err(|error| bulk.explain(error))?;
     if plan.summary.is_empty() {
-        let is_moved = mode == Mode::Move
+        let is_moved = operation == Operation::Move
             && cluster.scan(&to, Fetch::Keys, NO_PROGRESS)?.next().transpose()?.is_some();
         let hint = match (is_moved, args.prefix) {
             (true, _) => "the destination exists, so an earlier move may have finished",
@@ -136,12 +141,13 @@ fn copy(
             return Err(Failure::error(format!("nothing matches {from}\nhint: {hint}")));
         }
     }
-    let (verb, title) = if mode == Mode::Move { ("Move", "Moved") } else { ("Copy", "Copied") };
+    let (verb, title) =
+        if operation == Operation::Move { ("Move", "Moved") } else { ("Copy", "Copied") };
     let ask = if args.prefix { Ask::Always } else { Ask::IfUnreadable };
     bulk.confirm(&format!("{verb} {from} to {to}"), &plan, ask)?;
     bulk.run(title, &plan, cluster.revision(), &mut context.out)?;
     // The source of a skipped key also remains.
-    if mode == Mode::Move && !args.bulk.dry_run && plan.summary.skipped() == 0 {
+    if operation == Operation::Move && !args.bulk.dry_run && plan.summary.skipped() == 0 {
         warn_if_not_empty(&from, &session);
     }
     Ok(())
@@ -154,9 +160,9 @@ fn warn_if_not_empty(from: &Selector, session: &Session) {
     });
     match has_keys {
         Ok(false) => {}
-        Ok(true) => complain(&format!(
+        Ok(true) => write_stderr(&format!(
             "warning: another client wrote to {from} during the move; those keys were not moved\n"
         )),
-        Err(_) => complain(&format!("warning: cannot check whether {from} got new keys\n")),
+        Err(_) => write_stderr(&format!("warning: cannot check whether {from} got new keys\n")),
     }
 }

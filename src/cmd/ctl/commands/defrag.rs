@@ -9,12 +9,12 @@ use std::time::{Duration, Instant};
 use serde_json::json;
 
 use crate::client::choice::ClusterPin;
-use crate::cmd::compat::cobra::BEYOND;
+use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::failure::{Failure, bracketed};
-use crate::cmd::ctl::session::{Context, Session, Setup, complain, runtime};
-use crate::cmd::output::{humanize, legible};
-use crate::cmd::{Exit, Voice};
+use crate::cmd::ctl::session::{Context, Session, Setup, runtime};
+use crate::cmd::output::{escape_controls, humanize, write_stderr};
+use crate::cmd::{Exit, Mode};
 use crate::ops::defrag::{Condition, DefragError, DefragOptions, Event, defragment};
 
 #[derive(Debug, Clone, clap::Args)]
@@ -33,24 +33,24 @@ pub struct DefragArgs {
     /// The condition compares free, size or used with a number of bytes or a percentage of the file:
     /// free>200MiB, size>1GB, used<50%. quota>80% compares the file with the member's quota. Quote
     /// the condition in the shell.
-    #[arg(long = "if", value_name = "string", help_heading = BEYOND)]
+    #[arg(long = "if", value_name = "string", help_heading = NATIVE_ONLY)]
     pub only_if: Option<String>,
     /// First discard all history before the current revision
-    #[arg(long, help_heading = BEYOND)]
+    #[arg(long, help_heading = NATIVE_ONLY)]
     pub(crate) compact: bool,
     /// Move the leadership to another voter before the leader is defragmented
     ///
     /// Lease renewals stall on all members while the leader is defragmented.
-    #[arg(long, help_heading = BEYOND)]
+    #[arg(long, help_heading = NATIVE_ONLY)]
     pub(crate) move_leader: bool,
     /// Finally clear the NOSPACE alarm, if every member is below its quota
-    #[arg(long, help_heading = BEYOND)]
+    #[arg(long, help_heading = NATIVE_ONLY)]
     pub(crate) disarm: bool,
     /// Print the steps, and change nothing
-    #[arg(long, help_heading = BEYOND)]
+    #[arg(long, help_heading = NATIVE_ONLY)]
     pub(crate) dry_run: bool,
     /// Print one JSON object per step instead of text, as -w ndjson does
-    #[arg(long, help_heading = BEYOND)]
+    #[arg(long, help_heading = NATIVE_ONLY)]
     pub(crate) json: bool,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
@@ -77,15 +77,15 @@ pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Failur
     }
     let mut setup = context.configure()?;
     // A stray endpoint is an error here, so no warning may say that it is left out.
-    if setup.voice == Voice::Ours && !args.cluster {
+    if setup.mode == Mode::Native && !args.cluster {
         setup.pin = ClusterPin::lenient();
     }
-    if setup.voice == Voice::Ours {
+    if setup.mode == Mode::Native {
         warn_about_directory(args, &setup);
     }
     if args.has_steps()
         || args.dry_run
-        || setup.voice == Voice::Ours && (args.cluster || condition.is_some())
+        || setup.mode == Mode::Native && (args.cluster || condition.is_some())
     {
         return run_rolling(&mut setup, args, condition, context);
     }
@@ -116,7 +116,7 @@ fn warn_about_directory(args: &DefragArgs, setup: &Setup) {
     let Some(path) = args.args.iter().map(Path::new).find(|path| path.is_dir()) else {
         return;
     };
-    complain(&format!(
+    write_stderr(&format!(
         "warning: this command defragments the running member at {}, not a directory\n\
          warning: that member serves no reads or writes until it is done; stopping ekctl does not cancel it\n\
          hint: for a stopped member, run `ekutl defrag {}`\n",
@@ -174,7 +174,7 @@ fn explain(error: DefragError, has_begun: bool, session: &Session) -> Failure {
         DefragError::Report(error) => return error.into(),
         DefragError::Defragment { endpoint, took, source } => {
             print_failed(&endpoint, took, &failed("Maintenance/Defragment", *source));
-            complain(&format!("{STOPPED}\n"));
+            write_stderr(&format!("{STOPPED}\n"));
             return Failure::Quiet(Exit::Error);
         }
         DefragError::Lagging { .. } => return Failure::error(format!("{error}\n{STOPPED}")),
@@ -221,20 +221,22 @@ fn print_event(event: &Event<'_>, args: &DefragArgs, out: &mut dyn Write) -> std
         Event::Defragmented { endpoint, took: Some(took), before, after } => {
             print_finished(endpoint, took, out)?;
             if let Some(after) = after {
-                complain(&format!("note: {endpoint}: {} -> {}\n", size(before), size(after)));
+                write_stderr(&format!("note: {endpoint}: {} -> {}\n", size(before), size(after)));
             }
             return Ok(());
         }
         Event::Learner { endpoint } => {
-            complain(&format!("note: {endpoint}: a learner cannot be defragmented; skipped\n"));
+            write_stderr(&format!("note: {endpoint}: a learner cannot be defragmented; skipped\n"));
             return Ok(());
         }
         Event::OnlyVoter { endpoint } => {
-            complain(&format!("note: {endpoint} is the only voter, so it stays the leader\n"));
+            write_stderr(&format!("note: {endpoint} is the only voter, so it stays the leader\n"));
             return Ok(());
         }
         Event::AlarmMayReturn { member, reason } => {
-            complain(&legible(&format!("warning: {member} may raise the alarm again: {reason}\n")));
+            write_stderr(&escape_controls(&format!(
+                "warning: {member} may raise the alarm again: {reason}\n"
+            )));
             return Ok(());
         }
         Event::Skipped { endpoint, size: total, in_use } => {
@@ -276,7 +278,7 @@ fn print_event(event: &Event<'_>, args: &DefragArgs, out: &mut dyn Write) -> std
     if args.json {
         writeln!(out, "{object}")?
     } else {
-        writeln!(out, "{}", legible(&line))?
+        writeln!(out, "{}", escape_controls(&line))?
     }
     out.flush()
 }
@@ -308,5 +310,5 @@ fn print_finished(endpoint: &str, took: Duration, out: &mut dyn Write) -> std::i
 fn print_failed(endpoint: &str, took: Duration, failure: &Failure) {
     let summary =
         format!("Failed to defragment etcd member[{endpoint}]. took {}.", GoDuration::from(took));
-    complain(&format!("{}\n", bracketed(&summary, &failure.text())));
+    write_stderr(&format!("{}\n", bracketed(&summary, &failure.text())));
 }

@@ -10,14 +10,14 @@ use std::time::Duration;
 use super::get::{exclude, range_of};
 use crate::client::Client;
 use crate::cmd::analysis::{ObjectArgs, escape};
-use crate::cmd::compat::cobra::BEYOND;
+use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::conditional::{self, Condition};
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive, preview};
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Context, Session, complain};
-use crate::cmd::output::Format;
-use crate::cmd::{Exit, Voice};
+use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::output::{Format, write_stderr};
+use crate::cmd::{Exit, Mode};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{
@@ -48,13 +48,13 @@ pub struct DelArgs {
     #[arg(long)]
     pub range: bool,
     /// List the matching keys without deleting them
-    #[arg(long, help_heading = BEYOND)]
+    #[arg(long, help_heading = NATIVE_ONLY)]
     pub dry_run: bool,
     /// Skip the confirmation prompt
-    #[arg(long, short = 'y', help_heading = BEYOND)]
+    #[arg(long, short = 'y', help_heading = NATIVE_ONLY)]
     pub yes: bool,
     /// Delete only if the key has this mod revision; else exit 7
-    #[arg(long, value_name = "int", help_heading = BEYOND)]
+    #[arg(long, value_name = "int", help_heading = NATIVE_ONLY)]
     pub if_rev: Option<i64>,
     #[command(flatten)]
     objects: ObjectArgs,
@@ -73,7 +73,7 @@ impl DelArgs {
             && !self.range
         {
             let (key, end) = (quoted(key.as_bytes()), quoted(end.as_bytes()));
-            complain(&format!(
+            write_stderr(&format!(
                 "Warning: Keys between {key} and {end} will be deleted. Please interrupt the command \
                  within next 2 seconds to cancel. You can provide `--range` flag to avoid the delay.\n"
             ));
@@ -99,7 +99,7 @@ impl DelArgs {
 }
 
 pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Failure> {
-    if context.voice == Voice::Ours {
+    if context.mode == Mode::Native {
         return run_native(args, context);
     }
     let request = args.request()?;
@@ -107,10 +107,10 @@ pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Failure> 
     let deadline = context.deadline_from_now();
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    let client = session.by(deadline);
+    let client = session.client_with_deadline(deadline);
     let response =
         session.block_on(session.call("KV/DeleteRange", client.delete_range(request)))?;
-    context.show(&session.look, &response)
+    context.show(&session.output, &response)
 }
 
 /// On a terminal, asks before it deletes more than one key.
@@ -158,14 +158,14 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Failure> {
             }
         }
     };
-    context.show(&session.look, &response)
+    context.show(&session.output, &response)
 }
 
 /// Checks the output format, and connects.
 fn connect(args: &DelArgs, context: &mut Context) -> Result<Session, Failure> {
     let setup = context.configure()?;
     if args.dry_run {
-        if setup.look.format != Format::Simple || setup.look.hex {
+        if setup.output.format != Format::Simple || setup.output.hex {
             let text = "--dry-run prints the keys as plain lines; remove -w and --hex";
             return Err(Failure::with(Exit::Unsupported, text));
         }
@@ -198,7 +198,7 @@ async fn dry_run(
         count += page.kvs.len();
     }
     context.out.flush()?;
-    complain(&format!("{} would be deleted\n", text::count(count as u64, "key")));
+    write_stderr(&format!("{} would be deleted\n", text::count(count as u64, "key")));
     Ok(())
 }
 

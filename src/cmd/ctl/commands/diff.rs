@@ -37,12 +37,12 @@ fn compare(DiffArgs { flags, args }: &DiffArgs, context: &mut Context) -> Result
         return Err(Failure::args("diff takes a file or data directory, or --rev-a"));
     }
     let session = context.connect()?;
-    let format = SummaryFormat::of(session.look.format)?;
+    let format = SummaryFormat::of(session.output.format)?;
     let printer = flags.printer(selector.root(), format).map_err(Failure::args)?;
     let [rev_a, rev_b] = flags.revisions();
     let mut show = |a: &dyn Source| {
         let b = session.source(&selector, rev_b)?;
-        let progress = Progress::while_printing(context.voice, "comparing");
+        let progress = Progress::start_while_printing(context.mode, "comparing");
         let update = |done, total| progress.update(done, total);
         Ok(printer.compare([a, &b], &selector, &update, format, &mut context.out)?)
     };

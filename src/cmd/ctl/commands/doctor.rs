@@ -11,7 +11,7 @@ use crate::cmd::Exit;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::session::Context;
-use crate::cmd::output::{Format, Look, Show, fit, humanize, single_line, table};
+use crate::cmd::output::{Format, OutputOptions, Show, fit, humanize, single_line, table};
 use crate::ops::doctor::{
     self, Command, Finding, Member, Release, Severity, Survey, SurveyOptions,
 };
@@ -85,12 +85,12 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Failure> {
         }
         if setup.globals.user.is_empty() {
             return failure.hint(
-                setup.voice,
+                setup.mode,
                 "if no member starts or serves, run `ekutl doctor DATA_DIR...` on their files",
             );
         }
         failure.hint(
-            setup.voice,
+            setup.mode,
             "a password login needs a quorum; check that most members are running",
         )
     })?;
@@ -102,7 +102,7 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Failure> {
         settings: setup.globals.clone(),
         typed: context.globals.clone(),
     };
-    context.show(&setup.look, &report)?;
+    context.show(&setup.output, &report)?;
     if report.severity() == Severity::Error { Err(Failure::Quiet(Exit::Error)) } else { Ok(()) }
 }
 
@@ -157,7 +157,7 @@ impl Report {
 impl Show for Report {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json, Format::Table];
 
-    fn simple(&self, _: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         self.table(out)
     }
 
@@ -185,7 +185,7 @@ impl Show for Report {
         Ok(())
     }
 
-    fn json(&self, _: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let finding_json = |finding: &Finding| {
             let then = finding.then.iter().map(|stage| {
                 let commands = self.commands(finding, &stage.commands);

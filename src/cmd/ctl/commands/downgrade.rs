@@ -47,12 +47,12 @@ pub(crate) fn run(command: &DowngradeCommand, context: &mut Context) -> Result<(
     let setup = context.configure()?;
     setup.can_show::<Note<'_, DowngradeResponse>>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    let client = session.by(context.deadline());
+    let client = session.client_with_deadline(context.deadline());
     let request = DowngradeRequest { action: action as i32, version };
     let answer = client.downgrade(request);
     let answer = session.block_on(session.call("Maintenance/Downgrade", answer))?;
     let line = format!("Downgrade {name} success, cluster version {}", answer.version);
-    context.show(&session.look, &Note { line, message: &answer })
+    context.show(&session.output, &Note { line, message: &answer })
 }
 
 fn target(args: &DowngradeArgs) -> Result<String, Failure> {

@@ -16,7 +16,8 @@ use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Context, Session, complain};
+use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::output::write_stderr;
 use crate::kubernetes::{json_identity, opaque_format};
 use crate::ops::edit::{Action, Change, Writer};
 use crate::pb::etcdserverpb::RangeRequest;
@@ -49,9 +50,9 @@ pub(crate) fn run(args: &EditArgs, context: &mut Context) -> Result<(), Failure>
     let [key] = &args.args[..] else { return Err(Failure::args("edit takes one key")) };
     let key = Bytes::copy_from_slice(key.as_bytes());
     let session = context.connect()?;
-    let format = SummaryFormat::of(session.look.format)?;
+    let format = SummaryFormat::of(session.output.format)?;
     let (client, range) =
-        (session.patient(), RangeRequest { key: key.clone(), ..Default::default() });
+        (session.client_with_timeout(), RangeRequest { key: key.clone(), ..Default::default() });
     let current = session.block_on(session.call("KV/Range", client.range(range)))?.kvs.pop();
     let old = match &current {
         Some(pair) => text_of(pair)?,
@@ -76,7 +77,7 @@ pub(crate) fn run(args: &EditArgs, context: &mut Context) -> Result<(), Failure>
         save(change, &session).map(|()| true)
     });
     if saved.is_err() && draft.has_work(old) {
-        complain(&format!("note: your text is in {}\n", quote_path(&draft.keep())));
+        write_stderr(&format!("note: your text is in {}\n", quote_path(&draft.keep())));
     }
     let changed = saved?;
     let text =
@@ -126,7 +127,8 @@ fn check(key: &[u8], old: &[u8], new: &[u8], force: bool) -> Result<(), Failure>
 }
 
 fn save(change: Change, session: &Session) -> Result<(), Failure> {
-    let (client, key, mut action) = (session.patient(), quoted(&change.key), change.action());
+    let (client, key, mut action) =
+        (session.client_with_timeout(), quoted(&change.key), change.action());
     session.block_on(async {
         let (mut writer, mut done) = (Writer::new(&client), |it: Change| action = it.action());
         let write = session.call("KV/Txn", writer.write(vec![change], &mut done));

@@ -5,7 +5,7 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::client::{Election, Observer, Session as Lease};
-use crate::cmd::Voice;
+use crate::cmd::Mode;
 use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, report_failed_revoke};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
@@ -39,7 +39,7 @@ pub(crate) fn run(args: &ElectArgs, context: &mut Context) -> Result<(), Failure
     let name = args.args[0].as_bytes();
     match (args.args.get(1), args.listen) {
         (None, false) => Err(Failure::args("no proposal argument but -l not set")
-            .hint(setup.voice, "give a value to campaign with, or pass -l to follow the leader")),
+            .hint(setup.mode, "give a value to campaign with, or pass -l to follow the leader")),
         (Some(_), true) => Err(Failure::args("proposal given but -l is set")),
         (None, true) => session.block_on(observe(name, &session, context)),
         (Some(proposal), false) => {
@@ -58,11 +58,11 @@ async fn observe(name: &[u8], session: &Session, context: &mut Context) -> Resul
             () = stop.wanted() => return Ok(()),
             leader = observer.next() => leader,
         };
-        let answer = leader.map_err(|error| match session.voice {
-            Voice::Original => Failure::error("elect: observer lost"),
-            Voice::Ours => Failure::error(error.to_string()),
+        let answer = leader.map_err(|error| match session.mode {
+            Mode::Compat => Failure::error("elect: observer lost"),
+            Mode::Native => Failure::error(error.to_string()),
         })?;
-        context.show(&session.look, &answer)?;
+        context.show(&session.output, &answer)?;
         context.out.flush()?;
     }
 }
@@ -77,7 +77,7 @@ async fn stand(
     let mut stop = Stop::listen()?;
     let result = lead(name, proposal, &lease, &mut stop, session, context).await;
     // Native mode revokes the lease. etcdctl lets it expire.
-    if session.voice == Voice::Ours && !matches!(result, Err(Failure::Quiet(_))) {
+    if session.mode == Mode::Native && !matches!(result, Err(Failure::Quiet(_))) {
         let closed = stop.clean_up(lease.close()).await?;
         if let (Ok(()), Err(error)) = (&result, closed) {
             report_failed_revoke(&error);
@@ -108,7 +108,7 @@ async fn lead(
     }
     let request = RangeRequest { key: election.key().clone(), ..Default::default() };
     let own = session.call("KV/Range", session.client.range(request)).await?;
-    context.show(&session.look, &own)?;
+    context.show(&session.output, &own)?;
     context.out.flush()?;
     tokio::select! {
         biased;
@@ -116,9 +116,9 @@ async fn lead(
             let resigned = stop.clean_up(election.resign()).await?;
             resigned.map_err(|error| recipe_failure(&error, session))
         }
-        gone = lease.gone() => Err(match session.voice {
-            Voice::Original => Failure::error("elect: session expired"),
-            Voice::Ours => Failure::error(format!("lost leadership: {gone}")),
+        gone = lease.gone() => Err(match session.mode {
+            Mode::Compat => Failure::error("elect: session expired"),
+            Mode::Native => Failure::error(format!("lost leadership: {gone}")),
         }),
     }
 }

@@ -10,10 +10,10 @@ use super::alarm;
 use crate::client::{self, Client};
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::failure::{Failure, bracketed};
-use crate::cmd::ctl::session::{Context, Session, Setup, complain, runtime};
-use crate::cmd::output::Format;
+use crate::cmd::ctl::session::{Context, Session, Setup, runtime};
 use crate::cmd::output::endpoint::{self as output, Hashes, Health, Healths, Statuses};
-use crate::cmd::{Exit, Voice};
+use crate::cmd::output::{Format, write_stderr};
+use crate::cmd::{Exit, Mode};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{AlarmResponse, AlarmType, HashKvRequest, RangeRequest};
 
@@ -136,13 +136,13 @@ fn health(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
     });
     let complaints: String =
         list.iter().filter(|each| !each.error.is_empty()).map(Health::complaint).collect();
-    context.show(&setup.look, &Healths(list))?;
+    context.show(&setup.output, &Healths(list))?;
     context.out.flush()?;
     if complaints.is_empty() {
         return Ok(());
     }
-    if setup.look.format == Format::Simple {
-        complain(&complaints);
+    if setup.output.format == Format::Simple {
+        write_stderr(&complaints);
     }
     Err(Failure::error("unhealthy cluster"))
 }
@@ -195,11 +195,11 @@ fn status(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
             Err(failure) => {
                 failed = true;
                 let what = format!("Failed to get the status of endpoint {endpoint}");
-                complain(&format!("{}\n", bracketed(&what, &failure.text())));
+                write_stderr(&format!("{}\n", bracketed(&what, &failure.text())));
             }
         }
     }
-    context.show(&setup.look, &Statuses(list))?;
+    context.show(&setup.output, &Statuses(list))?;
     if failed { Err(Failure::Quiet(Exit::Error)) } else { Ok(()) }
 }
 
@@ -222,15 +222,15 @@ fn hashkv(
             Ok(response) => list.push(output::Hash { endpoint, response }),
             Err(failure) => {
                 let what = format!("Failed to get the hash of endpoint {endpoint}");
-                complain(&format!("{}\n", bracketed(&what, &failure.text())));
+                write_stderr(&format!("{}\n", bracketed(&what, &failure.text())));
                 last = Err(failure);
             }
         }
     }
-    context.show(&setup.look, &Hashes(list))?;
-    match setup.voice {
+    context.show(&setup.output, &Hashes(list))?;
+    match setup.mode {
         // etcdctl prints the last error twice.
-        Voice::Original => last,
-        Voice::Ours => last.map_err(|_| Failure::Quiet(Exit::Error)),
+        Mode::Compat => last,
+        Mode::Native => last.map_err(|_| Failure::Quiet(Exit::Error)),
     }
 }

@@ -25,7 +25,7 @@ pub struct ExportArgs {
 pub(in crate::cmd::ctl) fn run(args: &ExportArgs, context: &mut Context) -> Result<(), Failure> {
     let (export, _) = args.flags.prepare(&args.args, 0).map_err(Failure::args)?;
     let session = context.connect()?;
-    let format = SummaryFormat::of(session.look.format)?;
+    let format = SummaryFormat::of(session.output.format)?;
     let source = session.source(&export.selector, export.revision)?;
     export
         .run(&source, format, &mut context.out)

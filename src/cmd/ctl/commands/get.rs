@@ -8,12 +8,12 @@ use std::io::Write;
 use std::os::unix::ffi::OsStringExt;
 
 use crate::cmd::analysis::{KubernetesArgs, NO_KEY, ObjectArgs, get_hints};
-use crate::cmd::compat::cobra::BEYOND;
+use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::ctl::failure::{Failure, words};
-use crate::cmd::ctl::session::{Context, Session, complain};
+use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::permission::prefix_end;
-use crate::cmd::output::{Format, Look, write_count};
-use crate::cmd::{Exit, Voice};
+use crate::cmd::output::{Format, OutputOptions, write_count, write_stderr};
+use crate::cmd::{Exit, Mode};
 
 use crate::client::{self, Client, Code, RangeReader};
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
@@ -75,16 +75,16 @@ pub struct GetArgs {
     #[arg(long)]
     pub stream: bool,
     /// Keys per request; 0 adapts to their size
-    #[arg(long, value_name = "uint", default_value = "0", help_heading = BEYOND)]
+    #[arg(long, value_name = "uint", default_value = "0", help_heading = NATIVE_ONLY)]
     pub page_size: u64,
     /// Read the whole range in one request
-    #[arg(long, help_heading = BEYOND)]
+    #[arg(long, help_heading = NATIVE_ONLY)]
     pub no_paging: bool,
     /// Show deleted keys with their last value
-    #[arg(long, help_heading = BEYOND)]
+    #[arg(long, help_heading = NATIVE_ONLY)]
     deleted: bool,
     /// Exit with 7 if no key matches
-    #[arg(long, help_heading = BEYOND)]
+    #[arg(long, help_heading = NATIVE_ONLY)]
     strict: bool,
     #[command(flatten)]
     objects: ObjectArgs,
@@ -216,19 +216,19 @@ impl GetArgs {
         })
     }
 
-    fn check_format(&self, look: Look, voice: Voice) -> Result<(), Failure> {
-        let Look { format, hex, .. } = look;
+    fn check_format(&self, output: OutputOptions, mode: Mode) -> Result<(), Failure> {
+        let OutputOptions { format, hex, .. } = output;
         if self.count_only && format != Format::Fields {
             let has = matches!(
                 format,
                 Format::Simple | Format::Json | Format::Ndjson | Format::Yaml | Format::Protobuf
             );
-            match voice {
-                Voice::Ours if has => {}
-                Voice::Ours => {
+            match mode {
+                Mode::Native if has => {}
+                Mode::Native => {
                     return Err(Failure::args("--count-only cannot be used with -w table or raw"));
                 }
-                Voice::Original => {
+                Mode::Compat => {
                     return Err(Failure::args("--count-only is only for `--write-out=fields`"));
                 }
             }
@@ -247,8 +247,8 @@ impl GetArgs {
         Ok(())
     }
 
-    fn look(&self, look: Look) -> Look {
-        Look { value_only: self.print_value_only, keys_only: self.keys_only, ..look }
+    fn output(&self, output: OutputOptions) -> OutputOptions {
+        OutputOptions { value_only: self.print_value_only, keys_only: self.keys_only, ..output }
     }
 
     /// Prints the response. Returns whether it has a key, or a count above 0.
@@ -260,7 +260,7 @@ impl GetArgs {
     ) -> Result<bool, Failure> {
         if self.count_only {
             let header = response.header.as_ref();
-            write_count(response.count, header, &session.look, &mut context.out)?;
+            write_count(response.count, header, &session.output, &mut context.out)?;
             return Ok(response.count > 0);
         }
         if response.count == 0 {
@@ -271,14 +271,14 @@ impl GetArgs {
                 .kvs
                 .iter()
                 .try_for_each(|pair| printer.write_pair(pair, &mut context.out))?,
-            None => context.show(&self.look(session.look), response)?,
+            None => context.show(&self.output(session.output), response)?,
         }
         Ok(!response.kvs.is_empty())
     }
 
     /// Explains an empty result to a person. A script gets no message, as with etcdctl.
     fn note_empty(&self, context: &Context) {
-        if context.voice == Voice::Ours && context.out.is_terminal() {
+        if context.mode == Mode::Native && context.out.is_terminal() {
             let is_single = self.args.len() == 1 && !self.prefix && !self.from_key;
             get_hints::not_found(is_single.then(|| self.args[0].as_encoded_bytes()));
         }
@@ -287,7 +287,7 @@ impl GetArgs {
 
 pub(crate) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Failure> {
     if let [_, end, ..] = &args.args[..]
-        && context.voice == Voice::Ours
+        && context.mode == Mode::Native
     {
         get_hints::file_as_range_end(
             end,
@@ -318,34 +318,34 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Failure> {
     }
     setup.can_show::<RangeResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    if session.voice == Voice::Ours {
-        args.check_format(session.look, session.voice)?;
+    if session.mode == Mode::Native {
+        args.check_format(session.output, session.mode)?;
     }
     if args.deleted || selector.is_some() {
-        let look = args.look(session.look);
-        return selected::show(&request, selector, args.deleted, look, &session, context);
+        let output = args.output(session.output);
+        return selected::show(&request, selector, args.deleted, output, &session, context);
     }
-    if session.voice == Voice::Ours {
+    if session.mode == Mode::Native {
         // Use one stream, as etcdctl does. Fall back to `Range` if the server lacks it.
         if args.stream {
-            let client = session.by(context.deadline());
+            let client = session.client_with_deadline(context.deadline());
             let streamed = stream(&client, &request);
             match session.block_on(streamed) {
                 Ok(response) => return args.show(&response, &session, context),
-                Err(error) if error.code() == Code::Unimplemented => complain(
+                Err(error) if error.code() == Code::Unimplemented => write_stderr(
                     "note: --stream needs etcd 3.7 or later; using ordinary requests instead\n",
                 ),
                 Err(error) => {
                     let error = session.block_on(session.explained(error));
-                    return Err(Failure::error(words(&error, session.voice)));
+                    return Err(Failure::error(words(&error, session.mode)));
                 }
             }
         }
         if !args.no_paging && RangeReader::can_read(&request) {
             // The number of pages is unknown, so each request gets the full timeout.
             let client = session.client.within(session.timeout());
-            let look = args.look(session.look);
-            let pages = paged::show(request, args.page_size, look, &client, &session, context);
+            let output = args.output(session.output);
+            let pages = paged::show(request, args.page_size, output, &client, &session, context);
             let found = session.block_on(pages)?;
             if !found {
                 context.out.flush()?;
@@ -354,16 +354,16 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Failure> {
             return Ok(found);
         }
     }
-    let client = session.by(context.deadline());
+    let client = session.client_with_deadline(context.deadline());
     let response = session.block_on(async {
-        if args.stream && session.voice == Voice::Original {
+        if args.stream && session.mode == Mode::Compat {
             let streamed = stream(&client, &request).await;
-            streamed.map_err(|error| Failure::error(words(&error, session.voice)))
+            streamed.map_err(|error| Failure::error(words(&error, session.mode)))
         } else {
             session.call("KV/Range", client.range(request)).await
         }
     })?;
-    args.check_format(session.look, session.voice)?;
+    args.check_format(session.output, session.mode)?;
     args.show(&response, &session, context)
 }
 

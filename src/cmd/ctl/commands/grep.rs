@@ -24,7 +24,7 @@ pub(in crate::cmd::ctl) fn run(args: &GrepArgs, context: &mut Context) -> Result
 fn search(flags: &GrepFlags, context: &mut Context) -> Result<Exit, Failure> {
     let (grep, _) = flags.prepare(0).map_err(Failure::args)?;
     let session = context.connect()?;
-    let format = SummaryFormat::of(session.look.format)?;
+    let format = SummaryFormat::of(session.output.format)?;
     let source = session.source(&grep.selector, grep.revision)?;
     grep.run(&source, format, &mut context.out)
         .map_err(|error| session.explain_read(error, &grep.selector))

@@ -17,9 +17,9 @@ pub(in crate::cmd::ctl) fn run(args: &HistoryArgs, context: &mut Context) -> Res
     let session = context.connect_for::<HistoryView<'_>>()?;
     // Scripts rely on the stored bytes in a pipe.
     let decodes = context.out.is_terminal();
-    let style = args.flags.style(&selector, &session.globals.write_out, &session.look, decodes);
+    let style = args.flags.style(&selector, &session.globals.write_out, &session.output, decodes);
     let style = &style.map_err(Failure::args)?;
     let source = session.source(&selector, 0)?;
     let history = source.changes(&selector, NO_PROGRESS).map_err(|error| session.explain(error))?;
-    context.show(&session.look, &HistoryView { history, logged: None, style })
+    context.show(&session.output, &HistoryView { history, logged: None, style })
 }

@@ -15,8 +15,8 @@ use crate::cmd::ctl::bulk::{
     Ask, Bulk, BulkArgs, Report, list_protected, list_skipped, name_permission,
 };
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Context, Session, complain};
-use crate::cmd::output::stderr;
+use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::output::{stderr, write_stderr};
 use crate::cmd::{Exit, Progress};
 use crate::input::{decompress, to_utf8};
 use crate::ops::edit::{Action, Change, EditError, Import, Plan, Prune, Summary};
@@ -82,7 +82,7 @@ pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Resu
         return Err(Failure::args("--keep-after needs --prune"));
     }
     let session = context.connect()?;
-    SummaryFormat::of(session.look.format)?;
+    SummaryFormat::of(session.output.format)?;
     let file = read(args, path, &session)?;
     let import = Import {
         file: &file,
@@ -100,7 +100,7 @@ pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Resu
 }
 
 fn read(args: &ImportArgs, path: Option<&OsStr>, session: &Session) -> Result<KeyFile, Failure> {
-    let _progress = Progress::until_done(session.voice, "reading");
+    let _progress = Progress::start(session.mode, "reading");
     let file = open(path, args.checksum.verify(Verify::Always))
         .map_err(|error| rejected(path, &error.to_string(), key_file_hint(&error)))?;
     if let Some(doubts) = file.doubts().filter(|_| !args.force) {
@@ -129,7 +129,7 @@ fn prune(
     let mut bulk = Bulk::new(&args.bulk, session, selector, cluster.revision())?;
     bulk.reads_stdin = path.is_none();
     bulk.leases = Some(import.file);
-    let progress = Progress::until_done(session.voice, "comparing");
+    let progress = Progress::start(session.mode, "comparing");
     let plan =
         import.plan_prune(&cluster, bulk.review(), &|done, total| progress.update(done, total));
     drop(progress);
@@ -157,7 +157,7 @@ fn merge(
     let mut bulk = Bulk::new(&args.bulk, session, import.selector, 0)?;
     bulk.reads_stdin = path.is_none();
     bulk.leases = Some(import.file);
-    let progress = Progress::until_done(session.voice, "comparing");
+    let progress = Progress::start(session.mode, "comparing");
     let plan = import.plan(bulk.review(), &|done, total| progress.update(done, total));
     drop(progress);
     let plan = plan.map_err(|error| bulk.explain(error))?;
@@ -169,7 +169,9 @@ fn merge(
         write(import, plan, &bulk, session, &mut summary).inspect_err(|_| {
             if let written @ 1.. = summary.written() {
                 let keys = count(written, "key");
-                complain(&format!("note: wrote at least {keys}; run the import again to finish\n"));
+                write_stderr(&format!(
+                    "note: wrote at least {keys}; run the import again to finish\n"
+                ));
             }
         })?;
         Report::finished("Imported", &summary, None).write(bulk.format, out)?;
@@ -183,7 +185,7 @@ fn merge(
         summary = plan.summary;
     }
     if import.file.key_count() == 0 {
-        complain("warning: the input has no keys; check the command that produced it\n");
+        write_stderr("warning: the input has no keys; check the command that produced it\n");
     }
     report_skipped(&summary, import.file)
 }
@@ -217,7 +219,7 @@ fn write(
 pub(super) fn warn_about_unselected(keys: u64, selector: &Selector) {
     if keys > 0 {
         let keys = count(keys, "key");
-        complain(&format!("warning: ignored {keys} of the file outside {selector}\n"));
+        write_stderr(&format!("warning: ignored {keys} of the file outside {selector}\n"));
     }
 }
 
@@ -253,7 +255,7 @@ fn report_skipped(summary: &Summary, file: &KeyFile) -> Result<(), Failure> {
             KeyFile::Get(_) => "is not in the cluster",
             _ => "ended before the export",
         };
-        complain(&format!(
+        write_stderr(&format!(
             "warning: skipped {keys} whose lease {reason}:{names}\n\
              hint: pass --ignore-leases to import keys without leases\n"
         ));

@@ -7,14 +7,14 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::client::{Client, KeepAliveError};
-use crate::cmd::compat::cobra::BEYOND;
+use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags;
 use crate::cmd::ctl::failure::{Failure, bracketed, words};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::Format;
 use crate::cmd::output::fields::lease_hex;
 use crate::cmd::output::lease::{Revoked, TimeToLive};
-use crate::cmd::{Exit, Voice};
+use crate::cmd::{Exit, Mode};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse,
@@ -64,7 +64,7 @@ pub struct LeaseArgs {
 #[derive(Debug, clap::Args)]
 pub struct ListArgs {
     /// Also show each lease's TTL, remaining time and number of keys
-    #[arg(long, help_heading = BEYOND)]
+    #[arg(long, help_heading = NATIVE_ONLY)]
     details: bool,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
@@ -113,9 +113,9 @@ fn parse_id(id: &OsString) -> Result<i64, Failure> {
 }
 
 /// Parses a number of seconds. Native mode also accepts a duration, such as `90s` or `7d`.
-pub(super) fn parse_ttl(text: &[u8], voice: Voice) -> Result<i64, Failure> {
+pub(super) fn parse_ttl(text: &[u8], mode: Mode) -> Result<i64, Failure> {
     go_flags::int(text, 10).or_else(|error| {
-        if voice == Voice::Original {
+        if mode == Mode::Compat {
             return Err(Failure::args(format!("bad TTL ({error})")));
         }
         // `5M` would mean months.
@@ -124,7 +124,7 @@ pub(super) fn parse_ttl(text: &[u8], voice: Voice) -> Result<i64, Failure> {
         let whole = time.filter(|time| time.subsec_nanos() == 0);
         whole.and_then(|time| time.as_secs().try_into().ok()).ok_or_else(|| {
             Failure::args(format!("bad TTL {}", go_flags::quoted(text)))
-                .hint(voice, "give the TTL in whole seconds, such as 10, 90s, 5m, 12h or 7d")
+                .hint(mode, "give the TTL in whole seconds, such as 10, 90s, 5m, 12h or 7d")
         })
     })
 }
@@ -133,17 +133,17 @@ fn grant(args: &LeaseArgs, context: &mut Context) -> Result<(), Failure> {
     let [ttl] = &args.args[..] else {
         return Err(Failure::args("lease grant command needs TTL argument"));
     };
-    let ttl = parse_ttl(ttl.as_bytes(), context.voice)?;
+    let ttl = parse_ttl(ttl.as_bytes(), context.mode)?;
     let setup = context.configure()?;
     setup.can_show::<LeaseGrantResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    let client = session.by(context.deadline());
+    let client = session.client_with_deadline(context.deadline());
     let call =
         session.call("Lease/LeaseGrant", client.lease_grant(LeaseGrantRequest { ttl, id: 0 }));
     let response = session
         .block_on(call)
         .map_err(|failure| failure.map_message(|text| bracketed("failed to grant lease", &text)))?;
-    context.show(&session.look, &response)
+    context.show(&session.output, &response)
 }
 
 fn revoke(args: &LeaseArgs, context: &mut Context) -> Result<(), Failure> {
@@ -151,16 +151,16 @@ fn revoke(args: &LeaseArgs, context: &mut Context) -> Result<(), Failure> {
     let setup = context.configure()?;
     setup.can_show::<Revoked>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    let client = session.by(context.deadline());
+    let client = session.client_with_deadline(context.deadline());
     let call = session.call("Lease/LeaseRevoke", client.lease_revoke(LeaseRevokeRequest { id }));
     let response = session.block_on(call).map_err(|failure| {
         failure.map_message(|text| bracketed("failed to revoke lease", &text))
     })?;
-    if session.look.format == Format::Protobuf {
+    if session.output.format == Format::Protobuf {
         // etcdctl fails here too, because its response type is not a protobuf message.
         return Err(Failure::with(Exit::Unsupported, Revoked::unmarshalled(&response)));
     }
-    context.show(&session.look, &Revoked { id, response })
+    context.show(&session.output, &Revoked { id, response })
 }
 
 fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Failure> {
@@ -170,19 +170,19 @@ fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Fail
     let session = setup.connect(&setup.globals.endpoints)?;
     // etcdctl parses the ID after it connects, which decides the error that is reported.
     let id = match parse_id(&id) {
-        Err(_) if session.voice == Voice::Ours && !id.is_empty() => {
+        Err(_) if session.mode == Mode::Native && !id.is_empty() => {
             lease_of_key(id.as_bytes(), &session)?
         }
         parsed => parsed?,
     };
     let request = LeaseTimeToLiveRequest { id, keys: args.keys };
-    let client = session.patient();
+    let client = session.client_with_timeout();
     let call = session.call_current("Lease/LeaseTimeToLive", &client, async |member| {
         member.lease_time_to_live(request).await
     });
     let response =
         session.block_on(call).map_err(|failure| failure.with_exit(Exit::BadConnection))?;
-    context.show(&session.look, &TimeToLive { response, keys: args.keys })
+    context.show(&session.output, &TimeToLive { response, keys: args.keys })
 }
 
 fn lease_of_key(key: &[u8], session: &Session) -> Result<i64, Failure> {
@@ -190,7 +190,8 @@ fn lease_of_key(key: &[u8], session: &Session) -> Result<i64, Failure> {
     let request = RangeRequest { key: key.to_vec().into(), ..RangeRequest::default() };
     let name = go_flags::quoted(key);
     let unknown = format!("bad lease ID arg {name}, expecting ID in Hex or an existing key");
-    let reply = session.block_on(session.call("KV/Range", session.patient().range(request)));
+    let reply =
+        session.block_on(session.call("KV/Range", session.client_with_timeout().range(request)));
     let reply = reply.map_err(|failure| Failure::args(bracketed(&unknown, &failure.text())))?;
     match reply.kvs.first().map(|pair| pair.lease) {
         None => Err(Failure::args(unknown)),
@@ -203,11 +204,11 @@ fn list(context: &mut Context) -> Result<(), Failure> {
     let setup = context.configure()?;
     setup.can_show::<LeaseLeasesResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    let client = session.patient();
+    let client = session.client_with_timeout();
     let response = session
         .block_on(session.call_current("Lease/LeaseLeases", &client, Client::lease_leases))
         .map_err(|failure| failure.with_exit(Exit::BadConnection))?;
-    context.show(&session.look, &response)
+    context.show(&session.output, &response)
 }
 
 fn keep_alive(args: &KeepAliveArgs, context: &mut Context) -> Result<(), Failure> {
@@ -217,27 +218,28 @@ fn keep_alive(args: &KeepAliveArgs, context: &mut Context) -> Result<(), Failure
     setup.can_show::<LeaseKeepAliveResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     let refused =
-        |gone: KeepAliveError| Failure::with(Exit::BadConnection, gone_text(&gone, session.voice));
+        |gone: KeepAliveError| Failure::with(Exit::BadConnection, gone_text(&gone, session.mode));
     // The renewal task logs in without a deadline, and cannot say why a login stalls.
-    if session.voice == Voice::Ours {
-        let login = session.block_on(session.call("Auth/Authenticate", session.patient().log_in()));
+    if session.mode == Mode::Native {
+        let login = session
+            .block_on(session.call("Auth/Authenticate", session.client_with_timeout().log_in()));
         login.map_err(|failure| failure.with_exit(Exit::BadConnection))?;
     }
     if args.once {
-        let client = session.patient();
+        let client = session.client_with_timeout();
         let answer = session.block_on(client.keep_alive_once(id)).map_err(refused)?;
-        return context.show(&session.look, &answer);
+        return context.show(&session.output, &answer);
     }
     session.block_on(async {
-        let mut kept = session.patient().keep_alive(id);
+        let mut kept = session.client_with_timeout().keep_alive(id);
         loop {
             match kept.next().await {
                 Ok(answer) => {
-                    context.show(&session.look, &answer)?;
+                    context.show(&session.output, &answer)?;
                     context.out.flush()?;
                 }
                 Err(gone)
-                    if session.voice == Voice::Ours
+                    if session.mode == Mode::Native
                         && !matches!(gone, KeepAliveError::Expired(_)) =>
                 {
                     return Err(refused(gone));
@@ -245,7 +247,7 @@ fn keep_alive(args: &KeepAliveArgs, context: &mut Context) -> Result<(), Failure
                 Err(_) => break,
             }
         }
-        if session.look.format == Format::Simple {
+        if session.output.format == Format::Simple {
             writeln!(context.out, "lease {} expired or revoked.", lease_hex(id))?;
         }
         Ok(())
@@ -253,10 +255,10 @@ fn keep_alive(args: &KeepAliveArgs, context: &mut Context) -> Result<(), Failure
 }
 
 /// Describes why a renewal failed. Compatibility mode uses etcd's message for an expired lease.
-fn gone_text(gone: &KeepAliveError, voice: Voice) -> String {
-    match (gone, voice) {
-        (KeepAliveError::Expired(_), Voice::Original) => errors::LEASE_NOT_FOUND.to_owned(),
-        (KeepAliveError::Failed(error), _) => words(error, voice),
+fn gone_text(gone: &KeepAliveError, mode: Mode) -> String {
+    match (gone, mode) {
+        (KeepAliveError::Expired(_), Mode::Compat) => errors::LEASE_NOT_FOUND.to_owned(),
+        (KeepAliveError::Failed(error), _) => words(error, mode),
         _ => gone.to_string(),
     }
 }

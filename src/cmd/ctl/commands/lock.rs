@@ -10,14 +10,15 @@ use std::time::Duration;
 use tokio::time::{Instant, timeout_at};
 
 use crate::client::{Mutex, RecipeError, Session as Lease};
-use crate::cmd::compat::cobra::BEYOND;
+use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, report_failed_revoke};
 use crate::cmd::ctl::exec;
 use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::log::Field;
-use crate::cmd::ctl::session::{Context, Session, complain};
-use crate::cmd::{Exit, Voice};
+use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::output::write_stderr;
+use crate::cmd::{Exit, Mode};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 const DEADLINE_SLACK: Duration = Duration::from_millis(10);
@@ -43,7 +44,7 @@ pub struct LockArgs {
     #[arg(long, value_name = "int", default_value = "10")]
     pub ttl: i64,
     /// Exit 7 if the lock is still taken after this long; 0s tries once
-    #[arg(long, value_name = "duration", help_heading = BEYOND)]
+    #[arg(long, value_name = "duration", help_heading = NATIVE_ONLY)]
     pub wait: Option<GoDuration>,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
@@ -57,11 +58,11 @@ pub(crate) fn run(args: &LockArgs, context: &mut Context) -> Result<(), Failure>
     };
     // `lock -- ls` still takes a lock named `ls`.
     let after_dash = context.words.windows(2).any(|pair| pair[0] == "--" && pair[1] == "ls");
-    if context.voice == Voice::Ours && name == "ls" && !after_dash {
+    if context.mode == Mode::Native && name == "ls" && !after_dash {
         return list::run(command, context);
     }
-    if context.voice == Voice::Ours && name == "list" {
-        complain("note: taking a lock named \"list\"; to list locks, run `ekctl lock ls`\n");
+    if context.mode == Mode::Native && name == "list" {
+        write_stderr("note: taking a lock named \"list\"; to list locks, run `ekctl lock ls`\n");
     }
     if args.wait.is_some_and(|wait| wait.0 < 0) {
         return Err(Failure::args("--wait cannot be negative"));
@@ -103,7 +104,7 @@ async fn hold(
     let mut stop = Stop::listen()?;
     let result = with_lease(args, by, command, &lease, &mut stop, session, context).await;
     // Native mode revokes the lease. etcdctl lets it expire.
-    if session.voice == Voice::Ours && !matches!(result, Err(Failure::Quiet(_))) {
+    if session.mode == Mode::Native && !matches!(result, Err(Failure::Quiet(_))) {
         if !command.is_empty() {
             // Discard earlier signals, which were meant for the command.
             stop = Stop::listen()?;
@@ -186,14 +187,14 @@ async fn with_lease(
     if own.kvs.is_empty() {
         return Err(Failure::error("lock lost on init"));
     }
-    context.show(&session.look, &own)?;
+    context.show(&session.output, &own)?;
     context.out.flush()?;
     tokio::select! {
         biased;
         () = stop.wanted() => stop.clean_up(unlock(&mut mutex, session)).await?,
-        gone = lease.gone() => Err(match session.voice {
-            Voice::Original => Failure::error("session expired"),
-            Voice::Ours => Failure::error(format!("lost the lock: {gone}")),
+        gone = lease.gone() => Err(match session.mode {
+            Mode::Compat => Failure::error("session expired"),
+            Mode::Native => Failure::error(format!("lost the lock: {gone}")),
         }),
     }
 }
@@ -209,8 +210,8 @@ async fn run_watching(
     tokio::select! {
         biased;
         ended = &mut running => return ended,
-        gone = lease.gone(), if session.voice == Voice::Ours => {
-            complain(&format!("warning: lost the lock, but the command is still running: {gone}\n"));
+        gone = lease.gone(), if session.mode == Mode::Native => {
+            write_stderr(&format!("warning: lost the lock, but the command is still running: {gone}\n"));
         }
     }
     running.await
@@ -231,14 +232,19 @@ async fn unlock(mutex: &mut Mutex, session: &Session) -> Result<(), Failure> {
 /// Builds the error for an expired `--wait`. It is a conflict only if the holder can be identified.
 async fn timeout_failure(args: &LockArgs, over: Instant, session: &Session) -> Failure {
     let text = format!("not locked within {}", args.wait.unwrap_or_default());
-    match list::holder(args.args[0].as_bytes(), &session.by((over + CLEANUP_GRACE).into())).await {
+    match list::holder(
+        args.args[0].as_bytes(),
+        &session.client_with_deadline((over + CLEANUP_GRACE).into()),
+    )
+    .await
+    {
         Ok(Some(lease)) => {
             Failure::with(Exit::Conflict, format!("{text}: held by lease {lease:x}"))
         }
         Ok(None) => Failure::with(Exit::Conflict, text),
         Err(error) => {
             let error = session.explained(error).await;
-            Failure::error(format!("{text}: {}", words(&error, session.voice)))
+            Failure::error(format!("{text}: {}", words(&error, session.mode)))
         }
     }
 }

@@ -10,8 +10,9 @@ use crate::client::members::same_address;
 use crate::client::{self, Identity, Tls, WatchError};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Context, Session, Setup, complain, runtime};
-use crate::cmd::{Exit, Voice};
+use crate::cmd::ctl::session::{Context, Session, Setup, runtime};
+use crate::cmd::output::write_stderr;
+use crate::cmd::{Exit, Mode};
 use crate::ops::mirror::{Mirror, MirrorError, MirrorOptions};
 use crate::pb::errors;
 
@@ -78,7 +79,7 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Failur
     // A shared runtime keeps both connections running while either is awaited.
     let runtime = runtime()?;
     // etcdctl connects to the destination before it reads the source's settings.
-    let early = (context.voice == Voice::Ours).then(|| context.configure()).transpose()?;
+    let early = (context.mode == Mode::Native).then(|| context.configure()).transpose()?;
     if let Some(source) = early.as_ref().filter(|source| source.read_only.is_some())
         && runtime.block_on(is_same_cluster(source, &destination))?
     {
@@ -95,17 +96,18 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Failur
             "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one",
         ));
     }
-    let native = source.voice == Voice::Ours;
+    let native = source.mode == Mode::Native;
     let options = MirrorOptions {
         prefix: args.prefix.as_bytes(),
-        destination_prefix: destination_prefix(args, source.voice),
+        destination_prefix: destination_prefix(args, source.mode),
         start_revision: args.rev,
         max_txn_ops: usize::try_from(args.max_txn_ops).unwrap_or(usize::MAX),
         batch_existing: native,
         retry: native,
     };
-    let on_outage =
-        |error: &client::Error| complain(&format!("note: waiting for the destination: {error}\n"));
+    let on_outage = |error: &client::Error| {
+        write_stderr(&format!("note: waiting for the destination: {error}\n"))
+    };
     let mirror = Mirror::new(&source.client, &destination.client, options, &on_outage);
     source.block_on(async {
         let mut work = std::pin::pin!(mirror.run());
@@ -158,17 +160,17 @@ fn identity(args: &MirrorArgs, context: &mut Context) -> Result<Identity, Failur
 }
 
 /// Returns the replacement for `--prefix` in the destination's keys.
-fn destination_prefix(args: &MirrorArgs, voice: Voice) -> &[u8] {
+fn destination_prefix(args: &MirrorArgs, mode: Mode) -> &[u8] {
     let keeps = !args.no_dest_prefix && args.dest_prefix.is_empty();
     // etcdctl strips the prefix if `--rev` skips the initial copy. ekctl keeps it.
-    if keeps && (args.rev <= 1 || voice == Voice::Ours) {
+    if keeps && (args.rev <= 1 || mode == Mode::Native) {
         return args.prefix.as_bytes();
     }
     args.dest_prefix.as_bytes()
 }
 
 fn explain(error: MirrorError, source: &Session, destination: &Session) -> Failure {
-    let native = source.voice == Voice::Ours;
+    let native = source.mode == Mode::Native;
     match error {
         MirrorError::Read(error @ client::Error::Login(_)) => {
             source.failed("Auth/Authenticate", &error).with_exit(Exit::BadConnection)

@@ -7,8 +7,8 @@ use std::time::Instant;
 
 use super::get::serializable;
 use crate::client::{self, Client, reconfigure};
-use crate::cmd::Voice;
-use crate::cmd::compat::cobra::BEYOND;
+use crate::cmd::Mode;
+use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::{GoDuration, quoted};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, MemberRef, Session};
@@ -74,7 +74,7 @@ pub struct AddArgs {
     #[arg(long)]
     pub learner: bool,
     /// Retry for this long while the cluster is not ready for the change
-    #[arg(long, value_name = "duration", help_heading = BEYOND)]
+    #[arg(long, value_name = "duration", help_heading = NATIVE_ONLY)]
     wait: Option<GoDuration>,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
@@ -83,7 +83,7 @@ pub struct AddArgs {
 #[derive(Debug, clap::Args)]
 pub struct MemberArgs {
     /// Retry for this long while the cluster is not ready for the change
-    #[arg(long, value_name = "duration", help_heading = BEYOND)]
+    #[arg(long, value_name = "duration", help_heading = NATIVE_ONLY)]
     wait: Option<GoDuration>,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
@@ -92,7 +92,7 @@ pub struct MemberArgs {
 #[derive(Debug, clap::Args)]
 pub struct PromoteArgs {
     /// Retry for this long while the learner starts and catches up
-    #[arg(long, value_name = "duration", help_heading = BEYOND)]
+    #[arg(long, value_name = "duration", help_heading = NATIVE_ONLY)]
     pub wait: Option<GoDuration>,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
@@ -126,9 +126,9 @@ pub(crate) fn run(args: &Member, context: &mut Context) -> Result<(), Failure> {
     }
 }
 
-fn member_of(args: &[OsString], voice: Voice) -> Result<MemberRef, Failure> {
+fn member_of(args: &[OsString], mode: Mode) -> Result<MemberRef, Failure> {
     let [member] = args else { return Err(Failure::args("member ID is not provided")) };
-    MemberRef::parse(member, voice)
+    MemberRef::parse(member, mode)
         .map_err(|error| Failure::args(format!("bad member ID arg ({error}), expecting ID in Hex")))
 }
 
@@ -177,8 +177,8 @@ fn add(args: &AddArgs, context: &mut Context) -> Result<(), Failure> {
             });
             Some(MemberAddResponse { header, member: Some(added?.clone()), members })
         })?;
-    context.show(&session.look, &response)?;
-    if session.look.format == Format::Simple {
+    context.show(&session.output, &response)?;
+    if session.output.format == Format::Simple {
         let added = response.member.unwrap_or_default().id;
         let name = String::from_utf8_lossy(name.as_bytes());
         let mut cluster = Vec::new();
@@ -198,7 +198,7 @@ fn add(args: &AddArgs, context: &mut Context) -> Result<(), Failure> {
 }
 
 fn remove(args: &MemberArgs, context: &mut Context) -> Result<(), Failure> {
-    let member = member_of(&args.args, context.voice)?;
+    let member = member_of(&args.args, context.mode)?;
     let change = Change::new("Cluster/MemberRemove", "removed", args.wait)?;
     let setup = context.configure()?;
     setup.can_show::<Changed<MemberRemoveResponse>>()?;
@@ -210,32 +210,32 @@ fn remove(args: &MemberArgs, context: &mut Context) -> Result<(), Failure> {
             let is_gone = members.iter().all(|member| member.id != id);
             is_gone.then_some(MemberRemoveResponse { header, members })
         })?;
-    context.show(&session.look, &Changed { id, response })
+    context.show(&session.output, &Changed { id, response })
 }
 
 fn update(args: &UpdateArgs, context: &mut Context) -> Result<(), Failure> {
-    let member = member_of(&args.args, context.voice)?;
+    let member = member_of(&args.args, context.mode)?;
     let peer_ur_ls = split_urls(&args.peer_urls)?;
     let setup = context.configure()?;
     setup.can_show::<Changed<MemberUpdateResponse>>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     check_urls(&peer_ur_ls)?;
-    let client = session.by(context.deadline());
+    let client = session.client_with_deadline(context.deadline());
     let id = member.resolve(&session, None)?;
     let request = MemberUpdateRequest { id, peer_ur_ls };
     let response =
         session.block_on(session.call("Cluster/MemberUpdate", client.member_update(request)))?;
-    context.show(&session.look, &Changed { id, response })
+    context.show(&session.output, &Changed { id, response })
 }
 
 fn list(args: &ListArgs, context: &mut Context) -> Result<(), Failure> {
     // etcdctl's error names the value of another command's flag, which is always `l`.
-    let shown = if context.voice == Voice::Ours { &args.consistency } else { "l" };
+    let shown = if context.mode == Mode::Native { &args.consistency } else { "l" };
     let linearizable = !serializable(&args.consistency, shown)?;
     let setup = context.configure()?;
     setup.can_show::<MemberListResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    let client = session.by(context.deadline());
+    let client = session.client_with_deadline(context.deadline());
     let request = MemberListRequest { linearizable };
     let list = async |member: &Client| member.member_list(request).await;
     let response = match linearizable {
@@ -243,11 +243,11 @@ fn list(args: &ListArgs, context: &mut Context) -> Result<(), Failure> {
         true => session.block_on(session.call_current("Cluster/MemberList", &client, list))?,
         false => session.block_on(session.call("Cluster/MemberList", list(&client)))?,
     };
-    context.show(&session.look, &response)
+    context.show(&session.output, &response)
 }
 
 fn promote(args: &PromoteArgs, context: &mut Context) -> Result<(), Failure> {
-    let member = member_of(&args.args, context.voice)?;
+    let member = member_of(&args.args, context.mode)?;
     let change = Change::new("Cluster/MemberPromote", "promoted", args.wait)?;
     let setup = context.configure()?;
     setup.can_show::<Changed<MemberPromoteResponse>>()?;
@@ -262,7 +262,7 @@ fn promote(args: &PromoteArgs, context: &mut Context) -> Result<(), Failure> {
             let votes = members.iter().any(|member| member.id == id && !member.is_learner);
             votes.then_some(MemberPromoteResponse { header, members })
         })?;
-    context.show(&session.look, &Changed { id, response })
+    context.show(&session.output, &Changed { id, response })
 }
 
 /// A membership change, which `--wait` repeats.
@@ -296,7 +296,7 @@ impl Change {
         let mut prefix = String::new();
         let result = session.block_on(session.call(self.method, async {
             let Some((wait, deadline)) = self.wait else {
-                return send(&session.by(context.deadline())).await;
+                return send(&session.client_with_deadline(context.deadline())).await;
             };
             let client = session.client.within(session.timeout());
             reconfigure::retry(&client, deadline, send, applied).await.inspect_err(|error| {
@@ -307,7 +307,7 @@ impl Change {
         }));
         result.map_err(|failure| match failure.map_message(|text| prefix + &text) {
             failure if failure.text().contains(errors::UNHEALTHY) => failure.hint(
-                session.voice,
+                session.mode,
                 "if a member is down, start it or remove it first (`ekctl doctor` prints the \
                  steps); if one has just started, retry with --wait 1m",
             ),

@@ -6,7 +6,7 @@ use std::time::Instant;
 use crate::client::Client;
 use crate::client::choice::{Candidate, Standing};
 use crate::client::members::Topology;
-use crate::cmd::Voice;
+use crate::cmd::Mode;
 use crate::cmd::ctl::failure::{Failure, NO_LEADER};
 use crate::cmd::ctl::session::{Context, MemberRef, Session, runtime};
 use crate::cmd::output::Note;
@@ -31,13 +31,13 @@ pub(crate) fn run(args: &MoveLeaderArgs, context: &mut Context) -> Result<(), Fa
     let [target] = &args.args[..] else {
         return Err(Failure::args("move-leader command needs 1 argument"));
     };
-    let target = MemberRef::parse(target, context.voice).map_err(Failure::args)?;
+    let target = MemberRef::parse(target, context.mode).map_err(Failure::args)?;
     let setup = context.configure()?;
     setup.can_show::<Note<'_, MoveLeaderResponse>>()?;
     let endpoints = &setup.globals.endpoints;
     // Unlike `Context::deadline`, this honors the environment variable in both modes.
     let by = Instant::now() + setup.globals.command_timeout.wait();
-    if setup.voice == Voice::Ours {
+    if setup.mode == Mode::Native {
         let session = setup.connect(endpoints)?;
         let (endpoint, leader) = session.block_on(find(&session, by))?;
         // The search may have spent the whole timeout on a dead endpoint.
@@ -49,7 +49,7 @@ pub(crate) fn run(args: &MoveLeaderArgs, context: &mut Context) -> Result<(), Fa
     for endpoint in endpoints {
         let session = setup.anonymous(std::slice::from_ref(endpoint), &runtime, "etcd-client")?;
         session.log_in()?;
-        let client = session.by(by);
+        let client = session.client_with_deadline(by);
         let status = session.block_on(session.call("Maintenance/Status", client.status()))?;
         let leader = status.leader;
         if status.header.unwrap_or_default().member_id != leader {
@@ -74,13 +74,15 @@ impl Context {
         let call = session.call("Maintenance/MoveLeader", client.move_leader(request));
         let message = &session.block_on(call)?;
         let line = format!("Leadership transferred from {leader:x} to {target_id:x}");
-        self.show(&session.look, &Note { line, message })
+        self.show(&session.output, &Note { line, message })
     }
 }
 
 /// Returns the leader's endpoint and ID. Tries the given endpoints, and then the member list.
 async fn find(session: &Session, by: Instant) -> Result<(String, u64), Failure> {
-    let candidates = session.call("Maintenance/Status", session.by(by).choose_member()).await?;
+    let candidates = session
+        .call("Maintenance/Status", session.client_with_deadline(by).choose_member())
+        .await?;
     let Some(current) = candidates.first().filter(|best| best.is_current()) else {
         return Err(no_current_member(session, &candidates));
     };
@@ -102,7 +104,7 @@ async fn find(session: &Session, by: Instant) -> Result<(String, u64), Failure> 
     let location = topology.locate(&client, member).await;
     location.status.map(|_| (location.endpoint, leader)).map_err(|why| {
         Failure::error(format!("the leader {leader:x} is unreachable: {why}"))
-            .hint(session.voice, "add a working address for it to --endpoints")
+            .hint(session.mode, "add a working address for it to --endpoints")
     })
 }
 

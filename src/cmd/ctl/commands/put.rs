@@ -6,13 +6,14 @@ use std::os::unix::ffi::OsStringExt;
 
 use super::lease::parse_ttl;
 use crate::client::{Client, Outcome};
-use crate::cmd::compat::cobra::BEYOND;
+use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags;
 use crate::cmd::ctl::args::report_failed_revoke;
 use crate::cmd::ctl::conditional::{self, Condition};
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Context, Session, complain};
-use crate::cmd::{Exit, Voice};
+use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::output::write_stderr;
+use crate::cmd::{Exit, Mode};
 use crate::kubernetes::ObjectKey;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
@@ -47,16 +48,16 @@ pub struct PutArgs {
     #[arg(long)]
     pub ignore_lease: bool,
     /// Delete the key after this time, such as 60, 90s or 12h
-    #[arg(long, value_name = "string", help_heading = BEYOND)]
+    #[arg(long, value_name = "string", help_heading = NATIVE_ONLY)]
     ttl: Option<String>,
     /// Write only if the key has this mod revision (0: absent); else exit 7
-    #[arg(long, value_name = "int", help_heading = BEYOND)]
+    #[arg(long, value_name = "int", help_heading = NATIVE_ONLY)]
     pub if_rev: Option<i64>,
     /// Write only if the key does not exist; else exit 7
-    #[arg(long, help_heading = BEYOND)]
+    #[arg(long, help_heading = NATIVE_ONLY)]
     pub if_absent: bool,
     /// Write only if the key has this value; else exit 7
-    #[arg(long, value_name = "string", help_heading = BEYOND)]
+    #[arg(long, value_name = "string", help_heading = NATIVE_ONLY)]
     pub if_value: Option<OsString>,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
@@ -76,7 +77,7 @@ impl PutArgs {
         if self.lease != "0" || self.ignore_lease {
             return Err(Failure::args("--ttl cannot be used with --lease or --ignore-lease"));
         }
-        match parse_ttl(text.as_bytes(), Voice::Ours)? {
+        match parse_ttl(text.as_bytes(), Mode::Native)? {
             ..=0 => Err(Failure::args("--ttl must be at least one second")),
             ttl => Ok(Some(ttl)),
         }
@@ -115,14 +116,13 @@ impl PutArgs {
 pub(crate) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Failure> {
     let value = args.if_value.clone().map(|value| value.into_vec().into());
     let condition = Condition::of(args.if_rev, args.if_absent, value)?;
-    let (ttl, is_native) = (args.ttl()?, context.voice == Voice::Ours);
+    let (ttl, is_native) = (args.ttl()?, context.mode == Mode::Native);
     if is_native && args.args.len() == 1 && !args.ignore_value && io::stdin().is_terminal() {
-        complain("Type the value, then press Ctrl-D. A final newline is part of the value.\n");
+        write_stderr("Type the value, then press Ctrl-D. A final newline is part of the value.\n");
     }
     let mut request = args.request(&mut io::stdin().lock()).map_err(|failure| {
         if args.args.len() == 1 && failure.text() == ARITY {
-            return failure
-                .hint(context.voice, "stdin was empty; to store an empty value, pass ''");
+            return failure.hint(context.mode, "stdin was empty; to store an empty value, pass ''");
         }
         failure
     })?;
@@ -130,10 +130,15 @@ pub(crate) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Failure> 
     setup.can_show::<PutResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     // The time spent waiting for stdin does not count in native mode.
-    let client =
-        session.by(if is_native { context.deadline_from_now() } else { context.deadline() });
+    let client = session.client_with_deadline(if is_native {
+        context.deadline_from_now()
+    } else {
+        context.deadline()
+    });
     if is_native && is_manifest(&request) {
-        complain("warning: the Kubernetes API server cannot read YAML from etcd; use kubectl\n");
+        write_stderr(
+            "warning: the Kubernetes API server cannot read YAML from etcd; use kubectl\n",
+        );
     }
     if let Some(ttl) = ttl {
         request.lease = grant(ttl, &client, &session)?;
@@ -147,7 +152,7 @@ pub(crate) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Failure> 
     {
         report_failed_revoke(&error);
     }
-    context.show(&session.look, &response?)
+    context.show(&session.output, &response?)
 }
 
 /// Returns whether the put stores the output of `-w k8s-yaml` under a Kubernetes key.
@@ -160,7 +165,10 @@ fn grant(ttl: i64, client: &Client, session: &Session) -> Result<i64, Failure> {
     let grant = client.lease_grant(LeaseGrantRequest { ttl, id: 0 });
     let lease = session.block_on(session.call("Lease/LeaseGrant", grant))?;
     if lease.ttl > ttl {
-        complain(&format!("note: the server raised the TTL to its minimum of {}s\n", lease.ttl));
+        write_stderr(&format!(
+            "note: the server raised the TTL to its minimum of {}s\n",
+            lease.ttl
+        ));
     }
     Ok(lease.id)
 }

@@ -10,7 +10,8 @@ use crate::cmd::Progress;
 use crate::cmd::analysis::{ChecksumArgs, Positional, SelectorArgs, SummaryFormat, count, escape};
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, explain, is_compacted, name_permission};
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Context, Session, complain, with_file};
+use crate::cmd::ctl::session::{Context, Session, with_file};
+use crate::cmd::output::write_stderr;
 use crate::cmd::utl::StoredKeys;
 use crate::inspect::analysis::FileSource;
 use crate::ops::edit::{Coverage, Mismatch, Revert, find_mismatch, plan_revert};
@@ -81,14 +82,14 @@ pub(crate) fn run(args: &RevertArgs, context: &mut Context) -> Result<(), Failur
 fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Result<(), Failure> {
     let target = args.target()?;
     let session = context.connect()?;
-    SummaryFormat::of(session.look.format)?;
+    SummaryFormat::of(session.output.format)?;
     let cluster = session.source(selector, 0)?;
     let (current, revision) = (cluster.revision(), args.rev.unwrap_or(0));
     let mut bulk = Bulk::new(&args.bulk, &session, selector, current)?;
     bulk.reads_stdin = args.from.as_ref().is_some_and(|path| path == "-");
     let mut ask = Ask::Always;
     let compare = |past: &dyn Source| {
-        let progress = Progress::until_done(session.voice, "comparing");
+        let progress = Progress::start(session.mode, "comparing");
         let update = |done, total| progress.update(done, total);
         plan_revert(&cluster, past, selector, args.restore_expired, bulk.review(), &update)
             .map_err(|error| bulk.explain(error))
@@ -143,7 +144,10 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
         });
     }
     for key in missing {
-        complain(&format!("warning: key {} does not exist, now or in {target}\n", escape(&key)));
+        write_stderr(&format!(
+            "warning: key {} does not exist, now or in {target}\n",
+            escape(&key)
+        ));
     }
     bulk.confirm(&format!("Revert {selector} to {target}"), &plan, ask)?;
     bulk.run("Reverted", &plan, current, &mut context.out)
@@ -203,7 +207,8 @@ fn check_origin(
     session: &Session,
 ) -> Result<(), Failure> {
     let revision = file.revision();
-    let mismatch = session.block_on(find_mismatch(&session.patient(), revert, file, current));
+    let mismatch =
+        session.block_on(find_mismatch(&session.client_with_timeout(), revert, file, current));
     let reason = match mismatch.map_err(|error| explain(error, session))? {
         None => return Ok(()),
         Some(Mismatch::Newer) => {

@@ -107,21 +107,21 @@ fn name(args: &RoleArgs, command: &str) -> Result<String, Failure> {
 fn add(args: &RoleArgs, context: &mut Context) -> Result<(), Failure> {
     let name = name(args, "add")?;
     let session = context.connect_for::<Note<'_, AuthRoleAddResponse>>()?;
-    let client = session.patient();
+    let client = session.client_with_timeout();
     let request = AuthRoleAddRequest { name: name.clone() };
     let answer = session.block_on(session.call("Auth/RoleAdd", client.role_add(request)))?;
     let line = format!("Role {name} created");
-    context.show(&session.look, &Note { line, message: &answer })
+    context.show(&session.output, &Note { line, message: &answer })
 }
 
 fn delete(args: &RoleArgs, context: &mut Context) -> Result<(), Failure> {
     let role = name(args, "delete")?;
     let session = context.connect_for::<Note<'_, AuthRoleDeleteResponse>>()?;
-    let client = session.patient();
+    let client = session.client_with_timeout();
     let request = AuthRoleDeleteRequest { role: role.clone() };
     let answer = session.block_on(session.call("Auth/RoleDelete", client.role_delete(request)))?;
     let line = format!("Role {role} deleted");
-    context.show(&session.look, &Note { line, message: &answer })
+    context.show(&session.output, &Note { line, message: &answer })
 }
 
 fn get(args: &RoleArgs, context: &mut Context) -> Result<(), Failure> {
@@ -131,10 +131,10 @@ fn get(args: &RoleArgs, context: &mut Context) -> Result<(), Failure> {
 }
 
 pub(crate) fn show(role: &str, session: &Session, context: &mut Context) -> Result<(), Failure> {
-    let client = session.patient();
+    let client = session.client_with_timeout();
     let request = AuthRoleGetRequest { role: role.to_owned() };
     let answer = session.block_on(session.call("Auth/RoleGet", client.role_get(request)))?;
-    context.show(&session.look, &RoleView { role, response: &answer })
+    context.show(&session.output, &RoleView { role, response: &answer })
 }
 
 fn list(args: &RoleArgs, context: &mut Context) -> Result<(), Failure> {
@@ -142,9 +142,9 @@ fn list(args: &RoleArgs, context: &mut Context) -> Result<(), Failure> {
         return Err(Failure::args("role list command requires no arguments"));
     }
     let session = context.connect_for::<AuthRoleListResponse>()?;
-    let client = session.patient();
+    let client = session.client_with_timeout();
     let answer = session.block_on(session.call("Auth/RoleList", client.role_list()))?;
-    context.show(&session.look, &answer)
+    context.show(&session.output, &answer)
 }
 
 fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Failure> {
@@ -162,18 +162,18 @@ fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Failure> {
     };
     let (key, range_end) = range(keys, args.prefix, args.from_key)?;
     if keys[0].is_empty() {
-        warn_ignored(keys.get(1..2).unwrap_or_default(), context.voice);
+        warn_ignored(keys.get(1..2).unwrap_or_default(), context.mode);
     }
     let role = text(role)?;
     let session = context.connect_for::<Note<'_, AuthRoleGrantPermissionResponse>>()?;
-    let client = session.patient();
+    let client = session.client_with_timeout();
     let perm =
         Permission { perm_type: perm_type as i32, key: key.into(), range_end: range_end.into() };
     let request = AuthRoleGrantPermissionRequest { name: role.clone(), perm: Some(perm) };
     let answer = client.role_grant_permission(request);
     let answer = session.block_on(session.call("Auth/RoleGrantPermission", answer))?;
     let line = format!("Role {role} updated");
-    context.show(&session.look, &Note { line, message: &answer })
+    context.show(&session.output, &Note { line, message: &answer })
 }
 
 fn grant_arity() -> Failure {
@@ -187,11 +187,11 @@ fn revoke(args: &RevokeArgs, context: &mut Context) -> Result<(), Failure> {
     let Some(typed) = keys.first() else { return Err(revoke_arity()) };
     let (key, range_end) = range(keys, args.prefix, args.from_key)?;
     if keys[0].is_empty() {
-        warn_ignored(keys.get(1..2).unwrap_or_default(), context.voice);
+        warn_ignored(keys.get(1..2).unwrap_or_default(), context.mode);
     }
     let role = text(role)?;
     let session = context.connect_for::<Note<'_, AuthRoleRevokePermissionResponse, Vec<u8>>>()?;
-    let client = session.patient();
+    let client = session.client_with_timeout();
     let request = AuthRoleRevokePermissionRequest {
         role: role.clone(),
         key: key.into(),
@@ -200,7 +200,7 @@ fn revoke(args: &RevokeArgs, context: &mut Context) -> Result<(), Failure> {
     let answer = client.role_revoke_permission(request);
     let answer = session.block_on(session.call("Auth/RoleRevokePermission", answer))?;
     let line = revoked(&role, typed.as_bytes(), &range_end);
-    context.show(&session.look, &Note { line, message: &answer })
+    context.show(&session.output, &Note { line, message: &answer })
 }
 
 /// Returns the message for a revoked permission. `key` is the key as the user typed it.
@@ -285,8 +285,8 @@ mod tests {
             (&["a", "b"], true, true, "unexpected endkey argument with --prefix flag"),
             (&["a", "b"], false, true, "unexpected endkey argument with --from-key flag"),
         ] {
-            let said = ranged(keys, prefix, from_key).unwrap_err();
-            assert!(said.contains(error), "{said}");
+            let message = ranged(keys, prefix, from_key).unwrap_err();
+            assert!(message.contains(error), "{message}");
         }
     }
 

@@ -10,15 +10,15 @@ use crate::client::choice::{Candidate, Standing};
 use crate::client::snapshot::Compression;
 use crate::client::{self, Client, SaveError, Saved, Saving};
 use crate::cmd::analysis::choose_compression;
-use crate::cmd::compat::cobra::BEYOND;
+use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_error;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::log::{Field, LogLine};
-use crate::cmd::ctl::session::{Context, Session, complain, runtime};
+use crate::cmd::ctl::session::{Context, Session, runtime};
 use crate::cmd::input::environment;
-use crate::cmd::output::humanize;
-use crate::cmd::{Exit, Progress, Voice};
+use crate::cmd::output::{humanize, write_stderr};
+use crate::cmd::{Exit, Mode, Progress};
 
 const EXAMPLES: &str = "  ekctl snapshot save backup.db
   ekctl snapshot save backup.db.zst --compress zstd
@@ -42,10 +42,10 @@ pub enum SnapshotCommand {
     #[command(override_usage = "save <filename>", after_long_help = EXAMPLES)]
     Save(SaveArgs),
     /// See `ekutl snapshot status`
-    #[command(override_usage = "status <filename>", next_help_heading = BEYOND)]
+    #[command(override_usage = "status <filename>", next_help_heading = NATIVE_ONLY)]
     Status(MovedArgs),
     /// See `ekutl snapshot restore`
-    #[command(override_usage = "restore <filename> [options]", next_help_heading = BEYOND)]
+    #[command(override_usage = "restore <filename> [options]", next_help_heading = NATIVE_ONLY)]
     Restore(MovedArgs),
 }
 
@@ -80,10 +80,10 @@ fn moved(name: &str) -> Failure {
 #[derive(Debug, clap::Args)]
 pub struct SaveArgs {
     /// Compress the snapshot with gzip or zstd; auto follows the file extension
-    #[arg(long, value_name = "string", help_heading = BEYOND)]
+    #[arg(long, value_name = "string", help_heading = NATIVE_ONLY)]
     pub compress: Option<String>,
     /// Print the result as JSON, as -w ndjson does
-    #[arg(long, help_heading = BEYOND)]
+    #[arg(long, help_heading = NATIVE_ONLY)]
     pub json: bool,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
@@ -102,10 +102,10 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Failure> {
         return Err(Failure::args("snapshot save expects one argument <filename>"));
     };
     let compression =
-        choose_compression(args.compress.as_deref(), Path::new(path), context.voice == Voice::Ours)
+        choose_compression(args.compress.as_deref(), Path::new(path), context.mode == Mode::Native)
             .map_err(Failure::args)?;
     // etcdctl creates a file named "-".
-    let to_stdout = path == "-" && context.voice == Voice::Ours;
+    let to_stdout = path == "-" && context.mode == Mode::Native;
     if to_stdout && context.out.is_terminal() {
         return Err(Failure::args(
             "cannot write a snapshot to a terminal\nhint: redirect stdout, or give a file name",
@@ -119,7 +119,7 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Failure> {
     let endpoints = &setup.globals.endpoints;
     let runtime = runtime()?;
     let interrupted = |failure: Failure| failure.with_exit(Exit::Interrupted);
-    if endpoints.len() != 1 && setup.voice == Voice::Original {
+    if endpoints.len() != 1 && setup.mode == Mode::Compat {
         let list = endpoints.join(" ");
         return Err(Failure::with(
             Exit::Interrupted,
@@ -136,7 +136,7 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Failure> {
         };
         return download(&session, path, timed, stream).map(drop);
     }
-    if session.voice == Voice::Ours && path.exists() && !path.is_file() {
+    if session.mode == Mode::Native && path.exists() && !path.is_file() {
         let path = path.display();
         return Err(Failure::args(format!(
             "{path}: not a regular file\nhint: give a file name, or - to write to stdout"
@@ -163,8 +163,8 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Failure> {
             writeln!(context.out, "Server version {}", saved.version)?;
         }
     }
-    if let (Some(error), Voice::Ours) = (saved.unsynced, session.voice) {
-        complain(&format!("note: a power loss may remove the file; cannot sync {error}\n"));
+    if let (Some(error), Mode::Native) = (saved.unsynced, session.mode) {
+        write_stderr(&format!("note: a power loss may remove the file; cannot sync {error}\n"));
     }
     Ok(())
 }
@@ -185,7 +185,7 @@ fn save_to_url(
         client.stream_snapshot(&mut file, &directory, compression, |step| log.step(step)).await
     })?;
     file.rewind().map_err(failed)?;
-    let _progress = Progress::until_done(session.voice, "uploading");
+    let _progress = Progress::start(session.mode, "uploading");
     remote.upload(&mut file)?;
     Ok(saved)
 }
@@ -205,26 +205,24 @@ fn download(
 ) -> Result<Download, Failure> {
     let client =
         if timed { session.client.within(session.timeout()) } else { session.client.clone() };
-    let failed = |error| Failure::with(Exit::Interrupted, explain(error, session.voice));
-    let sources = match session.voice {
-        Voice::Original => {
-            client.endpoints().into_iter().map(|endpoint| (endpoint, None)).collect()
-        }
-        Voice::Ours => session
+    let failed = |error| Failure::with(Exit::Interrupted, explain(error, session.mode));
+    let sources = match session.mode {
+        Mode::Compat => client.endpoints().into_iter().map(|endpoint| (endpoint, None)).collect(),
+        Mode::Native => session
             .block_on(choose_sources(&client))
             .map_err(|error| failed(SaveError::Refused(error)))?,
     };
     let mut refusal = None;
     for (endpoint, doubt) in &sources {
-        let progress = Progress::until_done(session.voice, "downloading");
-        let log = Log { voice: session.voice, endpoint, path, began: Instant::now(), progress };
+        let progress = Progress::start(session.mode, "downloading");
+        let log = Log { mode: session.mode, endpoint, path, began: Instant::now(), progress };
         match session.block_on(fetch(&client.at(endpoint), &log)) {
             Ok(saved) => {
                 drop(log);
                 let warning =
                     doubt.as_ref().map(|doubt| format!("the snapshot may be outdated: {doubt}"));
                 if let Some(warning) = &warning {
-                    complain(&format!("warning: {warning}\nhint: {OUTDATED_HINT}\n"));
+                    write_stderr(&format!("warning: {warning}\nhint: {OUTDATED_HINT}\n"));
                 }
                 return Ok(Download { saved, warning });
             }
@@ -268,25 +266,25 @@ async fn choose_sources(client: &Client) -> Result<Vec<(String, Option<String>)>
 }
 
 /// Formats the error. Under etcdctl's name, file errors have Go's form.
-fn explain(error: SaveError, voice: Voice) -> String {
-    match (&error, voice) {
-        (SaveError::Refused(error), Voice::Original) => match error.status() {
+fn explain(error: SaveError, mode: Mode) -> String {
+    match (&error, mode) {
+        (SaveError::Refused(error), Mode::Compat) => match error.status() {
             Some(status) => format!("rpc error: code = {} desc = {}", status.code, status.message),
-            None => words(error, voice),
+            None => words(error, mode),
         },
-        (SaveError::Refused(error), Voice::Ours) => words(error, voice),
+        (SaveError::Refused(error), Mode::Native) => words(error, mode),
         // A download changes nothing, so omit the outcome.
-        (SaveError::Broken(client::Error::Lost { failure, .. }), Voice::Ours) => {
+        (SaveError::Broken(client::Error::Lost { failure, .. }), Mode::Native) => {
             format!("could not write snapshot: {failure}")
         }
         (SaveError::Broken(error), _) => {
-            format!("could not write snapshot: {}", words(error, voice))
+            format!("could not write snapshot: {}", words(error, mode))
         }
-        (SaveError::Create { part, source }, Voice::Original) => {
+        (SaveError::Create { part, source }, Mode::Compat) => {
             let part = part.display();
             format!("could not open {part} (open {part}: {})", go_error(source))
         }
-        (SaveError::Rename { part, path, source }, Voice::Original) => {
+        (SaveError::Rename { part, path, source }, Mode::Compat) => {
             // Go reports "file exists" if the target is a directory.
             let error = if path.is_dir() { "file exists".to_owned() } else { go_error(source) };
             let (part, path) = (part.display(), path.display());
@@ -298,7 +296,7 @@ fn explain(error: SaveError, voice: Voice) -> String {
 
 /// The log lines that etcdctl prints during a download, or the progress bar of native mode.
 struct Log<'a> {
-    voice: Voice,
+    mode: Mode,
     endpoint: &'a str,
     path: &'a Path,
     began: Instant,
@@ -314,7 +312,7 @@ impl Log<'_> {
         msg: &str,
         fields: &[(&str, Field<'_>)],
     ) {
-        if self.voice == Voice::Original {
+        if self.mode == Mode::Compat {
             LogLine { level, logger, caller, msg, fields }.write();
         }
     }

@@ -39,14 +39,14 @@ pub(in crate::cmd::ctl) fn run(args: &TopArgs, context: &mut Context) -> Result<
         return Err(Failure::args("--watch must be a positive duration, such as 30s"));
     }
     let session = context.connect()?;
-    let format = SummaryFormat::of(session.look.format)?;
+    let format = SummaryFormat::of(session.output.format)?;
     if let Some(duration) = args.watch {
         return show_rates(&query, duration.wait(), format, &session, context);
     }
     let source = session.source(&query.selector, 0)?;
     let mut found = LiveTop::read(&source, &query)
         .map_err(|error| session.explain_read(error, &query.selector))?;
-    found.status = session.block_on(async { session.patient().status().await.ok() });
+    found.status = session.block_on(async { session.client_with_timeout().status().await.ok() });
     Ok(found.write(format, &mut context.out)?)
 }
 
@@ -63,13 +63,13 @@ fn show_rates(
             "Counting writes for {duration}. Press Ctrl-C to see the result sooner."
         ));
     }
-    let progress = Progress::until_done(context.voice, "counting writes");
+    let progress = Progress::start(context.mode, "counting writes");
     let wait = async {
         let (start, mut stop) = (Instant::now(), Stop::listen()?);
         let _ = tokio::time::timeout(duration, stop.wanted()).await;
         Ok::<_, Failure>(start.elapsed().as_secs_f64())
     };
-    let watched = session.block_on(watch_writes(&session.patient(), query, wait));
+    let watched = session.block_on(watch_writes(&session.client_with_timeout(), query, wait));
     drop(progress);
     let (churn, seconds) = watched.map_err(|error| explain(error, session))?;
     let seconds = seconds?;

@@ -16,5 +16,5 @@ pub(crate) fn run(TreeArgs { flags }: &TreeArgs, context: &mut Context) -> Resul
     let source = session.source(&selector, flags.revision())?;
     let tree =
         flags.read(&source, &selector).map_err(|error| session.explain_read(error, &selector))?;
-    context.show(&session.look, &tree)
+    context.show(&session.output, &tree)
 }

@@ -5,12 +5,13 @@ use std::io::{self, IsTerminal, Read, Write};
 
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
-use crate::cmd::compat::cobra::BEYOND;
+use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::parse::txn_file;
 use crate::cmd::ctl::parse::txn_lines::TxnReader;
-use crate::cmd::ctl::session::{Context, complain};
-use crate::cmd::{Exit, Voice, config};
+use crate::cmd::ctl::session::Context;
+use crate::cmd::output::write_stderr;
+use crate::cmd::{Exit, Mode, config};
 use crate::pb::etcdserverpb::TxnResponse;
 
 #[derive(Debug, clap::Args)]
@@ -34,7 +35,7 @@ pub struct TxnArgs {
     #[arg(long, short = 'i')]
     pub interactive: bool,
     /// Read the transaction from a YAML or JSON file (- for stdin)
-    #[arg(long, value_name = "string", help_heading = BEYOND)]
+    #[arg(long, value_name = "string", help_heading = NATIVE_ONLY)]
     pub file: Option<OsString>,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
@@ -66,16 +67,16 @@ fn from_file(file: &OsStr, interactive: bool, context: &mut Context) -> Result<(
         return Err(Failure::args("--file and --interactive cannot be used together"));
     }
     if file == "-" && io::stdin().is_terminal() {
-        complain("Type the transaction as YAML or JSON, then press Ctrl-D.\n");
+        write_stderr("Type the transaction as YAML or JSON, then press Ctrl-D.\n");
     }
     let text = config::text_of(file).map_err(|error| Failure::with(Exit::InvalidInput, error))?;
     let request = txn_file::parse(&text).map_err(|error| {
         Failure::with(Exit::InvalidInput, format!("{}: {error}", file.to_string_lossy()))
     })?;
     let session = context.connect_for::<TxnResponse>()?;
-    let client = session.patient();
+    let client = session.client_with_timeout();
     let response = session.block_on(session.call("KV/Txn", client.txn(request)))?;
-    context.show(&session.look, &response)
+    context.show(&session.output, &response)
 }
 
 pub(crate) fn run(args: &TxnArgs, context: &mut Context) -> Result<(), Failure> {
@@ -89,28 +90,28 @@ pub(crate) fn run(args: &TxnArgs, context: &mut Context) -> Result<(), Failure> 
     setup.can_show::<TxnResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     let terminal = io::stdin().is_terminal();
-    if terminal && context.voice == Voice::Ours && !args.interactive {
-        complain(
+    if terminal && context.mode == Mode::Native && !args.interactive {
+        write_stderr(
             "Type the comparisons, the requests for success and the requests for failure.\n\
              End each section with an empty line. -i shows prompts.\n",
         );
     }
-    let mut reader = TxnReader::new(Stdin { timeout: None }, context.voice, terminal);
+    let mut reader = TxnReader::new(Stdin { timeout: None }, context.mode, terminal);
     let request = reader.read(|prompt| {
         if args.interactive {
             writeln!(context.out, "{prompt}")?;
         }
         context.out.flush()
     })?;
-    if context.voice == Voice::Ours && !terminal {
+    if context.mode == Mode::Native && !terminal {
         // The writer may keep the pipe open while it waits for the result.
         reader.input_mut().timeout = Some(TRAILING_INPUT_WAIT);
         reader.expect_end()?;
     }
     for warning in reader.warnings() {
-        complain(&format!("warning: {warning}\n"));
+        write_stderr(&format!("warning: {warning}\n"));
     }
-    let client = session.patient();
+    let client = session.client_with_timeout();
     let response = session.block_on(session.call("KV/Txn", client.txn(request)))?;
-    context.show(&session.look, &response)
+    context.show(&session.output, &response)
 }

@@ -6,10 +6,10 @@ use std::io::{self, Read, Write};
 use super::role;
 use crate::cmd::ctl::args::text;
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Context, complain};
-use crate::cmd::output::Note;
+use crate::cmd::ctl::session::Context;
 use crate::cmd::output::permission::UserView;
-use crate::cmd::{Voice, password};
+use crate::cmd::output::{Note, write_stderr};
+use crate::cmd::{Mode, password};
 use crate::pb::authpb::UserAddOptions;
 use crate::pb::etcdserverpb::{
     AuthUserAddRequest, AuthUserAddResponse, AuthUserChangePasswordRequest,
@@ -134,7 +134,7 @@ fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Failure> {
         (given, password)
     };
     let session = context.connect_for::<Note<'_, AuthUserAddResponse>>()?;
-    let client = session.patient();
+    let client = session.client_with_timeout();
     let request = AuthUserAddRequest {
         name: name.clone(),
         password,
@@ -144,7 +144,7 @@ fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Failure> {
     let answer = session.call("Auth/UserAdd", client.user_add(request));
     let answer = session.block_on(answer)?;
     let line = format!("User {name} created");
-    context.show(&session.look, &Note { line, message: &answer })
+    context.show(&session.output, &Note { line, message: &answer })
 }
 
 /// Prompts twice for a password, or reads the first word of stdin.
@@ -152,14 +152,14 @@ fn read_password(name: &str, interactive: bool, context: &mut Context) -> Result
     if !interactive {
         let unreadable =
             |error: io::Error| Failure::args(format!("failed to read the password: {error}"));
-        if context.voice == Voice::Original {
+        if context.mode == Mode::Compat {
             return first_word(&mut password::unbuffered_stdin().map_err(unreadable)?)
                 .map_err(unreadable);
         }
         let line = password::ask("", &mut io::sink()).map_err(unreadable)?;
         let word = first_word(&mut &line[..]).map_err(unreadable)?;
         if word.len() < line.len() {
-            complain(
+            write_stderr(
                 "warning: only the first word of stdin is used as the password\n\
                  hint: omit --interactive=false to set a password that contains spaces\n",
             );
@@ -201,12 +201,12 @@ fn first_word(input: &mut impl Read) -> io::Result<String> {
 fn delete(args: &UserArgs, context: &mut Context) -> Result<(), Failure> {
     let name = name(&args.args, "delete")?;
     let session = context.connect_for::<Note<'_, AuthUserDeleteResponse>>()?;
-    let client = session.patient();
+    let client = session.client_with_timeout();
     let request = AuthUserDeleteRequest { name: name.clone() };
     let answer = session.call("Auth/UserDelete", client.user_delete(request));
     let answer = session.block_on(answer)?;
     let line = format!("User {name} deleted");
-    context.show(&session.look, &Note { line, message: &answer })
+    context.show(&session.output, &Note { line, message: &answer })
 }
 
 fn get(args: &UserGetArgs, context: &mut Context) -> Result<(), Failure> {
@@ -217,11 +217,11 @@ fn get(args: &UserGetArgs, context: &mut Context) -> Result<(), Failure> {
         context.connect_for::<UserView<'_>>()?
     };
     let request = AuthUserGetRequest { name: name.clone() };
-    let client = session.patient();
+    let client = session.client_with_timeout();
     let answer = session.call("Auth/UserGet", client.user_get(request));
     let answer = session.block_on(answer)?;
     if !args.detail {
-        return context.show(&session.look, &UserView { user: &name, response: &answer });
+        return context.show(&session.output, &UserView { user: &name, response: &answer });
     }
     // As in etcdctl, the user is plain text and only the roles use the requested format.
     writeln!(context.out, "User: {name}")?;
@@ -237,20 +237,20 @@ fn list(args: &UserArgs, context: &mut Context) -> Result<(), Failure> {
         return Err(Failure::args("user list command requires no arguments"));
     }
     let session = context.connect_for::<AuthUserListResponse>()?;
-    let client = session.patient();
+    let client = session.client_with_timeout();
     let answer = session.block_on(session.call("Auth/UserList", client.user_list()))?;
-    context.show(&session.look, &answer)
+    context.show(&session.output, &answer)
 }
 
 fn passwd(args: &PasswdArgs, context: &mut Context) -> Result<(), Failure> {
     let name = name(&args.args, "passwd")?;
     let password = read_password(&name, args.interactive, context)?;
     let session = context.connect_for::<Note<'_, AuthUserChangePasswordResponse>>()?;
-    let client = session.patient();
+    let client = session.client_with_timeout();
     let request = AuthUserChangePasswordRequest { name, password, ..Default::default() };
     let answer = client.user_change_password(request);
     let answer = session.block_on(session.call("Auth/UserChangePassword", answer))?;
-    context.show(&session.look, &Note { line: "Password updated".to_owned(), message: &answer })
+    context.show(&session.output, &Note { line: "Password updated".to_owned(), message: &answer })
 }
 
 fn grant(args: &UserArgs, context: &mut Context) -> Result<(), Failure> {
@@ -261,12 +261,12 @@ fn grant(args: &UserArgs, context: &mut Context) -> Result<(), Failure> {
     };
     let (user, role) = (text(user)?, text(role)?);
     let session = context.connect_for::<Note<'_, AuthUserGrantRoleResponse>>()?;
-    let client = session.patient();
+    let client = session.client_with_timeout();
     let request = AuthUserGrantRoleRequest { user: user.clone(), role: role.clone() };
     let answer = session.call("Auth/UserGrantRole", client.user_grant_role(request));
     let answer = session.block_on(answer)?;
     let line = format!("Role {role} is granted to user {user}");
-    context.show(&session.look, &Note { line, message: &answer })
+    context.show(&session.output, &Note { line, message: &answer })
 }
 
 fn revoke(args: &UserArgs, context: &mut Context) -> Result<(), Failure> {
@@ -277,12 +277,12 @@ fn revoke(args: &UserArgs, context: &mut Context) -> Result<(), Failure> {
     };
     let (name, role) = (text(user)?, text(role)?);
     let session = context.connect_for::<Note<'_, AuthUserRevokeRoleResponse>>()?;
-    let client = session.patient();
+    let client = session.client_with_timeout();
     let request = AuthUserRevokeRoleRequest { name: name.clone(), role: role.clone() };
     let answer = session.call("Auth/UserRevokeRole", client.user_revoke_role(request));
     let answer = session.block_on(answer)?;
     let line = format!("Role {role} is revoked from user {name}");
-    context.show(&session.look, &Note { line, message: &answer })
+    context.show(&session.output, &Note { line, message: &answer })
 }
 
 #[cfg(test)]

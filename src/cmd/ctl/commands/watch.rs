@@ -15,17 +15,17 @@ use tokio::task::JoinSet;
 use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source};
 use crate::client::{Client, WatchError};
 use crate::cmd::analysis::{KubernetesArgs, ObjectArgs, warn_empty};
-use crate::cmd::compat::cobra::{self, BEYOND};
+use crate::cmd::compat::cobra::{self, NATIVE_ONLY};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::config;
 use crate::cmd::ctl::args::warn_ignored;
 use crate::cmd::ctl::failure::{Failure, bracketed, words};
 use crate::cmd::ctl::parse::split;
 use crate::cmd::ctl::parse::watch_args::{self, Named, Split};
-use crate::cmd::ctl::session::{Context, Session, complain, diagnose_no_leader};
-use crate::cmd::output::Format;
+use crate::cmd::ctl::session::{Context, Session, diagnose_no_leader};
 use crate::cmd::output::permission::prefix_end;
-use crate::cmd::{Exit, Voice};
+use crate::cmd::output::{Format, write_stderr};
+use crate::cmd::{Exit, Mode};
 use crate::ops::analysis::enclosing_range;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{ResponseHeader, WatchCreateRequest, WatchResponse};
@@ -62,13 +62,13 @@ pub struct WatchArgs {
     #[arg(long)]
     pub progress_notify: bool,
     /// If missed changes were compacted, print the current keys and continue
-    #[arg(long, help_heading = BEYOND)]
+    #[arg(long, help_heading = NATIVE_ONLY)]
     pub resync: bool,
     /// First print the current keys as PUT events
-    #[arg(long, help_heading = BEYOND)]
+    #[arg(long, help_heading = NATIVE_ONLY)]
     initial: bool,
     /// Exit after this many events
-    #[arg(long, value_name = "uint", help_heading = BEYOND)]
+    #[arg(long, value_name = "uint", help_heading = NATIVE_ONLY)]
     count: Option<usize>,
     #[command(flatten)]
     objects: ObjectArgs,
@@ -92,7 +92,7 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure
     }
     args.check()?;
     if args.interactive {
-        warn_ignored(&args.args, context.voice);
+        warn_ignored(&args.args, context.mode);
         return interactive(args, &named, context);
     }
     // Use a fixed program name, so that it cannot be mistaken for the `watch` command.
@@ -100,7 +100,7 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure
         std::iter::once(OsString::from("etcdctl")).chain(context.words.iter().cloned()).collect();
     let (keys, command) =
         watch_args::of_command(&argv, &args.args, &named).map_err(Failure::args)?;
-    let keys = args.keys(keys, &command, &named, context.voice);
+    let keys = args.keys(keys, &command, &named, context.mode);
     let selector = args.objects.selector(&keys, args.prefix, false).map_err(Failure::args)?;
     let session = connect(args, context)?;
     let request = match &selector {
@@ -127,7 +127,7 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure
     if end == End::Counted {
         return Ok(());
     }
-    if end == End::CanceledByServer || session.voice == Voice::Original {
+    if end == End::CanceledByServer || session.mode == Mode::Compat {
         return Err(Failure::with(Exit::Interrupted, "watch is canceled by the server"));
     }
     Err(Failure::Quiet(Exit::Error))
@@ -170,7 +170,7 @@ impl WatchArgs {
         if first.map_err(|error| session.explain_read(error, selector))?.is_none() {
             warn_empty(selector);
         }
-        let client = session.patient();
+        let client = session.client_with_timeout();
         let range =
             session.block_on(session.call("KV/Range", enclosing_range(&client, selector)))?;
         Ok(WatchCreateRequest {
@@ -190,14 +190,14 @@ impl WatchArgs {
         compatible: Vec<OsString>,
         command: &[OsString],
         named: &Named,
-        voice: Voice,
+        mode: Mode,
     ) -> Vec<OsString> {
-        if voice == Voice::Original {
+        if mode == Mode::Compat {
             return compatible;
         }
         let keys = named.before(&self.args[..self.args.len().saturating_sub(command.len())]);
         if keys.len() > 2 {
-            warn_ignored(&keys[1..], voice);
+            warn_ignored(&keys[1..], mode);
         }
         keys
     }
@@ -307,7 +307,7 @@ impl Watches {
             Some(ended) = self.tasks.join_next() => match ended {
                 Ok(Stop::Counted) => Ok(Some(End::Counted)),
                 Ok(Stop::CommandFailed(text)) => {
-                    complain(&text);
+                    write_stderr(&text);
                     Err(Failure::Quiet(Exit::Error))
                 }
                 _ => Ok(None),
@@ -320,22 +320,22 @@ impl Watches {
 /// In native mode, warns when no reachable endpoint has a leader. Without the warning, a stalled
 /// watch looks like an idle one.
 async fn monitor_leader(session: &Session) -> Infallible {
-    if session.voice == Voice::Original {
+    if session.mode == Mode::Compat {
         return std::future::pending().await;
     }
-    let (mut pause, mut said) = (session.timeout().max(Duration::from_millis(1)), false);
+    let (mut pause, mut has_warned) = (session.timeout().max(Duration::from_millis(1)), false);
     loop {
         tokio::time::sleep(pause).await;
         match diagnose_no_leader(&session.client, session.timeout()).await {
-            Some(why) if !said => {
-                complain(&format!(
+            Some(why) if !has_warned => {
+                write_stderr(&format!(
                     "note: no reachable member has a leader; the watch keeps retrying ({why})\n"
                 ));
-                said = true;
+                has_warned = true;
             }
-            None if said => {
-                complain("note: a member with a leader is reachable again\n");
-                said = false;
+            None if has_warned => {
+                write_stderr("note: a member with a leader is reachable again\n");
+                has_warned = false;
             }
             _ => {}
         }
@@ -352,16 +352,16 @@ fn print(
         Ok(response) => response,
         Err(error) => {
             context.out.flush()?;
-            let why = reason(&error, session.voice);
-            if let (WatchError::Failed(_), Voice::Ours) = (&error, session.voice) {
-                complain(&format!("Error: {}\n", bracketed("watch failed", &why)));
+            let why = reason(&error, session.mode);
+            if let (WatchError::Failed(_), Mode::Native) = (&error, session.mode) {
+                write_stderr(&format!("Error: {}\n", bracketed("watch failed", &why)));
                 return Ok(());
             }
-            complain(&format!("{}\n", bracketed("watch was canceled", &why)));
+            write_stderr(&format!("{}\n", bracketed("watch was canceled", &why)));
             match error {
                 // For a rejected watch, clientv3 reports only that it was canceled.
                 WatchError::Canceled { reply, .. }
-                    if session.voice == Voice::Original && reply.created =>
+                    if session.mode == Mode::Compat && reply.created =>
                 {
                     let header = Some(ResponseHeader::default());
                     WatchResponse { header, canceled: true, ..Default::default() }
@@ -379,34 +379,32 @@ fn print(
         && revision != 0;
     if let Some(printer) = &context.kubernetes {
         if notice {
-            complain(&format!("progress notify: {revision}\n"));
+            write_stderr(&format!("progress notify: {revision}\n"));
         }
         return Ok(response
             .events
             .iter()
             .try_for_each(|event| printer.write_event(event, &mut context.out))?);
     }
-    if notice && matches!(session.look.format, Format::Ndjson | Format::Yaml) {
+    if notice && matches!(session.output.format, Format::Ndjson | Format::Yaml) {
         // The line is not a record of these formats.
-        complain(&format!("progress notify: {revision}\n"));
+        write_stderr(&format!("progress notify: {revision}\n"));
     } else if notice {
         writeln!(context.out, "progress notify: {revision}")?;
     }
-    context.show(&session.look, &response)
+    context.show(&session.output, &response)
 }
 
-fn reason(error: &WatchError, voice: Voice) -> String {
-    match (error, voice) {
-        (WatchError::Compacted { .. }, Voice::Original) => errors::COMPACTED.to_owned(),
+fn reason(error: &WatchError, mode: Mode) -> String {
+    match (error, mode) {
+        (WatchError::Compacted { .. }, Mode::Compat) => errors::COMPACTED.to_owned(),
         // Use the server's text, which already includes the status code of a rejection.
-        (WatchError::Canceled { reply, .. }, Voice::Original)
-            if !reply.cancel_reason.is_empty() =>
-        {
+        (WatchError::Canceled { reply, .. }, Mode::Compat) if !reply.cancel_reason.is_empty() => {
             reply.cancel_reason.clone()
         }
         (WatchError::Canceled { status, .. }, _) => status.message.clone(),
-        (WatchError::Failed(error), _) => words(error, voice),
-        (WatchError::Compacted { .. }, Voice::Ours) => error.to_string(),
+        (WatchError::Failed(error), _) => words(error, mode),
+        (WatchError::Compacted { .. }, Mode::Native) => error.to_string(),
     }
 }
 
@@ -466,19 +464,21 @@ fn run_line(
     let shown = String::from_utf8_lossy(line);
     let words = split::words(line).map_err(|error| Failure::with(Exit::InvalidInput, error))?;
     match words.first().map(|word| word.as_bytes()) {
-        None => complain(&format!("Invalid command: {shown} (watch and progress supported)\n")),
+        None => write_stderr(&format!("Invalid command: {shown} (watch and progress supported)\n")),
         Some(b"watch") if words.len() < 2 && named.key.is_none() => {
-            complain(&format!("Invalid command {shown} (command type or key is not provided)\n"));
+            write_stderr(&format!(
+                "Invalid command {shown} (command type or key is not provided)\n"
+            ));
         }
         Some(b"watch") => {
             let (args, (keys, command)) = typed(&words[1..], named).map_err(Failure::args)?;
-            match args.request(&args.keys(keys, &command, named, session.voice)) {
+            match args.request(&args.keys(keys, &command, named, session.mode)) {
                 Ok(request) => watches.start(&session.client, request, None, command, &args),
-                Err(error) => complain(&format!("Invalid command {shown} ({error})\n")),
+                Err(error) => write_stderr(&format!("Invalid command {shown} ({error})\n")),
             }
         }
         Some(b"progress") => watches.progress.notify_one(),
-        Some(_) => complain(&format!("Invalid command {shown} (only support watch)\n")),
+        Some(_) => write_stderr(&format!("Invalid command {shown} (only support watch)\n")),
     }
     Ok(())
 }

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use hdrhistogram::Histogram;
 
 use crate::client::{self, Cause};
-use crate::cmd::Voice;
+use crate::cmd::Mode;
 
 const SIGNIFICANT_DIGITS: u8 = 3;
 
@@ -32,7 +32,7 @@ pub(in super::super) struct Samples {
     squares: f64,
     fastest: u64,
     slowest: u64,
-    voice: Voice,
+    mode: Mode,
     pub(in super::super) errors: BTreeMap<String, u64>,
     pub(in super::super) seconds: Vec<Second>,
 }
@@ -44,15 +44,15 @@ fn seconds(nanos: u64) -> f64 {
 
 /// Returns the text by which errors are grouped. It omits details that vary, such as the time
 /// waited, so that the map does not grow with the number of requests.
-fn text(error: &client::Error, voice: Voice) -> String {
-    match (error, voice) {
-        (_, Voice::Original) => error.upstream_text(),
-        (client::Error::Deadline { failures, .. }, Voice::Ours) => {
+fn text(error: &client::Error, mode: Mode) -> String {
+    match (error, mode) {
+        (_, Mode::Compat) => error.upstream_text(),
+        (client::Error::Deadline { failures, .. }, Mode::Native) => {
             let known = failures.iter().filter(|each| !matches!(each.cause, Cause::Pending(_)));
             let causes: Vec<_> = known.map(|each| format!("; {each}")).collect();
             format!("timed out{}", causes.concat())
         }
-        (_, Voice::Ours) => error.to_string(),
+        (_, Mode::Native) => error.to_string(),
     }
 }
 
@@ -70,15 +70,15 @@ impl Samples {
             squares: 0.0,
             fastest: u64::MAX,
             slowest: 0,
-            voice: Voice::Ours,
+            mode: Mode::Native,
             errors: BTreeMap::new(),
             seconds: Vec::new(),
         }
     }
 
-    /// Like `begin`, but formats errors for the mode `voice`.
-    pub(in super::super) fn begin_in(voice: Voice) -> Self {
-        Self { voice, ..Self::begin() }
+    /// Like `begin`, but formats errors for `mode`.
+    pub(in super::super) fn begin_in(mode: Mode) -> Self {
+        Self { mode, ..Self::begin() }
     }
 
     /// Records a request. A failure is counted by its message, and its latency is not recorded.
@@ -89,7 +89,7 @@ impl Samples {
         error: Option<&client::Error>,
     ) {
         match error {
-            Some(error) => *self.errors.entry(text(error, self.voice)).or_default() += 1,
+            Some(error) => *self.errors.entry(text(error, self.mode)).or_default() += 1,
             None => self.add_latency(ended.saturating_duration_since(began), ended),
         }
         self.ended = self.ended.max(ended);
@@ -258,8 +258,8 @@ mod tests {
             (&late(1), "timed out; h:1: connection refused", "context deadline exceeded"),
             (&late(2), "timed out; h:1: connection refused", "context deadline exceeded"),
         ] {
-            assert_eq!(text(error, Voice::Ours), ours);
-            assert_eq!(text(error, Voice::Original), original);
+            assert_eq!(text(error, Mode::Native), ours);
+            assert_eq!(text(error, Mode::Compat), original);
         }
     }
 }

@@ -57,7 +57,7 @@ pub(in crate::cmd::ctl) fn raise_open_file_limit(connections: usize) {
     if setrlimit(Resource::Nofile, Rlimit { current: Some(raised), ..limit }).is_err()
         || raised < needed
     {
-        crate::cmd::ctl::log::complain(&format!(
+        crate::cmd::output::write_stderr(&format!(
             "warning: {connections} connections may exceed the limit on open files\n\
              hint: raise it with `ulimit -n {needed}`\n"
         ));

@@ -5,7 +5,7 @@
 use super::split::unquote;
 use crate::cmd::compat::go_flags::{self, quoted};
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::{Exit, Voice};
+use crate::cmd::{Exit, Mode};
 use crate::pb::etcdserverpb::Compare;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 
@@ -18,15 +18,15 @@ pub(crate) enum CompareError {
 }
 
 impl CompareError {
-    pub(crate) fn failure(self, voice: Voice) -> Failure {
-        match (self, voice) {
+    pub(crate) fn failure(self, mode: Mode) -> Failure {
+        match (self, mode) {
             (Self::Line(text), _) => Failure::with(Exit::InvalidInput, text)
-                .hint(voice, r#"quote the key and the value, as in version("key") = "0""#),
-            (Self::Operator { .. }, Voice::Original) => {
-                crate::cmd::ctl::session::complain("panic: Unknown result op\n");
+                .hint(mode, r#"quote the key and the value, as in version("key") = "0""#),
+            (Self::Operator { .. }, Mode::Compat) => {
+                crate::cmd::output::write_stderr("panic: Unknown result op\n");
                 Failure::Quiet(Exit::BadConnection)
             }
-            (Self::Operator { line, operator }, Voice::Ours) => Failure::with(
+            (Self::Operator { line, operator }, Mode::Native) => Failure::with(
                 Exit::InvalidInput,
                 format!(
                     "malformed comparison: {line} (unknown operator {operator}; use =, !=, > or <)"
@@ -97,11 +97,11 @@ fn scan(text: &[u8]) -> Scanned {
 }
 
 /// Parses a comparison. Native mode rejects text after it, other than a `#` comment.
-pub(crate) fn parse_in(line: &[u8], voice: Voice) -> Result<Compare, Failure> {
+pub(crate) fn parse_in(line: &[u8], mode: Mode) -> Result<Compare, Failure> {
     const HINT: &str = "hint: write one comparison per line, such as value(\"key\") = \"text\", \
                         and a blank line before the requests";
-    let parsed = parse(line).map_err(|wrong| wrong.failure(voice));
-    if voice == Voice::Original {
+    let parsed = parse(line).map_err(|wrong| wrong.failure(mode));
+    if mode == Mode::Compat {
         return parsed;
     }
     let compare =

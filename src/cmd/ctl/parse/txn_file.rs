@@ -361,9 +361,9 @@ failure:
             ("success:\n- put: {key: k, value: v, value: w}\n", "duplicate mapping key: value"),
             ("[", ""),
         ] {
-            let said = parse(text).unwrap_err();
-            assert!(said.contains(error), "{said} for {text}");
-            assert!(!said.contains("Options"), "{said}");
+            let message = parse(text).unwrap_err();
+            assert!(message.contains(error), "{message} for {text}");
+            assert!(!message.contains("Options"), "{message}");
         }
     }
 

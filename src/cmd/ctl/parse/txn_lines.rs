@@ -12,8 +12,8 @@ use crate::cmd::config::strip_bom;
 use crate::cmd::ctl::args::ignored_message;
 use crate::cmd::ctl::commands::{del, get, put};
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::complain;
-use crate::cmd::{Exit, Voice};
+use crate::cmd::output::write_stderr;
+use crate::cmd::{Exit, Mode};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{RequestOp, TxnRequest};
 
@@ -63,7 +63,7 @@ const STYLE: Style = Style {
 
 pub(crate) struct TxnReader<R> {
     input: BufReader<R>,
-    voice: Voice,
+    mode: Mode,
     /// On a terminal, end of input (Ctrl-D) cancels the transaction instead of completing it.
     terminal: bool,
     line_number: usize,
@@ -72,9 +72,9 @@ pub(crate) struct TxnReader<R> {
 }
 
 impl<R: Read> TxnReader<R> {
-    pub(crate) fn new(input: R, voice: Voice, terminal: bool) -> Self {
+    pub(crate) fn new(input: R, mode: Mode, terminal: bool) -> Self {
         let input = BufReader::with_capacity(BUFFER_SIZE, input);
-        Self { input, voice, terminal, line_number: 0, at_end: false, warnings: Vec::new() }
+        Self { input, mode, terminal, line_number: 0, at_end: false, warnings: Vec::new() }
     }
 
     pub(crate) fn input_mut(&mut self) -> &mut R {
@@ -91,12 +91,12 @@ impl<R: Read> TxnReader<R> {
         mut prompt: impl FnMut(&str) -> io::Result<()>,
     ) -> Result<TxnRequest, Failure> {
         prompt("compares:")?;
-        let compare = self.section(|reader, line| compare::parse_in(line, reader.voice))?;
+        let compare = self.section(|reader, line| compare::parse_in(line, reader.mode))?;
         prompt("success requests (get, put, del):")?;
         let success = self.section(Self::request)?;
         prompt("failure requests (get, put, del):")?;
         let failure = self.section(Self::request)?;
-        if self.voice == Voice::Ours && success.is_empty() {
+        if self.mode == Mode::Native && success.is_empty() {
             // Only the last blank line may be missing from a transaction without requests.
             if failure.is_empty() && self.line_number < compare.len() + 2 {
                 return Err(invalid(format!("the input ended before any request\n{LAYOUT_HINT}")));
@@ -131,9 +131,9 @@ impl<R: Read> TxnReader<R> {
     ) -> Result<Vec<T>, Failure> {
         let mut items = Vec::new();
         while let Some(line) = self.next_line()? {
-            items.push(parse(self, &line).map_err(|failure| match self.voice {
-                Voice::Original => failure,
-                Voice::Ours => {
+            items.push(parse(self, &line).map_err(|failure| match self.mode {
+                Mode::Compat => failure,
+                Mode::Native => {
                     failure.map_message(|text| format!("line {}: {text}", self.line_number))
                 }
             })?);
@@ -147,24 +147,24 @@ impl<R: Read> TxnReader<R> {
         self.input.read_until(b'\n', &mut line).map_err(|error| invalid(error.to_string()))?;
         self.line_number += usize::from(!line.is_empty());
         self.at_end = !line.ends_with(b"\n");
-        let text = match self.voice {
-            Voice::Original if self.at_end => return Err(invalid("EOF")),
-            Voice::Ours if self.at_end && self.terminal => {
+        let text = match self.mode {
+            Mode::Compat if self.at_end => return Err(invalid("EOF")),
+            Mode::Native if self.at_end && self.terminal => {
                 return Err(invalid(format!("the transaction was canceled\n{LAYOUT_HINT}")));
             }
-            Voice::Ours if matches!(line[..], [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) => {
+            Mode::Native if matches!(line[..], [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) => {
                 return Err(invalid("the input is UTF-16\nhint: save it as UTF-8"));
             }
-            Voice::Ours => split::trim(strip_bom(&line)),
-            Voice::Original => split::trim(&line),
+            Mode::Native => split::trim(strip_bom(&line)),
+            Mode::Compat => split::trim(&line),
         };
         Ok((!text.is_empty()).then(|| text.to_vec()))
     }
 
     fn request(&mut self, line: &[u8]) -> Result<RequestOp, Failure> {
-        let request = match self.voice {
-            Voice::Original => self.compatible_request(line)?,
-            Voice::Ours => self.native_request(line)?,
+        let request = match self.mode {
+            Mode::Compat => self.compatible_request(line)?,
+            Mode::Native => self.native_request(line)?,
         };
         Ok(RequestOp { request: Some(request) })
     }
@@ -176,8 +176,8 @@ impl<R: Read> TxnReader<R> {
             return Err(invalid(format!("invalid txn compare request: {text}")));
         }
         // `--help` is an error too. etcdctl prints the help and hangs.
-        let parsed = cobra::read::<Line>(&words, Voice::Original, &STYLE).map_err(|usage| {
-            complain(&usage.stderr);
+        let parsed = cobra::parse::<Line>(&words, Mode::Compat, &STYLE).map_err(|usage| {
+            write_stderr(&usage.stderr);
             invalid(format!("invalid txn request: {text}"))
         })?;
         Ok(match parsed.args.request {
@@ -197,16 +197,16 @@ impl<R: Read> TxnReader<R> {
         }
         // Our extra flags, such as `--dry-run`, have no effect in a transaction and must not parse.
         let style = Style { keeps_errors: false, ..STYLE };
-        let (parsed, surplus) = cobra::read_with_surplus::<Line>(&words, Voice::Original, &style)
+        let (parsed, surplus) = cobra::parse_with_surplus::<Line>(&words, Mode::Compat, &style)
             .map_err(|usage| {
-            match usage.stderr.lines().next().and_then(|text| text.strip_prefix("Error: ")) {
-                Some(reason) if reason.starts_with("unknown shorthand") => {
-                    reject(&format!("{reason}\n{}", cobra::DASH_HINT))
+                match usage.stderr.lines().next().and_then(|text| text.strip_prefix("Error: ")) {
+                    Some(reason) if reason.starts_with("unknown shorthand") => {
+                        reject(&format!("{reason}\n{}", cobra::DASH_HINT))
+                    }
+                    Some(reason) if !reason.starts_with("unknown command") => reject(reason),
+                    _ => reject(EXPECTED),
                 }
-                Some(reason) if !reason.starts_with("unknown command") => reject(reason),
-                _ => reject(EXPECTED),
-            }
-        })?;
+            })?;
         let number = self.line_number;
         if !surplus.is_empty() {
             self.warnings.push(format!("line {number}: {}", ignored_message(&surplus)));
@@ -236,7 +236,7 @@ fn invalid(text: impl Into<String>) -> Failure {
 
 /// Fuzz entry point. Parses `data` in both transaction syntaxes, without I/O.
 pub(crate) fn fuzz_txn(data: &[u8]) {
-    let mut reader = TxnReader::new(data, Voice::Ours, false);
+    let mut reader = TxnReader::new(data, Mode::Native, false);
     if let Ok(txn) = reader.read(|_| Ok(()))
         && reader.expect_end().is_ok()
     {

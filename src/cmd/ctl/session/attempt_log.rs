@@ -150,8 +150,8 @@ mod tests {
             ("unix://nope:1", &Cause::Refused, "dial unix nope:1: connect: connection refused"),
             ("http://h:1/p", &Cause::Refused, "dial tcp h:1: connect: connection refused"),
         ] {
-            let said = balancer_text(endpoint, cause);
-            assert!(said.ends_with(&format!("Error while dialing: {text}\"")), "{said}");
+            let message = balancer_text(endpoint, cause);
+            assert!(message.ends_with(&format!("Error while dialing: {text}\"")), "{message}");
         }
     }
 }

@@ -5,15 +5,15 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
+use super::CommandRuntime;
 use super::attempt_log::{NEVER_READY, balancer_text, log_attempt, target};
 use super::leader::MIN_PROBE_TIMEOUT;
-use super::{CommandRuntime, complain};
 use crate::client::{self, Cause, Client, LoggedIn};
 use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine, client_warns};
-use crate::cmd::output::Look;
-use crate::cmd::{Exit, Voice};
+use crate::cmd::output::{OutputOptions, write_stderr};
+use crate::cmd::{Exit, Mode};
 use crate::pb::errors;
 
 /// The timeout of a local read after the search for a current member has timed out.
@@ -22,8 +22,8 @@ const LOCAL_READ_TIMEOUT: Duration = Duration::from_secs(1);
 /// A client and the runtime that drives it.
 #[derive(Debug)]
 pub(crate) struct Session {
-    pub(crate) voice: Voice,
-    pub(crate) look: Look,
+    pub(crate) mode: Mode,
+    pub(crate) output: OutputOptions,
     pub(crate) globals: Globals,
     pub(crate) client: Client,
     pub(super) logger: &'static str,
@@ -44,16 +44,16 @@ impl Session {
     }
 
     /// Returns a client whose requests time out at `by`.
-    pub(crate) fn by(&self, by: Instant) -> Client {
+    pub(crate) fn client_with_deadline(&self, by: Instant) -> Client {
         self.client.with_deadline(by.into())
     }
 
     /// Returns the client for commands that have no timeout in etcdctl. Native mode applies
     /// `--command-timeout` to them.
-    pub(crate) fn patient(&self) -> Client {
-        match self.voice {
-            Voice::Original => self.client.clone(),
-            Voice::Ours => self.client.within(self.timeout()),
+    pub(crate) fn client_with_timeout(&self) -> Client {
+        match self.mode {
+            Mode::Compat => self.client.clone(),
+            Mode::Native => self.client.within(self.timeout()),
         }
     }
 
@@ -65,7 +65,7 @@ impl Session {
     /// Like `log_in`, for use inside the runtime.
     pub(crate) async fn log_in_async(&self) -> Result<(), Failure> {
         const METHOD: &str = "Auth/Authenticate";
-        if self.voice != Voice::Original || !self.logs_in {
+        if self.mode != Mode::Compat || !self.logs_in {
             return Ok(());
         }
         match self.client.log_in().await {
@@ -108,7 +108,7 @@ impl Session {
         client: &Client,
         read: impl AsyncFn(&Client) -> Result<T, client::Error>,
     ) -> Result<T, Failure> {
-        if self.voice == Voice::Original {
+        if self.mode == Mode::Compat {
             return self.call(method, read(client)).await;
         }
         let current = async {
@@ -119,7 +119,7 @@ impl Session {
             };
             let local = self.client.require_leader(false).within(LOCAL_READ_TIMEOUT);
             let Ok(reply) = read(&local).await else { return Err(error) };
-            complain(&format!(
+            write_stderr(&format!(
                 "warning: this may be outdated, because no leader confirmed it: {error}\n"
             ));
             Ok(reply)
@@ -129,7 +129,7 @@ impl Session {
 
     /// In native mode, adds to a timeout whether the unresponsive member has lost its leader.
     pub(crate) async fn explained(&self, mut error: client::Error) -> client::Error {
-        if self.voice == Voice::Original {
+        if self.mode == Mode::Compat {
             return error;
         }
         let is_leaderless = async |endpoint: &str| {
@@ -166,11 +166,11 @@ impl Session {
 
     /// Logs a failed unary request and converts its error.
     pub(crate) fn failed(&self, method: &str, error: &client::Error) -> Failure {
-        if self.voice == Voice::Original {
+        if self.mode == Mode::Compat {
             let (endpoint, text) = self.attempt(error);
             self.log_attempt(method, endpoint.as_ref(), &text);
         }
-        Failure::error(words(error, self.voice) + &self.endpoint_origin(error))
+        Failure::error(words(error, self.mode) + &self.endpoint_origin(error))
     }
 
     /// Returns a line that names the saved context, if its endpoints cannot be reached. The current
@@ -180,7 +180,7 @@ impl Session {
         match error {
             client::Error::Login(error) => self.endpoint_origin(error),
             client::Error::Unreachable(_) | client::Error::Deadline { .. }
-                if self.voice == Voice::Ours && !context.is_empty() =>
+                if self.mode == Mode::Native && !context.is_empty() =>
             {
                 format!("\nnote: the endpoints come from context {context}")
             }
@@ -226,14 +226,14 @@ impl Session {
 
     /// In compatibility mode, logs a warning as etcd's client does.
     pub(crate) fn warn(&self, caller: &str, msg: &str, fields: &[(&str, Field<'_>)]) {
-        if self.voice == Voice::Original && client_warns() {
+        if self.mode == Mode::Compat && client_warns() {
             LogLine { level: "warn", logger: self.logger, caller, msg, fields }.write();
         }
     }
 
     /// Logs the last attempt of a call.
     fn log_attempt(&self, method: &str, endpoint: Option<&String>, error: &str) {
-        if self.voice != Voice::Original {
+        if self.mode != Mode::Compat {
             return;
         }
         let first = self.client.endpoints().first().cloned().unwrap_or_default();

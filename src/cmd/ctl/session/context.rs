@@ -8,7 +8,7 @@ use std::time::Instant;
 
 use clap::{Args, FromArgMatches};
 
-use super::{Session, Setup, complain, password_file, runtime};
+use super::{Session, Setup, password_file, runtime};
 use crate::client::choice::ClusterPin;
 use crate::client::{self, Identity, Tls};
 use crate::cmd::analysis::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
@@ -18,15 +18,15 @@ use crate::cmd::ctl::args::warn_ignored;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine};
-use crate::cmd::output::{Format, Look, Output, Show, stderr};
-use crate::cmd::{Exit, Voice, password};
+use crate::cmd::output::{Format, Output, OutputOptions, Show, stderr, write_stderr};
+use crate::cmd::{Exit, Mode, password};
 
 const PREFIX: &str = "ETCDCTL";
 
 /// What every command receives: the mode, the global flags and stdout.
 #[derive(Debug)]
 pub(crate) struct Context {
-    pub(crate) voice: Voice,
+    pub(crate) mode: Mode,
     pub(crate) out: Output,
     /// The arguments after the program name, as typed.
     pub(crate) words: Vec<OsString>,
@@ -46,17 +46,17 @@ pub(crate) struct Context {
 
 impl Context {
     pub(crate) fn new(
-        voice: Voice,
+        mode: Mode,
         words: &[OsString],
         globals: Globals,
         inherited: Inherited,
         surplus: Vec<OsString>,
     ) -> Self {
-        let out = Output::for_mode(voice);
+        let out = Output::for_mode(mode);
         let words = words.to_vec();
         let started = Instant::now();
         Self {
-            voice,
+            mode,
             out,
             words,
             globals,
@@ -75,7 +75,7 @@ impl Context {
         let globals = globals_of(&inherited)?;
         Ok(Self {
             may_prompt: false,
-            ..Self::new(Voice::Ours, &[], globals, inherited, Vec::new())
+            ..Self::new(Mode::Native, &[], globals, inherited, Vec::new())
         })
     }
 
@@ -95,13 +95,13 @@ impl Context {
     /// Returns whether a native command line has `-w ndjson`. `-w json` does not count for a command
     /// that prints text with that flag in etcdctl, because scripts read that text.
     pub(crate) fn asks_for_ndjson(&self) -> bool {
-        self.voice == Voice::Ours && self.globals.write_out == "ndjson"
+        self.mode == Mode::Native && self.globals.write_out == "ndjson"
     }
 
     /// Makes `configure` accept `-w k8s-json` and `-w k8s-yaml` in native mode. The format of the
-    /// resulting `Look` is then `Simple`, and `globals.write_out` has the name.
+    /// resulting `OutputOptions` is then `Simple`, and `globals.write_out` has the name.
     pub(crate) fn allow_kubernetes_formats(&mut self) {
-        self.kubernetes_formats = self.voice == Voice::Ours;
+        self.kubernetes_formats = self.mode == Mode::Native;
     }
 
     /// Creates the printer for a Kubernetes format. Any other format rejects the decoding flags.
@@ -111,7 +111,7 @@ impl Context {
         setup: &Setup,
     ) -> Result<(), Failure> {
         self.kubernetes = match KubernetesFormat::named(&setup.globals.write_out) {
-            Some(_) if setup.look.hex => {
+            Some(_) if setup.output.hex => {
                 return Err(Failure::args("--hex cannot be used with -w k8s-json or k8s-yaml"));
             }
             Some(format) => {
@@ -140,13 +140,13 @@ impl Context {
             self.report_variable(&issue)?;
         }
         let mut read_only = None;
-        if self.voice == Voice::Ours {
+        if self.mode == Mode::Native {
             password_file::apply(&mut inherited, &self.inherited)?;
             let applied = config::contexts::apply(&mut inherited, &self.inherited, self.may_prompt)
                 .map_err(|error| Failure::args(error.to_string()))?;
             read_only = applied.read_only.map(|name| format!("context {name}"));
             for note in applied.notes {
-                complain(&format!("note: {note}\n"));
+                write_stderr(&format!("note: {note}\n"));
             }
         }
         let globals = if inherited.given.len() == self.inherited.given.len() {
@@ -167,18 +167,18 @@ impl Context {
             for (name, mut value) in values {
                 // A context supplies secrets that the user never typed.
                 let is_secret = matches!(&*name, "PASSWORD" | "AUTH_JWT_TOKEN");
-                if self.voice == Voice::Ours && is_secret && !value.is_empty() {
+                if self.mode == Mode::Native && is_secret && !value.is_empty() {
                     value = "***".to_owned();
-                } else if self.voice == Voice::Ours
+                } else if self.mode == Mode::Native
                     && let ("USER", Some((user, _))) = (&*name, value.split_once(':'))
                 {
                     value = format!("{user}:***");
                 }
                 text.push_str(&format!("{PREFIX}_{name}={value}\n"));
             }
-            complain(&text);
+            write_stderr(&text);
         }
-        if self.voice == Voice::Ours {
+        if self.mode == Mode::Native {
             self.globals.command_timeout = globals.command_timeout;
         }
         let mut globals = globals;
@@ -191,18 +191,18 @@ impl Context {
             discover(&mut globals, &mut tls)?;
         }
         let identity = self.identity(&globals)?;
-        let named = match self.voice {
-            Voice::Original => Format::named,
-            Voice::Ours => Format::named_by_us,
+        let named = match self.mode {
+            Mode::Compat => Format::named,
+            Mode::Native => Format::named_by_us,
         };
         let decodes =
             self.kubernetes_formats && KubernetesFormat::named(&globals.write_out).is_some();
         let format = named(if decodes { "simple" } else { &globals.write_out })
             .ok_or_else(Failure::unknown_format)?;
-        let look = Look { hex: globals.hex, ..Look::of(format) };
+        let output = OutputOptions { hex: globals.hex, ..OutputOptions::of(format) };
         let pin = self.cluster_pin();
         let mut setup =
-            Setup { voice: self.voice, globals, inherited, look, tls, identity, pin, read_only };
+            Setup { mode: self.mode, globals, inherited, output, tls, identity, pin, read_only };
         if !setup.globals.member.is_empty() {
             setup.globals.endpoints = setup.member_endpoints()?;
             self.started = Instant::now();
@@ -213,13 +213,13 @@ impl Context {
     /// Warns once about surplus arguments. This runs after the command has had its chance to reject them.
     pub(crate) fn report_surplus(&mut self) {
         let surplus = std::mem::take(&mut self.surplus);
-        warn_ignored(&surplus, self.voice);
+        warn_ignored(&surplus, self.mode);
     }
 
     /// Reports a variable that could not be applied. Fails if the mode treats that as fatal.
     fn report_variable(&self, issue: &VariableIssue) -> Result<(), Failure> {
-        match (issue, self.voice) {
-            (VariableIssue::Shadowed { variable, .. }, Voice::Original) => {
+        match (issue, self.mode) {
+            (VariableIssue::Shadowed { variable, .. }, Mode::Compat) => {
                 LogLine {
                     level: "fatal",
                     logger: "",
@@ -231,10 +231,10 @@ impl Context {
                 .write();
                 return Err(Failure::Quiet(Exit::Error));
             }
-            (VariableIssue::Shadowed { variable, flag }, Voice::Ours) => {
-                complain(&format!("note: --{flag} overrides {variable}\n"));
+            (VariableIssue::Shadowed { variable, flag }, Mode::Native) => {
+                write_stderr(&format!("note: --{flag} overrides {variable}\n"));
             }
-            (VariableIssue::Unrecognized(text), Voice::Original) => LogLine {
+            (VariableIssue::Unrecognized(text), Mode::Compat) => LogLine {
                 level: "warn",
                 logger: "",
                 caller: "flags/flag.go:94",
@@ -243,14 +243,14 @@ impl Context {
             }
             .write(),
             // Many scripts set `ETCDCTL_API`. It is harmless, and so are empty variables.
-            (VariableIssue::Unrecognized(text), Voice::Ours) => {
+            (VariableIssue::Unrecognized(text), Mode::Native) => {
                 let (name, value) = text.split_once('=').unwrap_or((text, ""));
                 if name != "ETCDCTL_API" && !value.is_empty() {
-                    complain(&format!("note: ignoring {name}, which matches no global flag\n"));
+                    write_stderr(&format!("note: ignoring {name}, which matches no global flag\n"));
                 }
             }
-            (VariableIssue::Unreadable { .. }, Voice::Original) => {}
-            (VariableIssue::Unreadable { variable, reason }, Voice::Ours) => {
+            (VariableIssue::Unreadable { .. }, Mode::Compat) => {}
+            (VariableIssue::Unreadable { variable, reason }, Mode::Native) => {
                 return Err(Failure::args(format!("invalid value in {variable}: {reason}")));
             }
         }
@@ -268,7 +268,7 @@ impl Context {
         Ok(Tls {
             cert: file("cert", &globals.cert)?,
             key: file("key", &globals.key)?,
-            ca_may_be_empty: ca.is_some() && self.voice == Voice::Original,
+            ca_may_be_empty: ca.is_some() && self.mode == Mode::Compat,
             ca,
             server_name: None,
             skip_verify: globals.insecure_skip_tls_verify,
@@ -294,8 +294,8 @@ impl Context {
             self.asked_for_password = true;
             (globals.user.clone(), self.ask("Password: ")?)
         };
-        if password.is_empty() && self.voice == Voice::Ours {
-            complain("warning: the password is empty, so --user is ignored\n");
+        if password.is_empty() && self.mode == Mode::Native {
+            write_stderr("warning: the password is empty, so --user is ignored\n");
         }
         Ok(Identity::Password { user, password })
     }
@@ -303,10 +303,10 @@ impl Context {
     /// Returns the settings for a second cluster. The environment does not apply, as in etcdctl.
     pub(crate) fn destination(&self, endpoint: String, tls: Tls, identity: Identity) -> Setup {
         Setup {
-            voice: self.voice,
+            mode: self.mode,
             globals: Globals { endpoints: vec![endpoint], ..self.globals.clone() },
             inherited: self.inherited.clone(),
-            look: Look::of(Format::Simple),
+            output: OutputOptions::of(Format::Simple),
             tls,
             identity,
             pin: Arc::default(),
@@ -316,8 +316,8 @@ impl Context {
 
     /// In native mode, returns the state that keeps a command's calls within one cluster.
     fn cluster_pin(&self) -> Arc<ClusterPin> {
-        let warn = |message: &str| complain(&format!("warning: {message}\n"));
-        if self.voice == Voice::Ours { ClusterPin::strict(warn) } else { Arc::default() }
+        let warn = |message: &str| write_stderr(&format!("warning: {message}\n"));
+        if self.mode == Mode::Native { ClusterPin::strict(warn) } else { Arc::default() }
     }
 
     /// Asks for a password on the terminal, or takes a line of stdin.
@@ -326,8 +326,8 @@ impl Context {
             return Err(Failure::error("a password is required"));
         }
         // etcdctl prompts on stdout, which would corrupt redirected output.
-        let answer = match self.voice {
-            Voice::Ours if !self.out.is_terminal() => password::ask(prompt, &mut stderr()),
+        let answer = match self.mode {
+            Mode::Native if !self.out.is_terminal() => password::ask(prompt, &mut stderr()),
             _ => password::ask(prompt, &mut self.out),
         };
         let answer = answer.map_err(|error| {
@@ -353,8 +353,12 @@ impl Context {
         setup.connect(&setup.globals.endpoints)
     }
 
-    pub(crate) fn show<T: Show>(&mut self, look: &Look, answer: &T) -> Result<(), Failure> {
-        Ok(look.show(answer, &mut self.out)?)
+    pub(crate) fn show<T: Show>(
+        &mut self,
+        output: &OutputOptions,
+        answer: &T,
+    ) -> Result<(), Failure> {
+        Ok(output.show(answer, &mut self.out)?)
     }
 }
 
@@ -367,7 +371,7 @@ fn discover(globals: &mut Globals, tls: &mut Tls) -> Result<(), Failure> {
         found.retain(|endpoint| {
             let secure = endpoint.starts_with("https://");
             if !secure {
-                complain(&format!("ignoring discovered insecure endpoint {endpoint:?}\n"));
+                write_stderr(&format!("ignoring discovered insecure endpoint {endpoint:?}\n"));
             }
             secure
         });

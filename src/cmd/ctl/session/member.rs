@@ -9,7 +9,7 @@ use futures_util::future::join_all;
 use super::{Session, Setup};
 use crate::client::members::{SelectError, Topology, select};
 use crate::client::reconfigure::RETRY_INTERVAL;
-use crate::cmd::Voice;
+use crate::cmd::Mode;
 use crate::cmd::compat::go_flags;
 use crate::cmd::ctl::failure::Failure;
 use crate::pb::etcdserverpb::MemberListRequest;
@@ -30,9 +30,9 @@ pub(crate) enum MemberRef {
 
 impl MemberRef {
     /// Compatibility mode accepts only IDs, and fails with Go's parse error.
-    pub(crate) fn parse(text: &OsStr, voice: Voice) -> Result<Self, String> {
+    pub(crate) fn parse(text: &OsStr, mode: Mode) -> Result<Self, String> {
         let id = go_flags::uint(text.as_bytes(), 16);
-        if voice == Voice::Original {
+        if mode == Mode::Compat {
             return id.map(Self::Id);
         }
         Ok(Self::Name { name: text.to_string_lossy().into_owned(), as_id: id.ok() })

@@ -25,5 +25,3 @@ pub(crate) use member::MemberRef;
 pub(crate) use runtime::{CommandRuntime, runtime};
 pub(crate) use setup::Setup;
 pub(crate) use source::{verdict, with_file};
-
-pub(crate) use super::log::complain;

@@ -3,9 +3,9 @@
 use std::ffi::OsString;
 use std::path::Path;
 
-use super::complain;
 use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::ctl::failure::Failure;
+use crate::cmd::output::write_stderr;
 use crate::cmd::{config, password};
 
 /// Sets `--password` from the file. `typed` has the command line, and `merged` adds the variables.
@@ -16,7 +16,7 @@ pub(super) fn apply(merged: &mut Inherited, typed: &Inherited) -> Result<(), Fai
             return Err(Failure::args("use either a password or --password-file, not both"));
         }
         (false, _) if has_password(merged) => {
-            complain("note: ignoring ETCDCTL_PASSWORD_FILE, because a password is set\n");
+            write_stderr("note: ignoring ETCDCTL_PASSWORD_FILE, because a password is set\n");
             return Ok(());
         }
         _ => {}

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
 
 use super::attempt_log::{DEFAULT_LOGGER, retry_logger, target};
-use super::{CommandRuntime, Context, Session, complain, runtime};
+use super::{CommandRuntime, Context, Session, runtime};
 use crate::client::choice::ClusterPin;
 use crate::client::{self, Client, Config, Endpoint, Identity, Keepalive, Proxy, Tls};
 use crate::cmd::compat::cobra::Inherited;
@@ -15,19 +15,19 @@ use crate::cmd::compat::go_error;
 use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::check_client_level;
-use crate::cmd::output::{Look, Show};
-use crate::cmd::{Exit, Voice, config};
+use crate::cmd::output::{OutputOptions, Show, write_stderr};
+use crate::cmd::{Exit, Mode, config};
 use crate::pb::etcdserverpb::MemberListRequest;
 use crate::tls::{self, PemFile};
 
 /// Connection and output settings, merged from all sources.
 #[derive(Debug, Clone)]
 pub(crate) struct Setup {
-    pub(crate) voice: Voice,
+    pub(crate) mode: Mode,
     pub(crate) globals: Globals,
     /// The inherited flags, including those that variables set.
     pub(crate) inherited: Inherited,
-    pub(crate) look: Look,
+    pub(crate) output: OutputOptions,
     pub(super) tls: Tls,
     pub(super) identity: Identity,
     /// Shared by all clients of the command.
@@ -39,9 +39,9 @@ pub(crate) struct Setup {
 impl Setup {
     /// In native mode, rejects a format that `T` lacks. etcdctl fails only after the request.
     pub(crate) fn can_show<T: Show>(&self) -> Result<(), Failure> {
-        match self.voice {
-            Voice::Original => Ok(()),
-            Voice::Ours => Ok(self.look.allows::<T>()?),
+        match self.mode {
+            Mode::Compat => Ok(()),
+            Mode::Native => Ok(self.output.allows::<T>()?),
         }
     }
 
@@ -59,21 +59,23 @@ impl Setup {
         runtime: &Rc<CommandRuntime>,
         logger: &'static str,
     ) -> Result<Session, Failure> {
-        if self.voice == Voice::Original && logger == DEFAULT_LOGGER {
+        if self.mode == Mode::Compat && logger == DEFAULT_LOGGER {
             check_client_level();
         }
         let attempts = Arc::new(AtomicU32::new(0));
         let mut config = self.client_config(endpoints)?;
-        if self.voice == Voice::Original {
+        if self.mode == Mode::Compat {
             self.check_target(endpoints, &attempts)?;
             config.retried = Some(retry_logger(endpoints, &attempts, logger));
         } else if config.endpoints != endpoints {
-            complain("warning: the first endpoint uses TLS, so the http:// endpoints use it too\n");
+            write_stderr(
+                "warning: the first endpoint uses TLS, so the http:// endpoints use it too\n",
+            );
         }
         let client = self.new_client(config)?;
         Ok(Session {
-            voice: self.voice,
-            look: self.look,
+            mode: self.mode,
+            output: self.output,
             globals: self.globals.clone(),
             client,
             logger,
@@ -138,7 +140,7 @@ impl Setup {
                 format!("failed to fetch endpoints from etcd cluster member list: {text}")
             })
         })?;
-        if self.voice == Voice::Original && context.asked_for_password {
+        if self.mode == Mode::Compat && context.asked_for_password {
             // etcdctl prompts again for the next client, and scripts supply both answers.
             self.identity = context.identity(&self.globals)?;
         }
@@ -147,7 +149,7 @@ impl Setup {
 
     /// Validates the settings without creating a client.
     pub(crate) fn check(&self) -> Result<(), Failure> {
-        if self.voice == Voice::Original { self.check_files() } else { Ok(()) }
+        if self.mode == Mode::Compat { self.check_files() } else { Ok(()) }
     }
 
     pub(crate) fn client_config(&self, endpoints: &[String]) -> Result<Config, Failure> {
@@ -167,7 +169,7 @@ impl Setup {
                 ),
             ));
         }
-        if self.voice == Voice::Original {
+        if self.mode == Mode::Compat {
             self.check_files()?;
         }
         let (connect, dial) = (Config::default().connect_timeout, globals.dial_timeout.wait());
@@ -185,16 +187,16 @@ impl Setup {
                 timeout: globals.keepalive_timeout.wait(),
                 ..Keepalive::default()
             }),
-            connect_timeout: match self.voice {
-                Voice::Ours if self.inherited.is_given("dial-timeout") && !dial.is_zero() => dial,
+            connect_timeout: match self.mode {
+                Mode::Native if self.inherited.is_given("dial-timeout") && !dial.is_zero() => dial,
                 _ => connect.max(dial),
             },
             login_timeout: Some(globals.dial_timeout.wait()).filter(|time| !time.is_zero()),
             max_request,
             max_reply,
-            wait_for_ready: self.voice == Voice::Original || globals.wait_for_ready,
+            wait_for_ready: self.mode == Mode::Compat || globals.wait_for_ready,
             // With one endpoint there is nowhere to move, and the member may find a leader in time.
-            require_leader: self.voice == Voice::Ours && endpoints.len() > 1,
+            require_leader: self.mode == Mode::Native && endpoints.len() > 1,
             ..Config::default()
         })
     }
@@ -240,14 +242,14 @@ impl Setup {
     }
 
     pub(crate) fn creation_failure(&self, error: &client::Error) -> Failure {
-        let text = match (error, self.voice) {
-            (client::Error::Config(client::ConfigError::NoEndpoints), Voice::Original) => {
+        let text = match (error, self.mode) {
+            (client::Error::Config(client::ConfigError::NoEndpoints), Mode::Compat) => {
                 "etcdclient: no available endpoints".to_owned()
             }
-            (client::Error::Config(client::ConfigError::KeyMismatch { .. }), Voice::Original) => {
+            (client::Error::Config(client::ConfigError::KeyMismatch { .. }), Mode::Compat) => {
                 return Failure::args("tls: private key does not match public key");
             }
-            _ => words(error, self.voice),
+            _ => words(error, self.mode),
         };
         let files = matches!(
             error,

@@ -8,7 +8,7 @@ use crate::analysis::seed::Verify;
 use crate::analysis::{Selector, SourceError};
 use crate::cmd::ctl::commands::export::explain;
 use crate::cmd::ctl::failure::{Failure, words};
-use crate::cmd::{Exit, Voice, utl};
+use crate::cmd::{Exit, Mode, utl};
 use crate::ops::analysis::{AnalysisError, ClusterSource, readable_keys};
 use crate::pb::errors;
 
@@ -19,7 +19,7 @@ impl Session {
         selector: &Selector,
         revision: i64,
     ) -> Result<ClusterSource<'_>, Failure> {
-        ClusterSource::open(self.patient(), &self.runtime, selector, revision)
+        ClusterSource::open(self.client_with_timeout(), &self.runtime, selector, revision)
             .map_err(|error| self.explain_read(error, selector))
     }
 
@@ -34,15 +34,15 @@ impl Session {
             return failure;
         }
         let article = if selector.is_all() { "" } else { "the " };
-        let advice = match self.block_on(readable_keys(&self.patient())) {
+        let advice = match self.block_on(readable_keys(&self.client_with_timeout())) {
             Some((readable, _)) => {
                 format!("the user can read the {readable}; select keys with --prefix")
             }
             None => "select keys that the user can read with --prefix".to_owned(),
         };
         failure
-            .hint(self.voice, &format!("this needs read permission for {article}{selector}"))
-            .hint(self.voice, &advice)
+            .hint(self.mode, &format!("this needs read permission for {article}{selector}"))
+            .hint(self.mode, &advice)
     }
 
     /// Converts an error as `?` does, but with more hints. It may ask the member why it timed out.
@@ -62,7 +62,7 @@ impl From<SourceError> for Failure {
         match error {
             SourceError::Output(error) => error.into(),
             SourceError::Read(error) => Self::error(match error.downcast_ref() {
-                Some(AnalysisError::Rpc(error)) => words(error, Voice::Ours),
+                Some(AnalysisError::Rpc(error)) => words(error, Mode::Native),
                 _ => error.to_string(),
             }),
         }

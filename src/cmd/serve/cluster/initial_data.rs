@@ -8,7 +8,7 @@ use super::args::RunArgs;
 use crate::backup::split_location;
 use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::error::Error;
-use crate::cmd::{Progress, Voice};
+use crate::cmd::{Mode, Progress};
 use crate::local_cluster::{self, Directory, Etcd, flags};
 use crate::maintain::AtomicFile;
 use crate::server::auth::AuthOptions;
@@ -57,11 +57,11 @@ pub(super) fn restore(
         tracing::warn!(%data_dir, "--from is not loaded again, because the cluster already exists");
         return Ok(());
     }
-    let input = backup.unpack(scratch, Voice::Ours)?;
+    let input = backup.unpack(scratch, Mode::Native)?;
     let mut options = Options::new(scratch, server::read::range);
     options.fit_quota_to(input.path());
     directory.set_origin(origin, options.quota.filter(|quota| *quota > QUOTA));
-    let _progress = Progress::until_done(Voice::Ours, "restoring the members");
+    let _progress = Progress::start(Mode::Native, "restoring the members");
     let warnings = directory.load(input.path(), etcd, etcd_flags).map_err(|error| {
         use local_cluster::Error::{Damaged, Database, Replay, Restore};
         let is_damage = matches!(error, Damaged(_) | Database(_) | Replay(_) | Restore(_));
@@ -94,7 +94,7 @@ pub(super) fn seed(
         }
         None => return Ok(None),
         Some(seed) => {
-            let _progress = Progress::until_done(Voice::Ours, "loading the seed");
+            let _progress = Progress::start(Mode::Native, "loading the seed");
             let options = seed_options(&scratch.join("seed"), etcd, &args.etcd_flags);
             let storage = server::on_disk(false, false);
             let password = server::create_seeded(&storage, &options, &AuthOptions::default(), seed)

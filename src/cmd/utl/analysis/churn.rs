@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::io::Write;
 
-use super::source::native_look;
+use super::source::native_output;
 use crate::cmd::analysis::{QueryArgs, SummaryFormat, tables, warn_empty};
 use crate::cmd::utl::{Context, Failure};
 use crate::cmd::{Exit, Progress};
@@ -21,11 +21,11 @@ pub(super) fn run(args: &ChurnArgs, context: &mut Context) -> Result<Exit, Failu
     const USAGE: &str = "churn takes one data directory, WAL directory or WAL segment";
     let (query, files) = args.query.query(&args.args, 1).map_err(Failure::Args)?;
     let [input] = &files[..] else { return Err(Failure::Args(USAGE.into())) };
-    let format = SummaryFormat::of(native_look(context)?.format)?;
+    let format = SummaryFormat::of(native_output(context)?.format)?;
     let log = open_wal(&context.input(input)?, context.opening.no_mmap).map_err(|error| {
         Failure::new(error).with_hint(format_args!("{USAGE}; for a snapshot, use `ekutl top`"))
     })?;
-    let progress = Progress::until_done(context.voice, "reading the WAL");
+    let progress = Progress::start(context.mode, "reading the WAL");
     let mut found = churn(&log, &query, &|done, total| progress.update(done, total));
     drop(progress);
     if found.churn.total.count() == 0 {

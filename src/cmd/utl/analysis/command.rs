@@ -13,21 +13,21 @@ pub(in crate::cmd::utl) enum Command {
     /// The browser never writes. Press ? for its key bindings.
     #[command(
         override_usage = "browse [options] [prefix] <file|data-dir>",
-        next_help_heading = cobra::BEYOND,
+        next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl browse backup.db\n  ekutl browse --namespace shop backup.db"
     )]
     Browse(browse::BrowseArgs),
     /// Show keys as a directory tree
     #[command(
         override_usage = "tree [options] [prefix] <file|data-dir>",
-        next_help_heading = cobra::BEYOND,
+        next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl tree /registry/ --depth 2 --count backup.db"
     )]
     Tree(tree::TreeArgs),
     /// Search keys and decoded values
     #[command(
         override_usage = "grep [options] <pattern> [prefix] <file|data-dir>",
-        next_help_heading = cobra::BEYOND,
+        next_help_heading = cobra::NATIVE_ONLY,
         after_help = GREP_HELP,
         after_long_help = "  ekutl grep -F db.internal backup.db\n  \
                            ekutl grep 'image: nginx' --namespace shop backup.db"
@@ -39,7 +39,7 @@ pub(in crate::cmd::utl) enum Command {
     /// exists. "History" is every other revision, which compaction removes.
     #[command(
         override_usage = "top [options] [prefix] <file|data-dir>",
-        next_help_heading = cobra::BEYOND,
+        next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl top backup.db\n  \
                            ekutl top --by namespace --prefix /registry/secrets/ backup.db"
     )]
@@ -50,7 +50,7 @@ pub(in crate::cmd::utl) enum Command {
     /// or with its failure branch if only that one writes. A range delete counts once.
     #[command(
         override_usage = "churn [options] [prefix] <data-dir|wal-dir|segment>",
-        next_help_heading = cobra::BEYOND,
+        next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl churn --by resource /var/lib/etcd"
     )]
     Churn(churn::ChurnArgs),
@@ -60,7 +60,7 @@ pub(in crate::cmd::utl) enum Command {
     /// bytes.
     #[command(
         override_usage = "history [options] <key> <file|data-dir>",
-        next_help_heading = cobra::BEYOND,
+        next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl history --diff /registry/deployments/shop/web backup.db"
     )]
     History(history::HistoryArgs),
@@ -73,7 +73,7 @@ pub(in crate::cmd::utl) enum Command {
     /// Exit codes: 0 if the keys are the same, 1 if they differ, 2 on an error.
     #[command(
         override_usage = "diff [options] <a> [b]",
-        next_help_heading = cobra::BEYOND,
+        next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl diff monday.db tuesday.db\n  \
                            ekutl diff --strict --summary member1/ member2/\n  \
                            ekutl diff --rev-a 1200 --values backup.db"
@@ -84,7 +84,7 @@ pub(in crate::cmd::utl) enum Command {
     /// Values are exported as stored, including Secrets.
     #[command(
         override_usage = "export [options] [prefix] <file|data-dir>",
-        next_help_heading = cobra::BEYOND,
+        next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl export --prefix /app/ --out app.ndjson backup.db\n  \
                            ekutl export --deleted --exact-key /app/config backup.db | ekctl import"
     )]
@@ -95,7 +95,7 @@ pub(in crate::cmd::utl) enum Command {
     /// members, leases and alarms. It contains key names but no values.
     #[command(
         override_usage = "report [options] <file|data-dir>",
-        next_help_heading = cobra::BEYOND,
+        next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl report backup.db --out report.html"
     )]
     Report(report::ReportArgs),
@@ -103,7 +103,7 @@ pub(in crate::cmd::utl) enum Command {
     #[command(
         name = "k8s",
         override_usage = "k8s <subcommand>",
-        next_help_heading = cobra::BEYOND,
+        next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl k8s audit backup.db"
     )]
     K8s(k8s::K8sArgs),

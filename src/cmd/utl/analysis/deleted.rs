@@ -5,9 +5,9 @@ use std::io::{self, Write};
 use crate::analysis::Selector;
 use crate::cmd::analysis::deleted::{DeletedView, warn_compacted};
 use crate::cmd::analysis::{KubernetesPrinter, note, unknown_outcome};
-use crate::cmd::output::{Look, stderr};
+use crate::cmd::output::{OutputOptions, stderr};
 use crate::cmd::utl::Failure;
-use crate::cmd::{Progress, Voice};
+use crate::cmd::{Mode, Progress};
 use crate::inspect::analysis::{DeletedKey, Rows, arrange, deleted};
 use crate::inspect::{Database, GetRequest, Keys};
 use crate::pb::mvccpb::KeyValue;
@@ -43,14 +43,14 @@ fn warn_unknown<R>(
 pub(in crate::cmd::utl) fn show_deleted(
     database: &Database<'_>,
     request: &GetRequest,
-    look: &Look,
+    output: &OutputOptions,
     printer: Option<&KubernetesPrinter>,
     out: &mut dyn Write,
 ) -> Result<bool, Failure> {
-    look.allows::<DeletedView<'_, ()>>()?;
+    output.allows::<DeletedView<'_, ()>>()?;
     let rows = Rows::open(database)?;
     super::source::resolve(&rows, request.revision)?;
-    let progress = Progress::until_done(Voice::Ours, "scanning");
+    let progress = Progress::start(Mode::Native, "scanning");
     let found = deleted(&rows, request, &|done, total| progress.update(done, total))?;
     drop(progress);
     warn_compacted(&found, rows.compact_revision());
@@ -59,7 +59,7 @@ pub(in crate::cmd::utl) fn show_deleted(
     }
     let load = &|row: &_| rows.pair(*row).map_err(io::Error::other);
     let view = DeletedView { revision: rows.revision(), load, request, found, printer };
-    look.show(&view, out)?;
+    output.show(&view, out)?;
     Ok(view.has_keys())
 }
 
@@ -67,11 +67,11 @@ pub(in crate::cmd::utl) fn show_deleted_in_wal(
     history: &WalHistory<'_>,
     request: &GetRequest,
     selector: Option<&Selector>,
-    look: &Look,
+    output: &OutputOptions,
     printer: Option<&KubernetesPrinter>,
     out: &mut dyn Write,
 ) -> Result<bool, Failure> {
-    look.allows::<DeletedView<'_, ()>>()?;
+    output.allows::<DeletedView<'_, ()>>()?;
     let all = history
         .deleted(|key| request.keys.contain(key) && selector.is_none_or(|it| it.contains(key)))?;
     let found = arrange(all, request, |change| history.pair(change))?;
@@ -79,6 +79,6 @@ pub(in crate::cmd::utl) fn show_deleted_in_wal(
     let load = &|change: &_| history.pair(change).map_err(io::Error::other);
     warn_unknown(&found.keys, load)?;
     let view = DeletedView { revision: history.revision(), load, request, found, printer };
-    look.show(&view, out)?;
+    output.show(&view, out)?;
     Ok(view.has_keys())
 }

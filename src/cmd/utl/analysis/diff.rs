@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use super::key_file::KeyInput;
-use super::source::{SourceArgs, file_source, native_look, resolve};
+use super::source::{SourceArgs, file_source, native_output, resolve};
 use crate::analysis::{Fetch, NO_PROGRESS, Source, Unmatched};
 use crate::cmd::analysis::{Comparison, DiffFlags, SummaryFormat, warn_if_unmatched};
 use crate::cmd::utl::source::Purpose;
@@ -39,14 +39,14 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Failure> {
             Failure::new(USAGE).with_hint("`ekctl diff FILE` compares a file with a cluster")
         );
     }
-    let format = SummaryFormat::of(native_look(context)?.format)?;
+    let format = SummaryFormat::of(native_output(context)?.format)?;
     let printer = flags.printer(selector.root(), format).map_err(Failure::new)?;
     let [rev_a, rev_b] = flags.revisions();
     let show = |a: &Rows<'_>, b: &Rows<'_>, context: &mut Context| {
         let revisions = [resolve(a, rev_a)?, resolve(b, rev_b)?];
         let sides =
             [Side { rows: a, revision: revisions[0] }, Side { rows: b, revision: revisions[1] }];
-        let progress = Progress::until_done(context.voice, "comparing");
+        let progress = Progress::start(context.mode, "comparing");
         let update = |done, total| progress.update(done, total);
         let diff = diff(sides, &selector, flags.strict, !flags.summary, &update)?;
         let mut unmatched = Unmatched::new(&selector);
@@ -91,7 +91,7 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Failure> {
         _ => inputs[0].read(&source(0), rev_a, purpose, context, |a, context| {
             let last = inputs.len() - 1;
             inputs[last].read(&source(last), rev_b, purpose, context, |b, context| {
-                let progress = Progress::while_printing(context.voice, "comparing");
+                let progress = Progress::start_while_printing(context.mode, "comparing");
                 let update = |done, total| progress.update(done, total);
                 let sides = [a.source(), b.source()];
                 Ok(printer.compare(sides, &selector, &update, format, &mut context.out)?)

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 
 use super::deleted::{FROM_WAL_HINT, NO_WAL, check_from_wal};
 use super::key_file::KeyInput;
-use super::source::{SourceArgs, file_source, native_look, one_input, warn_if_damaged};
+use super::source::{SourceArgs, file_source, native_output, one_input, warn_if_damaged};
 use crate::analysis::seed::KeyFile;
 use crate::analysis::{Selector, SourceError};
 use crate::cmd::Exit;
@@ -27,7 +27,7 @@ pub(in crate::cmd::utl) struct ExportArgs {
 
 pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Failure> {
     let (export, files) = args.flags.prepare(&args.args, 1).map_err(Failure::Args)?;
-    let format = SummaryFormat::of(native_look(context)?.format)?;
+    let format = SummaryFormat::of(native_output(context)?.format)?;
     let path = match args.source.input(one_input("export", &files)?, context)? {
         KeyInput::Database(path) => path,
         KeyInput::File(_) if args.from_wal => return Err(Failure::new(NO_WAL)),

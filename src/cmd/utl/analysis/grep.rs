@@ -1,6 +1,6 @@
 //! `grep`: searches the keys and values of a database.
 
-use super::source::{SourceArgs, native_look};
+use super::source::{SourceArgs, native_output};
 use crate::cmd::Exit;
 use crate::cmd::analysis::{GrepFlags, SummaryFormat};
 use crate::cmd::utl::source::Purpose;
@@ -20,7 +20,7 @@ pub(super) fn run(args: &GrepArgs, context: &mut Context) -> Result<Exit, Failur
 
 fn search(args: &GrepArgs, context: &mut Context) -> Result<Exit, Failure> {
     let (grep, files) = args.flags.prepare(1).map_err(Failure::Args)?;
-    let format = SummaryFormat::of(native_look(context)?.format)?;
+    let format = SummaryFormat::of(native_output(context)?.format)?;
     let [input] = &files[..] else {
         return Err(Failure::new("grep takes a pattern and a file or data directory"));
     };

@@ -2,10 +2,10 @@
 
 use super::deleted::FROM_WAL_HINT;
 use super::key_file::KeyInput;
-use super::source::{SourceArgs, file_source, native_look, one_input};
+use super::source::{SourceArgs, file_source, native_output, one_input};
 use crate::analysis::{KeyHistory, Source};
 use crate::cmd::analysis::{HistoryFlags, HistoryView, KubernetesFormat, Logged};
-use crate::cmd::output::{Format, Look};
+use crate::cmd::output::{Format, OutputOptions};
 use crate::cmd::utl::source::Purpose;
 use crate::cmd::utl::{Context, Failure};
 use crate::cmd::{Exit, Progress};
@@ -25,10 +25,11 @@ pub(in crate::cmd::utl) struct HistoryArgs {
 pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Failure> {
     let (selector, files) = args.flags.selector(1).map_err(Failure::Args)?;
     let as_events = KubernetesFormat::named(&context.write_out).is_some();
-    let look = if as_events { Look::of(Format::Simple) } else { native_look(context)? };
-    look.allows::<HistoryView<'_>>()?;
+    let output =
+        if as_events { OutputOptions::of(Format::Simple) } else { native_output(context)? };
+    output.allows::<HistoryView<'_>>()?;
     let style =
-        &args.flags.style(&selector, &context.write_out, &look, true).map_err(Failure::Args)?;
+        &args.flags.style(&selector, &context.write_out, &output, true).map_err(Failure::Args)?;
     let KeyInput::Database(path) = args.source.input(one_input("history", &files)?, context)?
     else {
         return Err(Failure::new("a key file has no history")
@@ -53,20 +54,21 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Fai
             let logged = |at: usize| {
                 Some(Logged { index: changes[at].index?, outcome_unknown: !changes[at].is_proven })
             };
-            look.show(&HistoryView { history, logged: Some(&logged), style }, &mut context.out)?;
+            output
+                .show(&HistoryView { history, logged: Some(&logged), style }, &mut context.out)?;
             Ok(Exit::Success)
         });
     }
     args.source.open(&path, Purpose::Inspect, context, |rows, context| {
         let source = file_source(rows, 0)?;
-        let progress = Progress::until_done(context.voice, "scanning");
+        let progress = Progress::start(context.mode, "scanning");
         let history = source.changes(&selector, &|done, total| progress.update(done, total))?;
         drop(progress);
         let first = if history.len > 0 { (history.event)(0)?.kv } else { None };
         if history.compact_revision > 0 && first.is_none_or(|pair| pair.version != 1) {
             context.note(FROM_WAL_HINT);
         }
-        look.show(&HistoryView { history, logged: None, style }, &mut context.out)?;
+        output.show(&HistoryView { history, logged: None, style }, &mut context.out)?;
         Ok(Exit::Success)
     })
 }

@@ -48,7 +48,7 @@ impl KeyInput {
         context: &Context,
     ) -> Result<Self, Failure> {
         let options = Options { accepts_json: true, ..context.input_args.options() };
-        let opened = input::open(Path::new(argument), &options, context.voice)?;
+        let opened = input::open(Path::new(argument), &options, context.mode)?;
         let path = opened.path().to_owned();
         let name = opened.name().to_owned();
         context.inputs.borrow_mut().push(opened);

@@ -11,7 +11,7 @@ use serde_json::json;
 
 use super::source::one_input;
 use crate::cmd::analysis::{OutFile, SummaryFormat, parse_delimiter};
-use crate::cmd::output::legible;
+use crate::cmd::output::escape_controls;
 use crate::cmd::utl::{Context, Failure};
 use crate::cmd::{Exit, Progress};
 use crate::inspect::analysis::{Overview, Rows, overview};
@@ -36,13 +36,13 @@ pub(in crate::cmd::utl) struct ReportArgs {
 
 pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Failure> {
     let delimiter = parse_delimiter(&args.delimiter).map_err(Failure::Args)?;
-    let format = SummaryFormat::of(context.look()?.format)?;
+    let format = SummaryFormat::of(context.output()?.format)?;
     let input = one_input("report", &args.args)?;
     let path = context.database(input)?;
     let file = (args.out != Path::new("-")).then(|| OutFile::create(&args.out, html::SIGNATURE));
     let file = file.transpose().map_err(Failure::new)?;
 
-    let progress = Progress::until_done(context.voice, "verifying and scanning");
+    let progress = Progress::start(context.mode, "verifying and scanning");
     let files = Input { path: &path, wal_dir: args.wal_dir.as_deref(), opening: &context.opening };
     let verified = assess(files, None, Depth::AsNeeded).map_err(Failure::CannotTell)?.report;
     let overview = with_steady_database::<_, HistoryError>(&path, &context.opening, |database| {
@@ -85,7 +85,7 @@ pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Fail
     let result =
         json!({"out": name, "bytes": page.len(), "verdict": verdict, "complete": complete});
     format.write(&result, &mut context.out, |_, out| {
-        writeln!(out, "Wrote {} (verify: {verdict})", legible(&name))
+        writeln!(out, "Wrote {} (verify: {verdict})", escape_controls(&name))
     })?;
     Ok(Exit::Success)
 }

@@ -8,10 +8,10 @@ use super::key_file::{KeyInput, StoredKeys};
 use crate::analysis::SourceError;
 use crate::analysis::seed::Verify;
 use crate::cmd::analysis::ChecksumArgs;
-use crate::cmd::output::{Format, Look, legible};
+use crate::cmd::output::{Format, OutputOptions, escape_controls};
 use crate::cmd::utl::source::{Purpose, Source};
 use crate::cmd::utl::{Context, Failure, hints};
-use crate::cmd::{Exit, Output, Voice};
+use crate::cmd::{Exit, Mode, Output};
 use crate::inspect::Opening;
 use crate::inspect::analysis::{FileSource, Rows};
 
@@ -104,8 +104,8 @@ pub(in crate::cmd::utl) fn file_source<'r>(
 }
 
 /// Returns the format that `--write-out` names, including those that etcdutl lacks.
-pub(super) fn native_look(context: &Context) -> Result<Look, Failure> {
-    Format::named_by_us(&context.write_out).map(Look::of).ok_or(Failure::UnknownFormat)
+pub(super) fn native_output(context: &Context) -> Result<OutputOptions, Failure> {
+    Format::named_by_us(&context.write_out).map(OutputOptions::of).ok_or(Failure::UnknownFormat)
 }
 
 /// Opens an input for another tool, as `ekutl` does with `--replay`. The error includes its hint.
@@ -117,7 +117,7 @@ pub(in crate::cmd) fn read_backup<T>(
 ) -> Result<T, String> {
     crate::signals::exit_on_sigbus(Exit::CannotTell.code());
     let mut context = Context {
-        voice: Voice::Ours,
+        mode: Mode::Native,
         write_out: String::new(),
         opening: Opening { temporary: std::env::temp_dir(), ..Opening::default() },
         wait: Duration::ZERO,
@@ -132,8 +132,8 @@ pub(in crate::cmd) fn read_backup<T>(
     });
     result.map_err(|failure| {
         let hint = hints::hint(&failure, &context).map(|hint| format!("\nhint: {hint}"));
-        let text = failure.text(Voice::Ours) + &hint.unwrap_or_default();
-        legible(&context.display(&text)).into_owned()
+        let text = failure.text(Mode::Native) + &hint.unwrap_or_default();
+        escape_controls(&context.display(&text)).into_owned()
     })
 }
 

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 
 use super::key_file::KeyInput;
-use super::source::{SourceArgs, native_look, one_input};
+use super::source::{SourceArgs, native_output, one_input};
 use crate::cmd::analysis::{LiveTop, QueryArgs, SummaryFormat, count, tables, warn_empty};
 use crate::cmd::output::humanize;
 use crate::cmd::utl::source::Purpose;
@@ -24,7 +24,7 @@ pub(in crate::cmd::utl) struct TopArgs {
 
 pub(super) fn run(args: &TopArgs, context: &mut Context) -> Result<Exit, Failure> {
     let (query, files) = args.query.query(&args.args, 1).map_err(Failure::Args)?;
-    let format = SummaryFormat::of(native_look(context)?.format)?;
+    let format = SummaryFormat::of(native_output(context)?.format)?;
     let path = match args.source.input(one_input("top", &files)?, context)? {
         KeyInput::Database(path) => path,
         KeyInput::File(file) => {
@@ -33,7 +33,7 @@ pub(super) fn run(args: &TopArgs, context: &mut Context) -> Result<Exit, Failure
         }
     };
     let found = args.source.open(&path, Purpose::Inspect, context, |rows, context| {
-        let progress = Progress::until_done(context.voice, "scanning");
+        let progress = Progress::start(context.mode, "scanning");
         Ok(top(rows, &query, &|done, total| progress.update(done, total))?)
     })?;
     if found.usage.total.revisions == 0 {

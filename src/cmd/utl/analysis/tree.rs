@@ -1,6 +1,6 @@
 //! `tree`: shows the keys of a database as a directory tree.
 
-use super::source::{SourceArgs, native_look, one_input};
+use super::source::{SourceArgs, native_output, one_input};
 use crate::cmd::Exit;
 use crate::cmd::analysis::{Tree, TreeFlags};
 use crate::cmd::utl::source::Purpose;
@@ -16,13 +16,13 @@ pub(in crate::cmd::utl) struct TreeArgs {
 
 pub(super) fn run(args: &TreeArgs, context: &mut Context) -> Result<Exit, Failure> {
     let (selector, files) = args.flags.selector(1).map_err(Failure::Args)?;
-    let look = native_look(context)?;
-    look.allows::<Tree>()?;
+    let output = native_output(context)?;
+    output.allows::<Tree>()?;
     let input = args.source.input(one_input("tree", &files)?, context)?;
     let revision = args.flags.revision();
     let tree = input.read(&args.source, revision, Purpose::Inspect, context, |keys, _| {
         Ok(args.flags.read(keys.source(), &selector)?)
     })?;
-    look.show(&tree, &mut context.out)?;
+    output.show(&tree, &mut context.out)?;
     Ok(Exit::Success)
 }

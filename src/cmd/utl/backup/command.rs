@@ -6,7 +6,7 @@ use std::path::Path;
 use super::{list, prune, restore};
 use crate::backup::{Backup, Error};
 use crate::cmd::analysis::SummaryFormat;
-use crate::cmd::compat::cobra::BEYOND;
+use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::input::environment;
 use crate::cmd::utl::{Context, Failure};
 use crate::cmd::{Exit, Progress};
@@ -23,7 +23,7 @@ enum Command {
     /// Show the revisions and times that can be restored
     #[command(
         override_usage = "list [options] <location>",
-        next_help_heading = BEYOND,
+        next_help_heading = NATIVE_ONLY,
         after_help = "Exit codes: 0 if all files are present, 1 if not or if --max-age or --strict \
                       fails, 2 if the backup cannot be read.",
         after_long_help = "  ekutl backup list s3://backups/etcd --max-age 1m"
@@ -35,7 +35,7 @@ enum Command {
     /// result to `ekutl snapshot restore` or `etcdutl snapshot restore`.
     #[command(
         override_usage = "restore [options] <location> --out <file>",
-        next_help_heading = BEYOND,
+        next_help_heading = NATIVE_ONLY,
         after_long_help = "  ekutl backup restore /var/backups/etcd --to-time '2m ago' --out before.db\n  \
                            ekutl backup restore s3://backups/etcd --to-rev 4711 --out before.db"
     )]
@@ -43,7 +43,7 @@ enum Command {
     /// Replay the backup, and compare it with hashes from the server
     #[command(
         override_usage = "verify [options] <location>",
-        next_help_heading = BEYOND,
+        next_help_heading = NATIVE_ONLY,
         after_help = "Exit codes: 0 if the backup is sound, 1 if it is damaged, 2 if it cannot be read.",
         after_long_help = "  ekutl backup verify /var/backups/etcd"
     )]
@@ -55,7 +55,7 @@ enum Command {
     /// reached a higher revision.
     #[command(
         override_usage = "prune [options] <location>",
-        next_help_heading = BEYOND,
+        next_help_heading = NATIVE_ONLY,
         after_long_help = "  ekutl backup prune /var/backups/etcd --keep-for 7d --dry-run"
     )]
     Prune(prune::PruneArgs),
@@ -121,13 +121,13 @@ pub(super) fn with_progress<T>(
     work: impl FnOnce(&dyn Fn(u64, u64)) -> Result<T, Error>,
 ) -> Result<T, Failure> {
     let _cleanup = TerminationHook::install(crate::input::remove_all_before_exit);
-    let progress = Progress::until_done(context.voice, activity);
+    let progress = Progress::start(context.mode, activity);
     work(&|done, total| progress.update(done, total)).map_err(Failure::new)
 }
 
 pub(in crate::cmd::utl) fn run(args: &BackupArgs, context: &mut Context) -> Result<Exit, Failure> {
-    let look = context.look().map_err(|failure| failure.with_exit(Exit::Unsupported))?;
-    let format = SummaryFormat::of(look.format)?;
+    let output = context.output().map_err(|failure| failure.with_exit(Exit::Unsupported))?;
+    let format = SummaryFormat::of(output.format)?;
     // Exit code 1 is a verdict of `list` and `verify`.
     let no_verdict = |failure: Failure| match failure {
         Failure::Args(_) => failure,

@@ -7,7 +7,7 @@ use super::command::{SourceArgs, VerifyArgs, with_progress};
 use crate::backup::{Listing, Time};
 use crate::cmd::Exit;
 use crate::cmd::analysis::{SummaryFormat, count};
-use crate::cmd::output::{humanize, legible};
+use crate::cmd::output::{escape_controls, humanize};
 use crate::cmd::period::parse_period;
 use crate::cmd::utl::{Context, Failure};
 
@@ -81,7 +81,7 @@ fn write_text(listing: &Listing, out: &mut dyn Write) -> io::Result<()> {
             out,
             "{} ({}, {})",
             chain.name,
-            legible(&chain.reason),
+            escape_controls(&chain.reason),
             humanize(chain.size_bytes)
         )?;
         writeln!(out, "  revisions  {} to {}", range.first_revision, range.last_revision)?;
@@ -109,7 +109,7 @@ fn write_text(listing: &Listing, out: &mut dyn Write) -> io::Result<()> {
     let incidents = listing.incidents.iter().map(ToString::to_string);
     for text in incidents.chain(listing.displaced.clone()) {
         if !listing.problems.contains(&text) {
-            writeln!(out, "incident: {}", legible(&text))?;
+            writeln!(out, "incident: {}", escape_controls(&text))?;
         }
     }
     match listing.current_at {

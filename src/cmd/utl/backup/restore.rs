@@ -7,7 +7,7 @@ use super::command::{SourceArgs, with_progress};
 use crate::backup::{Target, is_url};
 use crate::cmd::Exit;
 use crate::cmd::analysis::{SummaryFormat, count};
-use crate::cmd::output::{humanize, legible};
+use crate::cmd::output::{escape_controls, humanize};
 use crate::cmd::period::{parse_period, parse_time};
 use crate::cmd::utl::{Context, Failure};
 use crate::shell::quote_path;
@@ -71,7 +71,7 @@ pub(super) fn run(
         writeln!(
             out,
             "Wrote {}: {}, {} since the snapshot, {}",
-            legible(&quote_path(path)),
+            escape_controls(&quote_path(path)),
             humanize(restored.size_bytes),
             count(restored.changes, "change"),
             count(restored.leases as u64, "lease"),

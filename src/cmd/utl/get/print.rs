@@ -7,7 +7,7 @@ use super::{Context, Failure, GetArgs};
 use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::deleted::DeletedView;
 use crate::cmd::analysis::{Get, KubernetesFormat, KubernetesPrinter, get_hints};
-use crate::cmd::output::{Format, Look, RangeWriter, write_count};
+use crate::cmd::output::{Format, OutputOptions, RangeWriter, write_count};
 use crate::cmd::utl::analysis::{file_source, show_deleted, show_deleted_in_wal};
 use crate::inspect::analysis::Rows;
 use crate::inspect::{self, Database, GetRequest, HistoryError, Keys};
@@ -24,7 +24,7 @@ pub(super) struct Origin {
 }
 
 pub(super) struct Printer {
-    look: Look,
+    output: OutputOptions,
     kubernetes: Option<KubernetesPrinter>,
     /// Whether a person reads the output.
     terminal: bool,
@@ -75,7 +75,7 @@ impl Printer {
         });
         let (hex, value_only, keys_only) = (args.hex, args.print_value_only, args.keys_only);
         Ok(Self {
-            look: Look {
+            output: OutputOptions {
                 format: if kubernetes.is_some() { Format::Simple } else { format },
                 hex,
                 value_only,
@@ -95,7 +95,7 @@ impl Printer {
         out: &mut dyn Write,
     ) -> Result<bool, Failure> {
         let selector = self.selector.as_ref();
-        show_deleted_in_wal(history, request, selector, &self.look, self.kubernetes.as_ref(), out)
+        show_deleted_in_wal(history, request, selector, &self.output, self.kubernetes.as_ref(), out)
     }
 
     /// Prints the keys of any source. Returns whether any was found.
@@ -109,9 +109,9 @@ impl Printer {
         let all = Selector::all();
         let selector = self.selector.as_ref().unwrap_or(&all);
         let printer = self.kubernetes.as_ref();
-        let get = Get { selector, request, header, look: self.look, printer };
+        let get = Get { selector, request, header, output: self.output, printer };
         if self.deleted {
-            self.look.allows::<DeletedView<'_, ()>>()?;
+            self.output.allows::<DeletedView<'_, ()>>()?;
             return Ok(get.write_deleted(source, out)?);
         }
         Ok(get.write_live(source, out)?)
@@ -137,7 +137,7 @@ impl Printer {
             return self.print_source(&source, request, header, out);
         }
         if self.deleted {
-            return show_deleted(database, request, &self.look, self.kubernetes.as_ref(), out);
+            return show_deleted(database, request, &self.output, self.kubernetes.as_ref(), out);
         }
         let found = inspect::get(database, request).map_err(|error| match error {
             HistoryError::OutOfRange(error) => {
@@ -160,7 +160,7 @@ impl Printer {
             raft_term: origin.term.unwrap_or(found.term),
         };
         if request.count_only {
-            write_count(found.count, Some(&header), &self.look, out)?;
+            write_count(found.count, Some(&header), &self.output, out)?;
             return Ok(found.count > 0);
         }
         if self.terminal && found.count == 0 {
@@ -170,7 +170,7 @@ impl Printer {
             });
         }
         let mut has_keys = false;
-        let mut writer = RangeWriter::begin(self.look, Some(&header), out)?;
+        let mut writer = RangeWriter::begin(self.output, Some(&header), out)?;
         found.each(|pair| {
             has_keys = true;
             let written = match &self.kubernetes {

@@ -12,7 +12,7 @@ use super::salvage::Written;
 use super::{Context, Exit, Failure};
 use crate::client::prefix_end;
 use crate::cmd::compat::cobra;
-use crate::cmd::output::{Format, Look, Show, stderr, table};
+use crate::cmd::output::{Format, OutputOptions, Show, stderr, table};
 use crate::cmd::{Progress, password};
 use crate::pb::authpb::Permission;
 use crate::recovery::auth::{self, AuthListing};
@@ -32,7 +32,7 @@ enum Command {
     /// Includes changes that are only in the WAL. Never prints password hashes.
     #[command(
         override_usage = "show [options] <data-dir|file>",
-        next_help_heading = cobra::BEYOND,
+        next_help_heading = cobra::NATIVE_ONLY,
         after_help = "Exit codes: 0 on success, 1 if damage makes the list incomplete, 2 if the \
              input cannot be read.",
         after_long_help = "  ekutl auth show backup.db"
@@ -44,7 +44,7 @@ enum Command {
     /// the password takes effect when you restore the snapshot.
     #[command(
         override_usage = "reset-root [options] <data-dir|file> --out <file>",
-        next_help_heading = cobra::BEYOND,
+        next_help_heading = cobra::NATIVE_ONLY,
         after_help = "Exit codes: 0 if the snapshot was written, 2 if not.",
         after_long_help = "  ekutl auth reset-root /var/lib/etcd --out unlocked.db"
     )]
@@ -52,7 +52,7 @@ enum Command {
 }
 
 #[derive(Debug, clap::Args)]
-#[command(next_help_heading = cobra::BEYOND)]
+#[command(next_help_heading = cobra::NATIVE_ONLY)]
 struct ResetRootArgs {
     /// Snapshot file to create (required)
     #[arg(long, value_name = "string")]
@@ -69,12 +69,12 @@ pub(super) fn run(args: &AuthArgs, context: &mut Context) -> Result<Exit, Failur
 }
 
 fn show(source: &SourceArgs, context: &mut Context) -> Result<Exit, Failure> {
-    let look = common::look::<AuthListing>(context)?;
+    let output = common::output::<AuthListing>(context)?;
     let path = source.unpack(context)?;
-    let progress = Progress::until_done(context.voice, "reading");
+    let progress = Progress::start(context.mode, "reading");
     let listing = auth::list(source.input(&path, context)).map_err(common::failure)?;
     drop(progress);
-    context.show(&look, &listing)?;
+    context.show(&output, &listing)?;
     if listing.partial {
         context.note(
             "warning: the input is damaged, so this list may be incomplete; run `ekutl doctor`",
@@ -86,7 +86,7 @@ fn show(source: &SourceArgs, context: &mut Context) -> Result<Exit, Failure> {
 
 fn reset_root(args: &ResetRootArgs, context: &mut Context) -> Result<Exit, Failure> {
     let out = common::required_out(args.out.as_deref())?;
-    let look = common::look::<Written>(context)?;
+    let output = common::output::<Written>(context)?;
     if args.source.argument()? == Path::new("-") {
         return Err(Failure::Args(
             "the password is read from stdin, so the input must be a file or directory".into(),
@@ -96,7 +96,7 @@ fn reset_root(args: &ResetRootArgs, context: &mut Context) -> Result<Exit, Failu
     let password = new_password().map_err(|error| {
         Failure::new(format!("cannot read the new password: {error}")).with_exit(Exit::CannotTell)
     })?;
-    let progress = Progress::until_done(context.voice, "copying");
+    let progress = Progress::start(context.mode, "copying");
     let mut report = auth::reset_root(args.source.input(&path, context), out, &password)
         .map_err(common::failure)?;
     drop(progress);
@@ -104,7 +104,7 @@ fn reset_root(args: &ResetRootArgs, context: &mut Context) -> Result<Exit, Failu
         "root has the new password in this snapshot; apply it with `ekutl snapshot restore`".into(),
     );
     let written = Written::new(out, report, context);
-    context.show(&look, &written)?;
+    context.show(&output, &written)?;
     Ok(Exit::Success)
 }
 
@@ -123,7 +123,7 @@ fn new_password() -> io::Result<Vec<u8>> {
 impl Show for AuthListing {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let state = if self.enabled { "enabled" } else { "disabled" };
         writeln!(out, "Auth is {state} (auth revision {}).", self.revision)?;
         if self.users.is_empty() && self.roles.is_empty() {
@@ -154,7 +154,7 @@ impl Show for AuthListing {
         table::list(out, &["role", "access", "keys"], &rows)
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let permission = |grant: &Permission| {
             json!({
                 "type": grant.perm_type().as_str_name(),

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use super::{Context, Exit, Failure};
-use crate::cmd::output::{Look, Show, fit, legible};
+use crate::cmd::output::{OutputOptions, Show, escape_controls, fit};
 use crate::recovery::{Error, Input};
 
 const LINE_WIDTH: usize = 100;
@@ -80,11 +80,11 @@ pub(super) fn required_out(out: Option<&Path>) -> Result<&Path, Failure> {
 }
 
 /// Returns the output format, and rejects an unsupported one before any work is done.
-pub(super) fn look<T: Show>(context: &Context) -> Result<Look, Failure> {
+pub(super) fn output<T: Show>(context: &Context) -> Result<OutputOptions, Failure> {
     // Exit code 1 is a result of these commands, so no failure may use it.
-    let look = context.look().map_err(|failure| failure.with_exit(Exit::Unsupported))?;
-    look.allows::<T>().map_err(Failure::Format)?;
-    Ok(look)
+    let output = context.output().map_err(|failure| failure.with_exit(Exit::Unsupported))?;
+    output.allows::<T>().map_err(Failure::Format)?;
+    Ok(output)
 }
 
 pub(super) fn failure(error: Error) -> Failure {
@@ -94,7 +94,7 @@ pub(super) fn failure(error: Error) -> Failure {
 /// Writes `text` after `prefix`, escaped and wrapped with a hanging indent.
 pub(super) fn paragraph(out: &mut dyn Write, prefix: &str, text: &str) -> io::Result<()> {
     let width = fit::terminal_width().map_or(LINE_WIDTH, |width| width.min(LINE_WIDTH));
-    fit::paragraph(out, prefix, &legible(text), width)
+    fit::paragraph(out, prefix, &escape_controls(text), width)
 }
 
 /// Writes a heading and its items, unless there are none.

@@ -7,7 +7,7 @@ use super::common::{self, SourceArgs, abridge, paragraph, section};
 use super::{Context, Exit, Failure};
 use crate::cmd::Progress;
 use crate::cmd::compat::cobra;
-use crate::cmd::output::{Format, Look, Show, humanize, legible, table};
+use crate::cmd::output::{Format, OutputOptions, Show, escape_controls, humanize, table};
 use crate::recovery::{
     ClusterDiagnosis, Diagnosis, EtcdVersion, Start, Step, compare_members, diagnose,
 };
@@ -16,7 +16,7 @@ use crate::recovery::{
 const MAX_ITEMS: usize = 3;
 
 #[derive(Debug, clap::Args)]
-#[command(next_help_heading = cobra::BEYOND)]
+#[command(next_help_heading = cobra::NATIVE_ONLY)]
 pub(in crate::cmd::utl) struct DoctorArgs {
     /// etcd version to check for, 3.4 to 3.8 (default: the version that wrote the data)
     #[arg(long, value_name = "string")]
@@ -41,16 +41,16 @@ pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Fail
     if arguments.len() > 1 || args.quorum_lost {
         return compare(args, &arguments, version, context);
     }
-    let look = look(context)?;
+    let output = output(context)?;
     let path = args.source.unpack(context)?;
     let archive = context.is_unpacked(&path).then_some(args.source.argument()?);
-    let progress = Progress::until_done(context.voice, "diagnosing");
+    let progress = Progress::start(context.mode, "diagnosing");
     let mut diagnosis =
         diagnose(args.source.input(&path, context), version, archive).map_err(common::failure)?;
     drop(progress);
     diagnosis.path = context.name_of(&path).display().to_string();
     context.name_inputs(diagnosis.causes.iter_mut().chain(&mut diagnosis.warnings));
-    show(&look, &diagnosis, context)?;
+    show(&output, &diagnosis, context)?;
     Ok(match (diagnosis.damaged, diagnosis.start) {
         (false, Start::Starts) if !diagnosis.is_inconclusive => Exit::Success,
         (false, Start::Starts | Start::Unknown) => Exit::CannotTell,
@@ -64,7 +64,7 @@ fn compare(
     version: Option<EtcdVersion>,
     context: &mut Context,
 ) -> Result<Exit, Failure> {
-    let look = look(context)?;
+    let output = output(context)?;
     let paths = arguments.iter().map(|argument| args.source.unpack_one(argument, context));
     let paths = paths.collect::<Result<Vec<_>, _>>()?;
     let mut inputs = Vec::new();
@@ -80,13 +80,13 @@ fn compare(
             context.is_unpacked(path).then_some(*argument),
         ));
     }
-    let progress = Progress::until_done(context.voice, "comparing");
+    let progress = Progress::start(context.mode, "comparing");
     let mut diagnosis =
         compare_members(&inputs, version, args.quorum_lost).map_err(common::failure)?;
     drop(progress);
     let causes = diagnosis.members.iter_mut().flat_map(|member| &mut member.causes);
     context.name_inputs(causes.chain(&mut diagnosis.warnings));
-    show(&look, &diagnosis, context)?;
+    show(&output, &diagnosis, context)?;
     Ok(match (diagnosis.has_problem(), diagnosis.is_incomplete) {
         (true, _) => Exit::Error,
         (false, true) => Exit::CannotTell,
@@ -95,28 +95,28 @@ fn compare(
 }
 
 /// Accepts the formats of `ekctl doctor`.
-fn look(context: &Context) -> Result<Look, Failure> {
+fn output(context: &Context) -> Result<OutputOptions, Failure> {
     match Format::named_by_us(&context.write_out) {
-        Some(format @ (Format::Ndjson | Format::Yaml)) => Ok(Look::of(format)),
-        Some(Format::Grid) => Ok(Look::of(Format::Simple)),
-        _ => common::look::<Diagnosis>(context),
+        Some(format @ (Format::Ndjson | Format::Yaml)) => Ok(OutputOptions::of(format)),
+        Some(Format::Grid) => Ok(OutputOptions::of(Format::Simple)),
+        _ => common::output::<Diagnosis>(context),
     }
 }
 
-fn show(look: &Look, report: &impl Show, context: &mut Context) -> Result<(), Failure> {
-    if !matches!(look.format, Format::Ndjson | Format::Yaml) {
-        return context.show(look, report);
+fn show(output: &OutputOptions, report: &impl Show, context: &mut Context) -> Result<(), Failure> {
+    if !matches!(output.format, Format::Ndjson | Format::Yaml) {
+        return context.show(output, report);
     }
     let mut json = Vec::new();
-    report.json(look, &mut json)?;
-    Ok(look.convert_report(&json, &mut context.out)?)
+    report.json(output, &mut json)?;
+    Ok(output.convert_report(&json, &mut context.out)?)
 }
 
 impl Show for Diagnosis {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        writeln!(out, "{}: {}", legible(&self.path), self.verdict)?;
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        writeln!(out, "{}: {}", escape_controls(&self.path), self.verdict)?;
         let outcome = match self.start {
             Start::Starts if self.damaged => "would start, despite the damage",
             Start::Starts => "would start",
@@ -140,7 +140,7 @@ impl Show for Diagnosis {
         write_steps(out, &self.steps)
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         Ok(serde_json::to_writer(out, self)?)
     }
 }
@@ -148,7 +148,7 @@ impl Show for Diagnosis {
 impl Show for ClusterDiagnosis {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let headings =
             ["directory", "member", "state", "term", "last index", "applied", "revision"];
         let rows = self.members.iter().map(|member| {
@@ -173,7 +173,7 @@ impl Show for ClusterDiagnosis {
         write_steps(out, &self.steps)
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         Ok(serde_json::to_writer(out, self)?)
     }
 }
@@ -187,7 +187,7 @@ fn write_steps(out: &mut dyn Write, steps: &[Step]) -> io::Result<()> {
         for part in [step].into_iter().chain(&step.then) {
             paragraph(out, &prefix, &part.description)?;
             for command in &part.commands {
-                writeln!(out, "       {}", legible(command))?;
+                writeln!(out, "       {}", escape_controls(command))?;
             }
             prefix = " ".repeat(prefix.len());
         }

@@ -18,7 +18,7 @@ pub(super) enum Command {
     /// Given the data directories of several members, compares them and says which to keep.
     #[command(
         override_usage = "doctor [options] <data-dir|file> [data-dir...]",
-        next_help_heading = cobra::BEYOND,
+        next_help_heading = cobra::NATIVE_ONLY,
         after_help = "Exit codes: 0 if the data is undamaged and etcd would start, 1 if not, 2 if \
              that cannot be determined.",
         after_long_help = "  ekutl doctor /var/lib/etcd\n  ekutl doctor data --etcd-version 3.7\n  \
@@ -32,7 +32,7 @@ pub(super) enum Command {
     /// Restore the result with "ekutl snapshot restore".
     #[command(
         override_usage = "salvage [options] <data-dir|file> --out <file>",
-        next_help_heading = cobra::BEYOND,
+        next_help_heading = cobra::NATIVE_ONLY,
         after_help = "Exit codes: 0 if the result is complete, 1 if it is partial or unverified, \
              2 if nothing was recovered.",
         after_long_help = "  ekutl salvage /var/lib/etcd --out recovered.db\n  \
@@ -43,7 +43,7 @@ pub(super) enum Command {
     /// List users and roles, or reset the root password, without a server
     #[command(
         override_usage = "auth <subcommand>",
-        next_help_heading = cobra::BEYOND,
+        next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl auth show /var/lib/etcd"
     )]
     Auth(auth::AuthArgs),

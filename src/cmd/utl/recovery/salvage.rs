@@ -7,7 +7,7 @@ use super::common::{self, SourceArgs, abridge, paragraph, section};
 use super::{Context, Exit, Failure};
 use crate::cmd::Progress;
 use crate::cmd::compat::cobra;
-use crate::cmd::output::{Format, Look, Show, legible};
+use crate::cmd::output::{Format, OutputOptions, Show, escape_controls};
 use crate::recovery::{
     KeyList, ListedKey, REVISION_BUMP, Revisions, SalvageOptions, SalvageReport, UncommittedWrite,
     salvage,
@@ -19,7 +19,7 @@ use crate::text;
 const MAX_ITEMS: usize = 10;
 
 #[derive(Debug, clap::Args)]
-#[command(next_help_heading = cobra::BEYOND)]
+#[command(next_help_heading = cobra::NATIVE_ONLY)]
 pub(in crate::cmd::utl) struct SalvageArgs {
     /// Snapshot file to create (required)
     #[arg(long, value_name = "string")]
@@ -57,7 +57,7 @@ pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Fai
         })
     };
     let etcd_version = args.etcd_version.as_deref().map(parse).transpose()?;
-    let look = common::look::<Written>(context)?;
+    let output = common::output::<Written>(context)?;
     let path = args.source.unpack(context)?;
     let unpack = |base| context.input(base).map_err(|failure| failure.with_exit(Exit::CannotTell));
     let bases = args.base.iter().map(unpack).collect::<Result<_, _>>()?;
@@ -67,12 +67,12 @@ pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Fai
         include_uncommitted: args.include_uncommitted,
         etcd_version,
     };
-    let progress = Progress::until_done(context.voice, "salvaging");
+    let progress = Progress::start(context.mode, "salvaging");
     let report =
         salvage(args.source.input(&path, context), out, &options).map_err(common::failure)?;
     drop(progress);
     let written = Written::new(out, report, context);
-    context.show(&look, &written)?;
+    context.show(&output, &written)?;
     Ok(if written.complete { Exit::Success } else { Exit::Error })
 }
 
@@ -136,18 +136,18 @@ impl Written {
         if report.needs_bump {
             command += &format!(" --bump-revision {REVISION_BUMP} --mark-compacted");
         }
-        writeln!(out, "    {}", legible(&command))
+        writeln!(out, "    {}", escape_controls(&command))
     }
 }
 
 impl Show for Written {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let report = &self.report;
         let SalvageReport { revision, keys, leases, users, roles, rows, .. } = report;
         let auth = if report.auth_enabled { "enabled" } else { "disabled" };
-        writeln!(out, "{}: {}", legible(&self.out), self.headline())?;
+        writeln!(out, "{}: {}", escape_controls(&self.out), self.headline())?;
         writeln!(
             out,
             "revision {revision}, keys {keys}, leases {leases}, users {users}, roles {roles}, auth \
@@ -203,7 +203,7 @@ impl Show for Written {
         self.write_next_step(out)
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         Ok(serde_json::to_writer(out, self)?)
     }
 }

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::super::context::describe_unapplied;
-use super::{Context, Failure, Voice};
+use super::{Context, Failure, Mode};
 use crate::cmd::input::describe_truncation;
 use crate::cmd::utl::source::{self, Purpose};
 use crate::inspect::{self, OpenError, Opening};
@@ -25,7 +25,7 @@ impl Source {
     ) -> Result<Self, Failure> {
         let path = context.input(input)?;
         // The restore itself reports these cases with etcdutl's messages.
-        if context.voice == Voice::Original || !path.exists() {
+        if context.mode == Mode::Compat || !path.exists() {
             return Ok(Self { path, replayed: None });
         }
         inspect::expect_database(&path)?;
@@ -39,7 +39,7 @@ impl Source {
     /// Replaces an error with its cause. A truncated file or a wrong file also has no hash.
     pub(super) fn explain(&self, error: RestoreError, context: &Context) -> Failure {
         use RestoreError::{Db, Hash, NoHash};
-        if context.voice == Voice::Original || !matches!(error, NoHash | Hash { .. } | Db(_)) {
+        if context.mode == Mode::Compat || !matches!(error, NoHash | Hash { .. } | Db(_)) {
             return error.into();
         }
         if let Some(message) = describe_truncation(&self.path) {

@@ -4,7 +4,7 @@ use etcdkit::cmd::output::endpoint::{Hash, Hashes, Health, Healths, Status, Stat
 use etcdkit::cmd::output::lease::{Revoked, TimeToLive};
 use etcdkit::cmd::output::member::Changed;
 use etcdkit::cmd::output::permission::{RoleView, UserView};
-use etcdkit::cmd::output::{Format, Look, Note, Show};
+use etcdkit::cmd::output::{Format, Note, OutputOptions, Show};
 use etcdkit::pb::authpb::{Permission, permission};
 use etcdkit::pb::etcdserverpb::response_op::Response;
 use etcdkit::pb::etcdserverpb::*;
@@ -15,7 +15,7 @@ const HEX: bool = true;
 
 fn render<T: Show>(answer: &T, format: Format, hex: bool) -> String {
     let mut out = Vec::new();
-    let look = Look { hex, ..Look::of(format) };
+    let look = OutputOptions { hex, ..OutputOptions::of(format) };
     match look.show(answer, &mut out) {
         Ok(()) => String::from_utf8(out).unwrap(),
         Err(error) => format!("error: {error}"),
@@ -83,7 +83,7 @@ fn range_matches_etcdctl() {
 #[test]
 fn value_only_omits_the_keys() {
     let mut out = Vec::new();
-    let look = Look { value_only: true, ..Look::of(Format::Simple) };
+    let look = OutputOptions { value_only: true, ..OutputOptions::of(Format::Simple) };
     look.show(&range(), &mut out).unwrap();
     assert_eq!(out, b"bar2\n");
 }
@@ -92,7 +92,7 @@ fn value_only_omits_the_keys() {
 fn protobuf_output_is_only_the_message() {
     use prost::Message;
     let mut out = Vec::new();
-    let look = Look { hex: true, ..Look::of(Format::Protobuf) };
+    let look = OutputOptions { hex: true, ..OutputOptions::of(Format::Protobuf) };
     look.show(&range(), &mut out).unwrap();
     assert_eq!(RangeResponse::decode(&out[..]).unwrap(), range());
 }

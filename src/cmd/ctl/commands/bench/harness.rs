@@ -11,7 +11,8 @@ use crate::client::{self, Client};
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::load::{Samples, Turns, drive, locally, raise_open_file_limit};
-use crate::cmd::ctl::session::{Context, Session, complain, diagnose_no_leader};
+use crate::cmd::ctl::session::{Context, Session, diagnose_no_leader};
+use crate::cmd::output::write_stderr;
 
 /// The clients of a benchmark and their session.
 pub(super) struct Harness {
@@ -82,15 +83,15 @@ impl Harness {
                 let why = diagnose_no_leader(&self.session.client, timeout).await;
                 let why = why.map_or_else(String::new, |why| format!(" ({why})"));
                 let timeout = GoDuration::from(timeout);
-                complain(&format!("note: no request has succeeded after {timeout}{why}\n"));
+                write_stderr(&format!("note: no request has succeeded after {timeout}{why}\n"));
             }
         };
-        let (mut late, mut said) = (std::pin::pin!(late), false);
+        let (mut late, mut has_warned) = (std::pin::pin!(late), false);
         loop {
             tokio::select! {
                 biased;
                 () = &mut work => break,
-                () = &mut late, if !said => said = true,
+                () = &mut late, if !has_warned => has_warned = true,
                 _ = second.tick(), if terminal => progress(&samples.borrow(), total),
                 interrupt = tokio::signal::ctrl_c(), if !stopped => {
                     if interrupt.is_ok() {
@@ -125,7 +126,7 @@ impl Harness {
         let failed =
             loads.iter().any(|load| load.samples.requests == 0 && !load.samples.errors.is_empty());
         let loads = Loads { loads, sample: shared.sample, precise: shared.precise };
-        context.show(&self.session.look, &loads)?;
+        context.show(&self.session.output, &loads)?;
         if failed {
             Err(Failure::error("every request failed; the report lists the causes"))
         } else {

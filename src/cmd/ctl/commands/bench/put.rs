@@ -111,9 +111,9 @@ fn hash(harness: &Harness, context: &mut Context) -> Result<(), Failure> {
         "\nhash of all keys\n  endpoint  {endpoint}\n  hash      {}\n  took      {took}\n  db size   {size}\n",
         hash.hash
     );
-    match harness.session.look.format {
+    match harness.session.output.format {
         crate::cmd::output::Format::Simple => context.out.write_all(text.as_bytes())?,
-        _ => crate::cmd::ctl::session::complain(&text),
+        _ => crate::cmd::output::write_stderr(&text),
     }
     Ok(())
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde_json::{Value, json};
 
 use crate::cmd::ctl::load::{Samples, Second};
-use crate::cmd::output::{Format, Look, Show};
+use crate::cmd::output::{Format, OutputOptions, Show};
 
 const PERCENTILES: [f64; 9] = [10.0, 25.0, 50.0, 75.0, 90.0, 95.0, 99.0, 99.9, 99.99];
 const ROWS: u32 = 12;
@@ -39,7 +39,7 @@ pub(super) struct Loads {
 impl Show for Loads {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         for (at, load) in self.loads.iter().enumerate() {
             if at > 0 {
                 out.write_all(b"\n")?;
@@ -49,7 +49,7 @@ impl Show for Loads {
         Ok(())
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let loads: Vec<Value> = self.loads.iter().map(json_load).collect();
         write!(out, "{}", json!({ "loads": loads }))
     }
@@ -275,8 +275,8 @@ mod tests {
 
     use super::*;
 
-    fn look(format: Format) -> Look {
-        Look::of(format)
+    fn output(format: Format) -> OutputOptions {
+        OutputOptions::of(format)
     }
 
     fn load() -> Load {
@@ -294,7 +294,7 @@ mod tests {
     fn text_report_has_the_expected_layout() {
         let mut out = Vec::new();
         let loads = Loads { loads: vec![load()], sample: true, precise: false };
-        look(Format::Simple).show(&loads, &mut out).unwrap();
+        output(Format::Simple).show(&loads, &mut out).unwrap();
         let text = String::from_utf8(out).unwrap();
         for line in [
             "clients       10 on 2 connections",
@@ -311,7 +311,7 @@ mod tests {
     fn json_report_has_the_expected_fields() {
         let mut out = Vec::new();
         let loads = Loads { loads: vec![load()], sample: false, precise: false };
-        look(Format::Json).show(&loads, &mut out).unwrap();
+        output(Format::Json).show(&loads, &mut out).unwrap();
         let read: Value = serde_json::from_slice(&out).unwrap();
         let load = &read["loads"][0];
         assert_eq!(load["requests"], 100);

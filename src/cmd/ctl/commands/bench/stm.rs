@@ -11,8 +11,8 @@ use super::keys::{key, random};
 use super::{Harness, Shared, Turns, locally};
 use crate::client::{Client, Error, Isolation, Mutex, RecipeError, Session, Stm, transact};
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Context, complain};
-use crate::cmd::output::Format;
+use crate::cmd::ctl::session::Context;
+use crate::cmd::output::{Format, write_stderr};
 use crate::pb::v3lockpb::{LockRequest, UnlockRequest};
 
 /// The lock name that etcd's benchmark uses.
@@ -142,9 +142,9 @@ pub(super) fn run(args: &StmArgs, context: &mut Context) -> Result<(), Failure> 
     harness.show(&args.shared, vec![load], context)?;
     let conflicts = tries.get().saturating_sub(done);
     let text = format!("\nconflicts: {conflicts} transactions were retried\n");
-    match harness.session.look.format {
+    match harness.session.output.format {
         Format::Simple => context.out.write_all(text.as_bytes())?,
-        _ => complain(&text),
+        _ => write_stderr(&text),
     }
     Ok(())
 }

@@ -16,7 +16,8 @@ use super::keys::{check, key, random};
 use super::{Harness, Samples, Shared, Turns, drive, locally};
 use crate::client::{Client, Error, WatchError, Watcher};
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Context, complain};
+use crate::cmd::ctl::session::Context;
+use crate::cmd::output::write_stderr;
 use crate::pb::etcdserverpb::{PutRequest, RangeRequest, WatchCreateRequest};
 
 /// How long to wait for the next event before giving up on the rest.
@@ -292,7 +293,7 @@ async fn put_all(
     let came = arrivals.came.get();
     if came < expected && !turns.stopped() {
         let silent = EVENT_TIMEOUT.as_secs();
-        complain(&format!(
+        write_stderr(&format!(
             "warning: received {came} of {expected} events, then none for {silent} s\n"
         ));
     }

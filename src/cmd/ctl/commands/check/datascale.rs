@@ -15,7 +15,7 @@ use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::load::{Bar, Samples, Turns, drive, locally};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::quote::quote;
-use crate::cmd::{Exit, Voice};
+use crate::cmd::{Exit, Mode};
 use crate::pb::etcdserverpb::PutRequest;
 
 /// The number of keys and of clients for each workload size.
@@ -30,7 +30,7 @@ pub(super) fn run(args: &DatascaleArgs, context: &mut Context) -> Result<(), Fai
     let prefix = args.prefix.as_bytes().to_vec();
     let (session, clients) = clients(count, context)?;
     if is_used(&prefix, &session)? {
-        return Err(Failure::with(Exit::InvalidInput, used(&prefix, session.voice)));
+        return Err(Failure::with(Exit::InvalidInput, used(&prefix, session.mode)));
     }
     let before = memory(&session, "before", context)?;
     writeln!(
@@ -41,7 +41,7 @@ pub(super) fn run(args: &DatascaleArgs, context: &mut Context) -> Result<(), Fai
     )?;
     context.out.flush()?;
     let turns = Rc::new(Turns::new(limit, 0));
-    let samples = Rc::new(RefCell::new(Samples::begin_in(session.voice)));
+    let samples = Rc::new(RefCell::new(Samples::begin_in(session.mode)));
     let bar = Rc::new(Bar::new(limit));
     let (under, counted) = (prefix.clone(), bar.clone());
     let put = async move |client: &Client, _turn: u64| {
@@ -70,8 +70,8 @@ pub(super) fn run(args: &DatascaleArgs, context: &mut Context) -> Result<(), Fai
     Ok(())
 }
 
-fn used(prefix: &[u8], voice: Voice) -> String {
-    let tool = if voice == Voice::Ours { "ekctl" } else { "etcdctl" };
+fn used(prefix: &[u8], mode: Mode) -> String {
+    let tool = if mode == Mode::Native { "ekctl" } else { "etcdctl" };
     let mut quoted = Vec::new();
     quote(&mut quoted, prefix);
     let (quoted, prefix) = (String::from_utf8_lossy(&quoted), String::from_utf8_lossy(prefix));
@@ -83,11 +83,11 @@ fn used(prefix: &[u8], voice: Voice) -> String {
 fn memory(session: &Session, when: &str, context: &mut Context) -> Result<f64, Failure> {
     let endpoint = session.client.endpoints().swap_remove(0);
     let client = session.client.at(&endpoint);
-    let said = match session.block_on(client.metrics()) {
-        Err(error) => Err(format!("fetch error: {}", words(&error, Voice::Ours))),
+    let message = match session.block_on(client.metrics()) {
+        Err(error) => Err(format!("fetch error: {}", words(&error, Mode::Native))),
         Ok(page) => resident(&page),
     };
-    match said {
+    match message {
         Ok(bytes) if bytes != 0.0 => return Ok(bytes),
         Ok(_) => {}
         Err(text) => writeln!(context.out, "{text}")?,

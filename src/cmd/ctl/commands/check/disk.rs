@@ -10,7 +10,7 @@ use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::load::Samples;
 use crate::cmd::ctl::session::Context;
-use crate::cmd::output::{Format, Look, Show};
+use crate::cmd::output::{Format, OutputOptions, Show};
 use crate::maintain::{DiskTimings, Probe, measure};
 
 /// etcd's recommended limit for the 99th percentile of sync latency.
@@ -52,8 +52,8 @@ struct Report {
 pub(super) fn run(args: &DiskArgs, context: &mut Context) -> Result<(), Failure> {
     let format =
         Format::named_by_us(&context.globals.write_out).ok_or_else(Failure::unknown_format)?;
-    let look = Look::of(format);
-    look.allows::<Report>()?;
+    let output = OutputOptions::of(format);
+    output.allows::<Report>()?;
     if args.size == 0 || args.size > 64 << 20 || args.count == 0 {
         return Err(Failure::args(
             "--size must be between 1 byte and 64 MiB, and --count at least 1",
@@ -71,7 +71,7 @@ pub(super) fn run(args: &DiskArgs, context: &mut Context) -> Result<(), Failure>
         return Err(Failure::with(Exit::Interrupted, "interrupted before the first append"));
     }
     let report = Report::of(args, &pace);
-    look.show(&report, &mut context.out)?;
+    output.show(&report, &mut context.out)?;
     match report.verdict() {
         Verdict::Good | Verdict::Slow => Ok(()),
         Verdict::TooSlow => Err(Failure::Quiet(Exit::Error)),
@@ -150,7 +150,7 @@ fn millis(seconds: f64) -> f64 {
 impl Show for Report {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(
             out,
             "{}: {} appends of {} bytes in {:.1} s, {:.0} a second",
@@ -185,7 +185,7 @@ impl Show for Report {
         }
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let of = |samples: &Samples| {
             let mut map: serde_json::Map<String, serde_json::Value> = SHARES
                 .iter()
@@ -241,8 +241,8 @@ mod tests {
     #[test]
     fn report_has_the_expected_layout() {
         let mut out = Vec::new();
-        let look = Look::of(Format::Simple);
-        look.show(&report(Duration::from_millis(2)), &mut out).unwrap();
+        let output = OutputOptions::of(Format::Simple);
+        output.show(&report(Duration::from_millis(2)), &mut out).unwrap();
         assert_eq!(
             String::from_utf8(out).unwrap(),
             "/d: 200 appends of 2300 bytes in 2.0 s, 100 a second\n\

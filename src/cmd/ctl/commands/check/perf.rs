@@ -17,7 +17,7 @@ use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::load::{Bar, Samples, Turns, drive, locally};
 use crate::cmd::ctl::session::Context;
 use crate::cmd::quote::quote;
-use crate::cmd::{Exit, Voice};
+use crate::cmd::{Exit, Mode};
 use crate::pb::etcdserverpb::PutRequest;
 
 /// The puts per second and the number of clients for each workload size.
@@ -34,10 +34,10 @@ pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Failure>
     let prefix = args.prefix.as_bytes().to_vec();
     let (session, clients) = clients(count, context)?;
     if is_used(&prefix, &session)? {
-        return Err(Failure::with(Exit::InvalidInput, used(&prefix, session.voice)));
+        return Err(Failure::with(Exit::InvalidInput, used(&prefix, session.mode)));
     }
     let turns = Rc::new(Turns::for_time(Duration::from_secs(SECONDS), limit));
-    let samples = Rc::new(RefCell::new(Samples::begin_in(session.voice)));
+    let samples = Rc::new(RefCell::new(Samples::begin_in(session.mode)));
     let bar = Bar::new(SECONDS);
     let under = prefix.clone();
     let put = async move |client: &Client, _turn: u64| {
@@ -61,7 +61,7 @@ pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Failure>
         }
         Ok(_) => {}
         Err(error) => {
-            let error = words(&error, session.voice);
+            let error = words(&error, session.mode);
             writeln!(context.out, "FAIL: Cleanup failed during key deletion: ERROR({error})")?;
         }
     }
@@ -96,8 +96,8 @@ async fn until_interrupt(load: impl Future<Output = ()>, bar: &Bar, turns: &Turn
     }
 }
 
-fn used(prefix: &[u8], voice: Voice) -> String {
-    let tool = if voice == Voice::Ours { "ekctl" } else { "etcdctl" };
+fn used(prefix: &[u8], mode: Mode) -> String {
+    let tool = if mode == Mode::Native { "ekctl" } else { "etcdctl" };
     let mut quoted = Vec::new();
     quote(&mut quoted, prefix);
     let (quoted, prefix) = (String::from_utf8_lossy(&quoted), String::from_utf8_lossy(prefix));
@@ -179,9 +179,9 @@ mod tests {
     #[test]
     fn a_prefix_with_keys_names_the_tool_that_was_called() {
         assert_eq!(
-            used(b"/p\n/", Voice::Original),
+            used(b"/p\n/", Mode::Compat),
             "prefix \"/p\\n/\" has keys. Delete with 'etcdctl del --prefix /p\n/' first"
         );
-        assert!(used(b"/p/", Voice::Ours).contains("'ekctl del"));
+        assert!(used(b"/p/", Mode::Native).contains("'ekctl del"));
     }
 }

@@ -9,7 +9,8 @@ use crate::cmd::config::{self, readable};
 use crate::cmd::ctl::args;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::globals::Globals;
-use crate::cmd::ctl::session::{Context, complain};
+use crate::cmd::ctl::session::Context;
+use crate::cmd::output::write_stderr;
 
 /// Collects the connection flags. `add` holds the password options of `context add`.
 pub(super) fn collect(
@@ -126,10 +127,10 @@ fn report_unsaved(context: &Context) {
         let is_output = matches!(flag, "debug" | "hex" | "write-out");
         match (is_output, context.inherited.is_given(flag)) {
             (true, true) => {
-                complain(&format!("note: --{flag} is not a connection flag and is not saved\n"))
+                write_stderr(&format!("note: --{flag} is not a connection flag and is not saved\n"))
             }
             (false, false) if config::variable(&variable).is_some() => {
-                complain(&format!("note: {variable} is not saved; pass --{flag} to save it\n"));
+                write_stderr(&format!("note: {variable} is not saved; pass --{flag} to save it\n"));
             }
             _ => {}
         }

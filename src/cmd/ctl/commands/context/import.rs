@@ -10,7 +10,7 @@ use crate::cmd::config::contexts::ClusterContext;
 use crate::cmd::config::{self, readable};
 use crate::cmd::ctl::args;
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::complain;
+use crate::cmd::output::write_stderr;
 
 const DEFAULT_ENDPOINT: &str = "https://127.0.0.1:2379";
 
@@ -72,7 +72,7 @@ impl Distribution {
             let urls = ["listen-client-urls", "advertise-client-urls"];
             let found = urls.iter().find_map(|name| local_endpoint(setting(&manifest, name)?));
             cluster.endpoints.push(found.unwrap_or_else(|| {
-                complain(&format!(
+                write_stderr(&format!(
                     "note: found no client URL in {}; assuming {DEFAULT_ENDPOINT}\n",
                     path.display()
                 ));

@@ -7,13 +7,13 @@ use serde_json::Value;
 use crate::cmd::config::contexts::{ClusterContext, Contexts};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
-use crate::cmd::output::{Format, Look, Show, json, table};
+use crate::cmd::output::{Format, OutputOptions, Show, json, table};
 
 /// Prints `answer`. These commands never call `configure`, so the format is validated here.
 pub(super) fn show<T: Show>(answer: &T, context: &mut Context) -> Result<(), Failure> {
     let format =
         Format::named_by_us(&context.globals.write_out).ok_or_else(Failure::unknown_format)?;
-    context.show(&Look::of(format), answer)
+    context.show(&OutputOptions::of(format), answer)
 }
 
 pub(super) struct List<'a>(pub(super) &'a Contexts);
@@ -37,13 +37,13 @@ impl List<'_> {
 impl Show for List<'_> {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json, Format::Table];
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         self.rows()
             .iter()
             .try_for_each(|row| writeln!(out, "{:1} {}, {}, {}", row[0], row[1], row[2], row[3]))
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let current = self.0.current.as_ref();
         let all: Vec<_> = self.0.contexts.iter().collect();
         json::list(out, &all, |out, (name, context)| {
@@ -91,12 +91,12 @@ impl Details<'_> {
 impl Show for Details<'_> {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "name: {}", self.name)?;
         self.rows().iter().try_for_each(|(key, value)| writeln!(out, "{key}: {value}"))
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             object.always_text("name", self.name)?;
             for (key, value) in self.rows() {
@@ -117,8 +117,8 @@ mod tests {
         let chosen =
             ClusterContext { password: Some("s3cret".into()), ..ClusterContext::default() };
         let mut out = Vec::new();
-        let look = Look::of(Format::Simple);
-        look.show(&Details { name: "a", chosen: &chosen }, &mut out).unwrap();
+        let output = OutputOptions::of(Format::Simple);
+        output.show(&Details { name: "a", chosen: &chosen }, &mut out).unwrap();
         assert_eq!(String::from_utf8(out).unwrap(), "name: a\npassword: \"***\"\n");
     }
 }

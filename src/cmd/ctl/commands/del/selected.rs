@@ -55,7 +55,7 @@ pub(super) fn run(
     {
         let text =
             format!("the Kubernetes root of {} is ambiguous, so nothing was deleted", escape(&key));
-        return Err(Failure::error(text).hint(session.voice, "set the root with --k8s-root"));
+        return Err(Failure::error(text).hint(session.mode, "set the root with --k8s-root"));
     }
     if args.dry_run {
         note(format_args!("{} would be deleted", count(keys, "key")));
@@ -78,12 +78,12 @@ pub(super) fn run(
         delete(batch, args.prev_kv, &mut all, session).map_err(|failure| match all.deleted {
             0 => failure,
             done => failure.hint(
-                session.voice,
+                session.mode,
                 &format!("{done} of {keys} keys were deleted; run the command again for the rest"),
             ),
         })?;
     }
-    context.show(&session.look, &all)
+    context.show(&session.output, &all)
 }
 
 /// Warns if `--resource` matches resources of one name in several API groups.
@@ -144,7 +144,7 @@ fn delete(
         RequestOp { request: Some(Request::RequestDeleteRange(range)) }
     };
     let txn = TxnRequest { success: scopes.iter().map(operation).collect(), ..Default::default() };
-    let reply = session.block_on(session.call("KV/Txn", session.patient().txn(txn)))?;
+    let reply = session.block_on(session.call("KV/Txn", session.client_with_timeout().txn(txn)))?;
     all.header = reply.header;
     for response in reply.responses {
         if let Some(Response::ResponseDeleteRange(range)) = response.response {

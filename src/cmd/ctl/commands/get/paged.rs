@@ -4,7 +4,7 @@ use crate::client::{Client, RangeReader};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::{Look, RangeWriter};
+use crate::cmd::output::{OutputOptions, RangeWriter};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::RangeRequest;
 
@@ -12,7 +12,7 @@ use crate::pb::etcdserverpb::RangeRequest;
 pub(crate) async fn show(
     request: RangeRequest,
     page_size: u64,
-    look: Look,
+    output: OutputOptions,
     client: &Client,
     session: &Session,
     context: &mut Context,
@@ -23,7 +23,7 @@ pub(crate) async fn show(
     let mut chunk = session.call("KV/Range", reader.next()).await?;
     let out = &mut context.out;
     let header = chunk.as_ref().and_then(|chunk| chunk.header.as_ref());
-    let mut writer = RangeWriter::begin(look, header, out)?;
+    let mut writer = RangeWriter::begin(output, header, out)?;
     let mut has_keys = false;
     while let Some(pairs) = chunk.map(|chunk| chunk.kvs) {
         has_keys |= !pairs.is_empty();

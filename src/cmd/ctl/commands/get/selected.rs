@@ -6,7 +6,7 @@ use crate::cmd::analysis::Get;
 use crate::cmd::analysis::deleted::DeletedView;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::Look;
+use crate::cmd::output::OutputOptions;
 use crate::inspect::{Between, GetRequest, Keys, Order, SortBy};
 use crate::ops::analysis::ClusterSource;
 use crate::pb::etcdserverpb::RangeRequest;
@@ -18,18 +18,18 @@ pub(super) fn show(
     range: &RangeRequest,
     selector: Option<Selector>,
     deleted: bool,
-    look: Look,
+    output: OutputOptions,
     session: &Session,
     context: &mut Context,
 ) -> Result<bool, Failure> {
     if deleted {
-        look.allows::<DeletedView<'_, usize>>()?;
+        output.allows::<DeletedView<'_, usize>>()?;
     }
     let selector = &selector.unwrap_or_else(|| enclosing(range));
     let explain = |error| session.explain_read(error, selector);
     let serializable = range.serializable && !deleted;
     let source = ClusterSource::open_with(
-        session.patient(),
+        session.client_with_timeout(),
         &session.runtime,
         selector,
         range.revision,
@@ -37,7 +37,7 @@ pub(super) fn show(
     )
     .map_err(explain)?;
     let printer = context.kubernetes.as_ref();
-    let get = Get { selector, request: &request(range), header: source.header(), look, printer };
+    let get = Get { selector, request: &request(range), header: source.header(), output, printer };
     let write = if deleted { Get::write_deleted } else { Get::write_live };
     write(&get, &source, &mut context.out).map_err(explain)
 }

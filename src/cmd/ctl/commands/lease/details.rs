@@ -29,10 +29,11 @@ struct Lease {
 
 pub(super) fn list(context: &mut Context) -> Result<(), Failure> {
     let session = context.connect()?;
-    let (format, client) = (SummaryFormat::of(session.look.format)?, session.patient());
+    let (format, client) =
+        (SummaryFormat::of(session.output.format)?, session.client_with_timeout());
     let leases = session.block_on(session.call("Lease/LeaseLeases", read_all(&client)));
     let leases = leases.map_err(|failure| failure.with_exit(Exit::BadConnection))?;
-    if session.look.format == Format::Ndjson {
+    if session.output.format == Format::Ndjson {
         return Ok(leases
             .iter()
             .try_for_each(|lease| writeln!(context.out, "{}", json!(lease)))?);

@@ -9,7 +9,7 @@ use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::output::printable_bytes;
-use crate::cmd::output::{Format, Look, Show, json, table};
+use crate::cmd::output::{Format, OutputOptions, Show, json, table};
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest};
 use crate::pb::mvccpb::KeyValue;
@@ -38,7 +38,7 @@ pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Failur
     };
     let session = context.connect_for::<Contenders>()?;
     let found = session.block_on(async {
-        let client = session.patient();
+        let client = session.client_with_timeout();
         let key = if prefix.is_empty() { vec![0] } else { prefix.clone() };
         let request = RangeRequest {
             key: key.into(),
@@ -58,7 +58,7 @@ pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Failur
         }
         Ok::<_, Failure>(found)
     })?;
-    context.show(&session.look, &Contenders(found))
+    context.show(&session.output, &Contenders(found))
 }
 
 /// Returns the lease that holds the lock `name`, if any.
@@ -127,14 +127,14 @@ impl Contender {
 impl Show for Contenders {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json, Format::Table];
 
-    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         for each in &self.0 {
             writeln!(out, "{}", each.row().join(", "))?;
         }
         Ok(())
     }
 
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::list(out, &self.0, |out, each| {
             json::object(out, |object| {
                 object.bytes("name", &each.name)?;
@@ -191,8 +191,8 @@ mod tests {
             [(5, "held".to_owned()), (3, "waiting 1".to_owned()), (4, "held".to_owned())]
         );
         let mut out = Vec::new();
-        let look = Look::of(Format::Simple);
-        look.show(&Contenders(found), &mut out).unwrap();
+        let output = OutputOptions::of(Format::Simple);
+        output.show(&Contenders(found), &mut out).unwrap();
         assert!(out.starts_with(b"a, held, 5, 0s, 7, \n"));
     }
 }

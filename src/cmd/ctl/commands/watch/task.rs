@@ -10,8 +10,8 @@ use crate::analysis::Selector;
 use crate::client::{Client, WatchError, Watcher};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::exec;
-use crate::cmd::ctl::session::complain;
 use crate::cmd::output::kv::event_name;
+use crate::cmd::output::write_stderr;
 use crate::pb::etcdserverpb::{RangeRequest, WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::{Event, event::EventType};
 
@@ -68,7 +68,7 @@ impl Task {
                 Ok(None) => return Ok(()),
                 Ok(Some(response)) => self.deliver(response).await?,
                 Err(WatchError::Compacted { wanted, compacted, .. }) if self.resync => {
-                    complain(&format!(
+                    write_stderr(&format!(
                         "note: revisions {wanted} to {} were compacted; printing the current keys, without the deletions in that gap\n",
                         compacted - 1
                     ));

@@ -17,7 +17,7 @@ use sha2::{Digest, Sha256};
 use crate::analysis::TreeNode;
 use crate::cmd::analysis::escape;
 use crate::cmd::analysis::tables::{self, Cell, Table, shorten};
-use crate::cmd::output::legible;
+use crate::cmd::output::escape_controls;
 use crate::cmd::utl::analysis::top::figures;
 use crate::inspect::analysis::{Overview, Top};
 use crate::inspect::verify::Finding;
@@ -124,7 +124,7 @@ impl Page<'_> {
         if let (Some(first), Some(last)) = (text.find('"'), text.rfind('"')) {
             text.replace_range(first..=last, "[bytes omitted]");
         }
-        shorten(legible(&text).into_owned(), MAX_MESSAGE_CHARS)
+        shorten(escape_controls(&text).into_owned(), MAX_MESSAGE_CHARS)
     }
 
     fn findings_table(&self) -> Table {

@@ -5,23 +5,23 @@ use std::path::Path;
 
 /// The mode of a tool, selected by the name under which it was started.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Voice {
+pub(crate) enum Mode {
     /// Native mode: etcdkit's help, errors, timeouts and extra commands.
-    Ours,
+    Native,
     /// Compatibility mode: the tool behaves like its etcd counterpart.
-    Original,
+    Compat,
 }
 
-impl Voice {
+impl Mode {
     /// Selects compatibility mode if the file name is `bbolt` or starts with `etcd`.
-    pub fn of(argv0: &OsStr) -> Self {
+    pub(crate) fn of(argv0: &OsStr) -> Self {
         let name = Path::new(argv0).file_name().unwrap_or(argv0).to_string_lossy();
-        if name.starts_with("etcd") || name == "bbolt" { Self::Original } else { Self::Ours }
+        if name.starts_with("etcd") || name == "bbolt" { Self::Compat } else { Self::Native }
     }
 
     /// In native mode, makes messages escape control characters if stderr is a terminal.
     pub(crate) fn prepare_stderr(self) {
-        if self == Self::Ours {
+        if self == Self::Native {
             crate::cmd::output::escape_stderr();
         }
     }
@@ -33,13 +33,13 @@ mod tests {
 
     #[test]
     fn program_name_selects_the_mode() {
-        for (argv0, voice) in [
-            ("/usr/bin/etcdctl", Voice::Original),
-            ("etcd-dump-logs", Voice::Original),
-            ("./ekctl", Voice::Ours),
-            ("/opt/etcd/ek-dump-db", Voice::Ours),
+        for (argv0, mode) in [
+            ("/usr/bin/etcdctl", Mode::Compat),
+            ("etcd-dump-logs", Mode::Compat),
+            ("./ekctl", Mode::Native),
+            ("/opt/etcd/ek-dump-db", Mode::Native),
         ] {
-            assert_eq!(Voice::of(OsStr::new(argv0)), voice, "{argv0}");
+            assert_eq!(Mode::of(OsStr::new(argv0)), mode, "{argv0}");
         }
     }
 }
