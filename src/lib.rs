@@ -49,6 +49,7 @@ pub mod client;
 #[doc(hidden)]
 pub mod cmd;
 pub mod data_dir;
+mod diagnostic;
 pub mod disk;
 mod duration;
 #[doc(hidden)]

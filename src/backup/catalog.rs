@@ -9,6 +9,7 @@ use super::chain::{Chain, misplaced, missing};
 use super::error::finding;
 use super::format::{self, Header, LATEST, PRUNED_BEFORE, chain_number, kind};
 use super::storage::{self, Environment, Store};
+use crate::diagnostic::Diagnostic;
 use crate::disk::parent_of;
 
 /// The chains at one location.
@@ -35,7 +36,7 @@ pub(super) fn read_pruned_before(store: &dyn Store, newest: u64) -> Result<u64, 
         // The file can be as old as a chain, so its KMS key can be disabled too.
         Err(error) if error.is_permanent() => {
             store.list("")?;
-            return Err(Error::Damaged(error.to_string().replace('\n', "; ")));
+            return Err(Error::damaged(error.to_string().replace('\n', "; ")));
         }
         content => content?,
     };
@@ -133,11 +134,13 @@ impl Backup {
                 .chains
                 .retain(|chain| chain.name == *wanted || wanted.parse() == Ok(chain.number));
             if backup.chains.len() != 1 {
-                return Err(Error::Invalid(format!(
-                    "{wanted:?} does not name one chain of {}\n\
-                     hint: `ekutl backup list` shows the names",
-                    root.display()
-                )));
+                return Err(Error::invalid(
+                    Diagnostic::new(format!(
+                        "{wanted:?} does not name one chain of {}",
+                        root.display()
+                    ))
+                    .hint("`ekutl backup list` shows the names"),
+                ));
             }
         }
         Ok(backup)
@@ -228,6 +231,7 @@ impl Backup {
     /// Adds the last restorable revision to an error about damage in the chain at `index`.
     pub(super) fn explain(&self, error: Error, index: usize) -> Error {
         let Error::Damaged(problem) = error else { return error };
+        let problem = problem.to_string();
         let mut best: Option<(&Chain, Header)> = None;
         for chain in self.chains[..=index].iter().rev() {
             // An earlier chain of the same history can end later.
@@ -242,7 +246,7 @@ impl Backup {
             }
             let intact = match chain.scan(&|_, _| {}) {
                 Ok(extent) => extent.intact,
-                Err(error) => return Error::Damaged(format!("{problem}; {error}")),
+                Err(error) => return Error::damaged(format!("{problem}; {error}")),
             };
             let reached = best.as_ref().map(|(_, found)| found.state.revision);
             if let Some(head) = intact.filter(|head| Some(head.state.revision) > reached) {
@@ -250,12 +254,12 @@ impl Backup {
             }
         }
         if let Some((chain, head)) = best {
-            return Error::Damaged(with_last_restorable(&problem, chain, head.state.revision));
+            return Error::damaged(with_last_restorable(&problem, chain, head.state.revision));
         }
-        Error::Damaged(format!(
-            "{problem}; there is no restorable revision before it\n\
-             hint: `ekutl backup verify` checks every chain"
-        ))
+        Error::damaged(
+            Diagnostic::new(format!("{problem}; there is no restorable revision before it"))
+                .hint("`ekutl backup verify` checks every chain"),
+        )
     }
 }
 
@@ -274,19 +278,16 @@ fn chain_names(
 }
 
 fn no_backup(root: &Path) -> Error {
-    Error::Invalid(format!(
-        "found no backup at {}\nhint: give the location that `ekctl backup run` writes to",
-        root.display()
-    ))
+    Error::invalid(
+        Diagnostic::new(format!("found no backup at {}", root.display()))
+            .hint("give the location that `ekctl backup run` writes to"),
+    )
 }
 
 /// Adds to `problem` what can be restored instead.
-pub(super) fn with_last_restorable(problem: &str, chain: &Chain, revision: i64) -> String {
-    format!(
-        "{problem}; the last restorable revision is {revision}\n\
-         hint: run `ekutl backup restore` with --chain {} --to-rev {revision}",
-        chain.name
-    )
+pub(super) fn with_last_restorable(problem: &str, chain: &Chain, revision: i64) -> Diagnostic {
+    Diagnostic::new(format!("{problem}; the last restorable revision is {revision}"))
+        .hint(format!("run `ekutl backup restore` with --chain {} --to-rev {revision}", chain.name))
 }
 
 /// Returns whether a chain never got its head, as opposed to having lost it.

@@ -50,7 +50,7 @@ impl ChangeFile {
     /// Returns the error for rows that cannot be read.
     pub(super) fn corrupt(&self) -> Error {
         let name = changes_name(&self.header.origin.name, self.header.sequence);
-        Error::Damaged(format!("{name} is truncated or corrupt"))
+        Error::damaged(format!("{name} is truncated or corrupt"))
     }
 }
 
@@ -62,11 +62,11 @@ pub(super) struct Extent {
 }
 
 pub(super) fn missing(name: &str) -> Error {
-    Error::Damaged(format!("{name} is missing"))
+    Error::damaged(format!("{name} is missing"))
 }
 
 pub(super) fn misplaced(name: &str) -> Error {
-    Error::Damaged(format!("{name} has the content of another file"))
+    Error::damaged(format!("{name} has the content of another file"))
 }
 
 impl Chain {
@@ -125,7 +125,7 @@ impl Chain {
         match self.store.list("") {
             Ok(_) => {
                 let cause = error.to_string().replace('\n', "; ");
-                Error::Damaged(format!("{} cannot be read: {cause}", self.name))
+                Error::damaged(format!("{} cannot be read: {cause}", self.name))
             }
             Err(error) => error,
         }
@@ -154,13 +154,13 @@ impl Chain {
     }
 
     pub(super) fn head(&self) -> Result<&Header, Error> {
-        let problem = || Error::Damaged(self.end_problem.clone().unwrap_or_default());
+        let problem = || Error::damaged(self.end_problem.clone().unwrap_or_default());
         self.head.as_ref().ok_or_else(problem)
     }
 
     /// Like [`Chain::head`], but fails unless that is certainly the end.
     pub(super) fn end(&self) -> Result<&Header, Error> {
-        self.end_problem.clone().map_or_else(|| self.head(), |problem| Err(Error::Damaged(problem)))
+        self.end_problem.clone().map_or_else(|| self.head(), |problem| Err(Error::damaged(problem)))
     }
 
     pub(super) fn file(&self, sequence: u64) -> Result<ChangeFile, Error> {
@@ -232,7 +232,7 @@ impl Chain {
         let (origin, name) = (&self.head()?.origin, format!("{}/{SNAPSHOT}", self.name));
         let stored = self.store.open(&name).map_err(|error| self.confine(error))?;
         let (stored, _) = stored.ok_or_else(|| missing(&name))?;
-        let damaged = || Error::Damaged(format!("{name} is truncated or corrupt"));
+        let damaged = || Error::damaged(format!("{name} is truncated or corrupt"));
         let source = Source { stored, bytes: 0, failed: false };
         let mut decoder = zstd::Decoder::new(source).map_err(Error::io(&name))?;
         let (mut verifier, mut buffer) = (Verifier::default(), vec![0; 256 << 10]);

@@ -3,19 +3,20 @@
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
+use crate::diagnostic::Diagnostic;
 use crate::{bolt, client, disk, inspect};
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Error {
     /// The request cannot be met, and a retry would not help.
     #[error("{0}")]
-    Invalid(String),
+    Invalid(Diagnostic),
     /// A revision or a time can mean different data in two chains.
     #[error("{0}")]
-    Ambiguous(String),
+    Ambiguous(Diagnostic),
     /// A stored file is missing or has the wrong content.
     #[error("{0}")]
-    Damaged(String),
+    Damaged(Diagnostic),
     /// A store expresses the class of the failure as the source's kind. See [`Error::is_permanent`].
     #[error("{name}: {source}")]
     Io { name: String, source: io::Error },
@@ -36,6 +37,18 @@ pub(crate) enum Error {
 }
 
 impl Error {
+    pub(super) fn invalid(diagnostic: impl Into<Diagnostic>) -> Self {
+        Self::Invalid(diagnostic.into())
+    }
+
+    pub(super) fn ambiguous(diagnostic: impl Into<Diagnostic>) -> Self {
+        Self::Ambiguous(diagnostic.into())
+    }
+
+    pub(super) fn damaged(diagnostic: impl Into<Diagnostic>) -> Self {
+        Self::Damaged(diagnostic.into())
+    }
+
     /// Returns a function that adds `name` to an I/O error.
     pub(super) fn io(name: impl ToString) -> impl FnOnce(io::Error) -> Self {
         move |source| Self::Io { name: name.to_string(), source }
@@ -109,7 +122,7 @@ database_errors!(
 /// Separates damage, which is a finding, from a failure to look.
 pub(super) fn finding<T>(result: Result<T, Error>) -> Result<Result<T, String>, Error> {
     match result {
-        Err(Error::Damaged(problem)) => Ok(Err(problem)),
+        Err(Error::Damaged(problem)) => Ok(Err(problem.to_string())),
         other => other.map(Ok),
     }
 }

@@ -9,6 +9,7 @@ use sha2::{Digest, Sha256};
 
 use super::Error;
 use super::rows::Rows;
+use crate::diagnostic::Diagnostic;
 
 const MAGIC: &[u8] = b"EKBACKUP";
 const VERSION: u32 = 1;
@@ -257,16 +258,18 @@ impl Header {
 
 /// Checks the file `name`, and returns its header and its rows, which are still compressed.
 pub(super) fn decode(name: &str, file: &[u8]) -> Result<(Header, Rows), Error> {
-    let damaged = || Error::Damaged(format!("{name} is truncated or corrupt"));
+    let damaged = || Error::damaged(format!("{name} is truncated or corrupt"));
     let (content, digest) = file.split_last_chunk::<DIGEST_LENGTH>().ok_or_else(damaged)?;
     let rest = content.strip_prefix(MAGIC).filter(|_| Sha256::digest(content)[..] == digest[..]);
     let (version, rest) = rest.and_then(<[u8]>::split_first_chunk).ok_or_else(damaged)?;
     let version = u32::from_be_bytes(*version);
     if version != VERSION {
-        return Err(Error::Invalid(format!(
-            "{name} has format version {version}, and this release reads version {VERSION}\n\
-             hint: upgrade etcdkit"
-        )));
+        return Err(Error::invalid(
+            Diagnostic::new(format!(
+                "{name} has format version {version}, and this release reads version {VERSION}"
+            ))
+            .hint("upgrade etcdkit"),
+        ));
     }
     decode_content(rest).ok_or_else(damaged)
 }

@@ -10,6 +10,7 @@ use std::time::Duration;
 use super::catalog::chain_in;
 use super::format::{LATEST, chain_number};
 use super::{Backup, Environment, Error, OnProgress, RemoteFile, Target, Time, is_url};
+use crate::diagnostic::Diagnostic;
 use crate::disk::AtomicFile;
 use crate::input::{self, Input, Options};
 
@@ -67,7 +68,7 @@ fn parse_target(text: &str) -> Result<Target, Error> {
     match text.parse() {
         Ok(revision) => Ok(Target::Revision(revision)),
         Err(_) if text == "latest" => Ok(Target::Latest),
-        Err(_) => Time::parse(text, Time::now()).map(Target::Time).map_err(Error::Invalid),
+        Err(_) => Time::parse(text, Time::now()).map(Target::Time).map_err(Error::invalid),
     }
 }
 
@@ -92,11 +93,14 @@ fn download(
     let Some(remote) = RemoteFile::new(url, environment)? else { return Ok(None) };
     let Some((mut content, size)) = remote.download()? else { return Ok(None) };
     if size > options.max_bytes {
-        return Err(Error::Invalid(format!(
-            "{} exceeds the limit of {} bytes\nhint: raise the limit with --max-unpacked-size",
-            url.display(),
-            options.max_bytes
-        )));
+        return Err(Error::invalid(
+            Diagnostic::new(format!(
+                "{} exceeds the limit of {} bytes",
+                url.display(),
+                options.max_bytes
+            ))
+            .hint("raise the limit with --max-unpacked-size"),
+        ));
     }
     let path = directory.join(url.file_name().unwrap_or("input".as_ref()));
     let mut copy = || {

@@ -6,6 +6,7 @@ use std::time::Duration;
 use super::chain::Chain;
 use super::format::{Header, SNAPSHOT};
 use super::{Backup, Error, OnProgress, Time};
+use crate::diagnostic::Diagnostic;
 
 /// A recorded time that is further ahead of the current time came from a wrong clock.
 const MAX_CLOCK_LEAD: Duration = Duration::from_secs(60);
@@ -135,10 +136,12 @@ impl Plan<'_> {
             match chain.scan(progress)?.problem {
                 None => intact += 1,
                 Some(problem) if index + 1 == self.kept.len() => {
-                    return Err(Error::Damaged(format!(
-                        "nothing was removed, because the newest chain is damaged: {problem}\n\
-                         hint: start a new chain with `ekctl backup run --once --full`"
-                    )));
+                    return Err(Error::damaged(
+                        Diagnostic::new(format!(
+                            "nothing was removed, because the newest chain is damaged: {problem}"
+                        ))
+                        .hint("start a new chain with `ekctl backup run --once --full`"),
+                    ));
                 }
                 Some(problem) => {
                     let name = &chain.name;

@@ -5,8 +5,9 @@ use super::chain::Chain;
 use super::error::finding;
 use super::format::{Header, Mark, reason};
 use super::{Backup, Error, Time};
+use crate::diagnostic::Diagnostic;
 
-const LIST_HINT: &str = "hint: `ekutl backup list` shows the restorable ranges";
+const LIST_HINT: &str = "`ekutl backup list` shows the restorable ranges";
 
 /// What to restore.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -55,7 +56,7 @@ impl Backup {
     fn end_of(&self, index: usize) -> Result<&Header, Error> {
         let next = match self.chains.get(index + 1) {
             Some(next) => next.head().map(drop),
-            None => self.end_problem.clone().map_or(Ok(()), |problem| Err(Error::Damaged(problem))),
+            None => self.end_problem.clone().map_or(Ok(()), |problem| Err(Error::damaged(problem))),
         };
         next.and(self.chains[index].end()).map_err(|error| self.explain(error, index))
     }
@@ -82,9 +83,10 @@ impl Backup {
                     "it is older than every snapshot".to_owned()
                 }
             };
-            return Err(Error::Invalid(format!(
-                "revision {revision} is not in the backup; {nearest}\n{LIST_HINT}"
-            )));
+            return Err(Error::invalid(
+                Diagnostic::new(format!("revision {revision} is not in the backup; {nearest}"))
+                    .hint(LIST_HINT),
+            ));
         };
         let may_differ = |chain: &&Chain| match &chain.head {
             Some(other) => {
@@ -104,10 +106,13 @@ impl Backup {
         let begun = || self.heads().filter(|(_, head)| head.origin.time <= time.0);
         let Some((index, head)) = begun().next() else {
             let first = self.chains[0].head().map_err(|error| self.explain(error, 0))?;
-            return Err(Error::Invalid(format!(
-                "{time} is before the backup begins at {}\n{LIST_HINT}",
-                Time(first.origin.time)
-            )));
+            return Err(Error::invalid(
+                Diagnostic::new(format!(
+                    "{time} is before the backup begins at {}",
+                    Time(first.origin.time)
+                ))
+                .hint(LIST_HINT),
+            ));
         };
         let stepped = self.heads().find(|(_, head)| {
             head.origin.reason == reason::CLOCK_STEPPED && head.origin.time <= time.0
@@ -149,7 +154,7 @@ impl Backup {
             },
             _ => return Ok(selection),
         };
-        Err(Error::Invalid(with_last_restorable(&problem, chain, revision)))
+        Err(Error::invalid(with_last_restorable(&problem, chain, revision)))
     }
 
     fn time_in(&self, index: usize, time: Time) -> Result<Selection, Error> {
@@ -198,15 +203,17 @@ fn marks_around(chain: &Chain, time: Time) -> Result<(Mark, Option<Mark>, u64), 
             return Ok((*last, next, if is_whole { sequence } else { sequence.saturating_sub(1) }));
         }
     }
-    Err(Error::Damaged(format!("{} has no time for its snapshot", chain.name)))
+    Err(Error::damaged(format!("{} has no time for its snapshot", chain.name)))
 }
 
 fn ambiguous(target: &str, first: &Chain, detail: &str, second: &Chain) -> Error {
     let cause =
         first.end_problem.as_ref().map(|problem| format!(" ({problem})")).unwrap_or_default();
-    Error::Ambiguous(format!(
-        "{target} is ambiguous: it may mean different data in {}{detail}{cause} and {}\n\
-         hint: choose one with `ekutl backup restore --chain`, or append /CHAIN to the location",
-        first.name, second.name
-    ))
+    Error::ambiguous(
+        Diagnostic::new(format!(
+            "{target} is ambiguous: it may mean different data in {}{detail}{cause} and {}",
+            first.name, second.name
+        ))
+        .hint("choose one with `ekutl backup restore --chain`, or append /CHAIN to the location"),
+    )
 }

@@ -22,7 +22,11 @@ impl Backup {
             let compared = match compare(chain, temporary, &progress) {
                 // Such content has a correct checksum, but cannot be replayed.
                 Err(Error::Invalid(problem)) => {
-                    listing.add(chain, Extent { intact: None, problem: Some(problem) }, None);
+                    listing.add(
+                        chain,
+                        Extent { intact: None, problem: Some(problem.to_string()) },
+                        None,
+                    );
                     before += chain.bytes();
                     continue;
                 }

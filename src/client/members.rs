@@ -8,6 +8,7 @@ use futures_util::future::join_all;
 use super::choice::{Standing, majority};
 use super::transport::endpoint::Endpoint;
 use super::{Client, Error};
+use crate::diagnostic::Diagnostic;
 use crate::pb::etcdserverpb::{Member, MemberListRequest, ResponseHeader, StatusResponse};
 
 /// The timeout for probing a member's advertised URLs when one of the client's endpoints already
@@ -20,10 +21,19 @@ type Probe = (String, Result<StatusResponse, Error>);
 /// Why a name or an ID does not select one member.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum SelectError {
-    #[error("no member has the name or ID {wanted:?}\nhint: the members are {members}")]
+    #[error("no member has the name or ID {wanted:?}")]
     Unknown { wanted: String, members: String },
-    #[error("several members have the name {wanted:?}\nhint: use the ID of one: {members}")]
+    #[error("several members have the name {wanted:?}")]
     Ambiguous { wanted: String, members: String },
+}
+
+impl From<SelectError> for Diagnostic {
+    fn from(error: SelectError) -> Self {
+        Self::new(&error).hint(match &error {
+            SelectError::Unknown { members, .. } => format!("the members are {members}"),
+            SelectError::Ambiguous { members, .. } => format!("use the ID of one: {members}"),
+        })
+    }
 }
 
 /// Returns the member with this hexadecimal ID, or else the only one with this name.

@@ -100,6 +100,7 @@ pub use transport::blocking::run_on_thread;
 pub use transport::dial::Peer;
 pub use transport::endpoint::Endpoint;
 pub use transport::proxy::Proxy;
+pub(crate) use transport::tls::NO_CLIENT_CERTIFICATE;
 pub(crate) use watch::{ConnectionId, PinnedWatch};
 pub use watch::{WatchError, Watcher};
 

@@ -1,6 +1,11 @@
 //! Exit codes, as etcd's tools use them.
 
+use std::io::{self, Write};
 use std::process::ExitCode;
+
+use super::cobra::Message;
+use super::output::write_stderr;
+use super::{Error, Mode};
 
 /// The result of a command. The codes match those of etcd's tools.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -48,4 +53,11 @@ impl From<Exit> for ExitCode {
     fn from(exit: Exit) -> Self {
         ExitCode::from(exit.code())
     }
+}
+
+/// Prints a help page or a usage error, and returns its exit code.
+pub(super) fn print_message(message: &Message) -> Exit {
+    let written = io::stdout().write_all(message.stdout.as_bytes());
+    write_stderr(&message.stderr);
+    written.map_or_else(|error| Error::from(error).report(Mode::Native), |()| message.exit)
 }

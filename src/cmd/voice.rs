@@ -37,7 +37,7 @@ impl Voice {
 
 /// Parses a command line without the program name. The error holds the help or message to print.
 pub fn read<C: Tree>(words: &[OsString], voice: Voice, style: &Style) -> Result<Line<C>, Message> {
-    cobra::parse(words, voice.mode(), style)
+    cobra::parse(words, voice.mode(), style).map_err(|rejection| rejection.message)
 }
 
 /// Formats `error` with the usage of the command `name`.

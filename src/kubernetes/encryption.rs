@@ -9,7 +9,7 @@
 use std::fmt;
 use std::fs::File;
 use std::io::Read;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::LazyLock;
 
 use aws_lc_rs::{aead, cipher};
@@ -23,6 +23,7 @@ use serde::{Deserialize, Serialize};
 
 use super::DecodeError;
 use super::raw::RawFields;
+use crate::diagnostic::Diagnostic;
 use crate::text::decode_text;
 
 pub(super) const MAGIC: &[u8] = b"k8s:enc:";
@@ -56,14 +57,17 @@ impl fmt::Display for KeyName {
 
 /// An unusable encryption configuration. The message never quotes a secret.
 #[derive(Debug, thiserror::Error)]
-#[error(
-    "cannot load the encryption configuration {}: {reason}\n\
-     hint: use the file that kube-apiserver's --encryption-provider-config names",
-    path.display()
-)]
-pub(crate) struct ConfigError {
-    path: PathBuf,
-    reason: String,
+#[error("{0}")]
+pub(crate) struct ConfigError(pub(crate) Diagnostic);
+
+impl ConfigError {
+    fn new(path: &Path, reason: &str) -> Self {
+        let text = format!("cannot load the encryption configuration {}: {reason}", path.display());
+        Self(
+            Diagnostic::new(text)
+                .hint("use the file that kube-apiserver's --encryption-provider-config names"),
+        )
+    }
 }
 
 #[derive(Deserialize)]
@@ -175,7 +179,7 @@ impl Keyring {
                 .and_then(|text| Self::parse(&text)),
             Err(error) => Err(error.to_string()),
         };
-        keyring.map_err(|reason| ConfigError { path: path.to_owned(), reason })
+        keyring.map_err(|reason| ConfigError::new(path, &reason))
     }
 
     pub(super) fn parse(text: &str) -> Result<Self, String> {

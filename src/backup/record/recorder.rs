@@ -92,7 +92,7 @@ impl Recorder {
         observer: Box<dyn Observer>,
     ) -> Result<Rc<Self>, Error> {
         if let Some(chain) = chain_in(location) {
-            return Err(Error::Invalid(format!(
+            return Err(Error::invalid(format!(
                 "{chain} is one chain of a backup; give its parent"
             )));
         }
@@ -146,7 +146,7 @@ impl Recorder {
                     return Ok(None);
                 }
                 let late = "stopped before the last changes could be stored";
-                timeout(STOP_TIMEOUT, work).await.map_err(|_| Error::Invalid(late.into()))??
+                timeout(STOP_TIMEOUT, work).await.map_err(|_| Error::invalid(late))??
             }
             head = &mut work => head?,
         };

@@ -12,6 +12,7 @@ use crate::backup::chain::Chain;
 use crate::backup::format::{DISPLACED, Header, Mark, kind};
 use crate::backup::monitor::MAX_READER_SKEW;
 use crate::backup::{Error, Time};
+use crate::diagnostic::Diagnostic;
 
 /// The number of heads that must confirm an old revision. Three can predate our own read: one
 /// that was stored, one that was being uploaded, and one that was being filled.
@@ -136,9 +137,11 @@ pub(super) fn has_lost_location(cluster: &impl Cluster, end: &Header) -> bool {
 }
 
 pub(super) fn shared_location(other: &Header) -> Error {
-    Error::Invalid(format!(
-        "another process records a different cluster (ID {:x}) to this location\n\
-         hint: give each cluster its own location; a restored copy can have the same cluster ID",
-        other.origin.cluster_id
-    ))
+    Error::invalid(
+        Diagnostic::new(format!(
+            "another process records a different cluster (ID {:x}) to this location",
+            other.origin.cluster_id
+        ))
+        .hint("give each cluster its own location; a restored copy can have the same cluster ID"),
+    )
 }

@@ -13,6 +13,7 @@ use super::{OnHistoryChange, Recorder};
 use crate::backup::chain::Chain;
 use crate::backup::format::{Header, reason};
 use crate::backup::{Backup, Error};
+use crate::diagnostic::Diagnostic;
 
 pub(super) struct Survey<'a, C> {
     pub(super) recorder: &'a Recorder,
@@ -216,9 +217,9 @@ impl<C: Cluster> Survey<'_, C> {
             format!("cannot confirm that {endpoint} continues {chain}")
         };
         if self.recorder.settings.on_history_change == OnHistoryChange::Stop {
-            return Err(Error::Invalid(format!(
-                "{problem}\nhint: if this is the right cluster, run the command once with --once \
-                 --on-history-change=follow"
+            return Err(Error::invalid(Diagnostic::new(problem).hint(
+                "if this is the right cluster, run the command once with --once \
+                 --on-history-change=follow",
             )));
         }
         self.recorder.status.note(&format!("warning: {problem}"));
@@ -254,8 +255,10 @@ impl<C: Cluster> Survey<'_, C> {
 }
 
 fn mixed_endpoints(endpoint: &str) -> Error {
-    Error::Invalid(format!(
-        "{endpoint} continues the backup, but most endpoints belong to another cluster\n\
-         hint: give --endpoints the members of one cluster"
-    ))
+    Error::invalid(
+        Diagnostic::new(format!(
+            "{endpoint} continues the backup, but most endpoints belong to another cluster"
+        ))
+        .hint("give --endpoints the members of one cluster"),
+    )
 }

@@ -71,7 +71,7 @@ pub(super) fn write(
     let find = |wanted: Bucket| {
         let found = buckets.iter().find(|(name, _)| Bucket::named(name) == Some(wanted));
         let lacks = || format!("the snapshot of {} has no {} bucket", chain.name, wanted.name());
-        found.map(|(_, bucket)| bucket).ok_or_else(|| Error::Invalid(lacks()))
+        found.map(|(_, bucket)| bucket).ok_or_else(|| Error::invalid(lacks()))
     };
     find(Bucket::Key)?;
     let mut writer = Writer {
@@ -145,7 +145,7 @@ impl Writer {
             Ok(if is_done { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
         })?;
         if self.revision != target {
-            return Err(Error::Damaged(format!("{} ends before revision {target}", chain.name)));
+            return Err(Error::damaged(format!("{} ends before revision {target}", chain.name)));
         }
         self.replayed.hashes.dedup();
         // After a lost connection, the next file has the lookups that were still due.
@@ -159,7 +159,7 @@ impl Writer {
         let header = &file.header;
         let invalid = |after: i64| {
             let name = changes_name(&header.origin.name, header.sequence);
-            Error::Invalid(format!("{name} has invalid rows after revision {after}"))
+            Error::invalid(format!("{name} has invalid rows after revision {after}"))
         };
         let mut rows = file.rows.reader().map_err(|_| file.corrupt())?;
         let mut sub = 0;

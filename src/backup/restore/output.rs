@@ -8,6 +8,7 @@ use super::leases::FALLBACK_TTL;
 use crate::backup::format::reason;
 use crate::backup::{Backup, Error, OnProgress, Target, Time};
 use crate::bolt::trailer;
+use crate::diagnostic::Diagnostic;
 use crate::disk::{self, AtomicFile, OnDisk, Open, Storage, Unsynced, parent_of};
 use crate::input::Scratch;
 
@@ -42,7 +43,9 @@ impl Backup {
         let failed = || Error::io(out.display());
         if out.symlink_metadata().is_ok() {
             let out = out.display();
-            return Err(Error::Invalid(format!("{out} exists\nhint: give --out another path")));
+            return Err(Error::invalid(
+                Diagnostic::new(format!("{out} exists")).hint("give --out another path"),
+            ));
         }
         let selection = self.select(target)?;
         let chain = &self.chains[selection.index];

@@ -11,6 +11,7 @@ use rustix::fs::{Mode, OFlags};
 
 use super::store::{Download, Store};
 use crate::backup::Error;
+use crate::diagnostic::Diagnostic;
 use crate::disk::{AtomicFile, Owner, parent_of};
 
 pub(super) struct Directory(pub(super) PathBuf);
@@ -49,8 +50,8 @@ impl Directory {
         if path.is_symlink() {
             return Err(io::Error::new(
                 ErrorKind::PermissionDenied,
-                "root does not follow a symlink in another user's backup\n\
-                 hint: run the command as the owner of the location",
+                Diagnostic::new("root does not follow a symlink in another user's backup")
+                    .hint("run the command as the owner of the location"),
             ));
         }
         let flags = OFlags::RDONLY | OFlags::DIRECTORY | OFlags::NOFOLLOW | OFlags::CLOEXEC;

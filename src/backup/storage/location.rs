@@ -10,6 +10,7 @@ use super::directory::Directory;
 use super::s3::open as open_s3;
 use super::store::{Download, Store};
 use crate::backup::Error;
+use crate::diagnostic::Diagnostic;
 
 /// The environment variables that are set and not empty. They include credentials.
 pub(crate) type Environment = BTreeMap<String, String>;
@@ -30,19 +31,22 @@ pub(crate) fn open(location: &Path, environment: &Environment) -> Result<Arc<dyn
         return Ok(Arc::new(Directory(location.to_owned())));
     };
     if scheme != "s3" {
-        return Err(Error::Invalid(format!(
-            "{scheme}:// URLs are not supported\nhint: use a local path or s3://BUCKET/PATH; \
-             AWS_ENDPOINT_URL selects an S3-compatible service"
-        )));
+        return Err(Error::invalid(
+            Diagnostic::new(format!("{scheme}:// URLs are not supported")).hint(
+                "use a local path or s3://BUCKET/PATH; \
+             AWS_ENDPOINT_URL selects an S3-compatible service",
+            ),
+        ));
     }
     let (bucket, prefix) = rest.split_once('/').unwrap_or((rest, ""));
     let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b".-_".contains(&byte);
     if bucket.is_empty() || !bucket.bytes().all(is_allowed) || prefix.contains('?') {
         // The message omits the URL, which may contain a secret.
-        return Err(Error::Invalid(
-            "expected a URL of the form s3://BUCKET/PATH\nhint: put other settings in \
-             AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_ENDPOINT_URL"
-                .into(),
+        return Err(Error::invalid(
+            Diagnostic::new("expected a URL of the form s3://BUCKET/PATH").hint(
+                "put other settings in \
+             AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_ENDPOINT_URL",
+            ),
         ));
     }
     open_s3(bucket, prefix.trim_matches('/'), environment)
@@ -50,8 +54,9 @@ pub(crate) fn open(location: &Path, environment: &Environment) -> Result<Arc<dyn
 
 #[cfg(not(feature = "s3"))]
 fn open_s3(_: &str, _: &str, _: &Environment) -> Result<Arc<dyn Store>, Error> {
-    Err(Error::Invalid(
-        "this build does not support s3:// URLs\nhint: build etcdkit with the feature `s3`".into(),
+    Err(Error::invalid(
+        Diagnostic::new("this build does not support s3:// URLs")
+            .hint("build etcdkit with the feature `s3`"),
     ))
 }
 

@@ -24,7 +24,7 @@ use super::conn::{self, Conn, Health, Times};
 use super::dial::{Peer, answers_to_tls, dial};
 use super::endpoint::Endpoint;
 use super::proxy::Proxy;
-use super::tls::{HUNG_UP, HUNG_UP_ON_IT, Trust};
+use super::tls::{CLOSED_AFTER_CERTIFICATE, NO_CLIENT_CERTIFICATE, Trust};
 use crate::client::error::{Cause, Failure};
 use crate::client::tasks::Tasks;
 
@@ -272,7 +272,7 @@ impl Channel {
             // or rejected. The server's TLS alert would confirm this, but the alert is lost if the
             // client sent more data before the server closed the socket.
             let given = self.shared.trust.has_certificate();
-            let text = if given { HUNG_UP_ON_IT } else { HUNG_UP };
+            let text = if given { CLOSED_AFTER_CERTIFICATE } else { NO_CLIENT_CERTIFICATE };
             return if wants_client_certificate {
                 Cause::ClientCertificate(text.to_owned())
             } else {

@@ -21,9 +21,10 @@ pub(crate) use crate::tls::io_text;
 use crate::tls::{self, PemFile, Roots, ServerVerifier};
 
 /// The message for a server that requested a client certificate, got none and disconnected.
-pub(crate) const HUNG_UP: &str = "the server asked for one and none was configured";
+pub(crate) const NO_CLIENT_CERTIFICATE: &str = "the server asked for one and none was configured";
 /// The message for a server that disconnected after it received the client certificate.
-pub(crate) const HUNG_UP_ON_IT: &str = "the server closed the connection after receiving it";
+pub(crate) const CLOSED_AFTER_CERTIFICATE: &str =
+    "the server closed the connection after receiving it";
 
 /// One client's TLS configuration, cached while its files are unchanged.
 #[derive(Debug)]
@@ -174,7 +175,7 @@ fn client_certificate_problem(alert: AlertDescription) -> Option<&'static str> {
     Some(match alert {
         // Without a certificate, the client gets either this alert or a connection reset. Report
         // the same message in both cases.
-        AlertDescription::CertificateRequired => HUNG_UP,
+        AlertDescription::CertificateRequired => NO_CLIENT_CERTIFICATE,
         // `DecryptError` means that the client certificate's issuer has the same name as a trusted
         // CA but a different key.
         AlertDescription::UnknownCA | AlertDescription::DecryptError => {

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use super::SelectorArgs;
 use crate::analysis::{Grouping, Query};
+use crate::diagnostic::Diagnostic;
 use crate::kubernetes::{Decoder, Keyring};
 
 #[derive(Debug, clap::Args)]
@@ -32,7 +33,7 @@ impl QueryArgs {
         &self,
         args: &[OsString],
         inputs: usize,
-    ) -> Result<(Query, Vec<OsString>), String> {
+    ) -> Result<(Query, Vec<OsString>), Diagnostic> {
         let (selector, files) =
             self.keys.needing_root(self.by != "prefix").with_inputs(args, inputs)?;
         let grouping = match self.by.as_str() {
@@ -46,7 +47,9 @@ impl QueryArgs {
             "resource" => Grouping::Resource,
             "namespace" => Grouping::Namespace,
             other => {
-                return Err(format!("--by must be prefix, resource or namespace, found {other:?}"));
+                return Err(
+                    format!("--by must be prefix, resource or namespace, found {other:?}").into()
+                );
             }
         };
         let limit = if self.limit == 0 { usize::MAX } else { self.limit };

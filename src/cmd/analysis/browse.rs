@@ -27,6 +27,8 @@ impl BrowseFlags {
 
 #[cfg(not(feature = "browse"))]
 impl BrowseFlags {
-    pub(crate) const UNAVAILABLE: &str = "this build does not include the browser\n\
-        hint: build etcdkit with `--features browse`, or use `tree`, `history` and `grep`";
+    pub(crate) fn unavailable() -> crate::cmd::Error {
+        crate::cmd::Error::new("this build does not include the browser")
+            .hint("build etcdkit with `--features browse`, or use `tree`, `history` and `grep`")
+    }
 }

@@ -6,7 +6,7 @@ use std::io::{self, BufWriter, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 
 use super::compress::{Compressor, choose_compression};
-use super::selector::UNEXPECTED;
+use super::selector::SelectionError;
 use super::tally::Tally;
 use super::{
     OutFile, SelectorArgs, SummaryFormat, check_revision, count, escape, load_decoder, note,
@@ -17,6 +17,7 @@ use crate::analysis::{
 };
 use crate::client::snapshot::Compression;
 use crate::cmd::{Mode, Progress};
+use crate::diagnostic::Diagnostic;
 use crate::kubernetes::Decoder;
 
 /// How many missing keys are looked up in the history for a hint.
@@ -52,15 +53,11 @@ impl ExportFlags {
         &self,
         args: &[OsString],
         inputs: usize,
-    ) -> Result<(Export<'_>, Vec<OsString>), String> {
+    ) -> Result<(Export<'_>, Vec<OsString>), Diagnostic> {
         let (selector, files) = self.keys.with_inputs(args, inputs).map_err(|error| {
-            let is_extra = error.starts_with(UNEXPECTED) && self.out.is_none();
-            error
-                + if is_extra {
-                    "\nhint: to write the export to a file, pass --out FILE"
-                } else {
-                    ""
-                }
+            let is_extra = matches!(error, SelectionError::Unexpected(_)) && self.out.is_none();
+            Diagnostic::from(error)
+                .hints(is_extra.then_some("to write the export to a file, pass --out FILE"))
         })?;
         let path = self.path().unwrap_or(Path::new("-"));
         let compression = choose_compression(self.compress.as_deref(), path, true)?;
@@ -191,7 +188,8 @@ impl Export<'_> {
             }
             return write_to(stdout);
         };
-        let mut file = OutFile::create(path, SIGNATURE).map_err(SourceError::other)?;
+        let mut file =
+            OutFile::create(path, SIGNATURE).map_err(|error| SourceError::Read(error.into()))?;
         let summary = write_to(file.writer()).map_err(|error| match error {
             SourceError::Output(error) => SourceError::other(file.describe(&error)),
             other => other,

@@ -7,6 +7,7 @@ use std::path::Path;
 use super::escape;
 use crate::cmd::Output;
 use crate::cmd::output::stderr;
+use crate::diagnostic::Diagnostic;
 
 /// Warns if a range end names a file or a data directory. Other directories, such as `/etc`, are
 /// plausible keys.
@@ -17,7 +18,11 @@ pub(crate) fn file_as_range_end(end: &OsStr, hint: &str) {
         let end = escape(end.as_encoded_bytes());
         let _ = writeln!(
             stderr(),
-            "warning: {end} is used as the end of a key range, not as a file\nhint: {hint}"
+            "{}",
+            Diagnostic::new(format!(
+                "warning: {end} is used as the end of a key range, not as a file"
+            ))
+            .hint(hint)
         );
     }
 }

@@ -16,6 +16,7 @@ use crate::analysis::json::member;
 use crate::analysis::{Fetch, Found, MatchOptions, Matcher, Selector, Source, SourceError};
 use crate::cmd::output::escape_controls;
 use crate::cmd::{Exit, Mode, Progress};
+use crate::diagnostic::Diagnostic;
 use crate::kubernetes::Decoder;
 use crate::pb::mvccpb::KeyValue;
 
@@ -83,7 +84,7 @@ pub(crate) struct GrepFlags {
 
 impl GrepFlags {
     /// Checks the flags. Also returns up to `inputs` files from the arguments.
-    pub(crate) fn prepare(&self, inputs: usize) -> Result<(Grep<'_>, Vec<OsString>), String> {
+    pub(crate) fn prepare(&self, inputs: usize) -> Result<(Grep<'_>, Vec<OsString>), Diagnostic> {
         let (patterns, rest) = match &self.args[..] {
             rest if !self.regexp.is_empty() => (self.regexp.clone(), rest),
             [pattern, rest @ ..] => {
@@ -108,7 +109,7 @@ impl GrepFlags {
             root: selector.root().clone(),
         };
         let matcher = Matcher::new(&patterns, options)
-            .map_err(|error| format!("{error}\nhint: pass -F to search for plain text"))?;
+            .map_err(|error| Diagnostic::new(error).hint("pass -F to search for plain text"))?;
         let decoder = load_decoder(self.kubernetes.encryption_config.as_deref())?;
         Ok((
             Grep { flags: self, selector, revision: check_revision(self.rev)?, matcher, decoder },

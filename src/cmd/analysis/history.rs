@@ -8,6 +8,7 @@ use super::{
 };
 use crate::analysis::{KeyHistory, Scope, Selector, SourceError};
 use crate::cmd::output::{Format, OutputOptions, Show, diff, json, kv};
+use crate::diagnostic::Diagnostic;
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
 #[derive(Debug, clap::Args)]
@@ -28,12 +29,12 @@ pub(crate) struct HistoryFlags {
 
 impl HistoryFlags {
     /// Also returns the `inputs` files from the arguments.
-    pub(crate) fn selector(&self, inputs: usize) -> Result<(Selector, Vec<OsString>), String> {
+    pub(crate) fn selector(&self, inputs: usize) -> Result<(Selector, Vec<OsString>), Diagnostic> {
         if self.keys.is_set() || self.args.len() == inputs + 1 {
-            return self.keys.parse(&self.args, inputs, Positional::Key);
+            return Ok(self.keys.parse(&self.args, inputs, Positional::Key)?);
         }
         let input = if inputs > 0 { ", and a file or data directory" } else { "" };
-        Err(format!("history takes one key or a flag such as --prefix{input}"))
+        Err(format!("history takes one key or a flag such as --prefix{input}").into())
     }
 
     /// Chooses how to print. `decodes` is the default for values.

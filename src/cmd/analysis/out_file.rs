@@ -4,6 +4,7 @@ use std::fs::File;
 use std::io::{self, BufWriter, Read, Write};
 use std::path::{Path, PathBuf};
 
+use crate::diagnostic::Diagnostic;
 use crate::maintain::AtomicFile;
 
 /// A file with mode 0600 that appears under its name only when it is complete.
@@ -18,12 +19,13 @@ pub(crate) struct OutFile {
 impl OutFile {
     /// An existing file must be empty or start with `signature`, which marks earlier output of
     /// the same command. It may be compressed. A mistyped path therefore cannot destroy a database.
-    pub(crate) fn create(path: &Path, signature: &str) -> Result<Self, String> {
+    pub(crate) fn create(path: &Path, signature: &str) -> Result<Self, Diagnostic> {
         if path.exists() && !is_replaceable(path, signature) {
-            return Err(format!(
-                "{} exists and was not written by this command\nhint: give --out another path",
+            return Err(Diagnostic::new(format!(
+                "{} exists and was not written by this command",
                 path.display()
-            ));
+            ))
+            .hint("give --out another path"));
         }
         let file = AtomicFile::create(path).map_err(|error| describe(path, &error))?;
         Ok(Self { path: path.to_owned(), file: BufWriter::with_capacity(1 << 16, file) })

@@ -8,10 +8,23 @@ use super::{escape, note};
 use crate::analysis::{ObjectFilter, Selector};
 use crate::backup;
 use crate::cmd::compat::cobra::{BARE_PREFIX, NATIVE_ONLY};
+use crate::diagnostic::Diagnostic;
 use crate::kubernetes::{ResourceName, Root};
 
 /// The start of the error for a positional argument that selects nothing.
-pub(super) const UNEXPECTED: &str = "unexpected argument";
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum SelectionError {
+    #[error("unexpected argument {0:?}; select keys with --prefix or --exact-key")]
+    Unexpected(OsString),
+    #[error("{0}")]
+    Invalid(String),
+}
+
+impl From<SelectionError> for Diagnostic {
+    fn from(error: SelectionError) -> Self {
+        Self::new(error)
+    }
+}
 
 // A doc comment here would replace the description of each command that flattens these flags.
 #[derive(Debug, Clone, Default, clap::Args)]
@@ -55,7 +68,7 @@ impl SelectorArgs {
         &self,
         rest: &[OsString],
         inputs: usize,
-    ) -> Result<(Selector, Vec<OsString>), String> {
+    ) -> Result<(Selector, Vec<OsString>), SelectionError> {
         self.parse(rest, inputs, Positional::PlainPrefix)
     }
 
@@ -65,7 +78,7 @@ impl SelectorArgs {
         rest: &[OsString],
         inputs: usize,
         is_optional: bool,
-    ) -> Result<(Selector, Vec<OsString>), String> {
+    ) -> Result<(Selector, Vec<OsString>), SelectionError> {
         let others = rest.iter().skip_while(|word| is_clearly_prefix(word)).count();
         let is_omitted = is_optional && self.prefix.is_empty() && others + 1 == inputs;
         let inputs = inputs - usize::from(is_omitted);
@@ -74,7 +87,7 @@ impl SelectorArgs {
         if self.prefix.is_empty()
             && let Some(word) = leading.find(|word| !word.as_bytes().ends_with(b"/"))
         {
-            return Err(format!("{UNEXPECTED} {word:?}; select keys with --prefix or --exact-key"));
+            return Err(SelectionError::Unexpected(word.clone()));
         }
         self.with_inputs(rest, inputs)
     }
@@ -84,7 +97,7 @@ impl SelectorArgs {
         rest: &[OsString],
         inputs: usize,
         positional: Positional,
-    ) -> Result<(Selector, Vec<OsString>), String> {
+    ) -> Result<(Selector, Vec<OsString>), SelectionError> {
         let (mut prefixes, mut keys, mut rest) =
             (self.prefix.clone(), self.exact_key.clone(), rest.to_vec());
         prefixes.retain(|prefix| prefix.as_bytes() != BARE_PREFIX);
@@ -103,7 +116,9 @@ impl SelectorArgs {
         }
         // In `diff A B --prefix $UNSET`, the file A must not become the prefix.
         if is_bare && rest.first().is_none_or(|first| rest.len() <= inputs && is_input(first)) {
-            return Err("--prefix needs a value; write --prefix=P if it starts with a dash".into());
+            return Err(SelectionError::Invalid(
+                "--prefix needs a value; write --prefix=P if it starts with a dash".into(),
+            ));
         }
         let files = rest.split_off(rest.len().saturating_sub(inputs).max(is_bare.into()));
         let positional = if is_bare { Positional::Prefix } else { positional };
@@ -121,17 +136,18 @@ impl SelectorArgs {
         // In `P --prefix A B`, the surplus file A must not become a second prefix.
         let surplus_file = || rest.iter().skip(1).find(|word| is_bare && is_input(word));
         if let Some(word) = rest.iter().find(is_unexpected).or_else(surplus_file) {
-            return Err(format!("{UNEXPECTED} {word:?}; select keys with --prefix or --exact-key"));
+            return Err(SelectionError::Unexpected(word.clone()));
         }
         match positional {
             Positional::Key => keys.extend(rest),
             _ => prefixes.extend(rest),
         }
         if keys.iter().any(|key| key.is_empty()) {
-            return Err("the key must not be empty".into());
+            return Err(SelectionError::Invalid("the key must not be empty".into()));
         }
         let prefixes = bytes(&prefixes);
-        let objects = self.objects.filter(&prefixes, self.needs_root)?;
+        let objects =
+            self.objects.filter(&prefixes, self.needs_root).map_err(SelectionError::Invalid)?;
         Ok((Selector::new(prefixes, bytes(&keys), objects), files))
     }
 }

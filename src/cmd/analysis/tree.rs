@@ -8,6 +8,7 @@ use super::{Coverage, Positional, SelectorArgs};
 use crate::analysis::{Fetch, KeyTree, Scope, Selector, Source, SourceError};
 use crate::cmd::output::{Format, OutputOptions, Show, json, printable_bytes};
 use crate::cmd::{Mode, Progress};
+use crate::diagnostic::Diagnostic;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct TreeFlags {
@@ -38,11 +39,11 @@ pub(crate) struct Tree {
 
 impl TreeFlags {
     /// Checks the flags. Also returns up to `inputs` files from the arguments.
-    pub(crate) fn selector(&self, inputs: usize) -> Result<(Selector, Vec<OsString>), String> {
+    pub(crate) fn selector(&self, inputs: usize) -> Result<(Selector, Vec<OsString>), Diagnostic> {
         if self.delimiter.is_empty() {
             return Err("--delimiter must not be empty".into());
         }
-        self.keys.parse(&self.args, inputs, Positional::Prefix)
+        Ok(self.keys.parse(&self.args, inputs, Positional::Prefix)?)
     }
 
     pub(crate) fn revision(&self) -> i64 {

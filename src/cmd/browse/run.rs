@@ -21,6 +21,7 @@ use super::work::{LANES, Reply, Request, Worker};
 use crate::analysis::browse::Store;
 use crate::cmd::analysis::{BrowseFlags, parse_delimiter};
 use crate::cmd::{Exit, config};
+use crate::diagnostic::Diagnostic;
 use crate::kubernetes::Root;
 
 const QUEUE_LENGTH: usize = 64;
@@ -41,13 +42,14 @@ pub(crate) struct Browser {
 }
 
 impl Browser {
-    pub(crate) fn new(flags: &BrowseFlags, root: &Root) -> Result<Self, String> {
+    pub(crate) fn new(flags: &BrowseFlags, root: &Root) -> Result<Self, Diagnostic> {
         let delimiter = parse_delimiter(&flags.delimiter)?;
         let renderer = Renderer::new(&flags.kubernetes, root)?;
         if !io::stdout().is_terminal()
             || config::variable("TERM").is_some_and(|name| name == "dumb")
         {
-            return Err("browse needs a terminal\nhint: in a script, use `tree`, `get`, `history` or `grep`".into());
+            return Err(Diagnostic::new("browse needs a terminal")
+                .hint("in a script, use `tree`, `get`, `history` or `grep`"));
         }
         Ok(Self { notice: None, delimiter, renderer })
     }

@@ -80,7 +80,7 @@ pub fn quoted(text: &[u8]) -> String {
 
 /// The two error kinds of Go's `strconv`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum NumError {
+pub(crate) enum NumError {
     Syntax,
     Range,
 }
@@ -98,20 +98,16 @@ impl NumError {
 /// Parses an `i64` as `strconv.ParseInt` does. Base 0 accepts `16`, `0x10`, `0o20`, `020`, `0b1`
 /// and `1_000`. Other bases accept no prefix or underscore.
 pub fn int(text: &[u8], base: u32) -> Result<i64, String> {
-    let bad = |bad: NumError| bad.message("ParseInt", text);
-    let (negative, digits) = match text.split_first() {
-        None => return Err(bad(NumError::Syntax)),
-        Some((b'-', rest)) => (true, rest),
-        Some((b'+', rest)) => (false, rest),
-        Some(_) => (false, text),
+    signed(text, base).map_err(|bad| bad.message("ParseInt", text))
+}
+
+/// Like [`int`], with the kind of error.
+pub(crate) fn signed(text: &[u8], base: u32) -> Result<i64, NumError> {
+    let value = match text {
+        [b'-', digits @ ..] => -i128::from(magnitude(digits, base)?),
+        [b'+', digits @ ..] | digits => i128::from(magnitude(digits, base)?),
     };
-    let size = magnitude(digits, base).map_err(bad)?;
-    let limit = 1u64 << 63;
-    match (negative, size) {
-        (false, size) => i64::try_from(size).map_err(|_| bad(NumError::Range)),
-        (true, size) if size == limit => Ok(i64::MIN),
-        (true, size) => i64::try_from(size).map(|size| -size).map_err(|_| bad(NumError::Range)),
-    }
+    i64::try_from(value).map_err(|_| NumError::Range)
 }
 
 /// Parses a `u64` as `strconv.ParseUint` does. A sign is not allowed.
@@ -119,7 +115,8 @@ pub fn uint(text: &[u8], base: u32) -> Result<u64, String> {
     magnitude(text, base).map_err(|bad| bad.message("ParseUint", text))
 }
 
-fn magnitude(text: &[u8], base: u32) -> Result<u64, NumError> {
+/// Like [`uint`], with the kind of error.
+pub(crate) fn magnitude(text: &[u8], base: u32) -> Result<u64, NumError> {
     let any = base == 0;
     let (base, digits) = match text {
         [] => return Err(NumError::Syntax),

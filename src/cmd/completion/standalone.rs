@@ -7,8 +7,8 @@ use clap::Command;
 
 use super::{SHELLS, script};
 use crate::cmd::compat::cobra::{self, Message, Style};
-use crate::cmd::ctl::{print_message, unwritable};
-use crate::cmd::{Exit, Mode};
+use crate::cmd::exit::print_message;
+use crate::cmd::{Error, Exit, Mode};
 
 /// Returns the definition of the `completion` command of `tool`.
 pub(in crate::cmd) fn command(tool: &str) -> Command {
@@ -39,7 +39,7 @@ pub(in crate::cmd) fn intercept(
     Some(match rest {
         [shell] if SHELLS.iter().any(|known| shell == known) => {
             let written = script(rest, &style, Mode::Native, &mut io::stdout());
-            written.map_or_else(|error| unwritable(&error), |()| Exit::Success)
+            written.map_or_else(|error| Error::from(error).report(Mode::Native), |()| Exit::Success)
         }
         // The input of `ek-dump-logs` can have this name.
         _ if std::path::Path::new(name).exists() => return None,

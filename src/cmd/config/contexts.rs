@@ -28,30 +28,29 @@ use serde_json::{Map, Value};
 use crate::client::members::same_address;
 use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::output::yaml;
+use crate::diagnostic::Diagnostic;
 use crate::maintain::AtomicFile;
 
 const MAX_FILE_SIZE: u64 = 1 << 20;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ContextError {
-    #[error("cannot locate the configuration file\nhint: set HOME or XDG_CONFIG_HOME")]
+    #[error("cannot locate the configuration file")]
     NoConfigDir,
     #[error("{}: {source}", file.display())]
     File { file: PathBuf, source: io::Error },
     #[error("{}: {reason}", file.display())]
     Unreadable { file: PathBuf, reason: String },
     #[error(
-        "{}: locked by another ekctl{}\nhint: retry when it has finished",
+        "{}: locked by another ekctl{}",
         file.display(), numbered(.holder)
     )]
     Locked { file: PathBuf, holder: String },
-    #[error("there is no context {name:?} in {}{}", file.display(), known(.names))]
+    #[error("there is no context {name:?} in {}", file.display())]
     NoSuch { name: String, file: PathBuf, names: Vec<String> },
     #[error("context {context:?}: invalid {flag}: {reason}")]
     BadValue { context: String, flag: String, reason: String },
-    #[error(
-        "--context {context} and --{flag} name different clusters\nhint: remove one flag, or list only the context's endpoints in --endpoints"
-    )]
+    #[error("--context {context} and --{flag} name different clusters")]
     ClusterConflict { context: String, flag: &'static str },
     #[error("context {context:?}: cannot read the password: {reason}")]
     Password { context: String, reason: String },
@@ -61,10 +60,23 @@ fn numbered(holder: &str) -> String {
     if holder.is_empty() { String::new() } else { format!(" (process {holder})") }
 }
 
-fn known(names: &[String]) -> String {
-    match names {
-        [] => "\nhint: create it with `ekctl context add`".to_owned(),
-        names => format!("\nhint: the saved contexts are {}", names.join(", ")),
+impl From<ContextError> for Diagnostic {
+    fn from(error: ContextError) -> Self {
+        let hint = match &error {
+            ContextError::NoConfigDir => "set HOME or XDG_CONFIG_HOME",
+            ContextError::Locked { .. } => "retry when it has finished",
+            ContextError::NoSuch { names, .. } if names.is_empty() => {
+                "create it with `ekctl context add`"
+            }
+            ContextError::NoSuch { names, .. } => {
+                &format!("the saved contexts are {}", names.join(", "))
+            }
+            ContextError::ClusterConflict { .. } => {
+                "remove one flag, or list only the context's endpoints in --endpoints"
+            }
+            _ => return Self::new(error),
+        };
+        Self::new(&error).hint(hint)
     }
 }
 

@@ -6,36 +6,34 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::time::Instant;
 
-use super::failure::Failure;
-use super::session::Session;
+use super::session::{Behavior, Session};
 use crate::client::{self, RecipeError, Session as Lease};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::output::write_stderr;
-use crate::cmd::{Exit, Mode};
+use crate::cmd::{Error, Exit};
+use crate::diagnostic::Diagnostic;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::LeaseGrantRequest;
 
 /// Converts an argument for a protobuf string field, which must be UTF-8.
-pub(crate) fn text(arg: &OsStr) -> Result<String, Failure> {
+pub(crate) fn text(arg: &OsStr) -> Result<String, Error> {
     // The message of Go's protobuf encoder.
     const INVALID: &str = "rpc error: code = Internal desc = grpc: error while marshaling: \
                            string field contains invalid UTF-8";
-    OsString::from(arg).into_string().map_err(|_| Failure::error(INVALID))
+    OsString::from(arg).into_string().map_err(|_| Error::new(INVALID))
 }
 
 /// In native mode, warns about arguments that etcdctl would ignore silently.
-pub(crate) fn warn_ignored(arguments: &[OsString], mode: Mode) {
-    if mode == Mode::Native && !arguments.is_empty() {
+pub(crate) fn warn_ignored(arguments: &[OsString], behavior: Behavior) {
+    if behavior.warns && !arguments.is_empty() {
         write_stderr(&format!("warning: {}\n", ignored_message(arguments)));
     }
 }
 
-pub(crate) fn ignored_message(arguments: &[OsString]) -> String {
+pub(crate) fn ignored_message(arguments: &[OsString]) -> Diagnostic {
     let list: Vec<_> = arguments.iter().map(|arg| quoted(arg.as_encoded_bytes())).collect();
-    format!(
-        "ignoring extra arguments: {}\nhint: quote an argument that contains spaces",
-        list.join(" ")
-    )
+    Diagnostic::new(format!("ignoring extra arguments: {}", list.join(" ")))
+        .hint("quote an argument that contains spaces")
 }
 
 /// clientv3's default session TTL, in seconds.
@@ -47,12 +45,14 @@ pub(crate) async fn grant_ordered_lease(
     ttl: i64,
     by: Option<Instant>,
     session: &Session,
-) -> Result<Lease, Failure> {
+) -> Result<Lease, Error> {
     // Native mode applies the command timeout and requires a leader. No lock is held yet, so
     // failing early loses nothing.
-    let native = session.mode == Mode::Native;
-    let client = if native { session.client.require_leader(true) } else { session.client.clone() };
-    let granting = if native { client.within(session.timeout()) } else { client.clone() };
+    let Behavior { checks_leader, limits_every_call, .. } = session.behavior;
+    let client =
+        if checks_leader { session.client.require_leader(true) } else { session.client.clone() };
+    let granting =
+        if limits_every_call { client.within(session.timeout()) } else { client.clone() };
     let granting = by.map_or(granting.clone(), |by| granting.by(by));
     loop {
         let sent = Instant::now();
@@ -70,10 +70,10 @@ pub(crate) async fn grant_ordered_lease(
 }
 
 /// Converts an error from a lock or an election.
-pub(crate) fn recipe_failure(error: &RecipeError, session: &Session) -> Failure {
+pub(crate) fn recipe_failure(error: &RecipeError, session: &Session) -> Error {
     match error {
         RecipeError::Call(error) => session.failed("KV/Txn", error),
-        other => Failure::error(other.to_string()),
+        other => Error::new(other.to_string()),
     }
 }
 
@@ -104,10 +104,9 @@ pub(crate) struct Stop {
 
 impl Stop {
     /// Installs the handlers. The signals then no longer end the process.
-    pub(crate) fn listen() -> Result<Self, Failure> {
+    pub(crate) fn listen() -> Result<Self, Error> {
         let listen = |kind| {
-            signal(kind)
-                .map_err(|error| Failure::error(format!("cannot listen for signals: {error}")))
+            signal(kind).map_err(|error| Error::new(format!("cannot listen for signals: {error}")))
         };
         let (interrupt, terminate) =
             (listen(SignalKind::interrupt())?, listen(SignalKind::terminate())?);
@@ -123,14 +122,11 @@ impl Stop {
     }
 
     /// Runs the cleanup `work`. Another signal aborts it.
-    pub(crate) async fn clean_up<T>(
-        &mut self,
-        work: impl Future<Output = T>,
-    ) -> Result<T, Failure> {
+    pub(crate) async fn clean_up<T>(&mut self, work: impl Future<Output = T>) -> Result<T, Error> {
         tokio::select! {
             biased;
             done = work => Ok(done),
-            () = self.wanted() => Err(Failure::Quiet(Exit::Status(130))),
+            () = self.wanted() => Err(Error::reported(Exit::Status(130))),
         }
     }
 }

@@ -2,11 +2,10 @@
 
 use bytes::Bytes;
 
-use super::failure::Failure;
 use super::session::Session;
 use crate::client::Client;
-use crate::cmd::Exit;
 use crate::cmd::compat::go_flags::quoted;
+use crate::cmd::{Error, Exit};
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
@@ -29,16 +28,16 @@ impl Condition {
         revision: Option<i64>,
         absent: bool,
         value: Option<Bytes>,
-    ) -> Result<Option<Self>, Failure> {
+    ) -> Result<Option<Self>, Error> {
         match (revision, absent, value) {
             (None, false, None) => Ok(None),
             (Some(revision), false, None) if revision < 0 => {
-                Err(Failure::args(format!("--if-rev {revision}: a revision cannot be negative")))
+                Err(Error::usage(format!("--if-rev {revision}: a revision cannot be negative")))
             }
             (Some(revision), false, None) => Ok(Some(Self::Revision(revision))),
             (None, true, None) => Ok(Some(Self::Absent)),
             (None, false, Some(value)) => Ok(Some(Self::Value(value))),
-            _ => Err(Failure::args("--if-rev, --if-absent and --if-value cannot be used together")),
+            _ => Err(Error::usage("--if-rev, --if-absent and --if-value cannot be used together")),
         }
     }
 
@@ -74,7 +73,7 @@ pub(super) async fn apply(
     request: Request,
     client: &Client,
     session: &Session,
-) -> Result<(Option<Response>, Option<ResponseHeader>), Failure> {
+) -> Result<(Option<Response>, Option<ResponseHeader>), Error> {
     let op = |request| RequestOp { request: Some(request) };
     // Omit the value, which may be large.
     let output = RangeRequest { key: key.clone(), keys_only: true, ..Default::default() };
@@ -88,7 +87,7 @@ pub(super) async fn apply(
     if reply.succeeded {
         return Ok((answer, reply.header));
     }
-    Err(Failure::with(Exit::Conflict, conflict(key, condition, &reply)))
+    Err(Error::with(Exit::Conflict, conflict(key, condition, &reply)))
 }
 
 fn conflict(key: &[u8], condition: &Condition, reply: &TxnResponse) -> String {

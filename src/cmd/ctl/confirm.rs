@@ -4,8 +4,8 @@ use std::fs::File;
 use std::io::{self, BufRead, BufReader, IsTerminal};
 use std::os::fd::AsFd;
 
-use super::failure::Failure;
 use super::session::Session;
+use crate::cmd::Error;
 use crate::cmd::analysis::escape;
 use crate::cmd::output::write_stderr;
 
@@ -41,7 +41,7 @@ pub(super) fn preview(items: impl Iterator<Item = String>, total: u64) -> String
 }
 
 /// Asks a question. If stdin is a pipe, the answer comes from the terminal that shows the question.
-pub(super) fn confirm(question: &str) -> Result<bool, Failure> {
+pub(super) fn confirm(question: &str) -> Result<bool, Error> {
     write_stderr(&format!("{question} [y/N] "));
     let mut answer = String::new();
     let read = if io::stdin().is_terminal() {
@@ -50,6 +50,6 @@ pub(super) fn confirm(question: &str) -> Result<bool, Failure> {
         let terminal = io::stderr().as_fd().try_clone_to_owned().map(File::from);
         terminal.and_then(|terminal| BufReader::new(terminal).read_line(&mut answer))
     };
-    read.map_err(|error| Failure::error(format!("cannot read the confirmation: {error}")))?;
+    read.map_err(|error| Error::new(format!("cannot read the confirmation: {error}")))?;
     Ok(matches!(answer.trim().to_lowercase().as_str(), "y" | "yes"))
 }

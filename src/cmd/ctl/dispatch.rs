@@ -10,12 +10,12 @@ use super::commands::{
     doctor, downgrade, edit, elect, endpoint, export, get, grep, history, import, k8s, lease, lock,
     make_mirror, member, move_leader, put, revert, role, snapshot, top, tree, txn, user, watch,
 };
-use super::failure::Failure;
 use super::session::Context;
 use super::{complete, log};
-use crate::cmd::compat::cobra::{self, Message};
+use crate::cmd::compat::cobra::{self};
+use crate::cmd::exit::print_message;
 use crate::cmd::output::write_stderr;
-use crate::cmd::{Exit, Mode, completion};
+use crate::cmd::{Error, ErrorKind, Exit, Mode, completion};
 
 /// The etcdctl release that compatibility mode reports.
 const ETCD_VERSION: &str = "3.7.1";
@@ -40,7 +40,7 @@ fn run(words: &[OsString], mode: Mode) -> Exit {
     }
     let (line, surplus) = match cobra::parse_with_surplus::<Ctl>(words, mode, &STYLE) {
         Ok(line) => line,
-        Err(message) => return print_message(&message),
+        Err(rejection) => return print_message(&rejection.message),
     };
     let mut context = Context::new(mode, words, line.args.globals, line.inherited, surplus);
     let done = dispatch(&line.args.command, &mut context);
@@ -49,26 +49,18 @@ fn run(words: &[OsString], mode: Mode) -> Exit {
     }
     let done = explain_format(done, &context);
     // Partial output goes before the error message.
-    let flushed = context.out.flush().map_err(Failure::Stdout);
-    match done.and(flushed) {
-        Ok(()) => Exit::Success,
-        Err(Failure::Quiet(exit)) => exit,
-        Err(Failure::Stdout(error)) => unwritable(&error),
-        Err(Failure::Said { exit, text }) => {
-            write_stderr(&format!("Error: {text}\n"));
-            exit
-        }
-    }
+    let flushed = context.out.flush().map_err(Error::from);
+    done.and(flushed).map_or_else(|error| error.report(mode), |()| Exit::Success)
 }
 
 /// In native mode, lists the formats after a rejected `-w`, and warns about an ignored one.
-fn explain_format(done: Result<(), Failure>, context: &Context) -> Result<(), Failure> {
+fn explain_format(done: Result<(), Error>, context: &Context) -> Result<(), Error> {
     let (command, typed) = (context.inherited.command(), &context.globals.write_out);
     match done {
-        Err(failure) if failure.is_about_format() => {
-            Err(failure.hint(context.mode, &STYLE.format_hint(command, typed)))
+        Err(failure) if *failure.kind() == ErrorKind::Format => {
+            Err(failure.hint(STYLE.format_hint(command, typed)))
         }
-        Ok(()) if context.mode == Mode::Native => {
+        Ok(()) if context.behavior.warns => {
             if let Some(warning) = STYLE.ignored_format(command, typed) {
                 write_stderr(&format!("{warning}\n"));
             }
@@ -78,7 +70,7 @@ fn explain_format(done: Result<(), Failure>, context: &Context) -> Result<(), Fa
     }
 }
 
-fn dispatch(command: &Command, context: &mut Context) -> Result<(), Failure> {
+fn dispatch(command: &Command, context: &mut Context) -> Result<(), Error> {
     match command {
         Command::Get(args) => get::run(args, context),
         Command::Put(args) => put::run(args, context),
@@ -124,24 +116,6 @@ fn dispatch(command: &Command, context: &mut Context) -> Result<(), Failure> {
             Ok(completion::script(&args.args, &STYLE, context.mode, &mut context.out)?)
         }
     }
-}
-
-pub(crate) fn print_message(message: &Message) -> Exit {
-    let written = io::stdout().write_all(message.stdout.as_bytes());
-    write_stderr(&message.stderr);
-    match written {
-        Ok(()) => message.exit,
-        Err(error) => unwritable(&error),
-    }
-}
-
-/// Reports a failed write to stdout. A closed pipe exits silently with the code of SIGPIPE.
-pub(crate) fn unwritable(error: &io::Error) -> Exit {
-    if error.kind() == io::ErrorKind::BrokenPipe {
-        return Exit::Status(128 + 13);
-    }
-    write_stderr(&format!("Error: writing to stdout: {error}\n"));
-    Exit::Error
 }
 
 fn version(mode: Mode, out: &mut dyn Write) -> io::Result<()> {

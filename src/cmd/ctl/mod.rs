@@ -12,7 +12,6 @@ mod conditional;
 mod confirm;
 mod dispatch;
 mod exec;
-mod failure;
 mod globals;
 mod load;
 mod log;
@@ -21,4 +20,3 @@ mod session;
 
 pub use cli::{Ctl, STYLE};
 pub use dispatch::main;
-pub(super) use dispatch::{print_message, unwritable};

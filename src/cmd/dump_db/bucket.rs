@@ -10,7 +10,7 @@ use super::cli::{CheckArgs, GetArgs, KeysArgs};
 use super::format::raw;
 use super::record::{json_bytes, json_name, json_number};
 use super::row::quoted;
-use super::{Fail, Form, Job, Name, failure};
+use super::{DumpError, Form, Job, Name, failure};
 use crate::cmd::Output;
 use crate::cmd::number::hex;
 use crate::cmd::output::json as go_json;
@@ -19,10 +19,10 @@ use crate::inspect::db::{
 };
 use crate::inspect::{with_database, with_image, with_steady_database};
 
-pub(super) fn list(job: &Job, out: &mut Output) -> Result<(), Fail> {
+pub(super) fn list(job: &Job, out: &mut Output) -> Result<(), DumpError> {
     let names = with_database(&job.path, &job.opening, |db| {
         let buckets = db::buckets(&db.tx())?;
-        Ok::<_, Fail>(buckets.into_iter().map(|(name, _)| name).collect::<Vec<_>>())
+        Ok::<_, DumpError>(buckets.into_iter().map(|(name, _)| name).collect::<Vec<_>>())
     })?;
     let mut text = Vec::new();
     for name in names {
@@ -40,7 +40,7 @@ pub(super) fn list(job: &Job, out: &mut Output) -> Result<(), Fail> {
 }
 
 /// Returns the nested bucket at the path `names`.
-fn find<'i>(job: &Job, tx: &Tx<'i>, names: &[OsString]) -> Result<Bucket<'i>, Fail> {
+fn find<'i>(job: &Job, tx: &Tx<'i>, names: &[OsString]) -> Result<Bucket<'i>, DumpError> {
     let mut bucket = tx.root();
     for (depth, name) in names.iter().enumerate() {
         let found = db::bucket(&bucket, name.as_bytes())?;
@@ -57,7 +57,7 @@ fn find<'i>(job: &Job, tx: &Tx<'i>, names: &[OsString]) -> Result<Bucket<'i>, Fa
     Ok(bucket)
 }
 
-pub(super) fn keys(job: &Job, args: &KeysArgs, out: &mut Output) -> Result<(), Fail> {
+pub(super) fn keys(job: &Job, args: &KeysArgs, out: &mut Output) -> Result<(), DumpError> {
     let format = job.format("format", &args.format)?;
     let terminal = out.is_terminal();
     with_steady_database(&job.path, &job.opening, |db| {
@@ -74,12 +74,12 @@ pub(super) fn keys(job: &Job, args: &KeysArgs, out: &mut Output) -> Result<(), F
             text.push(b'\n');
             Ok(())
         };
-        let sink = |text: &[u8]| out.write_all(text).map_err(Fail::Write);
+        let sink = |text: &[u8]| out.write_all(text).map_err(DumpError::Write);
         render(&bucket, Direction::Ascending, 0, line, sink)
     })
 }
 
-pub(super) fn get(job: &Job, args: &GetArgs, out: &mut Output) -> Result<(), Fail> {
+pub(super) fn get(job: &Job, args: &GetArgs, out: &mut Output) -> Result<(), DumpError> {
     let Some((key, names)) = args.args.get(1..).and_then(<[_]>::split_last) else {
         return Err(failure("key is required: key required"));
     };
@@ -150,10 +150,10 @@ fn unhex(text: &[u8]) -> Result<Vec<u8>, String> {
 }
 
 /// Shows the page size. JSON output also has both meta pages.
-pub(super) fn info(job: &Job, out: &mut Output) -> Result<(), Fail> {
+pub(super) fn info(job: &Job, out: &mut Output) -> Result<(), DumpError> {
     let (page_size, metas, live, length) = with_database(&job.path, &job.opening, |db| {
         let reader = db.reader();
-        Ok::<_, Fail>((reader.page_size(), *reader.metas(), db.live, reader.image().len()))
+        Ok::<_, DumpError>((reader.page_size(), *reader.metas(), db.live, reader.image().len()))
     })?;
     if job.form == Form::Text {
         return Ok(writeln!(out, "Page Size: {page_size}")?);
@@ -172,9 +172,9 @@ pub(super) fn info(job: &Job, out: &mut Output) -> Result<(), Fail> {
     Ok(writeln!(out, "{all}")?)
 }
 
-pub(super) fn inspect(job: &Job, out: &mut Output) -> Result<(), Fail> {
+pub(super) fn inspect(job: &Job, out: &mut Output) -> Result<(), DumpError> {
     let root = with_database(&job.path, &job.opening, |db| {
-        structure(&db.tx().root(), b"root").map_err(Fail::from)
+        structure(&db.tx().root(), b"root").map_err(DumpError::from)
     })?;
     let mut text = Vec::new();
     let pretty = job.form == Form::Text;
@@ -219,7 +219,7 @@ fn node(text: &mut Vec<u8>, of: &Node, depth: usize, pretty: bool) -> std::io::R
 }
 
 /// Shows page usage for the buckets whose names start with the given prefix.
-pub(super) fn stats(job: &Job, args: &[OsString], out: &mut Output) -> Result<(), Fail> {
+pub(super) fn stats(job: &Job, args: &[OsString], out: &mut Output) -> Result<(), DumpError> {
     let prefix = args.get(1).map(|prefix| prefix.as_bytes()).unwrap_or_default();
     let (count, stats) = with_database(&job.path, &job.opening, |db| {
         let (mut count, mut all) = (0, Stats::default());
@@ -229,7 +229,7 @@ pub(super) fn stats(job: &Job, args: &[OsString], out: &mut Output) -> Result<()
                 count += 1;
             }
         }
-        Ok::<_, Fail>((count, all))
+        Ok::<_, DumpError>((count, all))
     })?;
     let s = &stats;
     if job.form == Form::Json {
@@ -294,11 +294,11 @@ fn percent(part: u64, whole: u64) -> i64 {
     if whole == 0 { 0 } else { (part as f32 * 100.0 / whole as f32) as i64 }
 }
 
-pub(super) fn check(job: &Job, args: &CheckArgs, out: &mut Output) -> Result<(), Fail> {
+pub(super) fn check(job: &Job, args: &CheckArgs, out: &mut Output) -> Result<(), DumpError> {
     let findings = if args.from_page == 0 {
         with_image(&job.path, &job.opening, |image, _| {
             let report = db::check(image).map_err(crate::inspect::OpenError::from)?;
-            Ok::<_, Fail>(report.findings)
+            Ok::<_, DumpError>(report.findings)
         })?
     } else {
         let from = Pgid(args.from_page);
@@ -314,9 +314,9 @@ pub(super) fn check(job: &Job, args: &CheckArgs, out: &mut Output) -> Result<(),
         });
         match found {
             // bbolt reports this error as a finding.
-            Err(Fail::Message(text)) if job.name == Name::Bbolt => {
+            Err(DumpError::Message(text)) if job.name == Name::Bbolt => {
                 writeln!(out, "{text}\n1 errors found")?;
-                return Err(Fail::Found("invalid value".to_owned()));
+                return Err(DumpError::Found("invalid value".to_owned()));
             }
             found => found?,
         }
@@ -340,7 +340,7 @@ pub(super) fn check(job: &Job, args: &CheckArgs, out: &mut Output) -> Result<(),
     if job.form == Form::Text {
         writeln!(out, "{} errors found", findings.len())?;
     }
-    Err(Fail::Found(match (job.name, findings.len()) {
+    Err(DumpError::Found(match (job.name, findings.len()) {
         (Name::Bbolt, _) => "invalid value".to_owned(),
         (_, 1) => format!("{}: 1 problem found", job.path.display()),
         (_, count) => format!("{}: {count} problems found", job.path.display()),

@@ -9,7 +9,7 @@ use crate::cmd::completion::SHELLS;
 use crate::cmd::input::InputArgs;
 
 const BASE: Style = Style::plain("ek-dump-db");
-pub(super) const OURS: Style = Style {
+pub(super) const NATIVE: Style = Style {
     groups: &[
         (
             "Buckets and rows",

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::cli::{self, Command, Globals};
 use super::format::Format;
-use super::{Fail, failure};
+use super::{DumpError, failure};
 use crate::cmd::Mode;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::input::{self, Opened};
@@ -17,7 +17,7 @@ use crate::inspect::{Opening, database_path, expect_database};
 /// The name under which the tool was started.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Name {
-    Ours,
+    Native,
     EtcdDumpDb,
     Bbolt,
 }
@@ -40,13 +40,13 @@ pub(super) struct Job {
 }
 
 /// Validates the arguments and unpacks the input.
-pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Result<Job, Fail> {
+pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Result<Job, DumpError> {
     let (_, arity) = command.shape();
     let args = command.args();
     if name == Name::EtcdDumpDb {
         etcd_arity(command, args)?;
     } else {
-        arity.check(args.len()).map_err(Fail::Message)?;
+        arity.check(args.len()).map_err(DumpError::Message)?;
     }
     let form = match globals.write_out.as_str() {
         "" | "text" => Form::Text,
@@ -55,7 +55,7 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
     };
     let given = args.first().map_or_else(|| Path::new(""), Path::new);
     let mut input = None;
-    if name == Name::Ours && !matches!(command, Command::Version(_) | Command::Completion(_)) {
+    if name == Name::Native && !matches!(command, Command::Version(_) | Command::Completion(_)) {
         if given.as_os_str().is_empty() {
             return Err(failure(
                 "the path is empty: expected a data directory, a db file or a saved snapshot",
@@ -85,7 +85,7 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
             given.join("member").join("snap").join("db")
         }
         Name::Bbolt => given.to_owned(),
-        Name::EtcdDumpDb | Name::Ours => database_path(given),
+        Name::EtcdDumpDb | Name::Native => database_path(given),
     };
     if !matches!(command, Command::Version(_) | Command::Completion(_)) && !path.exists() {
         let mut quoted = Vec::new();
@@ -97,11 +97,11 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
                 return Err(failure(format!("source database file {quoted} doesn't exist")));
             }
             // Opening the file reports the reason.
-            Name::Ours => {}
+            Name::Native => {}
         }
     }
     let timeout = match (name, command) {
-        (Name::Ours, _) => globals.timeout.map(GoDuration::wait),
+        (Name::Native, _) => globals.timeout.map(GoDuration::wait),
         // Upstream takes no lock for these commands, and waits for it in the others.
         (_, Command::ScanKeys(_) | Command::Page(_) | Command::PageItem(_) | Command::Dump(_)) => {
             None
@@ -116,7 +116,7 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
     Ok(Job { name, form, opening, path, input })
 }
 
-fn etcd_arity(command: &Command, args: &[OsString]) -> Result<(), Fail> {
+fn etcd_arity(command: &Command, args: &[OsString]) -> Result<(), DumpError> {
     let (_, arity) = command.shape();
     let wanted = match arity {
         cli::Arity::AtLeast(want) if args.len() < want => "at least 1 argument".to_owned(),
@@ -129,11 +129,15 @@ fn etcd_arity(command: &Command, args: &[OsString]) -> Result<(), Fail> {
 
 impl Job {
     pub(super) fn is_ours(&self) -> bool {
-        self.name == Name::Ours
+        self.name == Name::Native
     }
 
     /// Returns the upstream message in compatibility mode, and ours in native mode.
-    pub(super) fn fail(&self, theirs: impl Into<String>, ours: impl FnOnce() -> String) -> Fail {
+    pub(super) fn fail(
+        &self,
+        theirs: impl Into<String>,
+        ours: impl FnOnce() -> String,
+    ) -> DumpError {
         failure(if self.is_ours() { ours() } else { theirs.into() })
     }
 
@@ -142,11 +146,11 @@ impl Job {
         &self,
         theirs: impl Into<String>,
         ours: impl FnOnce() -> String,
-    ) -> Fail {
+    ) -> DumpError {
         self.fail(theirs, || format!("{}: {}", self.path.display(), ours()))
     }
 
-    pub(super) fn format(&self, flag: &str, name: &str) -> Result<Format, Fail> {
+    pub(super) fn format(&self, flag: &str, name: &str) -> Result<Format, DumpError> {
         Format::named(name).map_err(|theirs| {
             self.fail(theirs, || {
                 format!("--{flag} {name}: expected auto, ascii-encoded, hex, bytes or redacted")
@@ -164,5 +168,11 @@ impl Job {
     pub(super) fn shown_path(&self) -> PathBuf {
         let name = self.input.as_ref().and_then(|input| input.name_of(&self.path));
         name.unwrap_or_else(|| self.path.clone())
+    }
+}
+
+impl Name {
+    pub(super) fn mode(self) -> Mode {
+        if self == Self::Native { Mode::Native } else { Mode::Compat }
     }
 }

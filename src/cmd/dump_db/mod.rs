@@ -17,5 +17,5 @@ mod run;
 pub use cli::DumpDb;
 pub use run::main;
 
-use errors::{Fail, failure};
+use errors::{DumpError, failure};
 use job::{Form, Job, Name};

@@ -8,7 +8,7 @@ use super::cli::{PageArgs, PageItemArgs};
 use super::format::{Format, key};
 use super::record::{json_bytes, json_name, json_number};
 use super::row::quoted;
-use super::{Fail, Form, Job, failure};
+use super::{DumpError, Form, Job, failure};
 use crate::cmd::Output;
 use crate::cmd::compat::go_flags;
 use crate::cmd::number::{decimal, hex};
@@ -27,7 +27,7 @@ fn kind_name(header: &PageHeader) -> String {
 }
 
 /// Lists every page below the high-water mark.
-pub(super) fn list(job: &Job, out: &mut Output) -> Result<(), Fail> {
+pub(super) fn list(job: &Job, out: &mut Output) -> Result<(), DumpError> {
     with_steady_database(&job.path, &job.opening, |db| {
         if job.form == Form::Text {
             out.write_all(
@@ -35,7 +35,7 @@ pub(super) fn list(job: &Job, out: &mut Output) -> Result<(), Fail> {
             )?;
         }
         let mut text = Vec::new();
-        each_page::<Fail>(&db.tx(), |row| {
+        each_page::<DumpError>(&db.tx(), |row| {
             match job.form {
                 Form::Text => {
                     column(&mut text, 8, |text| decimal(text, row.id.0));
@@ -89,7 +89,7 @@ fn column(text: &mut Vec<u8>, width: usize, write: impl FnOnce(&mut Vec<u8>)) {
 }
 
 /// Parses a numeric argument. `what` names it in the error.
-fn number(job: &Job, what: &str, text: &OsString) -> Result<u64, Fail> {
+fn number(job: &Job, what: &str, text: &OsString) -> Result<u64, DumpError> {
     go_flags::uint(text.as_bytes(), 10).map_err(|theirs| {
         job.fail(theirs, || {
             format!("{what} {}: expected a non-negative number", quoted(text.as_bytes()))
@@ -98,20 +98,20 @@ fn number(job: &Job, what: &str, text: &OsString) -> Result<u64, Fail> {
 }
 
 /// Parses the page IDs after the file name. Like bbolt, it skips empty arguments.
-fn page_ids(job: &Job, args: &[OsString]) -> Result<Vec<Pgid>, Fail> {
+fn page_ids(job: &Job, args: &[OsString]) -> Result<Vec<Pgid>, DumpError> {
     let ids = args.iter().skip(1).filter(|id| !id.is_empty());
     ids.map(|id| number(job, "page id", id).map(Pgid)).collect()
 }
 
 /// In native mode, adds the page's location to a page error.
-fn with_location(job: &Job, reader: &Reader<'_>, id: Pgid, fail: Fail) -> Fail {
+fn with_location(job: &Job, reader: &Reader<'_>, id: Pgid, fail: DumpError) -> DumpError {
     match fail {
-        Fail::Page(error) if job.is_ours() => error.placed(reader, id).into(),
+        DumpError::Page(error) if job.is_ours() => error.placed(reader, id).into(),
         fail => fail,
     }
 }
 
-pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), Fail> {
+pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), DumpError> {
     let ids = page_ids(job, &args.args)?;
     if ids.is_empty() && !args.all {
         return Err(job.fail("page id required", || "expected page ids, or --all".to_owned()));
@@ -128,7 +128,7 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), F
     let mut text = Vec::new();
     with_steady_database(&job.path, &job.opening, |db| {
         let reader = db.reader();
-        let mut one = |id: Pgid, text: &mut Vec<u8>| -> Result<u64, Fail> {
+        let mut one = |id: Pgid, text: &mut Vec<u8>| -> Result<u64, DumpError> {
             let before = text.len();
             let shown = match job.form {
                 Form::Text => page_text(reader, id, &args.format_value, terminal, text),
@@ -143,7 +143,8 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), F
                 }
                 (Err(fail), form) => {
                     // A former overflow page of a freed page has no header, which is not damage.
-                    let headless = args.all && matches!(fail, Fail::Page(PageError::Id { .. }));
+                    let headless =
+                        args.all && matches!(fail, DumpError::Page(PageError::Id { .. }));
                     if reached.is_none() && headless {
                         reached = Some(reachable(&db.tx()).map_err(OpenError::from)?);
                     }
@@ -195,16 +196,16 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), F
                 one(*id, &mut text)?;
             }
         }
-        Ok::<_, Fail>(())
+        Ok::<_, DumpError>(())
     })?;
     let pages = count(failed, "page");
     match failed {
         0 => Ok(()),
-        _ => Err(Fail::Found(format!("{}: {pages} could not be shown", job.path.display()))),
+        _ => Err(DumpError::Found(format!("{}: {pages} could not be shown", job.path.display()))),
     }
 }
 
-fn fault(reader: &Reader<'_>, page: &Page<'_>) -> impl Fn(Fault) -> Fail {
+fn fault(reader: &Reader<'_>, page: &Page<'_>) -> impl Fn(Fault) -> DumpError {
     let (reader, offset, id) = (*reader, page.offset(), page.id());
     let file = reader.image().path().to_owned();
     move |fault| {
@@ -224,7 +225,7 @@ fn page_text(
     format: &str,
     terminal: bool,
     text: &mut Vec<u8>,
-) -> Result<u64, Fail> {
+) -> Result<u64, DumpError> {
     let page = read_page(reader, id)?;
     let (header, wrong) = (*page.header(), fault(reader, &page));
     write!(
@@ -293,7 +294,7 @@ fn page_text(
 }
 
 /// Appends a page as one JSON object, and returns its number of overflow pages.
-fn page_json(reader: &Reader<'_>, id: Pgid, text: &mut Vec<u8>) -> Result<u64, Fail> {
+fn page_json(reader: &Reader<'_>, id: Pgid, text: &mut Vec<u8>) -> Result<u64, DumpError> {
     let page = read_page(reader, id)?;
     let (header, wrong) = (*page.header(), fault(reader, &page));
     text.push(b'{');
@@ -371,7 +372,7 @@ fn meta_json(text: &mut Vec<u8>, meta: &Meta) {
     json_number(text, "checksum", meta.checksum);
 }
 
-pub(super) fn item(job: &Job, args: &PageItemArgs, out: &mut Output) -> Result<(), Fail> {
+pub(super) fn item(job: &Job, args: &PageItemArgs, out: &mut Output) -> Result<(), DumpError> {
     let [_, page, item] = args.args.as_slice() else { return Ok(()) };
     let id = Pgid(number(job, "page id", page)?);
     let item = number(job, "item", item)?;
@@ -426,7 +427,7 @@ pub(super) fn item(job: &Job, args: &PageItemArgs, out: &mut Output) -> Result<(
     Ok(out.write_all(&text)?)
 }
 
-pub(super) fn dump(job: &Job, args: &[OsString], out: &mut Output) -> Result<(), Fail> {
+pub(super) fn dump(job: &Job, args: &[OsString], out: &mut Output) -> Result<(), DumpError> {
     let ids = page_ids(job, args)?;
     if ids.is_empty() {
         return Err(job.fail("page id required", || "expected page ids".to_owned()));

@@ -6,7 +6,7 @@ use std::os::unix::ffi::OsStrExt;
 use std::sync::Mutex;
 
 use super::cli::{IterateArgs, ScanArgs};
-use super::{Fail, Form, Job, failure, kubernetes, record};
+use super::{DumpError, Form, Job, failure, kubernetes, record};
 use crate::cmd::compat::go_flags;
 use crate::cmd::number::{decimal, hex};
 use crate::cmd::output::stderr;
@@ -53,7 +53,7 @@ impl Undecoded {
 }
 
 /// Lists the rows of a bucket, last key first.
-pub(super) fn iterate(job: &Job, args: &IterateArgs, out: &mut Output) -> Result<(), Fail> {
+pub(super) fn iterate(job: &Job, args: &IterateArgs, out: &mut Output) -> Result<(), DumpError> {
     let name = args.args.get(1).map(|name| name.as_bytes()).unwrap_or_default();
     let printer = args.kubernetes.printer().map_err(failure)?;
     if printer.is_some() && name != b"key" {
@@ -89,16 +89,16 @@ pub(super) fn iterate(job: &Job, args: &IterateArgs, out: &mut Output) -> Result
             }
             Ok(())
         };
-        let sink = |text: &[u8]| out.write_all(text).map_err(Fail::Write);
+        let sink = |text: &[u8]| out.write_all(text).map_err(DumpError::Write);
         render(&rows.bucket, Direction::Descending, args.limit, line, sink)
     });
     match (undecoded.end(), walked) {
         (None, walked) => walked,
         // The output is closed, so skip the summary.
-        (_, Err(Fail::Write(error))) => Err(Fail::Write(error)),
+        (_, Err(DumpError::Write(error))) => Err(DumpError::Write(error)),
         (Some(errors), walked) => {
             let also = walked.err().map_or_else(String::new, |fail| format!("\n{fail}"));
-            Err(Fail::Found(format!("{}: {errors}{also}", job.path.display())))
+            Err(DumpError::Found(format!("{}: {errors}{also}", job.path.display())))
         }
     }
 }
@@ -114,7 +114,7 @@ struct ScanClassifier {
 }
 
 impl ScanClassifier {
-    fn of(tx: &Tx<'_>) -> Result<Self, Fail> {
+    fn of(tx: &Tx<'_>) -> Result<Self, DumpError> {
         let reached = reachable(tx).map_err(OpenError::from)?;
         let leaves = || tx.bucket(b"key").ok()??.parts().ok();
         let rows = leaves().map(|parts| parts.pages().iter().copied().collect());
@@ -215,7 +215,7 @@ fn complaint(scanned: Scanned<'_>) -> String {
 }
 
 /// Lists everything that looks like a row of bucket `key`, on any leaf page of the file.
-pub(super) fn scan(job: &Job, args: &ScanArgs, out: &mut Output) -> Result<(), Fail> {
+pub(super) fn scan(job: &Job, args: &ScanArgs, out: &mut Output) -> Result<(), DumpError> {
     let printer = args.kubernetes.printer().map_err(failure)?;
     let given = args.args.get(1).map(|arg| arg.as_bytes()).unwrap_or_default();
     let start = go_flags::int(given, 10).map_err(|theirs| {
@@ -240,7 +240,7 @@ pub(super) fn scan(job: &Job, args: &ScanArgs, out: &mut Output) -> Result<(), F
                  use iterate-bucket or -w json"
             )?;
         }
-        scan_keys::<Fail>(&tx, inline, |scanned| {
+        scan_keys::<DumpError>(&tx, inline, |scanned| {
             if let Scanned::Row { place, row, value, .. } = &scanned {
                 if start != 0 && row.revision.main < start {
                     return Ok(());
@@ -268,15 +268,15 @@ pub(super) fn scan(job: &Job, args: &ScanArgs, out: &mut Output) -> Result<(), F
             out.write_all(&text)?;
             text.clear();
             out.flush()?;
-            writeln!(errors, "{}", job.display(message)).map_err(Fail::Write)
+            writeln!(errors, "{}", job.display(message)).map_err(DumpError::Write)
         })?;
         out.write_all(&text)?;
         match classifier.map_or(0, |classifier| classifier.failed) {
             0 => Ok(()),
-            1 => Err(Fail::Found(format!("{}: 1 problem found", job.path.display()))),
+            1 => Err(DumpError::Found(format!("{}: 1 problem found", job.path.display()))),
             count => {
                 let file = job.path.display();
-                Err(Fail::Found(format!("{file}: {count} problems found")))
+                Err(DumpError::Found(format!("{file}: {count} problems found")))
             }
         }
     })
@@ -298,9 +298,10 @@ fn line(form: Form, text: &mut Vec<u8>, place: &ScanPlace, row: RowKey, kv: &Key
     }
 }
 
-pub(super) fn hash(job: &Job, out: &mut Output) -> Result<(), Fail> {
-    let hash =
-        with_database(&job.path, &job.opening, |db| database_hash(&db.tx()).map_err(Fail::from))?;
+pub(super) fn hash(job: &Job, out: &mut Output) -> Result<(), DumpError> {
+    let hash = with_database(&job.path, &job.opening, |db| {
+        database_hash(&db.tx()).map_err(DumpError::from)
+    })?;
     match job.form {
         Form::Text => {
             out.write_all(b"db path: ")?;

@@ -1,15 +1,16 @@
 //! Parses the command line of `ek-dump-db` and runs the command.
 
 use std::ffi::OsString;
-use std::io::{self, Write};
+use std::io::Write;
 use std::path::Path;
 use std::process::ExitCode;
 
-use super::cli::{BBOLT, Bbolt, Command, DUMP_DB, DumpDb, EtcdDumpDb, Globals, OURS};
+use super::cli::{BBOLT, Bbolt, Command, DUMP_DB, DumpDb, EtcdDumpDb, Globals, NATIVE};
 use super::errors::report;
-use super::{Fail, Form, Job, Name, bucket, job, page, row};
-use crate::cmd::compat::cobra::{self, Message};
-use crate::cmd::output::stderr;
+use super::{DumpError, Form, Job, Name, bucket, job, page, row};
+use crate::cmd::compat::cobra::{self, Message, Rejection};
+use crate::cmd::exit::print_message;
+use crate::cmd::output::write_stderr;
 use crate::cmd::{Exit, Mode, Output, Progress, completion};
 
 /// Runs `ek-dump-db`. The first item of `argv` is the program name, which selects the mode.
@@ -18,12 +19,12 @@ pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
     crate::signals::enable_termination_as_init();
     crate::signals::exit_on_sigbus(Exit::CannotTell.code());
     let mut argv = argv.into_iter();
-    let called = argv.next().unwrap_or_else(|| OURS.our_name.into());
+    let called = argv.next().unwrap_or_else(|| NATIVE.our_name.into());
     let line: Vec<OsString> = argv.collect();
     let name = match (Mode::of(&called), Path::new(&called).file_name()) {
         (Mode::Compat, Some(file)) if file == "bbolt" => Name::Bbolt,
         (Mode::Compat, _) => Name::EtcdDumpDb,
-        (Mode::Native, _) => Name::Ours,
+        (Mode::Native, _) => Name::Native,
     };
     run(name, &line).into()
 }
@@ -35,10 +36,10 @@ fn run(name: Name, line: &[OsString]) -> Exit {
     {
         // bbolt 1.5.0 prints this when it is built from its tag.
         let stdout = "bbolt version dev\n".to_owned();
-        return print_usage(name, Message { stdout, stderr: String::new(), exit: Exit::Success });
+        return print_message(&Message { stdout, stderr: String::new(), exit: Exit::Success });
     }
     let read = match name {
-        Name::Ours => cobra::parse::<DumpDb>(line, Mode::Native, &OURS)
+        Name::Native => cobra::parse::<DumpDb>(line, Mode::Native, &NATIVE)
             .map(|line| (line.args.globals, line.args.command)),
         Name::EtcdDumpDb => cobra::parse::<EtcdDumpDb>(line, Mode::Compat, &DUMP_DB).map(|line| {
             let timeout = Some(line.args.timeout);
@@ -53,27 +54,27 @@ fn run(name: Name, line: &[OsString]) -> Exit {
     };
     let job = match job::prepare(name, &globals, &command) {
         Ok(job) => job,
-        Err(fail) => return report(name, &command, &fail, globals.timeout, None),
+        Err(fail) => return report(name, &command, fail, globals.timeout, None),
     };
-    let mode = if name == Name::Ours { Mode::Native } else { Mode::Compat };
+    let mode = name.mode();
     mode.prepare_stderr();
     let mut out = Output::for_mode(mode);
     let progress = Progress::start_while_printing(mode, "reading");
     let done = job.run(&command, &mut out);
     // Print partial results before the error.
-    let flushed = out.flush().map_err(Fail::Write);
+    let flushed = out.flush().map_err(DumpError::Write);
     drop(progress);
     match done.and(flushed) {
         Ok(()) => Exit::Success,
         Err(fail) => {
             drop(out);
-            report(name, &command, &fail, globals.timeout, job.input.as_deref())
+            report(name, &command, fail, globals.timeout, job.input.as_deref())
         }
     }
 }
 
 impl Job {
-    fn run(&self, command: &Command, out: &mut Output) -> Result<(), Fail> {
+    fn run(&self, command: &Command, out: &mut Output) -> Result<(), DumpError> {
         let args = command.args();
         match command {
             Command::ListBucket(_) | Command::Buckets(_) => bucket::list(self, out),
@@ -91,12 +92,12 @@ impl Job {
             Command::PageItem(args) => page::item(self, args, out),
             Command::Dump(_) => page::dump(self, args, out),
             Command::Version(_) => version(self, out),
-            Command::Completion(_) => Ok(completion::script(args, &OURS, Mode::Native, out)?),
+            Command::Completion(_) => Ok(completion::script(args, &NATIVE, Mode::Native, out)?),
         }
     }
 }
 
-fn version(job: &Job, out: &mut Output) -> Result<(), Fail> {
+fn version(job: &Job, out: &mut Output) -> Result<(), DumpError> {
     let (os, arch) = (std::env::consts::OS, std::env::consts::ARCH);
     let arch = match arch {
         "x86_64" => "amd64",
@@ -123,20 +124,11 @@ fn version(job: &Job, out: &mut Output) -> Result<(), Fail> {
     Ok(())
 }
 
-fn print_usage(name: Name, usage: Message) -> Exit {
-    let mut stdout = usage.stdout;
+fn print_usage(name: Name, Rejection { mut message, error }: Rejection) -> Exit {
     // etcd-dump-db prints the error again after cobra has printed it.
-    if name == Name::EtcdDumpDb
-        && usage.exit != Exit::Success
-        && let Some(line) = usage.stderr.lines().next()
-    {
-        let error = usage.stderr.split_once("\nRun '").map_or(line, |(error, _)| error);
-        stdout.push_str(error.strip_prefix("Error: ").unwrap_or(error));
-        stdout.push('\n');
+    if let (Name::EtcdDumpDb, Some(error)) = (name, error) {
+        write_stderr(&std::mem::take(&mut message.stderr));
+        message.stdout.push_str(&format!("{error}\n"));
     }
-    let _ = stderr().write_all(usage.stderr.as_bytes());
-    match io::stdout().write_all(stdout.as_bytes()) {
-        Ok(()) => usage.exit,
-        Err(error) => crate::cmd::ctl::unwritable(&error),
-    }
+    print_message(&message)
 }

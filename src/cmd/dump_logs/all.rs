@@ -11,7 +11,7 @@ use crate::inspect::logs::{
 };
 
 use super::args::{Format, Options};
-use super::errors::Failure;
+use super::errors::DumpError;
 use super::normal::{Notes, conf_state_json, entry_types};
 use super::row::{self, Shape, Types};
 use super::{Paths, base, json, kubernetes};
@@ -43,9 +43,9 @@ pub(super) fn dump(
     paths: &Paths,
     out: &mut dyn Write,
     errors: &mut dyn Write,
-) -> Result<Exit, Failure> {
+) -> Result<Exit, DumpError> {
     let listing = paths.list_wal()?;
-    let log = Log::open_all(&listing, options.no_mmap).map_err(Failure::Open)?;
+    let log = Log::open_all(&listing, options.no_mmap).map_err(DumpError::Open)?;
     Notes { mode: Mode::Native, paths, out, errors }.segments(&log.ignored)?;
     let report = log.survey();
     let types = entry_types(options, mode, errors)?;
@@ -69,7 +69,7 @@ pub(super) fn dump(
     if !all.json {
         writeln!(out, "place\trecord\tterm\tindex\tstate\tdata")?;
     }
-    log.each(|event| -> Result<(), Failure> {
+    log.each(|event| -> Result<(), DumpError> {
         match event {
             Ok(located) => {
                 all.damage_at(located.at, out)?;
@@ -83,7 +83,7 @@ pub(super) fn dump(
     })?;
     all.remaining_damage(out)?;
     let findings = report.findings.iter().filter(|f| f.severity == Severity::Damaged).count();
-    if findings > 0 { Err(Failure::Damaged { findings }) } else { Ok(Exit::Success) }
+    if findings > 0 { Err(DumpError::Damaged { findings }) } else { Ok(Exit::Success) }
 }
 
 /// Findings by file and offset. A finding about a whole file is at offset 0.
@@ -117,7 +117,7 @@ struct All<'a> {
 }
 
 impl All<'_> {
-    fn damage_at(&mut self, at: Position, out: &mut dyn Write) -> Result<(), Failure> {
+    fn damage_at(&mut self, at: Position, out: &mut dyn Write) -> Result<(), DumpError> {
         if self.damage.0.is_empty() {
             return Ok(());
         }
@@ -129,14 +129,14 @@ impl All<'_> {
     }
 
     /// Prints the findings whose position was never visited, such as those of an empty file.
-    fn remaining_damage(&mut self, out: &mut dyn Write) -> Result<(), Failure> {
+    fn remaining_damage(&mut self, out: &mut dyn Write) -> Result<(), DumpError> {
         for finding in std::mem::take(&mut self.damage.0).into_values().flatten() {
             self.finding(finding, out)?;
         }
         Ok(())
     }
 
-    fn finding(&mut self, finding: &Finding, out: &mut dyn Write) -> Result<(), Failure> {
+    fn finding(&mut self, finding: &Finding, out: &mut dyn Write) -> Result<(), DumpError> {
         let torn = finding.severity == Severity::Torn;
         let (file, offset) = (base(&finding.file), finding.offset);
         if self.json {
@@ -168,7 +168,7 @@ impl All<'_> {
         }
     }
 
-    fn record(&mut self, located: &Located<'_>, out: &mut dyn Write) -> Result<(), Failure> {
+    fn record(&mut self, located: &Located<'_>, out: &mut dyn Write) -> Result<(), DumpError> {
         // An undecodable record is reported as a separate finding.
         let Ok(content) = Content::of(&located.record) else { return Ok(()) };
         let (mut state, mut shape) = (None, None);

@@ -13,6 +13,7 @@ use clap::{ArgAction, Parser, ValueEnum};
 use crate::cmd::analysis::KubernetesPrinter;
 use crate::cmd::compat::go_args::{self, GoArgs};
 use crate::cmd::compat::go_flags;
+use crate::cmd::compat::go_flags::NumError;
 use crate::cmd::dump_db::kubernetes::DecodeArgs;
 use crate::cmd::input::InputArgs;
 use crate::cmd::{Exit, Mode};
@@ -454,8 +455,9 @@ fn check_go_args(options: &mut Options, rest: &[OsString]) -> Result<(), String>
 fn set(options: &mut Options, flag: &str, value: &OsStr) -> Result<(), &'static str> {
     let text = || value.to_string_lossy().into_owned();
     let number = || {
-        go_flags::uint(value.as_bytes(), 0).map_err(|error| {
-            if error.ends_with("out of range") { "value out of range" } else { "parse error" }
+        go_flags::magnitude(value.as_bytes(), 0).map_err(|error| match error {
+            NumError::Range => "value out of range",
+            NumError::Syntax => "parse error",
         })
     };
     let boolean = || go_flags::boolean(value.as_bytes()).map_err(|_| "parse error");

@@ -16,7 +16,7 @@ use crate::cmd::number::hex;
 
 use crate::inspect::logs::{Entry, Log, Summary, try_each_entry};
 
-use super::errors::Failure;
+use super::errors::DumpError;
 use super::row::{self, Shape};
 use crate::cmd::compat::go_error;
 
@@ -33,7 +33,7 @@ pub(super) struct Decoder {
 
 impl Decoder {
     /// Starts `command`: a program and its arguments, split at single spaces and nothing else.
-    pub(super) fn start(command: &OsStr) -> Result<Self, Failure> {
+    pub(super) fn start(command: &OsStr) -> Result<Self, DumpError> {
         let mut words = command.as_bytes().split(|&byte| byte == b' ').map(OsStr::from_bytes);
         let program = words.next().unwrap_or_default();
         let shown = program.display().to_string();
@@ -43,7 +43,7 @@ impl Decoder {
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())
             .spawn();
-        let failed = |error: &std::io::Error| Failure::Decoder {
+        let failed = |error: &std::io::Error| DumpError::Decoder {
             original: match (error.kind(), shown.contains('/')) {
                 _ if program.is_empty() => "exec: no command".to_owned(),
                 (std::io::ErrorKind::NotFound, false) => {
@@ -85,7 +85,7 @@ impl Decoder {
         shape: impl Fn(&Entry<'_>) -> Option<Shape> + Sync,
         escape: bool,
         out: &mut dyn Write,
-    ) -> Result<Option<u64>, Failure> {
+    ) -> Result<Option<u64>, DumpError> {
         // For each entry, the block holds the row's length, the row, and the line for the decoder.
         let rows = |entry: &Entry<'_>, _, block: &mut Vec<u8>| {
             let Some(shape) = shape(entry) else { return false };
@@ -111,7 +111,7 @@ impl Decoder {
                 out.flush()?;
                 if !self.ask(line, out)? {
                     ended = true;
-                    return Err(Failure::Output(std::io::ErrorKind::UnexpectedEof.into()));
+                    return Err(DumpError::Output(std::io::ErrorKind::UnexpectedEof.into()));
                 }
             }
             Ok(())
@@ -123,7 +123,7 @@ impl Decoder {
     }
 
     /// Sends a line and prints the reply. Returns `false` if there is no reply.
-    fn ask(&mut self, line: &[u8], out: &mut dyn Write) -> Result<bool, Failure> {
+    fn ask(&mut self, line: &[u8], out: &mut dyn Write) -> Result<bool, DumpError> {
         // Ignore a send error. Reading the reply shows whether the child is still running.
         drop(self.lines.send(line.to_vec()));
         let mut reply = Vec::new();
@@ -150,7 +150,7 @@ impl Decoder {
     }
 
     /// Waits for the child to exit, and forwards its stderr.
-    pub(super) fn finish(mut self, errors: &mut dyn Write) -> Result<(), Failure> {
+    pub(super) fn finish(mut self, errors: &mut dyn Write) -> Result<(), DumpError> {
         // Dropping the sender closes the child's stdin after the last line.
         drop(self.lines);
         // Drain stdout, so that the child cannot block on it.
@@ -161,7 +161,7 @@ impl Decoder {
             Ok(status) if status.success() => {}
             Ok(status) => {
                 let original = go_status(status);
-                return Err(Failure::Decoder {
+                return Err(DumpError::Decoder {
                     ours: format!("stream decoder {}: {original}", self.name),
                     original,
                 });
@@ -169,7 +169,7 @@ impl Decoder {
             Err(error) => {
                 let original = go_error(&error);
                 let ours = format!("stream decoder {}: {error}", self.name);
-                return Err(Failure::Decoder { original, ours });
+                return Err(DumpError::Decoder { original, ours });
             }
         }
         if !message.is_empty() {

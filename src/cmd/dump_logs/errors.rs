@@ -6,7 +6,7 @@ use std::time::SystemTime;
 
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::compat::{go_error, go_flags};
-use crate::cmd::{Exit, Mode};
+use crate::cmd::{Error, Exit};
 use crate::inspect::DataDirError;
 use crate::inspect::logs::{
     Break, BreakKind, DiskError, OpenError, Position, ReadAllError, RecordKind, SnapError, describe,
@@ -14,7 +14,7 @@ use crate::inspect::logs::{
 use crate::pb::wire::{Bad, What};
 
 /// Why a dump ended early.
-pub(super) enum Failure {
+pub(super) enum DumpError {
     /// Writing the output failed.
     Output(io::Error),
     /// The path is not a data directory.
@@ -59,43 +59,41 @@ pub(super) enum Failure {
     },
 }
 
-impl From<io::Error> for Failure {
+impl From<io::Error> for DumpError {
     fn from(error: io::Error) -> Self {
         Self::Output(error)
     }
 }
 
-impl From<DiskError> for Failure {
+impl From<DiskError> for DumpError {
     fn from(error: DiskError) -> Self {
         Self::Unreadable(error)
     }
 }
 
-impl Failure {
-    pub(super) fn exit(&self) -> Exit {
-        match self {
-            Self::Decoder { .. } => Exit::CannotTell,
-            Self::Read { error: ReadAllError::Payload { .. }, .. } => Exit::CannotTell,
+impl From<DumpError> for Error {
+    fn from(error: DumpError) -> Self {
+        let exit = match error {
+            DumpError::Decoder { .. }
+            | DumpError::Read { error: ReadAllError::Payload { .. }, .. } => Exit::CannotTell,
             _ => Exit::Error,
+        };
+        let compat_text = error.compat();
+        let (text, hint) = error.native();
+        match error {
+            DumpError::Output(error) => Self::from(error),
+            _ => Self::with(exit, text).hints(hint),
         }
+        .with_compat_text(compat_text)
     }
+}
 
-    /// Returns the message for stderr.
-    pub(super) fn render(&self, mode: Mode) -> String {
-        match mode {
-            Mode::Compat => self.original(),
-            Mode::Native => {
-                let (what, hint) = self.ours();
-                let hint = hint.map_or(String::new(), |hint| format!("  hint: {hint}\n"));
-                format!("ek-dump-logs: {what}\n{hint}")
-            }
-        }
-    }
-
-    fn original(&self) -> String {
+impl DumpError {
+    /// Returns the lines that etcd-dump-logs prints.
+    fn compat(&self) -> String {
         match self {
             Self::Output(error) => fatal(&error.to_string()),
-            Self::Input(_) | Self::NoRecord(_) => fatal(&self.ours().0),
+            Self::Input(_) | Self::NoRecord(_) => fatal(&self.native().0),
             Self::What(error) => fatal(&error.to_string()),
             Self::SnapFolder { folder, source } => {
                 fatal(&format!("Failed loading snapshot: {}", go_directory_error(folder, source)))
@@ -110,7 +108,7 @@ impl Failure {
             }
             Self::Before { folder, index, .. } => {
                 let (folder, index) = (folder.clone(), *index);
-                Self::Open(OpenError::NotFound { folder, index }).original()
+                Self::Open(OpenError::NotFound { folder, index }).compat()
             }
             Self::Unopened(error) => fatal(&format!("Error: Reading failed: {}", go_disk(error))),
             Self::Unreadable(error) => fatal(&format!("Failed reading WAL: {error}")),
@@ -128,7 +126,7 @@ impl Failure {
     }
 
     /// Returns the message and the hint for native mode.
-    pub(super) fn ours(&self) -> (String, Option<&'static str>) {
+    pub(super) fn native(&self) -> (String, Option<&'static str>) {
         const DOCTOR: Option<&str> = Some("run `ekutl doctor` on the data directory");
         const AROUND: Option<&str> =
             Some("--all lists every record that can be read around the damage");

@@ -22,7 +22,7 @@ use crate::pb::json::{base64, string, write};
 
 use super::all::State;
 use super::args::Options;
-use super::errors::Failure;
+use super::errors::DumpError;
 use super::normal::{Notes, conf_state_json, entry_types, open};
 use super::row::{Shape, V2Request, method};
 use super::{Paths, base, kubernetes};
@@ -33,7 +33,7 @@ pub(super) fn dump(
     paths: &Paths,
     out: &mut dyn Write,
     errors: &mut dyn Write,
-) -> Result<Exit, Failure> {
+) -> Result<Exit, DumpError> {
     // Send notes to stderr in both modes, so that stdout has only these objects.
     let opened = {
         let mut notes = Notes { mode: Mode::Native, paths, out, errors };
@@ -82,7 +82,7 @@ pub(super) fn dump(
         true
     };
     try_each_entry(log, summary, workers(), line, |block| {
-        out.write_all(block).map_err(Failure::Output)
+        out.write_all(block).map_err(DumpError::Output)
     })?;
     if mode == Mode::Native {
         out.flush()?;

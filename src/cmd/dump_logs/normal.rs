@@ -16,7 +16,7 @@ use crate::pb::raftpb::ConfState;
 
 use super::args::Options;
 use super::decoder::Decoder;
-use super::errors::{Failure, fatal, go_snap};
+use super::errors::{DumpError, fatal, go_snap};
 use super::row::{self, Shape, Types};
 use super::{Paths, kubernetes, path_for_mode};
 
@@ -43,7 +43,7 @@ impl Notes<'_> {
         writeln!(self.errors, "ek-dump-logs: note: {}", self.paths.display(message))
     }
 
-    fn warn(&mut self, message: &str, path: &Path) -> Result<(), Failure> {
+    fn warn(&mut self, message: &str, path: &Path) -> Result<(), DumpError> {
         match self.mode {
             Mode::Compat => {
                 let name = path.file_name().unwrap_or(path.as_os_str());
@@ -55,7 +55,7 @@ impl Notes<'_> {
         Ok(())
     }
 
-    fn snapshots(&mut self, found: &Found) -> Result<(), Failure> {
+    fn snapshots(&mut self, found: &Found) -> Result<(), DumpError> {
         for path in &found.unexpected {
             self.warn("found unexpected non-snap file; skipping", path)?;
         }
@@ -69,7 +69,7 @@ impl Notes<'_> {
         Ok(())
     }
 
-    pub(super) fn segments(&mut self, ignored: &[std::path::PathBuf]) -> Result<(), Failure> {
+    pub(super) fn segments(&mut self, ignored: &[std::path::PathBuf]) -> Result<(), DumpError> {
         for path in ignored {
             self.warn("ignored file in WAL directory", path)?;
         }
@@ -77,7 +77,7 @@ impl Notes<'_> {
     }
 
     /// Reports the entries that are missing from the log, and a torn tail.
-    fn limits(&mut self, log: &Log, summary: &Summary) -> Result<(), Failure> {
+    fn limits(&mut self, log: &Log, summary: &Summary) -> Result<(), DumpError> {
         for absent in &summary.absent {
             let (first, last) = (absent.start(), absent.end());
             self.note(format_args!(
@@ -94,7 +94,7 @@ impl Notes<'_> {
     }
 
     /// In compatibility mode, logs etcd's warning for an unreadable `-start-snap` file.
-    fn named_snapshot(&mut self, path: &Path, error: &SnapError) -> Result<(), Failure> {
+    fn named_snapshot(&mut self, path: &Path, error: &SnapError) -> Result<(), DumpError> {
         if self.mode == Mode::Native {
             return Ok(());
         }
@@ -127,7 +127,7 @@ pub(super) fn open(
     paths: &Paths,
     notes: &mut Notes<'_>,
     text: bool,
-) -> Result<Opened, Failure> {
+) -> Result<Opened, DumpError> {
     if paths.is_segment {
         return open_segment(options, paths, notes, text);
     }
@@ -164,9 +164,9 @@ pub(super) fn open(
         Err(OpenError::NotFound { .. }) if options.start_index.is_some() => {
             let first = listing.segments.first().map_or(0, |(name, _)| name.index);
             let (folder, index) = (paths.wal.clone(), start.index);
-            return Err(Failure::Before { folder, index, first });
+            return Err(DumpError::Before { folder, index, first });
         }
-        Err(error) => return Err(Failure::Open(error)),
+        Err(error) => return Err(DumpError::Open(error)),
     };
     let read = match options.start_index {
         // Native mode ignores a snapshot record at this index. etcd-dump-logs requires its term to
@@ -181,7 +181,7 @@ pub(super) fn open(
     if !summary.found_start && options.start_index.is_none() {
         let (folder, index) = (paths.wal.clone(), start.index);
         let why = log.survey().findings.first().map(ToString::to_string);
-        return Err(Failure::StartNotFound { folder, index, why });
+        return Err(DumpError::StartNotFound { folder, index, why });
     }
     notes.limits(&log, &summary)?;
     if native && options.entry_type.is_some() && options.start_index.is_none() && start.index > 0 {
@@ -200,9 +200,9 @@ fn open_segment(
     paths: &Paths,
     notes: &mut Notes<'_>,
     text: bool,
-) -> Result<Opened, Failure> {
+) -> Result<Opened, DumpError> {
     let chosen_by = u64::MAX;
-    let log = Log::open(&paths.list_wal()?, chosen_by, options.no_mmap).map_err(Failure::Open)?;
+    let log = Log::open(&paths.list_wal()?, chosen_by, options.no_mmap).map_err(DumpError::Open)?;
     let (first, lowest) = log.first_and_lowest_index().unwrap_or_default();
     let start = first.saturating_sub(1).max(options.start_index.unwrap_or(0));
     let summary = log.summarize_across(start).map_err(|error| read_failure(&log, error))?;
@@ -226,12 +226,12 @@ fn open_from_first_segment(
     paths: &Paths,
     notes: &mut Notes<'_>,
     text: bool,
-) -> Result<Option<Opened>, Failure> {
+) -> Result<Option<Opened>, DumpError> {
     let listing = paths.list_wal()?;
     // A segment's name holds the index of its first entry.
     let chosen_by = listing.segments.first().map_or(0, |(name, _)| name.index);
     let start = chosen_by.saturating_sub(1);
-    let opened = Log::open(&listing, chosen_by, options.no_mmap).map_err(Failure::Open);
+    let opened = Log::open(&listing, chosen_by, options.no_mmap).map_err(DumpError::Open);
     let read = opened.and_then(|log| match log.summarize_across(start) {
         Ok(summary) => Ok(Opened { snapshot: None, log, summary, chosen_by }),
         Err(error) => Err(read_failure(&log, error)),
@@ -240,7 +240,7 @@ fn open_from_first_segment(
         Ok(opened) => opened,
         Err(failure) if paths.snap.is_none() => return Err(failure),
         Err(failure) => {
-            let (what, _) = failure.ours();
+            let (what, _) = failure.native();
             notes.note(format_args!("entries before the newest snapshot were skipped: {what}"))?;
             return Ok(None);
         }
@@ -286,7 +286,7 @@ impl Opened {
         options: &Options,
         paths: &Paths,
         errors: &mut dyn Write,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), DumpError> {
         /// Findings beyond this limit are only counted.
         const MAX_NOTES: usize = 10;
         let found = self.findings(options, paths);
@@ -300,15 +300,15 @@ impl Opened {
     }
 }
 
-fn read_failure(log: &Log, error: ReadAllError) -> Failure {
-    Failure::Read { file: log.file(error.position()).to_owned(), error }
+fn read_failure(log: &Log, error: ReadAllError) -> DumpError {
+    DumpError::Read { file: log.file(error.position()).to_owned(), error }
 }
 
 fn find_start(
     options: &Options,
     paths: &Paths,
     notes: &mut Notes<'_>,
-) -> Result<Option<Snap>, Failure> {
+) -> Result<Option<Snap>, DumpError> {
     // Without a data directory, `open_from_first_segment` has already read the log or failed.
     let Some(folder) = &paths.snap else { return Ok(None) };
     if let Some(name) = &options.start_snap {
@@ -317,17 +317,17 @@ fn find_start(
             Ok(snapshot) => Ok(Some(snapshot)),
             Err(error) => {
                 notes.named_snapshot(&path, &error)?;
-                Err(Failure::Snap(error))
+                Err(DumpError::Snap(error))
             }
         };
     }
     let found = find_snapshot(folder)
-        .map_err(|source| Failure::SnapFolder { folder: folder.clone(), source })?;
+        .map_err(|source| DumpError::SnapFolder { folder: folder.clone(), source })?;
     notes.snapshots(&found)?;
     Ok(found.snapshot)
 }
 
-fn snapshot_lines(out: &mut dyn Write, snapshot: Option<&Snap>) -> Result<(), Failure> {
+fn snapshot_lines(out: &mut dyn Write, snapshot: Option<&Snap>) -> Result<(), DumpError> {
     writeln!(out, "Snapshot:")?;
     match snapshot {
         None => writeln!(out, "empty")?,
@@ -366,7 +366,7 @@ pub(super) fn dump(
     paths: &Paths,
     out: &mut dyn Write,
     errors: &mut dyn Write,
-) -> Result<Exit, Failure> {
+) -> Result<Exit, DumpError> {
     let opened = open(options, paths, &mut Notes { mode, paths, out, errors }, true)?;
     let Opened { log, summary, .. } = &opened;
     let metadata = summary.metadata.unwrap_or_default();
@@ -413,7 +413,7 @@ pub(super) fn dump(
             true
         };
         try_each_entry(log, summary, workers(), line, |block| {
-            out.write_all(block).map_err(Failure::Output)
+            out.write_all(block).map_err(DumpError::Output)
         })?
     };
     out.write_all(&[b"\nEntry types (", options.types(), b") count is : "].concat())?;
@@ -431,7 +431,7 @@ pub(super) fn entry_types(
     options: &Options,
     mode: Mode,
     errors: &mut dyn Write,
-) -> Result<Types, Failure> {
+) -> Result<Types, DumpError> {
     let (types, unknown) = Types::parse(options.types());
     for word in unknown {
         let message = match mode {

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::args::Options;
-use super::errors::Failure;
+use super::errors::DumpError;
 use crate::cmd::Mode;
 use crate::cmd::input::Opened;
 use crate::cmd::output::escape_controls;
@@ -37,11 +37,11 @@ impl Paths {
         }
     }
 
-    pub(super) fn list_wal(&self) -> Result<Listing, Failure> {
+    pub(super) fn list_wal(&self) -> Result<Listing, DumpError> {
         if self.is_segment {
             return Ok(Log::list_segment(&self.wal));
         }
-        Log::list(&self.wal).map_err(Failure::Open)
+        Log::list(&self.wal).map_err(DumpError::Open)
     }
 
     pub(super) fn of(options: &Options, mode: Mode, input: Option<Opened>) -> Self {

@@ -12,7 +12,7 @@ use crate::pb::fields::{
 use crate::pb::text;
 
 use super::args::Options;
-use super::errors::{Failure, fatal, go_break, go_disk};
+use super::errors::{DumpError, fatal, go_break, go_disk};
 use super::{Paths, base};
 use crate::cmd::compat::go_error;
 
@@ -22,7 +22,7 @@ pub(super) fn dump(
     paths: &Paths,
     out: &mut dyn Write,
     errors: &mut dyn Write,
-) -> Result<Exit, Failure> {
+) -> Result<Exit, DumpError> {
     let opened = if paths.is_segment {
         let log = Log::open_all(&paths.list_wal()?, options.no_mmap);
         log.map(|log| RawLog { log, unopened: None, others: Vec::new() })
@@ -38,9 +38,9 @@ pub(super) fn dump(
             errors.write_all(fatal(&what).as_bytes())?;
             return Ok(Exit::Error);
         }
-        Err(error) => return Err(Failure::Open(error)),
+        Err(error) => return Err(DumpError::Open(error)),
     };
-    let mut warn = |what: String| -> Result<(), Failure> {
+    let mut warn = |what: String| -> Result<(), DumpError> {
         let line = match mode {
             Mode::Compat => fatal(&what),
             Mode::Native => format!("ek-dump-logs: {}\n", paths.display(what)),
@@ -104,7 +104,7 @@ pub(super) fn dump(
             out.flush()?;
             warn(format!("Error: Reading failed: {}", go_disk(&error)))?;
         }
-        Some(error) => return Err(Failure::Unopened(error)),
+        Some(error) => return Err(DumpError::Unopened(error)),
         None if !end.is_empty() => writeln!(out, "{end}")?,
         None => {}
     }

@@ -7,11 +7,12 @@ use std::path::Path;
 use clap::CommandFactory;
 
 use super::args::{self, Cli, Format, Options, Parsed};
-use super::errors::Failure;
+use super::errors::DumpError;
 use super::{Paths, all, json, normal, raw};
 use crate::cmd::output::Escaping;
 use crate::cmd::output::{self, OutputOptions, Show};
-use crate::cmd::{Exit, Mode, Output, Progress, completion, input};
+use crate::cmd::{Error, Exit, Mode, Output, Progress, completion, input};
+use crate::diagnostic::Diagnostic;
 use crate::inspect::logs::Log;
 use crate::inspect::snap::SnapReport;
 use crate::inspect::{PathKind, expect_data_dir};
@@ -38,7 +39,7 @@ pub fn run(args: &[OsString]) -> Exit {
             drop(errors.write_all(stderr.as_bytes()));
             return match out.write_all(stdout.as_bytes()).and_then(|()| out.flush()) {
                 Ok(()) => exit,
-                Err(error) => report_failure(Failure::Output(error), mode, None, &mut errors),
+                Err(error) => report_failure(DumpError::Output(error), mode, None, &mut errors),
             };
         }
     };
@@ -51,13 +52,13 @@ pub fn run(args: &[OsString]) -> Exit {
                 *path = opened.path().to_owned();
                 input = Some(opened);
             }
-            Err(error) => return report_failure(Failure::Input(error), mode, None, &mut errors),
+            Err(error) => return report_failure(DumpError::Input(error), mode, None, &mut errors),
         }
     }
     let mut paths = Paths::of(&options, mode, input);
     let progress = Progress::start_while_printing(mode, "reading");
     let done = dump(&options, mode, &mut paths, &mut out, &mut errors);
-    let done = done.and_then(|exit| out.flush().map(|()| exit).map_err(Failure::Output));
+    let done = done.and_then(|exit| out.flush().map(|()| exit).map_err(DumpError::Output));
     drop(progress);
     done.unwrap_or_else(|failure| {
         // Print partial results before the error.
@@ -67,23 +68,25 @@ pub fn run(args: &[OsString]) -> Exit {
 }
 
 fn report_failure(
-    failure: Failure,
+    failure: DumpError,
     mode: Mode,
     paths: Option<&Paths>,
     errors: &mut dyn Write,
 ) -> Exit {
-    match failure {
-        // Exit as if killed by SIGPIPE.
-        Failure::Output(error) if error.kind() == io::ErrorKind::BrokenPipe => {
-            Exit::Status(128 + 13)
+    let error = Error::from(failure);
+    let message = match mode {
+        _ if error.is_silent() => String::new(),
+        Mode::Compat => error.render(mode),
+        Mode::Native => {
+            let Diagnostic { text, hints, .. } = error.diagnostic();
+            hints.iter().fold(format!("ek-dump-logs: {text}\n"), |text, hint| {
+                text + "  hint: " + hint + "\n"
+            })
         }
-        failure => {
-            let message = failure.render(mode);
-            let message = paths.map(|paths| paths.display(&message)).unwrap_or(message);
-            drop(errors.write_all(message.as_bytes()));
-            failure.exit()
-        }
-    }
+    };
+    let message = paths.map(|paths| paths.display(&message)).unwrap_or(message);
+    drop(errors.write_all(message.as_bytes()));
+    error.exit(mode)
 }
 
 fn dump(
@@ -92,12 +95,12 @@ fn dump(
     paths: &mut Paths,
     out: &mut dyn Write,
     errors: &mut dyn Write,
-) -> Result<Exit, Failure> {
+) -> Result<Exit, DumpError> {
     if let (Mode::Native, Some(path), None) = (mode, &options.data_dir, &options.wal_dir) {
-        match PathKind::of(path).map_err(Failure::What)? {
+        match PathKind::of(path).map_err(DumpError::What)? {
             PathKind::Snap(file) => return dump_snap(&file, options, paths, out),
             PathKind::Segment(file) if options.start_snap.is_none() => paths.select_segment(file),
-            _ => drop(expect_data_dir(path).map_err(Failure::What)?),
+            _ => drop(expect_data_dir(path).map_err(DumpError::What)?),
         }
     }
     if paths.is_segment && !options.all {
@@ -115,11 +118,11 @@ fn dump(
 }
 
 /// Rejects a file that is a segment only by its name, which would look like an empty log.
-fn expect_records(paths: &Paths, options: &Options) -> Result<(), Failure> {
-    let log = Log::open_all(&paths.list_wal()?, options.no_mmap).map_err(Failure::Open)?;
+fn expect_records(paths: &Paths, options: &Options) -> Result<(), DumpError> {
+    let log = Log::open_all(&paths.list_wal()?, options.no_mmap).map_err(DumpError::Open)?;
     match log.each_seen(|first| Err(first.is_ok())) {
         Err(true) => Ok(()),
-        _ => Err(Failure::NoRecord(paths.wal.clone())),
+        _ => Err(DumpError::NoRecord(paths.wal.clone())),
     }
 }
 
@@ -129,10 +132,10 @@ fn dump_snap(
     options: &Options,
     paths: &Paths,
     out: &mut dyn Write,
-) -> Result<Exit, Failure> {
+) -> Result<Exit, DumpError> {
     let name = paths.input.as_ref().and_then(|input| input.name_of(file));
     let report = SnapReport::read(file, name.as_deref().unwrap_or(file), options.no_mmap)
-        .map_err(Failure::Snap)?;
+        .map_err(DumpError::Snap)?;
     match options.format {
         Format::Simple => report.simple(&OutputOptions::of(output::Format::Simple), out)?,
         Format::Json => {
@@ -140,5 +143,5 @@ fn dump_snap(
             writeln!(out)?;
         }
     }
-    report.errors.into_iter().next().map_or(Ok(Exit::Success), |error| Err(Failure::Snap(error)))
+    report.errors.into_iter().next().map_or(Ok(Exit::Success), |error| Err(DumpError::Snap(error)))
 }

@@ -29,7 +29,9 @@ pub use note::{Headed, Note, Noted};
 pub use range::RangeWriter;
 pub(crate) use range::write_count;
 pub use stdout::Output;
-pub(crate) use terminal::{Escaping, escape_for_terminal, escape_stderr, stderr, write_stderr};
+pub(crate) use terminal::{
+    Escaping, escape_for_terminal, escape_stderr, stderr, write_stderr, write_stderr_line,
+};
 pub use text::{escape_controls, humanize};
 pub(crate) use text::{printable_bytes, single_line};
 

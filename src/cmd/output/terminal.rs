@@ -4,7 +4,7 @@
 //! terminal, so a command does not have to. Only progress bars and the browser bypass them.
 
 use std::borrow::Cow;
-use std::fmt::Write as _;
+use std::fmt::{Display, Write as _};
 use std::io::{self, IsTerminal, Write};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
@@ -132,6 +132,11 @@ pub(crate) fn stderr() -> Escaping<io::Stderr> {
 /// Writes to stderr. A failure is ignored, because there is nowhere left to report it.
 pub(crate) fn write_stderr(text: &str) {
     let _ = stderr().write_all(text.as_bytes());
+}
+
+/// Writes a message and a newline to stderr.
+pub(crate) fn write_stderr_line(message: impl Display) {
+    write_stderr(&format!("{message}\n"));
 }
 
 #[cfg(test)]

@@ -7,12 +7,13 @@ use std::process::ExitCode;
 
 use super::error::Error;
 use super::flags::{self, Parsed, Values};
-use super::log::{self, Log};
+use super::log::{self, Log, LogError};
 use super::process::{self, Ended, Plan};
 use super::settings::Settings;
 use super::{cluster, file_limit, help, load, signals};
 use crate::cmd::compat::go_error;
 use crate::cmd::{Exit, Mode, Output, completion};
+use crate::diagnostic::Diagnostic;
 use crate::server;
 
 /// Runs `ekd` until it is stopped. The first argument is the program name.
@@ -30,10 +31,13 @@ pub fn main_with(mut args: impl Iterator<Item = OsString>, on_ready: fn()) -> Ex
 
 fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
     if let Some(name @ ("grpc-proxy" | "gateway")) = args.first().and_then(|arg| arg.to_str()) {
-        print_error(&format!(
-            "the {name} command is not supported: ekd provides only the server\n\
-             hint: connect clients to ekd directly, or run `etcd {name}` from an etcd release"
+        let error = Diagnostic::new(format_args!(
+            "the {name} command is not supported: ekd provides only the server"
+        ))
+        .hint(format_args!(
+            "connect clients to ekd directly, or run `etcd {name}` from an etcd release"
         ));
+        print_error(&error.to_string());
         return Err(Exit::Error);
     }
     if !as_etcd && let Some(exit) = completion::intercept("ekd", help::command, args) {
@@ -65,8 +69,8 @@ fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
     let mut values = load::load(values, command.is_some()).map_err(reject)?;
     let settings = Settings::new(&mut values).map_err(reject)?;
     let log = Log::new(&values, as_etcd).map_err(|error| match error {
-        _ if error.starts_with("unrecognized level") => usage_error(&error),
-        _ => reject(error),
+        LogError::Level(_) => usage_error(&error.to_string()),
+        LogError::Other(text) => reject(text),
     })?;
     let signals = signals::block(settings.is_temporary() || command.is_some())
         .map_err(|error| reject(format!("cannot block signals: {error}")))?;
@@ -132,8 +136,7 @@ fn log_configuration(values: &Values) {
 fn report_failure(failure: &Error, plain: bool, as_etcd: bool) {
     let (error, hint) = (failure.to_string(), failure.hint());
     if plain {
-        let hint = hint.map(|hint| format!("\nhint: {hint}")).unwrap_or_default();
-        return print_error(&format!("{error}{hint}"));
+        return print_error(&Diagnostic::new(error).hints(hint).to_string());
     }
     let message = match failure {
         Error::FileLimit { limit } => {

@@ -57,7 +57,7 @@ impl Log {
     ///
     /// # Errors
     /// A flag's value is invalid, or a file cannot be opened.
-    pub(super) fn new(values: &Values, as_etcd: bool) -> Result<Self, String> {
+    pub(super) fn new(values: &Values, as_etcd: bool) -> Result<Self, LogError> {
         let terminal = io::stderr().is_terminal() && !as_etcd;
         let asked = ["log-level", "log-format", "log-outputs"].map(|flag| values.is_set(flag));
         // As in zap, case is ignored and the empty level is info.
@@ -67,7 +67,7 @@ impl Log {
             "info" | "" => Level::INFO,
             "warn" | "warning" => Level::WARN,
             "error" | "dpanic" | "panic" | "fatal" => Level::ERROR,
-            _ => return Err(format!("unrecognized level: {:?}", values.text("log-level"))),
+            _ => return Err(LogError::Level(values.text("log-level").to_owned())),
         };
         let outputs = outputs(values);
         let form = match values.text("log-format") {
@@ -75,11 +75,13 @@ impl Log {
             "json" | "" => Form::Text,
             "console" => Form::Console,
             other => {
-                return Err(format!("unknown log format: {other}, supported values json, console"));
+                return Err(
+                    format!("unknown log format: {other}, supported values json, console").into()
+                );
             }
         };
         if outputs.len() > 1 && outputs.contains("default") {
-            return Err("multi logoutput for \"default\" is not supported yet".to_owned());
+            return Err("multi logoutput for \"default\" is not supported yet".to_owned().into());
         }
         let open = |output| match output {
             "default" | "stderr" => Ok(Output::Stderr),
@@ -278,6 +280,22 @@ impl Visit for Line {
 
     fn record_bool(&mut self, field: &Field, value: bool) {
         self.bare(field.name(), value);
+    }
+}
+
+/// An invalid log flag.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum LogError {
+    /// etcd panics on this, so it has the exit code of a usage error.
+    #[error("unrecognized level: {0:?}")]
+    Level(String),
+    #[error("{0}")]
+    Other(String),
+}
+
+impl From<String> for LogError {
+    fn from(text: String) -> Self {
+        Self::Other(text)
     }
 }
 

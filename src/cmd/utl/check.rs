@@ -4,7 +4,8 @@ use std::ffi::OsString;
 use std::io::Write;
 use std::path::PathBuf;
 
-use super::{Context, Exit, Failure, Mode};
+use super::{Context, Exit, Mode};
+use crate::cmd::Error;
 use crate::recovery::{Input, V2Content};
 use crate::shell::quote_path;
 
@@ -42,11 +43,12 @@ struct V2storeArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &CheckArgs, context: &mut Context) -> Result<Exit, Failure> {
+pub(super) fn run(args: &CheckArgs, context: &mut Context) -> Result<Exit, Error> {
     let Command::V2store(args) = &args.command;
-    let path = context.input(&args.data_dir)?;
+    let path = context.reader.input(&args.data_dir)?;
     let wal_dir = args.wal_dir.as_deref().filter(|path| !path.as_os_str().is_empty());
-    let content = V2Content::read(Input { path: &path, wal_dir, opening: &context.opening })?;
+    let content =
+        V2Content::read(Input { path: &path, wal_dir, opening: &context.reader.opening })?;
     // Upgrade scripts match on etcdutl's messages.
     let found = match (content.in_store, content.in_wal) {
         (true, true) => "detected custom v2 content in both v2store and WAL records",

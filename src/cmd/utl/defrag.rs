@@ -9,8 +9,10 @@ use serde_json::json;
 
 use super::super::output::humanize;
 use super::etcd_log::log;
-use super::{Context, Failure, Mode};
+use super::{Context, Mode};
+use crate::cmd::Error;
 use crate::cmd::compat::go_flags::GoDuration;
+use crate::cmd::offline::defrag_error;
 use crate::maintain::{self, OnDisk, Storage};
 
 /// Shrink the database of a stopped member by removing free pages
@@ -27,13 +29,12 @@ pub(super) struct DefragArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Failure> {
+pub(super) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Error> {
     let storage: Arc<dyn Storage> =
-        Arc::new(OnDisk { no_mmap: context.opening.no_mmap, ..OnDisk::default() });
+        Arc::new(OnDisk { no_mmap: context.reader.opening.no_mmap, ..OnDisk::default() });
     let directory = PathBuf::from(&args.data_dir);
     let data_dir = context.data_dir(&directory)?;
-    let failed =
-        |source| Failure::Defrag { directory: directory.clone(), source: Box::new(source) };
+    let failed = |error| defrag_error(&directory, &error);
     if context.mode == Mode::Native {
         let done = maintain::defrag(&storage, &data_dir, context.wait).map_err(failed)?;
         let (before, after) = (humanize(done.before), humanize(done.after));

@@ -7,19 +7,19 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
-use super::analysis::{KeyInput, SourceArgs};
-use super::source::{Purpose, Source};
-use super::{Context, Failure};
+use super::Context;
+use super::analysis::SourceArgs;
 use crate::analysis::Selector;
 use crate::analysis::seed::Verify;
-use crate::cmd::Exit;
 use crate::cmd::analysis::{ChecksumArgs, KubernetesArgs, NO_KEY, ObjectArgs, get_hints};
 use crate::cmd::compat::cobra;
+use crate::cmd::{Error, ErrorKind, Exit};
 use crate::inspect::{self, Between, Database, GetRequest, Keys, Order, SortBy};
 use crate::pb::etcdserverpb::ResponseHeader;
 use crate::store;
 use print::{Origin, Printer};
 
+use crate::cmd::offline::{KeyInput, Purpose, Source};
 use crate::pb::errors;
 
 /// Read keys from a snapshot, a data directory or an export
@@ -101,33 +101,33 @@ pub(super) struct GetArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Failure> {
+pub(super) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Error> {
     if let [_, end, _] = &args.args[..] {
         get_hints::file_as_range_end(end, "get reads one file; `ekutl diff` compares two");
     }
     if !read(args, context)? && args.strict {
-        return Err(Failure::new(NO_KEY).with_exit(Exit::Conflict));
+        return Err(Error::new(NO_KEY).with_exit(Exit::Conflict));
     }
     Ok(get_hints::suggest_decoding(&mut context.out)?)
 }
 
-fn selector(args: &GetArgs) -> Result<Option<Selector>, Failure> {
+fn selector(args: &GetArgs) -> Result<Option<Selector>, Error> {
     let keys = args.args.split_last().map_or(&[][..], |(_, keys)| keys);
-    args.objects.selector(keys, args.prefix, args.from_key).map_err(Failure::Args)
+    args.objects.selector(keys, args.prefix, args.from_key).map_err(Error::usage)
 }
 
 /// Prints the keys, and returns whether any was found.
-fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Failure> {
+fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
     let printer = Printer::new(args, selector(args)?, context)?;
     let (request, file) = request(args)?;
     let verify = args.checksum.verify(Verify::IfHeader);
     let input = match args.replay || args.from_wal {
-        true => context.database(file).map(KeyInput::Database),
-        false => KeyInput::open(file, verify, context),
+        true => context.reader.database(file).map(KeyInput::Database),
+        false => KeyInput::open(file, verify, &context.reader),
     };
     let input = input.map_err(|failure| match failure {
-        Failure::Stat { .. } if Path::new(&args.args[0]).exists() => {
-            failure.with_hint("the file is the last argument: `ekutl get KEY FILE`")
+        _ if *failure.kind() == ErrorKind::NoInput && Path::new(&args.args[0]).exists() => {
+            failure.hint("the file is the last argument: `ekutl get KEY FILE`")
         }
         failure => failure,
     })?;
@@ -135,8 +135,8 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Failure> {
         KeyInput::Database(path) => path,
         file => {
             let source = SourceArgs::new(false);
-            return file.read(
-                &source,
+            return source.read(
+                &file,
                 args.rev.max(0),
                 Purpose::Inspect,
                 context,
@@ -156,7 +156,7 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Failure> {
         });
     }
     if args.replay {
-        let replayed = source.replay(Purpose::Inspect, context)?;
+        let replayed = source.replay(Purpose::Inspect, &context.reader)?;
         let store::Replayed { cluster_id, member_id, term, .. } = replayed;
         let origin = Origin { cluster_id, member_id, term: Some(term) };
         return printer.print(&Database::of(&*replayed.image)?, &request, origin, &mut context.out);
@@ -171,23 +171,25 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Failure> {
     let (found, beyond) = if is_small && !args.objects.is_set() {
         // A small result is buffered, which avoids copying a database that is in use.
         let mut buffer = Vec::new();
-        let result = inspect::with_database(&path, &context.opening, |database| {
+        let result = inspect::with_database(&path, &context.reader.opening, |database| {
             buffer.clear();
             print(database, &mut buffer)
         })?;
         context.out.write_all(&buffer)?;
         result
     } else {
-        inspect::with_steady_database(&path, &context.opening, |db| print(db, &mut context.out))?
+        inspect::with_steady_database(&path, &context.reader.opening, |db| {
+            print(db, &mut context.out)
+        })?
     };
     context.out.flush()?;
-    source.suggest_replay(beyond, context);
+    source.suggest_replay(beyond, &context.reader);
     Ok(found)
 }
 
 /// Builds the request and returns the file argument. The checks follow etcdctl's order.
-fn request(args: &GetArgs) -> Result<(GetRequest, &OsString), Failure> {
-    let bad = |text: &str| Err(Failure::Args(text.to_owned()));
+fn request(args: &GetArgs) -> Result<(GetRequest, &OsString), Error> {
+    let bad = |text: &str| Err(Error::usage(text));
     let Some((file, keys)) =
         args.args.split_last().filter(|(_, keys)| !keys.is_empty() || args.objects.is_set())
     else {
@@ -212,7 +214,8 @@ fn request(args: &GetArgs) -> Result<(GetRequest, &OsString), Failure> {
         [end] => Keys::of_request(key, end.as_bytes()),
         [_, ..] => return bad("get command takes at most a key, a range_end and a file"),
     };
-    let unknown = |what: &str, text: &str| Failure::Unknown(format!("bad sort {what} {text}"));
+    let unknown =
+        |what: &str, text: &str| Error::with(Exit::Unsupported, format!("bad sort {what} {text}"));
     let order = match &args.order.to_uppercase()[..] {
         "" => Order::Unsaid,
         "ASCEND" => Order::Ascending,
@@ -231,7 +234,7 @@ fn request(args: &GetArgs) -> Result<(GetRequest, &OsString), Failure> {
     let modified = between("ModRev", args.min_mod_rev, args.max_mod_rev)?;
     if no_key {
         // Use the error and exit code that a server would cause.
-        return Err(Failure::Refused(errors::EMPTY_KEY.into()));
+        return Err(Error::new(errors::EMPTY_KEY));
     }
     let request = GetRequest {
         keys,
@@ -262,10 +265,10 @@ fn keys_of(args: &GetArgs, key: &[u8]) -> Keys {
 }
 
 /// Builds a revision filter. As in etcdctl, a bound applies only if it is positive.
-fn between(name: &str, least: i64, most: i64) -> Result<Between, Failure> {
+fn between(name: &str, least: i64, most: i64) -> Result<Between, Error> {
     if most > 0 && least > most {
         let text = format!("getMin{name}(={least}) > getMax{name}(={most})");
-        return Err(Failure::Unknown(text));
+        return Err(Error::with(Exit::Unsupported, text));
     }
     Ok(Between { least: least.max(0), most: most.max(0) })
 }

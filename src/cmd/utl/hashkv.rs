@@ -7,7 +7,8 @@ use std::io::{self, Write};
 
 use super::super::Progress;
 use super::super::output::{Format, OutputOptions, Show, table};
-use super::{Context, Failure};
+use super::Context;
+use crate::cmd::Error;
 use crate::inspect::{self, HashKvReport};
 
 /// Compute the key history hash that members use to compare their data
@@ -30,15 +31,16 @@ pub(super) struct HashkvArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &HashkvArgs, context: &mut Context) -> Result<(), Failure> {
+pub(super) fn run(args: &HashkvArgs, context: &mut Context) -> Result<(), Error> {
     let output = context.output()?;
     let file = args.args.first().expect("the line has exactly one argument");
-    let path = context.database(file)?;
+    let path = context.reader.database(file)?;
     let progress = Progress::start(context.mode, "hashing");
-    let (report, applied) =
-        inspect::with_database::<_, inspect::HistoryError>(&path, &context.opening, |database| {
-            Ok((inspect::hashkv(database.tx(), args.rev)?, inspect::applied(database)))
-        })?;
+    let (report, applied) = inspect::with_database::<_, inspect::HistoryError>(
+        &path,
+        &context.reader.opening,
+        |database| Ok((inspect::hashkv(database.tx(), args.rev)?, inspect::applied(database))),
+    )?;
     drop(progress);
     context.warn_unapplied(&path, applied);
     context.show(&output, &report)

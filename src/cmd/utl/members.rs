@@ -5,7 +5,8 @@ use std::io::{self, Write};
 use std::path::PathBuf;
 
 use super::super::output::{Format, OutputOptions, Show, escape_controls, json, table};
-use super::{Context, Exit, Failure};
+use super::{Context, Exit};
+use crate::cmd::Error;
 use crate::inspect::logs::Metadata;
 use crate::inspect::{self, MemberFacts, MembersReport, Membership};
 
@@ -28,27 +29,27 @@ pub(super) struct MembersArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &MembersArgs, context: &mut Context) -> Result<Exit, Failure> {
+pub(super) fn run(args: &MembersArgs, context: &mut Context) -> Result<Exit, Error> {
     let [input] = &args.args[..] else {
-        return Err(Failure::Args("members takes one data directory or snapshot".into()));
+        return Err(Error::usage("members takes one data directory or snapshot"));
     };
     let output = context.output()?;
     output.allows::<MembersReport>()?;
     let wal = args.wal_dir.as_deref();
-    let path = context.input(input)?;
+    let path = context.reader.input(input)?;
     let report = if path.is_file() {
         inspect::expect_database(&path)?;
         if wal.is_some() {
-            return Err(Failure::new("--wal-dir is for a data directory, and the input is a file"));
+            return Err(Error::new("--wal-dir is for a data directory, and the input is a file"));
         }
-        let report = with_names(MembersReport::of_file(&path, &context.opening)?, context);
+        let report = with_names(MembersReport::of_file(&path, &context.reader.opening)?, context);
         context.show(&output, &FileMembers(&report))?;
         if report.database.iter().flat_map(|it| it.members.values()).any(|it| it.is_learner) {
             context.note("note: some etcd releases do not record a promotion in the database, so a learner may be a voter");
         }
         report
     } else {
-        let report = with_names(inspect::members(&path, wal, &context.opening)?, context);
+        let report = with_names(inspect::members(&path, wal, &context.reader.opening)?, context);
         context.show(&output, &report)?;
         report
     };
@@ -59,11 +60,11 @@ pub(super) fn run(args: &MembersArgs, context: &mut Context) -> Result<Exit, Fai
 fn with_names(mut report: MembersReport, context: &Context) -> MembersReport {
     for source in [&mut report.database, &mut report.snap, &mut report.log] {
         match source {
-            Ok(membership) => membership.file = context.name_of(&membership.file),
-            Err(error) => *error = context.display(error),
+            Ok(membership) => membership.file = context.reader.name_of(&membership.file),
+            Err(error) => *error = context.reader.display(error),
         }
     }
-    context.name_inputs(&mut report.left_out);
+    context.reader.name_inputs(&mut report.left_out);
     report
 }
 

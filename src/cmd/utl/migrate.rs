@@ -11,7 +11,8 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use super::etcd_log::log;
-use super::{Context, Failure, Mode};
+use super::{Context, Mode};
+use crate::cmd::Error;
 use crate::cmd::compat::cobra;
 use crate::cmd::compat::go_flags::{int, quoted};
 use crate::maintain::{self, MigrateError, OLDEST_TARGET_VERSION, OnDisk, Plan, Storage, Version};
@@ -47,10 +48,10 @@ pub(super) struct MigrateArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &MigrateArgs, context: &mut Context) -> Result<(), Failure> {
+pub(super) fn run(args: &MigrateArgs, context: &mut Context) -> Result<(), Error> {
     let target = target(args.target_version.as_bytes())?;
     let storage: Arc<dyn Storage> =
-        Arc::new(OnDisk { no_mmap: context.opening.no_mmap, ..OnDisk::default() });
+        Arc::new(OnDisk { no_mmap: context.reader.opening.no_mmap, ..OnDisk::default() });
     let directory = &PathBuf::from(&args.data_dir);
     let place = context.data_dir(directory)?.with_wal_in(args.wal_dir.as_deref());
     if args.dry_run {
@@ -104,7 +105,7 @@ fn log_as_etcdutl(Plan { target, steps, obstacles, .. }: &Plan) {
     }
 }
 
-fn show(plan: &Plan, args: &MigrateArgs, context: &mut Context) -> Result<(), Failure> {
+fn show(plan: &Plan, args: &MigrateArgs, context: &mut Context) -> Result<(), Error> {
     let out = &mut context.out;
     writeln!(out, "storage version {}", plan.current)?;
     if plan.steps.is_empty() && plan.obstacles.is_empty() {
@@ -124,11 +125,11 @@ fn show(plan: &Plan, args: &MigrateArgs, context: &mut Context) -> Result<(), Fa
 }
 
 /// Parses `--target-version` with the error messages of etcdutl.
-fn target(text: &[u8]) -> Result<Version, Failure> {
+fn target(text: &[u8]) -> Result<Version, Error> {
     let wrong =
-        |problem: String| Err(Failure::Args(format!("failed to parse target version: {problem}")));
+        |problem: String| Err(Error::usage(format!("failed to parse target version: {problem}")));
     if text.iter().filter(|byte| **byte == b'.').count() != 1 {
-        return Err(Failure::Args(format!(
+        return Err(Error::usage(format!(
             "wrong target version format, expected \"X.Y\", got {}",
             quoted(text)
         )));
@@ -148,7 +149,7 @@ fn target(text: &[u8]) -> Result<Version, Failure> {
     let version = Version::new(numbers[0], numbers[1], 0);
     if (version.major, version.minor) < OLDEST_TARGET_VERSION {
         let (major, minor) = OLDEST_TARGET_VERSION;
-        return Err(Failure::Args(format!(
+        return Err(Error::usage(format!(
             "target version \"{}.{}\" not supported. Minimal \"{major}.{minor}\"",
             version.major, version.minor
         )));
@@ -185,7 +186,7 @@ mod tests {
             ("03.4", r#"target version "3.4" not supported. Minimal "3.5""#),
         ] {
             match target(text.as_bytes()) {
-                Err(super::Failure::Args(found)) => assert_eq!(found, message),
+                Err(super::Error::usage(found)) => assert_eq!(found, message),
                 other => panic!("{text}: {other:?}"),
             }
         }

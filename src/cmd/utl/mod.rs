@@ -9,10 +9,8 @@ mod cli;
 mod context;
 mod defrag;
 mod etcd_log;
-mod failure;
 mod get;
 mod hashkv;
-mod hints;
 mod members;
 mod migrate;
 mod recovery;
@@ -20,13 +18,10 @@ mod restore;
 mod run;
 mod snap;
 mod snapshot;
-mod source;
 mod verify;
 
-pub(super) use analysis::{StoredKeys, read_backup};
 pub use cli::{STYLE, Utl};
 pub use run::main;
 
 use super::{Exit, Mode};
 use context::Context;
-use failure::Failure;

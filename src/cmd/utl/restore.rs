@@ -17,15 +17,16 @@ use clap::ValueHint::DirPath;
 use serde_json::json;
 
 use super::etcd_log::log;
-use super::{Context, Failure, Mode};
-use crate::cmd::Progress;
+use super::{Context, Mode};
 use crate::cmd::compat::cobra::NATIVE_ONLY;
+use crate::cmd::{Error, Progress};
 use crate::maintain::{
     ClusterError, InitialCluster, Occupant, OnDisk, PeerUrl, Release, Resolver, Restore,
     RestoreError, RestoreOptions, Restored, SEGMENT_BYTES, Storage,
 };
 use source::Source;
 
+use crate::diagnostic::Diagnostic;
 use crate::shell::quote_path;
 
 #[derive(Debug, clap::Args)]
@@ -77,26 +78,20 @@ pub(super) struct RestoreArgs {
 const SINGLE_MEMBER_FLAGS: &[&str] =
     &["data-dir", "wal-dir", "name", "initial-cluster", "initial-advertise-peer-urls"];
 
-pub(super) fn run(args: &RestoreArgs, context: &mut Context) -> Result<(), Failure> {
+pub(super) fn run(args: &RestoreArgs, context: &mut Context) -> Result<(), Error> {
     let [file] = &args.args[..] else {
-        return Err(Failure::Args("snapshot restore requires exactly one argument".into()));
+        return Err(Error::usage("snapshot restore requires exactly one argument"));
     };
     check_flags(args, context)?;
     if !args.member.is_empty() {
         return restore_cluster(args, Path::new(file), context);
     }
-    let (mode, urls) = (context.mode, &args.initial_advertise_peer_urls);
-    let advertised = PeerUrl::parse_all(urls.split(',')).map_err(flag_error(
-        "--initial-advertise-peer-urls",
-        urls,
-        mode,
-    ))?;
-    let cluster = InitialCluster::parse(&args.initial_cluster).map_err(flag_error(
-        "--initial-cluster",
-        &args.initial_cluster,
-        mode,
-    ))?;
-    let patience = match mode {
+    let urls = &args.initial_advertise_peer_urls;
+    let advertised = PeerUrl::parse_all(urls.split(','))
+        .map_err(flag_error("--initial-advertise-peer-urls", urls))?;
+    let cluster = InitialCluster::parse(&args.initial_cluster)
+        .map_err(flag_error("--initial-cluster", &args.initial_cluster))?;
+    let patience = match context.mode {
         Mode::Compat => Duration::from_secs(30),
         // Report an unknown host at once.
         Mode::Native => Duration::ZERO,
@@ -112,24 +107,24 @@ pub(super) fn run(args: &RestoreArgs, context: &mut Context) -> Result<(), Failu
     restore_members(args, Path::new(file), vec![plan], context)
 }
 
-fn check_flags(args: &RestoreArgs, context: &Context) -> Result<(), Failure> {
+fn check_flags(args: &RestoreArgs, context: &Context) -> Result<(), Error> {
     if (args.bump_revision > 0) != args.mark_compacted {
-        let text = match (context.mode, args.mark_compacted) {
-            // etcdutl's message misnames `--bump-revision`.
-            (Mode::Compat, _) => "--mark-compacted required if --revision-bump > 0",
-            (Mode::Native, true) => "--mark-compacted requires a --bump-revision above 0",
-            (Mode::Native, false) => "--bump-revision requires --mark-compacted",
+        let text = match args.mark_compacted {
+            true => "--mark-compacted requires a --bump-revision above 0",
+            false => "--bump-revision requires --mark-compacted",
         };
-        return Err(Failure::Args(text.into()));
+        // etcdutl's message misnames `--bump-revision`.
+        let compat_text = "--mark-compacted required if --revision-bump > 0".to_owned();
+        return Err(Error::usage(text).with_compat_text(compat_text));
     }
     if args.member.is_empty() != args.out.is_empty() {
-        return Err(Failure::Args("--member and --out must be used together".into()));
+        return Err(Error::usage("--member and --out must be used together"));
     }
     if !args.member.is_empty()
         && let Some(given) =
             context.given.iter().find(|given| SINGLE_MEMBER_FLAGS.contains(&&*given.name))
     {
-        return Err(Failure::Args(format!(
+        return Err(Error::usage(format!(
             "--{} cannot be used with --member, which describes all members",
             given.name
         )));
@@ -137,23 +132,25 @@ fn check_flags(args: &RestoreArgs, context: &Context) -> Result<(), Failure> {
     Ok(())
 }
 
-/// In native mode, prefixes an error with the flag that caused it.
-fn flag_error(flag: &str, value: &str, mode: Mode) -> impl Fn(ClusterError) -> Failure {
-    move |error| match error {
-        error if mode == Mode::Compat => error.into(),
-        ClusterError::Scheme { url } if url.is_empty() => {
-            Failure::Refused(format!("{flag}: expected a URL for each name, found {value:?}"))
-        }
-        error => Failure::Refused(format!("{flag}: {error}")),
+/// Prefixes the native message with the flag that caused the error.
+fn flag_error(flag: &str, value: &str) -> impl Fn(ClusterError) -> Error {
+    move |error| {
+        let text = match &error {
+            ClusterError::Scheme { url } if url.is_empty() => {
+                format!("{flag}: expected a URL for each name, found {value:?}")
+            }
+            error => format!("{flag}: {error}"),
+        };
+        Error::new(text).with_compat_text(error.to_string())
     }
 }
 
 /// Restores every member that `--member` lists.
-fn restore_cluster(args: &RestoreArgs, file: &Path, context: &Context) -> Result<(), Failure> {
-    let wrong = flag_error("--member", &args.member, context.mode);
+fn restore_cluster(args: &RestoreArgs, file: &Path, context: &Context) -> Result<(), Error> {
+    let wrong = flag_error("--member", &args.member);
     let cluster = InitialCluster::parse(&args.member).map_err(&wrong)?;
     if cluster.names().next().is_none() {
-        return Err(Failure::Args(format!("--member: {:?} names no member", args.member)));
+        return Err(Error::usage(format!("--member: {:?} names no member", args.member)));
     }
     let no_lookup = |_: &str| Err("nothing is looked up".to_owned());
     let resolver = Resolver { lookup: &no_lookup, patience: Duration::ZERO };
@@ -161,7 +158,7 @@ fn restore_cluster(args: &RestoreArgs, file: &Path, context: &Context) -> Result
         let urls = cluster.urls(name).unwrap_or_default();
         cluster.verify(name, urls, &resolver).map_err(&wrong)?;
         if name.is_empty() || name == "." || name == ".." || name.contains('/') {
-            return Err(Failure::Args(format!("--member: {name:?} cannot name a directory")));
+            return Err(Error::usage(format!("--member: {name:?} cannot name a directory")));
         }
     }
     let targets: Vec<_> =
@@ -198,14 +195,12 @@ fn restore_members(
     input: &Path,
     plans: Vec<Restore<'_>>,
     context: &Context,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
     let mut options = RestoreOptions { image: None, adopt_directory: context.mode == Mode::Native };
     // Check every target before unpacking or creating anything.
     for plan in &plans {
-        options
-            .check_target(&*storage, plan)
-            .map_err(|error| name_contents(error, context.mode))?;
+        options.check_target(&*storage, plan).map_err(|error| name_contents(error))?;
     }
     let source = Source::open(input, args.source_wal_dir.as_deref(), context)?;
     if let Some(replayed) = &source.replayed {
@@ -250,12 +245,10 @@ fn log_members(cluster: &InitialCluster, cluster_id: u64, members: &[(u64, Strin
     }
 }
 
-/// In native mode, adds the contents of an occupied target directory to the error.
-fn name_contents(error: RestoreError, mode: Mode) -> Failure {
+/// Adds the contents of an occupied target directory to the error.
+fn name_contents(error: RestoreError) -> Error {
     const MAX_NAMES: usize = 5;
-    let (RestoreError::Occupied { data_dir, occupant: Occupant::Other }, Mode::Native) =
-        (&error, mode)
-    else {
+    let RestoreError::Occupied { data_dir, occupant: Occupant::Other } = &error else {
         return error.into();
     };
     let entries = data_dir.read_dir().into_iter().flatten().flatten();
@@ -270,7 +263,7 @@ fn name_contents(error: RestoreError, mode: Mode) -> Failure {
         }
     };
     let hint = format!("{found}; move the old data aside, or choose a new or empty directory");
-    Failure::WithHint(Box::new(error.into()), hint)
+    Error::from(error).without_hints().hint(hint)
 }
 
 /// Warns if root's files ended up in or directly under another user's directory.
@@ -281,10 +274,11 @@ fn warn_about_owner(data_dir: &Path, context: &Context) {
         && let Some((user, group)) =
             [".", ".."].into_iter().filter_map(owner).find(|ids| ids.0 != 0)
     {
-        context.note(format_args!(
-            "warning: only root can read the restored files\n\
-             hint: if the server runs as user {user}, run `chown -R {user}:{group} {}`",
-            quote_path(data_dir)
+        context.note(Diagnostic::new("warning: only root can read the restored files").hint(
+            format!(
+                "if the server runs as user {user}, run `chown -R {user}:{group} {}`",
+                quote_path(data_dir)
+            ),
         ));
     }
 }

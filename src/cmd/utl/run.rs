@@ -7,13 +7,13 @@ use std::process::ExitCode;
 
 use super::cli::{Command, GLOBAL_VALUE_FLAGS, STYLE, Utl};
 use super::{
-    Context, Failure, analysis, defrag, get, hashkv, hints, members, migrate, recovery, snap,
-    snapshot, verify,
+    Context, analysis, defrag, get, hashkv, members, migrate, recovery, snap, snapshot, verify,
 };
 use crate::cmd::compat::cobra;
-use crate::cmd::ctl::{print_message, unwritable};
+use crate::cmd::exit::print_message;
+use crate::cmd::offline::Reader;
 use crate::cmd::output::{escape_controls, stderr};
-use crate::cmd::{Exit, Mode, Output, completion};
+use crate::cmd::{Error, ErrorKind, Exit, Mode, Output, completion};
 use crate::inspect::Opening;
 
 /// The versions that `etcdutl version` prints.
@@ -38,7 +38,7 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
     let (line, surplus) =
         match cobra::parse_with_surplus::<Utl>(&expand_snap(arguments), mode, &style) {
             Ok(parsed) => parsed,
-            Err(message) => return print_message(&message),
+            Err(rejection) => return print_message(&rejection.message),
         };
     let Utl { globals, command } = line.args;
     // Native mode reads a database that is in use, unless `--timeout` is given.
@@ -53,12 +53,10 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
     let mut context = Context {
         mode,
         write_out,
-        opening,
+        reader: Reader::new(mode, opening, globals.input.options()),
         wait,
         given: line.given,
         out: Output::for_mode(mode),
-        input_args: globals.input,
-        inputs: Default::default(),
     };
     // The other commands check their own arguments.
     if mode == Mode::Native && matches!(command, Command::Defrag(_) | Command::Migrate(_)) {
@@ -86,42 +84,40 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
         Command::Analysis(command) => analysis::run(&command, &mut context),
         Command::Backup(args) => super::backup::run(&args, &mut context),
         Command::Recovery(command) => recovery::run(&command, &mut context),
-        Command::Version(_) => version(&mut context).map(|()| Exit::Success).map_err(Failure::from),
+        Command::Version(_) => version(&mut context).map(|()| Exit::Success).map_err(Error::from),
         Command::Completion(args) => completion::script(&args.args, &STYLE, mode, &mut context.out)
             .map(|()| Exit::Success)
-            .map_err(Failure::from),
+            .map_err(Error::from),
     };
     let done = done.and_then(|exit| {
         context.out.flush()?;
         Ok(exit)
     });
-    match done {
-        Ok(exit) => exit,
+    done.unwrap_or_else(|error| {
+        // Print partial results before the error.
+        let _ = context.out.flush();
+        let is_format = *error.kind() == ErrorKind::Format;
+        let error = error.hints(is_format.then(|| STYLE.format_hint(name, &context.write_out)));
+        let error = context.reader.explain(error);
+        print_error(&error, mode, arguments);
         // For `verify`, exit code 1 means that the input is damaged.
-        Err(Failure::Stdout(error)) => match unwritable(&error) {
-            Exit::Error if verifying || globals.strict_exit => Exit::CannotTell,
+        let is_strict = globals.strict_exit || verifying && *error.kind() == ErrorKind::Stdout;
+        match error.exit(mode) {
+            Exit::Error if is_strict => Exit::CannotTell,
             exit => exit,
-        },
-        Err(failure) => {
-            // Print partial results before the error.
-            let _ = context.out.flush();
-            let mut text = failure.text(mode);
-            let formats = hints::format_hint(&failure, name, &context);
-            if let Some(hint) = formats.or_else(|| hints::hint(&failure, &context)) {
-                text = format!("{text}\nhint: {hint}");
-            }
-            let text = context.display(&text);
-            let text = match mode {
-                Mode::Native => escape_controls(&text).as_bytes().to_vec(),
-                Mode::Compat => with_raw_arguments(text, arguments),
-            };
-            let _ = stderr().write_all(&[b"Error: ", &text[..], b"\n"].concat());
-            match failure.exit(mode) {
-                Exit::Error if globals.strict_exit => Exit::CannotTell,
-                exit => exit,
-            }
         }
+    })
+}
+
+fn print_error(error: &Error, mode: Mode, arguments: &[OsString]) {
+    if error.is_silent() {
+        return;
     }
+    let text = match mode {
+        Mode::Native => escape_controls(&error.render(mode)).as_bytes().to_vec(),
+        Mode::Compat => with_raw_arguments(error.render(mode), arguments),
+    };
+    let _ = stderr().write_all(&[b"Error: ", &text[..], b"\n"].concat());
 }
 
 /// Returns the index and text of each argument that is not a flag or the value of a global flag.

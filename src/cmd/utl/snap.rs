@@ -6,7 +6,8 @@ use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
 
-use super::{Context, Exit, Failure};
+use super::{Context, Exit};
+use crate::cmd::Error;
 use crate::cmd::output::{Format, OutputOptions, Show, escape_controls, humanize, table};
 use crate::inspect::snap::{FileStatus, Member, Node, SnapFile, SnapListing, SnapReport};
 use crate::inspect::{self, OpenError, PathKind};
@@ -32,28 +33,30 @@ pub(super) struct SnapArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &SnapArgs, context: &mut Context) -> Result<Exit, Failure> {
+pub(super) fn run(args: &SnapArgs, context: &mut Context) -> Result<Exit, Error> {
     let [input] = &args.args[..] else {
-        return Err(Failure::Args("snap takes one .snap file or directory".into()));
+        return Err(Error::usage("snap takes one .snap file or directory"));
     };
     let output = context.output()?;
     output.allows::<SnapReport>()?;
-    let path = context.input(input)?;
+    let path = context.reader.input(input)?;
     let errors: Vec<String> = if path.is_dir() {
         if args.data {
-            let failure = Failure::Args("--data needs a .snap file, not a directory".into());
-            return Err(failure.with_hint("omit --data to list the files"));
+            let failure = Error::usage("--data needs a .snap file, not a directory");
+            return Err(failure.hint("omit --data to list the files"));
         }
-        let mut listing = SnapListing::read(&path, args.wal_dir.as_deref(), &context.opening)?;
-        listing.directory = context.name_of(&listing.directory);
-        context.name_inputs(listing.files.iter_mut().flat_map(|file| &mut file.error));
-        context.name_inputs(listing.records.as_mut().err());
+        let mut listing =
+            SnapListing::read(&path, args.wal_dir.as_deref(), &context.reader.opening)?;
+        listing.directory = context.reader.name_of(&listing.directory);
+        context.reader.name_inputs(listing.files.iter_mut().flat_map(|file| &mut file.error));
+        context.reader.name_inputs(listing.records.as_mut().err());
         context.show(&output, &listing)?;
         listing.files.into_iter().filter_map(|file| file.error).collect()
     } else {
         reject_other_files(&path, context)?;
-        let name = context.name_of(&path);
-        let report = SnapReport::read(&path, &name, context.opening.no_mmap).map_err(damaged)?;
+        let name = context.reader.name_of(&path);
+        let report =
+            SnapReport::read(&path, &name, context.reader.opening.no_mmap).map_err(damaged)?;
         if args.data {
             context.out.write_all(report.snap.json())?;
         } else {
@@ -65,20 +68,21 @@ pub(super) fn run(args: &SnapArgs, context: &mut Context) -> Result<Exit, Failur
     if errors.is_empty() { Ok(Exit::Success) } else { Err(damaged(errors.join("\n"))) }
 }
 
-fn damaged(error: impl std::fmt::Display) -> Failure {
-    Failure::new(error).with_hint("run `ekutl doctor` on the data directory")
+fn damaged(error: impl std::fmt::Display) -> Error {
+    Error::new(error).hint("run `ekutl doctor` on the data directory")
 }
 
 /// Backups are often named `*.snap` too, so say what the file is.
-fn reject_other_files(path: &Path, context: &Context) -> Result<(), Failure> {
-    let opens = || inspect::with_database(path, &context.opening, |_| Ok::<_, OpenError>(()));
+fn reject_other_files(path: &Path, context: &Context) -> Result<(), Error> {
+    let opens =
+        || inspect::with_database(path, &context.reader.opening, |_| Ok::<_, OpenError>(()));
     let (kind, command) = match PathKind::of(path)? {
         PathKind::Segment(_) => ("a WAL segment", "ek-dump-logs"),
         _ if opens().is_ok() => ("a database snapshot", "ekutl snapshot status"),
         _ => return Ok(()),
     };
-    let failure = Failure::new(format!("{} is {kind}, not a raft .snap file", path.display()));
-    Err(failure.with_hint(format!("read it with `{command}`")))
+    let failure = Error::new(format!("{} is {kind}, not a raft .snap file", path.display()));
+    Err(failure.hint(format!("read it with `{command}`")))
 }
 
 impl Show for SnapReport {

@@ -8,7 +8,8 @@ use std::time::Duration;
 
 use super::super::Progress;
 use super::super::output::{Format, OutputOptions, Show, humanize, json, table};
-use super::{Context, Failure, Mode, restore};
+use super::{Context, Mode, restore};
+use crate::cmd::Error;
 use crate::inspect::{self, Status};
 
 /// Show the status of a snapshot, or restore it
@@ -49,20 +50,20 @@ struct StatusArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(command: &Snapshot, context: &mut Context) -> Result<(), Failure> {
+pub(super) fn run(command: &Snapshot, context: &mut Context) -> Result<(), Error> {
     match &command.command {
         Command::Restore(args) => restore::run(args, context),
         Command::Status(args) => status(args, context),
     }
 }
 
-fn status(args: &StatusArgs, context: &mut Context) -> Result<(), Failure> {
+fn status(args: &StatusArgs, context: &mut Context) -> Result<(), Error> {
     let [file] = &args.args[..] else {
-        return Err(Failure::Args("snapshot status requires exactly one argument".into()));
+        return Err(Error::usage("snapshot status requires exactly one argument"));
     };
-    let path = context.database(file)?;
+    let path = context.reader.database(file)?;
     let output = context.output()?;
-    let mut opening = context.opening.clone();
+    let mut opening = context.reader.opening.clone();
     if context.mode == Mode::Compat {
         // etcdutl ignores `--timeout` here, and waits for the lock forever.
         opening.timeout = Some(Duration::ZERO);

@@ -5,9 +5,10 @@ use std::io::{self, Write};
 use std::path::PathBuf;
 
 use super::super::output::{Format, OutputOptions, Show, escape_controls, json};
-use super::{Context, Failure};
+use super::Context;
 use crate::cmd::compat::cobra;
-use crate::cmd::{Exit, Progress};
+use crate::cmd::offline::PRINTED;
+use crate::cmd::{Error, Exit, Progress};
 use crate::inspect::verify::{As, DatabaseFacts, Kind, LogFacts, Place, Report, Severity};
 use crate::recovery::{Depth, Input, assess};
 use crate::text;
@@ -37,13 +38,10 @@ pub(super) struct VerifyArgs {
     args: Vec<OsString>,
 }
 
-/// The maximum number of findings to print without `--all`.
-pub(super) const PRINTED: usize = 200;
-
-pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Failure> {
+pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Error> {
     let [path] = &args.args[..] else {
-        return Err(Failure::Args(
-            "verify takes one data directory, database, snapshot, log segment or .snap".into(),
+        return Err(Error::usage(
+            "verify takes one data directory, database, snapshot, log segment or .snap",
         ));
     };
     let taken_for = match args.taken_for.as_deref() {
@@ -52,40 +50,42 @@ pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Fail
         Some("snapshot") => Some(As::Snapshot),
         Some(other) => {
             let text = format!("--as takes db or snapshot, not {other:?}");
-            return Err(Failure::Args(text));
+            return Err(Error::usage(text));
         }
     };
     let output = context.output()?;
-    output.allows::<Answer>().map_err(Failure::Format)?;
+    output.allows::<Answer>()?;
     let path = PathBuf::from(path);
     if path.as_os_str().is_empty() {
-        return Err(Failure::Args("verify takes a path, and the one given is empty".into()));
+        return Err(Error::usage("verify takes a path, and the one given is empty"));
     }
-    let path = context.input(&path).map_err(|failure| failure.with_exit(Exit::CannotTell))?;
+    let path =
+        context.reader.input(&path).map_err(|failure| failure.with_exit(Exit::CannotTell))?;
     let directory = path.is_dir();
     if let Some(named) = args.taken_for.as_ref().filter(|_| directory) {
-        return Err(Failure::Args(format!(
+        return Err(Error::usage(format!(
             "--as {named} is for a file, and {} is a directory; omit --as to verify a data \
              directory",
             path.display()
         )));
     }
     if args.wal_dir.is_some() && path.exists() && !directory {
-        return Err(Failure::Args(format!(
+        return Err(Error::usage(format!(
             "--wal-dir is for a data directory, and {} is a file",
             path.display()
         )));
     }
     let progress = Progress::start(context.mode, "verifying");
-    let input = Input { path: &path, wal_dir: args.wal_dir.as_deref(), opening: &context.opening };
-    let assessment = assess(input, taken_for, Depth::AsNeeded).map_err(Failure::CannotTell)?;
+    let input =
+        Input { path: &path, wal_dir: args.wal_dir.as_deref(), opening: &context.reader.opening };
+    let assessment = assess(input, taken_for, Depth::AsNeeded)?;
     drop(progress);
     let unread = assessment.unread_files();
     let mut report = assessment.report;
-    report.path = context.name_of(&report.path);
+    report.path = context.reader.name_of(&report.path);
     for finding in &mut report.findings {
-        finding.file = context.name_of(&finding.file);
-        finding.what = context.display(&finding.what);
+        finding.file = context.reader.name_of(&finding.file);
+        finding.what = context.reader.display(&finding.what);
     }
     let exit = match report.verdict() {
         Severity::Damaged => Exit::Error,

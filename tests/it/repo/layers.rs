@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 /// The layers, lowest first. A module may use only lower layers.
 const LAYERS: [&[&str]; 8] = [
-    &["signals"],
+    &["diagnostic", "signals"],
     &["disk", "pb", "calendar", "duration", "framing", "parallel", "shell", "size", "text"],
     &["bolt", "wal", "snap", "mvcc", "kubernetes", "tls"],
     &["schema", "data_dir", "input", "analysis"],
@@ -17,6 +17,7 @@ const LAYERS: [&[&str]; 8] = [
 
 /// The modules that `cmd` may use. The file formats are not among them.
 const CMD_MAY_USE: &[&str] = &[
+    "diagnostic",
     "duration",
     "shell",
     "signals",

@@ -144,7 +144,7 @@ fn matching_revisions(run: &Run, chain: &Chain, history: &History) -> Result<Vec
         for hash in hashes {
             let found = inspect::hashkv_after_compaction(tx, hash.revision, hash.compact_revision)?;
             if found.is_some_and(|found| found != hash.value) && !run.faults.damaged_member {
-                return Err(Error::Damaged(format!("wrong hash at revision {}", hash.revision)));
+                return Err(Error::damaged(format!("wrong hash at revision {}", hash.revision)));
             }
         }
         let database = Database::of(tx.reader().image())?;

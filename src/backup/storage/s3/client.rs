@@ -81,7 +81,7 @@ impl Clients {
 }
 
 pub(super) fn invalid(error: impl std::fmt::Display) -> Error {
-    Error::Invalid(format!("invalid S3 setting: {error}"))
+    Error::invalid(format!("invalid S3 setting: {error}"))
 }
 
 fn retry(retry_timeout: Duration) -> RetryConfig {

@@ -7,6 +7,7 @@ use std::io::{self, ErrorKind};
 use http::{HeaderMap, StatusCode};
 use tokio_rustls::rustls::{self, CertificateError};
 
+use crate::diagnostic::Diagnostic;
 use crate::tls;
 
 const MAX_TEXT_LENGTH: usize = 400;
@@ -152,14 +153,15 @@ impl fmt::Display for Rejection {
         let is_from_s3 = !self.code.is_empty() || self.region.is_some();
         let is_wrong_region = self.status == StatusCode::MOVED_PERMANENTLY && is_from_s3
             || matches!(&*self.code, "AuthorizationHeaderMalformed" | "InvalidRegion");
-        match &self.region {
+        let hint = match &self.region {
             _ if !is_wrong_region && self.status.is_redirection() => {
-                f.write_str("\nhint: redirects are not followed; check AWS_ENDPOINT_URL")
+                "redirects are not followed; check AWS_ENDPOINT_URL"
             }
-            _ if !is_wrong_region => Ok(()),
-            Some(region) => write!(f, "\nhint: set AWS_REGION={region}"),
-            None => f.write_str("\nhint: set AWS_REGION to the bucket's region"),
-        }
+            _ if !is_wrong_region => return Ok(()),
+            Some(region) => &format!("set AWS_REGION={region}"),
+            None => "set AWS_REGION to the bucket's region",
+        };
+        write!(f, "{}", Diagnostic::default().hint(hint))
     }
 }
 
@@ -196,7 +198,7 @@ pub(super) fn to_io(error: object_store::Error) -> io::Error {
             ) => io::Error::other(problem),
             rustls::Error::InvalidCertificate(_) => io::Error::new(
                 ErrorKind::InvalidInput,
-                format!("{problem}\nhint: AWS_CA_BUNDLE names more certificates to trust"),
+                Diagnostic::new(problem).hint("AWS_CA_BUNDLE names more certificates to trust"),
             ),
             _ => io::Error::other(tls::describe(error, "S3 service")),
         };

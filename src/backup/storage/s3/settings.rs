@@ -9,6 +9,7 @@ use std::net::IpAddr;
 use http::Uri;
 
 use crate::backup::{Environment, Error};
+use crate::diagnostic::Diagnostic;
 
 const METADATA_OPT_IN: &str = "ETCDKIT_S3_METADATA_CREDENTIALS";
 
@@ -44,14 +45,14 @@ pub(super) fn settings(bucket: &str, environment: &Environment) -> Result<Settin
     let get = |name: &&'static str| Some((*name, environment.get(*name)?.as_str()));
     for (name, url) in ENDPOINTS.iter().filter_map(get) {
         if !is_endpoint(url) {
-            return Err(Error::Invalid(format!("{name} must have the form https://HOST[:PORT]")));
+            return Err(Error::invalid(format!("{name} must have the form https://HOST[:PORT]")));
         }
     }
     // Without an endpoint, the region is part of the host name.
     if ENDPOINTS.iter().find_map(get).is_none() {
         for (name, region) in REGIONS.iter().filter_map(get) {
             if !region.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-') {
-                return Err(Error::Invalid(format!(
+                return Err(Error::invalid(format!(
                     "{name} must be a region such as us-east-1, found {region:?}"
                 )));
             }
@@ -60,7 +61,7 @@ pub(super) fn settings(bucket: &str, environment: &Environment) -> Result<Settin
     // The client would ignore the key and store the data without it.
     for (key, mode) in [(KMS_KEY, "aws:kms"), (CUSTOMER_KEY, "sse-c")] {
         if get(&key).is_some() && !get(&ENCRYPTION).is_some_and(|(_, set)| set.starts_with(mode)) {
-            return Err(Error::Invalid(format!("{key} needs {ENCRYPTION}={mode}")));
+            return Err(Error::invalid(format!("{key} needs {ENCRYPTION}={mode}")));
         }
     }
     let source = credential_source(environment)?;
@@ -77,17 +78,17 @@ pub(super) fn settings(bucket: &str, environment: &Environment) -> Result<Settin
         let other = ENDPOINTS[..2].iter().rev().find_map(get);
         if let Some((_, url)) = get(&STS_ENDPOINT).or(other.filter(|(_, url)| !is_aws(url))) {
             if !url.starts_with("https://") || !is_endpoint(url) {
-                return Err(Error::Invalid(format!(
-                    "a web identity needs an STS endpoint with TLS\n\
-                     hint: set {STS_ENDPOINT}=https://HOST[:PORT]"
-                )));
+                return Err(Error::invalid(
+                    Diagnostic::new("a web identity needs an STS endpoint with TLS")
+                        .hint(format!("set {STS_ENDPOINT}=https://HOST[:PORT]")),
+                ));
             }
             settings.insert(STS_ENDPOINT, url.to_owned());
         }
     }
     match settings.iter().find(|(_, value)| value.contains(char::is_control)) {
         Some((name, _)) => {
-            Err(Error::Invalid(format!("{name} contains a line break or a control character")))
+            Err(Error::invalid(format!("{name} contains a line break or a control character")))
         }
         None => Ok(settings),
     }
@@ -129,10 +130,7 @@ fn with_bucket(endpoint: &str, bucket: &str) -> Result<String, Error> {
         return Ok(endpoint.to_owned());
     }
     if host.starts_with('[') || host.parse::<IpAddr>().is_ok() {
-        return Err(Error::Invalid(format!(
-            "{VIRTUAL_HOSTED} puts the bucket into the host name, but the endpoint is an IP address\n\
-             hint: unset {VIRTUAL_HOSTED}"
-        )));
+        return Err(Error::invalid(Diagnostic::new(format!("{VIRTUAL_HOSTED} puts the bucket into the host name, but the endpoint is an IP address")).hint(format!("unset {VIRTUAL_HOSTED}"))));
     }
     Ok(endpoint.replacen("://", &format!("://{bucket}."), 1))
 }
@@ -144,15 +142,15 @@ fn credential_source(environment: &Environment) -> Result<&'static [&'static str
         match (environment.contains_key(first), environment.contains_key(second)) {
             (true, true) => return Ok(source),
             (false, false) => {}
-            _ => return Err(Error::Invalid(format!("set both {first} and {second}"))),
+            _ => return Err(Error::invalid(format!("set both {first} and {second}"))),
         }
     }
     match environment.get(METADATA_OPT_IN).map(String::as_str) {
         Some("true" | "1") => Ok(METADATA),
-        _ => Err(Error::Invalid(format!(
-            "no S3 credentials are set\nhint: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or \
+        _ => Err(Error::invalid(Diagnostic::new("no S3 credentials are set").hint(format!(
+            "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or \
              set {METADATA_OPT_IN}=true to use the role of this instance or container"
-        ))),
+        )))),
     }
 }
 

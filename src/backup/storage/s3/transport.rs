@@ -49,7 +49,7 @@ impl Transport {
         if let Some(path) = ca_bundle {
             let bundle = PemFile::read(path).and_then(|file| Roots::from_pem(&file));
             roots
-                .extend(bundle.map_err(|error| Error::Invalid(format!("AWS_CA_BUNDLE: {error}")))?);
+                .extend(bundle.map_err(|error| Error::invalid(format!("AWS_CA_BUNDLE: {error}")))?);
         }
         let client = reqwest::Client::builder()
             .tls_backend_preconfigured(client_config(roots))
@@ -59,7 +59,7 @@ impl Transport {
             // A redirect would take the data, the session token and the SSE-C key to another host.
             .redirect(reqwest::redirect::Policy::none())
             .build()
-            .map_err(|error| Error::Invalid(format!("cannot create the S3 client: {error}")))?;
+            .map_err(|error| Error::invalid(format!("cannot create the S3 client: {error}")))?;
         Ok(Self { client: HttpClient::new(client), credentials })
     }
 

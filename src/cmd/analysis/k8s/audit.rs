@@ -4,12 +4,13 @@ use std::collections::BTreeSet;
 use std::io::{self, Write};
 use std::path::PathBuf;
 
-use super::{Error, Selected, Task};
+use super::task::no_objects;
+use super::{Selected, Task, TaskError};
 use crate::analysis::audit::{Audit, State};
 use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{SummaryFormat, count, escape, load_decoder};
 use crate::cmd::output::{Format, escape_controls};
-use crate::cmd::{Exit, Mode, Progress};
+use crate::cmd::{Error, Exit, Mode, Progress};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct AuditFlags {
@@ -37,13 +38,16 @@ impl Task for AuditFlags {
         selector: &Selector,
         format: &str,
         out: &mut dyn Write,
-    ) -> Result<Exit, Error> {
+    ) -> Result<Exit, TaskError> {
         let format = Format::named_by_us(format)
             .and_then(|format| SummaryFormat::of(format).ok())
             .ok_or_else(|| {
-                Error::Format(format!("-w must be simple, json or yaml, found {format:?}"))
+                Error::with(
+                    Exit::Unsupported,
+                    format!("-w must be simple, json or yaml, found {format:?}"),
+                )
             })?;
-        let decoder = load_decoder(self.encryption_config.as_deref()).map_err(Error::Args)?;
+        let decoder = load_decoder(self.encryption_config.as_deref()).map_err(Error::usage)?;
         let progress = Progress::start(Mode::Native, "decoding");
         let expects_keys = self.encryption_config.is_some();
         let audit = Audit::run(source, selector, &decoder, expects_keys, &|done, total| {
@@ -51,7 +55,7 @@ impl Task for AuditFlags {
         })?;
         drop(progress);
         if audit.checked == 0 {
-            return Err(Error::no_objects(selector));
+            return Err(no_objects(selector).into());
         }
         format.write(&audit, out, write_text)?;
         let failed = audit.count(State::Damaged) + audit.count(State::Undecryptable);

@@ -6,11 +6,11 @@ use std::io::{self, IsTerminal, Read, Write};
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 
-use super::Error;
+use super::TaskError;
 use super::task::object_format;
 use crate::analysis::audit::NOT_AN_OBJECT;
-use crate::cmd::Exit;
 use crate::cmd::analysis::{KubernetesArgs, note};
+use crate::cmd::{Error, Exit};
 use crate::kubernetes::{Warning, mask_secret};
 
 /// More than any server accepts in one request.
@@ -31,12 +31,12 @@ impl DecodeArgs {
     pub(crate) const HELP: &str = "The input is one value: as stored, in base64 or hexadecimal, or \
         as `etcdctl get KEY` prints it.";
 
-    pub(crate) fn run(&self, format: &str, out: &mut dyn Write) -> Result<Exit, Error> {
+    pub(crate) fn run(&self, format: &str, out: &mut dyn Write) -> Result<Exit, TaskError> {
         let printer = self.kubernetes.printer(object_format(format)?)?;
         let input = match &self.args[..] {
             [] => read(OsStr::new("-"))?,
             [file] => read(file)?,
-            _ => return Err(Error::Args("k8s decode takes at most one file".into())),
+            _ => return Err(Error::usage("k8s decode takes at most one file").into()),
         };
         let (key, value) = match memchr::memchr(b'\n', &input) {
             Some(end) if input.starts_with(b"/") => (&input[..end], &input[end + 1..]),
@@ -55,12 +55,12 @@ impl DecodeArgs {
         };
         let mut decoded = match decoded {
             Ok(Some(decoded)) => decoded,
-            Ok(None) if value.is_empty() => return Err(Error::Failed("the input is empty".into())),
-            Ok(None) => return Err(Error::Failed(NOT_AN_OBJECT.into())),
+            Ok(None) if value.is_empty() => return Err(Error::new("the input is empty").into()),
+            Ok(None) => return Err(Error::new(NOT_AN_OBJECT).into()),
             Err(error) if key.is_empty() && value.starts_with(b"k8s:enc:aesgcm:") => {
-                return Err(Error::Failed(format!("{error}\nhint: aesgcm also needs --etcd-key")));
+                return Err(Error::new(error).hint("aesgcm also needs --etcd-key").into());
             }
-            Err(error) => return Err(Error::Failed(error.to_string())),
+            Err(error) => return Err(Error::new(error).into()),
         };
         if !self.kubernetes.show_secrets {
             mask_secret(&mut decoded.object, None);
@@ -75,7 +75,7 @@ impl DecodeArgs {
     }
 }
 
-fn read(file: &OsStr) -> Result<Vec<u8>, Error> {
+fn read(file: &OsStr) -> Result<Vec<u8>, TaskError> {
     let mut bytes = Vec::new();
     let read = if file == "-" {
         if io::stdin().is_terminal() {
@@ -87,7 +87,7 @@ fn read(file: &OsStr) -> Result<Vec<u8>, Error> {
     };
     match read {
         Ok(length) if (length as u64) < MAX_INPUT_BYTES => Ok(bytes),
-        Ok(_) => Err(Error::Failed("the input is too large to be one value".into())),
-        Err(error) => Err(Error::Failed(format!("cannot read {}: {error}", file.display()))),
+        Ok(_) => Err(Error::new("the input is too large to be one value").into()),
+        Err(error) => Err(Error::new(format!("cannot read {}: {error}", file.display())).into()),
     }
 }

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::io::Write;
 
-use super::task::object_format;
-use super::{Error, Selected, Task};
+use super::task::{no_objects, object_format};
+use super::{Selected, Task, TaskError};
 use crate::analysis::manifests::{Collector, Manifest, Manifests};
 use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{KubernetesArgs, count, escape, note};
-use crate::cmd::{Exit, Mode, Progress};
+use crate::cmd::{Error, Exit, Mode, Progress};
 use crate::kubernetes::manifest::Omission;
 
 /// Client-side apply copies the object into an annotation, which has this limit.
@@ -51,12 +51,12 @@ impl Task for ManifestFlags {
         selector: &Selector,
         format: &str,
         out: &mut dyn Write,
-    ) -> Result<Exit, Error> {
+    ) -> Result<Exit, TaskError> {
         if self.no_dependencies && self.only_dependencies {
-            return Err(Error::Args("choose --no-dependencies or --only-dependencies".into()));
+            return Err(Error::usage("choose --no-dependencies or --only-dependencies").into());
         }
         if self.skip_secrets && self.kubernetes.show_secrets {
-            return Err(Error::Args("choose --show-secrets or --skip-secrets".into()));
+            return Err(Error::usage("choose --show-secrets or --skip-secrets").into());
         }
         let printer = self.kubernetes.printer(object_format(format)?)?;
         let progress = Progress::start(Mode::Native, "decoding");
@@ -100,37 +100,37 @@ impl ManifestFlags {
         selection needs are added. A summary goes to stderr. Secrets are never masked, so a \
         selection that has any needs --show-secrets or --skip-secrets.";
 
-    fn check(&self, found: &Manifests, selector: &Selector) -> Result<(), Error> {
+    fn check(&self, found: &Manifests, selector: &Selector) -> Result<(), TaskError> {
         let unreadable = found.unreadable.iter().map(|(key, error)| (error.as_str(), escape(key)));
         self.warn_grouped(unreadable.collect());
         if !found.unreadable.is_empty() && !self.skip_unreadable {
-            return Err(Error::Failed(format!(
-                "cannot decode {}, so nothing was printed\nhint: --skip-unreadable prints the rest",
+            return Err(Error::new(format!(
+                "cannot decode {}, so nothing was printed",
                 count(found.unreadable.len() as u64, "object")
-            )));
+            ))
+            .hint("--skip-unreadable prints the rest")
+            .into());
         }
         if has_kind(&found.manifests, "Secret") && !self.kubernetes.show_secrets {
-            return Err(Error::Failed(
-                "the selection contains Secrets, so nothing was printed\n\
-                 hint: pass --show-secrets to print their data, or --skip-secrets"
-                    .into(),
-            ));
+            return Err(Error::new("the selection contains Secrets, so nothing was printed")
+                .hint("pass --show-secrets to print their data, or --skip-secrets")
+                .into());
         }
         if !found.manifests.is_empty() {
             return Ok(());
         }
         if self.only_dependencies {
-            return Err(Error::Failed(format!("found no dependencies for {selector}")));
+            return Err(Error::new(format!("found no dependencies for {selector}")).into());
         }
         if found.unreadable.is_empty()
             && found.omitted.keys().all(|reason| *reason == Omission::Foreign)
         {
-            return Err(Error::no_objects(selector));
+            return Err(no_objects(selector).into());
         }
         self.report_omitted(found);
-        Err(Error::Failed(
-            "every selected object was left out\nhint: `get -w k8s-yaml` prints any object".into(),
-        ))
+        Err(Error::new("every selected object was left out")
+            .hint("`get -w k8s-yaml` prints any object")
+            .into())
     }
 
     fn report_omitted(&self, found: &Manifests) {

@@ -8,4 +8,4 @@ mod task;
 pub(crate) use audit::AuditFlags;
 pub(crate) use decode::DecodeArgs;
 pub(crate) use manifests::ManifestFlags;
-pub(crate) use task::{Error, Selected, Task};
+pub(crate) use task::{Selected, Task, TaskError};

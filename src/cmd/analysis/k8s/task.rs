@@ -4,40 +4,49 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 
 use crate::analysis::{Selector, Source, SourceError};
-use crate::cmd::Exit;
 use crate::cmd::analysis::{KubernetesFormat, SelectorArgs};
+use crate::cmd::{Error, Exit};
 use crate::kubernetes::ConfigError;
 
+/// Keeps a read error apart, because `ekctl` can ask the cluster about its cause.
 #[derive(Debug)]
-pub(crate) enum Error {
-    Args(String),
-    Format(String),
-    Failed(String),
+pub(crate) enum TaskError {
     Source(SourceError),
+    Other(Error),
 }
 
-impl Error {
-    pub(super) fn no_objects(selector: &Selector) -> Self {
-        Self::Failed(format!(
-            "found no Kubernetes objects; searched {selector}\n\
-             hint: deleted objects need --rev or an older backup, and a custom --etcd-prefix needs --k8s-root"
-        ))
+pub(super) fn no_objects(selector: &Selector) -> Error {
+    Error::new(format_args!("found no Kubernetes objects; searched {selector}")).hint("deleted objects need --rev or an older backup, and a custom --etcd-prefix needs --k8s-root")
+}
+
+impl From<TaskError> for Error {
+    fn from(error: TaskError) -> Self {
+        match error {
+            TaskError::Source(error) => error.into(),
+            TaskError::Other(error) => error,
+        }
     }
 }
 
-impl From<ConfigError> for Error {
+impl From<Error> for TaskError {
+    fn from(error: Error) -> Self {
+        Self::Other(error)
+    }
+}
+
+impl From<ConfigError> for TaskError {
     fn from(error: ConfigError) -> Self {
-        Self::Args(error.to_string())
+        Error::usage(error.0).into()
     }
 }
 
-impl From<SourceError> for Error {
+impl From<SourceError> for TaskError {
     fn from(error: SourceError) -> Self {
         Self::Source(error)
     }
 }
 
-impl From<io::Error> for Error {
+impl From<io::Error> for TaskError {
     fn from(error: io::Error) -> Self {
         Self::Source(error.into())
     }
@@ -65,7 +74,7 @@ pub(crate) trait Task {
         selector: &Selector,
         format: &str,
         out: &mut dyn Write,
-    ) -> Result<Exit, Error>;
+    ) -> Result<Exit, TaskError>;
 }
 
 /// Parses `--write-out` for a command that prints objects.
@@ -73,7 +82,8 @@ pub(super) fn object_format(name: &str) -> Result<KubernetesFormat, Error> {
     match name {
         "simple" | "yaml" => Ok(KubernetesFormat::Yaml),
         "json" | "ndjson" => Ok(KubernetesFormat::Json),
-        _ => KubernetesFormat::named(name)
-            .ok_or_else(|| Error::Format(format!("-w must be yaml or json, found {name:?}"))),
+        _ => KubernetesFormat::named(name).ok_or_else(|| {
+            Error::with(Exit::Unsupported, format!("-w must be yaml or json, found {name:?}"))
+        }),
     }
 }

@@ -7,9 +7,12 @@ use clap::Command;
 
 use super::native_help::Detail;
 use super::pflag::Parsed;
-use super::{Inherited, Message, Style, data_dir, is_completion_request, usage};
+use super::{
+    Inherited, Message, Rejection, Style, UsageError, data_dir, is_completion_request, usage,
+};
 use crate::cmd::compat::go_flags;
 use crate::cmd::{Exit, Mode};
+use crate::diagnostic::Diagnostic;
 
 /// A tool's commands in either native or compatibility mode.
 #[derive(Debug, Clone, Copy)]
@@ -19,8 +22,7 @@ pub struct Grammar<'c> {
     pub(super) style: &'c Style,
 }
 
-pub(crate) const DASH_HINT: &str =
-    "hint: to pass an argument that starts with a dash, put -- before it";
+pub(crate) const DASH_HINT: &str = "to pass an argument that starts with a dash, put -- before it";
 
 type Understood<'c> = (Vec<&'c Command>, Parsed, Inherited);
 
@@ -30,34 +32,41 @@ impl<'c> Grammar<'c> {
         self.mode == Mode::Native
     }
 
-    pub(super) fn understand(&self, words: &[OsString]) -> Result<Understood<'c>, Message> {
+    pub(super) fn understand(&self, words: &[OsString]) -> Result<Understood<'c>, Rejection> {
         if is_completion_request(words) {
-            return Err(self.complete(words, &|_| None));
+            return Err(self.complete(words, &|_| None).into());
         }
-        let found = self.find(words).map_err(|error| self.no_command(&error))?;
+        let found = self
+            .find(words)
+            .map_err(|error| self.reject(&[self.root], UsageError::UnknownCommand(error)))?;
         let flags = self.all_flags(&found.path);
-        let mut parsed =
-            flags.parse(&found.words).map_err(|error| self.flag_error(&found.path, &error))?;
+        let mut parsed = flags
+            .parse(&found.words)
+            .map_err(|error| self.reject(&found.path, UsageError::Flag(error)))?;
         if parsed.help {
             let long = words.iter().any(|word| word.as_bytes().starts_with(b"--help"));
-            return Err(self.page(&found.path, if long { Detail::Long } else { Detail::Short }));
+            return Err(self
+                .page(&found.path, if long { Detail::Long } else { Detail::Short })
+                .into());
         }
         if found.command().get_name() == "help" && found.path.len() == 2 {
-            return Err(self.help_topic(&parsed.args));
+            return Err(self.help_topic(&parsed.args).into());
         }
         if found.command().has_subcommands() {
             // For an unknown subcommand cobra prints help and exits 0, which hides typos in scripts.
             if let (Mode::Native, Some(word)) = (self.mode, parsed.args.first()) {
                 let error = self.unknown(&found.path, word);
-                return Err(self.usage_error(&found.path, error.trim_end()));
+                return Err(
+                    self.reject(&found.path, UsageError::Other(error.trim_end().to_owned()))
+                );
             }
-            return Err(self.page(&found.path, Detail::Short));
+            return Err(self.page(&found.path, Detail::Short).into());
         }
         if self.is_native() {
             data_dir::normalize(found.command(), &flags, &mut parsed);
         }
         self.check_arg_count(&found.path, &parsed.args)
-            .map_err(|error| self.usage_error(&found.path, &error))?;
+            .map_err(|error| self.reject(&found.path, UsageError::Other(error)))?;
         let missing: Vec<_> = flags
             .0
             .iter()
@@ -68,7 +77,7 @@ impl<'c> Grammar<'c> {
             .collect();
         if !missing.is_empty() {
             let text = format!("required flag(s) {} not set", missing.join(", "));
-            return Err(self.usage_error(&found.path, &text));
+            return Err(self.reject(&found.path, UsageError::Other(text)));
         }
         let inherited = Inherited::new(self.our_path(&found.path), &flags, &parsed);
         Ok((found.path, parsed, inherited))
@@ -115,12 +124,16 @@ impl<'c> Grammar<'c> {
         Message { stdout: String::new(), stderr, exit: Exit::Error }
     }
 
-    fn flag_error(&self, path: &[&'c Command], error: &str) -> Message {
-        let mut lines = vec![error.to_owned()];
-        if self.is_native() {
-            lines.extend(self.flag_hints(path, error));
-        }
-        self.usage_error(path, &lines.join("\n"))
+    pub(super) fn reject(&self, path: &[&'c Command], error: UsageError) -> Rejection {
+        let message = match &error {
+            UsageError::UnknownCommand(text) => self.no_command(text),
+            UsageError::Flag(flag) if self.is_native() => {
+                let text = Diagnostic::new(flag).hints(self.flag_hints(path, flag));
+                self.usage_error(path, &text.to_string())
+            }
+            other => self.usage_error(path, &other.to_string()),
+        };
+        Rejection { message, error: Some(error) }
     }
 
     pub(super) fn usage_error(&self, path: &[&'c Command], error: &str) -> Message {

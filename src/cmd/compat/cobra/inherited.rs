@@ -68,7 +68,7 @@ impl Inherited {
                 Ok(())
             }
             Err(reason) => {
-                if let Some(left) = pflag::left_by_error(flag.kind, &reason, value) {
+                if let Some(left) = pflag::left_by_error(flag.kind, value) {
                     self.given.extend(given(&flag, left));
                 }
                 Err(reason)

@@ -20,6 +20,7 @@ mod native_help;
 mod pflag;
 mod placeholders;
 mod read;
+mod rejection;
 mod style;
 mod suggest;
 mod usage;
@@ -37,6 +38,7 @@ pub(in crate::cmd) use native_help::{with_example_sections, with_full_usage};
 pub use pflag::{Given, NATIVE_ONLY, Parsed};
 pub use read::{Line, Message, read_flags};
 pub(crate) use read::{global_flags, parse, parse_with_surplus, usage_error, with_help};
+pub(crate) use rejection::{FlagError, Rejection, UsageError};
 pub use style::{Here, Style};
 
 // Former names, kept for compatibility.

@@ -9,7 +9,8 @@ use std::os::unix::ffi::{OsStrExt, OsStringExt};
 use clap::builder::{PossibleValue, ValueParser};
 use clap::{Arg, ArgAction, Command, ValueHint};
 
-use crate::cmd::compat::go_flags::{self, GoDuration, quoted};
+use super::FlagError;
+use crate::cmd::compat::go_flags::{self, GoDuration, NumError, quoted};
 
 /// The help heading of the flags and commands that exist only in native mode.
 pub const NATIVE_ONLY: &str = "Beyond etcd";
@@ -334,7 +335,7 @@ impl<'c> Flags<'c> {
     }
 
     /// Parses a command line. The error is pflag's message for the first problem.
-    pub(super) fn parse(&self, words: &[OsString]) -> Result<Parsed, String> {
+    pub(super) fn parse(&self, words: &[OsString]) -> Result<Parsed, FlagError> {
         let mut parsed = Parsed::default();
         let mut words = words.iter();
         while let Some(word) = words.next() {
@@ -357,9 +358,9 @@ impl<'c> Flags<'c> {
         text: &[u8],
         words: &mut std::slice::Iter<'_, OsString>,
         parsed: &mut Parsed,
-    ) -> Result<(), String> {
+    ) -> Result<(), FlagError> {
         if matches!(text.first(), None | Some(b'-' | b'=')) {
-            return Err(format!("bad flag syntax: --{}", String::from_utf8_lossy(text)));
+            return Err(FlagError::Syntax(String::from_utf8_lossy(text).into_owned()));
         }
         let (name, value) = match text.iter().position(|byte| *byte == b'=') {
             Some(at) => (&text[..at], Some(&text[at + 1..])),
@@ -367,8 +368,8 @@ impl<'c> Flags<'c> {
         };
         let shown = String::from_utf8_lossy(name);
         let flag = self.find(name).ok_or_else(|| match name {
-            b"help" => HELP.to_owned(),
-            _ => format!("unknown flag: --{shown}"),
+            b"help" => HELP.to_owned().into(),
+            _ => FlagError::UnknownLong(shown.to_string()),
         })?;
         let value = match value {
             Some(value) => value,
@@ -386,7 +387,7 @@ impl<'c> Flags<'c> {
         mut text: &[u8],
         words: &mut std::slice::Iter<'_, OsString>,
         parsed: &mut Parsed,
-    ) -> Result<(), String> {
+    ) -> Result<(), FlagError> {
         while let Some((&letter, rest)) = text.split_first() {
             let about = || {
                 // Go quotes the byte as a rune.
@@ -397,9 +398,11 @@ impl<'c> Flags<'c> {
             };
             let Some(flag) = self.find_short(letter) else {
                 if letter == b'h' {
-                    return Err(HELP.to_owned());
+                    return Err(HELP.to_owned().into());
                 }
-                return Err(format!("unknown shorthand flag: {}", about()));
+                let name = text.split(|byte| *byte == b'=').next().unwrap_or_default();
+                let name = String::from_utf8_lossy(name).into_owned();
+                return Err(FlagError::UnknownShort { name, place: about() });
             };
             let value = match rest {
                 [b'=', value @ ..] if !value.is_empty() => {
@@ -428,7 +431,7 @@ impl<'c> Flags<'c> {
     }
 }
 
-fn set(flag: &Flag<'_>, value: &[u8], parsed: &mut Parsed) -> Result<(), String> {
+fn set(flag: &Flag<'_>, value: &[u8], parsed: &mut Parsed) -> Result<(), FlagError> {
     let given = given(flag, value).map_err(|cause| {
         let name = match flag.short {
             Some(short) => format!("-{short}, --{}", flag.name),
@@ -450,11 +453,12 @@ fn set(flag: &Flag<'_>, value: &[u8], parsed: &mut Parsed) -> Result<(), String>
 
 /// Returns the value that pflag stores after a parse error: zero for a syntax error, and the
 /// nearest limit for a range error.
-pub(super) fn left_by_error(kind: Kind, reason: &str, value: &[u8]) -> Option<&'static [u8]> {
+pub(super) fn left_by_error(kind: Kind, value: &[u8]) -> Option<&'static [u8]> {
     match kind {
         Kind::Bool => Some(b"false"),
         Kind::Duration => Some(b"0"),
-        Kind::Int | Kind::Uint if !reason.ends_with("value out of range") => Some(b"0"),
+        Kind::Int if go_flags::signed(value, 0) != Err(NumError::Range) => Some(b"0"),
+        Kind::Uint if go_flags::magnitude(value, 0) != Err(NumError::Range) => Some(b"0"),
         Kind::Int if value.first() == Some(&b'-') => Some(b"-9223372036854775808"),
         Kind::Int => Some(b"9223372036854775807"),
         Kind::Uint => Some(b"18446744073709551615"),

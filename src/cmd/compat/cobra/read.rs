@@ -6,7 +6,7 @@ use clap::{Command, CommandFactory};
 
 use super::pflag::{Flags, Given, Parsed};
 use super::placeholders::max_arguments;
-use super::{Grammar, Inherited, Style, Tree, is_completion_request};
+use super::{Grammar, Inherited, Rejection, Style, Tree, UsageError, is_completion_request};
 use crate::cmd::{Exit, Mode};
 
 /// A help page or usage error, which is printed instead of running a command.
@@ -44,7 +44,7 @@ pub(crate) fn parse<C: Tree>(
     words: &[OsString],
     mode: Mode,
     style: &Style,
-) -> Result<Line<C>, Message> {
+) -> Result<Line<C>, Rejection> {
     parse_with_surplus(words, mode, style).map(|(line, _)| line)
 }
 
@@ -53,11 +53,14 @@ pub(crate) fn parse_with_surplus<C: Tree>(
     words: &[OsString],
     mode: Mode,
     style: &Style,
-) -> Result<(Line<C>, Vec<OsString>), Message> {
+) -> Result<(Line<C>, Vec<OsString>), Rejection> {
     let words = &expand_version_flag(words, mode)[..];
     let root = tree::<C>(words, mode, style);
     let grammar = Grammar { root: &root, mode, style };
-    let reject = |message| grammar.distinguish_from_verdict(words, message);
+    let reject = |Rejection { message, error }| Rejection {
+        message: grammar.distinguish_from_verdict(words, message),
+        error,
+    };
     let (path, parsed, inherited) = grammar.understand(words).map_err(reject)?;
     let line = canonical_line(&path, &parsed, grammar.style);
     let matched = pruned(&path, style)
@@ -73,7 +76,8 @@ pub(crate) fn parse_with_surplus<C: Tree>(
         Err(error) => {
             let text = error.render().to_string();
             let line = text.lines().next().unwrap_or_default();
-            Err(reject(grammar.usage_error(&path, line.strip_prefix("error: ").unwrap_or(line))))
+            let text = line.strip_prefix("error: ").unwrap_or(line).to_owned();
+            Err(reject(grammar.reject(&path, UsageError::Other(text))))
         }
     }
 }
@@ -159,7 +163,7 @@ pub(crate) fn global_flags<C: CommandFactory>(mode: Mode, style: &Style) -> Stri
 pub fn read_flags<A: clap::Args>(words: &[OsString]) -> Result<(A, Option<usize>), String> {
     let command = A::augment_args(Command::new("line").no_binary_name(true));
     let flags = Flags::of(&[&command], false, false);
-    let parsed = flags.parse(words)?;
+    let parsed = flags.parse(words).map_err(|error| error.to_string())?;
     let found = command
         .disable_help_flag(true)
         .try_get_matches_from(parsed.canonical())

@@ -2,7 +2,7 @@
 
 use clap::Command;
 
-use super::{DASH_HINT, Grammar, Style, usage};
+use super::{DASH_HINT, FlagError, Grammar, Style, usage};
 use crate::cmd::definitions::sibling;
 
 /// Names that other tools use for the same action. Only commands that exist are suggested.
@@ -70,18 +70,16 @@ impl<'c> Grammar<'c> {
         found
     }
 
-    /// Returns the hints for pflag's `error`, one per line.
-    pub(super) fn flag_hints(&self, path: &[&'c Command], error: &str) -> Vec<String> {
+    pub(super) fn flag_hints(&self, path: &[&'c Command], error: &FlagError) -> Vec<String> {
         let command = path[path.len() - 1];
-        let long = error.strip_prefix("unknown flag: --");
-        let short = error.strip_prefix("unknown shorthand flag: ");
-        let short = short.and_then(|rest| rest.split_once(" in -")?.1.split('=').next());
-        let mut hints = Vec::new();
-        hints.extend(long.or(short).and_then(|typed| self.similar_flag(path, typed)));
-        let is_unknown = long.or(short).is_some();
-        let may_be_argument = error.starts_with("bad flag syntax")
-            || (short.is_some() && hints.is_empty())
-            || (is_unknown && usage::usage_line(command).contains("[value]"));
+        let unknown = match error {
+            FlagError::UnknownLong(name) | FlagError::UnknownShort { name, .. } => Some(name),
+            FlagError::Syntax(_) | FlagError::Other(_) => None,
+        };
+        let mut hints = Vec::from_iter(unknown.and_then(|typed| self.similar_flag(path, typed)));
+        let may_be_argument = matches!(error, FlagError::Syntax(_))
+            || (matches!(error, FlagError::UnknownShort { .. }) && hints.is_empty())
+            || (unknown.is_some() && usage::usage_line(command).contains("[value]"));
         if may_be_argument && !command.has_subcommands() {
             hints.push(DASH_HINT.to_owned());
         }
@@ -98,7 +96,7 @@ impl<'c> Grammar<'c> {
                 && flags.find(typed.as_bytes()).is_none()
                 && other.get_arguments().any(|arg| arg.get_long() == Some(typed))
             {
-                return Some(format!("hint: --{typed} is a flag of `{name}`"));
+                return Some(format!("--{typed} is a flag of `{name}`"));
             }
             let names = flags.0.iter().filter(|flag| !flag.hidden).map(|flag| flag.name);
             found.extend(flags.find(closest(typed, names)?.as_bytes()));
@@ -107,7 +105,7 @@ impl<'c> Grammar<'c> {
             Some(short) => format!("-{short} (--{})", flag.name),
             None => format!("--{}", flag.name),
         });
-        Some(format!("hint: did you mean {}?", names.collect::<Vec<_>>().join(" or ")))
+        Some(format!("did you mean {}?", names.collect::<Vec<_>>().join(" or ")))
     }
 
     /// Returns the full name and definition of the same command in the other tool.

@@ -2,8 +2,8 @@
 
 use super::report::explain;
 use crate::analysis::{Scope, Selector};
+use crate::cmd::Error;
 use crate::cmd::analysis::KubernetesArgs;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Session;
 use crate::cmd::output::write_stderr;
 use crate::ops::analysis::deleted_between;
@@ -37,7 +37,7 @@ pub(crate) fn is_compacted(
     session: &Session,
     selector: &Selector,
     revision: i64,
-) -> Result<bool, Failure> {
+) -> Result<bool, Error> {
     // The user may have permission only for the selected keys.
     let key = match selector.scopes().iter().find(|scope| !selector.is_speculative(scope)) {
         Some(Scope::Key(key) | Scope::Prefix(key)) if !key.is_empty() => key.clone(),
@@ -49,12 +49,12 @@ pub(crate) fn is_compacted(
 
 impl BulkArgs {
     /// Rejects flags that would have no effect.
-    pub(crate) fn check(&self) -> Result<(), Failure> {
+    pub(crate) fn check(&self) -> Result<(), Error> {
         if self.values && !self.dry_run {
-            return Err(Failure::args("--values needs --dry-run"));
+            return Err(Error::usage("--values needs --dry-run"));
         }
         if self.kubernetes.show_secrets && !self.values {
-            return Err(Failure::args("--show-secrets needs --values"));
+            return Err(Error::usage("--show-secrets needs --values"));
         }
         Ok(())
     }
@@ -65,10 +65,10 @@ impl BulkArgs {
         session: &Session,
         selector: &Selector,
         current: i64,
-    ) -> Result<Option<Cutoff>, Failure> {
+    ) -> Result<Option<Cutoff>, Error> {
         let Some(revision) = self.keep_after else { return Ok(None) };
         if !(1..=current).contains(&revision) {
-            return Err(Failure::args(format!(
+            return Err(Error::usage(format!(
                 "--keep-after must be between 1 and the current revision, {current}"
             )));
         }

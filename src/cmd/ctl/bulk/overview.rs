@@ -7,6 +7,7 @@ use std::io;
 use super::describe::{describe, risk_hint, risk_labels};
 use crate::cmd::analysis::{count, escape};
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, preview};
+use crate::diagnostic::Diagnostic;
 use crate::kubernetes::Root;
 use crate::ops::edit::{Action, Change, Plan, Risk};
 
@@ -78,9 +79,9 @@ pub(super) fn warnings(plan: &Plan, root: &Root, names_all_keys: bool) -> io::Re
         let reason = risk_labels(risk).1;
         let cause =
             name.map(|name| format!(", because no live object of its resource uses key {name}"));
-        let hint = risk_hint(risk).map(|hint| format!("\nhint: {hint}"));
+
         let heading = format!("{level}: {}: {reason}{}", group.size(), cause.unwrap_or_default());
-        format!("{heading}{}{}\n", group.list(), hint.unwrap_or_default())
+        format!("{}\n", Diagnostic::new(heading + &group.list()).hints(risk_hint(risk)))
     };
     Ok(groups.into_iter().map(warning).collect())
 }

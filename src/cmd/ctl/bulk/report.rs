@@ -8,10 +8,9 @@ use serde_json::{Value, json};
 
 use super::describe::{action_labels, describe, risk_labels, totals};
 use crate::analysis::json::member;
-use crate::cmd::Exit;
 use crate::cmd::analysis::{KubernetesPrinter, SummaryFormat};
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Session;
+use crate::cmd::{Error, Exit};
 use crate::ops::edit::{Action, Change, EditError, Plan, Summary};
 use crate::pb::errors;
 
@@ -119,24 +118,17 @@ impl Serialize for Changes<'_> {
     }
 }
 
-pub(super) fn is_denied(failure: &Failure) -> bool {
-    failure.text().contains(errors::PERMISSION_DENIED)
-}
-
 /// Adds the permission that a command needs to a denied request, which names no key.
-pub(crate) fn name_permission(failure: Failure, needed: &str) -> Failure {
-    if !is_denied(&failure) {
+pub(crate) fn name_permission(failure: Error, needed: &str) -> Error {
+    if !failure.is(errors::PERMISSION_DENIED) {
         return failure;
     }
-    failure.map_message(|text| {
-        let error = text.split("\nhint: ").next().unwrap_or_default();
-        format!(
-            "{error}\nhint: {needed}; `ekctl role get ROLE` lists the ranges that a role grants"
-        )
-    })
+    failure
+        .without_hints()
+        .hint(format_args!("{needed}; `ekctl role get ROLE` lists the ranges that a role grants"))
 }
 
-pub(crate) fn explain(error: EditError, session: &Session) -> Failure {
+pub(crate) fn explain(error: EditError, session: &Session) -> Error {
     let (exit, hint) = match error {
         EditError::Rpc(error) => {
             let call = session.call::<std::convert::Infallible>("KV/Txn", async { Err(error) });
@@ -165,5 +157,5 @@ pub(crate) fn explain(error: EditError, session: &Session) -> Failure {
              bytes as they are",
         ),
     };
-    Failure::with(exit, format!("{error}\nhint: {hint}"))
+    Error::with(exit, error.to_string()).hint(hint)
 }

@@ -6,7 +6,7 @@ use std::io::{self, IsTerminal, Write};
 use super::BulkArgs;
 use super::describe::totals;
 use super::overview::{sections, warnings};
-use super::report::{Report, explain, is_denied};
+use super::report::{Report, explain};
 use super::skipped::{Hints, report_skipped};
 use crate::analysis::Selector;
 use crate::analysis::seed::KeyFile;
@@ -14,12 +14,12 @@ use crate::client::Client;
 use crate::cmd::analysis::{KubernetesFormat, KubernetesPrinter, SummaryFormat, count};
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::confirm::{can_ask, cluster_name, confirm};
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Session;
 use crate::cmd::output::write_stderr;
-use crate::cmd::{Exit, Progress};
+use crate::cmd::{Error, Exit, Progress};
 use crate::kubernetes::Root;
 use crate::ops::edit::{Applier, Cutoff, EditError, Plan, Review, ReviewOptions, Risk, Summary};
+use crate::pb::errors;
 
 /// When to ask for confirmation on a terminal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -51,9 +51,9 @@ impl<'a> Bulk<'a> {
         session: &'a Session,
         selector: &'a Selector,
         current: i64,
-    ) -> Result<Self, Failure> {
+    ) -> Result<Self, Error> {
         let printer = args.kubernetes.printer(KubernetesFormat::Yaml);
-        let printer = printer.map_err(|error| Failure::args(error.to_string()))?;
+        let printer = printer.map_err(|error| Error::usage(error.to_string()))?;
         let format = SummaryFormat::of(session.output.format)?;
         let is_on_screen = format == SummaryFormat::Text && io::stdout().is_terminal();
         Ok(Self {
@@ -84,7 +84,7 @@ impl<'a> Bulk<'a> {
 
     /// Prints the warnings of a plan, and asks whether to apply it. `action` describes the plan, such
     /// as `Copy A to B`.
-    pub(crate) fn confirm(&self, action: &str, plan: &Plan, ask: Ask) -> Result<(), Failure> {
+    pub(crate) fn confirm(&self, action: &str, plan: &Plan, ask: Ask) -> Result<(), Error> {
         self.warn(plan)?;
         let must_ask = ask == Ask::Always || plan.risks.contains(&Risk::EncryptionKey);
         let writes = !self.args.dry_run && plan.summary.written() > 0;
@@ -97,10 +97,10 @@ impl<'a> Bulk<'a> {
         if confirm(&format!("{action} on {cluster}:{sections}\n{totals}. Continue?"))? {
             return Ok(());
         }
-        Err(Failure::with(Exit::Interrupted, "nothing was changed"))
+        Err(Error::with(Exit::Interrupted, "nothing was changed"))
     }
 
-    pub(crate) fn warn(&self, plan: &Plan) -> Result<(), Failure> {
+    pub(crate) fn warn(&self, plan: &Plan) -> Result<(), Error> {
         let warnings = warnings(plan, self.root, self.args.dry_run);
         write_stderr(&warnings.map_err(|error| self.explain(error.into()))?);
         Ok(())
@@ -118,7 +118,7 @@ impl<'a> Bulk<'a> {
         plan: &Plan,
         revision: i64,
         out: &mut dyn Write,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), Error> {
         if self.args.dry_run {
             self.dry_run(plan, Some(revision)).write(self.format, out)?;
             return report_skipped(&plan.summary, &self.hints());
@@ -136,7 +136,7 @@ impl<'a> Bulk<'a> {
         if let Err(failure) = self.apply(plan, &mut summary, None, &on_split) {
             let all = count(plan.summary.written(), "change");
             let made = format!("note: made at least {} of {all}", summary.written());
-            match is_denied(&failure) {
+            match failure.is(errors::PERMISSION_DENIED) {
                 false if is_split.get() => write_stderr(&format!("{made}; to finish, {resume}\n")),
                 true if summary.written() > 0 => write_stderr(&format!("{made}\n")),
                 _ => {}
@@ -154,7 +154,7 @@ impl<'a> Bulk<'a> {
         summary: &mut Summary,
         rejected: Option<&mut Plan>,
         on_split: &dyn Fn(),
-    ) -> Result<(), Failure> {
+    ) -> Result<(), Error> {
         let progress = Progress::start(self.session.mode, "writing");
         let progress = &|done, total| progress.update(done, total);
         let applier = Applier { client: &self.client, leases: self.leases, progress, on_split };
@@ -164,7 +164,7 @@ impl<'a> Bulk<'a> {
         applied?.map_err(|error| self.explain(error))
     }
 
-    pub(crate) fn explain(&self, error: EditError) -> Failure {
+    pub(crate) fn explain(&self, error: EditError) -> Error {
         explain(error, self.session)
     }
 

@@ -1,11 +1,11 @@
 //! Lists the keys that a command skipped, and chooses its exit code.
 
 use super::describe::describe;
-use crate::cmd::Exit;
 use crate::cmd::analysis::count;
 use crate::cmd::ctl::confirm::preview;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::output::write_stderr;
+use crate::cmd::{Error, Exit};
+use crate::diagnostic::Diagnostic;
 use crate::ops::edit::{Action, Change, Risk, Summary};
 
 /// The hints that depend on the command and its flags.
@@ -26,23 +26,29 @@ pub(crate) fn list_skipped(
 }
 
 /// Describes the keys that were skipped as unsafe, if there are any.
-pub(crate) fn list_protected(summary: &Summary) -> Option<String> {
+pub(crate) fn list_protected(summary: &Summary) -> Option<Diagnostic> {
     let total @ 1.. = summary.protected else { return None };
     let keys = list_skipped(summary, &[Action::Protected], total, describe);
-    let mut text = format!("skipped {} as unsafe:{keys}", count(total, "key"));
     let risks: Vec<_> = summary.first_skipped.iter().flat_map(Change::risks).collect();
-    if risks.contains(&Risk::Undecodable) {
-        text += "\nhint: --encryption-config lets the check read encrypted objects";
-    }
-    if risks.iter().any(|risk| risk.is_blocking() && *risk != Risk::Lock) {
-        text += "\nhint: change or delete such objects with kubectl";
-    }
+    let has_encrypted = risks.contains(&Risk::Undecodable);
+    let has_objects = risks.iter().any(|risk| risk.is_blocking() && *risk != Risk::Lock);
     Some(
-        text + "\nhint: --allow-unsafe includes these keys, with effects that a revert cannot undo",
+        Diagnostic::new(format_args!("skipped {} as unsafe:{keys}", count(total, "key")))
+            .hints(
+                has_encrypted
+                    .then_some("--encryption-config lets the check read encrypted objects"),
+            )
+            .hints(has_objects.then_some("change or delete such objects with kubectl"))
+            .hint("--allow-unsafe includes these keys, with effects that a revert cannot undo"),
     )
 }
 
-pub(super) fn report_skipped(summary: &Summary, hints: &Hints) -> Result<(), Failure> {
+/// Joins lists of skipped keys. Each list keeps its hints below it.
+pub(crate) fn join_lists(lists: Vec<Diagnostic>) -> Option<Diagnostic> {
+    lists.into_iter().reduce(|first, next| next.map_text(|text| format!("{first}\n{text}")))
+}
+
+pub(super) fn report_skipped(summary: &Summary, hints: &Hints) -> Result<(), Error> {
     let reasons = [
         (Action::Exists, "pass --overwrite to replace existing keys"),
         (Action::Modified, hints.modified),
@@ -52,23 +58,19 @@ pub(super) fn report_skipped(summary: &Summary, hints: &Hints) -> Result<(), Fai
     let mut messages = Vec::from_iter(list_protected(summary));
     if let total @ 1.. = summary.conflicts + summary.expired + summary.too_large {
         let keys = list_skipped(summary, &reasons.map(|(action, _)| action), total, describe);
-        let mut text = format!("skipped {}:{keys}", count(total, "key"));
-        for (reason, hint) in reasons {
-            if summary.first_skipped.iter().any(|change| change.action() == reason) {
-                text += &format!("\nhint: {hint}");
-            }
-        }
-        messages.push(text);
+        let occurs = |action| summary.first_skipped.iter().any(|change| change.action() == action);
+        let hints = reasons.into_iter().filter_map(|(action, hint)| occurs(action).then_some(hint));
+        messages.push(
+            Diagnostic::new(format_args!("skipped {}:{keys}", count(total, "key"))).hints(hints),
+        );
     }
-    let text = messages.join("\n");
+    let Some(text) = join_lists(messages) else { return Ok(()) };
     if summary.too_large > 0 {
-        return Err(Failure::error(text));
+        return Err(text.into());
     }
     if summary.conflicts + summary.protected > 0 {
-        return Err(Failure::with(Exit::Conflict, text));
+        return Err(Error::with(Exit::Conflict, text));
     }
-    if !text.is_empty() {
-        write_stderr(&format!("warning: {text}\n"));
-    }
+    write_stderr(&format!("warning: {text}\n"));
     Ok(())
 }

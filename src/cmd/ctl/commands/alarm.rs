@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use crate::client::Client;
-use crate::cmd::ctl::failure::Failure;
+use crate::cmd::Error;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::{AlarmRequest, AlarmResponse, AlarmType};
@@ -37,13 +37,13 @@ pub(crate) fn every() -> AlarmRequest {
     AlarmRequest { action: AlarmAction::Get as i32, member_id: 0, alarm: AlarmType::None as i32 }
 }
 
-pub(crate) fn run(args: &Alarm, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(args: &Alarm, context: &mut Context) -> Result<(), Error> {
     let (name, disarm, args) = match &args.command {
         AlarmCommand::Disarm(args) => ("disarm", true, args),
         AlarmCommand::List(args) => ("list", false, args),
     };
     if !args.args.is_empty() {
-        return Err(Failure::args(format!("alarm {name} command accepts no arguments")));
+        return Err(Error::usage(format!("alarm {name} command accepts no arguments")));
     }
     let setup = context.configure()?;
     setup.can_show::<AlarmResponse>()?;
@@ -61,7 +61,7 @@ async fn clear(
     session: &Session,
     client: &Client,
     list: AlarmResponse,
-) -> Result<AlarmResponse, Failure> {
+) -> Result<AlarmResponse, Error> {
     let mut cleared = AlarmResponse::default();
     for alarm in list.alarms {
         let request = AlarmRequest {

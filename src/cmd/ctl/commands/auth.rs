@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::io::Write;
 
 use crate::client;
-use crate::cmd::ctl::failure::Failure;
+use crate::cmd::Error;
 use crate::cmd::ctl::session::Context;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{AuthRoleAddRequest, AuthStatusResponse, AuthUserGrantRoleRequest};
@@ -37,7 +37,7 @@ pub struct AuthArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(command: &AuthCommand, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(command: &AuthCommand, context: &mut Context) -> Result<(), Error> {
     match command {
         AuthCommand::Status(args) => status(args, context),
         AuthCommand::Enable(args) => enable(args, context),
@@ -45,14 +45,14 @@ pub(crate) fn run(command: &AuthCommand, context: &mut Context) -> Result<(), Fa
     }
 }
 
-fn no_args(args: &AuthArgs, name: &str) -> Result<(), Failure> {
+fn no_args(args: &AuthArgs, name: &str) -> Result<(), Error> {
     if args.args.is_empty() {
         return Ok(());
     }
-    Err(Failure::args(format!("auth {name} command does not accept any arguments")))
+    Err(Error::usage(format!("auth {name} command does not accept any arguments")))
 }
 
-fn status(args: &AuthArgs, context: &mut Context) -> Result<(), Failure> {
+fn status(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
     no_args(args, "status")?;
     let setup = context.configure()?;
     setup.can_show::<AuthStatusResponse>()?;
@@ -64,7 +64,7 @@ fn status(args: &AuthArgs, context: &mut Context) -> Result<(), Failure> {
 
 /// Enables authentication. Like etcdctl, it creates and grants the `root` role if the user `root`
 /// lacks it, and then retries.
-fn enable(args: &AuthArgs, context: &mut Context) -> Result<(), Failure> {
+fn enable(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
     no_args(args, "enable")?;
     let session = context.connect()?;
     let client = session.client_with_deadline(context.deadline());
@@ -91,7 +91,7 @@ fn lacks_root_role(error: &client::Error) -> bool {
     error.is(errors::ROOT_ROLE_MISSING)
 }
 
-fn disable(args: &AuthArgs, context: &mut Context) -> Result<(), Failure> {
+fn disable(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
     no_args(args, "disable")?;
     let session = context.connect()?;
     let client = session.client_with_deadline(context.deadline());

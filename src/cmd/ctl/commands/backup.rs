@@ -9,17 +9,15 @@ use std::time::Duration;
 use futures_util::future::try_join_all;
 use tokio::signal::unix::{SignalKind, signal};
 
-use crate::backup::Error;
 use crate::backup::record::{Observer, OnHistoryChange, Recorded, Recorder, Settings};
 use crate::client::Client;
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
-use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::session::Context;
 use crate::cmd::input::{environment, parse_size};
 use crate::cmd::output::{escape_controls, write_stderr};
 use crate::cmd::period::parse_period;
-use crate::cmd::{Exit, Mode, Progress};
+use crate::cmd::{Error, Exit, Mode, Progress};
 
 mod metrics;
 mod monitoring;
@@ -102,14 +100,14 @@ fn parse_interval(text: &str) -> Result<Duration, &'static str> {
     interval.ok_or("expected a duration of at least 10ms, such as 5s or 6h")
 }
 
-pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut Context) -> Result<(), Failure> {
+pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut Context) -> Result<(), Error> {
     let Command::Run(args) = &args.command;
     let location = match &args.args[..] {
         [location] if !location.is_empty() && location != "-" => Path::new(location),
-        _ => return Err(Failure::args("backup run expects one directory or s3:// URL")),
+        _ => return Err(Error::usage("backup run expects one directory or s3:// URL")),
     };
     if args.full_size == 0 {
-        return Err(Failure::args("--full-size must be greater than 0"));
+        return Err(Error::usage("--full-size must be greater than 0"));
     }
     let session = context.connect()?;
     let format = SummaryFormat::of(session.output.format)?;
@@ -137,7 +135,7 @@ pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut Context) -> Resu
         Some(recorded) => Ok(format.write(&recorded, &mut context.out, |recorded, out| {
             writeln!(out, "Backed up to revision {} in {}", recorded.revision, recorded.chain)
         })?),
-        None if args.once => Err(Failure::with(Exit::Interrupted, "the backup was interrupted")),
+        None if args.once => Err(Error::with(Exit::Interrupted, "the backup was interrupted")),
         None => Ok(()),
     }
 }
@@ -147,10 +145,9 @@ async fn record(
     recorder: &Rc<Recorder>,
     client: &Client,
     args: &RunArgs,
-) -> Result<Option<Recorded>, Failure> {
-    let listen = |kind| {
-        signal(kind).map_err(|error| Failure::error(format!("cannot handle signals: {error}")))
-    };
+) -> Result<Option<Recorded>, Error> {
+    let listen =
+        |kind| signal(kind).map_err(|error| Error::new(format!("cannot handle signals: {error}")));
     let mut interrupt = listen(SignalKind::interrupt())?;
     let mut terminate = listen(SignalKind::terminate())?;
     let mut request = listen(SignalKind::user_defined1())?;
@@ -168,15 +165,6 @@ async fn record(
     tokio::select! {
         recorded = recorder.run(client, Box::pin(stop)) => Ok(recorded?),
         never = monitoring::run(recorder, listeners) => match never {},
-    }
-}
-
-impl From<Error> for Failure {
-    fn from(error: Error) -> Self {
-        match error {
-            Error::Cluster(error) => Self::error(words(&error, Mode::Native)),
-            other => Self::error(escape_controls(&other.to_string())),
-        }
     }
 }
 

@@ -10,7 +10,7 @@ mod stm;
 mod txn;
 mod watch;
 
-use crate::cmd::ctl::failure::Failure;
+use crate::cmd::Error;
 use crate::cmd::ctl::load::{Samples, Turns, drive, locally};
 use crate::cmd::ctl::session::Context;
 use harness::{Harness, run_single};
@@ -74,7 +74,7 @@ pub struct Shared {
     pub precise: bool,
 }
 
-pub(crate) fn run(command: &BenchCommand, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(command: &BenchCommand, context: &mut Context) -> Result<(), Error> {
     match command {
         BenchCommand::Put(args) => put::run(args, context),
         BenchCommand::Range(args) => range::run(args, context),

@@ -1,7 +1,7 @@
 //! `browse`: shows a cluster in the terminal browser.
 
+use crate::cmd::Error;
 use crate::cmd::analysis::BrowseFlags;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
 
 #[derive(Debug, clap::Args)]
@@ -12,12 +12,12 @@ pub struct BrowseArgs {
 }
 
 #[cfg(not(feature = "browse"))]
-pub(in crate::cmd::ctl) fn run(_: &BrowseArgs, _: &mut Context) -> Result<(), Failure> {
-    Err(Failure::error(BrowseFlags::UNAVAILABLE))
+pub(in crate::cmd::ctl) fn run(_: &BrowseArgs, _: &mut Context) -> Result<(), Error> {
+    Err(BrowseFlags::unavailable())
 }
 
 #[cfg(feature = "browse")]
-pub(in crate::cmd::ctl) fn run(args: &BrowseArgs, context: &mut Context) -> Result<(), Failure> {
+pub(in crate::cmd::ctl) fn run(args: &BrowseArgs, context: &mut Context) -> Result<(), Error> {
     use crate::client::Code;
     use crate::cmd::Exit;
     use crate::cmd::analysis::{Positional, count};
@@ -26,8 +26,8 @@ pub(in crate::cmd::ctl) fn run(args: &BrowseArgs, context: &mut Context) -> Resu
 
     let flags = &args.flags;
     let (mut selector, _) =
-        flags.selector.parse(&flags.args, 0, Positional::Prefix).map_err(Failure::args)?;
-    let mut browser = Browser::new(flags, selector.root()).map_err(Failure::args)?;
+        flags.selector.parse(&flags.args, 0, Positional::Prefix).map_err(Error::usage)?;
+    let mut browser = Browser::new(flags, selector.root()).map_err(Error::usage)?;
     if flags.names_input() {
         browser.notice = Some("This is the cluster. To read a file, use `ekutl browse`".into());
     }
@@ -40,9 +40,7 @@ pub(in crate::cmd::ctl) fn run(args: &BrowseArgs, context: &mut Context) -> Resu
         Ok(readable) => selector = readable,
         Err(error) if error.code() == Code::PermissionDenied && selector.is_all() => {
             let (readable, others) = session.block_on(readable_keys(&client)).ok_or_else(|| {
-                Failure::error(format!(
-                    "{error}\nhint: name a prefix that you can read: `ekctl browse /app/`"
-                ))
+                Error::new(error).hint("name a prefix that you can read: `ekctl browse /app/`")
             })?;
             selector = readable;
             browser.notice = Some(match others {
@@ -54,16 +52,15 @@ pub(in crate::cmd::ctl) fn run(args: &BrowseArgs, context: &mut Context) -> Resu
             });
         }
         Err(error) if error.code() == Code::PermissionDenied => {
-            return Err(Failure::error(format!(
-                "{error}\nhint: without a selection, `ekctl browse` shows the keys that you can read"
-            )));
+            return Err(Error::new(error)
+                .hint("without a selection, `ekctl browse` shows the keys that you can read"));
         }
         Err(error) => return Err(session.failed("/etcdserverpb.KV/Txn", &error)),
     }
     let name = client.endpoints().join(",");
     let store = ClusterStore::new(client, &session.runtime, selector);
-    match browser.run(&name, &store).map_err(Failure::error)? {
+    match browser.run(&name, &store).map_err(Error::new)? {
         Exit::Success => Ok(()),
-        exit => Err(Failure::Quiet(exit)),
+        exit => Err(Error::reported(exit)),
     }
 }

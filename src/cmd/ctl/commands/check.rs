@@ -9,7 +9,7 @@ use std::io::{self, Write};
 use std::time::Duration;
 
 use crate::client::Client;
-use crate::cmd::ctl::failure::Failure;
+use crate::cmd::Error;
 use crate::cmd::ctl::load::{Samples, raise_open_file_limit};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::permission::prefix_end;
@@ -77,7 +77,7 @@ pub struct DatascaleArgs {
 /// etcdctl's time limit for the cleanup.
 const CLEANUP_TIMEOUT: Duration = Duration::from_secs(30);
 
-pub(crate) fn run(command: &CheckCommand, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(command: &CheckCommand, context: &mut Context) -> Result<(), Error> {
     match command {
         CheckCommand::Perf(args) => perf::run(args, context),
         CheckCommand::Datascale(args) => datascale::run(args, context),
@@ -86,20 +86,18 @@ pub(crate) fn run(command: &CheckCommand, context: &mut Context) -> Result<(), F
 }
 
 /// Returns the index, from 0 to 3, of the workload size with this long or short name.
-fn model(name: &str) -> Result<usize, Failure> {
+fn model(name: &str) -> Result<usize, Error> {
     match name {
         "s" | "small" => Ok(0),
         "m" | "medium" => Ok(1),
         "l" | "large" => Ok(2),
         "xl" | "xLarge" => Ok(3),
-        _ => {
-            Err(Failure::with(crate::cmd::Exit::Unsupported, format!("unknown load option {name}")))
-        }
+        _ => Err(Error::with(crate::cmd::Exit::Unsupported, format!("unknown load option {name}"))),
     }
 }
 
 /// Creates `count` clients. As in etcdctl, each has its own connection.
-fn clients(count: usize, context: &mut Context) -> Result<(Session, Vec<Client>), Failure> {
+fn clients(count: usize, context: &mut Context) -> Result<(Session, Vec<Client>), Error> {
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     // A check would otherwise count rejected writes for a minute before it reports them.
@@ -121,7 +119,7 @@ fn random_key(prefix: &[u8], size: usize) -> bytes::Bytes {
 }
 
 /// Returns whether the prefix has keys. The cleanup would delete them, so the check must not run.
-fn is_used(prefix: &[u8], session: &Session) -> Result<bool, Failure> {
+fn is_used(prefix: &[u8], session: &Session) -> Result<bool, Error> {
     let request = RangeRequest {
         key: key_of(prefix),
         range_end: prefix_end(prefix).into(),
@@ -143,7 +141,7 @@ fn delete_all(prefix: &[u8]) -> DeleteRangeRequest {
     DeleteRangeRequest { key, range_end, prev_kv: false }
 }
 
-fn compact(revision: i64, session: &Session, context: &mut Context) -> Result<(), Failure> {
+fn compact(revision: i64, session: &Session, context: &mut Context) -> Result<(), Error> {
     writeln!(context.out, "Compacting with revision {revision}")?;
     context.out.flush()?;
     let client = session.client.within(CLEANUP_TIMEOUT);
@@ -153,7 +151,7 @@ fn compact(revision: i64, session: &Session, context: &mut Context) -> Result<()
     Ok(())
 }
 
-fn defragment(session: &Session, context: &mut Context) -> Result<(), Failure> {
+fn defragment(session: &Session, context: &mut Context) -> Result<(), Error> {
     for endpoint in session.client.endpoints() {
         let mut name = Vec::new();
         quote(&mut name, endpoint.as_bytes());

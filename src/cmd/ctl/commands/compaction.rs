@@ -5,9 +5,9 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::client::choice::revision_read;
+use crate::cmd::Error;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::CompactionRequest;
@@ -32,14 +32,14 @@ pub struct CompactionArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(args: &CompactionArgs, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(args: &CompactionArgs, context: &mut Context) -> Result<(), Error> {
     if let Some(kept) = args.keep {
         return keep(kept, args, context);
     }
     let [revision] = &args.args[..] else {
-        return Err(Failure::args("compaction command needs 1 argument"));
+        return Err(Error::usage("compaction command needs 1 argument"));
     };
-    let revision = go_flags::int(revision.as_bytes(), 10).map_err(Failure::error)?;
+    let revision = go_flags::int(revision.as_bytes(), 10).map_err(Error::new)?;
     let session = context.connect()?;
     let client = session.client.within(session.timeout());
     let request = CompactionRequest { revision, physical: args.physical };
@@ -49,9 +49,9 @@ pub(crate) fn run(args: &CompactionArgs, context: &mut Context) -> Result<(), Fa
 }
 
 /// Succeeds if the history is already short enough, so that a scheduled job can repeat it.
-fn keep(kept: u64, args: &CompactionArgs, context: &mut Context) -> Result<(), Failure> {
+fn keep(kept: u64, args: &CompactionArgs, context: &mut Context) -> Result<(), Error> {
     if !args.args.is_empty() {
-        return Err(Failure::args("compaction takes a revision or --keep, not both"));
+        return Err(Error::usage("compaction takes a revision or --keep, not both"));
     }
     let session = context.connect()?;
     let client = session.client_with_timeout();

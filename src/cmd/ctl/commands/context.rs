@@ -8,10 +8,9 @@ use std::ffi::OsString;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use crate::cmd::Exit;
 use crate::cmd::config::contexts::{ClusterContext, ContextError, Contexts, config_path};
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
+use crate::cmd::{Error, Exit};
 use show::{Details, List, show};
 
 #[derive(Debug, clap::Args)]
@@ -103,24 +102,24 @@ pub struct ImportArgs {
     pub args: Vec<OsString>,
 }
 
-impl From<ContextError> for Failure {
+impl From<ContextError> for Error {
     fn from(error: ContextError) -> Self {
         let exit = match error {
             ContextError::File { .. } | ContextError::Locked { .. } => Exit::Io,
             _ => Exit::BadArgs,
         };
-        Self::with(exit, error.to_string())
+        Self::with(exit, error)
     }
 }
 
-pub(crate) fn run(command: &ContextCommand, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(command: &ContextCommand, context: &mut Context) -> Result<(), Error> {
     let file = config_path()?;
     match command {
         ContextCommand::Add(args) => {
             let name = name(&args.args)?;
             let cluster = flags::collect(Some(args), args.read_only, context)?;
             if cluster.endpoints.is_empty() && cluster.discovery_srv.is_none() {
-                return Err(Failure::args("context add requires --endpoints or --discovery-srv"));
+                return Err(Error::usage("context add requires --endpoints or --discovery-srv"));
             }
             save(&file, &name, cluster, args.force, args.make_current, context)
         }
@@ -129,7 +128,7 @@ pub(crate) fn run(command: &ContextCommand, context: &mut Context) -> Result<(),
             let all = Contexts::change(&file, |all| {
                 all.chosen(Some(&name), &file)?;
                 all.current = Some(name.clone());
-                Ok::<_, Failure>(())
+                Ok::<_, Error>(())
             })?;
             confirm(&all, &file, &name, context)
         }
@@ -139,13 +138,13 @@ pub(crate) fn run(command: &ContextCommand, context: &mut Context) -> Result<(),
                 all.chosen(Some(&name), &file)?;
                 all.contexts.remove(&name);
                 all.current = all.current.take().filter(|current| *current != name);
-                Ok::<_, Failure>(())
+                Ok::<_, Error>(())
             })?;
             Ok(writeln!(context.out, "context {name} removed")?)
         }
         ContextCommand::List(args) => {
             if !args.args.is_empty() {
-                return Err(Failure::args("context list takes no arguments"));
+                return Err(Error::usage("context list takes no arguments"));
             }
             show(&List(&Contexts::read(&file)?), context)
         }
@@ -155,12 +154,12 @@ pub(crate) fn run(command: &ContextCommand, context: &mut Context) -> Result<(),
             let all = Contexts::read(&file)?;
             match all.chosen(wanted.as_deref(), &file)? {
                 Some((name, chosen)) => show(&Details { name, chosen }, context),
-                None if all.contexts.is_empty() => Err(Failure::error(
-                    "no contexts are saved\nhint: create one with `ekctl context add`",
-                )),
-                None => Err(Failure::error(
-                    "no context is selected\nhint: select one with `ekctl context use`",
-                )),
+                None if all.contexts.is_empty() => {
+                    Err(Error::new("no contexts are saved")
+                        .hint("create one with `ekctl context add`"))
+                }
+                None => Err(Error::new("no context is selected")
+                    .hint("select one with `ekctl context use`")),
             }
         }
         ContextCommand::Import(args) => {
@@ -173,10 +172,10 @@ pub(crate) fn run(command: &ContextCommand, context: &mut Context) -> Result<(),
     }
 }
 
-fn name(args: &[OsString]) -> Result<String, Failure> {
+fn name(args: &[OsString]) -> Result<String, Error> {
     match args {
         [name] if !name.is_empty() => crate::cmd::ctl::args::text(name),
-        _ => Err(Failure::args("expected exactly one context name")),
+        _ => Err(Error::usage("expected exactly one context name")),
     }
 }
 
@@ -188,12 +187,11 @@ fn save(
     force: bool,
     make_current: bool,
     context: &mut Context,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     let all = Contexts::change(file, |all| {
         if all.contexts.contains_key(name) && !force {
-            return Err(Failure::args(format!(
-                "context {name} already exists\nhint: pass --force to replace it"
-            )));
+            return Err(Error::usage(format!("context {name} already exists"))
+                .hint("pass --force to replace it"));
         }
         all.contexts.insert(name.to_owned(), cluster);
         if make_current || (all.current.is_none() && all.contexts.len() == 1) {
@@ -204,7 +202,7 @@ fn save(
     confirm(&all, file, name, context)
 }
 
-fn confirm(all: &Contexts, file: &Path, name: &str, context: &mut Context) -> Result<(), Failure> {
+fn confirm(all: &Contexts, file: &Path, name: &str, context: &mut Context) -> Result<(), Error> {
     let is = if all.current.as_deref() == Some(name) { "the current context" } else { "saved" };
     Ok(writeln!(context.out, "context {name} is {is}, in {}", file.display())?)
 }

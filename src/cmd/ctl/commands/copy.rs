@@ -4,12 +4,11 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source};
-use crate::cmd::Progress;
 use crate::cmd::analysis::{SummaryFormat, escape};
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, name_permission};
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::write_stderr;
+use crate::cmd::{Error, Progress};
 use crate::ops::edit::{CopyOptions, plan_copy};
 use crate::shell::quote;
 
@@ -45,15 +44,15 @@ pub(crate) enum Operation {
 }
 
 impl CopyArgs {
-    fn options(&self, operation: Operation) -> Result<CopyOptions<'_>, Failure> {
+    fn options(&self, operation: Operation) -> Result<CopyOptions<'_>, Error> {
         let [from, to] = &self.args[..] else {
-            return Err(Failure::args("give one source and one destination"));
+            return Err(Error::usage("give one source and one destination"));
         };
         if from == to {
-            return Err(Failure::args("the source and the destination are the same"));
+            return Err(Error::usage("the source and the destination are the same"));
         }
         if !self.prefix && (from.is_empty() || to.is_empty()) {
-            return Err(Failure::args("a key must not be empty"));
+            return Err(Error::usage("a key must not be empty"));
         }
         Ok(CopyOptions {
             from: from.as_bytes(),
@@ -71,7 +70,7 @@ pub(crate) fn run(
     args: &CopyArgs,
     operation: Operation,
     context: &mut Context,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     let options = args.options(operation)?;
     args.bulk.check()?;
     warn_about_slash(options);
@@ -117,7 +116,7 @@ fn copy(
     operation: Operation,
     options: CopyOptions<'_>,
     context: &mut Context,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     let session = context.connect()?;
     SummaryFormat::of(session.output.format)?;
     let [from, to] = options.selectors();
@@ -138,7 +137,7 @@ fn copy(
         };
         // An interrupted move may have written its last transaction.
         if !is_moved || args.bulk.keep_after.is_none() {
-            return Err(Failure::error(format!("nothing matches {from}\nhint: {hint}")));
+            return Err(Error::new(format!("nothing matches {from}")).hint(hint));
         }
     }
     let (verb, title) =

@@ -8,13 +8,14 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 
+use super::endpoint::print_under;
 use crate::client::choice::ClusterPin;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::GoDuration;
-use crate::cmd::ctl::failure::{Failure, bracketed};
 use crate::cmd::ctl::session::{Context, Session, Setup, runtime};
-use crate::cmd::output::{escape_controls, humanize, write_stderr};
-use crate::cmd::{Exit, Mode};
+use crate::cmd::output::{escape_controls, humanize, write_stderr, write_stderr_line};
+use crate::cmd::{Error, Exit, Mode};
+use crate::diagnostic::Diagnostic;
 use crate::ops::defrag::{Condition, DefragError, DefragOptions, Event, defragment};
 
 #[derive(Debug, Clone, clap::Args)]
@@ -66,21 +67,22 @@ impl DefragArgs {
     }
 }
 
-pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Error> {
     let args = &DefragArgs { json: args.json || context.asks_for_ndjson(), ..args.clone() };
     let condition = args.only_if.as_deref().map(parse_condition).transpose()?;
     if args.compact && condition.is_some_and(Condition::depends_on_use) {
-        return Err(Failure::args(
+        return Err(Error::usage(
             "--compact cannot be used with a condition on free or used, because etcd reports those \
-             late after a compaction\nhint: use a condition such as quota>80% or size>1GB",
-        ));
+             late after a compaction",
+        )
+        .hint("use a condition such as quota>80% or size>1GB"));
     }
     let mut setup = context.configure()?;
     // A stray endpoint is an error here, so no warning may say that it is left out.
-    if setup.mode == Mode::Native && !args.cluster {
+    if setup.behavior.pins_cluster && !args.cluster {
         setup.pin = ClusterPin::lenient();
     }
-    if setup.mode == Mode::Native {
+    if setup.behavior.warns {
         warn_about_directory(args, &setup);
     }
     if args.has_steps()
@@ -104,11 +106,11 @@ pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Failur
             Ok(_) => print_finished(&endpoint, began.elapsed(), &mut context.out)?,
             Err(failure) => {
                 failed = true;
-                print_failed(&endpoint, began.elapsed(), &failure);
+                print_failed(&endpoint, began.elapsed(), &failure, session.mode);
             }
         }
     }
-    if failed { Err(Failure::Quiet(Exit::Error)) } else { Ok(()) }
+    if failed { Err(Error::reported(Exit::Error)) } else { Ok(()) }
 }
 
 /// A directory argument suggests that the user meant `ekutl defrag`.
@@ -116,20 +118,14 @@ fn warn_about_directory(args: &DefragArgs, setup: &Setup) {
     let Some(path) = args.args.iter().map(Path::new).find(|path| path.is_dir()) else {
         return;
     };
-    write_stderr(&format!(
-        "warning: this command defragments the running member at {}, not a directory\n\
-         warning: that member serves no reads or writes until it is done; stopping ekctl does not cancel it\n\
-         hint: for a stopped member, run `ekutl defrag {}`\n",
-        setup.globals.endpoints.join(", "),
-        crate::shell::quote_path(path)
-    ));
+    write_stderr_line(Diagnostic::new(format!("warning: this command defragments the running member at {}, not a directory\n\
+         warning: that member serves no reads or writes until it is done; stopping ekctl does not cancel it", setup.globals.endpoints.join(", "))).hint(format!("for a stopped member, run `ekutl defrag {}`", crate::shell::quote_path(path))));
 }
 
-fn parse_condition(text: &str) -> Result<Condition, Failure> {
+fn parse_condition(text: &str) -> Result<Condition, Error> {
     Condition::parse(text).map_err(|reason| {
-        Failure::args(format!(
-            "--if {text:?}: {reason}\nhint: write a condition such as free>200MiB, free>30% or quota>80%"
-        ))
+        Error::usage(format!("--if {text:?}: {reason}"))
+            .hint("write a condition such as free>200MiB, free>30% or quota>80%")
     })
 }
 
@@ -138,7 +134,7 @@ fn run_rolling(
     args: &DefragArgs,
     condition: Option<Condition>,
     context: &mut Context,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     let runtime = runtime()?;
     let endpoints = setup.endpoints(args.cluster, &runtime, context)?;
     let session = setup.anonymous(&endpoints, &runtime, "etcd-client")?;
@@ -162,22 +158,22 @@ fn run_rolling(
     result.map_err(|error| explain(error, has_begun, &session))
 }
 
-fn explain(error: DefragError, has_begun: bool, session: &Session) -> Failure {
+fn explain(error: DefragError, has_begun: bool, session: &Session) -> Error {
     const STOPPED: &str = "note: the remaining members were not defragmented";
     let failed = |method, error| {
         let Err(failure) =
             session.block_on(session.call::<Infallible>(method, async { Err(error) }));
         failure
     };
-    let hinted = |error: &DefragError, hint| Failure::error(format!("{error}\nhint: {hint}"));
+    let hinted = |error: &DefragError, hint: &str| Error::new(error).hint(hint);
     let failure = match error {
         DefragError::Report(error) => return error.into(),
         DefragError::Defragment { endpoint, took, source } => {
-            print_failed(&endpoint, took, &failed("Maintenance/Defragment", *source));
+            print_failed(&endpoint, took, &failed("Maintenance/Defragment", *source), session.mode);
             write_stderr(&format!("{STOPPED}\n"));
-            return Failure::Quiet(Exit::Error);
+            return Error::reported(Exit::Error);
         }
-        DefragError::Lagging { .. } => return Failure::error(format!("{error}\n{STOPPED}")),
+        DefragError::Lagging { .. } => return Error::new(format!("{error}\n{STOPPED}")),
         DefragError::StillFull { is_learner: true, .. } => {
             return hinted(
                 &error,
@@ -191,7 +187,7 @@ fn explain(error: DefragError, has_begun: bool, session: &Session) -> Failure {
         }
         DefragError::Request(error) => failed("Maintenance/Status", error),
         DefragError::Compact { source, .. } => {
-            failed("KV/Compact", source).map_message(|text| format!("cannot compact: {text}"))
+            failed("KV/Compact", source).map_text(|text| format!("cannot compact: {text}"))
         }
         DefragError::UnknownQuota { .. } => {
             hinted(&error, "before 3.6, etcd reports it only at /metrics; use --if 'size>LIMIT'")
@@ -205,7 +201,7 @@ fn explain(error: DefragError, has_begun: bool, session: &Session) -> Failure {
         }
     };
     let outcome = if has_begun { "stopped early" } else { "nothing was defragmented" };
-    failure.map_message(|text| format!("{outcome}: {text}"))
+    failure.map_text(|text| format!("{outcome}: {text}"))
 }
 
 fn print_event(event: &Event<'_>, args: &DefragArgs, out: &mut dyn Write) -> std::io::Result<()> {
@@ -307,8 +303,8 @@ fn print_finished(endpoint: &str, took: Duration, out: &mut dyn Write) -> std::i
     out.flush()
 }
 
-fn print_failed(endpoint: &str, took: Duration, failure: &Failure) {
+fn print_failed(endpoint: &str, took: Duration, failure: &Error, mode: Mode) {
     let summary =
         format!("Failed to defragment etcd member[{endpoint}]. took {}.", GoDuration::from(took));
-    write_stderr(&format!("{}\n", bracketed(&summary, &failure.text())));
+    print_under(&summary, failure, mode);
 }

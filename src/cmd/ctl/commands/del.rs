@@ -14,10 +14,9 @@ use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::conditional::{self, Condition};
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive, preview};
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{Format, write_stderr};
-use crate::cmd::{Exit, Mode};
+use crate::cmd::{Error, Exit, Mode};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{
@@ -67,7 +66,7 @@ const GRACE: Duration = Duration::from_secs(2);
 
 impl DelArgs {
     /// Builds the request. Like etcdctl, it warns and waits if it gets two keys without `--range`.
-    pub(crate) fn request(&self) -> Result<DeleteRangeRequest, Failure> {
+    pub(crate) fn request(&self) -> Result<DeleteRangeRequest, Error> {
         let request = self.request_without_delay()?;
         if let [key, end] = &self.args[..]
             && !self.range
@@ -82,9 +81,9 @@ impl DelArgs {
         Ok(request)
     }
 
-    pub(crate) fn request_without_delay(&self) -> Result<DeleteRangeRequest, Failure> {
+    pub(crate) fn request_without_delay(&self) -> Result<DeleteRangeRequest, Error> {
         if self.args.is_empty() || self.args.len() > 2 {
-            return Err(Failure::args(
+            return Err(Error::usage(
                 "del command needs one argument as key and an optional argument as range_end",
             ));
         }
@@ -98,7 +97,7 @@ impl DelArgs {
     }
 }
 
-pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     if context.mode == Mode::Native {
         return run_native(args, context);
     }
@@ -114,19 +113,19 @@ pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Failure> 
 }
 
 /// On a terminal, asks before it deletes more than one key.
-fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Failure> {
+fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     const NOT_A_KEY: &str = "--if-rev applies to a single key, not a range";
     let selector = args.objects.selector(&args.args, args.prefix, args.from_key);
-    if let Some(selector) = selector.map_err(Failure::args)? {
+    if let Some(selector) = selector.map_err(Error::usage)? {
         if args.if_rev.is_some() {
-            return Err(Failure::args(NOT_A_KEY));
+            return Err(Error::usage(NOT_A_KEY));
         }
         return selected::run(args, &selector, &connect(args, context)?, context);
     }
     let request = args.request_without_delay()?;
     let condition = Condition::of(args.if_rev, false, None)?;
     if condition.is_some() && !request.range_end.is_empty() {
-        return Err(Failure::args(NOT_A_KEY));
+        return Err(Error::usage(NOT_A_KEY));
     }
     let session = connect(args, context)?;
     let client = session.client.within(session.timeout());
@@ -141,7 +140,7 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Failure> {
         };
         let first = session.block_on(session.call("KV/Range", client.range(first)))?;
         if first.count > 1 && !confirm(&question(args, &first, &session))? {
-            return Err(Failure::with(Exit::Interrupted, "nothing was deleted"));
+            return Err(Error::with(Exit::Interrupted, "nothing was deleted"));
         }
     }
     let response = match condition {
@@ -162,12 +161,12 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Failure> {
 }
 
 /// Checks the output format, and connects.
-fn connect(args: &DelArgs, context: &mut Context) -> Result<Session, Failure> {
+fn connect(args: &DelArgs, context: &mut Context) -> Result<Session, Error> {
     let setup = context.configure()?;
     if args.dry_run {
         if setup.output.format != Format::Simple || setup.output.hex {
             let text = "--dry-run prints the keys as plain lines; remove -w and --hex";
-            return Err(Failure::with(Exit::Unsupported, text));
+            return Err(Error::with(Exit::Unsupported, text));
         }
     } else {
         setup.can_show::<DeleteRangeResponse>()?;
@@ -186,7 +185,7 @@ async fn dry_run(
     client: &Client,
     session: &Session,
     context: &mut Context,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     let keys = RangeRequest { keys_only: true, ..range_to_delete(request) };
     let mut pages = client.pages(keys, None).expect("the range is in ascending key order");
     let mut count: usize = 0;

@@ -4,9 +4,9 @@ use std::ffi::OsString;
 
 use crate::analysis::Source;
 use crate::cmd::analysis::{DiffFlags, SummaryFormat};
-use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Context, verdict, with_file};
-use crate::cmd::{Exit, Progress};
+use crate::cmd::ctl::session::{Context, verdict};
+use crate::cmd::offline::read_backup;
+use crate::cmd::{Error, Exit, Progress};
 
 #[derive(Debug, clap::Args)]
 #[command(
@@ -26,19 +26,19 @@ pub struct DiffArgs {
     args: Vec<OsString>,
 }
 
-pub(in crate::cmd::ctl) fn run(args: &DiffArgs, context: &mut Context) -> Result<(), Failure> {
+pub(in crate::cmd::ctl) fn run(args: &DiffArgs, context: &mut Context) -> Result<(), Error> {
     verdict(compare(args, context))
 }
 
-fn compare(DiffArgs { flags, args }: &DiffArgs, context: &mut Context) -> Result<Exit, Failure> {
+fn compare(DiffArgs { flags, args }: &DiffArgs, context: &mut Context) -> Result<Exit, Error> {
     let (selector, files) =
-        flags.keys.with_optional_input(args, 1, flags.has_revision()).map_err(Failure::args)?;
+        flags.keys.with_optional_input(args, 1, flags.has_revision()).map_err(Error::usage)?;
     if files.is_empty() && !flags.has_revision() {
-        return Err(Failure::args("diff takes a file or data directory, or --rev-a"));
+        return Err(Error::usage("diff takes a file or data directory, or --rev-a"));
     }
     let session = context.connect()?;
     let format = SummaryFormat::of(session.output.format)?;
-    let printer = flags.printer(selector.root(), format).map_err(Failure::args)?;
+    let printer = flags.printer(selector.root(), format).map_err(Error::usage)?;
     let [rev_a, rev_b] = flags.revisions();
     let mut show = |a: &dyn Source| {
         let b = session.source(&selector, rev_b)?;
@@ -47,7 +47,7 @@ fn compare(DiffArgs { flags, args }: &DiffArgs, context: &mut Context) -> Result
         Ok(printer.compare([a, &b], &selector, &update, format, &mut context.out)?)
     };
     match files.first() {
-        Some(file) => with_file(file, rev_a, flags.verify(), |keys| show(keys.source())),
+        Some(file) => read_backup(file, rev_a, flags.verify(), |keys| show(keys.source())),
         None => show(&session.source(&selector, rev_a)?),
     }
 }

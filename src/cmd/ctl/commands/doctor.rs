@@ -7,11 +7,10 @@ use std::time::UNIX_EPOCH;
 use serde_json::{Value, json};
 
 use crate::client::choice::ClusterPin;
-use crate::cmd::Exit;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{Format, OutputOptions, Show, fit, humanize, single_line, table};
+use crate::cmd::{Error, Exit, Mode};
 use crate::ops::doctor::{
     self, Command, Finding, Member, Release, Severity, Survey, SurveyOptions,
 };
@@ -46,24 +45,23 @@ pub struct DoctorArgs {
     args: Vec<OsString>,
 }
 
-pub(in crate::cmd::ctl) fn run(args: &DoctorArgs, context: &mut Context) -> Result<(), Failure> {
+pub(in crate::cmd::ctl) fn run(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
     check(args, context).map_err(|failure| match failure {
-        Failure::Said { exit: Exit::Error, .. } if args.strict_exit => {
+        _ if args.strict_exit && failure.exit(Mode::Native) == Exit::Error => {
             failure.with_exit(Exit::CannotTell)
         }
         failure => failure,
     })
 }
 
-fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Failure> {
+fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
     if !args.args.is_empty() {
-        return Err(Failure::args(
-            "doctor takes no arguments\nhint: choose a cluster with --endpoints, or check files with `ekutl doctor`",
-        ));
+        return Err(Error::usage("doctor takes no arguments")
+            .hint("choose a cluster with --endpoints, or check files with `ekutl doctor`"));
     }
     let parse = |text: &String| {
         Release::parse(text).ok_or_else(|| {
-            Failure::args(format!("--etcd-version must be 3.5, 3.6 or 3.7, found {text:?}"))
+            Error::usage(format!("--etcd-version must be 3.5, 3.6 or 3.7, found {text:?}"))
         })
     };
     let upgrade = args.etcd_version.as_ref().map(parse).transpose()?;
@@ -80,19 +78,15 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Failure> {
     let survey = session.call("Maintenance/Status", doctor::survey(&client, options));
     let survey = session.block_on(survey).map_err(|failure| {
         let failure = failure.with_exit(Exit::BadConnection);
-        if failure.text().contains(crate::pb::errors::AUTH_FAILED) {
+        if failure.is(crate::pb::errors::AUTH_FAILED) {
             return failure;
         }
         if setup.globals.user.is_empty() {
             return failure.hint(
-                setup.mode,
                 "if no member starts or serves, run `ekutl doctor DATA_DIR...` on their files",
             );
         }
-        failure.hint(
-            setup.mode,
-            "a password login needs a quorum; check that most members are running",
-        )
+        failure.hint("a password login needs a quorum; check that most members are running")
     })?;
     let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs().cast_signed();
     let findings = doctor::diagnose(&survey, now);
@@ -103,7 +97,7 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Failure> {
         typed: context.globals.clone(),
     };
     context.show(&setup.output, &report)?;
-    if report.severity() == Severity::Error { Err(Failure::Quiet(Exit::Error)) } else { Ok(()) }
+    if report.severity() == Severity::Error { Err(Error::reported(Exit::Error)) } else { Ok(()) }
 }
 
 struct Report {

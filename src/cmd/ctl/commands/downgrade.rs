@@ -2,8 +2,8 @@
 
 use std::ffi::OsString;
 
+use crate::cmd::Error;
 use crate::cmd::ctl::args::text;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::Note;
 use crate::pb::etcdserverpb::downgrade_request::DowngradeAction;
@@ -37,7 +37,7 @@ pub struct DowngradeArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(command: &DowngradeCommand, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(command: &DowngradeCommand, context: &mut Context) -> Result<(), Error> {
     let (name, action, version) = match command {
         DowngradeCommand::Validate(args) => ("validate", DowngradeAction::Validate, target(args)?),
         DowngradeCommand::Enable(args) => ("enable", DowngradeAction::Enable, target(args)?),
@@ -55,11 +55,11 @@ pub(crate) fn run(command: &DowngradeCommand, context: &mut Context) -> Result<(
     context.show(&session.output, &Note { line, message: &answer })
 }
 
-fn target(args: &DowngradeArgs) -> Result<String, Failure> {
+fn target(args: &DowngradeArgs) -> Result<String, Error> {
     match &args.args[..] {
-        [] => Err(Failure::args("TARGET_VERSION not provided")),
-        [version] if version.is_empty() => Err(Failure::args("target version not provided")),
+        [] => Err(Error::usage("TARGET_VERSION not provided")),
+        [version] if version.is_empty() => Err(Error::usage("target version not provided")),
         [version] => text(version),
-        _ => Err(Failure::args("too many arguments")),
+        _ => Err(Error::usage("too many arguments")),
     }
 }

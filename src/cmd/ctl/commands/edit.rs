@@ -11,13 +11,13 @@ use serde::de::IgnoredAny;
 use serde_json::json;
 
 use self::draft::{Draft, editor};
-use crate::cmd::Exit;
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::args::Stop;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::write_stderr;
+use crate::cmd::{Error, Exit};
+use crate::diagnostic::Diagnostic;
 use crate::kubernetes::{json_identity, opaque_format};
 use crate::ops::edit::{Action, Change, Writer};
 use crate::pb::etcdserverpb::RangeRequest;
@@ -46,8 +46,8 @@ pub struct EditArgs {
     args: Vec<OsString>,
 }
 
-pub(crate) fn run(args: &EditArgs, context: &mut Context) -> Result<(), Failure> {
-    let [key] = &args.args[..] else { return Err(Failure::args("edit takes one key")) };
+pub(crate) fn run(args: &EditArgs, context: &mut Context) -> Result<(), Error> {
+    let [key] = &args.args[..] else { return Err(Error::usage("edit takes one key")) };
     let key = Bytes::copy_from_slice(key.as_bytes());
     let session = context.connect()?;
     let format = SummaryFormat::of(session.output.format)?;
@@ -58,10 +58,8 @@ pub(crate) fn run(args: &EditArgs, context: &mut Context) -> Result<(), Failure>
         Some(pair) => text_of(pair)?,
         None if args.create => &[],
         None => {
-            return Err(Failure::error(format!(
-                "key {} does not exist\nhint: pass --create to create it",
-                quoted(&key)
-            )));
+            return Err(Error::new(format!("key {} does not exist", quoted(&key)))
+                .hint("pass --create to create it"));
         }
     };
     let editor = editor()?;
@@ -86,7 +84,7 @@ pub(crate) fn run(args: &EditArgs, context: &mut Context) -> Result<(), Failure>
 }
 
 /// Returns a value if an editor can save it without damage.
-fn text_of(KeyValue { key, value, .. }: &KeyValue) -> Result<&[u8], Failure> {
+fn text_of(KeyValue { key, value, .. }: &KeyValue) -> Result<&[u8], Error> {
     let (content, hint) = match opaque_format(value) {
         Some(format) => (format, "use `kubectl edit`, or read it with `ekctl get -w k8s-yaml`"),
         None if value.contains(&0) || str::from_utf8(value).is_err() => (
@@ -95,7 +93,7 @@ fn text_of(KeyValue { key, value, .. }: &KeyValue) -> Result<&[u8], Failure> {
         ),
         None => return Ok(value),
     };
-    Err(Failure::error(format!("cannot edit {}: it holds {content}\nhint: {hint}", quoted(key))))
+    Err(Error::new(format!("cannot edit {}: it holds {content}", quoted(key))).hint(hint))
 }
 
 /// Most editors end the last line, which would change a value such as `8080`.
@@ -107,26 +105,28 @@ fn without_added_newline<'a>(old: &[u8], new: &'a [u8]) -> &'a [u8] {
     }
 }
 
-fn check(key: &[u8], old: &[u8], new: &[u8], force: bool) -> Result<(), Failure> {
+fn check(key: &[u8], old: &[u8], new: &[u8], force: bool) -> Result<(), Error> {
     let parse = serde_json::from_slice::<IgnoredAny>;
     // A number or a quoted string is valid JSON too, but is more likely plain text.
     let was_json = matches!(old.trim_ascii_start(), [b'{' | b'[', ..]) && parse(old).is_ok();
     let problem = if new.is_empty() {
-        "the file is empty\nhint: to store an empty value, pass '' to `ekctl put`"
+        Diagnostic::new("the file is empty").hint("to store an empty value, pass '' to `ekctl put`")
     } else if json_identity(key, old).is_some_and(|was| json_identity(key, new) != Some(was)) {
-        "a Kubernetes object must remain valid JSON with the same kind, namespace and name"
+        "a Kubernetes object must remain valid JSON with the same kind, namespace and name".into()
     } else if was_json
         && !force
         && let Err(error) = parse(new)
     {
-        &format!("the value is no longer valid JSON: {error}\nhint: pass --force to allow that")
+        Diagnostic::new(format!("the value is no longer valid JSON: {error}"))
+            .hint("pass --force to allow that")
     } else {
         return Ok(());
     };
-    Err(Failure::with(Exit::InvalidInput, format!("nothing was written: {problem}")))
+    Err(Error::with(Exit::InvalidInput, problem)
+        .map_text(|text| format!("nothing was written: {text}")))
 }
 
-fn save(change: Change, session: &Session) -> Result<(), Failure> {
+fn save(change: Change, session: &Session) -> Result<(), Error> {
     let (client, key, mut action) =
         (session.client_with_timeout(), quoted(&change.key), change.action());
     session.block_on(async {
@@ -135,14 +135,12 @@ fn save(change: Change, session: &Session) -> Result<(), Failure> {
         Stop::listen()?.clean_up(write).await?
     })?;
     match action {
-        Action::Modified | Action::Expired => Err(Failure::with(
+        Action::Modified | Action::Expired => Err(Error::with(
             Exit::Conflict,
-            format!(
-                "key {key} was changed or deleted during the edit\n\
-                 hint: see the change with `ekctl history --diff`, then edit the key again"
-            ),
-        )),
-        Action::TooLarge => Err(Failure::error("the value exceeds the request size limit")),
+            format!("key {key} was changed or deleted during the edit"),
+        )
+        .hint("see the change with `ekctl history --diff`, then edit the key again")),
+        Action::TooLarge => Err(Error::new("the value exceeds the request size limit")),
         _ => Ok(()),
     }
 }

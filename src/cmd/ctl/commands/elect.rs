@@ -5,9 +5,8 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::client::{Election, Observer, Session as Lease};
-use crate::cmd::Mode;
+use crate::cmd::Error;
 use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, report_failed_revoke};
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
@@ -27,9 +26,9 @@ pub struct ElectArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(args: &ElectArgs, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(args: &ElectArgs, context: &mut Context) -> Result<(), Error> {
     if !matches!(args.args.len(), 1 | 2) {
-        return Err(Failure::args(
+        return Err(Error::usage(
             "elect takes one election name argument and an optional proposal argument",
         ));
     }
@@ -38,9 +37,9 @@ pub(crate) fn run(args: &ElectArgs, context: &mut Context) -> Result<(), Failure
     let session = setup.connect(&setup.globals.endpoints)?;
     let name = args.args[0].as_bytes();
     match (args.args.get(1), args.listen) {
-        (None, false) => Err(Failure::args("no proposal argument but -l not set")
-            .hint(setup.mode, "give a value to campaign with, or pass -l to follow the leader")),
-        (Some(_), true) => Err(Failure::args("proposal given but -l is set")),
+        (None, false) => Err(Error::usage("no proposal argument but -l not set")
+            .hint("give a value to campaign with, or pass -l to follow the leader")),
+        (Some(_), true) => Err(Error::usage("proposal given but -l is set")),
         (None, true) => session.block_on(observe(name, &session, context)),
         (Some(proposal), false) => {
             session.block_on(stand(name, proposal.as_bytes(), &session, context))
@@ -49,7 +48,7 @@ pub(crate) fn run(args: &ElectArgs, context: &mut Context) -> Result<(), Failure
 }
 
 /// Prints the current leader and each successor, until a signal arrives.
-async fn observe(name: &[u8], session: &Session, context: &mut Context) -> Result<(), Failure> {
+async fn observe(name: &[u8], session: &Session, context: &mut Context) -> Result<(), Error> {
     let mut stop = Stop::listen()?;
     let mut observer = Observer::new(&session.client, name);
     loop {
@@ -58,9 +57,8 @@ async fn observe(name: &[u8], session: &Session, context: &mut Context) -> Resul
             () = stop.wanted() => return Ok(()),
             leader = observer.next() => leader,
         };
-        let answer = leader.map_err(|error| match session.mode {
-            Mode::Compat => Failure::error("elect: observer lost"),
-            Mode::Native => Failure::error(error.to_string()),
+        let answer = leader.map_err(|error| {
+            Error::new(error).with_compat_text("elect: observer lost".to_owned())
         })?;
         context.show(&session.output, &answer)?;
         context.out.flush()?;
@@ -72,12 +70,12 @@ async fn stand(
     proposal: &[u8],
     session: &Session,
     context: &mut Context,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     let lease = grant_ordered_lease(TTL, None, session).await?;
     let mut stop = Stop::listen()?;
     let result = lead(name, proposal, &lease, &mut stop, session, context).await;
-    // Native mode revokes the lease. etcdctl lets it expire.
-    if session.mode == Mode::Native && !matches!(result, Err(Failure::Quiet(_))) {
+
+    if session.behavior.revokes_leases && !result.as_ref().is_err_and(Error::is_reported) {
         let closed = stop.clean_up(lease.close()).await?;
         if let (Ok(()), Err(error)) = (&result, closed) {
             report_failed_revoke(&error);
@@ -93,7 +91,7 @@ async fn lead(
     stop: &mut Stop,
     session: &Session,
     context: &mut Context,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     let mut election = Election::new(lease, name);
     tokio::select! {
         biased;
@@ -103,7 +101,7 @@ async fn lead(
         () = stop.wanted() => {
             // If this fails, the key is deleted when the lease ends.
             let _ = stop.clean_up(election.resign()).await?;
-            return Err(Failure::error("context canceled"));
+            return Err(Error::new("context canceled"));
         }
     }
     let request = RangeRequest { key: election.key().clone(), ..Default::default() };
@@ -116,9 +114,6 @@ async fn lead(
             let resigned = stop.clean_up(election.resign()).await?;
             resigned.map_err(|error| recipe_failure(&error, session))
         }
-        gone = lease.gone() => Err(match session.mode {
-            Mode::Compat => Failure::error("elect: session expired"),
-            Mode::Native => Failure::error(format!("lost leadership: {gone}")),
-        }),
+        gone = lease.gone() => Err(Error::new(format_args!("lost leadership: {gone}")).with_compat_text("elect: session expired".to_owned())),
     }
 }

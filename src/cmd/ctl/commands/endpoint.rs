@@ -9,11 +9,10 @@ use tokio::task::JoinSet;
 use super::alarm;
 use crate::client::{self, Client};
 use crate::cmd::compat::go_flags::GoDuration;
-use crate::cmd::ctl::failure::{Failure, bracketed};
 use crate::cmd::ctl::session::{Context, Session, Setup, runtime};
 use crate::cmd::output::endpoint::{self as output, Hashes, Health, Healths, Statuses};
 use crate::cmd::output::{Format, write_stderr};
-use crate::cmd::{Exit, Mode};
+use crate::cmd::{Error, Exit, Mode};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{AlarmResponse, AlarmType, HashKvRequest, RangeRequest};
 
@@ -65,7 +64,7 @@ pub struct HashkvArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(args: &Endpoint, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(args: &Endpoint, context: &mut Context) -> Result<(), Error> {
     let mut setup = context.configure()?;
     // `--cluster` is the only non-global flag that an environment variable can set.
     let cluster = args.cluster
@@ -106,7 +105,7 @@ fn is_healthy(commit: &Result<(), client::Error>) -> bool {
     }
 }
 
-fn health(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(), Failure> {
+fn health(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(), Error> {
     setup.can_show::<Healths>()?;
     let runtime = runtime()?;
     let endpoints = setup.endpoints(cluster, &runtime, context)?;
@@ -120,7 +119,12 @@ fn health(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
         for (at, session) in sessions.iter().enumerate() {
             if let Err(failure) = session.log_in_async().await {
                 let endpoint = endpoints[at].clone();
-                list.push(Health { endpoint, healthy: false, took: None, error: failure.text() });
+                list.push(Health {
+                    endpoint,
+                    healthy: false,
+                    took: None,
+                    error: failure.render(session.mode),
+                });
                 continue;
             }
             checks.spawn(check(at, session.client.by((Instant::now() + session.timeout()).into())));
@@ -144,14 +148,14 @@ fn health(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
     if setup.output.format == Format::Simple {
         write_stderr(&complaints);
     }
-    Err(Failure::error("unhealthy cluster"))
+    Err(Error::new("unhealthy cluster"))
 }
 
 fn verdict(session: &Session, endpoint: &str, checked: Checked) -> Health {
     let healthy = is_healthy(&checked.commit);
     let mut error = String::new();
     if let Err(cause) = &checked.commit {
-        let text = session.failed("KV/Range", cause).text();
+        let text = session.failed("KV/Range", cause).render(session.mode);
         if !healthy {
             error = text;
         }
@@ -181,7 +185,7 @@ fn verdict(session: &Session, endpoint: &str, checked: Checked) -> Health {
     }
 }
 
-fn status(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(), Failure> {
+fn status(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(), Error> {
     setup.can_show::<Statuses>()?;
     let runtime = runtime()?;
     let mut list = Vec::new();
@@ -195,12 +199,12 @@ fn status(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
             Err(failure) => {
                 failed = true;
                 let what = format!("Failed to get the status of endpoint {endpoint}");
-                write_stderr(&format!("{}\n", bracketed(&what, &failure.text())));
+                print_under(&what, &failure, session.mode);
             }
         }
     }
     context.show(&setup.output, &Statuses(list))?;
-    if failed { Err(Failure::Quiet(Exit::Error)) } else { Ok(()) }
+    if failed { Err(Error::reported(Exit::Error)) } else { Ok(()) }
 }
 
 fn hashkv(
@@ -208,7 +212,7 @@ fn hashkv(
     revision: i64,
     cluster: bool,
     context: &mut Context,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     setup.can_show::<Hashes>()?;
     let runtime = runtime()?;
     let mut list = Vec::new();
@@ -222,7 +226,7 @@ fn hashkv(
             Ok(response) => list.push(output::Hash { endpoint, response }),
             Err(failure) => {
                 let what = format!("Failed to get the hash of endpoint {endpoint}");
-                write_stderr(&format!("{}\n", bracketed(&what, &failure.text())));
+                print_under(&what, &failure, session.mode);
                 last = Err(failure);
             }
         }
@@ -231,6 +235,11 @@ fn hashkv(
     match setup.mode {
         // etcdctl prints the last error twice.
         Mode::Compat => last,
-        Mode::Native => last.map_err(|_| Failure::Quiet(Exit::Error)),
+        Mode::Native => last.map_err(|_| Error::reported(Exit::Error)),
     }
+}
+
+/// Prints `summary (error)` for one endpoint, while the command goes on with the others.
+pub(super) fn print_under(summary: &str, error: &Error, mode: Mode) {
+    write_stderr(&format!("{}\n", error.clone().under(summary).render(mode)));
 }

@@ -2,8 +2,8 @@
 
 use std::ffi::OsString;
 
+use crate::cmd::Error;
 use crate::cmd::analysis::{ExportFlags, SummaryFormat};
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::ops::analysis::AnalysisError;
 
@@ -22,8 +22,8 @@ pub struct ExportArgs {
     args: Vec<OsString>,
 }
 
-pub(in crate::cmd::ctl) fn run(args: &ExportArgs, context: &mut Context) -> Result<(), Failure> {
-    let (export, _) = args.flags.prepare(&args.args, 0).map_err(Failure::args)?;
+pub(in crate::cmd::ctl) fn run(args: &ExportArgs, context: &mut Context) -> Result<(), Error> {
+    let (export, _) = args.flags.prepare(&args.args, 0).map_err(Error::usage)?;
     let session = context.connect()?;
     let format = SummaryFormat::of(session.output.format)?;
     let source = session.source(&export.selector, export.revision)?;
@@ -34,7 +34,7 @@ pub(in crate::cmd::ctl) fn run(args: &ExportArgs, context: &mut Context) -> Resu
 }
 
 /// Converts the error of an online analysis to a message with a hint.
-pub(in crate::cmd::ctl) fn explain(error: AnalysisError, session: &Session) -> Failure {
+pub(in crate::cmd::ctl) fn explain(error: AnalysisError, session: &Session) -> Error {
     let hint = match error {
         AnalysisError::Rpc(error) => {
             let call = session.call::<std::convert::Infallible>("KV/Range", async { Err(error) });
@@ -42,11 +42,9 @@ pub(in crate::cmd::ctl) fn explain(error: AnalysisError, session: &Session) -> F
             return failure;
         }
         AnalysisError::Output(error) => return error.into(),
-        AnalysisError::Watch(_) => {
-            return Failure::error(error.to_string());
-        }
+        AnalysisError::Watch(error) => return Error::from(&error),
         AnalysisError::WatchClosed => "run the command again",
         AnalysisError::WatchTimeout => "raise --command-timeout, or run ekutl on a snapshot",
     };
-    Failure::error(format!("{error}\nhint: {hint}"))
+    Error::new(error).hint(hint)
 }

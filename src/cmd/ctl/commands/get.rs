@@ -9,12 +9,12 @@ use std::os::unix::ffi::OsStringExt;
 
 use crate::cmd::analysis::{KubernetesArgs, NO_KEY, ObjectArgs, get_hints};
 use crate::cmd::compat::cobra::NATIVE_ONLY;
-use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::output::{Format, OutputOptions, write_count, write_stderr};
-use crate::cmd::{Exit, Mode};
+use crate::cmd::{Error, Exit, Mode};
 
+use crate::analysis::Selector;
 use crate::client::{self, Client, Code, RangeReader};
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
@@ -99,11 +99,11 @@ pub(crate) fn range_of(
     args: &[OsString],
     prefix: bool,
     from_key: bool,
-) -> Result<(Vec<u8>, Vec<u8>), Failure> {
+) -> Result<(Vec<u8>, Vec<u8>), Error> {
     let key = args[0].clone().into_vec();
     if args.len() > 1 {
         if prefix || from_key {
-            return Err(Failure::args(
+            return Err(Error::usage(
                 "too many arguments, only accept one argument when `--prefix` or `--from-key` is set",
             ));
         }
@@ -121,9 +121,9 @@ pub(crate) fn range_of(
 }
 
 /// `--prefix` and `--from-key` cannot be used together.
-pub(crate) fn exclude(prefix: bool, from_key: bool) -> Result<(), Failure> {
+pub(crate) fn exclude(prefix: bool, from_key: bool) -> Result<(), Error> {
     if prefix && from_key {
-        return Err(Failure::args(
+        return Err(Error::usage(
             "`--prefix` and `--from-key` cannot be set at the same time, choose one",
         ));
     }
@@ -132,11 +132,11 @@ pub(crate) fn exclude(prefix: bool, from_key: bool) -> Result<(), Failure> {
 
 /// Returns whether `--consistency` requests a serializable read. The error quotes `shown`, because
 /// etcdctl always quotes the value of `get`'s flag, even in other commands.
-pub(crate) fn serializable(consistency: &str, shown: &str) -> Result<bool, Failure> {
+pub(crate) fn serializable(consistency: &str, shown: &str) -> Result<bool, Error> {
     match consistency {
         "s" => Ok(true),
         "l" => Ok(false),
-        _ => Err(Failure::with(
+        _ => Err(Error::with(
             Exit::Unsupported,
             format!(
                 "unknown consistency flag {}",
@@ -148,15 +148,15 @@ pub(crate) fn serializable(consistency: &str, shown: &str) -> Result<bool, Failu
 
 impl GetArgs {
     /// Builds the request. Arguments are validated in the same order as in etcdctl.
-    pub(crate) fn request(&self) -> Result<RangeRequest, Failure> {
+    pub(crate) fn request(&self) -> Result<RangeRequest, Error> {
         if self.args.is_empty() && !self.objects.is_set() {
-            return Err(Failure::args(
+            return Err(Error::usage(
                 "get command needs one argument as key and an optional argument as range_end",
             ));
         }
         exclude(self.prefix, self.from_key)?;
         if self.keys_only && self.count_only {
-            return Err(Failure::args(
+            return Err(Error::usage(
                 "`--keys-only` and `--count-only` cannot be set at the same time, choose one",
             ));
         }
@@ -166,7 +166,7 @@ impl GetArgs {
             false => range_of(&self.args, self.prefix, self.from_key)?,
         };
         let bad = |what: &str, text: &str| {
-            Failure::with(Exit::Unsupported, format!("bad sort {what} {text}"))
+            Error::with(Exit::Unsupported, format!("bad sort {what} {text}"))
         };
         let order = match self.order.to_uppercase().as_str() {
             "ASCEND" => SortOrder::Ascend,
@@ -191,7 +191,7 @@ impl GetArgs {
         let bounds = |name: &str, min: i64, max: i64| {
             if max > 0 && min > max {
                 let text = format!("getMin{name}Rev(={min}) > getMax{name}Rev(={max})");
-                return Err(Failure::with(Exit::Unsupported, text));
+                return Err(Error::with(Exit::Unsupported, text));
             }
             Ok((min.max(0), max.max(0)))
         };
@@ -216,31 +216,19 @@ impl GetArgs {
         })
     }
 
-    fn check_format(&self, output: OutputOptions, mode: Mode) -> Result<(), Failure> {
+    fn check_format(&self, output: OutputOptions) -> Result<(), Error> {
         let OutputOptions { format, hex, .. } = output;
-        if self.count_only && format != Format::Fields {
-            let has = matches!(
-                format,
-                Format::Simple | Format::Json | Format::Ndjson | Format::Yaml | Format::Protobuf
-            );
-            match mode {
-                Mode::Native if has => {}
-                Mode::Native => {
-                    return Err(Failure::args("--count-only cannot be used with -w table or raw"));
-                }
-                Mode::Compat => {
-                    return Err(Failure::args("--count-only is only for `--write-out=fields`"));
-                }
-            }
+        if self.count_only && matches!(format, Format::Table | Format::Grid | Format::Raw) {
+            return Err(Error::usage("--count-only cannot be used with -w table or raw"));
         }
         if hex && matches!(format, Format::Grid | Format::Ndjson | Format::Yaml | Format::Raw) {
-            return Err(Failure::args("--hex requires -w simple, fields or json"));
+            return Err(Error::usage("--hex requires -w simple, fields or json"));
         }
         if self.print_value_only && format != Format::Simple {
-            return Err(Failure::args("print-value-only is only for `--write-out=simple`"));
+            return Err(Error::usage("print-value-only is only for `--write-out=simple`"));
         }
         if self.keys_only && format == Format::Raw {
-            return Err(Failure::args(
+            return Err(Error::usage(
                 "--keys-only cannot be used with -w raw, which prints only values",
             ));
         }
@@ -257,7 +245,7 @@ impl GetArgs {
         response: &RangeResponse,
         session: &Session,
         context: &mut Context,
-    ) -> Result<bool, Failure> {
+    ) -> Result<bool, Error> {
         if self.count_only {
             let header = response.header.as_ref();
             write_count(response.count, header, &session.output, &mut context.out)?;
@@ -278,16 +266,16 @@ impl GetArgs {
 
     /// Explains an empty result to a person. A script gets no message, as with etcdctl.
     fn note_empty(&self, context: &Context) {
-        if context.mode == Mode::Native && context.out.is_terminal() {
+        if context.behavior.warns && context.out.is_terminal() {
             let is_single = self.args.len() == 1 && !self.prefix && !self.from_key;
             get_hints::not_found(is_single.then(|| self.args[0].as_encoded_bytes()));
         }
     }
 }
 
-pub(crate) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Error> {
     if let [_, end, ..] = &args.args[..]
-        && context.mode == Mode::Native
+        && context.behavior.warns
     {
         get_hints::file_as_range_end(
             end,
@@ -295,15 +283,15 @@ pub(crate) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Failure> 
         );
     }
     if !read(args, context)? && args.strict {
-        return Err(Failure::with(Exit::Conflict, NO_KEY));
+        return Err(Error::with(Exit::Conflict, NO_KEY));
     }
     Ok(get_hints::suggest_decoding(&mut context.out)?)
 }
 
 /// Prints the keys, and returns whether any was found.
-fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Failure> {
+fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
     let selector =
-        args.objects.selector(&args.args, args.prefix, args.from_key).map_err(Failure::args)?;
+        args.objects.selector(&args.args, args.prefix, args.from_key).map_err(Error::usage)?;
     let request = args.request()?;
     context.allow_kubernetes_formats();
     let setup = context.configure()?;
@@ -312,59 +300,80 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Failure> {
         context.kubernetes = context.kubernetes.take().map(|it| it.under(selector.root()));
     }
     if context.kubernetes.is_some() && (args.keys_only || args.count_only) {
-        return Err(Failure::args(
+        return Err(Error::usage(
             "--keys-only and --count-only cannot be used with -w k8s-json or k8s-yaml",
         ));
     }
     setup.can_show::<RangeResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    if session.mode == Mode::Native {
-        args.check_format(session.output, session.mode)?;
+    match session.mode {
+        Mode::Native => read_native(args, request, selector, &session, context),
+        Mode::Compat => read_compat(args, request, &session, context),
     }
+}
+
+/// Sends one request. Like etcdctl, it checks the format only afterwards.
+fn read_compat(
+    args: &GetArgs,
+    request: RangeRequest,
+    session: &Session,
+    context: &mut Context,
+) -> Result<bool, Error> {
+    let client = session.client_with_deadline(context.deadline());
+    let response = match args.stream {
+        true => session.block_on(stream(&client, &request)).map_err(|error| Error::from(&error))?,
+        false => session.block_on(session.call("KV/Range", client.range(request)))?,
+    };
+    if args.count_only && session.output.format != Format::Fields {
+        return Err(Error::usage("--count-only is only for `--write-out=fields`"));
+    }
+    args.check_format(session.output)?;
+    args.show(&response, session, context)
+}
+
+/// Prints a large range as it arrives, unless the flags need a single response.
+fn read_native(
+    args: &GetArgs,
+    request: RangeRequest,
+    selector: Option<Selector>,
+    session: &Session,
+    context: &mut Context,
+) -> Result<bool, Error> {
+    args.check_format(session.output)?;
+    let output = args.output(session.output);
     if args.deleted || selector.is_some() {
-        let output = args.output(session.output);
-        return selected::show(&request, selector, args.deleted, output, &session, context);
-    }
-    if session.mode == Mode::Native {
-        // Use one stream, as etcdctl does. Fall back to `Range` if the server lacks it.
-        if args.stream {
-            let client = session.client_with_deadline(context.deadline());
-            let streamed = stream(&client, &request);
-            match session.block_on(streamed) {
-                Ok(response) => return args.show(&response, &session, context),
-                Err(error) if error.code() == Code::Unimplemented => write_stderr(
-                    "note: --stream needs etcd 3.7 or later; using ordinary requests instead\n",
-                ),
-                Err(error) => {
-                    let error = session.block_on(session.explained(error));
-                    return Err(Failure::error(words(&error, session.mode)));
-                }
-            }
-        }
-        if !args.no_paging && RangeReader::can_read(&request) {
-            // The number of pages is unknown, so each request gets the full timeout.
-            let client = session.client.within(session.timeout());
-            let output = args.output(session.output);
-            let pages = paged::show(request, args.page_size, output, &client, &session, context);
-            let found = session.block_on(pages)?;
-            if !found {
-                context.out.flush()?;
-                args.note_empty(context);
-            }
-            return Ok(found);
-        }
+        return selected::show(&request, selector, args.deleted, output, session, context);
     }
     let client = session.client_with_deadline(context.deadline());
-    let response = session.block_on(async {
-        if args.stream && session.mode == Mode::Compat {
-            let streamed = stream(&client, &request).await;
-            streamed.map_err(|error| Failure::error(words(&error, session.mode)))
-        } else {
-            session.call("KV/Range", client.range(request)).await
+    // Use one stream, as etcdctl does. Fall back to `Range` if the server lacks it.
+    if args.stream {
+        match session.block_on(stream(&client, &request)) {
+            Ok(response) => return args.show(&response, session, context),
+            Err(error) if error.code() == Code::Unimplemented => write_stderr(
+                "note: --stream needs etcd 3.7 or later; using ordinary requests instead\n",
+            ),
+            Err(error) => return Err(Error::from(&session.block_on(session.explained(error)))),
         }
-    })?;
-    args.check_format(session.output, session.mode)?;
-    args.show(&response, &session, context)
+    }
+    if args.no_paging || !RangeReader::can_read(&request) {
+        let response = session.block_on(session.call("KV/Range", client.range(request)))?;
+        return args.show(&response, session, context);
+    }
+    // The number of pages is unknown, so each request gets the full timeout.
+    let client = session.client_with_timeout();
+    let found = session.block_on(paged::show(
+        request,
+        args.page_size,
+        output,
+        &client,
+        session,
+        context,
+    ))?;
+    if !found {
+        context.out.flush()?;
+        args.note_empty(context);
+    }
+    Ok(found)
 }
 
 /// Reads the range with `RangeStream`, and merges the chunks.

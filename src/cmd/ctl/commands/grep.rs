@@ -1,9 +1,8 @@
 //! `grep`: searches the keys and values of a cluster.
 
-use crate::cmd::Exit;
 use crate::cmd::analysis::{GREP_HELP, GrepFlags, SummaryFormat};
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, verdict};
+use crate::cmd::{Error, Exit};
 
 #[derive(Debug, clap::Args)]
 #[command(
@@ -17,12 +16,12 @@ pub struct GrepArgs {
     flags: GrepFlags,
 }
 
-pub(in crate::cmd::ctl) fn run(args: &GrepArgs, context: &mut Context) -> Result<(), Failure> {
+pub(in crate::cmd::ctl) fn run(args: &GrepArgs, context: &mut Context) -> Result<(), Error> {
     verdict(search(&args.flags, context))
 }
 
-fn search(flags: &GrepFlags, context: &mut Context) -> Result<Exit, Failure> {
-    let (grep, _) = flags.prepare(0).map_err(Failure::args)?;
+fn search(flags: &GrepFlags, context: &mut Context) -> Result<Exit, Error> {
+    let (grep, _) = flags.prepare(0).map_err(Error::usage)?;
     let session = context.connect()?;
     let format = SummaryFormat::of(session.output.format)?;
     let source = session.source(&grep.selector, grep.revision)?;

@@ -1,8 +1,8 @@
 //! `history`: shows every retained revision of the selected keys.
 
 use crate::analysis::{NO_PROGRESS, Source};
+use crate::cmd::Error;
 use crate::cmd::analysis::{HistoryFlags, HistoryView};
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
 
 #[derive(Debug, clap::Args)]
@@ -11,14 +11,14 @@ pub struct HistoryArgs {
     flags: HistoryFlags,
 }
 
-pub(in crate::cmd::ctl) fn run(args: &HistoryArgs, context: &mut Context) -> Result<(), Failure> {
-    let (selector, _) = args.flags.selector(0).map_err(Failure::args)?;
+pub(in crate::cmd::ctl) fn run(args: &HistoryArgs, context: &mut Context) -> Result<(), Error> {
+    let (selector, _) = args.flags.selector(0).map_err(Error::usage)?;
     context.allow_kubernetes_formats();
     let session = context.connect_for::<HistoryView<'_>>()?;
     // Scripts rely on the stored bytes in a pipe.
     let decodes = context.out.is_terminal();
     let style = args.flags.style(&selector, &session.globals.write_out, &session.output, decodes);
-    let style = &style.map_err(Failure::args)?;
+    let style = &style.map_err(Error::usage)?;
     let source = session.source(&selector, 0)?;
     let history = source.changes(&selector, NO_PROGRESS).map_err(|error| session.explain(error))?;
     context.show(&session.output, &HistoryView { history, logged: None, style })

@@ -12,12 +12,12 @@ use crate::cmd::analysis::{
     misnamed_map,
 };
 use crate::cmd::ctl::bulk::{
-    Ask, Bulk, BulkArgs, Report, list_protected, list_skipped, name_permission,
+    Ask, Bulk, BulkArgs, Report, join_lists, list_protected, list_skipped, name_permission,
 };
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::{stderr, write_stderr};
-use crate::cmd::{Exit, Progress};
+use crate::cmd::output::{stderr, write_stderr, write_stderr_line};
+use crate::cmd::{Error, Exit, Progress};
+use crate::diagnostic::Diagnostic;
 use crate::input::{decompress, to_utf8};
 use crate::ops::edit::{Action, Change, EditError, Import, Plan, Prune, Summary};
 
@@ -60,26 +60,26 @@ pub struct ImportArgs {
     args: Vec<OsString>,
 }
 
-pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Result<(), Failure> {
+pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Result<(), Error> {
     const USAGE: &str = "import takes one file, or its input on stdin";
     if args.args.len() > 1 && !args.selector.is_set() {
-        return Err(Failure::args(USAGE));
+        return Err(Error::usage(USAGE));
     }
     let (selector, files) =
-        args.selector.parse(&args.args, 1, Positional::Rejected).map_err(Failure::args)?;
+        args.selector.parse(&args.args, 1, Positional::Rejected).map_err(Error::usage)?;
     let path = match &files[..] {
         [] if !io::stdin().is_terminal() => None,
         [path] => (path != "-").then_some(path.as_os_str()),
-        _ => return Err(Failure::args(USAGE)),
+        _ => return Err(Error::usage(USAGE)),
     };
     args.bulk.check()?;
     if args.prune && !args.selector.is_set() {
-        return Err(Failure::args(
+        return Err(Error::usage(
             "--prune needs --prefix or --namespace; --prefix '' selects every key",
         ));
     }
     if args.bulk.keep_after.is_some() && !args.prune {
-        return Err(Failure::args("--keep-after needs --prune"));
+        return Err(Error::usage("--keep-after needs --prune"));
     }
     let session = context.connect()?;
     SummaryFormat::of(session.output.format)?;
@@ -99,7 +99,7 @@ pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Resu
     result.map_err(|failure| name_permission(failure, &needed))
 }
 
-fn read(args: &ImportArgs, path: Option<&OsStr>, session: &Session) -> Result<KeyFile, Failure> {
+fn read(args: &ImportArgs, path: Option<&OsStr>, session: &Session) -> Result<KeyFile, Error> {
     let _progress = Progress::start(session.mode, "reading");
     let file = open(path, args.checksum.verify(Verify::Always))
         .map_err(|error| rejected(path, &error.to_string(), key_file_hint(&error)))?;
@@ -123,7 +123,7 @@ fn prune(
     path: Option<&OsStr>,
     session: &Session,
     out: &mut dyn Write,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     let selector = import.selector;
     let cluster = session.source(selector, 0)?;
     let mut bulk = Bulk::new(&args.bulk, session, selector, cluster.revision())?;
@@ -153,7 +153,7 @@ fn merge(
     path: Option<&OsStr>,
     session: &Session,
     out: &mut dyn Write,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     let mut bulk = Bulk::new(&args.bulk, session, import.selector, 0)?;
     bulk.reads_stdin = path.is_none();
     bulk.leases = Some(import.file);
@@ -197,7 +197,7 @@ fn write(
     bulk: &Bulk<'_>,
     session: &Session,
     summary: &mut Summary,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     let explain = |error| bulk.explain(error);
     for _ in 0..MAX_ATTEMPTS {
         let mut rejected = Plan::default();
@@ -236,15 +236,12 @@ fn open(path: Option<&OsStr>, verify: Verify) -> Result<KeyFile, ReadError> {
     KeyFile::read(&mut to_utf8(decompress(input)?)?, None, verify)
 }
 
-fn rejected(path: Option<&OsStr>, reason: &str, hint: &str) -> Failure {
+fn rejected(path: Option<&OsStr>, reason: &str, hint: &str) -> Error {
     let name = name(path);
-    Failure::with(
-        Exit::InvalidInput,
-        format!("{name}: {reason}; nothing was imported\nhint: {hint}"),
-    )
+    Error::with(Exit::InvalidInput, format!("{name}: {reason}; nothing was imported")).hint(hint)
 }
 
-fn report_skipped(summary: &Summary, file: &KeyFile) -> Result<(), Failure> {
+fn report_skipped(summary: &Summary, file: &KeyFile) -> Result<(), Error> {
     let list = |action, total| {
         let names = list_skipped(summary, &[action], total, |change: &Change| escape(&change.key));
         (count(total, "key"), names)
@@ -255,18 +252,20 @@ fn report_skipped(summary: &Summary, file: &KeyFile) -> Result<(), Failure> {
             KeyFile::Get(_) => "is not in the cluster",
             _ => "ended before the export",
         };
-        write_stderr(&format!(
-            "warning: skipped {keys} whose lease {reason}:{names}\n\
-             hint: pass --ignore-leases to import keys without leases\n"
-        ));
+        write_stderr_line(
+            Diagnostic::new(format!("warning: skipped {keys} whose lease {reason}:{names}"))
+                .hint("pass --ignore-leases to import keys without leases"),
+        );
     }
     let mut errors = Vec::from_iter(list_protected(summary));
     if summary.conflicts > 0 {
         let (keys, names) = list(Action::Exists, summary.conflicts);
-        errors.push(format!(
-            "skipped {keys} with another value or lease in the cluster:{names}\n\
-             hint: pass --overwrite to replace existing keys"
-        ));
+        errors.push(
+            Diagnostic::new(format!(
+                "skipped {keys} with another value or lease in the cluster:{names}"
+            ))
+            .hint("pass --overwrite to replace existing keys"),
+        );
     }
-    if errors.is_empty() { Ok(()) } else { Err(Failure::with(Exit::Conflict, errors.join("\n"))) }
+    join_lists(errors).map_or(Ok(()), |text| Err(Error::with(Exit::Conflict, text)))
 }

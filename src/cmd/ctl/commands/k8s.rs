@@ -2,11 +2,10 @@
 
 use std::io::Write;
 
-use crate::cmd::Exit;
 use crate::cmd::analysis::check_revision;
-use crate::cmd::analysis::k8s::{AuditFlags, DecodeArgs, Error, ManifestFlags, Selected, Task};
-use crate::cmd::ctl::failure::Failure;
+use crate::cmd::analysis::k8s::{AuditFlags, DecodeArgs, ManifestFlags, Selected, Task, TaskError};
 use crate::cmd::ctl::session::Context;
+use crate::cmd::{Error, Exit};
 
 #[derive(Debug, clap::Args)]
 pub struct K8sArgs {
@@ -39,36 +38,25 @@ enum Command {
     Decode(DecodeArgs),
 }
 
-impl From<Error> for Failure {
-    fn from(error: Error) -> Self {
-        match error {
-            Error::Args(text) => Self::args(text),
-            Error::Format(text) => Self::with(Exit::Unsupported, text),
-            Error::Failed(text) => Self::error(text),
-            Error::Source(error) => error.into(),
-        }
-    }
-}
-
-pub(in crate::cmd::ctl) fn run(args: &K8sArgs, context: &mut Context) -> Result<(), Failure> {
+pub(in crate::cmd::ctl) fn run(args: &K8sArgs, context: &mut Context) -> Result<(), Error> {
     let exit = match &args.command {
         Command::Manifests(flags) => read(flags, context)?,
         Command::Audit(flags) => read(flags, context)?,
         Command::Decode(args) => args.run(&context.globals.write_out, &mut context.out)?,
     };
     context.out.flush()?;
-    if exit == Exit::Success { Ok(()) } else { Err(Failure::Quiet(exit)) }
+    if exit == Exit::Success { Ok(()) } else { Err(Error::reported(exit)) }
 }
 
-fn read(task: &dyn Task, context: &mut Context) -> Result<Exit, Failure> {
+fn read(task: &dyn Task, context: &mut Context) -> Result<Exit, Error> {
     let Selected { selector, rev, args } = task.selected();
-    let (selector, _) = selector.with_inputs(args, 0).map_err(Failure::args)?;
-    let revision = check_revision(*rev).map_err(Failure::args)?;
+    let (selector, _) = selector.with_inputs(args, 0).map_err(Error::usage)?;
+    let revision = check_revision(*rev).map_err(Error::usage)?;
     context.allow_kubernetes_formats();
     let session = context.connect()?;
     let source = session.source(&selector, revision)?;
     match task.run(&source, &selector, &session.globals.write_out, &mut context.out) {
-        Err(Error::Source(error)) => Err(session.explain_read(error, &selector)),
+        Err(TaskError::Source(error)) => Err(session.explain_read(error, &selector)),
         result => Ok(result?),
     }
 }

@@ -9,12 +9,11 @@ use std::os::unix::ffi::OsStrExt;
 use crate::client::{Client, KeepAliveError};
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags;
-use crate::cmd::ctl::failure::{Failure, bracketed, words};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::Format;
 use crate::cmd::output::fields::lease_hex;
 use crate::cmd::output::lease::{Revoked, TimeToLive};
-use crate::cmd::{Exit, Mode};
+use crate::cmd::{Error, Exit, Mode};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse,
@@ -88,7 +87,7 @@ pub struct KeepAliveArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(args: &Lease, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(args: &Lease, context: &mut Context) -> Result<(), Error> {
     match &args.command {
         LeaseCommand::Grant(args) => grant(args, context),
         LeaseCommand::Revoke(args) => revoke(args, context),
@@ -100,38 +99,38 @@ pub(crate) fn run(args: &Lease, context: &mut Context) -> Result<(), Failure> {
 }
 
 /// Returns the only argument, or fails with the message `arity`.
-fn id_of(args: &[OsString], arity: &str) -> Result<OsString, Failure> {
+fn id_of(args: &[OsString], arity: &str) -> Result<OsString, Error> {
     match args {
         [id] => Ok(id.clone()),
-        _ => Err(Failure::args(arity)),
+        _ => Err(Error::usage(arity)),
     }
 }
 
-fn parse_id(id: &OsString) -> Result<i64, Failure> {
+fn parse_id(id: &OsString) -> Result<i64, Error> {
     go_flags::int(id.as_bytes(), 16)
-        .map_err(|error| Failure::args(format!("bad lease ID arg ({error}), expecting ID in Hex")))
+        .map_err(|error| Error::usage(format!("bad lease ID arg ({error}), expecting ID in Hex")))
 }
 
 /// Parses a number of seconds. Native mode also accepts a duration, such as `90s` or `7d`.
-pub(super) fn parse_ttl(text: &[u8], mode: Mode) -> Result<i64, Failure> {
+pub(super) fn parse_ttl(text: &[u8], mode: Mode) -> Result<i64, Error> {
     go_flags::int(text, 10).or_else(|error| {
         if mode == Mode::Compat {
-            return Err(Failure::args(format!("bad TTL ({error})")));
+            return Err(Error::usage(format!("bad TTL ({error})")));
         }
         // `5M` would mean months.
         let plain = str::from_utf8(text).ok().filter(|text| !crate::duration::has_capital_m(text));
         let time = plain.and_then(|text| crate::duration::parse(text).ok());
         let whole = time.filter(|time| time.subsec_nanos() == 0);
         whole.and_then(|time| time.as_secs().try_into().ok()).ok_or_else(|| {
-            Failure::args(format!("bad TTL {}", go_flags::quoted(text)))
-                .hint(mode, "give the TTL in whole seconds, such as 10, 90s, 5m, 12h or 7d")
+            Error::usage(format!("bad TTL {}", go_flags::quoted(text)))
+                .hint("give the TTL in whole seconds, such as 10, 90s, 5m, 12h or 7d")
         })
     })
 }
 
-fn grant(args: &LeaseArgs, context: &mut Context) -> Result<(), Failure> {
+fn grant(args: &LeaseArgs, context: &mut Context) -> Result<(), Error> {
     let [ttl] = &args.args[..] else {
-        return Err(Failure::args("lease grant command needs TTL argument"));
+        return Err(Error::usage("lease grant command needs TTL argument"));
     };
     let ttl = parse_ttl(ttl.as_bytes(), context.mode)?;
     let setup = context.configure()?;
@@ -140,30 +139,28 @@ fn grant(args: &LeaseArgs, context: &mut Context) -> Result<(), Failure> {
     let client = session.client_with_deadline(context.deadline());
     let call =
         session.call("Lease/LeaseGrant", client.lease_grant(LeaseGrantRequest { ttl, id: 0 }));
-    let response = session
-        .block_on(call)
-        .map_err(|failure| failure.map_message(|text| bracketed("failed to grant lease", &text)))?;
+    let response =
+        session.block_on(call).map_err(|failure| failure.under("failed to grant lease"))?;
     context.show(&session.output, &response)
 }
 
-fn revoke(args: &LeaseArgs, context: &mut Context) -> Result<(), Failure> {
+fn revoke(args: &LeaseArgs, context: &mut Context) -> Result<(), Error> {
     let id = parse_id(&id_of(&args.args, "lease revoke command needs 1 argument")?)?;
     let setup = context.configure()?;
     setup.can_show::<Revoked>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     let client = session.client_with_deadline(context.deadline());
     let call = session.call("Lease/LeaseRevoke", client.lease_revoke(LeaseRevokeRequest { id }));
-    let response = session.block_on(call).map_err(|failure| {
-        failure.map_message(|text| bracketed("failed to revoke lease", &text))
-    })?;
+    let response =
+        session.block_on(call).map_err(|failure| failure.under("failed to revoke lease"))?;
     if session.output.format == Format::Protobuf {
         // etcdctl fails here too, because its response type is not a protobuf message.
-        return Err(Failure::with(Exit::Unsupported, Revoked::unmarshalled(&response)));
+        return Err(Error::with(Exit::Unsupported, Revoked::unmarshalled(&response)));
     }
     context.show(&session.output, &Revoked { id, response })
 }
 
-fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Failure> {
+fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Error> {
     let id = id_of(&args.args, "lease timetolive command needs lease ID as argument")?;
     let setup = context.configure()?;
     setup.can_show::<TimeToLive>()?;
@@ -185,22 +182,22 @@ fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Fail
     context.show(&session.output, &TimeToLive { response, keys: args.keys })
 }
 
-fn lease_of_key(key: &[u8], session: &Session) -> Result<i64, Failure> {
+fn lease_of_key(key: &[u8], session: &Session) -> Result<i64, Error> {
     // A read of only the key would omit the lease in etcd 3.7.
     let request = RangeRequest { key: key.to_vec().into(), ..RangeRequest::default() };
     let name = go_flags::quoted(key);
     let unknown = format!("bad lease ID arg {name}, expecting ID in Hex or an existing key");
     let reply =
         session.block_on(session.call("KV/Range", session.client_with_timeout().range(request)));
-    let reply = reply.map_err(|failure| Failure::args(bracketed(&unknown, &failure.text())))?;
+    let reply = reply.map_err(|failure| failure.under(&unknown).with_exit(Exit::BadArgs))?;
     match reply.kvs.first().map(|pair| pair.lease) {
-        None => Err(Failure::args(unknown)),
-        Some(0) => Err(Failure::error(format!("key {name} has no lease, so it does not expire"))),
+        None => Err(Error::usage(unknown)),
+        Some(0) => Err(Error::new(format!("key {name} has no lease, so it does not expire"))),
         Some(id) => Ok(id),
     }
 }
 
-fn list(context: &mut Context) -> Result<(), Failure> {
+fn list(context: &mut Context) -> Result<(), Error> {
     let setup = context.configure()?;
     setup.can_show::<LeaseLeasesResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
@@ -211,16 +208,15 @@ fn list(context: &mut Context) -> Result<(), Failure> {
     context.show(&session.output, &response)
 }
 
-fn keep_alive(args: &KeepAliveArgs, context: &mut Context) -> Result<(), Failure> {
+fn keep_alive(args: &KeepAliveArgs, context: &mut Context) -> Result<(), Error> {
     // Here, etcdctl checks the arguments before it connects.
     let id = parse_id(&id_of(&args.args, "lease keep-alive command needs lease ID as argument")?)?;
     let setup = context.configure()?;
     setup.can_show::<LeaseKeepAliveResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    let refused =
-        |gone: KeepAliveError| Failure::with(Exit::BadConnection, gone_text(&gone, session.mode));
+    let refused = |gone: KeepAliveError| renewal_error(&gone).with_exit(Exit::BadConnection);
     // The renewal task logs in without a deadline, and cannot say why a login stalls.
-    if session.mode == Mode::Native {
+    if !session.behavior.logs_in_early {
         let login = session
             .block_on(session.call("Auth/Authenticate", session.client_with_timeout().log_in()));
         login.map_err(|failure| failure.with_exit(Exit::BadConnection))?;
@@ -255,10 +251,12 @@ fn keep_alive(args: &KeepAliveArgs, context: &mut Context) -> Result<(), Failure
 }
 
 /// Describes why a renewal failed. Compatibility mode uses etcd's message for an expired lease.
-fn gone_text(gone: &KeepAliveError, mode: Mode) -> String {
-    match (gone, mode) {
-        (KeepAliveError::Expired(_), Mode::Compat) => errors::LEASE_NOT_FOUND.to_owned(),
-        (KeepAliveError::Failed(error), _) => words(error, mode),
-        _ => gone.to_string(),
+fn renewal_error(error: &KeepAliveError) -> Error {
+    match error {
+        KeepAliveError::Expired(_) => {
+            Error::new(error).with_compat_text(errors::LEASE_NOT_FOUND.to_owned())
+        }
+        KeepAliveError::Failed(error) => error.into(),
+        _ => Error::new(error),
     }
 }

@@ -14,11 +14,10 @@ use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, report_failed_revoke};
 use crate::cmd::ctl::exec;
-use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::log::Field;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::write_stderr;
-use crate::cmd::{Exit, Mode};
+use crate::cmd::{Error, Exit, Mode};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 const DEADLINE_SLACK: Duration = Duration::from_millis(10);
@@ -50,9 +49,9 @@ pub struct LockArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(args: &LockArgs, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(args: &LockArgs, context: &mut Context) -> Result<(), Error> {
     let Some((name, command)) = args.args.split_first() else {
-        return Err(Failure::args(
+        return Err(Error::usage(
             "lock takes a lock name argument and an optional command to execute",
         ));
     };
@@ -61,11 +60,11 @@ pub(crate) fn run(args: &LockArgs, context: &mut Context) -> Result<(), Failure>
     if context.mode == Mode::Native && name == "ls" && !after_dash {
         return list::run(command, context);
     }
-    if context.mode == Mode::Native && name == "list" {
+    if context.behavior.warns && name == "list" {
         write_stderr("note: taking a lock named \"list\"; to list locks, run `ekctl lock ls`\n");
     }
     if args.wait.is_some_and(|wait| wait.0 < 0) {
-        return Err(Failure::args("--wait cannot be negative"));
+        return Err(Error::usage("--wait cannot be negative"));
     }
     let setup = context.configure()?;
     if command.is_empty() {
@@ -80,7 +79,7 @@ async fn hold(
     command: &[OsString],
     session: &Session,
     context: &mut Context,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     // With `--wait 0s`, the requests still get the command timeout.
     let time = |wait: GoDuration| if wait.0 == 0 { session.timeout() } else { wait.wait() };
     let by = args.wait.map(|wait| Instant::now() + time(wait));
@@ -96,15 +95,15 @@ async fn hold(
     let lease = grant_ordered_lease(ttl, by, session).await.map_err(|failure| match by {
         // No holder was seen, so this is not a conflict. The server enforces the same deadline and
         // may reach it slightly earlier.
-        Some(by) if by <= Instant::now() + DEADLINE_SLACK => failure.map_message(|text| {
+        Some(by) if by <= Instant::now() + DEADLINE_SLACK => failure.map_text(|text| {
             format!("not locked within {}: {text}", args.wait.unwrap_or_default())
         }),
         _ => failure,
     })?;
     let mut stop = Stop::listen()?;
     let result = with_lease(args, by, command, &lease, &mut stop, session, context).await;
-    // Native mode revokes the lease. etcdctl lets it expire.
-    if session.mode == Mode::Native && !matches!(result, Err(Failure::Quiet(_))) {
+
+    if session.behavior.revokes_leases && !result.as_ref().is_err_and(Error::is_reported) {
         if !command.is_empty() {
             // Discard earlier signals, which were meant for the command.
             stop = Stop::listen()?;
@@ -135,7 +134,7 @@ async fn with_lease(
     stop: &mut Stop,
     session: &Session,
     context: &mut Context,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     let name = args.args[0].as_bytes();
     let mut mutex = Mutex::new(lease, name);
     let header = tokio::select! {
@@ -152,7 +151,7 @@ async fn with_lease(
         () = stop.wanted() => {
             // If this fails, the key is deleted when the lease ends.
             let _ = stop.clean_up(mutex.unlock()).await?;
-            return Err(Failure::error("context canceled"));
+            return Err(Error::new("context canceled"));
         }
         by = limit(by) => {
             if let Ok(left) = timeout_at(by + CLEANUP_GRACE, stop.clean_up(mutex.unlock())).await {
@@ -177,7 +176,7 @@ async fn with_lease(
         return match ended {
             Err(ended) => {
                 let exit = ended.code().map_or(Exit::Error, Exit::Status);
-                Err(Failure::with(exit, ended.to_string()))
+                Err(Error::with(exit, ended.to_string()))
             }
             Ok(()) => unlocked,
         };
@@ -185,17 +184,14 @@ async fn with_lease(
     let request = RangeRequest { key, ..Default::default() };
     let own = session.call("KV/Range", session.client.range(request)).await?;
     if own.kvs.is_empty() {
-        return Err(Failure::error("lock lost on init"));
+        return Err(Error::new("lock lost on init"));
     }
     context.show(&session.output, &own)?;
     context.out.flush()?;
     tokio::select! {
         biased;
         () = stop.wanted() => stop.clean_up(unlock(&mut mutex, session)).await?,
-        gone = lease.gone() => Err(match session.mode {
-            Mode::Compat => Failure::error("session expired"),
-            Mode::Native => Failure::error(format!("lost the lock: {gone}")),
-        }),
+        gone = lease.gone() => Err(Error::new(format_args!("lost the lock: {gone}")).with_compat_text("session expired".to_owned())),
     }
 }
 
@@ -210,7 +206,7 @@ async fn run_watching(
     tokio::select! {
         biased;
         ended = &mut running => return ended,
-        gone = lease.gone(), if session.mode == Mode::Native => {
+        gone = lease.gone(), if session.behavior.warns => {
             write_stderr(&format!("warning: lost the lock, but the command is still running: {gone}\n"));
         }
     }
@@ -225,12 +221,12 @@ async fn limit(by: Option<Instant>) -> Instant {
     Instant::now()
 }
 
-async fn unlock(mutex: &mut Mutex, session: &Session) -> Result<(), Failure> {
+async fn unlock(mutex: &mut Mutex, session: &Session) -> Result<(), Error> {
     mutex.unlock().await.map(|_| ()).map_err(|error| recipe_failure(&error, session))
 }
 
 /// Builds the error for an expired `--wait`. It is a conflict only if the holder can be identified.
-async fn timeout_failure(args: &LockArgs, over: Instant, session: &Session) -> Failure {
+async fn timeout_failure(args: &LockArgs, over: Instant, session: &Session) -> Error {
     let text = format!("not locked within {}", args.wait.unwrap_or_default());
     match list::holder(
         args.args[0].as_bytes(),
@@ -238,13 +234,11 @@ async fn timeout_failure(args: &LockArgs, over: Instant, session: &Session) -> F
     )
     .await
     {
-        Ok(Some(lease)) => {
-            Failure::with(Exit::Conflict, format!("{text}: held by lease {lease:x}"))
-        }
-        Ok(None) => Failure::with(Exit::Conflict, text),
+        Ok(Some(lease)) => Error::with(Exit::Conflict, format!("{text}: held by lease {lease:x}")),
+        Ok(None) => Error::with(Exit::Conflict, text),
         Err(error) => {
             let error = session.explained(error).await;
-            Failure::error(format!("{text}: {}", words(&error, session.mode)))
+            Error::from(&error).map_text(|cause| format!("{text}: {cause}"))
         }
     }
 }

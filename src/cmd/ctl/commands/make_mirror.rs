@@ -9,10 +9,9 @@ use std::time::Duration;
 use crate::client::members::same_address;
 use crate::client::{self, Identity, Tls, WatchError};
 use crate::cmd::compat::go_flags::quoted;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session, Setup, runtime};
 use crate::cmd::output::write_stderr;
-use crate::cmd::{Exit, Mode};
+use crate::cmd::{Error, Exit, Mode};
 use crate::ops::mirror::{Mirror, MirrorError, MirrorOptions};
 use crate::pb::errors;
 
@@ -61,9 +60,9 @@ pub struct MirrorArgs {
 
 const REPORT_INTERVAL: Duration = Duration::from_secs(30);
 
-pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Error> {
     let [destination] = &args.args[..] else {
-        return Err(Failure::args("make-mirror takes one destination argument"));
+        return Err(Error::usage("make-mirror takes one destination argument"));
     };
     let identity = identity(args, context)?;
     let file = |path: &OsString| (!path.is_empty()).then(|| PathBuf::from(path));
@@ -92,7 +91,7 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Failur
     let source = source.anonymous(&source.globals.endpoints, &runtime, "etcd-client")?;
     source.log_in()?;
     if args.no_dest_prefix && !args.dest_prefix.is_empty() {
-        return Err(Failure::args(
+        return Err(Error::usage(
             "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one",
         ));
     }
@@ -119,7 +118,7 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Failur
             tokio::select! {
                 biased;
                 result = &mut work => return Err(match result {
-                    Ok(()) => Failure::error("the watch on the source ended"),
+                    Ok(()) => Error::new("the watch on the source ended"),
                     Err(error) => explain(error, &source, &destination),
                 }),
                 _ = report.tick() => {
@@ -132,7 +131,7 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Failur
 }
 
 /// Compares the addresses, and the cluster IDs if both sides respond.
-async fn is_same_cluster(source: &Setup, destination: &Setup) -> Result<bool, Failure> {
+async fn is_same_cluster(source: &Setup, destination: &Setup) -> Result<bool, Error> {
     let address = &destination.globals.endpoints[0];
     if source.globals.endpoints.iter().any(|own| same_address(own, address)) {
         return Ok(true);
@@ -145,7 +144,7 @@ async fn is_same_cluster(source: &Setup, destination: &Setup) -> Result<bool, Fa
 }
 
 /// Returns the destination's credentials, prompting for a missing password.
-fn identity(args: &MirrorArgs, context: &mut Context) -> Result<Identity, Failure> {
+fn identity(args: &MirrorArgs, context: &mut Context) -> Result<Identity, Error> {
     if args.dest_user.is_empty() {
         return Ok(Identity::None);
     }
@@ -169,23 +168,23 @@ fn destination_prefix(args: &MirrorArgs, mode: Mode) -> &[u8] {
     args.dest_prefix.as_bytes()
 }
 
-fn explain(error: MirrorError, source: &Session, destination: &Session) -> Failure {
+fn explain(error: MirrorError, source: &Session, destination: &Session) -> Error {
     let native = source.mode == Mode::Native;
     match error {
         MirrorError::Read(error @ client::Error::Login(_)) => {
             source.failed("Auth/Authenticate", &error).with_exit(Exit::BadConnection)
         }
         MirrorError::Read(error) => source.failed("KV/Range", &error),
-        MirrorError::Watch(WatchError::Compacted { .. }) if !native => {
-            Failure::error(errors::COMPACTED)
+        MirrorError::Watch(error @ WatchError::Compacted { .. }) => {
+            Error::new(error).with_compat_text(errors::COMPACTED.to_owned())
         }
         MirrorError::Watch(WatchError::Failed(error)) => source.failed("Watch/Watch", &error),
-        MirrorError::Watch(error) => Failure::error(error.to_string()),
+        MirrorError::Watch(error) => Error::new(error),
         MirrorError::Put { key, value_size, source: error }
             if native && error.is_request_too_large() =>
         {
-            Failure::error(format!(
-                "{error}\nhint: key {} has a value of {value_size} bytes; raise the destination's \
+            Error::new(error).hint(format!(
+                "key {} has a value of {value_size} bytes; raise the destination's \
                  --max-request-bytes",
                 quoted(&key)
             ))

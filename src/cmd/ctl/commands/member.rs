@@ -7,13 +7,12 @@ use std::time::Instant;
 
 use super::get::serializable;
 use crate::client::{self, Client, reconfigure};
-use crate::cmd::Mode;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::{GoDuration, quoted};
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, MemberRef, Session};
 use crate::cmd::output::Format;
 use crate::cmd::output::member::Changed;
+use crate::cmd::{Error, Mode};
 use crate::maintain::PeerUrl;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
@@ -116,7 +115,7 @@ pub struct ListArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(args: &Member, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(args: &Member, context: &mut Context) -> Result<(), Error> {
     match &args.command {
         MemberCommand::Add(args) => add(args, context),
         MemberCommand::Remove(args) => remove(args, context),
@@ -126,29 +125,29 @@ pub(crate) fn run(args: &Member, context: &mut Context) -> Result<(), Failure> {
     }
 }
 
-fn member_of(args: &[OsString], mode: Mode) -> Result<MemberRef, Failure> {
-    let [member] = args else { return Err(Failure::args("member ID is not provided")) };
+fn member_of(args: &[OsString], mode: Mode) -> Result<MemberRef, Error> {
+    let [member] = args else { return Err(Error::usage("member ID is not provided")) };
     MemberRef::parse(member, mode)
-        .map_err(|error| Failure::args(format!("bad member ID arg ({error}), expecting ID in Hex")))
+        .map_err(|error| Error::usage(format!("bad member ID arg ({error}), expecting ID in Hex")))
 }
 
 /// Splits `--peer-urls`. As in etcdctl, the URLs are validated only after connecting.
-fn split_urls(list: &str) -> Result<Vec<String>, Failure> {
+fn split_urls(list: &str) -> Result<Vec<String>, Error> {
     if list.is_empty() {
-        return Err(Failure::args("member peer urls not provided"));
+        return Err(Error::usage("member peer urls not provided"));
     }
     Ok(list.split(',').map(ToOwned::to_owned).collect())
 }
 
 /// Rejects the peer URLs that etcd's client rejects.
-fn check_urls(urls: &[String]) -> Result<(), Failure> {
+fn check_urls(urls: &[String]) -> Result<(), Error> {
     let check = |url: &String| PeerUrl::parse(url).map(drop);
-    urls.iter().try_for_each(check).map_err(|error| Failure::error(error.to_string()))
+    urls.iter().try_for_each(check).map_err(Error::new)
 }
 
-fn add(args: &AddArgs, context: &mut Context) -> Result<(), Failure> {
+fn add(args: &AddArgs, context: &mut Context) -> Result<(), Error> {
     let name = match &args.args[..] {
-        [] => return Err(Failure::args("member name not provided")),
+        [] => return Err(Error::usage("member name not provided")),
         [name] => name,
         many => {
             let mut text = "too many arguments".to_owned();
@@ -157,7 +156,7 @@ fn add(args: &AddArgs, context: &mut Context) -> Result<(), Failure> {
                     text.push_str(&format!(", did you mean --peer-urls={word}"));
                 }
             }
-            return Err(Failure::args(text));
+            return Err(Error::usage(text));
         }
     };
     let peer_ur_ls = split_urls(&args.peer_urls)?;
@@ -197,7 +196,7 @@ fn add(args: &AddArgs, context: &mut Context) -> Result<(), Failure> {
     Ok(())
 }
 
-fn remove(args: &MemberArgs, context: &mut Context) -> Result<(), Failure> {
+fn remove(args: &MemberArgs, context: &mut Context) -> Result<(), Error> {
     let member = member_of(&args.args, context.mode)?;
     let change = Change::new("Cluster/MemberRemove", "removed", args.wait)?;
     let setup = context.configure()?;
@@ -213,7 +212,7 @@ fn remove(args: &MemberArgs, context: &mut Context) -> Result<(), Failure> {
     context.show(&session.output, &Changed { id, response })
 }
 
-fn update(args: &UpdateArgs, context: &mut Context) -> Result<(), Failure> {
+fn update(args: &UpdateArgs, context: &mut Context) -> Result<(), Error> {
     let member = member_of(&args.args, context.mode)?;
     let peer_ur_ls = split_urls(&args.peer_urls)?;
     let setup = context.configure()?;
@@ -228,7 +227,7 @@ fn update(args: &UpdateArgs, context: &mut Context) -> Result<(), Failure> {
     context.show(&session.output, &Changed { id, response })
 }
 
-fn list(args: &ListArgs, context: &mut Context) -> Result<(), Failure> {
+fn list(args: &ListArgs, context: &mut Context) -> Result<(), Error> {
     // etcdctl's error names the value of another command's flag, which is always `l`.
     let shown = if context.mode == Mode::Native { &args.consistency } else { "l" };
     let linearizable = !serializable(&args.consistency, shown)?;
@@ -246,7 +245,7 @@ fn list(args: &ListArgs, context: &mut Context) -> Result<(), Failure> {
     context.show(&session.output, &response)
 }
 
-fn promote(args: &PromoteArgs, context: &mut Context) -> Result<(), Failure> {
+fn promote(args: &PromoteArgs, context: &mut Context) -> Result<(), Error> {
     let member = member_of(&args.args, context.mode)?;
     let change = Change::new("Cluster/MemberPromote", "promoted", args.wait)?;
     let setup = context.configure()?;
@@ -278,9 +277,9 @@ impl Change {
         method: &'static str,
         done: &'static str,
         wait: Option<GoDuration>,
-    ) -> Result<Self, Failure> {
+    ) -> Result<Self, Error> {
         if wait.is_some_and(|wait| wait.0 < 0) {
-            return Err(Failure::args("--wait cannot be negative"));
+            return Err(Error::usage("--wait cannot be negative"));
         }
         Ok(Self { method, done, wait: wait.map(|wait| (wait, Instant::now() + wait.wait())) })
     }
@@ -292,7 +291,7 @@ impl Change {
         context: &Context,
         send: impl AsyncFn(&Client) -> Result<T, client::Error>,
         applied: impl Fn(MemberListResponse) -> Option<T>,
-    ) -> Result<T, Failure> {
+    ) -> Result<T, Error> {
         let mut prefix = String::new();
         let result = session.block_on(session.call(self.method, async {
             let Some((wait, deadline)) = self.wait else {
@@ -305,9 +304,8 @@ impl Change {
                 }
             })
         }));
-        result.map_err(|failure| match failure.map_message(|text| prefix + &text) {
-            failure if failure.text().contains(errors::UNHEALTHY) => failure.hint(
-                session.mode,
+        result.map_err(|failure| match failure.map_text(|text| format!("{prefix}{text}")) {
+            failure if failure.is(errors::UNHEALTHY) => failure.hint(
                 "if a member is down, start it or remove it first (`ekctl doctor` prints the \
                  steps); if one has just started, retry with --wait 1m",
             ),

@@ -6,10 +6,10 @@ use std::time::Instant;
 use crate::client::Client;
 use crate::client::choice::{Candidate, Standing};
 use crate::client::members::Topology;
-use crate::cmd::Mode;
-use crate::cmd::ctl::failure::{Failure, NO_LEADER};
 use crate::cmd::ctl::session::{Context, MemberRef, Session, runtime};
 use crate::cmd::output::Note;
+use crate::cmd::rpc_error::NO_LEADER;
+use crate::cmd::{Error, Mode};
 use crate::pb::etcdserverpb::{MoveLeaderRequest, MoveLeaderResponse};
 
 #[derive(Debug, clap::Args)]
@@ -27,11 +27,11 @@ pub struct MoveLeaderArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(args: &MoveLeaderArgs, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(args: &MoveLeaderArgs, context: &mut Context) -> Result<(), Error> {
     let [target] = &args.args[..] else {
-        return Err(Failure::args("move-leader command needs 1 argument"));
+        return Err(Error::usage("move-leader command needs 1 argument"));
     };
-    let target = MemberRef::parse(target, context.mode).map_err(Failure::args)?;
+    let target = MemberRef::parse(target, context.mode).map_err(Error::usage)?;
     let setup = context.configure()?;
     setup.can_show::<Note<'_, MoveLeaderResponse>>()?;
     let endpoints = &setup.globals.endpoints;
@@ -57,7 +57,7 @@ pub(crate) fn run(args: &MoveLeaderArgs, context: &mut Context) -> Result<(), Fa
         }
         return context.transfer_leadership(&session, &client, leader, &target);
     }
-    Err(Failure::args(format!("no leader endpoint given at [{}]", endpoints.join(" "))))
+    Err(Error::usage(format!("no leader endpoint given at [{}]", endpoints.join(" "))))
 }
 
 impl Context {
@@ -68,7 +68,7 @@ impl Context {
         client: &Client,
         leader: u64,
         target: &MemberRef,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), Error> {
         let target_id = target.resolve(session, None)?;
         let request = MoveLeaderRequest { target_id };
         let call = session.call("Maintenance/MoveLeader", client.move_leader(request));
@@ -79,7 +79,7 @@ impl Context {
 }
 
 /// Returns the leader's endpoint and ID. Tries the given endpoints, and then the member list.
-async fn find(session: &Session, by: Instant) -> Result<(String, u64), Failure> {
+async fn find(session: &Session, by: Instant) -> Result<(String, u64), Error> {
     let candidates = session
         .call("Maintenance/Status", session.client_with_deadline(by).choose_member())
         .await?;
@@ -103,18 +103,18 @@ async fn find(session: &Session, by: Instant) -> Result<(String, u64), Failure> 
     };
     let location = topology.locate(&client, member).await;
     location.status.map(|_| (location.endpoint, leader)).map_err(|why| {
-        Failure::error(format!("the leader {leader:x} is unreachable: {why}"))
-            .hint(session.mode, "add a working address for it to --endpoints")
+        Error::new(format!("the leader {leader:x} is unreachable: {why}"))
+            .hint("add a working address for it to --endpoints")
     })
 }
 
-fn no_current_member(session: &Session, candidates: &[Candidate]) -> Failure {
+fn no_current_member(session: &Session, candidates: &[Candidate]) -> Error {
     let list = session.globals.endpoints.join(" ");
     let is_leaderless = |each: &Candidate| {
         matches!(each.standing, Standing::Leaderless) || each.view.leader == Some(0)
     };
     if candidates.iter().any(is_leaderless) {
-        return Failure::error(format!("there is no leader at [{list}]\nhint: {NO_LEADER}"));
+        return Error::new(format!("there is no leader at [{list}]")).hint(NO_LEADER);
     }
     let failures = candidates.iter().filter_map(|each| match &each.standing {
         Standing::Unreachable(error) | Standing::Unconfirmed(error) => Some(error.to_string()),
@@ -125,15 +125,11 @@ fn no_current_member(session: &Session, candidates: &[Candidate]) -> Failure {
         failures if failures.is_empty() => {
             let has_learner =
                 candidates.iter().any(|each| matches!(each.standing, Standing::Learner));
-            let hint = if has_learner {
-                "\nhint: a learner cannot list the members; use a voter"
-            } else {
-                ""
-            };
-            Failure::args(format!("no leader endpoint given at [{list}]{hint}"))
+            let hint = has_learner.then_some("a learner cannot list the members; use a voter");
+            Error::usage(format!("no leader endpoint given at [{list}]")).hints(hint)
         }
         failures => {
-            Failure::error(format!("none of the reachable endpoints is the leader ({failures})"))
+            Error::new(format!("none of the reachable endpoints is the leader ({failures})"))
         }
     }
 }

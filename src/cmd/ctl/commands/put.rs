@@ -10,10 +10,9 @@ use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags;
 use crate::cmd::ctl::args::report_failed_revoke;
 use crate::cmd::ctl::conditional::{self, Condition};
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::write_stderr;
-use crate::cmd::{Exit, Mode};
+use crate::cmd::{Error, Exit, Mode};
 use crate::kubernetes::ObjectKey;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
@@ -66,28 +65,28 @@ pub struct PutArgs {
 const ARITY: &str = "put command needs 1 argument and input from stdin or 2 arguments";
 
 /// Parses a hexadecimal lease ID.
-pub(crate) fn lease_id(text: &[u8]) -> Result<i64, Failure> {
+pub(crate) fn lease_id(text: &[u8]) -> Result<i64, Error> {
     go_flags::int(text, 16)
-        .map_err(|error| Failure::args(format!("bad lease ID ({error}), expecting ID in Hex")))
+        .map_err(|error| Error::usage(format!("bad lease ID ({error}), expecting ID in Hex")))
 }
 
 impl PutArgs {
-    fn ttl(&self) -> Result<Option<i64>, Failure> {
+    fn ttl(&self) -> Result<Option<i64>, Error> {
         let Some(text) = &self.ttl else { return Ok(None) };
         if self.lease != "0" || self.ignore_lease {
-            return Err(Failure::args("--ttl cannot be used with --lease or --ignore-lease"));
+            return Err(Error::usage("--ttl cannot be used with --lease or --ignore-lease"));
         }
         match parse_ttl(text.as_bytes(), Mode::Native)? {
-            ..=0 => Err(Failure::args("--ttl must be at least one second")),
+            ..=0 => Err(Error::usage("--ttl must be at least one second")),
             ttl => Ok(Some(ttl)),
         }
     }
 
     /// Builds the request. Without a value argument, it reads the value from `stdin`.
-    pub(crate) fn request(&self, stdin: &mut dyn Read) -> Result<PutRequest, Failure> {
-        let Some(key) = self.args.first() else { return Err(Failure::args(ARITY)) };
+    pub(crate) fn request(&self, stdin: &mut dyn Read) -> Result<PutRequest, Error> {
+        let Some(key) = self.args.first() else { return Err(Error::usage(ARITY)) };
         if self.ignore_value && self.args.len() > 1 {
-            return Err(Failure::args(
+            return Err(Error::usage(
                 "put command needs only 1 argument when 'ignore-value' is set",
             ));
         }
@@ -98,7 +97,10 @@ impl PutArgs {
                 let mut value = Vec::new();
                 match stdin.read_to_end(&mut value) {
                     Ok(read) if read > 0 => value,
-                    _ => return Err(Failure::args(ARITY)),
+                    _ => {
+                        return Err(Error::usage(ARITY)
+                            .hint("stdin was empty; to store an empty value, pass ''"));
+                    }
                 }
             }
         };
@@ -113,29 +115,27 @@ impl PutArgs {
     }
 }
 
-pub(crate) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Error> {
     let value = args.if_value.clone().map(|value| value.into_vec().into());
     let condition = Condition::of(args.if_rev, args.if_absent, value)?;
-    let (ttl, is_native) = (args.ttl()?, context.mode == Mode::Native);
-    if is_native && args.args.len() == 1 && !args.ignore_value && io::stdin().is_terminal() {
+    let ttl = args.ttl()?;
+    if context.behavior.warns
+        && args.args.len() == 1
+        && !args.ignore_value
+        && io::stdin().is_terminal()
+    {
         write_stderr("Type the value, then press Ctrl-D. A final newline is part of the value.\n");
     }
-    let mut request = args.request(&mut io::stdin().lock()).map_err(|failure| {
-        if args.args.len() == 1 && failure.text() == ARITY {
-            return failure.hint(context.mode, "stdin was empty; to store an empty value, pass ''");
-        }
-        failure
-    })?;
+    let mut request = args.request(&mut io::stdin().lock())?;
     let setup = context.configure()?;
     setup.can_show::<PutResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     // The time spent waiting for stdin does not count in native mode.
-    let client = session.client_with_deadline(if is_native {
-        context.deadline_from_now()
-    } else {
-        context.deadline()
+    let client = session.client_with_deadline(match session.mode {
+        Mode::Native => context.deadline_from_now(),
+        Mode::Compat => context.deadline(),
     });
-    if is_native && is_manifest(&request) {
+    if session.behavior.warns && is_manifest(&request) {
         write_stderr(
             "warning: the Kubernetes API server cannot read YAML from etcd; use kubectl\n",
         );
@@ -161,7 +161,7 @@ fn is_manifest(PutRequest { key, value, .. }: &PutRequest) -> bool {
     text.starts_with(b"apiVersion:") && ObjectKey::parse(key).is_some()
 }
 
-fn grant(ttl: i64, client: &Client, session: &Session) -> Result<i64, Failure> {
+fn grant(ttl: i64, client: &Client, session: &Session) -> Result<i64, Error> {
     let grant = client.lease_grant(LeaseGrantRequest { ttl, id: 0 });
     let lease = session.block_on(session.call("Lease/LeaseGrant", grant))?;
     if lease.ttl > ttl {
@@ -179,7 +179,7 @@ async fn send(
     condition: Option<Condition>,
     client: &Client,
     session: &Session,
-) -> (Result<PutResponse, Failure>, bool) {
+) -> (Result<PutResponse, Error>, bool) {
     let Some(condition) = condition else {
         let mut is_rejected = false;
         let put = async {
@@ -194,7 +194,7 @@ async fn send(
             (Ok(PutResponse { header, ..put }), false)
         }
         Ok((_, header)) => (Ok(PutResponse { header, prev_kv: None }), false),
-        Err(failure @ Failure::Said { exit: Exit::Conflict, .. }) => (Err(failure), true),
+        Err(failure) if failure.exit(session.mode) == Exit::Conflict => (Err(failure), true),
         Err(failure) => (Err(failure), false),
     }
 }

@@ -6,13 +6,12 @@ use std::os::unix::ffi::OsStrExt;
 use super::import::warn_about_unselected;
 use crate::analysis::seed::{KeyFile, Verify};
 use crate::analysis::{Selector, Source};
-use crate::cmd::Progress;
 use crate::cmd::analysis::{ChecksumArgs, Positional, SelectorArgs, SummaryFormat, count, escape};
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, explain, is_compacted, name_permission};
-use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Context, Session, with_file};
+use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::offline::{StoredKeys, read_backup};
 use crate::cmd::output::write_stderr;
-use crate::cmd::utl::StoredKeys;
+use crate::cmd::{Error, Progress};
 use crate::inspect::analysis::FileSource;
 use crate::ops::edit::{Coverage, Mismatch, Revert, find_mismatch, plan_revert};
 
@@ -50,20 +49,20 @@ pub struct RevertArgs {
 }
 
 impl RevertArgs {
-    fn selector(&self) -> Result<Selector, Failure> {
+    fn selector(&self) -> Result<Selector, Error> {
         if self.args.is_empty() && !self.selector.is_set() {
-            return Err(Failure::args(
+            return Err(Error::usage(
                 "name the keys to revert, or select them with --prefix or --namespace",
             ));
         }
-        Ok(self.selector.parse(&self.args, 0, Positional::Key).map_err(Failure::args)?.0)
+        Ok(self.selector.parse(&self.args, 0, Positional::Key).map_err(Error::usage)?.0)
     }
 
     /// Names the state to return to.
-    fn target(&self) -> Result<String, Failure> {
+    fn target(&self) -> Result<String, Error> {
         match (self.rev, self.from.as_ref().map(|path| escape(path.as_bytes()))) {
-            (None, None) => Err(Failure::args("give the state to return to with --rev or --from")),
-            (Some(..=0), _) => Err(Failure::args("--rev must be positive")),
+            (None, None) => Err(Error::usage("give the state to return to with --rev or --from")),
+            (Some(..=0), _) => Err(Error::usage("--rev must be positive")),
             (Some(revision), None) => Ok(format!("revision {revision}")),
             (Some(revision), Some(file)) => Ok(format!("revision {revision} of {file}")),
             (None, Some(file)) => Ok(file),
@@ -71,7 +70,7 @@ impl RevertArgs {
     }
 }
 
-pub(crate) fn run(args: &RevertArgs, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(args: &RevertArgs, context: &mut Context) -> Result<(), Error> {
     let selector = args.selector()?;
     args.bulk.check()?;
     revert(args, &selector, context).map_err(|failure| {
@@ -79,7 +78,7 @@ pub(crate) fn run(args: &RevertArgs, context: &mut Context) -> Result<(), Failur
     })
 }
 
-fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Result<(), Failure> {
+fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Result<(), Error> {
     let target = args.target()?;
     let session = context.connect()?;
     SummaryFormat::of(session.output.format)?;
@@ -95,7 +94,7 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
             .map_err(|error| bulk.explain(error))
     };
     let Revert { plan, newest, missing, .. } = match &args.from {
-        Some(path) => with_file(path, revision, args.checksum.verify(Verify::Always), |keys| {
+        Some(path) => read_backup(path, revision, args.checksum.verify(Verify::Always), |keys| {
             let file = match keys {
                 StoredKeys::Database(file) => file,
                 StoredKeys::File(file) => {
@@ -117,26 +116,23 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
             Ok(revert)
         })?,
         None if revision > current => {
-            return Err(Failure::error(format!(
+            return Err(Error::new(format!(
                 "{target} is in the future; the cluster is at {current}"
             )));
         }
         None if is_compacted(&session, selector, revision)? => {
-            return Err(Failure::error(format!(
-                "{target} was compacted\nhint: revert to a backup with --from FILE"
-            )));
+            return Err(Error::new(format!("{target} was compacted"))
+                .hint("revert to a backup with --from FILE"));
         }
         None => compare(&session.source(selector, revision)?)?,
     };
     if newest.is_none() && !args.force {
         return Err(match plan.len() {
             0 if missing.is_empty() => {
-                Failure::error(format!("nothing matches {selector}, now or in {target}"))
+                Error::new(format!("nothing matches {selector}, now or in {target}"))
             }
-            0 => Failure::error(format!(
-                "nothing matches {selector}, now or in {target}\n\
-                 hint: pass --prefix to select every key that starts with it"
-            )),
+            0 => Error::new(format!("nothing matches {selector}, now or in {target}"))
+                .hint("pass --prefix to select every key that starts with it"),
             keys => refusal(&format!(
                 "nothing in {target} matches {selector}, so the revert would only delete {}",
                 count(keys, "key")
@@ -154,11 +150,10 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
 }
 
 /// Rejects the key files that `import` rejects.
-fn check_key_file(file: &KeyFile, name: &str, force: bool) -> Result<(), Failure> {
+fn check_key_file(file: &KeyFile, name: &str, force: bool) -> Result<(), Error> {
     if file.has_accounts() {
-        return Err(Failure::error(format!(
-            "{name}: revert does not set up users, roles or auth\nhint: remove those sections"
-        )));
+        return Err(Error::new(format!("{name}: revert does not set up users, roles or auth"))
+            .hint("remove those sections"));
     }
     if file.doubts().is_some() && !force {
         return Err(refusal(&format!("{name} may not be an exact copy of the keys")));
@@ -173,7 +168,7 @@ fn check_coverage(
     selector: &Selector,
     name: &str,
     force: bool,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     if let Some(part) = coverage.emptied().filter(|_| coverage.selected > 0 && !force) {
         let reason =
             format!("nothing in {name} matches {part}, so the revert would only delete there");
@@ -188,14 +183,12 @@ fn check_coverage(
 }
 
 /// Verifies the SHA-256 of a snapshot. A damaged value would otherwise be written to the cluster.
-fn check_hash(file: &FileSource<'_>, name: &str) -> Result<(), Failure> {
-    if !file.rows.has_wrong_hash().map_err(|error| Failure::error(error.to_string()))? {
+fn check_hash(file: &FileSource<'_>, name: &str) -> Result<(), Error> {
+    if !file.rows.has_wrong_hash().map_err(Error::new)? {
         return Ok(());
     }
-    Err(Failure::error(format!(
-        "{name} is damaged: its SHA-256 does not match\n\
-         hint: use another copy, or run `ekutl doctor` on it to see what can be recovered"
-    )))
+    Err(Error::new(format!("{name} is damaged: its SHA-256 does not match"))
+        .hint("use another copy, or run `ekutl doctor` on it to see what can be recovered"))
 }
 
 /// Rejects a backup that may not be an earlier state of the cluster.
@@ -205,7 +198,7 @@ fn check_origin(
     current: i64,
     name: &str,
     session: &Session,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     let revision = file.revision();
     let mismatch =
         session.block_on(find_mismatch(&session.client_with_timeout(), revert, file, current));
@@ -222,7 +215,7 @@ fn check_origin(
     Err(refusal(&format!("{name} may be from another cluster: {reason}")))
 }
 
-fn refusal(reason: &str) -> Failure {
+fn refusal(reason: &str) -> Error {
     let hint = "if that is intended, review it with --force --dry-run, then pass --force";
-    Failure::error(format!("{reason}\nhint: {hint}"))
+    Error::new(reason).hint(hint)
 }

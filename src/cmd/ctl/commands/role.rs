@@ -3,8 +3,8 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
+use crate::cmd::Error;
 use crate::cmd::ctl::args::{text, warn_ignored};
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::Note;
 pub(super) use crate::cmd::output::permission::RoleView;
@@ -84,7 +84,7 @@ pub struct RevokeArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(command: &RoleCommand, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(command: &RoleCommand, context: &mut Context) -> Result<(), Error> {
     match command {
         RoleCommand::Add(args) => add(args, context),
         RoleCommand::Delete(args) => delete(args, context),
@@ -95,16 +95,16 @@ pub(crate) fn run(command: &RoleCommand, context: &mut Context) -> Result<(), Fa
     }
 }
 
-fn name(args: &RoleArgs, command: &str) -> Result<String, Failure> {
+fn name(args: &RoleArgs, command: &str) -> Result<String, Error> {
     match &args.args[..] {
         [name] => text(name),
         _ => {
-            Err(Failure::args(format!("role {command} command requires role name as its argument")))
+            Err(Error::usage(format!("role {command} command requires role name as its argument")))
         }
     }
 }
 
-fn add(args: &RoleArgs, context: &mut Context) -> Result<(), Failure> {
+fn add(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
     let name = name(args, "add")?;
     let session = context.connect_for::<Note<'_, AuthRoleAddResponse>>()?;
     let client = session.client_with_timeout();
@@ -114,7 +114,7 @@ fn add(args: &RoleArgs, context: &mut Context) -> Result<(), Failure> {
     context.show(&session.output, &Note { line, message: &answer })
 }
 
-fn delete(args: &RoleArgs, context: &mut Context) -> Result<(), Failure> {
+fn delete(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
     let role = name(args, "delete")?;
     let session = context.connect_for::<Note<'_, AuthRoleDeleteResponse>>()?;
     let client = session.client_with_timeout();
@@ -124,22 +124,22 @@ fn delete(args: &RoleArgs, context: &mut Context) -> Result<(), Failure> {
     context.show(&session.output, &Note { line, message: &answer })
 }
 
-fn get(args: &RoleArgs, context: &mut Context) -> Result<(), Failure> {
+fn get(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
     let role = name(args, "get")?;
     let session = context.connect_for::<RoleView<'_>>()?;
     show(&role, &session, context)
 }
 
-pub(crate) fn show(role: &str, session: &Session, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn show(role: &str, session: &Session, context: &mut Context) -> Result<(), Error> {
     let client = session.client_with_timeout();
     let request = AuthRoleGetRequest { role: role.to_owned() };
     let answer = session.block_on(session.call("Auth/RoleGet", client.role_get(request)))?;
     context.show(&session.output, &RoleView { role, response: &answer })
 }
 
-fn list(args: &RoleArgs, context: &mut Context) -> Result<(), Failure> {
+fn list(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
     if !args.args.is_empty() {
-        return Err(Failure::args("role list command requires no arguments"));
+        return Err(Error::usage("role list command requires no arguments"));
     }
     let session = context.connect_for::<AuthRoleListResponse>()?;
     let client = session.client_with_timeout();
@@ -147,7 +147,7 @@ fn list(args: &RoleArgs, context: &mut Context) -> Result<(), Failure> {
     context.show(&session.output, &answer)
 }
 
-fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Failure> {
+fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Error> {
     // Like etcdctl, ignore any arguments after the end key.
     let [role, kind, keys @ ..] = &args.args[..] else { return Err(grant_arity()) };
     if keys.is_empty() {
@@ -158,11 +158,11 @@ fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Failure> {
         "READ" => Type::Read,
         "WRITE" => Type::Write,
         "READWRITE" => Type::Readwrite,
-        _ => return Err(Failure::args(format!("invalid permission type: {kind_text}"))),
+        _ => return Err(Error::usage(format!("invalid permission type: {kind_text}"))),
     };
     let (key, range_end) = range(keys, args.prefix, args.from_key)?;
     if keys[0].is_empty() {
-        warn_ignored(keys.get(1..2).unwrap_or_default(), context.mode);
+        warn_ignored(keys.get(1..2).unwrap_or_default(), context.behavior);
     }
     let role = text(role)?;
     let session = context.connect_for::<Note<'_, AuthRoleGrantPermissionResponse>>()?;
@@ -176,18 +176,18 @@ fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Failure> {
     context.show(&session.output, &Note { line, message: &answer })
 }
 
-fn grant_arity() -> Failure {
-    Failure::args(
+fn grant_arity() -> Error {
+    Error::usage(
         "role grant command requires role name, permission type, and key [endkey] as its argument",
     )
 }
 
-fn revoke(args: &RevokeArgs, context: &mut Context) -> Result<(), Failure> {
+fn revoke(args: &RevokeArgs, context: &mut Context) -> Result<(), Error> {
     let [role, keys @ ..] = &args.args[..] else { return Err(revoke_arity()) };
     let Some(typed) = keys.first() else { return Err(revoke_arity()) };
     let (key, range_end) = range(keys, args.prefix, args.from_key)?;
     if keys[0].is_empty() {
-        warn_ignored(keys.get(1..2).unwrap_or_default(), context.mode);
+        warn_ignored(keys.get(1..2).unwrap_or_default(), context.behavior);
     }
     let role = text(role)?;
     let session = context.connect_for::<Note<'_, AuthRoleRevokePermissionResponse, Vec<u8>>>()?;
@@ -215,34 +215,34 @@ fn revoked(role: &str, key: &[u8], end: &[u8]) -> Vec<u8> {
     }
 }
 
-fn revoke_arity() -> Failure {
-    Failure::args(
+fn revoke_arity() -> Error {
+    Error::usage(
         "role revoke-permission command requires role name and key [endkey] as its argument",
     )
 }
 
 /// Returns the key and range end of a permission. An empty key means the smallest key.
-fn range(keys: &[OsString], prefix: bool, from_key: bool) -> Result<(Vec<u8>, Vec<u8>), Failure> {
+fn range(keys: &[OsString], prefix: bool, from_key: bool) -> Result<(Vec<u8>, Vec<u8>), Error> {
     const BOTH: &str = "--from-key and --prefix flags are mutually exclusive";
     let key = keys[0].as_bytes();
     if key.is_empty() {
         if prefix && from_key {
-            return Err(Failure::args(BOTH));
+            return Err(Error::usage(BOTH));
         }
         // Like etcdctl, ignore an end key after an empty key.
         let end = if prefix || from_key { vec![0] } else { Vec::new() };
         return Ok((vec![0], end));
     }
     let end = match (keys.get(1), prefix, from_key) {
-        (None, true, true) => return Err(Failure::args(BOTH)),
+        (None, true, true) => return Err(Error::usage(BOTH)),
         (None, true, false) => prefix_end(key),
         (None, false, true) => vec![0],
         (None, false, false) => Vec::new(),
         (Some(_), true, _) => {
-            return Err(Failure::args("unexpected endkey argument with --prefix flag"));
+            return Err(Error::usage("unexpected endkey argument with --prefix flag"));
         }
         (Some(_), false, true) => {
-            return Err(Failure::args("unexpected endkey argument with --from-key flag"));
+            return Err(Error::usage("unexpected endkey argument with --from-key flag"));
         }
         (Some(end), false, false) => end.as_bytes().to_vec(),
     };

@@ -8,17 +8,17 @@ use std::time::Instant;
 use crate::backup::{RemoteFile, is_url};
 use crate::client::choice::{Candidate, Standing};
 use crate::client::snapshot::Compression;
-use crate::client::{self, Client, SaveError, Saved, Saving};
+use crate::client::{self, Client, SaveError, Saved, Saving, Status};
 use crate::cmd::analysis::choose_compression;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_error;
 use crate::cmd::compat::go_flags::GoDuration;
-use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::ctl::session::{Context, Session, runtime};
 use crate::cmd::input::environment;
-use crate::cmd::output::{humanize, write_stderr};
-use crate::cmd::{Exit, Mode, Progress};
+use crate::cmd::output::{humanize, write_stderr, write_stderr_line};
+use crate::cmd::{Error, Exit, Mode, Progress};
+use crate::diagnostic::Diagnostic;
 
 const EXAMPLES: &str = "  ekctl snapshot save backup.db
   ekctl snapshot save backup.db.zst --compress zstd
@@ -70,11 +70,9 @@ pub struct MovedArgs {
     pub args: Vec<OsString>,
 }
 
-fn moved(name: &str) -> Failure {
-    Failure::args(format!(
-        "`snapshot {name}` works on files, not on a cluster\nhint: run \
-         `ekutl snapshot {name}` with the same arguments"
-    ))
+fn moved(name: &str) -> Error {
+    Error::usage(format!("`snapshot {name}` works on files, not on a cluster"))
+        .hint(format!("run `ekutl snapshot {name}` with the same arguments"))
 }
 
 #[derive(Debug, clap::Args)]
@@ -89,7 +87,7 @@ pub struct SaveArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(args: &Snapshot, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(args: &Snapshot, context: &mut Context) -> Result<(), Error> {
     match &args.command {
         SnapshotCommand::Save(args) => save(args, context),
         SnapshotCommand::Status(_) => Err(moved("status")),
@@ -97,31 +95,30 @@ pub(crate) fn run(args: &Snapshot, context: &mut Context) -> Result<(), Failure>
     }
 }
 
-fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Failure> {
+fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Error> {
     let [path] = &args.args[..] else {
-        return Err(Failure::args("snapshot save expects one argument <filename>"));
+        return Err(Error::usage("snapshot save expects one argument <filename>"));
     };
     let compression =
         choose_compression(args.compress.as_deref(), Path::new(path), context.mode == Mode::Native)
-            .map_err(Failure::args)?;
+            .map_err(Error::usage)?;
     // etcdctl creates a file named "-".
     let to_stdout = path == "-" && context.mode == Mode::Native;
     if to_stdout && context.out.is_terminal() {
-        return Err(Failure::args(
-            "cannot write a snapshot to a terminal\nhint: redirect stdout, or give a file name",
-        ));
+        return Err(Error::usage("cannot write a snapshot to a terminal")
+            .hint("redirect stdout, or give a file name"));
     }
     if to_stdout && args.json {
-        return Err(Failure::args("--json cannot be used while the snapshot goes to stdout"));
+        return Err(Error::usage("--json cannot be used while the snapshot goes to stdout"));
     }
     let setup = context.configure()?;
     setup.check()?;
     let endpoints = &setup.globals.endpoints;
     let runtime = runtime()?;
-    let interrupted = |failure: Failure| failure.with_exit(Exit::Interrupted);
+    let interrupted = |failure: Error| failure.with_exit(Exit::Interrupted);
     if endpoints.len() != 1 && setup.mode == Mode::Compat {
         let list = endpoints.join(" ");
-        return Err(Failure::with(
+        return Err(Error::with(
             Exit::Interrupted,
             format!("snapshot must be requested to one selected node, not multiple [{list}]"),
         ));
@@ -138,9 +135,8 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Failure> {
     }
     if session.mode == Mode::Native && path.exists() && !path.is_file() {
         let path = path.display();
-        return Err(Failure::args(format!(
-            "{path}: not a regular file\nhint: give a file name, or - to write to stdout"
-        )));
+        return Err(Error::usage(format!("{path}: not a regular file"))
+            .hint("give a file name, or - to write to stdout"));
     }
     let Download { saved, warning } = if is_url(path) {
         save_to_url(&session, path, timed, compression)?
@@ -163,7 +159,7 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Failure> {
             writeln!(context.out, "Server version {}", saved.version)?;
         }
     }
-    if let (Some(error), Mode::Native) = (saved.unsynced, session.mode) {
+    if let Some(error) = saved.unsynced.filter(|_| session.behavior.warns) {
         write_stderr(&format!("note: a power loss may remove the file; cannot sync {error}\n"));
     }
     Ok(())
@@ -175,11 +171,11 @@ fn save_to_url(
     url: &Path,
     timed: bool,
     compression: Option<Compression>,
-) -> Result<Download, Failure> {
+) -> Result<Download, Error> {
     let remote = RemoteFile::new(url, &environment())?
-        .ok_or_else(|| Failure::args("the URL must name a file, as in s3://BUCKET/backup.db"))?;
+        .ok_or_else(|| Error::usage("the URL must name a file, as in s3://BUCKET/backup.db"))?;
     let directory = std::env::temp_dir();
-    let failed = |error| Failure::error(format!("cannot buffer the snapshot in TMPDIR: {error}"));
+    let failed = |error| Error::new(format!("cannot buffer the snapshot in TMPDIR: {error}"));
     let mut file = tempfile::tempfile_in(&directory).map_err(failed)?;
     let saved = download(session, url, timed, async |client, log| {
         client.stream_snapshot(&mut file, &directory, compression, |step| log.step(step)).await
@@ -202,10 +198,10 @@ fn download(
     path: &Path,
     timed: bool,
     mut fetch: impl AsyncFnMut(&Client, &Log<'_>) -> Result<Saved, SaveError>,
-) -> Result<Download, Failure> {
+) -> Result<Download, Error> {
     let client =
         if timed { session.client.within(session.timeout()) } else { session.client.clone() };
-    let failed = |error| Failure::with(Exit::Interrupted, explain(error, session.mode));
+    let failed = |error| explain(&error).with_exit(Exit::Interrupted);
     let sources = match session.mode {
         Mode::Compat => client.endpoints().into_iter().map(|endpoint| (endpoint, None)).collect(),
         Mode::Native => session
@@ -215,14 +211,22 @@ fn download(
     let mut refusal = None;
     for (endpoint, doubt) in &sources {
         let progress = Progress::start(session.mode, "downloading");
-        let log = Log { mode: session.mode, endpoint, path, began: Instant::now(), progress };
+        let log = Log {
+            is_enabled: session.behavior.logs_as_clientv3,
+            endpoint,
+            path,
+            began: Instant::now(),
+            progress,
+        };
         match session.block_on(fetch(&client.at(endpoint), &log)) {
             Ok(saved) => {
                 drop(log);
                 let warning =
                     doubt.as_ref().map(|doubt| format!("the snapshot may be outdated: {doubt}"));
                 if let Some(warning) = &warning {
-                    write_stderr(&format!("warning: {warning}\nhint: {OUTDATED_HINT}\n"));
+                    write_stderr_line(
+                        Diagnostic::new(format!("warning: {warning}")).hint(OUTDATED_HINT),
+                    );
                 }
                 return Ok(Download { saved, warning });
             }
@@ -235,7 +239,7 @@ fn download(
     }
     Err(match refusal {
         Some(error) => failed(SaveError::Refused(error)),
-        None => Failure::with(Exit::Interrupted, "no available endpoints"),
+        None => Error::with(Exit::Interrupted, "no available endpoints"),
     })
 }
 
@@ -266,37 +270,41 @@ async fn choose_sources(client: &Client) -> Result<Vec<(String, Option<String>)>
 }
 
 /// Formats the error. Under etcdctl's name, file errors have Go's form.
-fn explain(error: SaveError, mode: Mode) -> String {
-    match (&error, mode) {
-        (SaveError::Refused(error), Mode::Compat) => match error.status() {
-            Some(status) => format!("rpc error: code = {} desc = {}", status.code, status.message),
-            None => words(error, mode),
+fn explain(error: &SaveError) -> Error {
+    match error {
+        SaveError::Refused(error) => match error.status() {
+            Some(Status { code, message, .. }) => Error::from(error)
+                .with_compat_text(format!("rpc error: code = {code} desc = {message}")),
+            None => error.into(),
         },
-        (SaveError::Refused(error), Mode::Native) => words(error, mode),
-        // A download changes nothing, so omit the outcome.
-        (SaveError::Broken(client::Error::Lost { failure, .. }), Mode::Native) => {
-            format!("could not write snapshot: {failure}")
+        SaveError::Broken(error) => match error {
+            // A download changes nothing, so omit the outcome.
+            client::Error::Lost { failure, .. } => {
+                Error::new(failure).with_compat_text(error.upstream_text())
+            }
+            _ => error.into(),
         }
-        (SaveError::Broken(error), _) => {
-            format!("could not write snapshot: {}", words(error, mode))
-        }
-        (SaveError::Create { part, source }, Mode::Compat) => {
+        .map_text(|text| format!("could not write snapshot: {text}")),
+        SaveError::Create { part, source } => {
             let part = part.display();
-            format!("could not open {part} (open {part}: {})", go_error(source))
+            let text = format!("could not open {part} (open {part}: {})", go_error(source));
+            Error::new(error).with_compat_text(text)
         }
-        (SaveError::Rename { part, path, source }, Mode::Compat) => {
+        SaveError::Rename { part, path, source } => {
             // Go reports "file exists" if the target is a directory.
-            let error = if path.is_dir() { "file exists".to_owned() } else { go_error(source) };
-            let (part, path) = (part.display(), path.display());
-            format!("could not rename {part} to {path} (rename {part} {path}: {error})")
+            let cause = if path.is_dir() { "file exists".to_owned() } else { go_error(source) };
+            let part = part.display();
+            let path = path.display();
+            let text = format!("could not rename {part} to {path} (rename {part} {path}: {cause})");
+            Error::new(error).with_compat_text(text)
         }
-        _ => error.to_string(),
+        _ => Error::new(error),
     }
 }
 
 /// The log lines that etcdctl prints during a download, or the progress bar of native mode.
 struct Log<'a> {
-    mode: Mode,
+    is_enabled: bool,
     endpoint: &'a str,
     path: &'a Path,
     began: Instant,
@@ -312,7 +320,7 @@ impl Log<'_> {
         msg: &str,
         fields: &[(&str, Field<'_>)],
     ) {
-        if self.mode == Mode::Compat {
+        if self.is_enabled {
             LogLine { level, logger, caller, msg, fields }.write();
         }
     }

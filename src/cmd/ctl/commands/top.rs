@@ -8,12 +8,11 @@ use serde_json::json;
 
 use super::export::explain;
 use crate::analysis::Query;
-use crate::cmd::Progress;
 use crate::cmd::analysis::{LiveTop, QueryArgs, SummaryFormat, note, tables};
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::args::Stop;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::{Error, Progress};
 use crate::ops::analysis::watch_writes;
 
 #[derive(Debug, clap::Args)]
@@ -33,10 +32,10 @@ pub struct TopArgs {
     args: Vec<OsString>,
 }
 
-pub(in crate::cmd::ctl) fn run(args: &TopArgs, context: &mut Context) -> Result<(), Failure> {
-    let (query, _) = args.query.query(&args.args, 0).map_err(Failure::args)?;
+pub(in crate::cmd::ctl) fn run(args: &TopArgs, context: &mut Context) -> Result<(), Error> {
+    let (query, _) = args.query.query(&args.args, 0).map_err(Error::usage)?;
     if args.watch.is_some_and(|duration| duration.wait().is_zero()) {
-        return Err(Failure::args("--watch must be a positive duration, such as 30s"));
+        return Err(Error::usage("--watch must be a positive duration, such as 30s"));
     }
     let session = context.connect()?;
     let format = SummaryFormat::of(session.output.format)?;
@@ -56,7 +55,7 @@ fn show_rates(
     format: SummaryFormat,
     session: &Session,
     context: &mut Context,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     if io::stderr().is_terminal() {
         let duration = humantime::format_duration(duration);
         note(format_args!(
@@ -67,7 +66,7 @@ fn show_rates(
     let wait = async {
         let (start, mut stop) = (Instant::now(), Stop::listen()?);
         let _ = tokio::time::timeout(duration, stop.wanted()).await;
-        Ok::<_, Failure>(start.elapsed().as_secs_f64())
+        Ok::<_, Error>(start.elapsed().as_secs_f64())
     };
     let watched = session.block_on(watch_writes(&session.client_with_timeout(), query, wait));
     drop(progress);

@@ -1,7 +1,7 @@
 //! `tree`: shows keys as a directory tree.
 
+use crate::cmd::Error;
 use crate::cmd::analysis::{Tree, TreeFlags};
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
 
 #[derive(Debug, clap::Args)]
@@ -10,8 +10,8 @@ pub struct TreeArgs {
     flags: TreeFlags,
 }
 
-pub(crate) fn run(TreeArgs { flags }: &TreeArgs, context: &mut Context) -> Result<(), Failure> {
-    let (selector, _) = flags.selector(0).map_err(Failure::args)?;
+pub(crate) fn run(TreeArgs { flags }: &TreeArgs, context: &mut Context) -> Result<(), Error> {
+    let (selector, _) = flags.selector(0).map_err(Error::usage)?;
     let session = context.connect_for::<Tree>()?;
     let source = session.source(&selector, flags.revision())?;
     let tree =

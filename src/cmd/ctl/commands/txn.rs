@@ -6,12 +6,11 @@ use std::io::{self, IsTerminal, Read, Write};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
 use crate::cmd::compat::cobra::NATIVE_ONLY;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::parse::txn_file;
 use crate::cmd::ctl::parse::txn_lines::TxnReader;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::write_stderr;
-use crate::cmd::{Exit, Mode, config};
+use crate::cmd::{Error, Exit, Mode, config};
 use crate::pb::etcdserverpb::TxnResponse;
 
 #[derive(Debug, clap::Args)]
@@ -62,16 +61,16 @@ impl Read for Stdin {
 }
 
 /// Runs the transaction in a file. The file is validated before connecting.
-fn from_file(file: &OsStr, interactive: bool, context: &mut Context) -> Result<(), Failure> {
+fn from_file(file: &OsStr, interactive: bool, context: &mut Context) -> Result<(), Error> {
     if interactive {
-        return Err(Failure::args("--file and --interactive cannot be used together"));
+        return Err(Error::usage("--file and --interactive cannot be used together"));
     }
     if file == "-" && io::stdin().is_terminal() {
         write_stderr("Type the transaction as YAML or JSON, then press Ctrl-D.\n");
     }
-    let text = config::text_of(file).map_err(|error| Failure::with(Exit::InvalidInput, error))?;
+    let text = config::text_of(file).map_err(|error| Error::with(Exit::InvalidInput, error))?;
     let request = txn_file::parse(&text).map_err(|error| {
-        Failure::with(Exit::InvalidInput, format!("{}: {error}", file.to_string_lossy()))
+        Error::with(Exit::InvalidInput, format!("{}: {error}", file.to_string_lossy()))
     })?;
     let session = context.connect_for::<TxnResponse>()?;
     let client = session.client_with_timeout();
@@ -79,9 +78,9 @@ fn from_file(file: &OsStr, interactive: bool, context: &mut Context) -> Result<(
     context.show(&session.output, &response)
 }
 
-pub(crate) fn run(args: &TxnArgs, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(args: &TxnArgs, context: &mut Context) -> Result<(), Error> {
     if !args.args.is_empty() {
-        return Err(Failure::args("txn command does not accept argument"));
+        return Err(Error::usage("txn command does not accept argument"));
     }
     if let Some(file) = &args.file {
         return from_file(file, args.interactive, context);

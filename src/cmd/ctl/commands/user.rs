@@ -5,11 +5,11 @@ use std::io::{self, Read, Write};
 
 use super::role;
 use crate::cmd::ctl::args::text;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::permission::UserView;
-use crate::cmd::output::{Note, write_stderr};
-use crate::cmd::{Mode, password};
+use crate::cmd::output::{Note, write_stderr_line};
+use crate::cmd::{Error, Mode, password};
+use crate::diagnostic::Diagnostic;
 use crate::pb::authpb::UserAddOptions;
 use crate::pb::etcdserverpb::{
     AuthUserAddRequest, AuthUserAddResponse, AuthUserChangePasswordRequest,
@@ -97,7 +97,7 @@ pub struct PasswdArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(command: &UserCommand, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(command: &UserCommand, context: &mut Context) -> Result<(), Error> {
     match command {
         UserCommand::Add(args) => add(args, context),
         UserCommand::Delete(args) => delete(args, context),
@@ -109,16 +109,16 @@ pub(crate) fn run(command: &UserCommand, context: &mut Context) -> Result<(), Fa
     }
 }
 
-fn name(args: &[OsString], command: &str) -> Result<String, Failure> {
+fn name(args: &[OsString], command: &str) -> Result<String, Error> {
     match args {
         [name] => text(name),
         _ => {
-            Err(Failure::args(format!("user {command} command requires user name as its argument")))
+            Err(Error::usage(format!("user {command} command requires user name as its argument")))
         }
     }
 }
 
-fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Failure> {
+fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Error> {
     let given = name(&args.args, "add")?;
     let (name, password) = if args.no_password {
         (given, String::new())
@@ -126,7 +126,7 @@ fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Failure> {
         (given, args.new_user_password.clone())
     } else if let Some((name, password)) = given.split_once(':') {
         if name.is_empty() {
-            return Err(Failure::args("empty user name is not allowed"));
+            return Err(Error::usage("empty user name is not allowed"));
         }
         (name.to_owned(), password.to_owned())
     } else {
@@ -148,10 +148,10 @@ fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Failure> {
 }
 
 /// Prompts twice for a password, or reads the first word of stdin.
-fn read_password(name: &str, interactive: bool, context: &mut Context) -> Result<String, Failure> {
+fn read_password(name: &str, interactive: bool, context: &mut Context) -> Result<String, Error> {
     if !interactive {
         let unreadable =
-            |error: io::Error| Failure::args(format!("failed to read the password: {error}"));
+            |error: io::Error| Error::usage(format!("failed to read the password: {error}"));
         if context.mode == Mode::Compat {
             return first_word(&mut password::unbuffered_stdin().map_err(unreadable)?)
                 .map_err(unreadable);
@@ -159,27 +159,28 @@ fn read_password(name: &str, interactive: bool, context: &mut Context) -> Result
         let line = password::ask("", &mut io::sink()).map_err(unreadable)?;
         let word = first_word(&mut &line[..]).map_err(unreadable)?;
         if word.len() < line.len() {
-            write_stderr(
-                "warning: only the first word of stdin is used as the password\n\
-                 hint: omit --interactive=false to set a password that contains spaces\n",
+            write_stderr_line(
+                Diagnostic::new("warning: only the first word of stdin is used as the password")
+                    .hint("omit --interactive=false to set a password that contains spaces"),
             );
         }
         return Ok(word);
     }
     let asked = context.ask(&format!("Password of {name}: ")).map_err(unasked)?;
     if asked.is_empty() {
-        return Err(Failure::args("empty password"));
+        return Err(Error::usage("empty password"));
     }
     let again = context.ask(&format!("Type password of {name} again for confirmation: "));
     if again.map_err(unasked)? != asked {
-        return Err(Failure::args("given passwords are different"));
+        return Err(Error::usage("given passwords are different"));
     }
     Ok(asked)
 }
 
-fn unasked(failure: Failure) -> Failure {
-    let words = |text| format!("failed to ask password: {text}");
-    failure.with_exit(crate::cmd::Exit::BadArgs).map_message(words)
+fn unasked(failure: Error) -> Error {
+    failure
+        .with_exit(crate::cmd::Exit::BadArgs)
+        .map_text(|text| format!("failed to ask password: {text}"))
 }
 
 /// Reads a word as Go's `Scanf("%s")` does. It skips leading spaces, but not newlines.
@@ -198,7 +199,7 @@ fn first_word(input: &mut impl Read) -> io::Result<String> {
     String::from_utf8(word).map_err(|_| io::Error::other("it is not UTF-8"))
 }
 
-fn delete(args: &UserArgs, context: &mut Context) -> Result<(), Failure> {
+fn delete(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
     let name = name(&args.args, "delete")?;
     let session = context.connect_for::<Note<'_, AuthUserDeleteResponse>>()?;
     let client = session.client_with_timeout();
@@ -209,7 +210,7 @@ fn delete(args: &UserArgs, context: &mut Context) -> Result<(), Failure> {
     context.show(&session.output, &Note { line, message: &answer })
 }
 
-fn get(args: &UserGetArgs, context: &mut Context) -> Result<(), Failure> {
+fn get(args: &UserGetArgs, context: &mut Context) -> Result<(), Error> {
     let name = name(&args.args, "get")?;
     let session = if args.detail {
         context.connect_for::<role::RoleView<'_>>()?
@@ -232,9 +233,9 @@ fn get(args: &UserGetArgs, context: &mut Context) -> Result<(), Failure> {
     Ok(())
 }
 
-fn list(args: &UserArgs, context: &mut Context) -> Result<(), Failure> {
+fn list(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
     if !args.args.is_empty() {
-        return Err(Failure::args("user list command requires no arguments"));
+        return Err(Error::usage("user list command requires no arguments"));
     }
     let session = context.connect_for::<AuthUserListResponse>()?;
     let client = session.client_with_timeout();
@@ -242,7 +243,7 @@ fn list(args: &UserArgs, context: &mut Context) -> Result<(), Failure> {
     context.show(&session.output, &answer)
 }
 
-fn passwd(args: &PasswdArgs, context: &mut Context) -> Result<(), Failure> {
+fn passwd(args: &PasswdArgs, context: &mut Context) -> Result<(), Error> {
     let name = name(&args.args, "passwd")?;
     let password = read_password(&name, args.interactive, context)?;
     let session = context.connect_for::<Note<'_, AuthUserChangePasswordResponse>>()?;
@@ -253,9 +254,9 @@ fn passwd(args: &PasswdArgs, context: &mut Context) -> Result<(), Failure> {
     context.show(&session.output, &Note { line: "Password updated".to_owned(), message: &answer })
 }
 
-fn grant(args: &UserArgs, context: &mut Context) -> Result<(), Failure> {
+fn grant(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
     let [user, role] = &args.args[..] else {
-        return Err(Failure::args(
+        return Err(Error::usage(
             "user grant command requires user name and role name as its argument",
         ));
     };
@@ -269,9 +270,9 @@ fn grant(args: &UserArgs, context: &mut Context) -> Result<(), Failure> {
     context.show(&session.output, &Note { line, message: &answer })
 }
 
-fn revoke(args: &UserArgs, context: &mut Context) -> Result<(), Failure> {
+fn revoke(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
     let [user, role] = &args.args[..] else {
-        return Err(Failure::args(
+        return Err(Error::usage(
             "user revoke-role requires user name and role name as its argument",
         ));
     };

@@ -12,19 +12,19 @@ use std::time::Duration;
 use tokio::sync::{Notify, mpsc};
 use tokio::task::JoinSet;
 
+use super::endpoint::print_under;
 use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source};
 use crate::client::{Client, WatchError};
 use crate::cmd::analysis::{KubernetesArgs, ObjectArgs, warn_empty};
 use crate::cmd::compat::cobra::{self, NATIVE_ONLY};
 use crate::cmd::compat::go_flags::quoted;
-use crate::cmd::config;
 use crate::cmd::ctl::args::warn_ignored;
-use crate::cmd::ctl::failure::{Failure, bracketed, words};
 use crate::cmd::ctl::parse::split;
 use crate::cmd::ctl::parse::watch_args::{self, Named, Split};
-use crate::cmd::ctl::session::{Context, Session, diagnose_no_leader};
+use crate::cmd::ctl::session::{Behavior, Context, Session, diagnose_no_leader};
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::output::{Format, write_stderr};
+use crate::cmd::{Error, config};
 use crate::cmd::{Exit, Mode};
 use crate::ops::analysis::enclosing_range;
 use crate::pb::errors;
@@ -84,31 +84,31 @@ const LEADER_PROBE_INTERVAL: Duration = Duration::from_secs(30);
 const KEY: &str = "ETCDCTL_WATCH_KEY";
 const RANGE_END: &str = "ETCDCTL_WATCH_RANGE_END";
 
-pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Error> {
     let named = Named { key: config::variable(KEY), range_end: config::variable(RANGE_END) };
     if let (None, Some(end)) = (&named.key, &named.range_end) {
         let end = quoted(end.as_bytes());
-        return Err(Failure::args(format!("{KEY} is empty but got {RANGE_END}={end}")));
+        return Err(Error::usage(format!("{KEY} is empty but got {RANGE_END}={end}")));
     }
     args.check()?;
     if args.interactive {
-        warn_ignored(&args.args, context.mode);
+        warn_ignored(&args.args, context.behavior);
         return interactive(args, &named, context);
     }
     // Use a fixed program name, so that it cannot be mistaken for the `watch` command.
     let argv: Vec<OsString> =
         std::iter::once(OsString::from("etcdctl")).chain(context.words.iter().cloned()).collect();
     let (keys, command) =
-        watch_args::of_command(&argv, &args.args, &named).map_err(Failure::args)?;
+        watch_args::of_command(&argv, &args.args, &named).map_err(Error::usage)?;
     let keys = args.keys(keys, &command, &named, context.mode);
-    let selector = args.objects.selector(&keys, args.prefix, false).map_err(Failure::args)?;
+    let selector = args.objects.selector(&keys, args.prefix, false).map_err(Error::usage)?;
     let session = connect(args, context)?;
     let request = match &selector {
         Some(selector) => {
             context.kubernetes = context.kubernetes.take().map(|it| it.under(selector.root()));
             args.request_for(selector, &session)?
         }
-        None => args.request(&keys).map_err(Failure::args)?,
+        None => args.request(&keys).map_err(Error::usage)?,
     };
     let end = session.block_on(async {
         let mut watches = Watches::new(context.kubernetes.is_some());
@@ -120,7 +120,7 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure
                 never = &mut monitor => match never {},
             };
             if let Some(end) = printed {
-                return Ok::<_, Failure>(end);
+                return Ok::<_, Error>(end);
             }
         }
     })?;
@@ -128,12 +128,12 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure
         return Ok(());
     }
     if end == End::CanceledByServer || session.mode == Mode::Compat {
-        return Err(Failure::with(Exit::Interrupted, "watch is canceled by the server"));
+        return Err(Error::with(Exit::Interrupted, "watch is canceled by the server"));
     }
-    Err(Failure::Quiet(Exit::Error))
+    Err(Error::reported(Exit::Error))
 }
 
-fn connect(args: &WatchArgs, context: &mut Context) -> Result<Session, Failure> {
+fn connect(args: &WatchArgs, context: &mut Context) -> Result<Session, Error> {
     context.allow_kubernetes_formats();
     let setup = context.configure_knowing(&[KEY, RANGE_END])?;
     context.select_kubernetes_printer(&args.kubernetes, &setup)?;
@@ -142,17 +142,17 @@ fn connect(args: &WatchArgs, context: &mut Context) -> Result<Session, Failure> 
 }
 
 impl WatchArgs {
-    fn check(&self) -> Result<(), Failure> {
+    fn check(&self) -> Result<(), Error> {
         if self.interactive && (self.initial || self.count.is_some() || self.objects.is_set()) {
-            return Err(Failure::args(
+            return Err(Error::usage(
                 "--initial, --count, --namespace and --resource cannot be used with --interactive",
             ));
         }
         if self.initial && self.rev != 0 {
-            return Err(Failure::args("--initial cannot be used with --rev"));
+            return Err(Error::usage("--initial cannot be used with --rev"));
         }
         if self.count == Some(0) {
-            return Err(Failure::args("--count must be at least 1"));
+            return Err(Error::usage("--count must be at least 1"));
         }
         Ok(())
     }
@@ -162,7 +162,7 @@ impl WatchArgs {
         &self,
         selector: &Selector,
         session: &Session,
-    ) -> Result<WatchCreateRequest, Failure> {
+    ) -> Result<WatchCreateRequest, Error> {
         let source = session.source(selector, 0)?;
         let first = source
             .scan(selector, Fetch::Keys, NO_PROGRESS)
@@ -197,7 +197,7 @@ impl WatchArgs {
         }
         let keys = named.before(&self.args[..self.args.len().saturating_sub(command.len())]);
         if keys.len() > 2 {
-            warn_ignored(&keys[1..], mode);
+            warn_ignored(&keys[1..], Behavior::of(mode));
         }
         keys
     }
@@ -290,7 +290,7 @@ impl Watches {
         &mut self,
         session: &Session,
         context: &mut Context,
-    ) -> Result<Option<End>, Failure> {
+    ) -> Result<Option<End>, Error> {
         tokio::select! {
             biased;
             Some(Message { response, printed }) = self.messages.recv() => {
@@ -308,7 +308,7 @@ impl Watches {
                 Ok(Stop::Counted) => Ok(Some(End::Counted)),
                 Ok(Stop::CommandFailed(text)) => {
                     write_stderr(&text);
-                    Err(Failure::Quiet(Exit::Error))
+                    Err(Error::reported(Exit::Error))
                 }
                 _ => Ok(None),
             },
@@ -320,7 +320,7 @@ impl Watches {
 /// In native mode, warns when no reachable endpoint has a leader. Without the warning, a stalled
 /// watch looks like an idle one.
 async fn monitor_leader(session: &Session) -> Infallible {
-    if session.mode == Mode::Compat {
+    if !session.behavior.checks_leader {
         return std::future::pending().await;
     }
     let (mut pause, mut has_warned) = (session.timeout().max(Duration::from_millis(1)), false);
@@ -347,17 +347,17 @@ fn print(
     response: Result<WatchResponse, WatchError>,
     session: &Session,
     context: &mut Context,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     let response = match response {
         Ok(response) => response,
         Err(error) => {
             context.out.flush()?;
-            let why = reason(&error, session.mode);
+            let why = reason(&error);
             if let (WatchError::Failed(_), Mode::Native) = (&error, session.mode) {
-                write_stderr(&format!("Error: {}\n", bracketed("watch failed", &why)));
+                why.under("watch failed").report(session.mode);
                 return Ok(());
             }
-            write_stderr(&format!("{}\n", bracketed("watch was canceled", &why)));
+            print_under("watch was canceled", &why, session.mode);
             match error {
                 // For a rejected watch, clientv3 reports only that it was canceled.
                 WatchError::Canceled { reply, .. }
@@ -395,21 +395,20 @@ fn print(
     context.show(&session.output, &response)
 }
 
-fn reason(error: &WatchError, mode: Mode) -> String {
-    match (error, mode) {
-        (WatchError::Compacted { .. }, Mode::Compat) => errors::COMPACTED.to_owned(),
-        // Use the server's text, which already includes the status code of a rejection.
-        (WatchError::Canceled { reply, .. }, Mode::Compat) if !reply.cancel_reason.is_empty() => {
-            reply.cancel_reason.clone()
+fn reason(error: &WatchError) -> Error {
+    match error {
+        WatchError::Compacted { .. } => {
+            Error::new(error).with_compat_text(errors::COMPACTED.to_owned())
         }
-        (WatchError::Canceled { status, .. }, _) => status.message.clone(),
-        (WatchError::Failed(error), _) => words(error, mode),
-        (WatchError::Compacted { .. }, Mode::Native) => error.to_string(),
+        // The server's text already includes the status code of a rejection.
+        WatchError::Canceled { reply, status } => Error::new(&status.message)
+            .with_compat_text(Some(reply.cancel_reason.clone()).filter(|text| !text.is_empty())),
+        WatchError::Failed(error) => error.into(),
     }
 }
 
 /// Reads watch commands from stdin, one per line, until the input ends.
-fn interactive(args: &WatchArgs, named: &Named, context: &mut Context) -> Result<(), Failure> {
+fn interactive(args: &WatchArgs, named: &Named, context: &mut Context) -> Result<(), Error> {
     let session = connect(args, context)?;
     let mut lines = lines()?;
     session.block_on(async {
@@ -420,7 +419,7 @@ fn interactive(args: &WatchArgs, named: &Named, context: &mut Context) -> Result
                 line = lines.recv() => {
                     let Some(line) = line else {
                         let text = "error reading watch request line: EOF";
-                        return Err(Failure::with(Exit::InvalidInput, text));
+                        return Err(Error::with(Exit::InvalidInput, text));
                     };
                     run_line(config::strip_bom(&line), named, &session, &mut watches)?;
                 }
@@ -432,7 +431,7 @@ fn interactive(args: &WatchArgs, named: &Named, context: &mut Context) -> Result
 }
 
 /// Reads lines from stdin on another thread, because reads can block.
-fn lines() -> Result<mpsc::Receiver<Vec<u8>>, Failure> {
+fn lines() -> Result<mpsc::Receiver<Vec<u8>>, Error> {
     let (sender, lines) = mpsc::channel(1);
     let read = move || {
         let mut stdin = std::io::stdin().lock();
@@ -449,8 +448,7 @@ fn lines() -> Result<mpsc::Receiver<Vec<u8>>, Failure> {
         }
     };
     let thread = std::thread::Builder::new().spawn(read);
-    thread
-        .map_err(|error| Failure::error(format!("cannot start a thread to read stdin: {error}")))?;
+    thread.map_err(|error| Error::new(format!("cannot start a thread to read stdin: {error}")))?;
     Ok(lines)
 }
 
@@ -460,9 +458,9 @@ fn run_line(
     named: &Named,
     session: &Session,
     watches: &mut Watches,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     let shown = String::from_utf8_lossy(line);
-    let words = split::words(line).map_err(|error| Failure::with(Exit::InvalidInput, error))?;
+    let words = split::words(line).map_err(|error| Error::with(Exit::InvalidInput, error))?;
     match words.first().map(|word| word.as_bytes()) {
         None => write_stderr(&format!("Invalid command: {shown} (watch and progress supported)\n")),
         Some(b"watch") if words.len() < 2 && named.key.is_none() => {
@@ -471,7 +469,7 @@ fn run_line(
             ));
         }
         Some(b"watch") => {
-            let (args, (keys, command)) = typed(&words[1..], named).map_err(Failure::args)?;
+            let (args, (keys, command)) = typed(&words[1..], named).map_err(Error::usage)?;
             match args.request(&args.keys(keys, &command, named, session.mode)) {
                 Ok(request) => watches.start(&session.client, request, None, command, &args),
                 Err(error) => write_stderr(&format!("Invalid command {shown} ({error})\n")),

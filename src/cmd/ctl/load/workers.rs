@@ -9,6 +9,8 @@ use tokio::task::LocalSet;
 
 use super::{Samples, Turns};
 use crate::client::{self, Client};
+use crate::cmd::output::write_stderr_line;
+use crate::diagnostic::Diagnostic;
 
 /// Runs one worker per client until `turns` is exhausted. Must be called inside a `LocalSet`.
 pub(in crate::cmd::ctl) async fn drive<F>(
@@ -57,9 +59,11 @@ pub(in crate::cmd::ctl) fn raise_open_file_limit(connections: usize) {
     if setrlimit(Resource::Nofile, Rlimit { current: Some(raised), ..limit }).is_err()
         || raised < needed
     {
-        crate::cmd::output::write_stderr(&format!(
-            "warning: {connections} connections may exceed the limit on open files\n\
-             hint: raise it with `ulimit -n {needed}`\n"
-        ));
+        write_stderr_line(
+            Diagnostic::new(format!(
+                "warning: {connections} connections may exceed the limit on open files"
+            ))
+            .hint(format!("raise it with `ulimit -n {needed}`")),
+        );
     }
 }

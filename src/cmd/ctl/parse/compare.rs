@@ -4,8 +4,7 @@
 
 use super::split::unquote;
 use crate::cmd::compat::go_flags::{self, quoted};
-use crate::cmd::ctl::failure::Failure;
-use crate::cmd::{Exit, Mode};
+use crate::cmd::{Error, Exit, Mode};
 use crate::pb::etcdserverpb::Compare;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 
@@ -18,15 +17,15 @@ pub(crate) enum CompareError {
 }
 
 impl CompareError {
-    pub(crate) fn failure(self, mode: Mode) -> Failure {
+    pub(crate) fn failure(self, mode: Mode) -> Error {
         match (self, mode) {
-            (Self::Line(text), _) => Failure::with(Exit::InvalidInput, text)
-                .hint(mode, r#"quote the key and the value, as in version("key") = "0""#),
+            (Self::Line(text), _) => Error::with(Exit::InvalidInput, text)
+                .hint(r#"quote the key and the value, as in version("key") = "0""#),
             (Self::Operator { .. }, Mode::Compat) => {
                 crate::cmd::output::write_stderr("panic: Unknown result op\n");
-                Failure::Quiet(Exit::BadConnection)
+                Error::reported(Exit::BadConnection)
             }
-            (Self::Operator { line, operator }, Mode::Native) => Failure::with(
+            (Self::Operator { line, operator }, Mode::Native) => Error::with(
                 Exit::InvalidInput,
                 format!(
                     "malformed comparison: {line} (unknown operator {operator}; use =, !=, > or <)"
@@ -97,21 +96,20 @@ fn scan(text: &[u8]) -> Scanned {
 }
 
 /// Parses a comparison. Native mode rejects text after it, other than a `#` comment.
-pub(crate) fn parse_in(line: &[u8], mode: Mode) -> Result<Compare, Failure> {
-    const HINT: &str = "hint: write one comparison per line, such as value(\"key\") = \"text\", \
+pub(crate) fn parse_in(line: &[u8], mode: Mode) -> Result<Compare, Error> {
+    const HINT: &str = "write one comparison per line, such as value(\"key\") = \"text\", \
                         and a blank line before the requests";
     let parsed = parse(line).map_err(|wrong| wrong.failure(mode));
     if mode == Mode::Compat {
         return parsed;
     }
-    let compare =
-        parsed.map_err(|failure| failure.map_message(|text| format!("{text}\n{HINT}")))?;
+    let compare = parsed.map_err(|failure| failure.hint(HINT))?;
     let rest = scan(line.splitn(2, |byte| *byte == b'(').last().unwrap_or_default()).rest;
     if rest.is_empty() || rest.starts_with(b"#") {
         return Ok(compare);
     }
-    let text = format!("unexpected text {} after the comparison\n{HINT}", quoted(&rest));
-    Err(Failure::with(Exit::InvalidInput, text))
+    let text = format!("unexpected text {} after the comparison", quoted(&rest));
+    Err(Error::with(Exit::InvalidInput, text).hint(HINT))
 }
 
 /// Parses a trimmed line.

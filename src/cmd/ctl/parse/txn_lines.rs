@@ -6,18 +6,18 @@
 use std::io::{self, BufRead, BufReader, Read};
 
 use super::{compare, split, txn_file};
-use crate::cmd::compat::cobra::{self, Style};
+use crate::cmd::compat::cobra::{self, FlagError, Style, UsageError};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::config::strip_bom;
 use crate::cmd::ctl::args::ignored_message;
 use crate::cmd::ctl::commands::{del, get, put};
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::output::write_stderr;
-use crate::cmd::{Exit, Mode};
+use crate::cmd::{Error, Exit, Mode};
+use crate::diagnostic::Diagnostic;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{RequestOp, TxnRequest};
 
-const LAYOUT_HINT: &str = "hint: write the comparisons, the success requests and the failure \
+const LAYOUT_HINT: &str = "write the comparisons, the success requests and the failure \
                            requests, with exactly one blank line after each section";
 
 /// etcdctl's buffer size. There, a `put` without a value reads the input beyond the buffer.
@@ -89,7 +89,7 @@ impl<R: Read> TxnReader<R> {
     pub(crate) fn read(
         &mut self,
         mut prompt: impl FnMut(&str) -> io::Result<()>,
-    ) -> Result<TxnRequest, Failure> {
+    ) -> Result<TxnRequest, Error> {
         prompt("compares:")?;
         let compare = self.section(|reader, line| compare::parse_in(line, reader.mode))?;
         prompt("success requests (get, put, del):")?;
@@ -99,7 +99,7 @@ impl<R: Read> TxnReader<R> {
         if self.mode == Mode::Native && success.is_empty() {
             // Only the last blank line may be missing from a transaction without requests.
             if failure.is_empty() && self.line_number < compare.len() + 2 {
-                return Err(invalid(format!("the input ended before any request\n{LAYOUT_HINT}")));
+                return Err(invalid("the input ended before any request").hint(LAYOUT_HINT));
             }
             if !failure.is_empty() && !self.terminal {
                 self.warnings.push(
@@ -112,14 +112,15 @@ impl<R: Read> TxnReader<R> {
     }
 
     /// Fails if anything but blank lines follows the transaction.
-    pub(crate) fn expect_end(&mut self) -> Result<(), Failure> {
+    pub(crate) fn expect_end(&mut self) -> Result<(), Error> {
         while !self.at_end {
             if let Some(line) = self.next_line()? {
                 return Err(invalid(format!(
-                    "line {}: {} follows the end of the transaction; nothing was run\n{LAYOUT_HINT}",
+                    "line {}: {} follows the end of the transaction; nothing was run",
                     self.line_number,
                     quoted(&line)
-                )));
+                ))
+                .hint(LAYOUT_HINT));
             }
         }
         Ok(())
@@ -127,14 +128,14 @@ impl<R: Read> TxnReader<R> {
 
     fn section<T>(
         &mut self,
-        parse: impl Fn(&mut Self, &[u8]) -> Result<T, Failure>,
-    ) -> Result<Vec<T>, Failure> {
+        parse: impl Fn(&mut Self, &[u8]) -> Result<T, Error>,
+    ) -> Result<Vec<T>, Error> {
         let mut items = Vec::new();
         while let Some(line) = self.next_line()? {
             items.push(parse(self, &line).map_err(|failure| match self.mode {
                 Mode::Compat => failure,
                 Mode::Native => {
-                    failure.map_message(|text| format!("line {}: {text}", self.line_number))
+                    failure.map_text(|text| format!("line {}: {text}", self.line_number))
                 }
             })?);
         }
@@ -142,7 +143,7 @@ impl<R: Read> TxnReader<R> {
     }
 
     /// Returns the next line, trimmed, or `None` at the end of a section.
-    fn next_line(&mut self) -> Result<Option<Vec<u8>>, Failure> {
+    fn next_line(&mut self) -> Result<Option<Vec<u8>>, Error> {
         let mut line = Vec::new();
         self.input.read_until(b'\n', &mut line).map_err(|error| invalid(error.to_string()))?;
         self.line_number += usize::from(!line.is_empty());
@@ -150,10 +151,10 @@ impl<R: Read> TxnReader<R> {
         let text = match self.mode {
             Mode::Compat if self.at_end => return Err(invalid("EOF")),
             Mode::Native if self.at_end && self.terminal => {
-                return Err(invalid(format!("the transaction was canceled\n{LAYOUT_HINT}")));
+                return Err(invalid("the transaction was canceled").hint(LAYOUT_HINT));
             }
             Mode::Native if matches!(line[..], [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) => {
-                return Err(invalid("the input is UTF-16\nhint: save it as UTF-8"));
+                return Err(invalid("the input is UTF-16").hint("save it as UTF-8"));
             }
             Mode::Native => split::trim(strip_bom(&line)),
             Mode::Compat => split::trim(&line),
@@ -161,7 +162,7 @@ impl<R: Read> TxnReader<R> {
         Ok((!text.is_empty()).then(|| text.to_vec()))
     }
 
-    fn request(&mut self, line: &[u8]) -> Result<RequestOp, Failure> {
+    fn request(&mut self, line: &[u8]) -> Result<RequestOp, Error> {
         let request = match self.mode {
             Mode::Compat => self.compatible_request(line)?,
             Mode::Native => self.native_request(line)?,
@@ -169,7 +170,7 @@ impl<R: Read> TxnReader<R> {
         Ok(RequestOp { request: Some(request) })
     }
 
-    fn compatible_request(&mut self, line: &[u8]) -> Result<Request, Failure> {
+    fn compatible_request(&mut self, line: &[u8]) -> Result<Request, Error> {
         let words = split::words(line).map_err(invalid)?;
         let text = String::from_utf8_lossy(line);
         if words.len() < 2 {
@@ -177,7 +178,7 @@ impl<R: Read> TxnReader<R> {
         }
         // `--help` is an error too. etcdctl prints the help and hangs.
         let parsed = cobra::parse::<Line>(&words, Mode::Compat, &STYLE).map_err(|usage| {
-            write_stderr(&usage.stderr);
+            write_stderr(&usage.message.stderr);
             invalid(format!("invalid txn request: {text}"))
         })?;
         Ok(match parsed.args.request {
@@ -187,7 +188,7 @@ impl<R: Read> TxnReader<R> {
         })
     }
 
-    fn native_request(&mut self, line: &[u8]) -> Result<Request, Failure> {
+    fn native_request(&mut self, line: &[u8]) -> Result<Request, Error> {
         const EXPECTED: &str = "expected get, put or del, followed by a key";
         let reject =
             |reason: &str| invalid(format!("invalid txn request {}: {reason}", quoted(line)));
@@ -196,16 +197,14 @@ impl<R: Read> TxnReader<R> {
             return Err(reject(EXPECTED));
         }
         // Our extra flags, such as `--dry-run`, have no effect in a transaction and must not parse.
-        let style = Style { keeps_errors: false, ..STYLE };
-        let (parsed, surplus) = cobra::parse_with_surplus::<Line>(&words, Mode::Compat, &style)
-            .map_err(|usage| {
-                match usage.stderr.lines().next().and_then(|text| text.strip_prefix("Error: ")) {
-                    Some(reason) if reason.starts_with("unknown shorthand") => {
-                        reject(&format!("{reason}\n{}", cobra::DASH_HINT))
-                    }
-                    Some(reason) if !reason.starts_with("unknown command") => reject(reason),
-                    _ => reject(EXPECTED),
+
+        let (parsed, surplus) = cobra::parse_with_surplus::<Line>(&words, Mode::Compat, &STYLE)
+            .map_err(|usage| match usage.error {
+                Some(UsageError::Flag(error @ FlagError::UnknownShort { .. })) => {
+                    reject(&error.to_string()).hint(cobra::DASH_HINT)
                 }
+                Some(UsageError::UnknownCommand(_)) | None => reject(EXPECTED),
+                Some(error) => reject(&error.to_string()),
             })?;
         let number = self.line_number;
         if !surplus.is_empty() {
@@ -219,10 +218,11 @@ impl<R: Read> TxnReader<R> {
             LineRequest::Get(args) => Request::RequestRange(args.request()?),
             LineRequest::Del(args) => {
                 if args.args.len() == 2 && !args.range {
-                    self.warnings.push(format!(
-                        "line {number}: del with two keys deletes the range between them\n\
-                         hint: add --range to confirm this"
-                    ));
+                    let text =
+                        format!("line {number}: del with two keys deletes the range between them");
+                    self.warnings.push(
+                        Diagnostic::new(text).hint("add --range to confirm this").to_string(),
+                    );
                 }
                 Request::RequestDeleteRange(args.request_without_delay()?)
             }
@@ -230,8 +230,8 @@ impl<R: Read> TxnReader<R> {
     }
 }
 
-fn invalid(text: impl Into<String>) -> Failure {
-    Failure::with(Exit::InvalidInput, text)
+fn invalid(text: impl Into<Diagnostic>) -> Error {
+    Error::with(Exit::InvalidInput, text)
 }
 
 /// Fuzz entry point. Parses `data` in both transaction syntaxes, without I/O.

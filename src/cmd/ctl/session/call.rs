@@ -5,15 +5,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
-use super::CommandRuntime;
 use super::attempt_log::{NEVER_READY, balancer_text, log_attempt, target};
 use super::leader::MIN_PROBE_TIMEOUT;
+use super::{Behavior, CommandRuntime};
 use crate::client::{self, Cause, Client, LoggedIn};
-use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine, client_warns};
 use crate::cmd::output::{OutputOptions, write_stderr};
-use crate::cmd::{Exit, Mode};
+use crate::cmd::{Error, Exit, Mode};
 use crate::pb::errors;
 
 /// The timeout of a local read after the search for a current member has timed out.
@@ -23,6 +22,7 @@ const LOCAL_READ_TIMEOUT: Duration = Duration::from_secs(1);
 #[derive(Debug)]
 pub(crate) struct Session {
     pub(crate) mode: Mode,
+    pub(crate) behavior: Behavior,
     pub(crate) output: OutputOptions,
     pub(crate) globals: Globals,
     pub(crate) client: Client,
@@ -51,21 +51,21 @@ impl Session {
     /// Returns the client for commands that have no timeout in etcdctl. Native mode applies
     /// `--command-timeout` to them.
     pub(crate) fn client_with_timeout(&self) -> Client {
-        match self.mode {
-            Mode::Compat => self.client.clone(),
-            Mode::Native => self.client.within(self.timeout()),
+        match self.behavior.limits_every_call {
+            true => self.client.within(self.timeout()),
+            false => self.client.clone(),
         }
     }
 
     /// In compatibility mode, logs in with the password. Native mode logs in on first use.
-    pub(crate) fn log_in(&self) -> Result<(), Failure> {
+    pub(crate) fn log_in(&self) -> Result<(), Error> {
         self.block_on(self.log_in_async())
     }
 
     /// Like `log_in`, for use inside the runtime.
-    pub(crate) async fn log_in_async(&self) -> Result<(), Failure> {
+    pub(crate) async fn log_in_async(&self) -> Result<(), Error> {
         const METHOD: &str = "Auth/Authenticate";
-        if self.mode != Mode::Compat || !self.logs_in {
+        if !self.behavior.logs_in_early || !self.logs_in {
             return Ok(());
         }
         match self.client.log_in().await {
@@ -85,7 +85,7 @@ impl Session {
         &self,
         method: &str,
         call: impl Future<Output = Result<T, client::Error>>,
-    ) -> Result<T, Failure> {
+    ) -> Result<T, Error> {
         self.attempts.store(0, Ordering::Relaxed);
         let error = match call.await {
             Ok(answer) => return Ok(answer),
@@ -107,8 +107,8 @@ impl Session {
         method: &str,
         client: &Client,
         read: impl AsyncFn(&Client) -> Result<T, client::Error>,
-    ) -> Result<T, Failure> {
-        if self.mode == Mode::Compat {
+    ) -> Result<T, Error> {
+        if !self.behavior.checks_leader {
             return self.call(method, read(client)).await;
         }
         let current = async {
@@ -129,7 +129,7 @@ impl Session {
 
     /// In native mode, adds to a timeout whether the unresponsive member has lost its leader.
     pub(crate) async fn explained(&self, mut error: client::Error) -> client::Error {
-        if self.mode == Mode::Compat {
+        if !self.behavior.checks_leader {
             return error;
         }
         let is_leaderless = async |endpoint: &str| {
@@ -165,26 +165,29 @@ impl Session {
     }
 
     /// Logs a failed unary request and converts its error.
-    pub(crate) fn failed(&self, method: &str, error: &client::Error) -> Failure {
-        if self.mode == Mode::Compat {
+    pub(crate) fn failed(&self, method: &str, error: &client::Error) -> Error {
+        if self.behavior.logs_as_clientv3 {
             let (endpoint, text) = self.attempt(error);
             self.log_attempt(method, endpoint.as_ref(), &text);
         }
-        Failure::error(words(error, self.mode) + &self.endpoint_origin(error))
+        match self.endpoint_origin(error) {
+            Some(note) => Error::from(error).map_diagnostic(|it| it.note(note)),
+            None => error.into(),
+        }
     }
 
-    /// Returns a line that names the saved context, if its endpoints cannot be reached. The current
+    /// Returns a note that names the saved context, if its endpoints cannot be reached. The current
     /// context applies without a flag, so the user may not know where the address came from.
-    fn endpoint_origin(&self, error: &client::Error) -> String {
+    fn endpoint_origin(&self, error: &client::Error) -> Option<String> {
         let context = &self.globals.context;
         match error {
             client::Error::Login(error) => self.endpoint_origin(error),
             client::Error::Unreachable(_) | client::Error::Deadline { .. }
-                if self.mode == Mode::Native && !context.is_empty() =>
+                if !context.is_empty() =>
             {
-                format!("\nnote: the endpoints come from context {context}")
+                Some(format!("the endpoints come from context {context}"))
             }
-            _ => String::new(),
+            _ => None,
         }
     }
 
@@ -226,14 +229,14 @@ impl Session {
 
     /// In compatibility mode, logs a warning as etcd's client does.
     pub(crate) fn warn(&self, caller: &str, msg: &str, fields: &[(&str, Field<'_>)]) {
-        if self.mode == Mode::Compat && client_warns() {
+        if self.behavior.logs_as_clientv3 && client_warns() {
             LogLine { level: "warn", logger: self.logger, caller, msg, fields }.write();
         }
     }
 
     /// Logs the last attempt of a call.
     fn log_attempt(&self, method: &str, endpoint: Option<&String>, error: &str) {
-        if self.mode != Mode::Compat {
+        if !self.behavior.logs_as_clientv3 {
             return;
         }
         let first = self.client.endpoints().first().cloned().unwrap_or_default();

@@ -8,18 +8,17 @@ use std::time::Instant;
 
 use clap::{Args, FromArgMatches};
 
-use super::{Session, Setup, password_file, runtime};
+use super::{Behavior, Session, Setup, password_file, runtime};
 use crate::client::choice::ClusterPin;
 use crate::client::{self, Identity, Tls};
 use crate::cmd::analysis::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
 use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::config::{self, VariableIssue};
 use crate::cmd::ctl::args::warn_ignored;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::output::{Format, Output, OutputOptions, Show, stderr, write_stderr};
-use crate::cmd::{Exit, Mode, password};
+use crate::cmd::{Error, Exit, Mode, password};
 
 const PREFIX: &str = "ETCDCTL";
 
@@ -27,6 +26,7 @@ const PREFIX: &str = "ETCDCTL";
 #[derive(Debug)]
 pub(crate) struct Context {
     pub(crate) mode: Mode,
+    pub(crate) behavior: Behavior,
     pub(crate) out: Output,
     /// The arguments after the program name, as typed.
     pub(crate) words: Vec<OsString>,
@@ -57,6 +57,7 @@ impl Context {
         let started = Instant::now();
         Self {
             mode,
+            behavior: Behavior::of(mode),
             out,
             words,
             globals,
@@ -71,7 +72,7 @@ impl Context {
     }
 
     /// Creates a native context that never prompts and never runs a password command.
-    pub(crate) fn unattended(inherited: Inherited) -> Result<Self, Failure> {
+    pub(crate) fn unattended(inherited: Inherited) -> Result<Self, Error> {
         let globals = globals_of(&inherited)?;
         Ok(Self {
             may_prompt: false,
@@ -95,13 +96,13 @@ impl Context {
     /// Returns whether a native command line has `-w ndjson`. `-w json` does not count for a command
     /// that prints text with that flag in etcdctl, because scripts read that text.
     pub(crate) fn asks_for_ndjson(&self) -> bool {
-        self.mode == Mode::Native && self.globals.write_out == "ndjson"
+        self.behavior.has_extra_formats && self.globals.write_out == "ndjson"
     }
 
     /// Makes `configure` accept `-w k8s-json` and `-w k8s-yaml` in native mode. The format of the
     /// resulting `OutputOptions` is then `Simple`, and `globals.write_out` has the name.
     pub(crate) fn allow_kubernetes_formats(&mut self) {
-        self.kubernetes_formats = self.mode == Mode::Native;
+        self.kubernetes_formats = self.behavior.has_extra_formats;
     }
 
     /// Creates the printer for a Kubernetes format. Any other format rejects the decoding flags.
@@ -109,16 +110,14 @@ impl Context {
         &mut self,
         args: &KubernetesArgs,
         setup: &Setup,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), Error> {
         self.kubernetes = match KubernetesFormat::named(&setup.globals.write_out) {
             Some(_) if setup.output.hex => {
-                return Err(Failure::args("--hex cannot be used with -w k8s-json or k8s-yaml"));
+                return Err(Error::usage("--hex cannot be used with -w k8s-json or k8s-yaml"));
             }
-            Some(format) => {
-                Some(args.printer(format).map_err(|error| Failure::args(error.to_string()))?)
-            }
+            Some(format) => Some(args.printer(format).map_err(|error| Error::usage(error.0))?),
             None if args.is_set() => {
-                return Err(Failure::args(
+                return Err(Error::usage(
                     "--encryption-config and --show-secrets require -w k8s-json or k8s-yaml",
                 ));
             }
@@ -128,22 +127,22 @@ impl Context {
     }
 
     /// Applies the environment and the saved context, and validates the connection settings.
-    pub(crate) fn configure(&mut self) -> Result<Setup, Failure> {
+    pub(crate) fn configure(&mut self) -> Result<Setup, Error> {
         self.configure_knowing(&[])
     }
 
     /// Like `configure`, but does not warn about the variables in `known`.
-    pub(crate) fn configure_knowing(&mut self, known: &[&str]) -> Result<Setup, Failure> {
+    pub(crate) fn configure_knowing(&mut self, known: &[&str]) -> Result<Setup, Error> {
         self.report_surplus();
         let mut inherited = self.inherited.clone();
         for issue in config::apply(PREFIX, &mut inherited, known) {
             self.report_variable(&issue)?;
         }
         let mut read_only = None;
-        if self.mode == Mode::Native {
+        if self.behavior.uses_saved_settings {
             password_file::apply(&mut inherited, &self.inherited)?;
             let applied = config::contexts::apply(&mut inherited, &self.inherited, self.may_prompt)
-                .map_err(|error| Failure::args(error.to_string()))?;
+                .map_err(Error::usage)?;
             read_only = applied.read_only.map(|name| format!("context {name}"));
             for note in applied.notes {
                 write_stderr(&format!("note: {note}\n"));
@@ -155,30 +154,9 @@ impl Context {
             globals_of(&inherited)?
         };
         if globals.debug {
-            let mut text = String::new();
-            let known =
-                known.iter().map(|name| (name[PREFIX.len() + 1..].to_owned(), String::new()));
-            let mut values: Vec<(String, String)> = inherited
-                .values()
-                .map(|(name, value)| (name.to_uppercase().replace('-', "_"), value))
-                .chain(known)
-                .collect();
-            values.sort();
-            for (name, mut value) in values {
-                // A context supplies secrets that the user never typed.
-                let is_secret = matches!(&*name, "PASSWORD" | "AUTH_JWT_TOKEN");
-                if self.mode == Mode::Native && is_secret && !value.is_empty() {
-                    value = "***".to_owned();
-                } else if self.mode == Mode::Native
-                    && let ("USER", Some((user, _))) = (&*name, value.split_once(':'))
-                {
-                    value = format!("{user}:***");
-                }
-                text.push_str(&format!("{PREFIX}_{name}={value}\n"));
-            }
-            write_stderr(&text);
+            write_stderr(&debug_lines(&inherited, known, self.behavior.uses_saved_settings));
         }
-        if self.mode == Mode::Native {
+        if self.behavior.uses_saved_settings {
             self.globals.command_timeout = globals.command_timeout;
         }
         let mut globals = globals;
@@ -191,18 +169,25 @@ impl Context {
             discover(&mut globals, &mut tls)?;
         }
         let identity = self.identity(&globals)?;
-        let named = match self.mode {
-            Mode::Compat => Format::named,
-            Mode::Native => Format::named_by_us,
-        };
+        let named =
+            if self.behavior.has_extra_formats { Format::named_by_us } else { Format::named };
         let decodes =
             self.kubernetes_formats && KubernetesFormat::named(&globals.write_out).is_some();
         let format = named(if decodes { "simple" } else { &globals.write_out })
-            .ok_or_else(Failure::unknown_format)?;
+            .ok_or_else(Error::unknown_format)?;
         let output = OutputOptions { hex: globals.hex, ..OutputOptions::of(format) };
         let pin = self.cluster_pin();
-        let mut setup =
-            Setup { mode: self.mode, globals, inherited, output, tls, identity, pin, read_only };
+        let mut setup = Setup {
+            mode: self.mode,
+            behavior: self.behavior,
+            globals,
+            inherited,
+            output,
+            tls,
+            identity,
+            pin,
+            read_only,
+        };
         if !setup.globals.member.is_empty() {
             setup.globals.endpoints = setup.member_endpoints()?;
             self.started = Instant::now();
@@ -213,11 +198,11 @@ impl Context {
     /// Warns once about surplus arguments. This runs after the command has had its chance to reject them.
     pub(crate) fn report_surplus(&mut self) {
         let surplus = std::mem::take(&mut self.surplus);
-        warn_ignored(&surplus, self.mode);
+        warn_ignored(&surplus, self.behavior);
     }
 
     /// Reports a variable that could not be applied. Fails if the mode treats that as fatal.
-    fn report_variable(&self, issue: &VariableIssue) -> Result<(), Failure> {
+    fn report_variable(&self, issue: &VariableIssue) -> Result<(), Error> {
         match (issue, self.mode) {
             (VariableIssue::Shadowed { variable, .. }, Mode::Compat) => {
                 LogLine {
@@ -229,7 +214,7 @@ impl Context {
                     fields: &[("environment-variable", Field::Text(variable))],
                 }
                 .write();
-                return Err(Failure::Quiet(Exit::Error));
+                return Err(Error::reported(Exit::Error));
             }
             (VariableIssue::Shadowed { variable, flag }, Mode::Native) => {
                 write_stderr(&format!("note: --{flag} overrides {variable}\n"));
@@ -251,16 +236,16 @@ impl Context {
             }
             (VariableIssue::Unreadable { .. }, Mode::Compat) => {}
             (VariableIssue::Unreadable { variable, reason }, Mode::Native) => {
-                return Err(Failure::args(format!("invalid value in {variable}: {reason}")));
+                return Err(Error::usage(format!("invalid value in {variable}: {reason}")));
             }
         }
         Ok(())
     }
 
-    fn tls(&self, globals: &Globals) -> Result<Tls, Failure> {
+    fn tls(&self, globals: &Globals) -> Result<Tls, Error> {
         let file = |flag: &str, value: &Option<OsString>| match value {
             Some(value) if value.is_empty() => {
-                Err(Failure::args(format!("empty string is passed to --{flag} option")))
+                Err(Error::usage(format!("empty string is passed to --{flag} option")))
             }
             value => Ok(value.clone().map(PathBuf::from)),
         };
@@ -268,7 +253,7 @@ impl Context {
         Ok(Tls {
             cert: file("cert", &globals.cert)?,
             key: file("key", &globals.key)?,
-            ca_may_be_empty: ca.is_some() && self.mode == Mode::Compat,
+            ca_may_be_empty: ca.is_some() && self.behavior.validates_as_clientv3,
             ca,
             server_name: None,
             skip_verify: globals.insecure_skip_tls_verify,
@@ -276,13 +261,13 @@ impl Context {
         })
     }
 
-    pub(super) fn identity(&mut self, globals: &Globals) -> Result<Identity, Failure> {
+    pub(super) fn identity(&mut self, globals: &Globals) -> Result<Identity, Error> {
         if !globals.auth_jwt_token.is_empty() {
             return Ok(Identity::Token(globals.auth_jwt_token.clone()));
         }
         if globals.user.is_empty() {
             if self.inherited.is_given("password-file") {
-                return Err(Failure::args("--password-file requires --user"));
+                return Err(Error::usage("--password-file requires --user"));
             }
             return Ok(Identity::None);
         }
@@ -294,7 +279,7 @@ impl Context {
             self.asked_for_password = true;
             (globals.user.clone(), self.ask("Password: ")?)
         };
-        if password.is_empty() && self.mode == Mode::Native {
+        if password.is_empty() && self.behavior.warns {
             write_stderr("warning: the password is empty, so --user is ignored\n");
         }
         Ok(Identity::Password { user, password })
@@ -304,6 +289,7 @@ impl Context {
     pub(crate) fn destination(&self, endpoint: String, tls: Tls, identity: Identity) -> Setup {
         Setup {
             mode: self.mode,
+            behavior: self.behavior,
             globals: Globals { endpoints: vec![endpoint], ..self.globals.clone() },
             inherited: self.inherited.clone(),
             output: OutputOptions::of(Format::Simple),
@@ -317,13 +303,13 @@ impl Context {
     /// In native mode, returns the state that keeps a command's calls within one cluster.
     fn cluster_pin(&self) -> Arc<ClusterPin> {
         let warn = |message: &str| write_stderr(&format!("warning: {message}\n"));
-        if self.mode == Mode::Native { ClusterPin::strict(warn) } else { Arc::default() }
+        if self.behavior.pins_cluster { ClusterPin::strict(warn) } else { Arc::default() }
     }
 
     /// Asks for a password on the terminal, or takes a line of stdin.
-    pub(crate) fn ask(&mut self, prompt: &str) -> Result<String, Failure> {
+    pub(crate) fn ask(&mut self, prompt: &str) -> Result<String, Error> {
         if !self.may_prompt {
-            return Err(Failure::error("a password is required"));
+            return Err(Error::new("a password is required"));
         }
         // etcdctl prompts on stdout, which would corrupt redirected output.
         let answer = match self.mode {
@@ -332,22 +318,22 @@ impl Context {
         };
         let answer = answer.map_err(|error| {
             if error.kind() == io::ErrorKind::Interrupted {
-                Failure::Quiet(Exit::Status(255))
+                Error::reported(Exit::Status(255))
             } else {
-                Failure::error(format!("failed during password entry: {error}"))
+                Error::new(format!("failed during password entry: {error}"))
             }
         })?;
-        String::from_utf8(answer).map_err(|_| Failure::error("the password is not UTF-8"))
+        String::from_utf8(answer).map_err(|_| Error::new("the password is not UTF-8"))
     }
 
     /// Configures and connects in one step.
-    pub(crate) fn connect(&mut self) -> Result<Session, Failure> {
+    pub(crate) fn connect(&mut self) -> Result<Session, Error> {
         let setup = self.configure()?;
         setup.connect(&setup.globals.endpoints)
     }
 
     /// Like `connect`, but first checks that `T` supports the output format.
-    pub(crate) fn connect_for<T: Show>(&mut self) -> Result<Session, Failure> {
+    pub(crate) fn connect_for<T: Show>(&mut self) -> Result<Session, Error> {
         let setup = self.configure()?;
         setup.can_show::<T>()?;
         setup.connect(&setup.globals.endpoints)
@@ -357,16 +343,36 @@ impl Context {
         &mut self,
         output: &OutputOptions,
         answer: &T,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), Error> {
         Ok(output.show(answer, &mut self.out)?)
     }
 }
 
+/// Lists every setting for `--debug`, as a variable. A context supplies secrets that the user never
+/// typed, so they are hidden wherever contexts apply.
+fn debug_lines(inherited: &Inherited, known: &[&str], hides_secrets: bool) -> String {
+    let known = known.iter().map(|name| (name[PREFIX.len() + 1..].to_owned(), String::new()));
+    let flags =
+        inherited.values().map(|(name, value)| (name.to_uppercase().replace('-', "_"), value));
+    let mut values: Vec<(String, String)> = flags.chain(known).collect();
+    values.sort();
+    let line = |(name, value): (String, String)| {
+        let value = match (&*name, value.split_once(':')) {
+            _ if !hides_secrets || value.is_empty() => value,
+            ("PASSWORD" | "AUTH_JWT_TOKEN", _) => "***".to_owned(),
+            ("USER", Some((user, _))) => format!("{user}:***"),
+            _ => value,
+        };
+        format!("{PREFIX}_{name}={value}\n")
+    };
+    values.into_iter().map(line).collect()
+}
+
 /// Replaces the endpoints with those from DNS SRV records, if there are any.
-fn discover(globals: &mut Globals, tls: &mut Tls) -> Result<(), Failure> {
+fn discover(globals: &mut Globals, tls: &mut Tls) -> Result<(), Error> {
     let (domain, name) = (&globals.discovery_srv, Some(&*globals.discovery_srv_name));
     let found = runtime()?.block_on(client::discover(domain, name));
-    let mut found = found.map_err(|error| Failure::error(error.to_string()))?;
+    let mut found = found.map_err(Error::new)?;
     if !globals.insecure_discovery {
         found.retain(|endpoint| {
             let secure = endpoint.starts_with("https://");
@@ -385,7 +391,7 @@ fn discover(globals: &mut Globals, tls: &mut Tls) -> Result<(), Failure> {
 }
 
 /// Converts the merged flag values to their typed form.
-fn globals_of(inherited: &Inherited) -> Result<Globals, Failure> {
+fn globals_of(inherited: &Inherited) -> Result<Globals, Error> {
     let command = Globals::augment_args(clap::Command::new("globals").no_binary_name(true));
     let command = command.disable_help_flag(true).args_override_self(true).ignore_errors(false);
     let known: Vec<OsString> = inherited
@@ -398,5 +404,5 @@ fn globals_of(inherited: &Inherited) -> Result<Globals, Failure> {
         .try_get_matches_from(known)
         .and_then(|found| Globals::from_arg_matches(&found))
         .map(Globals::without_empty)
-        .map_err(|error| Failure::args(error.to_string().trim_end().to_owned()))
+        .map_err(|error| Error::usage(error.to_string().trim_end().to_owned()))
 }

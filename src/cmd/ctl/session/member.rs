@@ -9,9 +9,8 @@ use futures_util::future::join_all;
 use super::{Session, Setup};
 use crate::client::members::{SelectError, Topology, select};
 use crate::client::reconfigure::RETRY_INTERVAL;
-use crate::cmd::Mode;
 use crate::cmd::compat::go_flags;
-use crate::cmd::ctl::failure::Failure;
+use crate::cmd::{Error, Mode};
 use crate::pb::etcdserverpb::MemberListRequest;
 
 /// Keeps a dead endpoint from using up the long timeout of a command such as `defrag`.
@@ -39,11 +38,7 @@ impl MemberRef {
     }
 
     /// Returns the ID. A new member has no name until it starts, so this retries `until` then.
-    pub(crate) fn resolve(
-        &self,
-        session: &Session,
-        until: Option<Instant>,
-    ) -> Result<u64, Failure> {
+    pub(crate) fn resolve(&self, session: &Session, until: Option<Instant>) -> Result<u64, Error> {
         let (name, as_id) = match self {
             Self::Id(id) => return Ok(*id),
             Self::Name { name, as_id } => (name, *as_id),
@@ -64,7 +59,7 @@ impl MemberRef {
                         tokio::time::sleep(RETRY_INTERVAL).await;
                     }
                     (Err(SelectError::Unknown { .. }), Some(id)) => return Ok(id),
-                    (Err(error), _) => return Err(Failure::args(error.to_string())),
+                    (Err(error), _) => return Err(Error::usage(error)),
                 }
             }
         })
@@ -73,7 +68,7 @@ impl MemberRef {
 
 impl Setup {
     /// Returns an endpoint for each member that `--member` names, in that order.
-    pub(super) fn member_endpoints(&self) -> Result<Vec<String>, Failure> {
+    pub(super) fn member_endpoints(&self) -> Result<Vec<String>, Error> {
         let session = self.connect(&self.globals.endpoints)?;
         let client = session.client.within(session.timeout().min(MAX_LOOKUP_TIMEOUT));
         let topology =
@@ -81,16 +76,17 @@ impl Setup {
         if let Some(error) = &topology.list_error {
             let failure = session.failed("Cluster/MemberList", error);
             return Err(
-                failure.map_message(|text| format!("--member: cannot list the members: {text}"))
+                failure.map_text(|text| format!("--member: cannot list the members: {text}"))
             );
         }
         let endpoints = self.globals.member.iter().map(async |name| {
-            let member = select(&topology.members, name.trim())
-                .map_err(|error| Failure::args(format!("--member: {error}")))?;
+            let member = select(&topology.members, name.trim()).map_err(|error| {
+                Error::usage(error).map_text(|text| format!("--member: {text}"))
+            })?;
             let location = topology.locate(&client, member).await;
             match location.status {
                 Ok(_) => Ok(location.endpoint),
-                Err(why) => Err(Failure::error(format!("member {name} is unreachable: {why}"))),
+                Err(why) => Err(Error::new(format!("member {name} is unreachable: {why}"))),
             }
         });
         session.block_on(join_all(endpoints)).into_iter().collect()

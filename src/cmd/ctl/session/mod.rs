@@ -9,6 +9,7 @@
 //! environment. Errors and warnings therefore appear in the same order as etcdctl's.
 
 mod attempt_log;
+mod behavior;
 mod call;
 mod context;
 mod leader;
@@ -18,10 +19,11 @@ mod runtime;
 mod setup;
 mod source;
 
+pub(crate) use behavior::Behavior;
 pub(crate) use call::Session;
 pub(crate) use context::Context;
 pub(crate) use leader::diagnose_no_leader;
 pub(crate) use member::MemberRef;
 pub(crate) use runtime::{CommandRuntime, runtime};
 pub(crate) use setup::Setup;
-pub(crate) use source::{verdict, with_file};
+pub(crate) use source::verdict;

@@ -4,16 +4,15 @@ use std::ffi::OsString;
 use std::path::Path;
 
 use crate::cmd::compat::cobra::Inherited;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::output::write_stderr;
-use crate::cmd::{config, password};
+use crate::cmd::{Error, config, password};
 
 /// Sets `--password` from the file. `typed` has the command line, and `merged` adds the variables.
-pub(super) fn apply(merged: &mut Inherited, typed: &Inherited) -> Result<(), Failure> {
+pub(super) fn apply(merged: &mut Inherited, typed: &Inherited) -> Result<(), Error> {
     let Some(file) = value(merged, "password-file").cloned() else { return Ok(()) };
     match (typed.is_given("password-file"), has_password(typed)) {
         (true, true) => {
-            return Err(Failure::args("use either a password or --password-file, not both"));
+            return Err(Error::usage("use either a password or --password-file, not both"));
         }
         (false, _) if has_password(merged) => {
             write_stderr("note: ignoring ETCDCTL_PASSWORD_FILE, because a password is set\n");
@@ -23,7 +22,7 @@ pub(super) fn apply(merged: &mut Inherited, typed: &Inherited) -> Result<(), Fai
     }
     let password = config::file(Path::new(&file)).and_then(|bytes| password::first_line(&bytes));
     let password = password.map_err(|error| {
-        Failure::args(format!("cannot read --password-file {}: {error}", file.display()))
+        Error::usage(format!("cannot read --password-file {}: {error}", file.display()))
     })?;
     // The flag also overrides the password in `ETCDCTL_USER=NAME:PASSWORD`.
     if let Some(name) = user_before_password(merged).filter(|_| !merged.is_given("password")) {
@@ -44,7 +43,7 @@ fn value<'a>(flags: &'a Inherited, name: &str) -> Option<&'a OsString> {
     flags.given.iter().find(|given| given.name == name)?.values.first()
 }
 
-fn replace(flags: &mut Inherited, name: &str, value: &str) -> Result<(), Failure> {
+fn replace(flags: &mut Inherited, name: &str, value: &str) -> Result<(), Error> {
     flags.given.retain(|given| given.name != name);
-    flags.set(name, value.as_bytes()).map_err(Failure::args)
+    flags.set(name, value.as_bytes()).map_err(Error::usage)
 }

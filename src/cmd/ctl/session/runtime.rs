@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use tokio::runtime::Runtime;
 
-use crate::cmd::ctl::failure::Failure;
+use crate::cmd::Error;
 
 /// A runtime that abandons its tasks when dropped, so a slow DNS lookup cannot delay the exit.
 #[derive(Debug)]
@@ -42,11 +42,11 @@ impl Drop for CommandRuntime {
     }
 }
 
-pub(crate) fn runtime() -> Result<Rc<CommandRuntime>, Failure> {
+pub(crate) fn runtime() -> Result<Rc<CommandRuntime>, Error> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     match runtime {
         Ok(runtime) => Ok(Rc::new(CommandRuntime(Some(runtime)))),
-        Err(error) => Err(Failure::error(format!("cannot start the async runtime: {error}"))),
+        Err(error) => Err(Error::new(format!("cannot start the async runtime: {error}"))),
     }
 }
 

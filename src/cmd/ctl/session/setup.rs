@@ -7,16 +7,15 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
 
 use super::attempt_log::{DEFAULT_LOGGER, retry_logger, target};
-use super::{CommandRuntime, Context, Session, runtime};
+use super::{Behavior, CommandRuntime, Context, Session, runtime};
 use crate::client::choice::ClusterPin;
 use crate::client::{self, Client, Config, Endpoint, Identity, Keepalive, Proxy, Tls};
 use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::compat::go_error;
-use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::check_client_level;
 use crate::cmd::output::{OutputOptions, Show, write_stderr};
-use crate::cmd::{Exit, Mode, config};
+use crate::cmd::{Error, Exit, Mode, config};
 use crate::pb::etcdserverpb::MemberListRequest;
 use crate::tls::{self, PemFile};
 
@@ -24,6 +23,7 @@ use crate::tls::{self, PemFile};
 #[derive(Debug, Clone)]
 pub(crate) struct Setup {
     pub(crate) mode: Mode,
+    pub(crate) behavior: Behavior,
     pub(crate) globals: Globals,
     /// The inherited flags, including those that variables set.
     pub(crate) inherited: Inherited,
@@ -38,15 +38,15 @@ pub(crate) struct Setup {
 
 impl Setup {
     /// In native mode, rejects a format that `T` lacks. etcdctl fails only after the request.
-    pub(crate) fn can_show<T: Show>(&self) -> Result<(), Failure> {
-        match self.mode {
-            Mode::Compat => Ok(()),
-            Mode::Native => Ok(self.output.allows::<T>()?),
+    pub(crate) fn can_show<T: Show>(&self) -> Result<(), Error> {
+        if self.behavior.checks_format_early {
+            self.output.allows::<T>()?;
         }
+        Ok(())
     }
 
     /// Creates a session. In compatibility mode it also logs in, as clientv3 does.
-    pub(crate) fn connect(&self, endpoints: &[String]) -> Result<Session, Failure> {
+    pub(crate) fn connect(&self, endpoints: &[String]) -> Result<Session, Error> {
         let session = self.anonymous(endpoints, &runtime()?, "etcd-client")?;
         session.log_in()?;
         Ok(session)
@@ -58,16 +58,19 @@ impl Setup {
         endpoints: &[String],
         runtime: &Rc<CommandRuntime>,
         logger: &'static str,
-    ) -> Result<Session, Failure> {
-        if self.mode == Mode::Compat && logger == DEFAULT_LOGGER {
+    ) -> Result<Session, Error> {
+        if self.behavior.logs_as_clientv3 && logger == DEFAULT_LOGGER {
             check_client_level();
         }
         let attempts = Arc::new(AtomicU32::new(0));
         let mut config = self.client_config(endpoints)?;
-        if self.mode == Mode::Compat {
+        if self.behavior.validates_as_clientv3 {
             self.check_target(endpoints, &attempts)?;
+        }
+        if self.behavior.logs_as_clientv3 {
             config.retried = Some(retry_logger(endpoints, &attempts, logger));
-        } else if config.endpoints != endpoints {
+        }
+        if self.behavior.warns && config.endpoints != endpoints {
             write_stderr(
                 "warning: the first endpoint uses TLS, so the http:// endpoints use it too\n",
             );
@@ -75,6 +78,7 @@ impl Setup {
         let client = self.new_client(config)?;
         Ok(Session {
             mode: self.mode,
+            behavior: self.behavior,
             output: self.output,
             globals: self.globals.clone(),
             client,
@@ -86,11 +90,11 @@ impl Setup {
     }
 
     /// Creates another client, for commands that need several connections to an endpoint.
-    pub(crate) fn client(&self, endpoints: &[String]) -> Result<Client, Failure> {
+    pub(crate) fn client(&self, endpoints: &[String]) -> Result<Client, Error> {
         self.new_client(self.client_config(endpoints)?)
     }
 
-    fn new_client(&self, settings: Config) -> Result<Client, Failure> {
+    fn new_client(&self, settings: Config) -> Result<Client, Error> {
         let variable = |name: &str| {
             let value = config::variable(name).or_else(|| config::variable(&name.to_lowercase()));
             value.unwrap_or_default().to_string_lossy().into_owned()
@@ -102,11 +106,11 @@ impl Setup {
             .pin(self.pin.clone())
             .read_only(self.read_only.as_deref())
             .build()
-            .map_err(|error| self.creation_failure(&error))
+            .map_err(|error| creation_error(&error))
     }
 
     /// Rejects an invalid percent escape in the first endpoint, which clientv3 parses as a URL.
-    fn check_target(&self, endpoints: &[String], attempts: &Arc<AtomicU32>) -> Result<(), Failure> {
+    fn check_target(&self, endpoints: &[String], attempts: &Arc<AtomicU32>) -> Result<(), Error> {
         let first = endpoints.first().map(String::as_str).unwrap_or_default();
         let target = target(first, attempts);
         let hex = |at: usize| target.as_bytes().get(at).is_some_and(u8::is_ascii_hexdigit);
@@ -114,7 +118,7 @@ impl Setup {
         let Some((at, _)) = wrong else { return Ok(()) };
         let escape: String = target[at..].chars().take(3).collect();
         let text = format!("parse \"dns:///{target}\": invalid URL escape {escape:?}");
-        Err(Failure::with(Exit::BadConnection, text))
+        Err(Error::with(Exit::BadConnection, text))
     }
 
     /// Returns the configured endpoints, or with `cluster` the client URLs of every member.
@@ -123,7 +127,7 @@ impl Setup {
         cluster: bool,
         runtime: &Rc<CommandRuntime>,
         context: &mut Context,
-    ) -> Result<Vec<String>, Failure> {
+    ) -> Result<Vec<String>, Error> {
         if !cluster {
             return Ok(self.globals.endpoints.clone());
         }
@@ -136,7 +140,7 @@ impl Setup {
         let request = MemberListRequest { linearizable: true };
         let list = session.call("Cluster/MemberList", client.member_list(request));
         let list = session.block_on(list).map_err(|failure| {
-            failure.map_message(|text| {
+            failure.map_text(|text| {
                 format!("failed to fetch endpoints from etcd cluster member list: {text}")
             })
         })?;
@@ -148,11 +152,11 @@ impl Setup {
     }
 
     /// Validates the settings without creating a client.
-    pub(crate) fn check(&self) -> Result<(), Failure> {
-        if self.mode == Mode::Compat { self.check_files() } else { Ok(()) }
+    pub(crate) fn check(&self) -> Result<(), Error> {
+        if self.behavior.validates_as_clientv3 { self.check_files() } else { Ok(()) }
     }
 
-    pub(crate) fn client_config(&self, endpoints: &[String]) -> Result<Config, Failure> {
+    pub(crate) fn client_config(&self, endpoints: &[String]) -> Result<Config, Error> {
         let globals = &self.globals;
         let size = |given: i64, default: usize| match usize::try_from(given) {
             Ok(given) if given > 0 => given,
@@ -161,7 +165,7 @@ impl Setup {
         let max_request = size(globals.max_request_bytes, 2 << 20);
         let max_reply = size(globals.max_recv_bytes, i32::MAX as usize);
         if globals.max_recv_bytes > 0 && globals.max_request_bytes > globals.max_recv_bytes {
-            return Err(Failure::with(
+            return Err(Error::with(
                 Exit::BadConnection,
                 format!(
                     "gRPC message recv limit ({max_reply} bytes) must be greater than send limit \
@@ -169,9 +173,7 @@ impl Setup {
                 ),
             ));
         }
-        if self.mode == Mode::Compat {
-            self.check_files()?;
-        }
+        self.check()?;
         let (connect, dial) = (Config::default().connect_timeout, globals.dial_timeout.wait());
         let required = self.requires_tls(endpoints);
         let secured = |url: &String| {
@@ -194,9 +196,9 @@ impl Setup {
             login_timeout: Some(globals.dial_timeout.wait()).filter(|time| !time.is_zero()),
             max_request,
             max_reply,
-            wait_for_ready: self.mode == Mode::Compat || globals.wait_for_ready,
+            wait_for_ready: self.behavior.waits_for_ready || globals.wait_for_ready,
             // With one endpoint there is nowhere to move, and the member may find a leader in time.
-            require_leader: self.mode == Mode::Native && endpoints.len() > 1,
+            require_leader: self.behavior.checks_leader && endpoints.len() > 1,
             ..Config::default()
         })
     }
@@ -208,13 +210,13 @@ impl Setup {
 
     /// Validates the TLS files before connecting. Like etcdctl, it does so even if no endpoint uses
     /// TLS.
-    fn check_files(&self) -> Result<(), Failure> {
+    fn check_files(&self) -> Result<(), Error> {
         let Tls { ca, cert, key, .. } = &self.tls;
         let text = |path: &Option<PathBuf>| {
             path.as_deref().map(|path| path.display().to_string()).unwrap_or_default()
         };
         if cert.is_some() != key.is_some() {
-            return Err(Failure::args(format!(
+            return Err(Error::usage(format!(
                 "KeyFile and CertFile must both be present[key: {}, cert: {}]",
                 text(key),
                 text(cert)
@@ -223,48 +225,43 @@ impl Setup {
         let read = |path: &PathBuf| {
             PemFile::read(path).map_err(|error| {
                 let tls::Error::Io { source, .. } = &error else {
-                    return Failure::args(error.to_string());
+                    return Error::usage(error.to_string());
                 };
                 let call =
                     if source.kind() == io::ErrorKind::IsADirectory { "read" } else { "open" };
-                Failure::args(format!("{call} {}: {}", path.display(), go_error(source)))
+                Error::usage(format!("{call} {}: {}", path.display(), go_error(source)))
             })
         };
         let files = [cert, key].map(|path| path.as_ref().map(read).transpose());
         for (file, what) in files.into_iter().zip(["certificate", "key"]) {
             if file?.is_some_and(|file| !file.has_blocks()) {
-                return Err(Failure::args(format!(
+                return Err(Error::usage(format!(
                     "tls: failed to find any PEM data in {what} input"
                 )));
             }
         }
         ca.as_ref().map(read).transpose().map(|_| ())
     }
-
-    pub(crate) fn creation_failure(&self, error: &client::Error) -> Failure {
-        let text = match (error, self.mode) {
-            (client::Error::Config(client::ConfigError::NoEndpoints), Mode::Compat) => {
-                "etcdclient: no available endpoints".to_owned()
-            }
-            (client::Error::Config(client::ConfigError::KeyMismatch { .. }), Mode::Compat) => {
-                return Failure::args("tls: private key does not match public key");
-            }
-            _ => words(error, self.mode),
-        };
-        let files = matches!(
-            error,
-            client::Error::Config(
-                client::ConfigError::File { .. }
-                    | client::ConfigError::NoPem { .. }
-                    | client::ConfigError::KeyMismatch { .. }
-                    | client::ConfigError::CertificateWithoutKey(_)
-            )
-        );
-        Failure::with(if files { Exit::BadArgs } else { Exit::BadConnection }, text)
-    }
 }
 
 fn upgrade_to_https(endpoint: &str) -> Option<String> {
     let (scheme, rest) = endpoint.trim().split_once("://")?;
     scheme.eq_ignore_ascii_case("http").then(|| format!("https://{rest}"))
+}
+
+fn creation_error(error: &client::Error) -> Error {
+    use client::ConfigError::{CertificateWithoutKey, File, KeyMismatch, NoEndpoints, NoPem};
+    let converted = Error::from(error).with_exit(Exit::BadConnection);
+    match error {
+        client::Error::Config(NoEndpoints) => {
+            converted.with_compat_text("etcdclient: no available endpoints".to_owned())
+        }
+        client::Error::Config(KeyMismatch { .. }) => converted
+            .with_exit(Exit::BadArgs)
+            .with_compat_text("tls: private key does not match public key".to_owned()),
+        client::Error::Config(File { .. } | NoPem { .. } | CertificateWithoutKey(_)) => {
+            converted.with_exit(Exit::BadArgs)
+        }
+        _ => converted,
+    }
 }

@@ -9,6 +9,7 @@ use super::{control, run};
 use crate::cmd::Exit;
 use crate::cmd::serve::entry::{print, usage_error};
 use crate::cmd::serve::flags::{self, Kind, Parsed, Values};
+use crate::diagnostic::Diagnostic;
 use crate::local_cluster;
 
 const SIZES: RangeInclusive<usize> = 1..=9;
@@ -119,7 +120,7 @@ fn control_command(word: &str) -> Result<(), String> {
         Some(similar) => format!("did you mean `{similar}`?"),
         None => "to run a program against a new cluster, put it after --".to_owned(),
     };
-    Err(format!("{word:?} is not a control command\nhint: {hint}"))
+    Err(Diagnostic::new(format_args!("{word:?} is not a control command")).hint(hint).to_string())
 }
 
 #[cfg(test)]

@@ -22,6 +22,7 @@ use crate::cmd::serve::ready::ReadyFile;
 use crate::cmd::serve::settings::{LOOPBACK_HOSTS, check_development_flags};
 use crate::cmd::serve::signals::{self, Event};
 use crate::cmd::{Exit, config};
+use crate::diagnostic::Diagnostic;
 use crate::local_cluster::{
     self, Cluster, ControlSocket, Directory, Etcd, Options, Registry, Status, Watchdog, flags,
 };
@@ -48,8 +49,7 @@ pub(super) fn report(error: &local_cluster::Error) {
 }
 
 fn print_with_hint(message: &str, hint: Option<String>) {
-    let hint = hint.map(|hint| format!("\nhint: {hint}")).unwrap_or_default();
-    print_error(&format!("{message}{hint}"));
+    print_error(&Diagnostic::new(message).hints(hint).to_string());
 }
 
 pub(super) fn locate_etcd(program: &Path) -> Result<PathBuf, local_cluster::Error> {
@@ -83,7 +83,7 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
     crate::signals::discard_nonfatal_signals();
     file_limit::raise();
     args.values.put("log-level", "warn");
-    let log = Log::new(&args.values, false).map_err(Error::Flags)?;
+    let log = Log::new(&args.values, false).map_err(|error| Error::Flags(error.to_string()))?;
     // This fails only if the calling program has its own subscriber.
     let _ = tracing::subscriber::set_global_default(log);
     args.values.warnings.iter().for_each(|warning| tracing::warn!("{warning}"));

@@ -9,6 +9,7 @@ use super::values::Values;
 use crate::cmd::compat::go_args::{self, GoArgs, invalid};
 use crate::cmd::compat::go_flags::{self, quoted};
 use crate::cmd::serve::data_dir;
+use crate::diagnostic::Diagnostic;
 
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Parsed {
@@ -29,8 +30,7 @@ pub(crate) fn parse(args: &[OsString]) -> Parsed {
 
 fn describe_stray(arg: &[u8]) -> String {
     let hint = data_dir::suggest_flag(OsStr::from_bytes(arg).as_ref());
-    let hint = hint.map(|hint| format!("\nhint: {hint}")).unwrap_or_default();
-    format!("{} is not a valid flag{hint}", quoted(arg))
+    Diagnostic::new(format_args!("{} is not a valid flag", quoted(arg))).hints(hint).to_string()
 }
 
 fn try_parse(args: &[OsString]) -> Result<Parsed, String> {
@@ -79,8 +79,8 @@ fn try_parse(args: &[OsString]) -> Result<Parsed, String> {
 
 fn undefined(name: &str) -> String {
     let similar = closest(name, FLAGS.iter().map(|flag| flag.name));
-    let hint = similar.map(|similar| format!("\nhint: did you mean --{similar}?"));
-    go_args::undefined(name) + &hint.unwrap_or_default()
+    let hint = similar.map(|similar| format!("did you mean --{similar}?"));
+    Diagnostic::new(go_args::undefined(name)).hints(hint).to_string()
 }
 
 #[cfg(test)]

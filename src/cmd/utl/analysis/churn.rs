@@ -5,8 +5,8 @@ use std::io::Write;
 
 use super::source::native_output;
 use crate::cmd::analysis::{QueryArgs, SummaryFormat, tables, warn_empty};
-use crate::cmd::utl::{Context, Failure};
-use crate::cmd::{Exit, Progress};
+use crate::cmd::utl::Context;
+use crate::cmd::{Error, Exit, Progress};
 use crate::inspect::analysis::{churn, open_wal};
 
 #[derive(Debug, clap::Args)]
@@ -17,21 +17,21 @@ pub(in crate::cmd::utl) struct ChurnArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &ChurnArgs, context: &mut Context) -> Result<Exit, Failure> {
+pub(super) fn run(args: &ChurnArgs, context: &mut Context) -> Result<Exit, Error> {
     const USAGE: &str = "churn takes one data directory, WAL directory or WAL segment";
-    let (query, files) = args.query.query(&args.args, 1).map_err(Failure::Args)?;
-    let [input] = &files[..] else { return Err(Failure::Args(USAGE.into())) };
+    let (query, files) = args.query.query(&args.args, 1).map_err(Error::usage)?;
+    let [input] = &files[..] else { return Err(Error::usage(USAGE)) };
     let format = SummaryFormat::of(native_output(context)?.format)?;
-    let log = open_wal(&context.input(input)?, context.opening.no_mmap).map_err(|error| {
-        Failure::new(error).with_hint(format_args!("{USAGE}; for a snapshot, use `ekutl top`"))
-    })?;
+    let log = open_wal(&context.reader.input(input)?, context.reader.opening.no_mmap).map_err(
+        |error| Error::new(error).hint(format_args!("{USAGE}; for a snapshot, use `ekutl top`")),
+    )?;
     let progress = Progress::start(context.mode, "reading the WAL");
     let mut found = churn(&log, &query, &|done, total| progress.update(done, total));
     drop(progress);
     if found.churn.total.count() == 0 {
         warn_empty(&query.selector);
     }
-    context.name_inputs(&mut found.damage);
+    context.reader.name_inputs(&mut found.damage);
     format.write(&found, &mut context.out, |found, out| {
         let (first, last) = (found.first_index, found.last_index);
         writeln!(out, "Entries:  {} (index {first} to {last})", found.entries)?;
@@ -40,7 +40,7 @@ pub(super) fn run(args: &ChurnArgs, context: &mut Context) -> Result<Exit, Failu
     context.out.flush()?;
     match found.damage.first() {
         None => Ok(Exit::Success),
-        Some(damage) => Err(Failure::new(format_args!("the counts may be incomplete: {damage}"))
-            .with_hint("run `ekutl verify` to list all damage")),
+        Some(damage) => Err(Error::new(format_args!("the counts may be incomplete: {damage}"))
+            .hint("run `ekutl verify` to list all damage")),
     }
 }

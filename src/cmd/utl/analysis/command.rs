@@ -1,10 +1,10 @@
 //! The list of analysis commands and their help.
 
 use super::{browse, churn, diff, export, grep, history, k8s, report, top, tree};
-use crate::cmd::Exit;
 use crate::cmd::analysis::GREP_HELP;
 use crate::cmd::compat::cobra;
-use crate::cmd::utl::{Context, Failure};
+use crate::cmd::utl::Context;
+use crate::cmd::{Error, Exit};
 
 #[derive(Debug, clap::Subcommand)]
 pub(in crate::cmd::utl) enum Command {
@@ -109,7 +109,7 @@ pub(in crate::cmd::utl) enum Command {
     K8s(k8s::K8sArgs),
 }
 
-pub(in crate::cmd::utl) fn run(command: &Command, context: &mut Context) -> Result<Exit, Failure> {
+pub(in crate::cmd::utl) fn run(command: &Command, context: &mut Context) -> Result<Exit, Error> {
     match command {
         Command::Browse(args) => browse::run(args, context),
         Command::Tree(args) => tree::run(args, context),

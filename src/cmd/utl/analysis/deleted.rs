@@ -6,8 +6,7 @@ use crate::analysis::Selector;
 use crate::cmd::analysis::deleted::{DeletedView, warn_compacted};
 use crate::cmd::analysis::{KubernetesPrinter, note, unknown_outcome};
 use crate::cmd::output::{OutputOptions, stderr};
-use crate::cmd::utl::Failure;
-use crate::cmd::{Mode, Progress};
+use crate::cmd::{Error, Mode, Progress};
 use crate::inspect::analysis::{DeletedKey, Rows, arrange, deleted};
 use crate::inspect::{Database, GetRequest, Keys};
 use crate::pb::mvccpb::KeyValue;
@@ -19,13 +18,13 @@ pub(super) const FROM_WAL_HINT: &str =
 pub(super) const NO_WAL: &str = "--from-wal needs a data directory, not a key file";
 
 /// Rejects the flags that `--from-wal` does not work with.
-pub(in crate::cmd::utl) fn check_from_wal(deleted: bool, revision: i64) -> Result<(), Failure> {
+pub(in crate::cmd::utl) fn check_from_wal(deleted: bool, revision: i64) -> Result<(), Error> {
     let hint =
         "to read compacted revisions, use `ekutl history --from-wal` or `ekutl salvage --to-rev`";
     match (deleted, revision) {
         (true, 0) => Ok(()),
-        (false, _) => Err(Failure::Args("--from-wal needs --deleted".into()).with_hint(hint)),
-        _ => Err(Failure::Args("--from-wal cannot be used with --rev".into()).with_hint(hint)),
+        (false, _) => Err(Error::usage("--from-wal needs --deleted").hint(hint)),
+        _ => Err(Error::usage("--from-wal cannot be used with --rev").hint(hint)),
     }
 }
 
@@ -46,10 +45,10 @@ pub(in crate::cmd::utl) fn show_deleted(
     output: &OutputOptions,
     printer: Option<&KubernetesPrinter>,
     out: &mut dyn Write,
-) -> Result<bool, Failure> {
+) -> Result<bool, Error> {
     output.allows::<DeletedView<'_, ()>>()?;
     let rows = Rows::open(database)?;
-    super::source::resolve(&rows, request.revision)?;
+    crate::cmd::offline::resolve(&rows, request.revision)?;
     let progress = Progress::start(Mode::Native, "scanning");
     let found = deleted(&rows, request, &|done, total| progress.update(done, total))?;
     drop(progress);
@@ -70,7 +69,7 @@ pub(in crate::cmd::utl) fn show_deleted_in_wal(
     output: &OutputOptions,
     printer: Option<&KubernetesPrinter>,
     out: &mut dyn Write,
-) -> Result<bool, Failure> {
+) -> Result<bool, Error> {
     output.allows::<DeletedView<'_, ()>>()?;
     let all = history
         .deleted(|key| request.keys.contain(key) && selector.is_none_or(|it| it.contains(key)))?;

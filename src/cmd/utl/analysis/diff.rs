@@ -2,13 +2,12 @@
 
 use std::ffi::OsString;
 
-use super::key_file::KeyInput;
-use super::source::{SourceArgs, file_source, native_output, resolve};
+use super::source::{SourceArgs, native_output};
 use crate::analysis::{Fetch, NO_PROGRESS, Source, Unmatched};
 use crate::cmd::analysis::{Comparison, DiffFlags, SummaryFormat, warn_if_unmatched};
-use crate::cmd::utl::source::Purpose;
-use crate::cmd::utl::{Context, Failure};
-use crate::cmd::{Exit, Progress};
+use crate::cmd::offline::{KeyInput, Purpose, file_source, resolve};
+use crate::cmd::utl::Context;
+use crate::cmd::{Error, Exit, Progress};
 use crate::inspect::analysis::{Rows, Side, diff};
 
 #[derive(Debug, clap::Args)]
@@ -22,25 +21,21 @@ pub(in crate::cmd::utl) struct DiffArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &DiffArgs, context: &mut Context) -> Result<Exit, Failure> {
+pub(super) fn run(args: &DiffArgs, context: &mut Context) -> Result<Exit, Error> {
     compare(args, context).map_err(|failure| failure.with_exit(Exit::CannotTell))
 }
 
-fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Failure> {
+fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Error> {
     let flags = &args.flags;
-    let (selector, files) = flags
-        .keys
-        .with_optional_input(&args.args, 2, flags.has_revision())
-        .map_err(Failure::new)?;
+    let (selector, files) =
+        flags.keys.with_optional_input(&args.args, 2, flags.has_revision()).map_err(Error::new)?;
     if !matches!((files.len(), flags.has_revision()), (2, _) | (1, true)) {
         const USAGE: &str =
             "diff takes two files or data directories, or one with --rev-a or --rev-b";
-        return Err(
-            Failure::new(USAGE).with_hint("`ekctl diff FILE` compares a file with a cluster")
-        );
+        return Err(Error::new(USAGE).hint("`ekctl diff FILE` compares a file with a cluster"));
     }
     let format = SummaryFormat::of(native_output(context)?.format)?;
-    let printer = flags.printer(selector.root(), format).map_err(Failure::new)?;
+    let printer = flags.printer(selector.root(), format).map_err(Error::new)?;
     let [rev_a, rev_b] = flags.revisions();
     let show = |a: &Rows<'_>, b: &Rows<'_>, context: &mut Context| {
         let revisions = [resolve(a, rev_a)?, resolve(b, rev_b)?];
@@ -75,7 +70,7 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Failure> {
         warn_if_unmatched(&unmatched);
         Ok(exit)
     };
-    let inputs = files.iter().map(|input| KeyInput::open(input, flags.verify(), context));
+    let inputs = files.iter().map(|input| KeyInput::open(input, flags.verify(), &context.reader));
     let inputs = inputs.collect::<Result<Vec<_>, _>>()?;
     let source = |side: usize| SourceArgs::new(args.replay && inputs[side].is_data_dir());
     let purpose = Purpose::Complete;
@@ -88,9 +83,9 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Failure> {
                 source(1).open(b, purpose, context, |b, context| show(a, b, context))
             })
         }
-        _ => inputs[0].read(&source(0), rev_a, purpose, context, |a, context| {
+        _ => source(0).read(&inputs[0], rev_a, purpose, context, |a, context| {
             let last = inputs.len() - 1;
-            inputs[last].read(&source(last), rev_b, purpose, context, |b, context| {
+            source(last).read(&inputs[last], rev_b, purpose, context, |b, context| {
                 let progress = Progress::start_while_printing(context.mode, "comparing");
                 let update = |done, total| progress.update(done, total);
                 let sides = [a.source(), b.source()];

@@ -3,14 +3,13 @@
 use std::ffi::OsString;
 
 use super::deleted::{FROM_WAL_HINT, NO_WAL, check_from_wal};
-use super::key_file::KeyInput;
-use super::source::{SourceArgs, file_source, native_output, one_input, warn_if_damaged};
+use super::source::{SourceArgs, native_output, one_input, warn_if_damaged};
 use crate::analysis::seed::KeyFile;
 use crate::analysis::{Selector, SourceError};
-use crate::cmd::Exit;
 use crate::cmd::analysis::{ExportFlags, SummaryFormat};
-use crate::cmd::utl::source::Purpose;
-use crate::cmd::utl::{Context, Failure};
+use crate::cmd::offline::{KeyInput, Purpose, file_source};
+use crate::cmd::utl::Context;
+use crate::cmd::{Error, Exit};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct ExportArgs {
@@ -25,18 +24,18 @@ pub(in crate::cmd::utl) struct ExportArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Failure> {
-    let (export, files) = args.flags.prepare(&args.args, 1).map_err(Failure::Args)?;
+pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Error> {
+    let (export, files) = args.flags.prepare(&args.args, 1).map_err(Error::usage)?;
     let format = SummaryFormat::of(native_output(context)?.format)?;
     let path = match args.source.input(one_input("export", &files)?, context)? {
         KeyInput::Database(path) => path,
-        KeyInput::File(_) if args.from_wal => return Err(Failure::new(NO_WAL)),
+        KeyInput::File(_) if args.from_wal => return Err(Error::new(NO_WAL)),
         file => {
             if let KeyInput::File(keys) = &file {
                 check_convertible(keys, &export.selector)?;
             }
             let purpose = Purpose::Complete;
-            file.read(&args.source, export.revision, purpose, context, |keys, context| {
+            args.source.read(&file, export.revision, purpose, context, |keys, context| {
                 Ok(export.run(keys.source(), format, &mut context.out)?)
             })?;
             return Ok(Exit::Success);
@@ -71,10 +70,10 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Fail
 
 /// Rejects the output of `get` if an export would claim more than that file shows. A checksum would
 /// vouch for an incomplete file, and a lease without a TTL would count as ended.
-fn check_convertible(file: &KeyFile, selector: &Selector) -> Result<(), Failure> {
+fn check_convertible(file: &KeyFile, selector: &Selector) -> Result<(), Error> {
     let refusal = |reason: &str| {
         let hint = "export the cluster or a snapshot instead, or pass this file to `ekctl import`";
-        Err(Failure::new(format_args!("cannot export this file: {reason}")).with_hint(hint))
+        Err(Error::new(format_args!("cannot export this file: {reason}")).hint(hint))
     };
     if !matches!(file, KeyFile::Get(_)) {
         return Ok(());

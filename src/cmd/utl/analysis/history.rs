@@ -1,14 +1,13 @@
 //! `history`: shows every stored revision of the selected keys.
 
 use super::deleted::FROM_WAL_HINT;
-use super::key_file::KeyInput;
-use super::source::{SourceArgs, file_source, native_output, one_input};
+use super::source::{SourceArgs, native_output, one_input};
 use crate::analysis::{KeyHistory, Source};
 use crate::cmd::analysis::{HistoryFlags, HistoryView, KubernetesFormat, Logged};
+use crate::cmd::offline::{KeyInput, Purpose, file_source};
 use crate::cmd::output::{Format, OutputOptions};
-use crate::cmd::utl::source::Purpose;
-use crate::cmd::utl::{Context, Failure};
-use crate::cmd::{Exit, Progress};
+use crate::cmd::utl::Context;
+use crate::cmd::{Error, Exit, Progress};
 use crate::pb::mvccpb::Event;
 
 #[derive(Debug, clap::Args)]
@@ -22,18 +21,19 @@ pub(in crate::cmd::utl) struct HistoryArgs {
     source: SourceArgs,
 }
 
-pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Failure> {
-    let (selector, files) = args.flags.selector(1).map_err(Failure::Args)?;
+pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Error> {
+    let (selector, files) = args.flags.selector(1).map_err(Error::usage)?;
     let as_events = KubernetesFormat::named(&context.write_out).is_some();
     let output =
         if as_events { OutputOptions::of(Format::Simple) } else { native_output(context)? };
     output.allows::<HistoryView<'_>>()?;
     let style =
-        &args.flags.style(&selector, &context.write_out, &output, true).map_err(Failure::Args)?;
+        &args.flags.style(&selector, &context.write_out, &output, true).map_err(Error::usage)?;
     let KeyInput::Database(path) = args.source.input(one_input("history", &files)?, context)?
     else {
-        return Err(Failure::new("a key file has no history")
-            .with_hint("use a snapshot or a data directory"));
+        return Err(
+            Error::new("a key file has no history").hint("use a snapshot or a data directory")
+        );
     };
     if args.from_wal {
         return args.source.at(&path).read_wal_history(context, |wal, context| {

@@ -1,12 +1,11 @@
 //! `k8s`: recovers, audits and decodes the Kubernetes objects of a database.
 
-use super::key_file::KeyInput;
-use super::source::{SourceArgs, file_source, one_input, warn_if_damaged};
-use crate::cmd::Exit;
+use super::source::{SourceArgs, one_input, warn_if_damaged};
 use crate::cmd::analysis::check_revision;
-use crate::cmd::analysis::k8s::{AuditFlags, DecodeArgs, Error, ManifestFlags, Selected, Task};
-use crate::cmd::utl::source::Purpose;
-use crate::cmd::utl::{Context, Failure};
+use crate::cmd::analysis::k8s::{AuditFlags, DecodeArgs, ManifestFlags, Selected, Task};
+use crate::cmd::offline::{KeyInput, Purpose, file_source};
+use crate::cmd::utl::Context;
+use crate::cmd::{Error, Exit};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct K8sArgs {
@@ -49,18 +48,7 @@ enum Command {
     Decode(DecodeArgs),
 }
 
-impl From<Error> for Failure {
-    fn from(error: Error) -> Self {
-        match error {
-            Error::Args(text) => Self::Args(text),
-            Error::Format(text) => Self::Unknown(text),
-            Error::Failed(text) => Self::new(text),
-            Error::Source(error) => error.into(),
-        }
-    }
-}
-
-pub(super) fn run(args: &K8sArgs, context: &mut Context) -> Result<Exit, Failure> {
+pub(super) fn run(args: &K8sArgs, context: &mut Context) -> Result<Exit, Error> {
     match &args.command {
         Command::Manifests { flags, source } => read("k8s manifests", flags, source, context),
         Command::Audit { flags, source } => read("k8s audit", flags, source, context),
@@ -73,14 +61,14 @@ fn read(
     task: &dyn Task,
     source: &SourceArgs,
     context: &mut Context,
-) -> Result<Exit, Failure> {
+) -> Result<Exit, Error> {
     let Selected { selector, rev, args } = task.selected();
-    let (selector, inputs) = selector.with_inputs(args, 1).map_err(Failure::Args)?;
-    let revision = check_revision(*rev).map_err(Failure::Args)?;
+    let (selector, inputs) = selector.with_inputs(args, 1).map_err(Error::usage)?;
+    let revision = check_revision(*rev).map_err(Error::usage)?;
     let path = match source.input(one_input(name, &inputs)?, context)? {
         KeyInput::Database(path) => path,
         file => {
-            return file.read(source, revision, Purpose::Complete, context, |keys, context| {
+            return source.read(&file, revision, Purpose::Complete, context, |keys, context| {
                 Ok(task.run(keys.source(), &selector, &context.write_out, &mut context.out)?)
             });
         }

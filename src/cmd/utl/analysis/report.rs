@@ -12,8 +12,8 @@ use serde_json::json;
 use super::source::one_input;
 use crate::cmd::analysis::{OutFile, SummaryFormat, parse_delimiter};
 use crate::cmd::output::escape_controls;
-use crate::cmd::utl::{Context, Failure};
-use crate::cmd::{Exit, Progress};
+use crate::cmd::utl::Context;
+use crate::cmd::{Error, Exit, Progress};
 use crate::inspect::analysis::{Overview, Rows, overview};
 use crate::inspect::verify::Severity;
 use crate::inspect::{HistoryError, database_path, with_steady_database};
@@ -34,20 +34,24 @@ pub(in crate::cmd::utl) struct ReportArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Failure> {
-    let delimiter = parse_delimiter(&args.delimiter).map_err(Failure::Args)?;
+pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Error> {
+    let delimiter = parse_delimiter(&args.delimiter).map_err(Error::usage)?;
     let format = SummaryFormat::of(context.output()?.format)?;
     let input = one_input("report", &args.args)?;
-    let path = context.database(input)?;
+    let path = context.reader.database(input)?;
     let file = (args.out != Path::new("-")).then(|| OutFile::create(&args.out, html::SIGNATURE));
-    let file = file.transpose().map_err(Failure::new)?;
+    let file = file.transpose().map_err(Error::new)?;
 
     let progress = Progress::start(context.mode, "verifying and scanning");
-    let files = Input { path: &path, wal_dir: args.wal_dir.as_deref(), opening: &context.opening };
-    let verified = assess(files, None, Depth::AsNeeded).map_err(Failure::CannotTell)?.report;
-    let overview = with_steady_database::<_, HistoryError>(&path, &context.opening, |database| {
-        Ok(overview(&Rows::open(database)?, delimiter, &|done, total| progress.update(done, total)))
-    });
+    let files =
+        Input { path: &path, wal_dir: args.wal_dir.as_deref(), opening: &context.reader.opening };
+    let verified = assess(files, None, Depth::AsNeeded)?.report;
+    let overview =
+        with_steady_database::<_, HistoryError>(&path, &context.reader.opening, |database| {
+            Ok(overview(&Rows::open(database)?, delimiter, &|done, total| {
+                progress.update(done, total)
+            }))
+        });
     drop(progress);
     // A damaged database still gets a report, with its findings.
     let overview =
@@ -68,7 +72,7 @@ pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Fail
         verdict,
         findings: &verified.findings,
         overview: &overview,
-        display: &|text| context.display(text),
+        display: &|text| context.reader.display(text),
     }
     .to_string();
 
@@ -76,10 +80,8 @@ pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Fail
         context.out.write_all(page.as_bytes())?;
         return Ok(Exit::Success);
     };
-    file.writer()
-        .write_all(page.as_bytes())
-        .map_err(|error| Failure::new(file.describe(&error)))?;
-    file.commit().map_err(Failure::new)?;
+    file.writer().write_all(page.as_bytes()).map_err(|error| Error::new(file.describe(&error)))?;
+    file.commit().map_err(Error::new)?;
     let name = args.out.to_string_lossy();
     let complete = overview.errors.is_empty();
     let result =

@@ -3,13 +3,12 @@
 use std::ffi::OsString;
 use std::io::{self, Write};
 
-use super::key_file::KeyInput;
 use super::source::{SourceArgs, native_output, one_input};
 use crate::cmd::analysis::{LiveTop, QueryArgs, SummaryFormat, count, tables, warn_empty};
+use crate::cmd::offline::{KeyInput, Purpose};
 use crate::cmd::output::humanize;
-use crate::cmd::utl::source::Purpose;
-use crate::cmd::utl::{Context, Failure};
-use crate::cmd::{Exit, Progress};
+use crate::cmd::utl::Context;
+use crate::cmd::{Error, Exit, Progress};
 use crate::inspect::analysis::{Top, top};
 
 #[derive(Debug, clap::Args)]
@@ -22,8 +21,8 @@ pub(in crate::cmd::utl) struct TopArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &TopArgs, context: &mut Context) -> Result<Exit, Failure> {
-    let (query, files) = args.query.query(&args.args, 1).map_err(Failure::Args)?;
+pub(super) fn run(args: &TopArgs, context: &mut Context) -> Result<Exit, Error> {
+    let (query, files) = args.query.query(&args.args, 1).map_err(Error::usage)?;
     let format = SummaryFormat::of(native_output(context)?.format)?;
     let path = match args.source.input(one_input("top", &files)?, context)? {
         KeyInput::Database(path) => path,

@@ -1,10 +1,10 @@
 //! `tree`: shows the keys of a database as a directory tree.
 
 use super::source::{SourceArgs, native_output, one_input};
-use crate::cmd::Exit;
 use crate::cmd::analysis::{Tree, TreeFlags};
-use crate::cmd::utl::source::Purpose;
-use crate::cmd::utl::{Context, Failure};
+use crate::cmd::offline::Purpose;
+use crate::cmd::utl::Context;
+use crate::cmd::{Error, Exit};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct TreeArgs {
@@ -14,13 +14,13 @@ pub(in crate::cmd::utl) struct TreeArgs {
     source: SourceArgs,
 }
 
-pub(super) fn run(args: &TreeArgs, context: &mut Context) -> Result<Exit, Failure> {
-    let (selector, files) = args.flags.selector(1).map_err(Failure::Args)?;
+pub(super) fn run(args: &TreeArgs, context: &mut Context) -> Result<Exit, Error> {
+    let (selector, files) = args.flags.selector(1).map_err(Error::usage)?;
     let output = native_output(context)?;
     output.allows::<Tree>()?;
     let input = args.source.input(one_input("tree", &files)?, context)?;
     let revision = args.flags.revision();
-    let tree = input.read(&args.source, revision, Purpose::Inspect, context, |keys, _| {
+    let tree = args.source.read(&input, revision, Purpose::Inspect, context, |keys, _| {
         Ok(args.flags.read(keys.source(), &selector)?)
     })?;
     output.show(&tree, &mut context.out)?;

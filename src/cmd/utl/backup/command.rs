@@ -4,12 +4,12 @@ use std::ffi::OsString;
 use std::path::Path;
 
 use super::{list, prune, restore};
-use crate::backup::{Backup, Error};
+use crate::backup::{self, Backup};
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::input::environment;
-use crate::cmd::utl::{Context, Failure};
-use crate::cmd::{Exit, Progress};
+use crate::cmd::utl::Context;
+use crate::cmd::{Error, Exit, Mode, Progress};
 use crate::signals::TerminationHook;
 
 #[derive(Debug, clap::Args)]
@@ -71,16 +71,16 @@ pub(super) struct SourceArgs {
 }
 
 impl SourceArgs {
-    pub(super) fn open(&self) -> Result<Backup, Failure> {
+    pub(super) fn open(&self) -> Result<Backup, Error> {
         open(&self.args, self.chain.as_deref())
     }
 
     /// Opens only the newest chain, unless the user chose another one.
-    pub(super) fn open_newest(&self) -> Result<Backup, Failure> {
+    pub(super) fn open_newest(&self) -> Result<Backup, Error> {
         if self.chain.is_some() {
             return self.open();
         }
-        Backup::open_newest(location(&self.args)?, &environment()).map_err(Failure::new)
+        Backup::open_newest(location(&self.args)?, &environment()).map_err(Error::from)
     }
 }
 
@@ -94,23 +94,23 @@ pub(super) struct VerifyArgs {
 }
 
 impl VerifyArgs {
-    pub(super) fn open(&self) -> Result<Backup, Failure> {
+    pub(super) fn open(&self) -> Result<Backup, Error> {
         match (self.newest, &self.source.chain) {
             (false, _) => self.source.open(),
             (true, None) => self.source.open_newest(),
-            (true, Some(_)) => Err(Failure::Args("use either --newest or --chain".into())),
+            (true, Some(_)) => Err(Error::usage("use either --newest or --chain")),
         }
     }
 }
 
-pub(super) fn open(args: &[OsString], chain: Option<&str>) -> Result<Backup, Failure> {
-    Backup::open(location(args)?, chain, &environment()).map_err(Failure::new)
+pub(super) fn open(args: &[OsString], chain: Option<&str>) -> Result<Backup, Error> {
+    Backup::open(location(args)?, chain, &environment()).map_err(Error::from)
 }
 
-fn location(args: &[OsString]) -> Result<&Path, Failure> {
+fn location(args: &[OsString]) -> Result<&Path, Error> {
     match args {
         [location] if !location.is_empty() => Ok(Path::new(location)),
-        _ => Err(Failure::Args("expected one backup directory or s3:// URL".into())),
+        _ => Err(Error::usage("expected one backup directory or s3:// URL")),
     }
 }
 
@@ -118,19 +118,19 @@ fn location(args: &[OsString]) -> Result<&Path, Failure> {
 pub(super) fn with_progress<T>(
     context: &Context,
     activity: &str,
-    work: impl FnOnce(&dyn Fn(u64, u64)) -> Result<T, Error>,
-) -> Result<T, Failure> {
+    work: impl FnOnce(&dyn Fn(u64, u64)) -> Result<T, backup::Error>,
+) -> Result<T, Error> {
     let _cleanup = TerminationHook::install(crate::input::remove_all_before_exit);
     let progress = Progress::start(context.mode, activity);
-    work(&|done, total| progress.update(done, total)).map_err(Failure::new)
+    work(&|done, total| progress.update(done, total)).map_err(Error::from)
 }
 
-pub(in crate::cmd::utl) fn run(args: &BackupArgs, context: &mut Context) -> Result<Exit, Failure> {
+pub(in crate::cmd::utl) fn run(args: &BackupArgs, context: &mut Context) -> Result<Exit, Error> {
     let output = context.output().map_err(|failure| failure.with_exit(Exit::Unsupported))?;
     let format = SummaryFormat::of(output.format)?;
     // Exit code 1 is a verdict of `list` and `verify`.
-    let no_verdict = |failure: Failure| match failure {
-        Failure::Args(_) => failure,
+    let no_verdict = |failure: Error| match failure.exit(Mode::Native) {
+        Exit::BadArgs => failure,
         _ => failure.with_exit(Exit::CannotTell),
     };
     match &args.command {

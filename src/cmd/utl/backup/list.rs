@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use super::command::{SourceArgs, VerifyArgs, with_progress};
 use crate::backup::{Listing, Time};
-use crate::cmd::Exit;
 use crate::cmd::analysis::{SummaryFormat, count};
 use crate::cmd::output::{escape_controls, humanize};
 use crate::cmd::period::parse_period;
-use crate::cmd::utl::{Context, Failure};
+use crate::cmd::utl::Context;
+use crate::cmd::{Error, Exit};
 
 #[derive(Debug, clap::Args)]
 pub(super) struct ListArgs {
@@ -30,9 +30,9 @@ pub(super) fn list(
     args: &ListArgs,
     format: SummaryFormat,
     context: &mut Context,
-) -> Result<Exit, Failure> {
+) -> Result<Exit, Error> {
     if args.since.is_some() && !args.strict {
-        return Err(Failure::Args("--since needs --strict".into()));
+        return Err(Error::usage("--since needs --strict"));
     }
     let is_brief = args.max_age.is_some();
     let backup = if is_brief { args.source.open_newest()? } else { args.source.open()? };
@@ -52,18 +52,14 @@ pub(super) fn verify(
     args: &VerifyArgs,
     format: SummaryFormat,
     context: &mut Context,
-) -> Result<Exit, Failure> {
-    let (backup, temporary) = (args.open()?, &context.opening.temporary);
+) -> Result<Exit, Error> {
+    let (backup, temporary) = (args.open()?, &context.reader.opening.temporary);
     let listing =
         with_progress(context, "verifying", |progress| backup.verify(temporary, progress))?;
     report(&listing, format, context)
 }
 
-fn report(
-    listing: &Listing,
-    format: SummaryFormat,
-    context: &mut Context,
-) -> Result<Exit, Failure> {
+fn report(listing: &Listing, format: SummaryFormat, context: &mut Context) -> Result<Exit, Error> {
     format.write(listing, &mut context.out, write_text)?;
     Ok(if listing.problems.is_empty() { Exit::Success } else { Exit::Error })
 }

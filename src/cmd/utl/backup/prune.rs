@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use super::command::{open, with_progress};
 use crate::backup::{Retention, Time};
-use crate::cmd::Exit;
 use crate::cmd::analysis::{SummaryFormat, count};
 use crate::cmd::output::humanize;
 use crate::cmd::period::parse_period;
-use crate::cmd::utl::{Context, Failure};
+use crate::cmd::utl::Context;
+use crate::cmd::{Error, Exit};
 
 #[derive(Debug, clap::Args)]
 pub(super) struct PruneArgs {
@@ -33,9 +33,9 @@ pub(super) fn run(
     args: &PruneArgs,
     format: SummaryFormat,
     context: &mut Context,
-) -> Result<Exit, Failure> {
+) -> Result<Exit, Error> {
     if args.keep.is_none() && args.keep_for.is_none() {
-        return Err(Failure::Args("say what to keep, with --keep or --keep-for".into()));
+        return Err(Error::usage("say what to keep, with --keep or --keep-for"));
     }
     let now = Time::now();
     let retention = Retention {

@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use super::command::{SourceArgs, with_progress};
 use crate::backup::{Target, is_url};
-use crate::cmd::Exit;
 use crate::cmd::analysis::{SummaryFormat, count};
 use crate::cmd::output::{escape_controls, humanize};
 use crate::cmd::period::{parse_period, parse_time};
-use crate::cmd::utl::{Context, Failure};
+use crate::cmd::utl::Context;
+use crate::cmd::{Error, Exit};
 use crate::shell::quote_path;
 
 const DEFAULT_QUOTA: u64 = 2 << 30;
@@ -50,11 +50,11 @@ pub(super) fn run(
     args: &RestoreArgs,
     format: SummaryFormat,
     context: &mut Context,
-) -> Result<Exit, Failure> {
-    let target = args.target().map_err(Failure::Args)?;
+) -> Result<Exit, Error> {
+    let target = args.target().map_err(Error::usage)?;
     let path = (args.out.as_deref())
         .filter(|path| path.file_name().is_some() && path.as_os_str() != "-" && !is_url(path))
-        .ok_or_else(|| Failure::Args("--out must name the local snapshot file to create".into()))?;
+        .ok_or_else(|| Error::usage("--out must name the local snapshot file to create"))?;
     let (backup, min_ttl) = (args.source.open()?, args.min_lease_ttl.unwrap_or_default());
     let mut restored = with_progress(context, "restoring", |progress| {
         backup.restore(target, path, min_ttl, progress)

@@ -3,12 +3,13 @@
 use std::io::Write;
 use std::slice;
 
-use super::{Context, Failure, GetArgs};
+use super::{Context, Error, GetArgs};
 use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::deleted::DeletedView;
 use crate::cmd::analysis::{Get, KubernetesFormat, KubernetesPrinter, get_hints};
+use crate::cmd::offline::file_source;
 use crate::cmd::output::{Format, OutputOptions, RangeWriter, write_count};
-use crate::cmd::utl::analysis::{file_source, show_deleted, show_deleted_in_wal};
+use crate::cmd::utl::analysis::{show_deleted, show_deleted_in_wal};
 use crate::inspect::analysis::Rows;
 use crate::inspect::{self, Database, GetRequest, HistoryError, Keys};
 use crate::pb::etcdserverpb::ResponseHeader;
@@ -39,15 +40,15 @@ impl Printer {
         args: &GetArgs,
         selector: Option<Selector>,
         context: &mut Context,
-    ) -> Result<Self, Failure> {
+    ) -> Result<Self, Error> {
         let name = context.write_out.as_str();
         let kubernetes = KubernetesFormat::named(name);
         let format = match kubernetes {
             // The Kubernetes formats conflict with the same flags as ndjson.
             Some(_) => Format::Ndjson,
-            None => Format::named_by_us(name).ok_or(Failure::UnknownFormat)?,
+            None => Format::named_by_us(name).ok_or_else(Error::unknown_format)?,
         };
-        let invalid = |text: &str| Err(Failure::Args(text.to_owned()));
+        let invalid = |text: &str| Err(Error::usage(text));
         if args.print_value_only && format != Format::Simple {
             return invalid("print-value-only is only for `--write-out=simple`");
         }
@@ -68,7 +69,7 @@ impl Printer {
             _ => return invalid(&format!("--hex cannot be used with -w {name}")),
         }
         let kubernetes = kubernetes.map(|format| args.kubernetes.printer(format)).transpose();
-        let kubernetes = kubernetes.map_err(|error| Failure::Args(error.to_string()))?;
+        let kubernetes = kubernetes.map_err(|error| Error::usage(error.to_string()))?;
         let kubernetes = kubernetes.map(|printer| match &selector {
             Some(selector) => printer.under(selector.root()),
             None => printer,
@@ -93,7 +94,7 @@ impl Printer {
         history: &WalHistory<'_>,
         request: &GetRequest,
         out: &mut dyn Write,
-    ) -> Result<bool, Failure> {
+    ) -> Result<bool, Error> {
         let selector = self.selector.as_ref();
         show_deleted_in_wal(history, request, selector, &self.output, self.kubernetes.as_ref(), out)
     }
@@ -105,7 +106,7 @@ impl Printer {
         request: &GetRequest,
         header: ResponseHeader,
         out: &mut dyn Write,
-    ) -> Result<bool, Failure> {
+    ) -> Result<bool, Error> {
         let all = Selector::all();
         let selector = self.selector.as_ref().unwrap_or(&all);
         let printer = self.kubernetes.as_ref();
@@ -124,7 +125,7 @@ impl Printer {
         request: &GetRequest,
         origin: Origin,
         out: &mut dyn Write,
-    ) -> Result<bool, Failure> {
+    ) -> Result<bool, Error> {
         if self.selector.is_some() {
             let rows = Rows::open(database)?;
             let header = ResponseHeader {
@@ -141,9 +142,9 @@ impl Printer {
         }
         let found = inspect::get(database, request).map_err(|error| match error {
             HistoryError::OutOfRange(error) => {
-                let failure = Failure::new(format!("etcdserver: {error}"));
+                let failure = Error::new(format!("etcdserver: {error}"));
                 match Rows::open(database) {
-                    Ok(rows) => failure.with_hint(format_args!(
+                    Ok(rows) => failure.hint(format_args!(
                         "the database has revisions {} to {}",
                         rows.compact_revision().max(1),
                         rows.revision()
@@ -177,7 +178,7 @@ impl Printer {
                 Some(printer) => printer.write_pair(pair, out),
                 None => writer.pairs(slice::from_ref(pair), out),
             };
-            written.map_err(Failure::Stdout)
+            written.map_err(Error::from)
         })?;
         writer.end(found.more, found.count, out)?;
         Ok(has_keys)

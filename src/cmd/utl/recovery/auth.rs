@@ -9,7 +9,7 @@ use serde_json::json;
 
 use super::common::{self, SourceArgs};
 use super::salvage::Written;
-use super::{Context, Exit, Failure};
+use super::{Context, Error, Exit};
 use crate::client::prefix_end;
 use crate::cmd::compat::cobra;
 use crate::cmd::output::{Format, OutputOptions, Show, stderr, table};
@@ -61,14 +61,14 @@ struct ResetRootArgs {
     source: SourceArgs,
 }
 
-pub(super) fn run(args: &AuthArgs, context: &mut Context) -> Result<Exit, Failure> {
+pub(super) fn run(args: &AuthArgs, context: &mut Context) -> Result<Exit, Error> {
     match &args.command {
         Command::Show(source) => show(source, context),
         Command::ResetRoot(args) => reset_root(args, context),
     }
 }
 
-fn show(source: &SourceArgs, context: &mut Context) -> Result<Exit, Failure> {
+fn show(source: &SourceArgs, context: &mut Context) -> Result<Exit, Error> {
     let output = common::output::<AuthListing>(context)?;
     let path = source.unpack(context)?;
     let progress = Progress::start(context.mode, "reading");
@@ -84,17 +84,17 @@ fn show(source: &SourceArgs, context: &mut Context) -> Result<Exit, Failure> {
     Ok(Exit::Success)
 }
 
-fn reset_root(args: &ResetRootArgs, context: &mut Context) -> Result<Exit, Failure> {
+fn reset_root(args: &ResetRootArgs, context: &mut Context) -> Result<Exit, Error> {
     let out = common::required_out(args.out.as_deref())?;
     let output = common::output::<Written>(context)?;
     if args.source.argument()? == Path::new("-") {
-        return Err(Failure::Args(
-            "the password is read from stdin, so the input must be a file or directory".into(),
+        return Err(Error::usage(
+            "the password is read from stdin, so the input must be a file or directory",
         ));
     }
     let path = args.source.unpack(context)?;
     let password = new_password().map_err(|error| {
-        Failure::new(format!("cannot read the new password: {error}")).with_exit(Exit::CannotTell)
+        Error::new(format!("cannot read the new password: {error}")).with_exit(Exit::CannotTell)
     })?;
     let progress = Progress::start(context.mode, "copying");
     let mut report = auth::reset_root(args.source.input(&path, context), out, &password)

@@ -4,9 +4,9 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use super::{Context, Exit, Failure};
+use super::{Context, Error, Exit};
 use crate::cmd::output::{OutputOptions, Show, escape_controls, fit};
-use crate::recovery::{Error, Input};
+use crate::recovery::{self, Input};
 
 const LINE_WIDTH: usize = 100;
 
@@ -21,74 +21,71 @@ pub(super) struct SourceArgs {
 
 impl SourceArgs {
     /// Returns the path as the user gave it.
-    pub(super) fn argument(&self) -> Result<&Path, Failure> {
+    pub(super) fn argument(&self) -> Result<&Path, Error> {
         match &self.args[..] {
             [path] if !path.is_empty() => Ok(Path::new(path)),
-            _ => Err(Failure::Args("expected one data directory, database or snapshot".into())),
+            _ => Err(Error::usage("expected one data directory, database or snapshot")),
         }
     }
 
     /// Returns the paths of a command that accepts several.
-    pub(super) fn arguments(&self) -> Result<Vec<&Path>, Failure> {
+    pub(super) fn arguments(&self) -> Result<Vec<&Path>, Error> {
         match &self.args[..] {
             [] | [_] => Ok(vec![self.argument()?]),
-            _ if self.wal_dir.is_some() => Err(Failure::Args(
+            _ if self.wal_dir.is_some() => Err(Error::usage(
                 "--wal-dir is for one data directory; to compare several, link each WAL directory \
-                 as DIR/member/wal"
-                    .into(),
+                 as DIR/member/wal",
             )),
             paths if paths.iter().any(|path| path.is_empty()) => {
-                Err(Failure::Args("expected a data directory, found an empty argument".into()))
+                Err(Error::usage("expected a data directory, found an empty argument"))
             }
             paths => Ok(paths.iter().map(Path::new).collect()),
         }
     }
 
     /// Returns the path to read, after unpacking an archive.
-    pub(super) fn unpack(&self, context: &Context) -> Result<PathBuf, Failure> {
+    pub(super) fn unpack(&self, context: &Context) -> Result<PathBuf, Error> {
         self.unpack_one(self.argument()?, context)
     }
 
     /// Like `unpack`, for one of several arguments.
-    pub(super) fn unpack_one(
-        &self,
-        argument: &Path,
-        context: &Context,
-    ) -> Result<PathBuf, Failure> {
-        let path =
-            context.input(argument).map_err(|failure| failure.with_exit(Exit::CannotTell))?;
+    pub(super) fn unpack_one(&self, argument: &Path, context: &Context) -> Result<PathBuf, Error> {
+        let path = context
+            .reader
+            .input(argument)
+            .map_err(|failure| failure.with_exit(Exit::CannotTell))?;
         match &self.wal_dir {
-            Some(_) if path.is_file() => Err(Failure::Args(format!(
+            Some(_) if path.is_file() => Err(Error::usage(format!(
                 "--wal-dir is for a data directory, and {} is a file",
                 path.display()
             ))),
             Some(wal) if !wal.is_dir() => {
-                Err(Failure::Args(format!("--wal-dir {} is not a directory", wal.display())))
+                Err(Error::usage(format!("--wal-dir {} is not a directory", wal.display())))
             }
             _ => Ok(path),
         }
     }
 
     pub(super) fn input<'a>(&'a self, path: &'a Path, context: &'a Context) -> Input<'a> {
-        Input { path, wal_dir: self.wal_dir.as_deref(), opening: &context.opening }
+        Input { path, wal_dir: self.wal_dir.as_deref(), opening: &context.reader.opening }
     }
 }
 
-pub(super) fn required_out(out: Option<&Path>) -> Result<&Path, Failure> {
+pub(super) fn required_out(out: Option<&Path>) -> Result<&Path, Error> {
     out.filter(|path| path.file_name().is_some() && *path != Path::new("-"))
-        .ok_or_else(|| Failure::Args("--out must name the snapshot file to create".into()))
+        .ok_or_else(|| Error::usage("--out must name the snapshot file to create"))
 }
 
 /// Returns the output format, and rejects an unsupported one before any work is done.
-pub(super) fn output<T: Show>(context: &Context) -> Result<OutputOptions, Failure> {
+pub(super) fn output<T: Show>(context: &Context) -> Result<OutputOptions, Error> {
     // Exit code 1 is a result of these commands, so no failure may use it.
     let output = context.output().map_err(|failure| failure.with_exit(Exit::Unsupported))?;
-    output.allows::<T>().map_err(Failure::Format)?;
+    output.allows::<T>()?;
     Ok(output)
 }
 
-pub(super) fn failure(error: Error) -> Failure {
-    Failure::from(error).with_exit(Exit::CannotTell)
+pub(super) fn failure(error: recovery::Error) -> Error {
+    Error::from(error).with_exit(Exit::CannotTell)
 }
 
 /// Writes `text` after `prefix`, escaped and wrapped with a hanging indent.

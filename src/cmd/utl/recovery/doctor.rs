@@ -4,7 +4,7 @@ use std::io::{self, Write};
 use std::path::Path;
 
 use super::common::{self, SourceArgs, abridge, paragraph, section};
-use super::{Context, Exit, Failure};
+use super::{Context, Error, Exit};
 use crate::cmd::Progress;
 use crate::cmd::compat::cobra;
 use crate::cmd::output::{Format, OutputOptions, Show, escape_controls, humanize, table};
@@ -28,10 +28,10 @@ pub(in crate::cmd::utl) struct DoctorArgs {
     source: SourceArgs,
 }
 
-pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Failure> {
+pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Error> {
     let parse = |text: &str| {
         EtcdVersion::parse(text).ok_or_else(|| {
-            Failure::Args(format!(
+            Error::usage(format!(
                 "--etcd-version must be 3.4, 3.5, 3.6, 3.7 or 3.8, found {text:?}"
             ))
         })
@@ -43,13 +43,13 @@ pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Fail
     }
     let output = output(context)?;
     let path = args.source.unpack(context)?;
-    let archive = context.is_unpacked(&path).then_some(args.source.argument()?);
+    let archive = context.reader.is_unpacked(&path).then_some(args.source.argument()?);
     let progress = Progress::start(context.mode, "diagnosing");
     let mut diagnosis =
         diagnose(args.source.input(&path, context), version, archive).map_err(common::failure)?;
     drop(progress);
-    diagnosis.path = context.name_of(&path).display().to_string();
-    context.name_inputs(diagnosis.causes.iter_mut().chain(&mut diagnosis.warnings));
+    diagnosis.path = context.reader.name_of(&path).display().to_string();
+    context.reader.name_inputs(diagnosis.causes.iter_mut().chain(&mut diagnosis.warnings));
     show(&output, &diagnosis, context)?;
     Ok(match (diagnosis.damaged, diagnosis.start) {
         (false, Start::Starts) if !diagnosis.is_inconclusive => Exit::Success,
@@ -63,21 +63,21 @@ fn compare(
     arguments: &[&Path],
     version: Option<EtcdVersion>,
     context: &mut Context,
-) -> Result<Exit, Failure> {
+) -> Result<Exit, Error> {
     let output = output(context)?;
     let paths = arguments.iter().map(|argument| args.source.unpack_one(argument, context));
     let paths = paths.collect::<Result<Vec<_>, _>>()?;
     let mut inputs = Vec::new();
     for (path, argument) in paths.iter().zip(arguments) {
         if path.is_file() {
-            return Err(Failure::Args(format!(
+            return Err(Error::usage(format!(
                 "{} is not a data directory; check it alone, or compare files with `ekutl diff`",
                 argument.display()
             )));
         }
         inputs.push((
             args.source.input(path, context),
-            context.is_unpacked(path).then_some(*argument),
+            context.reader.is_unpacked(path).then_some(*argument),
         ));
     }
     let progress = Progress::start(context.mode, "comparing");
@@ -85,7 +85,7 @@ fn compare(
         compare_members(&inputs, version, args.quorum_lost).map_err(common::failure)?;
     drop(progress);
     let causes = diagnosis.members.iter_mut().flat_map(|member| &mut member.causes);
-    context.name_inputs(causes.chain(&mut diagnosis.warnings));
+    context.reader.name_inputs(causes.chain(&mut diagnosis.warnings));
     show(&output, &diagnosis, context)?;
     Ok(match (diagnosis.has_problem(), diagnosis.is_incomplete) {
         (true, _) => Exit::Error,
@@ -95,7 +95,7 @@ fn compare(
 }
 
 /// Accepts the formats of `ekctl doctor`.
-fn output(context: &Context) -> Result<OutputOptions, Failure> {
+fn output(context: &Context) -> Result<OutputOptions, Error> {
     match Format::named_by_us(&context.write_out) {
         Some(format @ (Format::Ndjson | Format::Yaml)) => Ok(OutputOptions::of(format)),
         Some(Format::Grid) => Ok(OutputOptions::of(Format::Simple)),
@@ -103,7 +103,7 @@ fn output(context: &Context) -> Result<OutputOptions, Failure> {
     }
 }
 
-fn show(output: &OutputOptions, report: &impl Show, context: &mut Context) -> Result<(), Failure> {
+fn show(output: &OutputOptions, report: &impl Show, context: &mut Context) -> Result<(), Error> {
     if !matches!(output.format, Format::Ndjson | Format::Yaml) {
         return context.show(output, report);
     }

@@ -5,7 +5,8 @@ mod common;
 mod doctor;
 mod salvage;
 
-use super::{Context, Exit, Failure};
+use super::{Context, Exit};
+use crate::cmd::Error;
 use crate::cmd::compat::cobra;
 
 #[derive(Debug, clap::Subcommand)]
@@ -49,7 +50,7 @@ pub(super) enum Command {
     Auth(auth::AuthArgs),
 }
 
-pub(super) fn run(command: &Command, context: &mut Context) -> Result<Exit, Failure> {
+pub(super) fn run(command: &Command, context: &mut Context) -> Result<Exit, Error> {
     match command {
         Command::Doctor(args) => doctor::run(args, context),
         Command::Salvage(args) => salvage::run(args, context),

@@ -4,7 +4,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use super::common::{self, SourceArgs, abridge, paragraph, section};
-use super::{Context, Exit, Failure};
+use super::{Context, Error, Exit};
 use crate::cmd::Progress;
 use crate::cmd::compat::cobra;
 use crate::cmd::output::{Format, OutputOptions, Show, escape_controls};
@@ -40,26 +40,25 @@ pub(in crate::cmd::utl) struct SalvageArgs {
     source: SourceArgs,
 }
 
-pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Failure> {
+pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Error> {
     let out = common::required_out(args.out.as_deref())?;
     let parse = |text: &str| {
         let revision = text.parse::<i64>().ok().filter(|revision| *revision > 0);
         revision.ok_or_else(|| {
-            Failure::Args(format!("--to-rev must be a positive integer, found {text:?}"))
+            Error::usage(format!("--to-rev must be a positive integer, found {text:?}"))
         })
     };
     let to_revision = args.to_rev.as_deref().map(parse).transpose()?;
     let parse = |text: &str| {
         SalvageOptions::parse_release(text).ok_or_else(|| {
-            Failure::Args(format!(
-                "--etcd-version must be a release such as 3.6.14, found {text:?}"
-            ))
+            Error::usage(format!("--etcd-version must be a release such as 3.6.14, found {text:?}"))
         })
     };
     let etcd_version = args.etcd_version.as_deref().map(parse).transpose()?;
     let output = common::output::<Written>(context)?;
     let path = args.source.unpack(context)?;
-    let unpack = |base| context.input(base).map_err(|failure| failure.with_exit(Exit::CannotTell));
+    let unpack =
+        |base| context.reader.input(base).map_err(|failure| failure.with_exit(Exit::CannotTell));
     let bases = args.base.iter().map(unpack).collect::<Result<_, _>>()?;
     let options = SalvageOptions {
         bases,
@@ -87,7 +86,7 @@ pub(super) struct Written {
 
 impl Written {
     pub(super) fn new(out: &Path, mut report: SalvageReport, context: &Context) -> Self {
-        context.name_inputs(report.problems.iter_mut().chain(&mut report.notes));
+        context.reader.name_inputs(report.problems.iter_mut().chain(&mut report.notes));
         Self { out: out.display().to_string(), complete: report.is_complete(), report }
     }
 

@@ -3,15 +3,17 @@
 use std::path::Path;
 
 use super::Context;
+use crate::diagnostic::Diagnostic;
 use crate::inspect::restored::{active_alarms, has_kubernetes_keys};
 use crate::inspect::{self, OpenError};
 use crate::pb::etcdserverpb::AlarmType;
 
 /// `bumped` means that `--bump-revision` was given.
 pub(super) fn advise(data_dir: &Path, bumped: bool, context: &Context) {
-    let found = inspect::with_database::<_, OpenError>(data_dir, &context.opening, |database| {
-        Ok((active_alarms(database)?, !bumped && has_kubernetes_keys(database)?))
-    });
+    let found =
+        inspect::with_database::<_, OpenError>(data_dir, &context.reader.opening, |database| {
+            Ok((active_alarms(database)?, !bumped && has_kubernetes_keys(database)?))
+        });
     let (alarms, needs_bump) = match found {
         Ok(found) => found,
         Err(error) => {
@@ -21,24 +23,26 @@ pub(super) fn advise(data_dir: &Path, bumped: bool, context: &Context) {
     };
     if alarms.contains(&AlarmType::Nospace) {
         context.note(
-            "warning: the backup has an active NOSPACE alarm, so the new cluster rejects puts\n\
-             hint: start it with a --quota-backend-bytes above the database size, then run \
+            Diagnostic::new(
+                "warning: the backup has an active NOSPACE alarm, so the new cluster rejects puts",
+            )
+            .hint(
+                "start it with a --quota-backend-bytes above the database size, then run \
              `ekctl alarm disarm`",
+            ),
         );
     }
     if alarms.contains(&AlarmType::Corrupt) {
         context.note(
-            "warning: the backup has an active CORRUPT alarm, so the new cluster rejects writes\n\
-             hint: make sure that the backup is from a healthy member, then start the cluster and \
-             run `ekctl alarm disarm`",
+            Diagnostic::new("warning: the backup has an active CORRUPT alarm, so the new cluster rejects writes").hint("make sure that the backup is from a healthy member, then start the cluster and \
+             run `ekctl alarm disarm`"),
         );
     }
     if needs_bump {
         context.note(
-            "warning: this is Kubernetes data, and controllers keep stale caches if the revision \
-             moves backwards\n\
-             hint: for an existing Kubernetes cluster, restore with --bump-revision 1000000000 \
-             --mark-compacted",
+            Diagnostic::new("warning: this is Kubernetes data, and controllers keep stale caches if the revision \
+             moves backwards").hint("for an existing Kubernetes cluster, restore with --bump-revision 1000000000 \
+             --mark-compacted"),
         );
     }
 }

@@ -2,14 +2,15 @@
 
 use std::path::{Path, PathBuf};
 
-use super::super::context::describe_unapplied;
-use super::{Context, Failure, Mode};
+use super::{Context, Mode};
+use crate::cmd::Error;
 use crate::cmd::input::describe_truncation;
-use crate::cmd::utl::source::{self, Purpose};
+use crate::cmd::offline::{self, Purpose, describe_unapplied};
+use crate::diagnostic::Diagnostic;
 use crate::inspect::{self, OpenError, Opening};
 use crate::maintain::RestoreError;
 use crate::shell::quote_path;
-use crate::store::{ReplayError, Replayed};
+use crate::store::Replayed;
 
 pub(super) struct Source {
     pub(super) path: PathBuf,
@@ -22,35 +23,35 @@ impl Source {
         input: &Path,
         wal_dir: Option<&Path>,
         context: &Context,
-    ) -> Result<Self, Failure> {
-        let path = context.input(input)?;
+    ) -> Result<Self, Error> {
+        let path = context.reader.input(input)?;
         // The restore itself reports these cases with etcdutl's messages.
         if context.mode == Mode::Compat || !path.exists() {
             return Ok(Self { path, replayed: None });
         }
         inspect::expect_database(&path)?;
         if wal_dir.is_some() && !path.is_dir() {
-            return Err(Failure::Args("--source-wal-dir needs a data directory as input".into()));
+            return Err(Error::usage("--source-wal-dir needs a data directory as input"));
         }
         let replayed = path.is_dir().then(|| replay(&path, wal_dir, context)).transpose()?;
         Ok(Self { path, replayed })
     }
 
     /// Replaces an error with its cause. A truncated file or a wrong file also has no hash.
-    pub(super) fn explain(&self, error: RestoreError, context: &Context) -> Failure {
+    pub(super) fn explain(&self, error: RestoreError, context: &Context) -> Error {
         use RestoreError::{Db, Hash, NoHash};
         if context.mode == Mode::Compat || !matches!(error, NoHash | Hash { .. } | Db(_)) {
             return error.into();
         }
         if let Some(message) = describe_truncation(&self.path) {
-            let name = context.display(&self.path.to_string_lossy());
+            let name = context.reader.display(&self.path.to_string_lossy());
             let name = quote_path(Path::new(&name));
-            return Failure::new(message)
-                .with_hint(format!("download it again, or run `ekutl doctor {name}`"));
+            return Error::new(message)
+                .hint(format!("download it again, or run `ekutl doctor {name}`"));
         }
         match (error, self.last_applied()) {
             (NoHash, Err(cause)) => cause.into(),
-            (NoHash, Ok(_)) => Failure::from(NoHash).with_hint(
+            (NoHash, Ok(_)) => Error::from(NoHash).hint(
                 "a member's own database has no hash; restore its data directory, which includes \
                  the WAL, or add --skip-hash-check",
             ),
@@ -65,11 +66,13 @@ impl Source {
             && let Some(beyond) = inspect::unapplied(&member, None, applied)
             && let Some(message) = describe_unapplied(&beyond)
         {
-            context.note(format_args!(
-                "warning: acknowledged writes may be missing: {message}\n\
-                 hint: to include them, give `ekutl snapshot restore` the data directory instead \
-                 of its db file"
-            ));
+            context.note(
+                Diagnostic::new(format!("warning: acknowledged writes may be missing: {message}"))
+                    .hint(
+                        "to include them, give `ekutl snapshot restore` the data directory instead \
+                 of its db file",
+                    ),
+            );
         }
     }
 
@@ -85,27 +88,10 @@ impl Source {
     }
 }
 
-fn replay(path: &Path, wal_dir: Option<&Path>, context: &Context) -> Result<Replayed, Failure> {
-    let replayed = source::Source { path, wal_dir }.replay(Purpose::Restore, context);
-    let replayed = replayed.map_err(|failure| match failure {
-        Failure::Replay(error) => explain_replay(*error),
-        failure => failure,
-    })?;
+fn replay(path: &Path, wal_dir: Option<&Path>, context: &Context) -> Result<Replayed, Error> {
+    let replayed = offline::Source { path, wal_dir }.replay(Purpose::Restore, &context.reader)?;
     if replayed.to > replayed.from {
         context.note(format_args!("replayed WAL entries {} to {}", replayed.from + 1, replayed.to));
     }
     Ok(replayed)
-}
-
-fn explain_replay(error: ReplayError) -> Failure {
-    match error {
-        ReplayError::NoLog { .. } => Failure::new(&error).with_hint(
-            "name its directory with --source-wal-dir, or restore only member/snap/db with \
-                 --skip-hash-check",
-        ),
-        ReplayError::Disk(inspect::DiskError::Locked { file }) => {
-            RestoreError::InUse { file }.into()
-        }
-        error => error.into(),
-    }
 }

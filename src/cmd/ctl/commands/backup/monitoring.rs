@@ -15,8 +15,7 @@ use tokio::time::{sleep, timeout};
 
 use super::metrics;
 use crate::backup::record::{Recorder, Report};
-use crate::cmd::ctl::failure::Failure;
-use crate::cmd::systemd;
+use crate::cmd::{Error, systemd};
 
 /// Further connections wait in the kernel's queue.
 const MAX_CONNECTIONS: usize = 64;
@@ -35,9 +34,9 @@ pub(super) fn parse_url(text: &str) -> Result<String, &'static str> {
     address.ok_or("expected http://HOST:PORT, such as http://127.0.0.1:2381")
 }
 
-pub(super) async fn bind(address: &str) -> Result<TcpListener, Failure> {
+pub(super) async fn bind(address: &str) -> Result<TcpListener, Error> {
     let listener = TcpListener::bind(address).await;
-    listener.map_err(|error| Failure::error(format!("cannot listen on {address}: {error}")))
+    listener.map_err(|error| Error::new(format!("cannot listen on {address}: {error}")))
 }
 
 /// Reports on `recorder` until the future is dropped.

@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 use super::Shared;
 use super::report::{Load, Loads};
 use crate::client::{self, Client};
+use crate::cmd::Error;
 use crate::cmd::compat::go_flags::GoDuration;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::load::{Samples, Turns, drive, locally, raise_open_file_limit};
 use crate::cmd::ctl::session::{Context, Session, diagnose_no_leader};
 use crate::cmd::output::write_stderr;
@@ -25,9 +25,9 @@ pub(super) struct Harness {
 
 impl Harness {
     /// Spreads the connections over the endpoints, and the clients over the connections.
-    pub(super) fn connect(shared: &Shared, context: &mut Context) -> Result<Self, Failure> {
+    pub(super) fn connect(shared: &Shared, context: &mut Context) -> Result<Self, Error> {
         if shared.clients == 0 || shared.conns == 0 {
-            return Err(Failure::args("--clients and --conns must be at least 1"));
+            return Err(Error::usage("--clients and --conns must be at least 1"));
         }
         let setup = context.configure()?;
         setup.can_show::<Loads>()?;
@@ -122,13 +122,13 @@ impl Harness {
         shared: &Shared,
         loads: Vec<Load>,
         context: &mut Context,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), Error> {
         let failed =
             loads.iter().any(|load| load.samples.requests == 0 && !load.samples.errors.is_empty());
         let loads = Loads { loads, sample: shared.sample, precise: shared.precise };
         context.show(&self.session.output, &loads)?;
         if failed {
-            Err(Failure::error("every request failed; the report lists the causes"))
+            Err(Error::new("every request failed; the report lists the causes"))
         } else {
             Ok(())
         }
@@ -158,7 +158,7 @@ pub(super) fn run_single<F>(
     (total, rate): (u64, u64),
     context: &mut Context,
     request: F,
-) -> Result<(), Failure>
+) -> Result<(), Error>
 where
     F: AsyncFn(&Client, u64) -> Result<(), client::Error> + 'static,
 {

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use crate::cmd::ctl::failure::Failure;
+use crate::cmd::Error;
 
 /// Returns a key of `size` bytes that starts with `number`, encoded as by Go's `binary.PutVarint`.
 pub(crate) fn key(number: u64, size: usize) -> Bytes {
@@ -13,14 +13,14 @@ pub(crate) fn key(number: u64, size: usize) -> Bytes {
 }
 
 /// Checks that `size` bytes can encode `space` distinct keys.
-pub(super) fn check(size: u64, space: u64) -> Result<usize, Failure> {
+pub(super) fn check(size: u64, space: u64) -> Result<usize, Error> {
     if space == 0 || space > 1 << 62 {
-        return Err(Failure::args(format!("expected positive --key-space-size, got ({space})")));
+        return Err(Error::usage(format!("expected positive --key-space-size, got ({space})")));
     }
     let bits = u64::BITS - ((space - 1) << 1).leading_zeros();
     let needed = u64::from(bits.div_ceil(7)).max(1);
     if size < needed {
-        return Err(Failure::args(format!(
+        return Err(Error::usage(format!(
             "--key-size {size} is too small for {space} keys: {needed} bytes are needed"
         )));
     }

@@ -4,8 +4,8 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use super::{Harness, Shared, Turns, locally};
-use crate::client::{Client, Code, Error, KeepAliveError, Outcome, Status};
-use crate::cmd::ctl::failure::Failure;
+use crate::client::{self, Client, Code, KeepAliveError, Outcome, Status};
+use crate::cmd::Error;
 use crate::cmd::ctl::session::Context;
 use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest};
 
@@ -24,7 +24,7 @@ pub struct LeaseArgs {
     pub rate: u64,
 }
 
-pub(super) fn run(args: &LeaseArgs, context: &mut Context) -> Result<(), Failure> {
+pub(super) fn run(args: &LeaseArgs, context: &mut Context) -> Result<(), Error> {
     let harness = Harness::connect(&args.shared, context)?;
     let session = &harness.session;
     session
@@ -57,10 +57,10 @@ pub(super) fn run(args: &LeaseArgs, context: &mut Context) -> Result<(), Failure
         })
 }
 
-fn error_of(gone: KeepAliveError) -> Error {
+fn error_of(gone: KeepAliveError) -> client::Error {
     match gone {
         KeepAliveError::Failed(error) => error,
-        gone => Error::Status {
+        gone => client::Error::Status {
             endpoint: String::new(),
             status: Status::new(Code::NotFound, gone.to_string()),
             outcome: Outcome::NotApplied,

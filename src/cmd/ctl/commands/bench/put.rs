@@ -5,8 +5,8 @@ use std::time::Duration;
 use super::keys::{check, key, random};
 use super::{Harness, Shared, Turns, locally};
 use crate::client::Client;
+use crate::cmd::Error;
 use crate::cmd::compat::go_flags::GoDuration;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::humanize;
 use crate::pb::etcdserverpb::{CompactionRequest, HashKvRequest, PutRequest, RangeRequest};
@@ -44,7 +44,7 @@ pub struct PutArgs {
     pub check_hashkv: bool,
 }
 
-pub(super) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Failure> {
+pub(super) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Error> {
     let size = check(args.key_size, args.key_space_size)?;
     let value = random(args.val_size);
     let (space, sequential) = (args.key_space_size, args.sequential_keys);
@@ -72,7 +72,7 @@ pub(super) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Failure> 
 }
 
 /// Compacts periodically. Returns only on failure.
-async fn compact(harness: &Harness, every: Duration, delta: i64) -> Failure {
+async fn compact(harness: &Harness, every: Duration, delta: i64) -> Error {
     let client = &harness.session.client;
     let client = client.within(Duration::from_secs(5));
     loop {
@@ -93,7 +93,7 @@ async fn compact(harness: &Harness, every: Duration, delta: i64) -> Failure {
 }
 
 /// Prints the first endpoint's hash, the time taken to compute it, and the database size.
-fn hash(harness: &Harness, context: &mut Context) -> Result<(), Failure> {
+fn hash(harness: &Harness, context: &mut Context) -> Result<(), Error> {
     use std::io::Write;
     let endpoint = harness.session.client.endpoints().swap_remove(0);
     let client = harness.session.client.at(&endpoint);

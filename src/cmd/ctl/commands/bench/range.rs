@@ -7,7 +7,7 @@ use bytes::Bytes;
 
 use super::{Shared, run_single};
 use crate::client::{self, Client};
-use crate::cmd::ctl::failure::Failure;
+use crate::cmd::Error;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::permission::prefix_end;
 use crate::pb::etcdserverpb::RangeRequest;
@@ -51,30 +51,30 @@ pub struct RangeArgs {
 }
 
 /// Parses `--consistency`: `s` is serializable and `l` is linearizable.
-pub(super) fn serializable(consistency: &str) -> Result<bool, Failure> {
+pub(super) fn serializable(consistency: &str) -> Result<bool, Error> {
     match consistency {
         "l" => Ok(false),
         "s" => Ok(true),
-        other => Err(Failure::args(format!("unknown consistency {other:?}; use l or s"))),
+        other => Err(Error::usage(format!("unknown consistency {other:?}; use l or s"))),
     }
 }
 
-pub(super) fn run(args: &RangeArgs, context: &mut Context) -> Result<(), Failure> {
+pub(super) fn run(args: &RangeArgs, context: &mut Context) -> Result<(), Error> {
     let bytes = |at: usize| args.args.get(at).map(|arg| Bytes::copy_from_slice(arg.as_bytes()));
     if args.args.len() > 2 || (args.args.is_empty() && !args.prefix) {
-        return Err(Failure::args("bench range takes a key and an optional range end"));
+        return Err(Error::usage("bench range takes a key and an optional range end"));
     }
     if args.args.len() == 2 && args.prefix {
-        return Err(Failure::args("a range end and --prefix cannot be used together"));
+        return Err(Error::usage("a range end and --prefix cannot be used together"));
     }
     if args.paginate && args.limit > 0 {
-        return Err(Failure::args("--paginate and --limit are mutually exclusive"));
+        return Err(Error::usage("--paginate and --limit are mutually exclusive"));
     }
     if args.paginate && args.stream {
-        return Err(Failure::args("--paginate and --stream are mutually exclusive"));
+        return Err(Error::usage("--paginate and --stream are mutually exclusive"));
     }
     if args.count_only && args.keys_only {
-        return Err(Failure::args(
+        return Err(Error::usage(
             "`--keys-only` and `--count-only` cannot be set at the same time",
         ));
     }

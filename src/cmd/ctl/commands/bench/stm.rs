@@ -9,8 +9,8 @@ use bytes::Bytes;
 
 use super::keys::{key, random};
 use super::{Harness, Shared, Turns, locally};
-use crate::client::{Client, Error, Isolation, Mutex, RecipeError, Session, Stm, transact};
-use crate::cmd::ctl::failure::Failure;
+use crate::client::{self, Client, Isolation, Mutex, RecipeError, Session, Stm, transact};
+use crate::cmd::Error;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{Format, write_stderr};
 use crate::pb::v3lockpb::{LockRequest, UnlockRequest};
@@ -61,18 +61,18 @@ enum Locker {
     Server,
 }
 
-pub(super) fn run(args: &StmArgs, context: &mut Context) -> Result<(), Failure> {
+pub(super) fn run(args: &StmArgs, context: &mut Context) -> Result<(), Error> {
     if args.keys == 0 {
-        return Err(Failure::args("expected positive --keys, got (0)"));
+        return Err(Error::usage("expected positive --keys, got (0)"));
     }
     if args.txn_wr_percent > 100 {
-        return Err(Failure::args(format!(
+        return Err(Error::usage(format!(
             "expected [0, 100] --txn-wr-percent, got ({})",
             args.txn_wr_percent
         )));
     }
     if args.keys_per_txn > args.keys {
-        return Err(Failure::args(format!(
+        return Err(Error::usage(format!(
             "expected --keys-per-txn between 0 and {}, got ({})",
             args.keys, args.keys_per_txn
         )));
@@ -83,7 +83,7 @@ pub(super) fn run(args: &StmArgs, context: &mut Context) -> Result<(), Failure> 
         "s" => Isolation::Serializable,
         "ss" => Isolation::SerializableSnapshot,
         other => {
-            return Err(Failure::args(format!("unknown isolation {other:?}; use c, r, s or ss")));
+            return Err(Error::usage(format!("unknown isolation {other:?}; use c, r, s or ss")));
         }
     };
     let locker = match args.stm_locker.as_str() {
@@ -91,7 +91,7 @@ pub(super) fn run(args: &StmArgs, context: &mut Context) -> Result<(), Failure> 
         "lock-client" => Locker::Client,
         "lock-rpc" => Locker::Server,
         other => {
-            return Err(Failure::args(format!(
+            return Err(Error::usage(format!(
                 "unknown --stm-locker {other:?}; use stm, lock-client or lock-rpc"
             )));
         }
@@ -121,7 +121,7 @@ pub(super) fn run(args: &StmArgs, context: &mut Context) -> Result<(), Failure> 
                         stm.put(key.clone(), value.clone());
                     }
                 }
-                Ok::<_, Error>(())
+                Ok::<_, client::Error>(())
             };
             let session = pool.borrow_mut().pop();
             let result = locked(locker, session.as_ref(), client, async {
@@ -135,7 +135,7 @@ pub(super) fn run(args: &StmArgs, context: &mut Context) -> Result<(), Failure> 
         for session in free.take() {
             harness.session.call("Lease/LeaseRevoke", session.close()).await?;
         }
-        Ok::<_, Failure>(samples)
+        Ok::<_, Error>(samples)
     }))?;
     let done = samples.requests;
     let load = harness.load("stm", samples);
@@ -168,8 +168,8 @@ async fn locked(
     locker: Locker,
     session: Option<&Session>,
     client: &Client,
-    work: impl Future<Output = Result<(), Error>>,
-) -> Result<(), Error> {
+    work: impl Future<Output = Result<(), client::Error>>,
+) -> Result<(), client::Error> {
     match (locker, session) {
         (Locker::Client, Some(session)) => {
             let mut mutex = Mutex::new(session, LOCK);
@@ -189,10 +189,10 @@ async fn locked(
     }
 }
 
-fn to_client_error(error: RecipeError) -> Error {
+fn to_client_error(error: RecipeError) -> client::Error {
     match error {
         RecipeError::Call(error) => error,
-        other => Error::Reply {
+        other => client::Error::Reply {
             endpoint: String::new(),
             reason: other.to_string(),
             outcome: crate::client::Outcome::Unknown,

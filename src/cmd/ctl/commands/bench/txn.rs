@@ -12,7 +12,7 @@ use super::keys::{check, key, random};
 use super::range::serializable;
 use super::{Harness, Samples, Shared, Turns, drive, locally, run_single};
 use crate::client::Client;
-use crate::cmd::ctl::failure::Failure;
+use crate::cmd::Error;
 use crate::cmd::ctl::session::Context;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{PutRequest, RangeRequest, RequestOp, TxnRequest};
@@ -82,11 +82,11 @@ fn then(ops: impl IntoIterator<Item = Request>) -> TxnRequest {
     TxnRequest { success, ..Default::default() }
 }
 
-pub(super) fn run_put(args: &TxnPutArgs, context: &mut Context) -> Result<(), Failure> {
+pub(super) fn run_put(args: &TxnPutArgs, context: &mut Context) -> Result<(), Error> {
     let size = check(args.key_size, args.key_space_size)?;
     let (ops, space) = (args.txn_ops, args.key_space_size);
     if ops > space {
-        return Err(Failure::args(format!(
+        return Err(Error::usage(format!(
             "expected --txn-ops no larger than --key-space-size, got txn-ops({ops}) \
              key-space-size({space})"
         )));
@@ -103,12 +103,12 @@ pub(super) fn run_put(args: &TxnPutArgs, context: &mut Context) -> Result<(), Fa
     run_single("txn-put", &args.shared, (args.total, args.rate), context, load)
 }
 
-pub(super) fn run_mixed(args: &TxnMixedArgs, context: &mut Context) -> Result<(), Failure> {
+pub(super) fn run_mixed(args: &TxnMixedArgs, context: &mut Context) -> Result<(), Error> {
     let size = check(args.key_size, args.key_space_size)?;
     let ratio: f64 = match args.rw_ratio.parse() {
         Ok(ratio) if ratio >= 0.0 => ratio,
         _ => {
-            return Err(Failure::args(format!(
+            return Err(Error::usage(format!(
                 "--rw-ratio must be a non-negative number, found {:?}",
                 args.rw_ratio
             )));

@@ -14,8 +14,8 @@ use tokio::task::JoinSet;
 
 use super::keys::{check, key, random};
 use super::{Harness, Samples, Shared, Turns, drive, locally};
-use crate::client::{Client, Error, WatchError, Watcher};
-use crate::cmd::ctl::failure::Failure;
+use crate::client::{self, Client, WatchError, Watcher};
+use crate::cmd::Error;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::write_stderr;
 use crate::pb::etcdserverpb::{PutRequest, RangeRequest, WatchCreateRequest};
@@ -161,14 +161,14 @@ impl Arrivals {
 }
 
 /// Returns the current revision. Watches start after it, so that none has to fetch its own.
-async fn revision(harness: &Harness) -> Result<i64, Failure> {
+async fn revision(harness: &Harness) -> Result<i64, Error> {
     let request = RangeRequest { key: "foo".into(), limit: 1, ..Default::default() };
     let found = harness.session.call("KV/Range", harness.session.client.range(request)).await?;
     Ok(found.header.unwrap_or_default().revision)
 }
 
-fn failed(error: &WatchError) -> Failure {
-    Failure::error(error.to_string())
+fn failed(error: &WatchError) -> Error {
+    Error::new(error)
 }
 
 /// Returns one client per watch stream, spread evenly over the connections.
@@ -178,10 +178,10 @@ fn streams(harness: &Harness, count: u64) -> Vec<Client> {
     (0..count).zip(clients).map(|(number, client)| client.watch_stream(number)).collect()
 }
 
-fn to_client_error(error: WatchError) -> Error {
+fn to_client_error(error: WatchError) -> client::Error {
     match error {
         WatchError::Failed(error) => error,
-        other => Error::Reply {
+        other => client::Error::Reply {
             endpoint: String::new(),
             reason: other.to_string(),
             outcome: crate::client::Outcome::NotApplied,
@@ -189,10 +189,10 @@ fn to_client_error(error: WatchError) -> Error {
     }
 }
 
-pub(super) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure> {
+pub(super) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Error> {
     let size = check(args.key_size, args.key_space_size)?;
     if args.streams == 0 || args.watch_per_stream == 0 || args.watched_key_total == 0 {
-        return Err(Failure::args(
+        return Err(Error::usage(
             "--streams, --watch-per-stream and --watched-key-total must be at least 1",
         ));
     }
@@ -238,7 +238,7 @@ pub(super) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure
         let puts = Turns::new(args.put_total, args.put_rate);
         put_all(&harness, &arrivals, watchers, puts, (expected, Bytes::new()), keys.clone())
             .await?;
-        Ok::<_, Failure>((made, arrivals))
+        Ok::<_, Error>((made, arrivals))
     }))?;
     let events = arrivals.samples.replace(Samples::begin());
     let loads = vec![harness.load("watch creation", made), harness.load("watch events", events)];
@@ -258,7 +258,7 @@ async fn put_all(
     turns: Turns,
     (expected, rest): (u64, Bytes),
     keys: Rc<Vec<Bytes>>,
-) -> Result<Samples, Failure> {
+) -> Result<Samples, Error> {
     let mut receivers = JoinSet::new();
     for watcher in watchers {
         receivers.spawn_local(arrivals.clone().receive(watcher));
@@ -300,12 +300,12 @@ async fn put_all(
     Ok(puts.replace(Samples::begin()))
 }
 
-pub(super) fn run_latency(args: &LatencyArgs, context: &mut Context) -> Result<(), Failure> {
+pub(super) fn run_latency(args: &LatencyArgs, context: &mut Context) -> Result<(), Error> {
     if args.streams == 0 || args.watchers_per_stream == 0 {
-        return Err(Failure::args("--streams and --watchers-per-stream must be at least 1"));
+        return Err(Error::usage("--streams and --watchers-per-stream must be at least 1"));
     }
     if args.val_size < 16 {
-        return Err(Failure::args("--val-size must be at least 16 to hold a timestamp"));
+        return Err(Error::usage("--val-size must be at least 16 to hold a timestamp"));
     }
     let key = random(args.key_size.max(1));
     let harness = Harness::connect(&args.shared, context)?;
@@ -328,7 +328,7 @@ pub(super) fn run_latency(args: &LatencyArgs, context: &mut Context) -> Result<(
         let puts = Turns::new(args.put_total, args.put_rate);
         let shape = (expected, random(args.val_size - 16));
         let puts = put_all(&harness, &arrivals, watchers, puts, shape, Rc::new(vec![key])).await?;
-        Ok::<_, Failure>((puts, arrivals))
+        Ok::<_, Error>((puts, arrivals))
     }))?;
     let events = arrivals.samples.replace(Samples::begin());
     let mut loads =

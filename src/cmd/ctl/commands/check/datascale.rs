@@ -11,11 +11,10 @@ use super::{
     DatascaleArgs, clients, compact, defragment, delete_all, is_used, model, no_errors, random_key,
 };
 use crate::client::Client;
-use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::load::{Bar, Samples, Turns, drive, locally};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::quote::quote;
-use crate::cmd::{Exit, Mode};
+use crate::cmd::{Error, Exit, Mode};
 use crate::pb::etcdserverpb::PutRequest;
 
 /// The number of keys and of clients for each workload size.
@@ -25,12 +24,12 @@ const KEY_SIZE: usize = 512;
 const VALUE: &[u8] = &[0; 512];
 const METRIC: &str = "process_resident_memory_bytes";
 
-pub(super) fn run(args: &DatascaleArgs, context: &mut Context) -> Result<(), Failure> {
+pub(super) fn run(args: &DatascaleArgs, context: &mut Context) -> Result<(), Error> {
     let (limit, count) = MODELS[model(&args.load)?];
     let prefix = args.prefix.as_bytes().to_vec();
     let (session, clients) = clients(count, context)?;
     if is_used(&prefix, &session)? {
-        return Err(Failure::with(Exit::InvalidInput, used(&prefix, session.mode)));
+        return Err(Error::with(Exit::InvalidInput, used(&prefix, session.mode)));
     }
     let before = memory(&session, "before", context)?;
     writeln!(
@@ -63,7 +62,7 @@ pub(super) fn run(args: &DatascaleArgs, context: &mut Context) -> Result<(), Fai
         defragment(&session, context)?;
     }
     if !no_errors(&samples.borrow(), &mut context.out)? {
-        return Err(Failure::Quiet(Exit::Error));
+        return Err(Error::reported(Exit::Error));
     }
     let megabytes = (after - before) / f64::from(1 << 20);
     writeln!(context.out, "PASS: Approximate system memory used : {megabytes:.2} MB.")?;
@@ -80,11 +79,11 @@ fn used(prefix: &[u8], mode: Mode) -> String {
 }
 
 /// Returns the resident memory of the first endpoint's process, in bytes.
-fn memory(session: &Session, when: &str, context: &mut Context) -> Result<f64, Failure> {
+fn memory(session: &Session, when: &str, context: &mut Context) -> Result<f64, Error> {
     let endpoint = session.client.endpoints().swap_remove(0);
     let client = session.client.at(&endpoint);
     let message = match session.block_on(client.metrics()) {
-        Err(error) => Err(format!("fetch error: {}", words(&error, Mode::Native))),
+        Err(error) => Err(format!("fetch error: {}", Error::from(&error).diagnostic())),
         Ok(page) => resident(&page),
     };
     match message {
@@ -93,7 +92,7 @@ fn memory(session: &Session, when: &str, context: &mut Context) -> Result<f64, F
         Err(text) => writeln!(context.out, "{text}")?,
     }
     writeln!(context.out, "FAIL: Could not read {METRIC} {when} the put operations.")?;
-    Err(Failure::Quiet(Exit::Error))
+    Err(Error::reported(Exit::Error))
 }
 
 /// Extracts [`METRIC`] from a metrics page.

@@ -5,12 +5,11 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use crate::cmd::Exit;
 use crate::cmd::compat::go_flags::GoDuration;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::load::Samples;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{Format, OutputOptions, Show};
+use crate::cmd::{Error, Exit};
 use crate::maintain::{DiskTimings, Probe, measure};
 
 /// etcd's recommended limit for the 99th percentile of sync latency.
@@ -49,42 +48,42 @@ struct Report {
     took: Duration,
 }
 
-pub(super) fn run(args: &DiskArgs, context: &mut Context) -> Result<(), Failure> {
+pub(super) fn run(args: &DiskArgs, context: &mut Context) -> Result<(), Error> {
     let format =
-        Format::named_by_us(&context.globals.write_out).ok_or_else(Failure::unknown_format)?;
+        Format::named_by_us(&context.globals.write_out).ok_or_else(Error::unknown_format)?;
     let output = OutputOptions::of(format);
     output.allows::<Report>()?;
     if args.size == 0 || args.size > 64 << 20 || args.count == 0 {
-        return Err(Failure::args(
+        return Err(Error::usage(
             "--size must be between 1 byte and 64 MiB, and --count at least 1",
         ));
     }
     if args.time.wait().is_zero() {
-        return Err(Failure::args("--time must be positive"));
+        return Err(Error::usage("--time must be positive"));
     }
     let size = usize::try_from(args.size).unwrap_or(usize::MAX);
     let probe = Probe { size, count: args.count, time: args.time.wait() };
     let pace =
         interruptible(|stopped| measure(&args.dir, probe, &|| stopped.load(Ordering::Relaxed)))?
-            .map_err(|error| Failure::error(error.to_string()))?;
+            .map_err(Error::new)?;
     if pace.appends.is_empty() {
-        return Err(Failure::with(Exit::Interrupted, "interrupted before the first append"));
+        return Err(Error::with(Exit::Interrupted, "interrupted before the first append"));
     }
     let report = Report::of(args, &pace);
     output.show(&report, &mut context.out)?;
     match report.verdict() {
         Verdict::Good | Verdict::Slow => Ok(()),
-        Verdict::TooSlow => Err(Failure::Quiet(Exit::Error)),
+        Verdict::TooSlow => Err(Error::reported(Exit::Error)),
     }
 }
 
 /// Runs `work` on another thread. An interrupt sets its flag, so that it can clean up.
-fn interruptible<T: Send>(work: impl FnOnce(&AtomicBool) -> T + Send) -> Result<T, Failure> {
+fn interruptible<T: Send>(work: impl FnOnce(&AtomicBool) -> T + Send) -> Result<T, Error> {
     let stopped = AtomicBool::new(false);
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
-        .map_err(|error| Failure::error(format!("cannot start the async runtime: {error}")))?;
+        .map_err(|error| Error::new(format!("cannot start the async runtime: {error}")))?;
     std::thread::scope(|scope| {
         let (done, mut finished) = tokio::sync::oneshot::channel();
         let stopped = &stopped;
@@ -96,7 +95,7 @@ fn interruptible<T: Send>(work: impl FnOnce(&AtomicBool) -> T + Send) -> Result<
         };
         let worker = std::thread::Builder::new()
             .spawn_scoped(scope, measure)
-            .map_err(|error| Failure::error(format!("cannot start a thread: {error}")))?;
+            .map_err(|error| Error::new(format!("cannot start a thread: {error}")))?;
         runtime.block_on(async {
             loop {
                 tokio::select! {

@@ -13,11 +13,10 @@ use super::{
     random_key,
 };
 use crate::client::Client;
-use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::load::{Bar, Samples, Turns, drive, locally};
 use crate::cmd::ctl::session::Context;
 use crate::cmd::quote::quote;
-use crate::cmd::{Exit, Mode};
+use crate::cmd::{Error, Exit, Mode};
 use crate::pb::etcdserverpb::PutRequest;
 
 /// The puts per second and the number of clients for each workload size.
@@ -29,12 +28,12 @@ const VALUE: &[u8] = &[0; 1024];
 const MAX_LATENCY: f64 = 0.5;
 const MAX_STDDEV: f64 = 0.1;
 
-pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Failure> {
+pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Error> {
     let (limit, count) = MODELS[model(&args.load)?];
     let prefix = args.prefix.as_bytes().to_vec();
     let (session, clients) = clients(count, context)?;
     if is_used(&prefix, &session)? {
-        return Err(Failure::with(Exit::InvalidInput, used(&prefix, session.mode)));
+        return Err(Error::with(Exit::InvalidInput, used(&prefix, session.mode)));
     }
     let turns = Rc::new(Turns::for_time(Duration::from_secs(SECONDS), limit));
     let samples = Rc::new(RefCell::new(Samples::begin_in(session.mode)));
@@ -61,7 +60,7 @@ pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Failure>
         }
         Ok(_) => {}
         Err(error) => {
-            let error = words(&error, session.mode);
+            let error = Error::from(&error).render(session.mode);
             writeln!(context.out, "FAIL: Cleanup failed during key deletion: ERROR({error})")?;
         }
     }
@@ -71,7 +70,7 @@ pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Failure>
     if grade(&samples.borrow(), limit, &mut context.out)? {
         Ok(())
     } else {
-        Err(Failure::Quiet(Exit::Error))
+        Err(Error::reported(Exit::Error))
     }
 }
 

@@ -3,11 +3,11 @@
 use std::ffi::{OsStr, OsString};
 
 use super::AddArgs;
+use crate::cmd::Error;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::config::contexts::ClusterContext;
 use crate::cmd::config::{self, readable};
 use crate::cmd::ctl::args;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::write_stderr;
@@ -17,7 +17,7 @@ pub(super) fn collect(
     add: Option<&AddArgs>,
     read_only: bool,
     context: &Context,
-) -> Result<ClusterContext, Failure> {
+) -> Result<ClusterContext, Error> {
     // The pattern is exhaustive, so a new global flag does not compile until it is handled here.
     let Globals {
         endpoints,
@@ -47,21 +47,19 @@ pub(super) fn collect(
         hex: _,
     } = &context.globals;
     if !base.is_empty() {
-        return Err(Failure::args(
-            "--context cannot be stored in a context\nhint: pass the connection flags instead",
-        ));
+        return Err(Error::usage("--context cannot be stored in a context")
+            .hint("pass the connection flags instead"));
     }
     if !member.is_empty() {
-        return Err(Failure::args(
-            "--member cannot be stored in a context\nhint: pass the member's URL with --endpoints",
-        ));
+        return Err(Error::usage("--member cannot be stored in a context")
+            .hint("pass the member's URL with --endpoints"));
     }
     let given = |flag: &str| context.inherited.is_given(flag);
     let duration = |flag, value: &GoDuration| given(flag).then(|| value.to_string());
     let endpoints = if given("endpoints") { &endpoints[..] } else { &[] };
     let endpoints: Vec<_> = endpoints.iter().filter_map(|text| non_empty(text.trim())).collect();
     if given("endpoints") && endpoints.is_empty() {
-        return Err(Failure::args("--endpoints must name at least one endpoint"));
+        return Err(Error::usage("--endpoints must name at least one endpoint"));
     }
     let (user, password) = match user.split_once(':') {
         Some(pair) if password.is_empty() => pair,
@@ -101,14 +99,17 @@ pub(super) fn collect(
     Ok(cluster)
 }
 
-fn check_credentials(cluster: &ClusterContext, store_secrets: bool) -> Result<(), Failure> {
+fn check_credentials(cluster: &ClusterContext, store_secrets: bool) -> Result<(), Error> {
     let sources = [&cluster.password, &cluster.password_file, &cluster.password_command];
     let sources = sources.into_iter().flatten().count();
     let has_secret = cluster.password.is_some() || cluster.auth_jwt_token.is_some();
-    let problem = if has_secret && !store_secrets {
-        "a password or token is saved only by `context add --store-password`\n\
-         hint: use --password-file or --password-command, or omit the password to be prompted"
-    } else if sources > 1 {
+    if has_secret && !store_secrets {
+        return Err(Error::usage(
+            "a password or token is saved only by `context add --store-password`",
+        )
+        .hint("use --password-file or --password-command, or omit the password to be prompted"));
+    }
+    let problem = if sources > 1 {
         "use only one of a password, --password-file and --password-command"
     } else if sources == 1 && cluster.user.is_none() {
         "a password requires --user"
@@ -117,7 +118,7 @@ fn check_credentials(cluster: &ClusterContext, store_secrets: bool) -> Result<()
     } else {
         return Ok(());
     };
-    Err(Failure::args(problem))
+    Err(Error::usage(problem))
 }
 
 /// Names the output flags and environment variables that the user may expect to be saved.
@@ -138,12 +139,12 @@ fn report_unsaved(context: &Context) {
 }
 
 /// Checks that a file is readable, and makes its path independent of the working directory.
-fn absolute_file(flag: &str, path: Option<&OsStr>) -> Result<Option<String>, Failure> {
+fn absolute_file(flag: &str, path: Option<&OsStr>) -> Result<Option<String>, Error> {
     let Some(path) = path else { return Ok(None) };
     let path =
-        std::path::absolute(path).map_err(|error| Failure::args(format!("--{flag}: {error}")))?;
+        std::path::absolute(path).map_err(|error| Error::usage(format!("--{flag}: {error}")))?;
     readable(&path).map_err(|error| {
-        Failure::args(format!("cannot read --{flag} {}: {error}", path.display()))
+        Error::usage(format!("cannot read --{flag} {}: {error}", path.display()))
     })?;
     args::text(path.as_os_str()).map(Some)
 }

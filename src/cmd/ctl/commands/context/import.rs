@@ -6,10 +6,10 @@ use std::path::Path;
 
 use serde_json::Value;
 
+use crate::cmd::Error;
 use crate::cmd::config::contexts::ClusterContext;
 use crate::cmd::config::{self, readable};
 use crate::cmd::ctl::args;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::output::write_stderr;
 
 const DEFAULT_ENDPOINT: &str = "https://127.0.0.1:2379";
@@ -47,10 +47,10 @@ static DISTRIBUTIONS: [Distribution; 3] = [
 ];
 
 impl Distribution {
-    pub(super) fn find(arguments: &[OsString]) -> Result<&'static Self, Failure> {
+    pub(super) fn find(arguments: &[OsString]) -> Result<&'static Self, Error> {
         DISTRIBUTIONS.iter().find(|each| arguments == [each.name]).ok_or_else(|| {
             let names: Vec<_> = DISTRIBUTIONS.iter().map(|each| each.name).collect();
-            Failure::args(format!("context import takes one of: {}", names.join(", ")))
+            Error::usage(format!("context import takes one of: {}", names.join(", ")))
         })
     }
 
@@ -59,9 +59,9 @@ impl Distribution {
         &self,
         mut cluster: ClusterContext,
         root: &Path,
-    ) -> Result<ClusterContext, Failure> {
+    ) -> Result<ClusterContext, Error> {
         let root =
-            std::path::absolute(root).map_err(|error| Failure::args(format!("--root: {error}")))?;
+            std::path::absolute(root).map_err(|error| Error::usage(format!("--root: {error}")))?;
         let path = root.join(self.manifest);
         let needs_endpoint = cluster.endpoints.is_empty() && cluster.discovery_srv.is_none();
         let manifest = match read_manifest(&path) {
@@ -98,14 +98,14 @@ impl Distribution {
                 (cluster.cert, cluster.key) = (Some(cert), Some(key));
             }
             (Some(_), Some(_)) => {}
-            _ => return Err(Failure::args("--cert and --key must be used together")),
+            _ => return Err(Error::usage("--cert and --key must be used together")),
         }
         Ok(cluster)
     }
 
     /// Returns the first readable certificate and key, or the error for the preferred pair.
-    fn client_pair(&self, ca: &Path) -> Result<(String, String), Failure> {
-        let pair = |stem: &str| -> Result<_, Failure> {
+    fn client_pair(&self, ca: &Path) -> Result<(String, String), Error> {
+        let pair = |stem: &str| -> Result<_, Error> {
             let file =
                 |extension: &str| readable_path(&ca.with_file_name(format!("{stem}.{extension}")));
             Ok((file("crt")?, file("key")?))
@@ -116,13 +116,11 @@ impl Distribution {
 }
 
 /// Parses the manifest. A missing file has no settings.
-fn read_manifest(path: &Path) -> Result<Value, Failure> {
+fn read_manifest(path: &Path) -> Result<Value, Error> {
     match config::file(path).and_then(|bytes| config::decode_text(&bytes)) {
         Ok(text) => config::yaml(&text).map_err(|error| {
-            Failure::error(format!(
-                "cannot parse {}: {error}\nhint: pass --endpoints to import without it",
-                path.display()
-            ))
+            Error::new(format!("cannot parse {}: {error}", path.display()))
+                .hint("pass --endpoints to import without it")
         }),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Value::Null),
         Err(error) => Err(unreadable(path, &error)),
@@ -157,15 +155,15 @@ fn local_endpoint(urls: &str) -> Option<String> {
     usable.clone().find(is_loopback).or(usable.next()).map(str::to_owned)
 }
 
-fn readable_path(path: &Path) -> Result<String, Failure> {
+fn readable_path(path: &Path) -> Result<String, Error> {
     readable(path).map_err(|error| unreadable(path, &error))?;
     args::text(path.as_os_str())
 }
 
-fn unreadable(path: &Path, error: &io::Error) -> Failure {
+fn unreadable(path: &Path, error: &io::Error) -> Error {
     let hint = match error.kind() {
         io::ErrorKind::PermissionDenied => "run the command with sudo",
         _ => "run the command on a control plane node that hosts etcd, or pass --root",
     };
-    Failure::error(format!("cannot read {}: {error}\nhint: {hint}", path.display()))
+    Error::new(format!("cannot read {}: {error}", path.display())).hint(hint)
 }

@@ -4,15 +4,15 @@ use std::io::{self, Write};
 
 use serde_json::Value;
 
+use crate::cmd::Error;
 use crate::cmd::config::contexts::{ClusterContext, Contexts};
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{Format, OutputOptions, Show, json, table};
 
 /// Prints `answer`. These commands never call `configure`, so the format is validated here.
-pub(super) fn show<T: Show>(answer: &T, context: &mut Context) -> Result<(), Failure> {
+pub(super) fn show<T: Show>(answer: &T, context: &mut Context) -> Result<(), Error> {
     let format =
-        Format::named_by_us(&context.globals.write_out).ok_or_else(Failure::unknown_format)?;
+        Format::named_by_us(&context.globals.write_out).ok_or_else(Error::unknown_format)?;
     context.show(&OutputOptions::of(format), answer)
 }
 

@@ -6,11 +6,10 @@ use std::io::Write;
 use super::DelArgs;
 use crate::analysis::{Fetch, NO_PROGRESS, ObjectFilter, Scope, Selector, Source, SourceError};
 use crate::client::prefix_end;
-use crate::cmd::Exit;
 use crate::cmd::analysis::{Coverage, count, escape, note};
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive, preview};
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::{Error, Exit};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{DeleteRangeRequest, DeleteRangeResponse, RequestOp, TxnRequest};
@@ -23,7 +22,7 @@ pub(super) fn run(
     selector: &Selector,
     session: &Session,
     context: &mut Context,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     let explain = |error| session.explain_read(error, selector);
     let source = session.source(selector, 0)?;
     let coverage = Coverage::new(selector);
@@ -55,7 +54,7 @@ pub(super) fn run(
     {
         let text =
             format!("the Kubernetes root of {} is ambiguous, so nothing was deleted", escape(&key));
-        return Err(Failure::error(text).hint(session.mode, "set the root with --k8s-root"));
+        return Err(Error::new(text).hint("set the root with --k8s-root"));
     }
     if args.dry_run {
         note(format_args!("{} would be deleted", count(keys, "key")));
@@ -70,17 +69,16 @@ pub(super) fn run(
             preview(first.into_iter(), keys)
         );
         if !confirm(&question)? {
-            return Err(Failure::with(Exit::Interrupted, "nothing was deleted"));
+            return Err(Error::with(Exit::Interrupted, "nothing was deleted"));
         }
     }
     let mut all = DeleteRangeResponse { header: Some(source.header()), ..Default::default() };
     for batch in scopes.chunks(MAX_RANGES) {
         delete(batch, args.prev_kv, &mut all, session).map_err(|failure| match all.deleted {
             0 => failure,
-            done => failure.hint(
-                session.mode,
-                &format!("{done} of {keys} keys were deleted; run the command again for the rest"),
-            ),
+            done => failure.hint(format!(
+                "{done} of {keys} keys were deleted; run the command again for the rest"
+            )),
         })?;
     }
     context.show(&session.output, &all)
@@ -133,7 +131,7 @@ fn delete(
     prev_kv: bool,
     all: &mut DeleteRangeResponse,
     session: &Session,
-) -> Result<(), Failure> {
+) -> Result<(), Error> {
     let operation = |scope: &Scope| {
         let range_end = match scope {
             Scope::Key(_) => Vec::new(),

@@ -10,16 +10,15 @@ use std::process::Command;
 use nix::sys::signal::Signal;
 use tempfile::TempDir;
 
-use crate::cmd::config;
-use crate::cmd::ctl::failure::Failure;
+use crate::cmd::{Error, config};
 use crate::signals::ignore_signal;
 
 /// Returns the shell command that starts the user's editor.
-pub(super) fn editor() -> Result<OsString, Failure> {
+pub(super) fn editor() -> Result<OsString, Error> {
     let chosen = config::variable("VISUAL").or_else(|| config::variable("EDITOR"));
     chosen
         .or_else(|| io::stdin().is_terminal().then(|| "vi".into()))
-        .ok_or_else(|| Failure::args("edit needs a terminal, or a command in EDITOR"))
+        .ok_or_else(|| Error::usage("edit needs a terminal, or a command in EDITOR"))
 }
 
 pub(super) struct Draft {
@@ -29,7 +28,7 @@ pub(super) struct Draft {
 }
 
 impl Draft {
-    pub(super) fn new(key: &[u8], value: &[u8]) -> Result<Self, Failure> {
+    pub(super) fn new(key: &[u8], value: &[u8]) -> Result<Self, Error> {
         let create = || -> io::Result<Self> {
             let mode = Permissions::from_mode(0o700);
             let directory =
@@ -44,14 +43,14 @@ impl Draft {
             Ok(Self { directory, path })
         };
         create().map_err(|error| {
-            Failure::error(format!("cannot create a temporary file: {error}\nhint: set TMPDIR"))
+            Error::new(format!("cannot create a temporary file: {error}")).hint("set TMPDIR")
         })
     }
 
     /// Runs the editor, and returns what it saved.
-    pub(super) fn edit(&self, editor: &OsStr) -> Result<Vec<u8>, Failure> {
+    pub(super) fn edit(&self, editor: &OsStr) -> Result<Vec<u8>, Error> {
         let failed = |reason: String| {
-            Failure::error(format!("nothing was written: the editor {editor:?} failed: {reason}"))
+            Error::new(format!("nothing was written: the editor {editor:?} failed: {reason}"))
         };
         // Ctrl-C is meant for the editor, so both the shell and this process must survive it.
         let script = ["trap : INT QUIT;".as_ref(), editor, "\"$@\"".as_ref()].join(OsStr::new(" "));

@@ -1,8 +1,8 @@
 //! Prints a range as it arrives.
 
 use crate::client::{Client, RangeReader};
+use crate::cmd::Error;
 use crate::cmd::compat::go_flags::quoted;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{OutputOptions, RangeWriter};
 use crate::pb::errors;
@@ -16,7 +16,7 @@ pub(crate) async fn show(
     client: &Client,
     session: &Session,
     context: &mut Context,
-) -> Result<bool, Failure> {
+) -> Result<bool, Error> {
     let page_size = i64::try_from(page_size).ok().filter(|size| *size > 0);
     let open = RangeReader::open(client, request, page_size);
     let mut reader = session.call("KV/RangeStream", open).await?;
@@ -40,17 +40,17 @@ pub(crate) async fn show(
 }
 
 /// Adds to an error that interrupted the output how to read the rest.
-fn with_resume_hint(failure: Failure, reader: &RangeReader) -> Failure {
+fn with_resume_hint(failure: Error, reader: &RangeReader) -> Error {
     let Some((key, revision)) = reader.position() else { return failure };
-    let compacted = failure.text().contains(errors::COMPACTED);
-    failure.map_message(|text| {
+    if failure.is(errors::COMPACTED) {
         // The usual hint about the current revision does not help here.
-        let text = if compacted { text.split('\n').next().unwrap_or_default() } else { &text };
-        let advice = if compacted {
-            format!("revision {revision} was compacted during the read, so retry with --no-paging")
-        } else {
-            format!("to continue, read from key {} with --rev {revision}", quoted(key))
-        };
-        format!("{text}\nhint: the output is incomplete; {advice}")
-    })
+        return failure.without_hints().hint(format_args!(
+            "the output is incomplete; revision {revision} was compacted during the read, so retry \
+             with --no-paging"
+        ));
+    }
+    let key = quoted(key);
+    failure.hint(format_args!(
+        "the output is incomplete; to continue, read from key {key} with --rev {revision}"
+    ))
 }

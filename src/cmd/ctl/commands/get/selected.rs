@@ -2,9 +2,9 @@
 
 use crate::analysis::Selector;
 use crate::client::prefix_end;
+use crate::cmd::Error;
 use crate::cmd::analysis::Get;
 use crate::cmd::analysis::deleted::DeletedView;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::OutputOptions;
 use crate::inspect::{Between, GetRequest, Keys, Order, SortBy};
@@ -21,7 +21,7 @@ pub(super) fn show(
     output: OutputOptions,
     session: &Session,
     context: &mut Context,
-) -> Result<bool, Failure> {
+) -> Result<bool, Error> {
     if deleted {
         output.allows::<DeletedView<'_, usize>>()?;
     }

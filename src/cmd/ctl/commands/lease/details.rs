@@ -6,13 +6,12 @@ use futures_util::{StreamExt, TryStreamExt, stream};
 use serde::Serialize;
 use serde_json::json;
 
-use crate::client::{Client, Code, Error};
-use crate::cmd::Exit;
+use crate::client::{self, Client, Code};
 use crate::cmd::analysis::SummaryFormat;
-use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::fields::lease_hex;
 use crate::cmd::output::{Format, table};
+use crate::cmd::{Error, Exit};
 use crate::pb::etcdserverpb::LeaseTimeToLiveRequest;
 
 const CONCURRENT_REQUESTS: usize = 16;
@@ -27,7 +26,7 @@ struct Lease {
     key_count: Option<usize>,
 }
 
-pub(super) fn list(context: &mut Context) -> Result<(), Failure> {
+pub(super) fn list(context: &mut Context) -> Result<(), Error> {
     let session = context.connect()?;
     let (format, client) =
         (SummaryFormat::of(session.output.format)?, session.client_with_timeout());
@@ -42,7 +41,7 @@ pub(super) fn list(context: &mut Context) -> Result<(), Failure> {
     Ok(format.write(&all, &mut context.out, |_, out| write_table(&leases, out))?)
 }
 
-async fn read_all(client: &Client) -> Result<Vec<Lease>, Error> {
+async fn read_all(client: &Client) -> Result<Vec<Lease>, client::Error> {
     let reads = stream::iter(client.lease_leases().await?.leases).map(|it| read(client, it.id));
     let mut leases: Vec<_> = reads.buffered(CONCURRENT_REQUESTS).try_collect().await?;
     // A lease can end after it was listed.
@@ -50,7 +49,7 @@ async fn read_all(client: &Client) -> Result<Vec<Lease>, Error> {
     Ok(leases)
 }
 
-async fn read(client: &Client, id: i64) -> Result<Lease, Error> {
+async fn read(client: &Client, id: i64) -> Result<Lease, client::Error> {
     let ask = |keys| client.lease_time_to_live(LeaseTimeToLiveRequest { id, keys });
     let (key_count, reply) = match ask(true).await {
         Ok(reply) => (Some(reply.keys.len()), reply),

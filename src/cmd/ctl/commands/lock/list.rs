@@ -4,8 +4,8 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
 
-use crate::client::{Client, Error};
-use crate::cmd::ctl::failure::Failure;
+use crate::client::{self, Client};
+use crate::cmd::Error;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::output::printable_bytes;
@@ -30,11 +30,11 @@ struct Contender {
 #[derive(Debug)]
 struct Contenders(Vec<Contender>);
 
-pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Failure> {
+pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Error> {
     let prefix = match args {
         [] => b"".to_vec(),
         [prefix] => prefix.as_bytes().to_vec(),
-        _ => return Err(Failure::args("lock ls takes at most one prefix")),
+        _ => return Err(Error::usage("lock ls takes at most one prefix")),
     };
     let session = context.connect_for::<Contenders>()?;
     let found = session.block_on(async {
@@ -56,13 +56,13 @@ pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Failur
             let lease = client.lease_time_to_live(request);
             each.left = session.call("Lease/LeaseTimeToLive", lease).await?.ttl;
         }
-        Ok::<_, Failure>(found)
+        Ok::<_, Error>(found)
     })?;
     context.show(&session.output, &Contenders(found))
 }
 
 /// Returns the lease that holds the lock `name`, if any.
-pub(crate) async fn holder(name: &[u8], client: &Client) -> Result<Option<i64>, Error> {
+pub(crate) async fn holder(name: &[u8], client: &Client) -> Result<Option<i64>, client::Error> {
     let prefix = [name, b"/"].concat();
     let range_end = prefix_end(&prefix).into();
     let request = RangeRequest {

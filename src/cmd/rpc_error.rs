@@ -1,115 +1,49 @@
-//! Command errors: the exit code, the message and a hint.
+//! Turns the errors of a cluster into command errors, with a hint for each common cause.
 
-use std::io;
-
-use super::super::output::ShowError;
-use super::super::{Exit, Mode};
-use crate::client::{self, Cause, Code, Outcome};
+use super::{Error, ErrorKind};
+use crate::analysis::SourceError;
+use crate::client::{self, Cause, Code, NO_CLIENT_CERTIFICATE, Outcome, WatchError};
+use crate::inspect::HistoryError;
+use crate::ops::analysis::AnalysisError;
 use crate::pb::errors;
 
-#[derive(Debug)]
-pub(crate) enum Failure {
-    /// A message that is printed as `Error: <text>`.
-    Said { exit: Exit, text: String },
-    /// The command has already reported the problem.
-    Quiet(Exit),
-    /// Writing to stdout failed.
-    Stdout(io::Error),
+impl From<&client::Error> for Error {
+    fn from(error: &client::Error) -> Self {
+        let messages = error.failures().into_iter().filter_map(|failure| match failure.cause {
+            Cause::Status(status) => Some(status.message),
+            _ => None,
+        });
+        Self::new(error)
+            .with_compat_text(error.upstream_text())
+            .with_kind(ErrorKind::Rejected(messages.collect()))
+            .hints(hint(error))
+    }
 }
 
-impl Failure {
-    /// Reports invalid arguments that the command itself detected.
-    pub(crate) fn args(text: impl Into<String>) -> Self {
-        Self::with(Exit::BadArgs, text)
+impl From<&WatchError> for Error {
+    fn from(error: &WatchError) -> Self {
+        let message = match error {
+            WatchError::Failed(error) => return error.into(),
+            WatchError::Canceled { status, .. } => status.message.clone(),
+            WatchError::Compacted { .. } => errors::COMPACTED.to_owned(),
+        };
+        Self::new(error).with_kind(ErrorKind::Rejected(vec![message]))
     }
+}
 
-    pub(crate) fn error(text: impl Into<String>) -> Self {
-        Self::with(Exit::Error, text)
-    }
-
-    pub(crate) fn unknown_format() -> Self {
-        Self::with(Exit::Unsupported, "unsupported output format")
-    }
-
-    /// Returns whether the command rejected `--write-out` and gave no hint.
-    pub(crate) fn is_about_format(&self) -> bool {
-        matches!(self, Self::Said { exit: Exit::Unsupported, text } if text.ends_with("output format"))
-    }
-
-    pub(crate) fn with(exit: Exit, text: impl Into<String>) -> Self {
-        Self::Said { exit, text: text.into() }
-    }
-
-    /// Returns the message without the `Error:` prefix.
-    pub(crate) fn text(&self) -> String {
-        match self {
-            Self::Said { text, .. } => text.clone(),
-            Self::Quiet(_) => String::new(),
-            Self::Stdout(error) => error.to_string(),
-        }
-    }
-
-    /// Adds a hint in native mode. Compatibility mode keeps etcdctl's exact message.
-    pub(crate) fn hint(self, mode: Mode, hint: &str) -> Self {
-        match mode {
-            Mode::Compat => self,
-            Mode::Native => self.map_message(|text| format!("{text}{HINT}{hint}")),
-        }
-    }
-
-    /// Replaces the exit code of a failure that has a message.
-    pub(crate) fn with_exit(self, exit: Exit) -> Self {
-        match self {
-            Self::Said { text, .. } => Self::Said { exit, text },
-            other => other,
-        }
-    }
-
-    /// Rewrites the message.
-    pub(crate) fn map_message(self, words: impl FnOnce(String) -> String) -> Self {
-        match self {
-            Self::Said { exit, text } => Self::Said { exit, text: words(text) },
-            other => other,
+impl From<SourceError> for Error {
+    fn from(error: SourceError) -> Self {
+        let error = match error {
+            SourceError::Output(error) => return error.into(),
+            SourceError::Read(error) => error,
+        };
+        match error.downcast_ref() {
+            Some(AnalysisError::Rpc(error)) => error.into(),
+            Some(AnalysisError::Watch(error)) => error.into(),
+            _ => error.downcast::<HistoryError>().map_or_else(Self::new, |error| (*error).into()),
         }
     }
 }
-
-impl From<io::Error> for Failure {
-    fn from(error: io::Error) -> Self {
-        Self::Stdout(error)
-    }
-}
-
-impl From<ShowError> for Failure {
-    fn from(error: ShowError) -> Self {
-        match error {
-            ShowError::Io(error) => Self::Stdout(error),
-            other => Self::with(Exit::Unsupported, other.to_string()),
-        }
-    }
-}
-
-/// Returns the message for a client error, with a hint in native mode.
-pub(crate) fn words(error: &client::Error, mode: Mode) -> String {
-    match mode {
-        Mode::Compat => error.upstream_text(),
-        Mode::Native => match hint(error) {
-            Some(hint) => format!("{error}{HINT}{hint}"),
-            None => error.to_string(),
-        },
-    }
-}
-
-/// Formats `sentence (text)`, and keeps any hint in `text` on its own line.
-pub(crate) fn bracketed(sentence: &str, text: &str) -> String {
-    match text.split_once(HINT) {
-        Some((what, hint)) => format!("{sentence} ({what}){HINT}{hint}"),
-        None => format!("{sentence} ({text})"),
-    }
-}
-
-/// Separates a message from its hint.
-const HINT: &str = "\nhint: ";
 
 pub(crate) const NO_LEADER: &str = "the member is cut off, or most members are down; list every member in --endpoints, run `ekctl doctor`, or read possibly stale data with `ekctl get --consistency s`";
 
@@ -193,7 +127,7 @@ fn hint(error: &client::Error) -> Option<&'static str> {
         Cause::SpeaksPlaintext => Some("use an http:// endpoint"),
         Cause::UnknownAuthority => Some("pass the server's CA certificate with --cacert FILE"),
         Cause::WrongName { .. } => Some("use one of the certificate's names in --endpoints"),
-        Cause::ClientCertificate(text) if text.contains("asked for one") => {
+        Cause::ClientCertificate(text) if text == NO_CLIENT_CERTIFICATE => {
             Some("pass a client certificate with --cert and --key")
         }
         Cause::ClientCertificate(_) => Some(
@@ -205,14 +139,4 @@ fn hint(error: &client::Error) -> Option<&'static str> {
         }
         _ => None,
     })
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn hint_follows_the_parentheses() {
-        let words = |text| super::bracketed("Failed to get it", text);
-        assert_eq!(words("refused"), "Failed to get it (refused)");
-        assert_eq!(words("refused\nhint: call it"), "Failed to get it (refused)\nhint: call it");
-    }
 }

@@ -1,0 +1,132 @@
+//! Opens an input that is either a database or a key file.
+
+use std::ffi::OsStr;
+use std::fs::File;
+use std::path::{Path, PathBuf};
+
+use super::{Purpose, Reader};
+use crate::analysis::Source;
+use crate::analysis::export::ReadError;
+use crate::analysis::seed::{KeyFile, Verify};
+use crate::cmd::analysis::{key_file_hint, may_be_error_message, misnamed_map};
+use crate::cmd::output::escape_controls;
+use crate::cmd::{Error, Exit, Mode};
+use crate::input::Options;
+use crate::inspect::Opening;
+use crate::inspect::analysis::{FileSource, Rows};
+
+pub(crate) enum KeyInput {
+    /// A snapshot, a database file or a data directory.
+    Database(PathBuf),
+    /// Any file that `ekctl import` reads.
+    File(Box<KeyFile>),
+}
+
+/// An input that is open at one revision.
+#[derive(Clone, Copy)]
+pub(crate) enum StoredKeys<'a> {
+    Database(&'a FileSource<'a>),
+    File(&'a KeyFile),
+}
+
+impl<'a> StoredKeys<'a> {
+    pub(crate) fn source(self) -> &'a dyn Source {
+        match self {
+            Self::Database(database) => database,
+            Self::File(file) => file,
+        }
+    }
+}
+
+impl KeyInput {
+    pub(crate) fn is_data_dir(&self) -> bool {
+        matches!(self, Self::Database(path) if path.is_dir())
+    }
+
+    /// Like [`Reader::database`], but also accepts a key file.
+    ///
+    /// It warns if a key file seems to be incomplete.
+    pub(crate) fn open(argument: &OsStr, verify: Verify, reader: &Reader) -> Result<Self, Error> {
+        let options = Options { accepts_json: true, ..reader.options.clone() };
+        let (path, name) = reader.open(Path::new(argument), &options)?;
+        if !KeyFile::is_text(&path) {
+            return reader.expect_database(path).map(Self::Database);
+        }
+        let file = File::open(path).map_err(ReadError::Io);
+        let file = file.and_then(|file| KeyFile::open(file, verify)).map_err(|error| {
+            Error::new(format_args!("{name}: {error}")).hint(key_file_hint(&error))
+        })?;
+        if let Some((reason, hint)) = misnamed_map(&file, &name) {
+            return Err(Error::new(format_args!("{name}: {reason}")).hint(hint));
+        }
+        if may_be_error_message(&file, &name) {
+            reader
+                .note(format_args!("note: {name} is not a snapshot; reading it as a map of keys"));
+        }
+        if let Some(doubts) = file.doubts() {
+            reader.note(format_args!("warning: {name}: {doubts}"));
+        }
+        Ok(Self::File(Box::new(file)))
+    }
+
+    /// Calls `read` on the keys at the value of a revision flag. 0 means the newest revision.
+    pub(crate) fn read<C: AsRef<Reader>, T>(
+        &self,
+        replay: Option<Purpose>,
+        wal_dir: Option<&Path>,
+        revision: i64,
+
+        context: &mut C,
+        read: impl FnOnce(StoredKeys<'_>, &mut C) -> Result<T, Error>,
+    ) -> Result<T, Error> {
+        match self {
+            Self::Database(path) => {
+                super::Source { path, wal_dir }.read(replay, context, |database, context| {
+                    let rows = Rows::open(database)?;
+                    read(StoredKeys::Database(&file_source(&rows, revision)?), context)
+                })
+            }
+            Self::File(file) if revision == 0 || revision == file.revision() => {
+                read(StoredKeys::File(file), context)
+            }
+            Self::File(_) => Err(Error::new(format_args!(
+                "cannot read revision {revision}: a key file has no history"
+            ))
+            .hint("use a snapshot or a data directory")),
+        }
+    }
+}
+
+/// Resolves a revision flag. The error names the revisions that the database has.
+pub(crate) fn resolve(rows: &Rows<'_>, revision: i64) -> Result<i64, Error> {
+    rows.resolve(revision).map_err(|error| {
+        let (first, last) = (rows.compact_revision().max(1), rows.revision());
+        Error::new(format_args!("cannot read revision {revision}: {error}"))
+            .hint(format_args!("the database has revisions {first} to {last}"))
+    })
+}
+
+/// Opens the database at the value of a revision flag.
+pub(crate) fn file_source<'r>(rows: &'r Rows<'r>, revision: i64) -> Result<FileSource<'r>, Error> {
+    Ok(FileSource::new(rows, resolve(rows, revision)?)?)
+}
+
+/// Calls `read` on a key file, a snapshot, or a data directory whose WAL is replayed in memory.
+pub(crate) fn read_backup<T>(
+    argument: &OsStr,
+    revision: i64,
+    verify: Verify,
+    read: impl FnOnce(StoredKeys<'_>) -> Result<T, Error>,
+) -> Result<T, Error> {
+    crate::signals::exit_on_sigbus(Exit::CannotTell.code());
+    let opening = Opening { temporary: std::env::temp_dir(), ..Opening::default() };
+    let mut reader = Reader::new(Mode::Native, opening, Options::default());
+    let opened = KeyInput::open(argument, verify, &reader).and_then(|input| {
+        let replay = input.is_data_dir().then_some(Purpose::Complete);
+        input.read(replay, None, revision, &mut reader, |keys, _| Ok(read(keys)))
+    });
+    opened.map_err(|error| {
+        let escape = |line: &str| escape_controls(line).into_owned();
+        reader.explain(error).map_diagnostic(|it| it.map_lines(escape)).with_exit(Exit::Error)
+    })?
+}

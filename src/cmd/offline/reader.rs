@@ -1,0 +1,112 @@
+//! The settings for reading files, and the inputs that a command has opened.
+
+use std::cell::RefCell;
+use std::ffi::OsStr;
+use std::fmt::Display;
+use std::path::{Path, PathBuf};
+
+use crate::cmd::analysis::note;
+use crate::cmd::compat::go_error;
+use crate::cmd::input::{self, Opened, damage_hint};
+use crate::cmd::{Error, ErrorKind, Mode};
+use crate::input::Options;
+use crate::inspect::{self, Opening};
+
+pub(crate) struct Reader {
+    pub(super) mode: Mode,
+    pub(crate) opening: Opening,
+    pub(super) options: Options,
+    /// Keeps unpacked files alive until the command ends.
+    inputs: RefCell<Vec<Opened>>,
+}
+
+impl AsRef<Self> for Reader {
+    fn as_ref(&self) -> &Self {
+        self
+    }
+}
+
+impl Reader {
+    pub(crate) fn new(mode: Mode, opening: Opening, options: Options) -> Self {
+        Self { mode, opening, options, inputs: RefCell::default() }
+    }
+
+    /// Unpacks an argument if it needs that. Returns a readable path, and the name to show.
+    pub(super) fn open(
+        &self,
+        argument: &Path,
+        options: &Options,
+    ) -> Result<(PathBuf, String), Error> {
+        let opened = input::open(argument, options, self.mode)?;
+        let names = (opened.path().to_owned(), opened.name().to_owned());
+        self.inputs.borrow_mut().push(opened);
+        Ok(names)
+    }
+
+    /// Returns a readable path for a file argument, unpacking archives and stdin.
+    ///
+    /// Compatibility mode unpacks nothing, because scripts use etcdutl to validate a file.
+    pub(crate) fn input(&self, argument: impl AsRef<OsStr>) -> Result<PathBuf, Error> {
+        let argument = Path::new(&argument);
+        if self.mode == Mode::Compat {
+            return Ok(argument.to_owned());
+        }
+        Ok(self.open(argument, &self.options)?.0)
+    }
+
+    /// Like [`Reader::input`], but requires a database, snapshot or data directory.
+    pub(crate) fn database(&self, argument: impl AsRef<OsStr>) -> Result<PathBuf, Error> {
+        self.expect_database(self.input(argument)?)
+    }
+
+    /// Checks that the path of an opened input is a database, snapshot or data directory.
+    pub(crate) fn expect_database(&self, path: PathBuf) -> Result<PathBuf, Error> {
+        match std::fs::metadata(&path) {
+            Ok(_) if self.mode == Mode::Native => inspect::expect_database(&path)?,
+            Ok(_) => {}
+            Err(source) => {
+                let text = format!("stat {}: {}", path.display(), go_error(&source));
+                return Err(Error::new(text).with_kind(ErrorKind::NoInput));
+            }
+        }
+        Ok(path)
+    }
+
+    /// Returns whether `path` is in the temporary copy of an input.
+    pub(crate) fn is_unpacked(&self, path: &Path) -> bool {
+        self.inputs.borrow().iter().any(|input| input.name_of(path).is_some())
+    }
+
+    /// Returns the name to show for `path`, which may be in the temporary copy of an input.
+    pub(crate) fn name_of(&self, path: &Path) -> PathBuf {
+        let name = self.inputs.borrow().iter().find_map(|input| input.name_of(path));
+        name.unwrap_or_else(|| path.to_owned())
+    }
+
+    /// Replaces temporary paths in `text` with the names of their inputs.
+    pub(crate) fn display(&self, text: &str) -> String {
+        self.inputs.borrow().iter().fold(text.to_owned(), |text, input| input.display(&text))
+    }
+
+    /// Applies [`Reader::display`] to the messages of a report, which may quote a reader's error.
+    pub(crate) fn name_inputs<'a>(&self, messages: impl IntoIterator<Item = &'a mut String>) {
+        for message in messages {
+            *message = self.display(message);
+        }
+    }
+
+    /// Prints a line on stderr.
+    pub(crate) fn note(&self, message: impl Display) {
+        note(self.display(&message.to_string()));
+    }
+
+    /// Completes an error with what is known about the inputs: their names, and how to recover one.
+    pub(crate) fn explain(&self, error: Error) -> Error {
+        let needs_hint = *error.kind() == ErrorKind::Damage && error.diagnostic().hints.is_empty();
+        let hint = needs_hint.then(|| match &self.inputs.borrow()[..] {
+            [input] => damage_hint(input),
+            _ => "run `ekutl doctor` on the damaged input".to_owned(),
+        });
+        error.hints(hint).map_diagnostic(|it| it.map_lines(|line| self.display(line)))
+    }
+}

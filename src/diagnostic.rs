@@ -1,0 +1,74 @@
+//! The text of an error or a warning, with the steps that a user can take.
+
+use std::borrow::Cow;
+use std::fmt::{self, Display};
+
+/// A message and its hints. `Display` prints each hint and each note on its own line.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Diagnostic {
+    pub(crate) text: String,
+    pub(crate) hints: Vec<String>,
+    /// Background that is not a step to take.
+    notes: Vec<String>,
+}
+
+impl Diagnostic {
+    pub(crate) fn new(text: impl Display) -> Self {
+        text.to_string().into()
+    }
+
+    pub(crate) fn hint(self, hint: impl Display) -> Self {
+        self.hints([hint])
+    }
+
+    pub(crate) fn hints(mut self, hints: impl IntoIterator<Item: Display>) -> Self {
+        self.hints.extend(hints.into_iter().map(|hint| hint.to_string()));
+        self
+    }
+
+    pub(crate) fn note(mut self, note: impl Display) -> Self {
+        self.notes.push(note.to_string());
+        self
+    }
+
+    /// Rewrites the text, and keeps the hints.
+    pub(crate) fn map_text(self, map: impl FnOnce(&str) -> String) -> Self {
+        Self { text: map(&self.text), ..self }
+    }
+
+    /// Rewrites the text and every line after it.
+    pub(crate) fn map_lines(mut self, map: impl Fn(&str) -> String) -> Self {
+        for line in [&mut self.text].into_iter().chain(&mut self.hints).chain(&mut self.notes) {
+            *line = map(line);
+        }
+        self
+    }
+}
+
+impl Display for Diagnostic {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text)?;
+        self.hints.iter().try_for_each(|hint| write!(f, "\nhint: {hint}"))?;
+        self.notes.iter().try_for_each(|note| write!(f, "\nnote: {note}"))
+    }
+}
+
+impl std::error::Error for Diagnostic {}
+
+impl From<String> for Diagnostic {
+    fn from(text: String) -> Self {
+        Self { text, ..Self::default() }
+    }
+}
+
+impl From<&str> for Diagnostic {
+    fn from(text: &str) -> Self {
+        text.to_owned().into()
+    }
+}
+
+impl From<Cow<'_, str>> for Diagnostic {
+    fn from(text: Cow<'_, str>) -> Self {
+        text.into_owned().into()
+    }
+}
