@@ -14,6 +14,7 @@ pub mod dump_db;
 pub mod dump_logs;
 mod error;
 mod exit;
+mod formats;
 mod input;
 mod mode;
 mod number;

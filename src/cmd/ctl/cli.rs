@@ -13,6 +13,7 @@ use super::commands::{
 };
 use super::globals::Globals;
 use crate::cmd::compat::cobra::{Here, NATIVE_ONLY, Style, Tree, commands};
+use crate::cmd::formats;
 
 const ABOUT: &str = "Read and write keys, and manage an etcd cluster";
 const EXAMPLES: &str = "  ekctl get /app/port\n  ekctl put /app/port 8080\n  ekctl del /app/port";
@@ -98,19 +99,13 @@ commands! {
             .next_help_heading(NATIVE_ONLY);
         /// Browse keys, values and history in the terminal, with live updates
         "browse" Browse(browse::BrowseArgs)
-            .next_help_heading(NATIVE_ONLY)
-            .override_usage("browse [options] [prefix]")
-            .after_long_help("  ekctl browse\n  ekctl browse /app/");
+            .next_help_heading(NATIVE_ONLY);
         /// Show keys as a directory tree
         "tree" Tree(tree::TreeArgs)
-            .next_help_heading(NATIVE_ONLY)
-            .override_usage("tree [options] [prefix...]")
-            .after_long_help("  ekctl tree /registry/ --depth 2 --count");
+            .next_help_heading(NATIVE_ONLY);
         /// Show every retained revision of a key
         "history" History(history::HistoryArgs)
-            .next_help_heading(NATIVE_ONLY)
-            .override_usage("history [options] <key | prefix... --prefix>")
-            .after_long_help("  ekctl history /app/config --diff");
+            .next_help_heading(NATIVE_ONLY);
         /// Search keys and decoded values
         "grep" Grep(grep::GrepArgs)
             .next_help_heading(NATIVE_ONLY);
@@ -181,20 +176,11 @@ impl Tree for Ctl {
 
 /// The arguments of a command that has no flags.
 #[derive(Debug, clap::Args)]
+#[command(arg = formats::text_only())]
 pub struct Ignored {
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
-
-/// The values of `-w` in native mode.
-const FORMATS: &[&str] =
-    &["fields", "json", "protobuf", "simple", "table", "ndjson", "yaml", "raw"];
-const LIST_FORMATS: &[&str] = &["fields", "json", "protobuf", "simple", "table", "ndjson", "yaml"];
-const MESSAGE_FORMATS: &[&str] = &["json", "protobuf", "simple", "ndjson", "yaml"];
-/// As in etcdctl, these commands accept any format and ignore it.
-const TEXT_ONLY: &[&str] = &["simple"];
-const RESPONSE_FORMATS: &[&str] = &["fields", "json", "protobuf", "simple", "ndjson", "yaml"];
-const REPORT_FORMATS: &[&str] = &["json", "simple", "ndjson", "yaml"];
 
 /// How etcdctl 3.7 lays out its help.
 pub const STYLE: Style = Style {
@@ -273,95 +259,7 @@ pub const STYLE: Style = Style {
         ("perf", "load", &["small", "medium", "large", "xLarge"]),
         ("completion", "", &["bash", "zsh", "fish", "powershell"]),
     ],
-    here: &[
-        ("", "write-out", Here::Formats(FORMATS)),
-        ("put", "write-out", Here::Formats(RESPONSE_FORMATS)),
-        ("del", "write-out", Here::Formats(RESPONSE_FORMATS)),
-        ("txn", "write-out", Here::Formats(RESPONSE_FORMATS)),
-        ("alarm", "write-out", Here::Formats(RESPONSE_FORMATS)),
-        ("lease", "write-out", Here::Formats(RESPONSE_FORMATS)),
-        ("user", "write-out", Here::Formats(RESPONSE_FORMATS)),
-        ("role", "write-out", Here::Formats(RESPONSE_FORMATS)),
-        ("member", "write-out", Here::Formats(MESSAGE_FORMATS)),
-        ("move-leader", "write-out", Here::Formats(MESSAGE_FORMATS)),
-        ("downgrade", "write-out", Here::Formats(MESSAGE_FORMATS)),
-        ("auth status", "write-out", Here::Formats(MESSAGE_FORMATS)),
-        ("user get", "write-out", Here::Formats(MESSAGE_FORMATS)),
-        ("user list", "write-out", Here::Formats(MESSAGE_FORMATS)),
-        ("member list", "write-out", Here::Formats(LIST_FORMATS)),
-        ("lease list", "write-out", Here::Formats(LIST_FORMATS)),
-        ("lock", "write-out", Here::Formats(LIST_FORMATS)),
-        ("elect", "write-out", Here::Formats(FORMATS)),
-        ("bench", "write-out", Here::Formats(REPORT_FORMATS)),
-        ("check disk", "write-out", Here::Formats(REPORT_FORMATS)),
-        ("context show", "write-out", Here::Formats(REPORT_FORMATS)),
-        ("auth", "write-out", Here::Formats(TEXT_ONLY)),
-        ("check", "write-out", Here::Formats(TEXT_ONLY)),
-        ("compaction", "write-out", Here::Formats(TEXT_ONLY)),
-        ("completion", "write-out", Here::Formats(TEXT_ONLY)),
-        ("context", "write-out", Here::Formats(TEXT_ONLY)),
-        ("defrag", "write-out", Here::Says("ndjson equals --json; other formats have no effect")),
-        ("make-mirror", "write-out", Here::Formats(TEXT_ONLY)),
-        ("options", "write-out", Here::Formats(TEXT_ONLY)),
-        ("snapshot", "write-out", Here::Formats(TEXT_ONLY)),
-        ("version", "write-out", Here::Formats(TEXT_ONLY)),
-        (
-            "endpoint",
-            "write-out",
-            Here::Formats(&["fields", "json", "simple", "table", "ndjson", "yaml"]),
-        ),
-        (
-            "lease revoke",
-            "write-out",
-            Here::Formats(&["fields", "json", "simple", "ndjson", "yaml"]),
-        ),
-        (
-            "context list",
-            "write-out",
-            Here::Formats(&["json", "simple", "table", "ndjson", "yaml"]),
-        ),
-        (
-            "get",
-            "write-out",
-            Here::Formats(&[
-                "fields", "json", "protobuf", "simple", "table", "ndjson", "yaml", "raw",
-                "k8s-json", "k8s-yaml",
-            ]),
-        ),
-        (
-            "watch",
-            "write-out",
-            Here::Formats(&[
-                "fields", "json", "protobuf", "simple", "ndjson", "yaml", "k8s-json", "k8s-yaml",
-            ]),
-        ),
-        (
-            "history",
-            "write-out",
-            Here::Formats(&["json", "simple", "ndjson", "yaml", "k8s-json", "k8s-yaml"]),
-        ),
-        ("backup run", "write-out", Here::Formats(REPORT_FORMATS)),
-        (
-            "snapshot save",
-            "write-out",
-            Here::Says("ndjson equals --json; other formats have no effect"),
-        ),
-        ("doctor", "write-out", Here::Formats(&["json", "simple", "table", "ndjson", "yaml"])),
-        ("manifests", "write-out", Here::Formats(&["json", "yaml"])),
-        ("decode", "write-out", Here::Formats(&["json", "yaml"])),
-        ("audit", "write-out", Here::Formats(REPORT_FORMATS)),
-        ("grep", "write-out", Here::Formats(REPORT_FORMATS)),
-        ("diff", "write-out", Here::Formats(REPORT_FORMATS)),
-        ("top", "write-out", Here::Formats(REPORT_FORMATS)),
-        ("export", "write-out", Here::Formats(REPORT_FORMATS)),
-        ("edit", "write-out", Here::Formats(REPORT_FORMATS)),
-        ("cp", "write-out", Here::Formats(REPORT_FORMATS)),
-        ("mv", "write-out", Here::Formats(REPORT_FORMATS)),
-        ("revert", "write-out", Here::Formats(REPORT_FORMATS)),
-        ("import", "write-out", Here::Formats(REPORT_FORMATS)),
-        ("browse", "write-out", Here::Says("Has no effect on this command")),
-        ("tree", "write-out", Here::Formats(REPORT_FORMATS)),
-    ],
+    here: &[("", "write-out", Here::Formats(formats::ALL))],
 };
 
 #[cfg(test)]

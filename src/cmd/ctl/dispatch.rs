@@ -55,13 +55,13 @@ fn run(words: &[OsString], mode: Mode) -> Exit {
 
 /// In native mode, lists the formats after a rejected `-w`, and warns about an ignored one.
 fn explain_format(done: Result<(), Error>, context: &Context) -> Result<(), Error> {
-    let (command, typed) = (context.inherited.command(), &context.globals.write_out);
+    let typed = &context.globals.write_out;
     match done {
         Err(failure) if *failure.kind() == ErrorKind::Format => {
-            Err(failure.hint(STYLE.format_hint(command, typed)))
+            Err(failure.hint(context.inherited.format_hint(typed)))
         }
         Ok(()) if context.behavior.warns => {
-            if let Some(warning) = STYLE.ignored_format(command, typed) {
+            if let Some(warning) = context.inherited.ignored_format(typed) {
                 write_stderr(&format!("{warning}\n"));
             }
             Ok(())

@@ -5,7 +5,8 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use super::{Context, Exit, Mode};
-use crate::cmd::Error;
+use crate::cmd::utl::cli::reader_timeout;
+use crate::cmd::{Error, formats};
 use crate::recovery::{Input, V2Content};
 use crate::shell::quote_path;
 
@@ -24,7 +25,7 @@ pub(super) struct CheckArgs {
 enum Command {
     /// Check for v2 data that keeps etcd 3.6 from starting
     #[command(
-        override_usage = "v2store",
+        override_usage = "v2store", arg = reader_timeout(), arg = formats::no_effect(),
         after_help = "Exit codes: 0 if there is no v2 data, 1 if there is some or the check fails.",
         after_long_help = "  ekutl check v2store --data-dir /var/lib/etcd"
     )]

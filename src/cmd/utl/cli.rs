@@ -3,9 +3,12 @@
 use std::ffi::OsString;
 
 use super::{analysis, defrag, get, hashkv, members, migrate, recovery, snap, snapshot, verify};
-use crate::cmd::compat::cobra::{self, Here, Style, Tree};
+use crate::cmd::compat::cobra::{self, Style, Tree};
 use crate::cmd::compat::go_flags::GoDuration;
+use crate::cmd::formats;
 use crate::cmd::input::InputArgs;
+
+use clap::Arg;
 
 /// The command line of `ekutl`.
 #[derive(Debug, clap::Parser)]
@@ -86,11 +89,11 @@ pub(super) enum Command {
     #[command(flatten)]
     Recovery(recovery::Command),
     /// Show the tool and API versions
-    #[command(override_usage = "version", after_long_help = "  ekutl version")]
+    #[command(override_usage = "version", arg = formats::no_effect(), after_long_help = "  ekutl version")]
     Version(Ignored),
     /// Print a tab completion script for a shell
     #[command(
-        override_usage = "completion [bash|zsh|fish|powershell]",
+        override_usage = "completion [bash|zsh|fish|powershell]", arg = formats::no_effect(),
         after_long_help = "  source <(ekutl completion bash)"
     )]
     Completion(Ignored),
@@ -131,78 +134,18 @@ pub const STYLE: Style = Style {
         ("get", "sort-by", &["CREATE", "KEY", "MODIFY", "VALUE", "VERSION"]),
         ("completion", "", &["bash", "zsh", "fish", "powershell"]),
     ],
-    here: &[
-        ("status", "write-out", Here::Formats(&["fields", "json", "simple", "table"])),
-        ("hashkv", "write-out", Here::Formats(&["fields", "json", "simple", "table"])),
-        ("get", "write-out", Here::Formats(GET_FORMATS)),
-        ("snap", "write-out", Here::Formats(&["json", "simple"])),
-        ("snap", "timeout", Here::Says(READER_TIMEOUT)),
-        ("members", "write-out", Here::Formats(&["json", "simple", "table"])),
-        ("verify", "write-out", Here::Formats(&["json", "simple"])),
-        ("tree", "write-out", Here::Formats(ANALYSIS_FORMATS)),
-        ("tree", "timeout", Here::Says(READER_TIMEOUT)),
-        ("manifests", "write-out", Here::Formats(&["json", "yaml"])),
-        ("manifests", "timeout", Here::Says(READER_TIMEOUT)),
-        ("decode", "write-out", Here::Formats(&["json", "yaml"])),
-        ("decode", "timeout", Here::Says(NO_EFFECT)),
-        ("audit", "write-out", Here::Formats(ANALYSIS_FORMATS)),
-        ("audit", "timeout", Here::Says(READER_TIMEOUT)),
-        ("grep", "write-out", Here::Formats(ANALYSIS_FORMATS)),
-        ("grep", "timeout", Here::Says(READER_TIMEOUT)),
-        ("top", "write-out", Here::Formats(ANALYSIS_FORMATS)),
-        ("churn", "write-out", Here::Formats(ANALYSIS_FORMATS)),
-        ("diff", "write-out", Here::Formats(ANALYSIS_FORMATS)),
-        ("export", "write-out", Here::Formats(ANALYSIS_FORMATS)),
-        ("report", "write-out", Here::Formats(&["json", "simple"])),
-        ("doctor", "write-out", Here::Formats(&["json", "ndjson", "simple", "table", "yaml"])),
-        ("salvage", "write-out", Here::Formats(&["json", "simple"])),
-        ("show", "write-out", Here::Formats(&["json", "simple"])),
-        ("reset-root", "write-out", Here::Formats(&["json", "simple"])),
-        ("history", "write-out", Here::Formats(HISTORY_FORMATS)),
-        ("backup list", "write-out", Here::Formats(&["json", "simple"])),
-        ("backup list", "timeout", Here::Says(NO_EFFECT)),
-        ("backup restore", "write-out", Here::Formats(&["json", "simple"])),
-        ("backup restore", "timeout", Here::Says(NO_EFFECT)),
-        ("backup verify", "write-out", Here::Formats(&["json", "simple"])),
-        ("backup verify", "timeout", Here::Says(NO_EFFECT)),
-        ("backup prune", "write-out", Here::Formats(&["json", "simple"])),
-        ("backup prune", "timeout", Here::Says(NO_EFFECT)),
-        ("v2store", "write-out", Here::Says(NO_EFFECT)),
-        ("v2store", "timeout", Here::Says(READER_TIMEOUT)),
-        ("defrag", "write-out", Here::Says(NO_EFFECT)),
-        ("version", "write-out", Here::Says(NO_EFFECT)),
-        ("completion", "write-out", Here::Says(NO_EFFECT)),
-        ("migrate", "write-out", Here::Says(NO_EFFECT)),
-        ("restore", "write-out", Here::Says(NO_EFFECT)),
-        ("status", "timeout", Here::Says(READER_TIMEOUT)),
-        ("hashkv", "timeout", Here::Says(READER_TIMEOUT)),
-        ("get", "timeout", Here::Says(READER_TIMEOUT)),
-        ("members", "timeout", Here::Says(READER_TIMEOUT)),
-        ("verify", "timeout", Here::Says(READER_TIMEOUT)),
-        ("top", "timeout", Here::Says(READER_TIMEOUT)),
-        ("churn", "timeout", Here::Says(READER_TIMEOUT)),
-        ("diff", "timeout", Here::Says(READER_TIMEOUT)),
-        ("export", "timeout", Here::Says(READER_TIMEOUT)),
-        ("browse", "write-out", Here::Says(NO_EFFECT)),
-        ("browse", "timeout", Here::Says(READER_TIMEOUT)),
-        ("report", "timeout", Here::Says(READER_TIMEOUT)),
-        ("doctor", "timeout", Here::Says(READER_TIMEOUT)),
-        ("salvage", "timeout", Here::Says(READER_TIMEOUT)),
-        ("show", "timeout", Here::Says(READER_TIMEOUT)),
-        ("reset-root", "timeout", Here::Says(READER_TIMEOUT)),
-        ("history", "timeout", Here::Says(READER_TIMEOUT)),
-        ("restore", "timeout", Here::Says(NO_EFFECT)),
-    ],
+    here: &[],
 };
 
-const GET_FORMATS: &[&str] = &[
-    "fields", "json", "k8s-json", "k8s-yaml", "ndjson", "protobuf", "raw", "simple", "table",
-    "yaml",
-];
-const ANALYSIS_FORMATS: &[&str] = &["json", "ndjson", "simple", "yaml"];
-const HISTORY_FORMATS: &[&str] = &["json", "k8s-json", "k8s-yaml", "ndjson", "simple", "yaml"];
-const NO_EFFECT: &str = "No effect on this command";
-const READER_TIMEOUT: &str = "Wait this long for the lock instead of reading a database in use";
+/// Describes `--timeout` for a command that can read a database in use.
+pub(super) fn reader_timeout() -> Arg {
+    cobra::timeout_help("Wait this long for the lock instead of reading a database in use")
+}
+
+/// Describes `--timeout` for a command that takes no lock.
+pub(super) fn unused_timeout() -> Arg {
+    cobra::timeout_help("No effect on this command")
+}
 
 #[cfg(test)]
 mod tests {

@@ -10,15 +10,15 @@ use serde_json::json;
 use super::super::output::humanize;
 use super::etcd_log::log;
 use super::{Context, Mode};
-use crate::cmd::Error;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::offline::defrag_error;
+use crate::cmd::{Error, formats};
 use crate::maintain::{self, OnDisk, Storage};
 
 /// Shrink the database of a stopped member by removing free pages
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "defrag",
+    override_usage = "defrag", arg = formats::no_effect(),
     after_long_help = "  ekutl defrag /var/lib/etcd\n  ekutl defrag --data-dir /var/lib/etcd"
 )]
 pub(super) struct DefragArgs {

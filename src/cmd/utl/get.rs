@@ -13,13 +13,14 @@ use crate::analysis::Selector;
 use crate::analysis::seed::Verify;
 use crate::cmd::analysis::{ChecksumArgs, KubernetesArgs, NO_KEY, ObjectArgs, get_hints};
 use crate::cmd::compat::cobra;
-use crate::cmd::{Error, ErrorKind, Exit};
+use crate::cmd::{Error, ErrorKind, Exit, formats};
 use crate::inspect::{self, Between, Database, GetRequest, Keys, Order, SortBy};
 use crate::pb::etcdserverpb::ResponseHeader;
 use crate::store;
 use print::{Origin, Printer};
 
 use crate::cmd::offline::{KeyInput, Purpose, Source};
+use crate::cmd::utl::cli::reader_timeout;
 use crate::pb::errors;
 
 /// Read keys from a snapshot, a data directory or an export
@@ -28,7 +29,7 @@ use crate::pb::errors;
 /// newer writes in its WAL than in its database. --replay includes them.
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "get [options] <key> [range_end] <file|data-dir>",
+    override_usage = "get [options] <key> [range_end] <file|data-dir>", arg = reader_timeout(), arg = formats::of(&["fields", "json", "k8s-json", "k8s-yaml", "ndjson", "protobuf", "raw", "simple", "table", "yaml"]),
     after_long_help = "  ekutl get /app/ --prefix --keys-only backup.db\n  \
         ekutl get /app/logo -w raw backup.db > logo.png\n  \
         ekutl get --namespace shop --resource pods -w k8s-yaml backup.db"

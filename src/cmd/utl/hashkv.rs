@@ -8,13 +8,14 @@ use std::io::{self, Write};
 use super::super::Progress;
 use super::super::output::{Format, OutputOptions, Show, table};
 use super::Context;
-use crate::cmd::Error;
+use crate::cmd::utl::cli::reader_timeout;
+use crate::cmd::{Error, formats};
 use crate::inspect::{self, HashKvReport};
 
 /// Compute the key history hash that members use to compare their data
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "hashkv <filename>",
+    override_usage = "hashkv <filename>", arg = reader_timeout(), arg = formats::of(&["fields", "json", "simple", "table"]),
     after_long_help = "  ekutl hashkv /var/lib/etcd --rev 1200"
 )]
 pub(super) struct HashkvArgs {

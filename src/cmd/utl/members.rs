@@ -6,7 +6,8 @@ use std::path::PathBuf;
 
 use super::super::output::{Format, OutputOptions, Show, escape_controls, json, table};
 use super::{Context, Exit};
-use crate::cmd::Error;
+use crate::cmd::utl::cli::reader_timeout;
+use crate::cmd::{Error, formats};
 use crate::inspect::logs::Metadata;
 use crate::inspect::{self, MemberFacts, MembersReport, Membership};
 
@@ -18,7 +19,7 @@ use crate::inspect::{self, MemberFacts, MembersReport, Membership};
 /// For a snapshot or database file, lists the members that the file records.
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "members <file|data-dir>",
+    override_usage = "members <file|data-dir>", arg = reader_timeout(), arg = formats::of(&["json", "simple", "table"]),
     after_long_help = "  ekutl members /var/lib/etcd\n  ekutl members backup.db"
 )]
 pub(super) struct MembersArgs {

@@ -12,15 +12,15 @@ use serde_json::{Value, json};
 
 use super::etcd_log::log;
 use super::{Context, Mode};
-use crate::cmd::Error;
 use crate::cmd::compat::cobra;
 use crate::cmd::compat::go_flags::{int, quoted};
+use crate::cmd::{Error, formats};
 use crate::maintain::{self, MigrateError, OLDEST_TARGET_VERSION, OnDisk, Plan, Storage, Version};
 
 /// Change the storage version of a stopped member
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "migrate",
+    override_usage = "migrate", arg = formats::no_effect(),
     after_long_help = "  ekutl migrate --data-dir /var/lib/etcd --target-version 3.6 --dry-run"
 )]
 pub(super) struct MigrateArgs {

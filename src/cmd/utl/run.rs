@@ -64,9 +64,9 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
             context.note(format_args!("warning: ignoring the extra argument {argument:?}"));
         }
     }
-    let name = line.inherited.command();
+    let inherited = line.inherited;
     if mode == Mode::Native
-        && let Some(warning) = STYLE.ignored_format(name, &context.write_out)
+        && let Some(warning) = inherited.ignored_format(&context.write_out)
     {
         context.note(warning);
     }
@@ -97,7 +97,7 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
         // Print partial results before the error.
         let _ = context.out.flush();
         let is_format = *error.kind() == ErrorKind::Format;
-        let error = error.hints(is_format.then(|| STYLE.format_hint(name, &context.write_out)));
+        let error = error.hints(is_format.then(|| inherited.format_hint(&context.write_out)));
         let error = context.reader.explain(error);
         print_error(&error, mode, arguments);
         // For `verify`, exit code 1 means that the input is damaged.

@@ -7,8 +7,9 @@ use std::path::{Path, PathBuf};
 use serde_json::{Value, json};
 
 use super::{Context, Exit};
-use crate::cmd::Error;
 use crate::cmd::output::{Format, OutputOptions, Show, escape_controls, humanize, table};
+use crate::cmd::utl::cli::reader_timeout;
+use crate::cmd::{Error, formats};
 use crate::inspect::snap::{FileStatus, Member, Node, SnapFile, SnapListing, SnapReport};
 use crate::inspect::{self, OpenError, PathKind};
 
@@ -18,7 +19,7 @@ use crate::inspect::{self, OpenError, PathKind};
 /// the command prints what still decodes and exits with code 1.
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "snap [options] <file|dir>",
+    override_usage = "snap [options] <file|dir>", arg = reader_timeout(), arg = formats::json_report(),
     after_long_help = "  ekutl snap /var/lib/etcd\n  \
         ekutl snap 0000000000000002-00000000000002ca.snap -w json"
 )]

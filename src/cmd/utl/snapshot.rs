@@ -9,7 +9,8 @@ use std::time::Duration;
 use super::super::Progress;
 use super::super::output::{Format, OutputOptions, Show, humanize, json, table};
 use super::{Context, Mode, restore};
-use crate::cmd::Error;
+use crate::cmd::utl::cli::{reader_timeout, unused_timeout};
+use crate::cmd::{Error, formats};
 use crate::inspect::{self, Status};
 
 /// Show the status of a snapshot, or restore it
@@ -30,7 +31,7 @@ enum Command {
     /// The input is a snapshot, or the data directory of a stopped member, whose WAL is then
     /// replayed. The target directory must be missing or empty.
     #[command(
-        override_usage = "restore <filename> --data-dir {output dir} [options]",
+        override_usage = "restore <filename> --data-dir {output dir} [options]", arg = unused_timeout(), arg = formats::no_effect(),
         after_long_help = "  ekutl snapshot restore backup.db.gz --data-dir /var/lib/etcd\n  \
             ekutl snapshot restore old.etcd --data-dir new.etcd\n  \
             ekutl snapshot restore backup.db --member a=http://a:2380,b=http://b:2380 --out new"
@@ -38,7 +39,7 @@ enum Command {
     Restore(Box<restore::RestoreArgs>),
     /// Show the hash, revision, key count and size of a snapshot
     #[command(
-        override_usage = "status <filename>",
+        override_usage = "status <filename>", arg = reader_timeout(), arg = formats::of(&["fields", "json", "simple", "table"]),
         after_long_help = "  ekutl snapshot status backup.db -w table"
     )]
     Status(StatusArgs),

@@ -8,7 +8,8 @@ use super::super::output::{Format, OutputOptions, Show, escape_controls, json};
 use super::Context;
 use crate::cmd::compat::cobra;
 use crate::cmd::offline::PRINTED;
-use crate::cmd::{Error, Exit, Progress};
+use crate::cmd::utl::cli::reader_timeout;
+use crate::cmd::{Error, Exit, Progress, formats};
 use crate::inspect::verify::{As, DatabaseFacts, Kind, LogFacts, Place, Report, Severity};
 use crate::recovery::{Depth, Input, assess};
 use crate::text;
@@ -20,7 +21,7 @@ use crate::text;
 #[derive(Debug, clap::Args)]
 #[command(next_help_heading = cobra::NATIVE_ONLY)]
 #[command(
-    override_usage = "verify [options] <path>",
+    override_usage = "verify [options] <path>", arg = reader_timeout(), arg = formats::json_report(),
     after_long_help = "  ekutl verify backup.db.gz\n  \
         ekutl verify /var/lib/etcd -w json"
 )]

@@ -9,10 +9,11 @@ use std::os::unix::ffi::OsStrExt;
 
 use clap::Command;
 
+use super::annotation::Annotation;
 use super::pflag::{Flag, Kind, Parsed};
 use super::placeholders::placeholders;
 use super::usage::flag_usages;
-use super::{Grammar, Here, Inherited, Message, Style};
+use super::{Grammar, Inherited, Message, Style};
 use crate::cmd::completion::fixed_values;
 use crate::cmd::{Exit, Mode, printable};
 use crate::kubernetes::ResourceName;
@@ -146,7 +147,7 @@ impl<'c> Grammar<'c> {
         if parsed.help {
             return Ok((Vec::new(), Directive::Nothing));
         }
-        let inherited = Inherited::new(self.our_path(&found.path), &flags, &parsed);
+        let inherited = Inherited::new(self.our_path(&found.path), Vec::new(), &flags, &parsed);
         let native = |name: &str| {
             let slot = Slot { name, typed, inherited: &inherited };
             self.native_values(&slot, flag.is_some() || flags_end, lookup)
@@ -159,7 +160,7 @@ impl<'c> Grammar<'c> {
                     .unwrap_or_else(|| declared_values(flag));
             }
             return Ok((
-                plain(values),
+                plain(&values),
                 if flag.is_directory() { Directive::Directories } else { Directive::Files },
             ));
         }
@@ -263,20 +264,19 @@ impl<'c> Grammar<'c> {
     }
 
     /// The known values of a flag of the command, or of its arguments if `flag` is empty.
-    pub(super) fn values(&self, path: &[&'c Command], flag: &str) -> &'c [&'static str] {
-        let here = |name: &str| self.style.here(name, flag);
-        let here = here(&self.our_path(path)).or_else(|| here(""));
-        if let (true, "write-out", Some(Here::Says(text))) = (self.is_native(), flag, here) {
-            return if text.contains("--json") { &["ndjson", "simple"] } else { &["simple"] };
-        }
-        if let (Mode::Native, Some(Here::Formats(names))) = (self.mode, here) {
-            return names;
+    pub(super) fn values(&self, path: &[&'c Command], flag: &str) -> Vec<String> {
+        let annotation =
+            self.annotation(path, flag).or_else(|| Annotation::find(&[], "", flag, self.style));
+        if let Some(annotation) = annotation.filter(|it| self.is_native() && !it.values.is_empty())
+        {
+            return annotation.values;
         }
         let of = |name: &str| {
             let mut values = self.style.values.iter();
             values.find(|(command, each, _)| *command == name && *each == flag)
         };
-        of(path[path.len() - 1].get_name()).or_else(|| of("")).map_or(&[], |(_, _, values)| values)
+        let found = of(path[path.len() - 1].get_name()).or_else(|| of(""));
+        found.into_iter().flat_map(|(_, _, values)| *values).map(ToString::to_string).collect()
     }
 }
 
@@ -304,8 +304,8 @@ fn declared_values(flag: &Flag<'_>) -> Found {
     Ok((plain(&values.iter().map(|value| value.get_name()).collect::<Vec<_>>()), directive))
 }
 
-fn plain(words: &[&str]) -> Vec<(String, String)> {
-    words.iter().map(|word| ((*word).to_owned(), String::new())).collect()
+fn plain(words: &[impl AsRef<str>]) -> Vec<(String, String)> {
+    words.iter().map(|word| (word.as_ref().to_owned(), String::new())).collect()
 }
 
 fn flag_names(flags: &[Flag<'_>], parsed: &Parsed, typed: &str) -> Vec<(String, String)> {

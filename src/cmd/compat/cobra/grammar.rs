@@ -5,6 +5,7 @@ use std::os::unix::ffi::OsStrExt;
 
 use clap::Command;
 
+use super::annotation::{Annotation, WRITE_OUT};
 use super::native_help::Detail;
 use super::pflag::Parsed;
 use super::{
@@ -79,7 +80,9 @@ impl<'c> Grammar<'c> {
             let text = format!("required flag(s) {} not set", missing.join(", "));
             return Err(self.reject(&found.path, UsageError::Other(text)));
         }
-        let inherited = Inherited::new(self.our_path(&found.path), &flags, &parsed);
+        let formats =
+            self.annotation(&found.path, WRITE_OUT).map(|it| it.values).unwrap_or_default();
+        let inherited = Inherited::new(self.our_path(&found.path), formats, &flags, &parsed);
         Ok((found.path, parsed, inherited))
     }
 
@@ -93,7 +96,10 @@ impl<'c> Grammar<'c> {
             return Err(format!("accepts {count} arg(s), received {}", args.len()));
         }
         let words = self.values(path, "");
-        match args.iter().find(|arg| !words.is_empty() && !words.iter().any(|word| arg == word)) {
+        match args
+            .iter()
+            .find(|arg| !words.is_empty() && !words.iter().any(|word| *arg == word.as_str()))
+        {
             Some(arg) => {
                 let arg = go_flags::quoted(arg.as_bytes());
                 let name = match self.mode {
@@ -178,6 +184,10 @@ impl<'c> Grammar<'c> {
                 Message { stdout: String::new(), stderr, exit: Exit::Success }
             }
         }
+    }
+
+    pub(super) fn annotation(&self, path: &[&'c Command], flag: &str) -> Option<Annotation> {
+        Annotation::find(path, &self.our_path(path), flag, self.style)
     }
 
     pub(super) fn our_path(&self, path: &[&'c Command]) -> String {

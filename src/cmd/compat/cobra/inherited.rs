@@ -3,6 +3,7 @@
 use std::ffi::OsString;
 
 use super::pflag::{self, Flags, Given, Parsed, given};
+use super::suggest::closest;
 
 /// The flags that a command inherits, and the values set so far.
 #[derive(Debug, Clone, Default)]
@@ -11,6 +12,8 @@ pub struct Inherited {
     pub given: Vec<Given>,
     flags: Vec<OwnedFlag>,
     command: String,
+    /// The values of `--write-out` that the help of the command lists.
+    formats: Vec<String>,
 }
 
 #[derive(Debug, Clone)]
@@ -23,7 +26,12 @@ struct OwnedFlag {
 }
 
 impl Inherited {
-    pub(super) fn new(command: String, flags: &Flags<'_>, parsed: &Parsed) -> Self {
+    pub(super) fn new(
+        command: String,
+        formats: Vec<String>,
+        flags: &Flags<'_>,
+        parsed: &Parsed,
+    ) -> Self {
         let mut inherited: Vec<_> = flags
             .0
             .iter()
@@ -38,12 +46,34 @@ impl Inherited {
             .collect();
         inherited.sort_by(|a, b| a.name.cmp(&b.name));
         let given = parsed.given.iter().filter(|given| given.inherited).cloned().collect();
-        Self { given, flags: inherited, command }
+        Self { given, flags: inherited, command, formats }
     }
 
     /// Returns the full native name of the command, such as `ekctl member list`.
     pub(crate) fn command(&self) -> &str {
         &self.command
+    }
+
+    /// Returns the hint for a value of `--write-out` that the command rejected.
+    pub(crate) fn format_hint(&self, typed: &str) -> String {
+        let command = &self.command;
+        if self.formats.is_empty() {
+            return format!("`{command} --help` lists the formats");
+        }
+        let similar =
+            closest(typed, self.formats.iter().map(String::as_str)).filter(|name| *name != typed);
+        let question = similar.map(|name| format!("did you mean -w {name}? ")).unwrap_or_default();
+        format!("{question}`{command}` supports {}", self.formats.join(", "))
+    }
+
+    /// Returns a warning if the command accepts the format `typed` but prints text regardless.
+    pub(crate) fn ignored_format(&self, typed: &str) -> Option<String> {
+        let has = |name: &str| self.formats.iter().any(|each| each == name);
+        if self.formats.is_empty() || has(typed) || has("json") {
+            return None;
+        }
+        let advice = if has("ndjson") { "; for JSON, add --json" } else { "" };
+        Some(format!("warning: -w has no effect on `{}`{advice}", self.command))
     }
 
     /// Returns the flag names in sorted order.

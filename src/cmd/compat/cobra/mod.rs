@@ -9,6 +9,7 @@
 //!             \_ unknown command  \_ flag error, help
 //! ```
 
+mod annotation;
 mod bare_prefix;
 mod complete;
 mod data_dir;
@@ -26,6 +27,7 @@ mod suggest;
 mod usage;
 mod verdict;
 
+pub(in crate::cmd) use annotation::{formats, timeout_help};
 pub(crate) use bare_prefix::BARE_PREFIX;
 pub(in crate::cmd) use complete::{Slot, complete, is_completion_request};
 pub(in crate::cmd) use data_dir::with_data_dir_flag;

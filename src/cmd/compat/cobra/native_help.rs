@@ -9,6 +9,7 @@
 use clap::builder::Styles;
 use clap::{Arg, ArgAction, Command};
 
+use super::annotation::{Annotation, target};
 use super::pflag::NATIVE_ONLY;
 use super::{Grammar, Style, usage};
 
@@ -85,7 +86,12 @@ impl<'c> Grammar<'c> {
                 if command.get_arguments().any(|own| own.get_long() == arg.get_long()) {
                     continue;
                 }
-                let arg = self.style.shown(&self.our_path(path), arg.clone().global(false));
+                let mut arg = arg.clone().global(false);
+                if let Some(annotation) =
+                    arg.get_long().and_then(|flag| self.annotation(path, flag))
+                {
+                    arg = annotation.apply(arg);
+                }
                 page = page.arg(if depth == 0 { arg.help_heading(GLOBAL_HEADING) } else { arg });
             }
         }
@@ -174,24 +180,36 @@ pub(in crate::cmd) fn with_example_sections(mut command: Command) -> Command {
 /// Prepares a tool for man pages: usage lines get the full command path, and global flags get their
 /// per-command descriptions.
 pub(in crate::cmd) fn with_full_usage(root: Command, style: &Style) -> Command {
-    fn qualify(command: Command, above: &str, globals: &[Arg], style: &Style) -> Command {
+    fn qualify(
+        mut command: Command,
+        above: &str,
+        globals: &[(Arg, Option<Annotation>)],
+        style: &Style,
+    ) -> Command {
         let own = command.get_name().to_owned();
         let name = format!("{above} {own}");
         let line = usage::usage_line(&command);
         let rest = line.strip_prefix(&own).unwrap_or(&line);
         let usage = command.get_overridden_usage().is_some().then(|| format!("{name}{rest}"));
-        let here =
-            |arg: &&Arg| arg.get_long().is_some_and(|flag| style.here(&name, flag).is_some());
-        let here: Vec<_> = globals.iter().filter(here).cloned().collect();
-        let command =
-            command.args(here.into_iter().map(|arg| style.shown(&name, arg.global(false))));
-        let command = command.mut_subcommands(|each| qualify(each, &name, globals, style));
+        let mut globals = globals.to_vec();
+        for (arg, annotation) in &mut globals {
+            let flag = arg.get_long().unwrap_or_default();
+            *annotation = Annotation::find(&[&command], &name, flag, style).or(annotation.take());
+            let Some(annotation) = annotation else { continue };
+            let shown = annotation.apply(arg.clone().global(false));
+            let own = command.get_arguments().find(|own| target(own) == Some(flag));
+            command = match own.map(|own| own.get_id().clone()) {
+                Some(id) => command.mut_arg(id, |_| shown),
+                None => command.arg(shown),
+            };
+        }
+        let command = command.mut_subcommands(|each| qualify(each, &name, &globals, style));
         match usage {
             Some(usage) => command.override_usage(usage),
             None => command,
         }
     }
     let (name, globals) = (root.get_name().to_owned(), root.get_arguments().cloned());
-    let globals: Vec<_> = globals.filter(|arg| arg.is_global_set()).collect();
+    let globals: Vec<_> = globals.filter(Arg::is_global_set).map(|arg| (arg, None)).collect();
     root.mut_subcommands(|each| qualify(each, &name, &globals, style))
 }

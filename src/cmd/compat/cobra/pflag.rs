@@ -9,7 +9,7 @@ use std::os::unix::ffi::{OsStrExt, OsStringExt};
 use clap::builder::{PossibleValue, ValueParser};
 use clap::{Arg, ArgAction, Command, ValueHint};
 
-use super::FlagError;
+use super::{FlagError, annotation};
 use crate::cmd::compat::go_flags::{self, GoDuration, NumError, quoted};
 
 /// The help heading of the flags and commands that exist only in native mode.
@@ -317,6 +317,7 @@ impl<'c> Flags<'c> {
             flags.extend(
                 command
                     .get_arguments()
+                    .filter(|arg| annotation::target(arg).is_none())
                     .filter(|arg| depth == last || arg.is_global_set())
                     .filter(|arg| is_native || arg.get_help_heading() != Some(NATIVE_ONLY))
                     .filter_map(|arg| Flag::of(arg, depth < last, hide && depth == 0))

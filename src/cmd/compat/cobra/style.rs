@@ -28,8 +28,8 @@ pub struct Style {
     pub exact_args: &'static [(&'static str, usize)],
     /// Flags whose values can be completed: command (empty for the root), flag, values.
     pub values: &'static [(&'static str, &'static str, &'static [&'static str])],
-    /// Per-command descriptions of global flags in native mode: command, flag, description. An
-    /// empty command sets the default.
+    /// Descriptions of global flags in native mode: command, flag, description. An empty command
+    /// sets the default. An annotation on a command overrides them.
     pub here: &'static [(&'static str, &'static str, Here)],
 }
 
@@ -63,25 +63,6 @@ impl Style {
         }
     }
 
-    /// Returns the values of `--write-out` that the help of `command` lists.
-    pub(in crate::cmd) fn formats(&self, command: &str) -> Option<&'static [&'static str]> {
-        self.here(command, "write-out").map(|here| match here {
-            Here::Formats(names) => names,
-            Here::Says(_) => &["simple"],
-        })
-    }
-
-    /// Returns a warning if `command` accepts the format `typed` but prints text regardless.
-    pub(in crate::cmd) fn ignored_format(&self, command: &str, typed: &str) -> Option<String> {
-        let advice = match self.here(command, "write-out")? {
-            Here::Says(text) if text.contains("--json") && typed == "ndjson" => return None,
-            Here::Says(text) if text.contains("--json") => "; for JSON, add --json",
-            Here::Says(_) | Here::Formats(["simple"]) => "",
-            Here::Formats(_) => return None,
-        };
-        (typed != "simple").then(|| format!("warning: -w has no effect on `{command}`{advice}"))
-    }
-
     /// Finds the entry for a command such as `ekctl user get`: `user get`, else `user`, else `get`.
     pub(super) fn here(&self, command: &str, flag: &str) -> Option<Here> {
         let path = command.split_once(' ').map_or(command, |(_, path)| path);
@@ -90,16 +71,5 @@ impl Style {
             self.here.iter().rfind(|(each, name, _)| *each == wanted && *name == flag)
         });
         found.map(|(_, _, here)| *here)
-    }
-
-    /// Returns a global flag with the description that it has in `command`.
-    pub(super) fn shown(&self, command: &str, arg: clap::Arg) -> clap::Arg {
-        match arg.get_long().and_then(|flag| self.here(command, flag)) {
-            Some(Here::Formats(names)) => {
-                arg.help(format!("Output format ({})", names.join(", "))).long_help(None)
-            }
-            Some(Here::Says(text)) => arg.help(text).long_help(None).hide_default_value(true),
-            None => arg,
-        }
     }
 }

@@ -2,7 +2,7 @@
 
 use clap::Command;
 
-use super::{DASH_HINT, FlagError, Grammar, Style, usage};
+use super::{DASH_HINT, FlagError, Grammar, usage};
 use crate::cmd::definitions::sibling;
 
 /// Names that other tools use for the same action. Only commands that exist are suggested.
@@ -118,18 +118,6 @@ impl<'c> Grammar<'c> {
     }
 }
 
-impl Style {
-    /// Returns the hint for a value of `--write-out` that `command` rejected.
-    pub(in crate::cmd) fn format_hint(&self, command: &str, typed: &str) -> String {
-        let Some(formats) = self.formats(command) else {
-            return format!("`{command} --help` lists the formats");
-        };
-        let similar = closest(typed, formats.iter().copied()).filter(|name| *name != typed);
-        let question = similar.map(|name| format!("did you mean -w {name}? ")).unwrap_or_default();
-        format!("{question}`{command}` supports {}", formats.join(", "))
-    }
-}
-
 /// Returns the full names of the matching commands, down to `depth` levels below `parent`.
 fn search(
     parent: &Command,
@@ -149,7 +137,7 @@ fn search(
     found
 }
 
-fn closest<'a>(typed: &str, names: impl Iterator<Item = &'a str>) -> Option<&'a str> {
+pub(super) fn closest<'a>(typed: &str, names: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     names.filter_map(|name| Some((distance(typed, name)?, name))).min().map(|(_, name)| name)
 }
 

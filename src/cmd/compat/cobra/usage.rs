@@ -3,6 +3,7 @@
 use clap::Command;
 
 use super::Grammar;
+use super::annotation::Annotation;
 use super::pflag::{Flag, Flags, Kind};
 use crate::cmd::Mode;
 use crate::cmd::compat::go_flags::quoted;
@@ -125,7 +126,12 @@ impl<'c> Grammar<'c> {
     pub(super) fn root_flags(&self) -> String {
         let mut root = self.root.clone();
         if self.mode == Mode::Native {
-            root = root.mut_args(|arg| self.style.shown("", arg));
+            root = root.mut_args(|arg| {
+                match arg.get_long().and_then(|flag| Annotation::find(&[], "", flag, self.style)) {
+                    Some(annotation) => annotation.apply(arg),
+                    None => arg,
+                }
+            });
         }
         flag_usages(Flags::of(&[&root], self.is_native(), false).0.iter().collect())
     }

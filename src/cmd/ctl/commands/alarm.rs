@@ -3,12 +3,13 @@
 use std::ffi::OsString;
 
 use crate::client::Client;
-use crate::cmd::Error;
 use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::{Error, formats};
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::{AlarmRequest, AlarmResponse, AlarmType};
 
 #[derive(Debug, clap::Args)]
+#[command(arg = formats::response())]
 pub struct Alarm {
     #[command(subcommand)]
     pub command: AlarmCommand,

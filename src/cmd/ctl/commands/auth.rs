@@ -4,12 +4,13 @@ use std::ffi::OsString;
 use std::io::Write;
 
 use crate::client;
-use crate::cmd::Error;
 use crate::cmd::ctl::session::Context;
+use crate::cmd::{Error, formats};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{AuthRoleAddRequest, AuthStatusResponse, AuthUserGrantRoleRequest};
 
 #[derive(Debug, clap::Args)]
+#[command(arg = formats::text_only())]
 pub struct Auth {
     #[command(subcommand)]
     pub command: AuthCommand,
@@ -18,7 +19,7 @@ pub struct Auth {
 #[derive(Debug, clap::Subcommand)]
 pub enum AuthCommand {
     /// Show whether authentication is on
-    #[command(override_usage = "status")]
+    #[command(override_usage = "status", arg = formats::message())]
     #[command(after_long_help = "  ekctl auth status")]
     Status(AuthArgs),
     /// Require clients to log in; the root user must exist

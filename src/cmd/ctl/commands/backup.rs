@@ -17,7 +17,7 @@ use crate::cmd::ctl::session::Context;
 use crate::cmd::input::{environment, parse_size};
 use crate::cmd::output::{escape_controls, write_stderr};
 use crate::cmd::period::parse_period;
-use crate::cmd::{Error, Exit, Mode, Progress};
+use crate::cmd::{Error, Exit, Mode, Progress, formats};
 
 mod metrics;
 mod monitoring;
@@ -44,7 +44,7 @@ enum Command {
     /// and of the storage. SIGUSR1 starts a snapshot. `ekutl backup restore` rebuilds any recorded
     /// revision or time.
     #[command(
-        override_usage = "run [options] <directory|s3://bucket/path>",
+        override_usage = "run [options] <directory|s3://bucket/path>", arg = formats::report(),
         next_help_heading = NATIVE_ONLY,
         after_help = "S3 settings come from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, \
                       AWS_ENDPOINT_URL and AWS_SERVER_SIDE_ENCRYPTION.",

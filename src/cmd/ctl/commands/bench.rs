@@ -10,12 +10,13 @@ mod stm;
 mod txn;
 mod watch;
 
-use crate::cmd::Error;
 use crate::cmd::ctl::load::{Samples, Turns, drive, locally};
 use crate::cmd::ctl::session::Context;
+use crate::cmd::{Error, formats};
 use harness::{Harness, run_single};
 
 #[derive(Debug, clap::Args)]
+#[command(arg = formats::report())]
 pub struct Bench {
     #[command(subcommand)]
     pub command: BenchCommand,

@@ -1,11 +1,11 @@
 //! `browse`: shows a cluster in the terminal browser.
 
-use crate::cmd::Error;
 use crate::cmd::analysis::BrowseFlags;
 use crate::cmd::ctl::session::Context;
+use crate::cmd::{Error, formats};
 
 #[derive(Debug, clap::Args)]
-#[command(after_help = "The browser never writes. Press ? for its key bindings.")]
+#[command(override_usage = "browse [options] [prefix]", after_long_help = "  ekctl browse\n  ekctl browse /app/", arg = formats::no_effect(), after_help = "The browser never writes. Press ? for its key bindings.")]
 pub struct BrowseArgs {
     #[command(flatten)]
     flags: BrowseFlags,

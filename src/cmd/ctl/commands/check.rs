@@ -9,14 +9,15 @@ use std::io::{self, Write};
 use std::time::Duration;
 
 use crate::client::Client;
-use crate::cmd::Error;
 use crate::cmd::ctl::load::{Samples, raise_open_file_limit};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::quote::quote;
+use crate::cmd::{Error, formats};
 use crate::pb::etcdserverpb::{CompactionRequest, DeleteRangeRequest, RangeRequest};
 
 #[derive(Debug, clap::Args)]
+#[command(arg = formats::text_only())]
 pub struct Check {
     #[command(subcommand)]
     pub command: CheckCommand,
@@ -33,7 +34,7 @@ pub enum CheckCommand {
     #[command(after_long_help = "  ekctl check datascale --load s --auto-compact")]
     Datascale(DatascaleArgs),
     /// Test whether a local disk syncs fast enough for the WAL
-    #[command(next_help_heading = crate::cmd::compat::cobra::NATIVE_ONLY, override_usage = "disk --dir <directory>")]
+    #[command(next_help_heading = crate::cmd::compat::cobra::NATIVE_ONLY, override_usage = "disk --dir <directory>", arg = formats::report())]
     #[command(after_long_help = "  ekctl check disk --dir /var/lib/etcd")]
     Disk(disk::DiskArgs),
 }

@@ -5,15 +5,16 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::client::choice::revision_read;
-use crate::cmd::Error;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags;
 use crate::cmd::ctl::session::Context;
+use crate::cmd::{Error, formats};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::CompactionRequest;
 
 #[derive(Debug, clap::Args)]
 #[command(
+    arg = formats::text_only(),
     override_usage = "compaction [options] <revision>",
     long_about = concat!(
         "Discard the history before a revision\n\n",

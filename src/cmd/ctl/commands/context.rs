@@ -10,10 +10,11 @@ use std::path::{Path, PathBuf};
 
 use crate::cmd::config::contexts::{ClusterContext, ContextError, Contexts, config_path};
 use crate::cmd::ctl::session::Context;
-use crate::cmd::{Error, Exit};
+use crate::cmd::{Error, Exit, formats};
 use show::{Details, List, show};
 
 #[derive(Debug, clap::Args)]
+#[command(arg = formats::text_only())]
 pub struct ClusterContexts {
     #[command(subcommand)]
     pub command: ContextCommand,
@@ -32,11 +33,11 @@ pub enum ContextCommand {
     #[command(after_long_help = "  ekctl context use prod")]
     Use(NameArgs),
     /// List the saved contexts
-    #[command(override_usage = "list")]
+    #[command(override_usage = "list", arg = formats::of(&["json", "simple", "table", "ndjson", "yaml"]))]
     #[command(after_long_help = "  ekctl context list")]
     List(NameArgs),
     /// Show the settings of a context, by default the current one
-    #[command(override_usage = "show [name]")]
+    #[command(override_usage = "show [name]", arg = formats::report())]
     #[command(after_long_help = "  ekctl context show prod")]
     Show(NameArgs),
     /// Delete a saved context

@@ -8,12 +8,13 @@ use crate::cmd::analysis::{SummaryFormat, escape};
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, name_permission};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::write_stderr;
-use crate::cmd::{Error, Progress};
+use crate::cmd::{Error, Progress, formats};
 use crate::ops::edit::{CopyOptions, plan_copy};
 use crate::shell::quote;
 
 #[derive(Debug, clap::Args)]
 #[command(
+    arg = formats::report(),
     after_help = "Keys keep their leases. No concurrent change is overwritten or deleted.\n\n\
                         The exit code is 7 if keys were skipped because the destination exists, \
                         another client changed them, or the change is unsafe."

@@ -14,12 +14,13 @@ use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::session::{Context, Session, Setup, runtime};
 use crate::cmd::output::{escape_controls, humanize, write_stderr, write_stderr_line};
-use crate::cmd::{Error, Exit, Mode};
+use crate::cmd::{Error, Exit, Mode, formats};
 use crate::diagnostic::Diagnostic;
 use crate::ops::defrag::{Condition, DefragError, DefragOptions, Event, defragment};
 
 #[derive(Debug, Clone, clap::Args)]
 #[command(
+    arg = formats::json_flag(),
     override_usage = "defrag",
     after_long_help = "  ekctl defrag --cluster --move-leader --if 'free>30%'
   # Make a full cluster writable again. This discards the history.

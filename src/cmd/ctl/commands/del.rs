@@ -16,7 +16,7 @@ use crate::cmd::ctl::conditional::{self, Condition};
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive, preview};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{Format, write_stderr};
-use crate::cmd::{Error, Exit, Mode};
+use crate::cmd::{Error, Exit, Mode, formats};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{
@@ -26,6 +26,7 @@ use crate::text;
 
 #[derive(Debug, clap::Args)]
 #[command(
+    arg = formats::response(),
     override_usage = "del [options] <key> [range_end]",
     after_long_help = concat!(
         "  ekctl del /app/port\n",

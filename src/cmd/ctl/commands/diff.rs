@@ -6,10 +6,11 @@ use crate::analysis::Source;
 use crate::cmd::analysis::{DiffFlags, SummaryFormat};
 use crate::cmd::ctl::session::{Context, verdict};
 use crate::cmd::offline::read_backup;
-use crate::cmd::{Error, Exit, Progress};
+use crate::cmd::{Error, Exit, Progress, formats};
 
 #[derive(Debug, clap::Args)]
 #[command(
+    arg = formats::report(),
     override_usage = "diff [options] [prefix...] [file|data-dir]",
     after_help = "Lists the keys that were added (+), removed (-) or changed (~) from A to B. A is \
                   the file, or the cluster at --rev-a. B is the cluster. The file is a backup, \

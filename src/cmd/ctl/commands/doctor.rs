@@ -10,7 +10,7 @@ use crate::client::choice::ClusterPin;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{Format, OutputOptions, Show, fit, humanize, single_line, table};
-use crate::cmd::{Error, Exit, Mode};
+use crate::cmd::{Error, Exit, Mode, formats};
 use crate::ops::doctor::{
     self, Command, Finding, Member, Release, Severity, Survey, SurveyOptions,
 };
@@ -27,7 +27,7 @@ const EXAMPLES: &str = "  ekctl doctor --endpoints 10.0.0.1:2379,10.0.0.2:2379
   ekctl doctor --etcd-version 3.6";
 
 #[derive(Debug, clap::Args)]
-#[command(override_usage = "doctor [options]", after_help = DETAILS, after_long_help = EXAMPLES)]
+#[command(arg = formats::of(&["json", "simple", "table", "ndjson", "yaml"]), override_usage = "doctor [options]", after_help = DETAILS, after_long_help = EXAMPLES)]
 pub struct DoctorArgs {
     /// Do not compare data hashes, which makes each member read its whole database
     #[arg(long)]

@@ -2,14 +2,15 @@
 
 use std::ffi::OsString;
 
-use crate::cmd::Error;
 use crate::cmd::ctl::args::text;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::Note;
+use crate::cmd::{Error, formats};
 use crate::pb::etcdserverpb::downgrade_request::DowngradeAction;
 use crate::pb::etcdserverpb::{DowngradeRequest, DowngradeResponse};
 
 #[derive(Debug, clap::Args)]
+#[command(arg = formats::message())]
 pub struct Downgrade {
     #[command(subcommand)]
     pub command: DowngradeCommand,

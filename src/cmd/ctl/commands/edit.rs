@@ -16,7 +16,7 @@ use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::write_stderr;
-use crate::cmd::{Error, Exit};
+use crate::cmd::{Error, Exit, formats};
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::{json_identity, opaque_format};
 use crate::ops::edit::{Action, Change, Writer};
@@ -26,6 +26,7 @@ use crate::shell::quote_path;
 
 #[derive(Debug, clap::Args)]
 #[command(
+    arg = formats::report(),
     override_usage = "edit [options] <key>",
     after_help = "The editor is $VISUAL, $EDITOR or vi. The key keeps its lease. If another client \
                   changes the key first, nothing is written and the exit code is 7. After any \

@@ -5,13 +5,14 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::client::{Election, Observer, Session as Lease};
-use crate::cmd::Error;
 use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, report_failed_revoke};
 use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::{Error, formats};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 #[derive(Debug, clap::Args)]
 #[command(
+    arg = formats::of(formats::ALL),
     override_usage = "elect [options] <election> [proposal]",
     after_long_help = concat!(
         "  ekctl elect scheduler web-1\n",

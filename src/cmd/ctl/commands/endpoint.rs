@@ -12,11 +12,12 @@ use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::session::{Context, Session, Setup, runtime};
 use crate::cmd::output::endpoint::{self as output, Hashes, Health, Healths, Statuses};
 use crate::cmd::output::{Format, write_stderr};
-use crate::cmd::{Error, Exit, Mode};
+use crate::cmd::{Error, Exit, Mode, formats};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{AlarmResponse, AlarmType, HashKvRequest, RangeRequest};
 
 #[derive(Debug, clap::Args)]
+#[command(arg = formats::of(&["fields", "json", "simple", "table", "ndjson", "yaml"]))]
 pub struct Endpoint {
     #[command(subcommand)]
     pub command: EndpointCommand,

@@ -2,13 +2,14 @@
 
 use std::ffi::OsString;
 
-use crate::cmd::Error;
 use crate::cmd::analysis::{ExportFlags, SummaryFormat};
 use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::{Error, formats};
 use crate::ops::analysis::AnalysisError;
 
 #[derive(Debug, clap::Args)]
 #[command(
+    arg = formats::report(),
     override_usage = "export [options] [prefix...]",
     after_help = "All keys come from one revision. Values are exported as stored, including \
                   Secrets. `ekctl import` reads the result.",

@@ -12,7 +12,7 @@ use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::output::{Format, OutputOptions, write_count, write_stderr};
-use crate::cmd::{Error, Exit, Mode};
+use crate::cmd::{Error, Exit, Mode, formats};
 
 use crate::analysis::Selector;
 use crate::client::{self, Client, Code, RangeReader};
@@ -21,6 +21,7 @@ use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 #[derive(Debug, clap::Args)]
 #[command(
+    arg = formats::of(&["fields", "json", "protobuf", "simple", "table", "ndjson", "yaml", "raw", "k8s-json", "k8s-yaml"]),
     override_usage = "get [options] <key> [range_end]",
     after_long_help = concat!(
         "  ekctl get /app/port\n",

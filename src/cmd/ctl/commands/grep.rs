@@ -2,10 +2,11 @@
 
 use crate::cmd::analysis::{GREP_HELP, GrepFlags, SummaryFormat};
 use crate::cmd::ctl::session::{Context, verdict};
-use crate::cmd::{Error, Exit};
+use crate::cmd::{Error, Exit, formats};
 
 #[derive(Debug, clap::Args)]
 #[command(
+    arg = formats::report(),
     override_usage = "grep [options] <pattern> [prefix...]",
     after_help = GREP_HELP,
     after_long_help = "  ekctl grep -F db.internal --prefix /app/\n  \

@@ -16,7 +16,7 @@ use crate::cmd::ctl::bulk::{
 };
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{stderr, write_stderr, write_stderr_line};
-use crate::cmd::{Error, Exit, Progress};
+use crate::cmd::{Error, Exit, Progress, formats};
 use crate::diagnostic::Diagnostic;
 use crate::input::{decompress, to_utf8};
 use crate::ops::edit::{Action, Change, EditError, Import, Plan, Prune, Summary};
@@ -26,6 +26,7 @@ const MAX_ATTEMPTS: u32 = 32;
 
 #[derive(Debug, clap::Args)]
 #[command(
+    arg = formats::report(),
     override_usage = "import [options] [prefix... --prefix] [file]",
     after_help = "The input is an export, the output of `get -w json` or `-w ndjson`, or a YAML or \
                   JSON map of keys to values. It is read from stdin if no file is given, and may be \

@@ -5,7 +5,7 @@ use std::io::Write;
 use crate::cmd::analysis::check_revision;
 use crate::cmd::analysis::k8s::{AuditFlags, DecodeArgs, ManifestFlags, Selected, Task, TaskError};
 use crate::cmd::ctl::session::Context;
-use crate::cmd::{Error, Exit};
+use crate::cmd::{Error, Exit, formats};
 
 #[derive(Debug, clap::Args)]
 pub struct K8sArgs {
@@ -17,21 +17,21 @@ pub struct K8sArgs {
 enum Command {
     /// Print objects as manifests for `kubectl apply`
     #[command(
-        override_usage = "manifests [options] [prefix...]",
+        override_usage = "manifests [options] [prefix...]", arg = formats::objects(),
         after_help = ManifestFlags::HELP,
         after_long_help = "  ekctl k8s manifests --namespace shop --rev 1200 --show-secrets > shop.yaml"
     )]
     Manifests(ManifestFlags),
     /// List undecodable objects and each Secret's encryption key
     #[command(
-        override_usage = "audit [options] [prefix...]",
+        override_usage = "audit [options] [prefix...]", arg = formats::report(),
         after_help = AuditFlags::HELP,
         after_long_help = "  ekctl k8s audit --resource secrets"
     )]
     Audit(AuditFlags),
     /// Decode one stored value from stdin or a file
     #[command(
-        override_usage = "decode [options] [file]",
+        override_usage = "decode [options] [file]", arg = formats::objects(),
         after_help = DecodeArgs::HELP,
         after_long_help = "  ekctl k8s decode value.bin"
     )]

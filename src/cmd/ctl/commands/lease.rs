@@ -13,7 +13,7 @@ use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::Format;
 use crate::cmd::output::fields::lease_hex;
 use crate::cmd::output::lease::{Revoked, TimeToLive};
-use crate::cmd::{Error, Exit, Mode};
+use crate::cmd::{Error, Exit, Mode, formats};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse,
@@ -21,6 +21,7 @@ use crate::pb::etcdserverpb::{
 };
 
 #[derive(Debug, clap::Args)]
+#[command(arg = formats::response())]
 pub struct Lease {
     #[command(subcommand)]
     pub command: LeaseCommand,
@@ -33,7 +34,7 @@ pub enum LeaseCommand {
     #[command(after_long_help = "  ekctl lease grant 60\n  ekctl lease grant 12h")]
     Grant(LeaseArgs),
     /// End a lease and delete its keys
-    #[command(override_usage = "revoke <leaseID>")]
+    #[command(override_usage = "revoke <leaseID>", arg = formats::of(&["fields", "json", "simple", "ndjson", "yaml"]))]
     #[command(after_long_help = "  ekctl lease revoke 694d5765fc71500b")]
     Revoke(LeaseArgs),
     /// Show how long a lease has left
@@ -45,7 +46,7 @@ pub enum LeaseCommand {
     )]
     Timetolive(TimetoliveArgs),
     /// Print the ID of every lease
-    #[command(override_usage = "list")]
+    #[command(override_usage = "list", arg = formats::list())]
     #[command(after_long_help = "  ekctl lease list\n  ekctl lease list --details")]
     List(ListArgs),
     /// Renew a lease until interrupted

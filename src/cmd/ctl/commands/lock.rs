@@ -17,7 +17,7 @@ use crate::cmd::ctl::exec;
 use crate::cmd::ctl::log::Field;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::write_stderr;
-use crate::cmd::{Error, Exit, Mode};
+use crate::cmd::{Error, Exit, Mode, formats};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 const DEADLINE_SLACK: Duration = Duration::from_millis(10);
@@ -27,6 +27,7 @@ const CLEANUP_GRACE: Duration = Duration::from_secs(1);
 
 #[derive(Debug, clap::Args)]
 #[command(
+    arg = formats::list(),
     override_usage = "lock [options] <name> [command...]",
     long_about = concat!(
         "Hold a lock until interrupted, or while a command runs\n\n",

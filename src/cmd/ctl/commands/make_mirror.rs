@@ -11,12 +11,13 @@ use crate::client::{self, Identity, Tls, WatchError};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::session::{Context, Session, Setup, runtime};
 use crate::cmd::output::write_stderr;
-use crate::cmd::{Error, Exit, Mode};
+use crate::cmd::{Error, Exit, Mode, formats};
 use crate::ops::mirror::{Mirror, MirrorError, MirrorOptions};
 use crate::pb::errors;
 
 #[derive(Debug, clap::Args)]
 #[command(
+    arg = formats::text_only(),
     override_usage = "make-mirror [options] <destination>",
     after_long_help = "  ekctl make-mirror standby:2379 --prefix /app/"
 )]

@@ -12,7 +12,7 @@ use crate::cmd::compat::go_flags::{GoDuration, quoted};
 use crate::cmd::ctl::session::{Context, MemberRef, Session};
 use crate::cmd::output::Format;
 use crate::cmd::output::member::Changed;
-use crate::cmd::{Error, Mode};
+use crate::cmd::{Error, Mode, formats};
 use crate::maintain::PeerUrl;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
@@ -22,6 +22,7 @@ use crate::pb::etcdserverpb::{
 };
 
 #[derive(Debug, clap::Args)]
+#[command(arg = formats::message())]
 pub struct Member {
     #[command(subcommand)]
     pub command: MemberCommand,
@@ -53,7 +54,7 @@ pub enum MemberCommand {
     ///
     /// Each line has the ID, status, name, peer URLs, client URLs and whether the member is a
     /// learner.
-    #[command(override_usage = "list")]
+    #[command(override_usage = "list", arg = formats::list())]
     #[command(after_long_help = "  ekctl member list -w table")]
     List(ListArgs),
     /// Turn a learner into a voting member

@@ -9,11 +9,12 @@ use crate::client::members::Topology;
 use crate::cmd::ctl::session::{Context, MemberRef, Session, runtime};
 use crate::cmd::output::Note;
 use crate::cmd::rpc_error::NO_LEADER;
-use crate::cmd::{Error, Mode};
+use crate::cmd::{Error, Mode, formats};
 use crate::pb::etcdserverpb::{MoveLeaderRequest, MoveLeaderResponse};
 
 #[derive(Debug, clap::Args)]
 #[command(
+    arg = formats::message(),
     override_usage = "move-leader <member>",
     long_about = concat!(
         "Make another member the leader\n\n",

@@ -12,7 +12,7 @@ use crate::cmd::ctl::args::report_failed_revoke;
 use crate::cmd::ctl::conditional::{self, Condition};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::write_stderr;
-use crate::cmd::{Error, Exit, Mode};
+use crate::cmd::{Error, Exit, Mode, formats};
 use crate::kubernetes::ObjectKey;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
@@ -20,6 +20,7 @@ use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest,
 
 #[derive(Debug, clap::Args)]
 #[command(
+    arg = formats::response(),
     override_usage = "put [options] <key> [value]",
     long_about = concat!(
         "Write a key\n\n",

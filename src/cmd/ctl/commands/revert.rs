@@ -11,12 +11,13 @@ use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, explain, is_compacted, name_per
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::offline::{StoredKeys, read_backup};
 use crate::cmd::output::write_stderr;
-use crate::cmd::{Error, Progress};
+use crate::cmd::{Error, Progress, formats};
 use crate::inspect::analysis::FileSource;
 use crate::ops::edit::{Coverage, Mismatch, Revert, find_mismatch, plan_revert};
 
 #[derive(Debug, clap::Args)]
 #[command(
+    arg = formats::report(),
     override_usage = "revert [options] [key...]",
     after_help = "Selected keys that were created since then are deleted. A key is skipped if it \
                   changes while the command runs, or if the change is unsafe: it affects a held \

@@ -3,12 +3,12 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
-use crate::cmd::Error;
 use crate::cmd::ctl::args::{text, warn_ignored};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::Note;
 pub(super) use crate::cmd::output::permission::RoleView;
 use crate::cmd::output::permission::prefix_end;
+use crate::cmd::{Error, formats};
 use crate::pb::authpb::Permission;
 use crate::pb::authpb::permission::Type;
 use crate::pb::etcdserverpb::{
@@ -19,6 +19,7 @@ use crate::pb::etcdserverpb::{
 use crate::store::{End, KeyRange};
 
 #[derive(Debug, clap::Args)]
+#[command(arg = formats::response())]
 pub struct Role {
     #[command(subcommand)]
     pub command: RoleCommand,

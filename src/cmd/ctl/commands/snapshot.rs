@@ -17,7 +17,7 @@ use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::ctl::session::{Context, Session, runtime};
 use crate::cmd::input::environment;
 use crate::cmd::output::{humanize, write_stderr, write_stderr_line};
-use crate::cmd::{Error, Exit, Mode, Progress};
+use crate::cmd::{Error, Exit, Mode, Progress, formats};
 use crate::diagnostic::Diagnostic;
 
 const EXAMPLES: &str = "  ekctl snapshot save backup.db
@@ -27,7 +27,7 @@ const EXAMPLES: &str = "  ekctl snapshot save backup.db
   ekctl snapshot save - --compress gzip | ssh backups 'cat > etcd.db.gz'";
 
 #[derive(Debug, clap::Args)]
-#[command(after_long_help = EXAMPLES)]
+#[command(arg = formats::text_only(), after_long_help = EXAMPLES)]
 pub struct Snapshot {
     #[command(subcommand)]
     pub command: SnapshotCommand,
@@ -39,7 +39,7 @@ pub enum SnapshotCommand {
     ///
     /// ekctl takes the snapshot from a voter that has every acknowledged write. If no endpoint is
     /// one, it uses the member with the newest data and prints a warning.
-    #[command(override_usage = "save <filename>", after_long_help = EXAMPLES)]
+    #[command(override_usage = "save <filename>", arg = formats::json_flag(), after_long_help = EXAMPLES)]
     Save(SaveArgs),
     /// See `ekutl snapshot status`
     #[command(override_usage = "status <filename>", next_help_heading = NATIVE_ONLY)]

@@ -12,11 +12,12 @@ use crate::cmd::analysis::{LiveTop, QueryArgs, SummaryFormat, note, tables};
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::{Error, Progress};
+use crate::cmd::{Error, Progress, formats};
 use crate::ops::analysis::watch_writes;
 
 #[derive(Debug, clap::Args)]
 #[command(
+    arg = formats::report(),
     override_usage = "top [options] [prefix...]",
     after_help = "Reads all matching keys and values in pages, at one revision. To see the space \
                   that old revisions use, run `ekutl top` on a snapshot.",

@@ -1,10 +1,11 @@
 //! `tree`: shows keys as a directory tree.
 
-use crate::cmd::Error;
 use crate::cmd::analysis::{Tree, TreeFlags};
 use crate::cmd::ctl::session::Context;
+use crate::cmd::{Error, formats};
 
 #[derive(Debug, clap::Args)]
+#[command(override_usage = "tree [options] [prefix...]", after_long_help = "  ekctl tree /registry/ --depth 2 --count", arg = formats::report())]
 pub struct TreeArgs {
     #[command(flatten)]
     flags: TreeFlags,

@@ -10,11 +10,12 @@ use crate::cmd::ctl::parse::txn_file;
 use crate::cmd::ctl::parse::txn_lines::TxnReader;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::write_stderr;
-use crate::cmd::{Error, Exit, Mode, config};
+use crate::cmd::{Error, Exit, Mode, config, formats};
 use crate::pb::etcdserverpb::TxnResponse;
 
 #[derive(Debug, clap::Args)]
 #[command(
+    arg = formats::response(),
     override_usage = "txn [options]",
     long_about = concat!(
         "Compare keys, then run requests atomically\n\n",

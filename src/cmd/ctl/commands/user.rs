@@ -8,7 +8,7 @@ use crate::cmd::ctl::args::text;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::permission::UserView;
 use crate::cmd::output::{Note, write_stderr_line};
-use crate::cmd::{Error, Mode, password};
+use crate::cmd::{Error, Mode, formats, password};
 use crate::diagnostic::Diagnostic;
 use crate::pb::authpb::UserAddOptions;
 use crate::pb::etcdserverpb::{
@@ -19,6 +19,7 @@ use crate::pb::etcdserverpb::{
 };
 
 #[derive(Debug, clap::Args)]
+#[command(arg = formats::response())]
 pub struct User {
     #[command(subcommand)]
     pub command: UserCommand,
@@ -37,11 +38,11 @@ pub enum UserCommand {
     #[command(after_long_help = "  ekctl user delete web")]
     Delete(UserArgs),
     /// Show the roles of a user
-    #[command(override_usage = "get <user name> [options]")]
+    #[command(override_usage = "get <user name> [options]", arg = formats::message())]
     #[command(after_long_help = "  ekctl user get web --detail")]
     Get(UserGetArgs),
     /// Print the user names
-    #[command(override_usage = "list")]
+    #[command(override_usage = "list", arg = formats::message())]
     #[command(after_long_help = "  ekctl user list")]
     List(UserArgs),
     /// Set a new password for a user

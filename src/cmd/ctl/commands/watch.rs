@@ -24,7 +24,7 @@ use crate::cmd::ctl::parse::watch_args::{self, Named, Split};
 use crate::cmd::ctl::session::{Behavior, Context, Session, diagnose_no_leader};
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::output::{Format, write_stderr};
-use crate::cmd::{Error, config};
+use crate::cmd::{Error, config, formats};
 use crate::cmd::{Exit, Mode};
 use crate::ops::analysis::enclosing_range;
 use crate::pb::errors;
@@ -33,6 +33,7 @@ use task::{Message, Stop, Task};
 
 #[derive(Debug, clap::Args)]
 #[command(
+    arg = formats::of(&["fields", "json", "protobuf", "simple", "ndjson", "yaml", "k8s-json", "k8s-yaml"]),
     override_usage = "watch [options] [key] [range_end] [-- command...]",
     long_about = concat!(
         "Print changes to keys as they happen\n\n",

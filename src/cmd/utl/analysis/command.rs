@@ -4,7 +4,8 @@ use super::{browse, churn, diff, export, grep, history, k8s, report, top, tree};
 use crate::cmd::analysis::GREP_HELP;
 use crate::cmd::compat::cobra;
 use crate::cmd::utl::Context;
-use crate::cmd::{Error, Exit};
+use crate::cmd::utl::cli::reader_timeout;
+use crate::cmd::{Error, Exit, formats};
 
 #[derive(Debug, clap::Subcommand)]
 pub(in crate::cmd::utl) enum Command {
@@ -12,21 +13,21 @@ pub(in crate::cmd::utl) enum Command {
     ///
     /// The browser never writes. Press ? for its key bindings.
     #[command(
-        override_usage = "browse [options] [prefix] <file|data-dir>",
+        override_usage = "browse [options] [prefix] <file|data-dir>", arg = reader_timeout(), arg = formats::no_effect(),
         next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl browse backup.db\n  ekutl browse --namespace shop backup.db"
     )]
     Browse(browse::BrowseArgs),
     /// Show keys as a directory tree
     #[command(
-        override_usage = "tree [options] [prefix] <file|data-dir>",
+        override_usage = "tree [options] [prefix] <file|data-dir>", arg = reader_timeout(), arg = formats::report(),
         next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl tree /registry/ --depth 2 --count backup.db"
     )]
     Tree(tree::TreeArgs),
     /// Search keys and decoded values
     #[command(
-        override_usage = "grep [options] <pattern> [prefix] <file|data-dir>",
+        override_usage = "grep [options] <pattern> [prefix] <file|data-dir>", arg = reader_timeout(), arg = formats::report(),
         next_help_heading = cobra::NATIVE_ONLY,
         after_help = GREP_HELP,
         after_long_help = "  ekutl grep -F db.internal backup.db\n  \
@@ -38,7 +39,7 @@ pub(in crate::cmd::utl) enum Command {
     /// Sizes are the lengths of keys and values. "Live" is the newest revision of each key that
     /// exists. "History" is every other revision, which compaction removes.
     #[command(
-        override_usage = "top [options] [prefix] <file|data-dir>",
+        override_usage = "top [options] [prefix] <file|data-dir>", arg = reader_timeout(), arg = formats::report(),
         next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl top backup.db\n  \
                            ekutl top --by namespace --prefix /registry/secrets/ backup.db"
@@ -49,7 +50,7 @@ pub(in crate::cmd::utl) enum Command {
     /// The WAL records requests, not their results. A transaction counts with its success branch,
     /// or with its failure branch if only that one writes. A range delete counts once.
     #[command(
-        override_usage = "churn [options] [prefix] <data-dir|wal-dir|segment>",
+        override_usage = "churn [options] [prefix] <data-dir|wal-dir|segment>", arg = reader_timeout(), arg = formats::report(),
         next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl churn --by resource /var/lib/etcd"
     )]
@@ -59,7 +60,7 @@ pub(in crate::cmd::utl) enum Command {
     /// The default output decodes Kubernetes objects and masks Secrets. Use -w json for the stored
     /// bytes.
     #[command(
-        override_usage = "history [options] <key> <file|data-dir>",
+        override_usage = "history [options] <key> <file|data-dir>", arg = reader_timeout(), arg = formats::of(&["json", "k8s-json", "k8s-yaml", "ndjson", "simple", "yaml"]),
         next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl history --diff /registry/deployments/shop/web backup.db"
     )]
@@ -72,7 +73,7 @@ pub(in crate::cmd::utl) enum Command {
     ///
     /// Exit codes: 0 if the keys are the same, 1 if they differ, 2 on an error.
     #[command(
-        override_usage = "diff [options] <a> [b]",
+        override_usage = "diff [options] <a> [b]", arg = reader_timeout(), arg = formats::report(),
         next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl diff monday.db tuesday.db\n  \
                            ekutl diff --strict --summary member1/ member2/\n  \
@@ -83,7 +84,7 @@ pub(in crate::cmd::utl) enum Command {
     ///
     /// Values are exported as stored, including Secrets.
     #[command(
-        override_usage = "export [options] [prefix] <file|data-dir>",
+        override_usage = "export [options] [prefix] <file|data-dir>", arg = reader_timeout(), arg = formats::report(),
         next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl export --prefix /app/ --out app.ndjson backup.db\n  \
                            ekutl export --deleted --exact-key /app/config backup.db | ekctl import"
@@ -94,7 +95,7 @@ pub(in crate::cmd::utl) enum Command {
     /// The report has the verify result, a treemap of space, the largest and most rewritten keys,
     /// members, leases and alarms. It contains key names but no values.
     #[command(
-        override_usage = "report [options] <file|data-dir>",
+        override_usage = "report [options] <file|data-dir>", arg = reader_timeout(), arg = formats::json_report(),
         next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl report backup.db --out report.html"
     )]

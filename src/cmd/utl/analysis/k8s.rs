@@ -5,7 +5,8 @@ use crate::cmd::analysis::check_revision;
 use crate::cmd::analysis::k8s::{AuditFlags, DecodeArgs, ManifestFlags, Selected, Task};
 use crate::cmd::offline::{KeyInput, Purpose, file_source};
 use crate::cmd::utl::Context;
-use crate::cmd::{Error, Exit};
+use crate::cmd::utl::cli::{reader_timeout, unused_timeout};
+use crate::cmd::{Error, Exit, formats};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct K8sArgs {
@@ -17,7 +18,7 @@ pub(in crate::cmd::utl) struct K8sArgs {
 enum Command {
     /// Print objects as manifests for `kubectl apply`
     #[command(
-        override_usage = "manifests [options] [prefix] <file|data-dir>",
+        override_usage = "manifests [options] [prefix] <file|data-dir>", arg = reader_timeout(), arg = formats::objects(),
         after_help = ManifestFlags::HELP,
         after_long_help = "  ekutl k8s manifests --namespace shop --show-secrets backup.db > shop.yaml"
     )]
@@ -29,7 +30,7 @@ enum Command {
     },
     /// List undecodable objects and each Secret's encryption key
     #[command(
-        override_usage = "audit [options] [prefix] <file|data-dir>",
+        override_usage = "audit [options] [prefix] <file|data-dir>", arg = reader_timeout(), arg = formats::report(),
         after_help = AuditFlags::HELP,
         after_long_help = "  ekutl k8s audit --encryption-config enc.yaml backup.db"
     )]
@@ -41,7 +42,7 @@ enum Command {
     },
     /// Decode one stored value from stdin or a file
     #[command(
-        override_usage = "decode [options] [file]",
+        override_usage = "decode [options] [file]", arg = unused_timeout(), arg = formats::objects(),
         after_help = DecodeArgs::HELP,
         after_long_help = "  ekutl k8s decode value.bin"
     )]

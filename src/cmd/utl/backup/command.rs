@@ -9,7 +9,8 @@ use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::input::environment;
 use crate::cmd::utl::Context;
-use crate::cmd::{Error, Exit, Mode, Progress};
+use crate::cmd::utl::cli::unused_timeout;
+use crate::cmd::{Error, Exit, Mode, Progress, formats};
 use crate::signals::TerminationHook;
 
 #[derive(Debug, clap::Args)]
@@ -22,7 +23,7 @@ pub(in crate::cmd::utl) struct BackupArgs {
 enum Command {
     /// Show the revisions and times that can be restored
     #[command(
-        override_usage = "list [options] <location>",
+        override_usage = "list [options] <location>", arg = unused_timeout(), arg = formats::json_report(),
         next_help_heading = NATIVE_ONLY,
         after_help = "Exit codes: 0 if all files are present, 1 if not or if --max-age or --strict \
                       fails, 2 if the backup cannot be read.",
@@ -34,7 +35,7 @@ enum Command {
     /// The default is the latest revision. Keys keep their revisions, versions and leases. Pass the
     /// result to `ekutl snapshot restore` or `etcdutl snapshot restore`.
     #[command(
-        override_usage = "restore [options] <location> --out <file>",
+        override_usage = "restore [options] <location> --out <file>", arg = unused_timeout(), arg = formats::json_report(),
         next_help_heading = NATIVE_ONLY,
         after_long_help = "  ekutl backup restore /var/backups/etcd --to-time '2m ago' --out before.db\n  \
                            ekutl backup restore s3://backups/etcd --to-rev 4711 --out before.db"
@@ -42,7 +43,7 @@ enum Command {
     Restore(restore::RestoreArgs),
     /// Replay the backup, and compare it with hashes from the server
     #[command(
-        override_usage = "verify [options] <location>",
+        override_usage = "verify [options] <location>", arg = unused_timeout(), arg = formats::json_report(),
         next_help_heading = NATIVE_ONLY,
         after_help = "Exit codes: 0 if the backup is sound, 1 if it is damaged, 2 if it cannot be read.",
         after_long_help = "  ekutl backup verify /var/backups/etcd"
@@ -54,7 +55,7 @@ enum Command {
     /// needs it. The newest chain always stays. So does the last chain of an earlier history that
     /// reached a higher revision.
     #[command(
-        override_usage = "prune [options] <location>",
+        override_usage = "prune [options] <location>", arg = unused_timeout(), arg = formats::json_report(),
         next_help_heading = NATIVE_ONLY,
         after_long_help = "  ekutl backup prune /var/backups/etcd --keep-for 7d --dry-run"
     )]

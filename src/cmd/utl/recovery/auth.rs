@@ -13,7 +13,8 @@ use super::{Context, Error, Exit};
 use crate::client::prefix_end;
 use crate::cmd::compat::cobra;
 use crate::cmd::output::{Format, OutputOptions, Show, stderr, table};
-use crate::cmd::{Progress, password};
+use crate::cmd::utl::cli::reader_timeout;
+use crate::cmd::{Progress, formats, password};
 use crate::pb::authpb::Permission;
 use crate::recovery::auth::{self, AuthListing};
 use crate::store::auth::ROOT;
@@ -31,7 +32,7 @@ enum Command {
     ///
     /// Includes changes that are only in the WAL. Never prints password hashes.
     #[command(
-        override_usage = "show [options] <data-dir|file>",
+        override_usage = "show [options] <data-dir|file>", arg = reader_timeout(), arg = formats::json_report(),
         next_help_heading = cobra::NATIVE_ONLY,
         after_help = "Exit codes: 0 on success, 1 if damage makes the list incomplete, 2 if the \
              input cannot be read.",
@@ -43,7 +44,7 @@ enum Command {
     /// Asks for the password, or reads it from the first line of stdin. The input is not changed:
     /// the password takes effect when you restore the snapshot.
     #[command(
-        override_usage = "reset-root [options] <data-dir|file> --out <file>",
+        override_usage = "reset-root [options] <data-dir|file> --out <file>", arg = reader_timeout(), arg = formats::json_report(),
         next_help_heading = cobra::NATIVE_ONLY,
         after_help = "Exit codes: 0 if the snapshot was written, 2 if not.",
         after_long_help = "  ekutl auth reset-root /var/lib/etcd --out unlocked.db"

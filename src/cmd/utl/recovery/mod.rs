@@ -6,8 +6,9 @@ mod doctor;
 mod salvage;
 
 use super::{Context, Exit};
-use crate::cmd::Error;
 use crate::cmd::compat::cobra;
+use crate::cmd::utl::cli::reader_timeout;
+use crate::cmd::{Error, formats};
 
 #[derive(Debug, clap::Subcommand)]
 pub(super) enum Command {
@@ -18,7 +19,7 @@ pub(super) enum Command {
     ///
     /// Given the data directories of several members, compares them and says which to keep.
     #[command(
-        override_usage = "doctor [options] <data-dir|file> [data-dir...]",
+        override_usage = "doctor [options] <data-dir|file> [data-dir...]", arg = reader_timeout(), arg = formats::of(&["json", "ndjson", "simple", "table", "yaml"]),
         next_help_heading = cobra::NATIVE_ONLY,
         after_help = "Exit codes: 0 if the data is undamaged and etcd would start, 1 if not, 2 if \
              that cannot be determined.",
@@ -32,7 +33,7 @@ pub(super) enum Command {
     /// may be wrong. Keeps leases, users and roles. Never changes the input or overwrites a file.
     /// Restore the result with "ekutl snapshot restore".
     #[command(
-        override_usage = "salvage [options] <data-dir|file> --out <file>",
+        override_usage = "salvage [options] <data-dir|file> --out <file>", arg = reader_timeout(), arg = formats::json_report(),
         next_help_heading = cobra::NATIVE_ONLY,
         after_help = "Exit codes: 0 if the result is complete, 1 if it is partial or unverified, \
              2 if nothing was recovered.",

@@ -115,7 +115,7 @@ fn check(home: &Home, name: &str, command: &Command, problems: &mut Vec<String>)
         return;
     }
     let Some(formats) = listed_formats(command) else {
-        return problems.push(format!("{name}: add its formats to `STYLE.here` in cli.rs"));
+        return problems.push(format!("{name}: declare its formats, as src/cmd/formats.rs shows"));
     };
     let own = SCRIPTS.iter().find(|(each, _)| format!("{name} ").starts_with(&format!("{each} ")));
     let script = own.map_or_else(|| default_script(command), |(_, script)| (*script).to_owned());
