@@ -45,6 +45,13 @@ impl KeySet {
     pub fn new(limit: u64) -> Self {
         Self::with_hasher(limit, RandomState::new())
     }
+
+    /// Like [`KeySet::new`], with room for about `keys` keys.
+    pub(crate) fn with_capacity(limit: u64, keys: usize) -> Self {
+        // A shard grows when it is 80% full, and its share of the keys varies.
+        let shard = Shard { slots: vec![0; (keys / SHARDS * 4 / 3).max(8)], used: 0 };
+        Self { shards: vec![shard; SHARDS], ..Self::new(limit) }
+    }
 }
 
 impl<S: BuildHasher> KeySet<S> {

@@ -9,6 +9,9 @@ use crate::bolt::{Page, Tx};
 use crate::mvcc::Checksum;
 use crate::parallel;
 
+/// Each part of the count passes over all rows, so more parts gain little.
+const MAX_PARTS: usize = 4;
+
 /// What `snapshot status` reports about the `key` bucket.
 #[derive(Debug, Default)]
 pub(super) struct KeyCount {
@@ -48,13 +51,20 @@ pub(super) fn count_keys(chunks: Vec<KeyChunk>) -> Result<KeyCount, HistoryError
         table.leaves[range].iter().fold(Checksum::default(), |sum, leaf| sum.then(leaf.facts))
     });
     let checksum = sums.into_iter().fold(Checksum::default(), Checksum::then);
-    let mut count = KeyCount { checksum, ..KeyCount::default() };
-    table.newest_first(
-        |row| row.key,
-        |row, newest| {
-            count.live += u64::from(newest.is_none() && !row.is_tombstone);
-            count.has_empty_key |= row.has_empty_key;
-        },
-    );
-    Ok(count)
+    let parts = parallel::cores(MAX_PARTS);
+    let counts = parallel::map(0..parts, |part| {
+        let mut count = KeyCount::default();
+        table.newest_first_in(
+            part,
+            parts,
+            |row| row.key,
+            |row, newest| {
+                count.live += u64::from(newest.is_none() && !row.is_tombstone);
+                count.has_empty_key |= row.has_empty_key;
+            },
+        );
+        count
+    });
+    let live = counts.iter().map(|count| count.live).sum();
+    Ok(KeyCount { checksum, live, has_empty_key: counts.iter().any(|count| count.has_empty_key) })
 }

@@ -13,6 +13,9 @@ use std::ops::Range;
 use crate::bolt::Page;
 use crate::mvcc::{KeySet, Revision, RowKey};
 
+/// A key set starts with room for one key per row, up to this many. Most rows may be old revisions.
+const MAX_RESERVED_KEYS: usize = 4 << 20;
+
 /// 96 bits of a key's SipHash.
 ///
 /// The seed is random, so no input can force a collision. The chance of a collision among a billion
@@ -30,6 +33,12 @@ impl Fingerprint {
         hasher.write_u8(0xff);
         bytes[8..].copy_from_slice(&hasher.finish().to_le_bytes()[..4]);
         Self(bytes)
+    }
+
+    /// Assigns the key to one of `parts` groups, by bits that [`Fingerprint::hash`] does not use.
+    #[inline]
+    fn part(self, parts: usize) -> usize {
+        (usize::from(self.0[8]) * parts) >> 8
     }
 
     /// Returns the hash for a [`KeySet`].
@@ -133,16 +142,34 @@ impl<L, T> RowTable<L, T> {
     pub(crate) fn newest_first(
         &self,
         key_of: impl Fn(&T) -> Fingerprint,
+        visit: impl FnMut(&T, Option<u64>),
+    ) {
+        self.newest_first_in(0, 1, key_of, visit);
+    }
+
+    /// Like [`RowTable::newest_first`], for one of `parts` disjoint groups of keys.
+    pub(crate) fn newest_first_in(
+        &self,
+        part: usize,
+        parts: usize,
+        key_of: impl Fn(&T) -> Fingerprint,
         mut visit: impl FnMut(&T, Option<u64>),
     ) {
-        let mut keys = KeySet::new(self.location_limit());
+        let row_count: usize = self.chunks.iter().map(Vec::len).sum();
+        let mut keys =
+            KeySet::with_capacity(self.location_limit(), row_count.min(MAX_RESERVED_KEYS) / parts);
+        let mut indexes = Vec::new();
         let mut hashes = Vec::new();
         for leaf in self.leaves.iter().rev() {
             let rows = self.items(leaf);
+            indexes.clear();
+            indexes
+                .extend((0..rows.len()).rev().filter(|at| key_of(&rows[*at]).part(parts) == part));
             hashes.clear();
-            hashes.extend(rows.iter().map(|row| key_of(row).hash()));
+            hashes.extend(indexes.iter().map(|at| key_of(&rows[*at]).hash()));
             std::hint::black_box(keys.warm(&hashes));
-            for (index, (row, hash)) in rows.iter().zip(&hashes).enumerate().rev() {
+            for (&index, hash) in indexes.iter().zip(&hashes) {
+                let row = &rows[index];
                 let read = |other| {
                     Ok::<_, Infallible>(
                         (key_of(&self.at(other)[0]) == key_of(row)).then_some(other),
