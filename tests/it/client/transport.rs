@@ -60,7 +60,10 @@ async fn calls_pass_through_a_connect_proxy() {
             let (endpoints, tls) =
                 (vec!["etcd.test:2379".to_owned()], Tls { ca, ..Tls::default() });
             let proxy = Proxy::new(&format!("http://u:{password}@{}", proxy.address), "other.test");
-            Client::with_proxy(Config { endpoints, tls, ..Config::default() }, proxy).unwrap()
+            Client::builder(Config { endpoints, tls, ..Config::default() })
+                .proxy(proxy)
+                .build()
+                .unwrap()
         };
         client("p%40").put(put("k")).await.unwrap();
         let error = client("wrong").put(put("k")).await.unwrap_err();

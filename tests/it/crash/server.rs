@@ -22,7 +22,7 @@ use etcdkit::disk::{OnDisk, Storage, Unsynced};
 use etcdkit::mvcc::KeyValue;
 use etcdkit::pb::etcdserverpb::{CompactionRequest, DeleteRangeRequest, PutRequest};
 use etcdkit::pb::write::Release;
-use etcdkit::server::{Checked, Error, Life, Options, Parts, Proposal, start};
+use etcdkit::server::{Error, Options, Parts, Proposal, RunState, WriteRequest, start};
 use etcdkit::store::View;
 use etcdkit::wal;
 use rustix::io::Errno;
@@ -39,7 +39,7 @@ fn options(release: Release) -> Options {
     let mut options = Options::new("/data", range);
     options.new.release = release;
     options.now = 1_700_000_000_000;
-    options.ahead = etcdkit::wal::Ahead::Steps;
+    options.ahead = etcdkit::wal::Preallocation::Steps;
     options.segment_bytes = 4096;
     options.snapshot_count = Some(9);
     options.max_snapshots = 2;
@@ -66,19 +66,22 @@ impl Model {
     }
 
     /// Generates a write and applies it to the model. It deletes only keys that exist.
-    fn write(&mut self, random: &mut Random) -> Checked {
+    fn write(&mut self, random: &mut Random) -> WriteRequest {
         let key = random.draw() % KEYS;
         let name = format!("key-{key}").into();
         if random.draw().is_multiple_of(4) && self.get(key, self.revision()).is_some() {
             self.writes.push((key, None));
-            return Checked::DeleteRange(DeleteRangeRequest { key: name, ..Default::default() });
+            return WriteRequest::DeleteRange(DeleteRangeRequest {
+                key: name,
+                ..Default::default()
+            });
         }
         let value = random.draw();
         self.writes.push((key, Some(value)));
         // Some values are large, so that segments fill up and pages overflow.
         let length = if random.draw().is_multiple_of(8) { 1500 } else { 20 };
         let value = format!("{value:0length$}").into();
-        Checked::Put(PutRequest { key: name, value, ..Default::default() })
+        WriteRequest::Put(PutRequest { key: name, value, ..Default::default() })
     }
 
     fn compare(&self, view: &View, random: &mut Random) {
@@ -173,7 +176,7 @@ impl World {
                         let revision = at + (random.draw() % room) as i64;
                         self.attempted.compacted = revision;
                         let compact = CompactionRequest { revision, physical: false };
-                        self.step(&mut parts, vec![Checked::Compact(compact)])?;
+                        self.step(&mut parts, vec![WriteRequest::Compact(compact)])?;
                     }
                 }
                 8 | 9 => drop(parts.compact()?),
@@ -187,7 +190,7 @@ impl World {
         Ok(())
     }
 
-    fn step(&mut self, parts: &mut Parts, requests: Vec<Checked>) -> Result<(), Error> {
+    fn step(&mut self, parts: &mut Parts, requests: Vec<WriteRequest>) -> Result<(), Error> {
         let state = Arc::clone(&parts.state);
         let proposal = |request| Proposal::new(request, state.next_id(), state.release(), None);
         parts.step(requests.into_iter().map(proposal).collect(), Instant::now())?;
@@ -202,7 +205,8 @@ impl World {
             if kill { self.storage.after_kill() } else { self.storage.after_power_loss() };
         // The WAL check may report a torn write after a crash, but never corruption.
         if self.plant.is_none()
-            && let Ok(Some(log)) = wal::look(&self.storage, Path::new("/data/member/wal"))
+            && let Ok(Some(log)) =
+                wal::open_read_only_if_exists(&self.storage, Path::new("/data/member/wal"))
         {
             let found = wal::check(&log).findings;
             assert!(found.iter().all(|one| one.severity == wal::Severity::Torn), "{found:?}");
@@ -375,7 +379,7 @@ fn failed_sync_stops_the_server() {
         let storage: Arc<dyn Storage> = Arc::new(simulator.clone());
         let mut options = options(Release::V3_7);
         options.segment_bytes = 1 << 20;
-        options.ahead = etcdkit::wal::Ahead::Never;
+        options.ahead = etcdkit::wal::Preallocation::Never;
         let parts = start(&storage, &options).unwrap();
         let (node, running) = parts.run(storage).unwrap();
         let (mut acknowledged, mut rejected) = (0, 0);
@@ -389,7 +393,7 @@ fn failed_sync_stops_the_server() {
                     Err(_) => rejected += 1,
                 }
             }
-            assert!(matches!(node.ended().await, Life::Failed(_)));
+            assert!(matches!(node.ended().await, RunState::Failed(_)));
         });
         assert!(acknowledged >= 10 && rejected > 0, "{acknowledged} {rejected}");
         let ended = running.stop().unwrap_err().to_string();
@@ -509,7 +513,7 @@ fn write_is_not_acknowledged_before_its_sync() {
     let storage: Arc<dyn Storage> = Arc::new(Simulator::new(3));
     let mut options = options(Release::V3_7);
     options.segment_bytes = 1 << 20;
-    options.ahead = etcdkit::wal::Ahead::Never;
+    options.ahead = etcdkit::wal::Preallocation::Never;
     options.snapshot_count = None;
     // Let the syncs of the startup through.
     (0..200).for_each(|_| go.send(()).unwrap());
@@ -611,7 +615,7 @@ fn full_or_broken_disk_stops_the_server_without_losing_writes() {
                 }
                 acknowledged += 1;
             }
-            assert!(matches!(node.ended().await, Life::Failed(_)), "{what}");
+            assert!(matches!(node.ended().await, RunState::Failed(_)), "{what}");
             for _ in 0..5 {
                 assert!(node.propose(put("late", "v")).await.is_err(), "{what}");
             }
@@ -682,7 +686,7 @@ fn writes_wait_for_a_database_that_is_far_behind() {
                 for number in 0..EACH {
                     let key = format!("key-{writer}-{number}").into();
                     let request = PutRequest { key, value: value.clone(), ..Default::default() };
-                    node.propose(Checked::Put(request)).await.unwrap();
+                    node.propose(WriteRequest::Put(request)).await.unwrap();
                     answered.fetch_add(1, Ordering::SeqCst);
                 }
             })

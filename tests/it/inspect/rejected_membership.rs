@@ -7,7 +7,7 @@
 
 use etcdkit::pb::write::Release;
 use etcdkit::server::{MemberChange, Options};
-use etcdkit::store::{Opening, replay};
+use etcdkit::store::{ReplayOptions, replay};
 use etcdkit::wal::{ConfChange, ConfChangeType, EntryKind};
 use serde_json::Value;
 
@@ -177,7 +177,7 @@ fn rejected_changes_do_not_stop_a_replay_before_the_last_entry() {
         let data = crate::server::node::put("tail", "v").encode(7, release);
         let last =
             crate::server::recover::write(&options, release, EntryKind::Normal, &[&data], false);
-        let replayed = replay(&options.data_dir, None, Opening::default()).unwrap();
+        let replayed = replay(&options.data_dir, None, ReplayOptions::default()).unwrap();
         assert_eq!(replayed.voters, [OWN_ID].into(), "{release:?}");
         assert_eq!((replayed.to, replayed.count().unwrap()), (last, 2), "{release:?}");
     }

@@ -14,7 +14,7 @@ use etcdkit::pb::etcdserverpb::{
 };
 use etcdkit::pb::mvccpb;
 use etcdkit::pb::write::Release;
-use etcdkit::server::{Checked, Downgrade, Node, Options, Running, start};
+use etcdkit::server::{Downgrade, Node, Options, Running, WriteRequest, start};
 use etcdkit::store::{KeyRange, View};
 use prost::Message;
 use tokio::task::JoinSet;
@@ -28,7 +28,7 @@ use crate::support::sandbox;
 
 fn options(fixture: &Fixture, data_dir: &Path) -> Options {
     let mut options = Options::new(data_dir.to_owned(), range);
-    options.ahead = etcdkit::wal::Ahead::Never;
+    options.ahead = etcdkit::wal::Preallocation::Never;
     options.new.release = Release::V3_7;
     options.new.name = "m0".to_owned();
     options.client_urls = vec![fixture.client_url.clone()];
@@ -137,15 +137,15 @@ fn view_contents(view: &View) -> Contents {
 async fn write(node: &Node, round: u64) {
     let lease = 0x7000 + round as i64;
     let grant = LeaseGrantRequest { ttl: 5000, id: lease };
-    node.propose(Checked::LeaseGrant(grant)).await.unwrap();
+    node.propose(WriteRequest::LeaseGrant(grant)).await.unwrap();
     let mut waiting = JoinSet::new();
     for number in 0..1000_u64 {
         let key = Bytes::from(format!("mixed/{:03}", number * 7 % 250));
         let value = Bytes::from(format!("{round}/{number}"));
         let one = PutRequest { key: key.clone(), value, ..Default::default() };
         let request = match number % 10 {
-            0 => Checked::DeleteRange(DeleteRangeRequest { key, ..Default::default() }),
-            1 => Checked::Put(PutRequest { lease, ..one }),
+            0 => WriteRequest::DeleteRange(DeleteRangeRequest { key, ..Default::default() }),
+            1 => WriteRequest::Put(PutRequest { lease, ..one }),
             2 => {
                 let op = |request| RequestOp { request: Some(request) };
                 let delete = DeleteRangeRequest {
@@ -156,9 +156,9 @@ async fn write(node: &Node, round: u64) {
                     op(Request::RequestDeleteRange(delete)),
                     op(Request::RequestPut(PutRequest { key: "other".into(), ..one })),
                 ];
-                Checked::Txn(Box::new(TxnRequest { success, ..Default::default() }))
+                WriteRequest::Txn(Box::new(TxnRequest { success, ..Default::default() }))
             }
-            _ => Checked::Put(one),
+            _ => WriteRequest::Put(one),
         };
         let node = node.clone();
         waiting.spawn(async move { node.propose(request).await.unwrap() });
@@ -168,11 +168,11 @@ async fn write(node: &Node, round: u64) {
     }
     let revision = node.view().revision() - 100;
     let compact = CompactionRequest { revision, physical: false };
-    node.propose(Checked::Compact(compact)).await.unwrap();
+    node.propose(WriteRequest::Compact(compact)).await.unwrap();
     until("the compaction ends", async || node.finished_compaction() >= revision).await;
     let lease = 0x7000 + round as i64;
     let put = PutRequest { key: "last".into(), value: "v".into(), lease, ..Default::default() };
-    node.propose(Checked::Put(put)).await.unwrap();
+    node.propose(WriteRequest::Put(put)).await.unwrap();
 }
 
 /// Checks a database with the offline tools of each installed etcd.
@@ -202,7 +202,7 @@ fn round_trip(fixture: &Fixture, mut options: Options, clean_stop: bool) {
     runtime.block_on(async {
         if fixture.is("alarm") {
             let alarm = AlarmRequest { action: 2, member_id: node.ids().member, alarm: 1 };
-            node.propose(Checked::Alarm(alarm)).await.unwrap();
+            node.propose(WriteRequest::Alarm(alarm)).await.unwrap();
         }
         for round in 1..=if fixture.is("empty") { 10 } else { 1 } {
             write(&node, round).await;

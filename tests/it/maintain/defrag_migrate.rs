@@ -159,7 +159,7 @@ fn crash(seed: u64, each: bool, change: Change<'_>) {
         let storage: Arc<dyn Storage> = Arc::new(simulator.clone());
         directory(&storage, META);
         let options = wal::Options {
-            ahead: wal::Ahead::Never,
+            ahead: wal::Preallocation::Never,
             segment_bytes: 4096,
             ..wal::Options::new(etcdkit::pb::write::Release::V3_6)
         };

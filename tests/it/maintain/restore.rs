@@ -13,7 +13,7 @@ use etcdkit::maintain::{
     SEGMENT_BYTES, restore,
 };
 use etcdkit::snap;
-use etcdkit::wal::{self, Ahead, Start};
+use etcdkit::wal::{self, Preallocation, Start};
 use sha2::{Digest, Sha256};
 
 use crate::storage::bolt::forward;
@@ -101,7 +101,8 @@ fn assert_whole_at(storage: &Arc<dyn Storage>, wal_dir: &Path) {
     let snap = chosen.snap.expect("there is a .snap");
     assert_eq!((snap.index, snap.term, snap.conf_state.voters.len()), (3, 1, 3));
     assert_eq!(snap.store().unwrap().members.len(), 3);
-    let options = wal::Options { release: Release::V3_6, ahead: Ahead::Never, segment_bytes: 4096 };
+    let options =
+        wal::Options { release: Release::V3_6, ahead: Preallocation::Never, segment_bytes: 4096 };
     let start = Start { index: 3, term: 1 };
     let opened = wal::open(storage, wal_dir, start, 0, &options).unwrap();
     assert!(opened.summary.found_start);

@@ -3,13 +3,13 @@
 use std::fs;
 
 use etcdkit::pb::etcdserverpb::PutRequest;
-use etcdkit::server::Checked;
+use etcdkit::server::WriteRequest;
 
 use super::workspace::{DB, PAGE, WAL, Workspace, compact, delete, guarded, listed};
 use crate::server::node::put;
 use crate::server::recover::set;
 
-pub(super) fn puts(prefix: &str, count: usize, value: &str) -> Vec<Checked> {
+pub(super) fn puts(prefix: &str, count: usize, value: &str) -> Vec<WriteRequest> {
     (0..count).map(|n| put(&format!("{prefix}/{n}"), &format!("{value}-{n}-{:900}", ""))).collect()
 }
 
@@ -46,7 +46,7 @@ fn value_that_was_repeated_with_ignore_lease_changes_nothing() {
         ignore_lease: true,
         ..Default::default()
     };
-    full.serve(puts("config", 5, "new").into_iter().chain([Checked::Put(again), compact(15)]));
+    full.serve(puts("config", 5, "new").into_iter().chain([WriteRequest::Put(again), compact(15)]));
     let work = full.purged(start);
     work.salvage(0, "data");
     assert_eq!(work.keys("out.db"), full.keys("data"));

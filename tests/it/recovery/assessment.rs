@@ -4,7 +4,7 @@ use std::fs;
 
 use etcdkit::mvcc::Revision;
 use etcdkit::pb::etcdserverpb::request_op::Request;
-use etcdkit::server::Checked;
+use etcdkit::server::WriteRequest;
 
 use super::aged::puts;
 use super::workspace::{DB, PAGE, WAL, Workspace, compact, delete, guarded, listed};
@@ -13,10 +13,10 @@ use crate::server::recover::set;
 use crate::support::requests;
 
 /// Returns a defragmented member with 900 keys in three levels of pages, and then these requests.
-fn three_levels(later: impl IntoIterator<Item = Checked>) -> Workspace {
+fn three_levels(later: impl IntoIterator<Item = WriteRequest>) -> Workspace {
     let batch = |first: usize| {
         let put = |n| Request::RequestPut(requests::put(&format!("pods/{n}"), &"x".repeat(900)));
-        Checked::Txn(Box::new(requests::txn((first..first + 6).map(put))))
+        WriteRequest::Txn(Box::new(requests::txn((first..first + 6).map(put))))
     };
     let work = Workspace::serving((0..900).step_by(6).map(batch).chain(later));
     work.expect(0, "ekutl defrag --data-dir data");

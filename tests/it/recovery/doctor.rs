@@ -3,7 +3,7 @@
 use std::fs;
 
 use etcdkit::pb::etcdserverpb::AlarmRequest;
-use etcdkit::server::Checked;
+use etcdkit::server::WriteRequest;
 use serde_json::{Value, json};
 
 use super::workspace::{DB, PAGE, WAL, Workspace};
@@ -98,7 +98,7 @@ fn versions_and_v2_entries_block_a_start() {
 
 #[test]
 fn recommended_commands_clear_nospace() {
-    let alarm = Checked::Alarm(AlarmRequest { action: 1, member_id: 1, alarm: 1 });
+    let alarm = WriteRequest::Alarm(AlarmRequest { action: 1, member_id: 1, alarm: 1 });
     let work = Workspace::serving([put("a", "1"), put("a", "2"), alarm]);
     let diagnosis = work.json(0, "ekutl doctor data");
     assert_eq!(diagnosis["alarms"], json!(["NOSPACE"]));

@@ -1,6 +1,6 @@
 //! `--from-wal` of `history`, `get --deleted` and `export --deleted`.
 
-use etcdkit::server::Checked;
+use etcdkit::server::WriteRequest;
 use serde_json::json;
 
 use super::bases::with_backup;
@@ -73,13 +73,14 @@ fn key_that_may_never_have_existed_is_exported_only_by_name() {
 
 #[test]
 fn delete_before_a_put_in_one_transaction_is_listed() {
-    let [Checked::Txn(mut txn), Checked::Txn(then)] =
+    let [WriteRequest::Txn(mut txn), WriteRequest::Txn(then)] =
         [delete("y", "\0"), put("y", "2")].map(|write| guarded(2, write))
     else {
         unreachable!()
     };
     txn.success.extend(then.success);
-    let work = Workspace::serving([put("y", "1"), Checked::Txn(txn), put("a", "1"), compact(4)]);
+    let work =
+        Workspace::serving([put("y", "1"), WriteRequest::Txn(txn), put("a", "1"), compact(4)]);
     let history = work.json(0, "ekutl history y --from-wal data");
     let values: Vec<_> =
         history["events"].as_array().unwrap().iter().map(|event| &event["kv"]["value"]).collect();

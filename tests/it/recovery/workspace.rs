@@ -10,7 +10,7 @@ use etcdkit::pb::etcdserverpb::{
     TxnRequest,
 };
 use etcdkit::pb::write::Release;
-use etcdkit::server::Checked;
+use etcdkit::server::WriteRequest;
 use serde_json::Value;
 
 use crate::inspect::verify_log::{
@@ -50,14 +50,14 @@ impl Workspace {
     }
 
     /// Runs a server that takes these requests.
-    pub(super) fn serving(requests: impl IntoIterator<Item = Checked>) -> Self {
+    pub(super) fn serving(requests: impl IntoIterator<Item = WriteRequest>) -> Self {
         let workspace = Self(tempfile::tempdir().unwrap());
         workspace.serve(requests);
         workspace
     }
 
     /// Restarts the server for more requests. Returns the index of its last entry.
-    pub(super) fn serve(&self, requests: impl IntoIterator<Item = Checked>) -> u64 {
+    pub(super) fn serve(&self, requests: impl IntoIterator<Item = WriteRequest>) -> u64 {
         let (node, running) = serve(&small_options(self.0.path(), Release::V3_7));
         for request in requests {
             block_on(node.propose(request)).unwrap();
@@ -76,7 +76,7 @@ impl Workspace {
         for step in 0..200_i64 {
             let lease = 1 + step / 50;
             if step % 50 == 0 {
-                requests.push(Checked::LeaseGrant(LeaseGrantRequest { id: lease, ttl: 9000 }));
+                requests.push(WriteRequest::LeaseGrant(LeaseGrantRequest { id: lease, ttl: 9000 }));
             }
             let key =
                 if step % 2 == 0 { format!("once/{step:03}") } else { format!("hot/{}", step % 7) };
@@ -87,13 +87,13 @@ impl Workspace {
                 ..PutRequest::default()
             };
             requests.push(if step % 3 == 0 {
-                guarded(0, Checked::Put(put))
+                guarded(0, WriteRequest::Put(put))
             } else {
-                Checked::Put(put)
+                WriteRequest::Put(put)
             });
             requests.extend(match step {
                 90 => Some(compact(60)),
-                120 => Some(Checked::LeaseRevoke(LeaseRevokeRequest { id: 1 })),
+                120 => Some(WriteRequest::LeaseRevoke(LeaseRevokeRequest { id: 1 })),
                 30 => Some(delete("once/000", "once/010")),
                 150 => Some(delete("once/050", "once/060")),
                 _ => None,
@@ -204,10 +204,12 @@ pub(super) fn listed(list: &Value) -> Vec<String> {
 }
 
 /// Makes a put or a delete conditional on the mod revision of its key.
-pub(super) fn guarded(revision: i64, write: Checked) -> Checked {
+pub(super) fn guarded(revision: i64, write: WriteRequest) -> WriteRequest {
     let (key, request) = match write {
-        Checked::Put(put) => (put.key.clone(), Request::RequestPut(put)),
-        Checked::DeleteRange(delete) => (delete.key.clone(), Request::RequestDeleteRange(delete)),
+        WriteRequest::Put(put) => (put.key.clone(), Request::RequestPut(put)),
+        WriteRequest::DeleteRange(delete) => {
+            (delete.key.clone(), Request::RequestDeleteRange(delete))
+        }
         _ => panic!("expected a put or a delete"),
     };
     let compare = Compare {
@@ -217,13 +219,13 @@ pub(super) fn guarded(revision: i64, write: Checked) -> Checked {
         ..Compare::default()
     };
     let success = vec![RequestOp { request: Some(request) }];
-    Checked::Txn(Box::new(TxnRequest { compare: vec![compare], success, failure: Vec::new() }))
+    WriteRequest::Txn(Box::new(TxnRequest { compare: vec![compare], success, failure: Vec::new() }))
 }
 
-pub(super) fn delete(key: &'static str, end: &'static str) -> Checked {
-    Checked::DeleteRange(requests::delete(key, end))
+pub(super) fn delete(key: &'static str, end: &'static str) -> WriteRequest {
+    WriteRequest::DeleteRange(requests::delete(key, end))
 }
 
-pub(super) fn compact(revision: i64) -> Checked {
-    Checked::Compact(CompactionRequest { revision, physical: true })
+pub(super) fn compact(revision: i64) -> WriteRequest {
+    WriteRequest::Compact(CompactionRequest { revision, physical: true })
 }

@@ -15,8 +15,8 @@ use etcdkit::pb::etcdserverpb::{
 };
 use etcdkit::pb::write::Release;
 use etcdkit::server::{
-    Checked, Downgrade, DowngradeRefused, Life, MemberChange, Node, Options, Running, Unanswered,
-    start,
+    Downgrade, DowngradeRefused, MemberChange, Node, Options, RunState, Running, Unanswered,
+    WriteRequest, start,
 };
 use etcdkit::store::{self, Applied, KeyRange, View};
 use etcdkit::wal;
@@ -31,7 +31,7 @@ pub(crate) fn range(view: &View, request: &RangeRequest) -> Result<RangeResponse
 }
 
 pub(crate) fn options(dir: &Path) -> Options {
-    Options { ahead: etcdkit::wal::Ahead::Never, ..Options::new(dir.join("data"), range) }
+    Options { ahead: etcdkit::wal::Preallocation::Never, ..Options::new(dir.join("data"), range) }
 }
 
 /// Starts a node without fsync, which can outlast the proposal timeout on a busy disk. The crash
@@ -41,9 +41,9 @@ pub(crate) fn serve(options: &Options) -> (Node, Running) {
     start(&storage, options).unwrap().run(storage).unwrap()
 }
 
-pub(crate) fn put(key: &str, value: &str) -> Checked {
+pub(crate) fn put(key: &str, value: &str) -> WriteRequest {
     let (key, value) = (key.to_owned().into(), value.to_owned().into());
-    Checked::Put(PutRequest { key, value, ..PutRequest::default() })
+    WriteRequest::Put(PutRequest { key, value, ..PutRequest::default() })
 }
 
 /// Runs a future to completion on a new runtime.
@@ -74,7 +74,7 @@ fn new_directory_serves_requests() {
             success: vec![op(ranged()), op(Request::RequestDeleteRange(delete)), op(ranged())],
             ..TxnRequest::default()
         };
-        let outcome = node.propose(Checked::Txn(Box::new(txn))).await.unwrap();
+        let outcome = node.propose(WriteRequest::Txn(Box::new(txn))).await.unwrap();
         let Applied::Txn(txn) = outcome.applied else { panic!("{outcome:?}") };
         let counts: Vec<_> = (txn.responses.iter())
             .map(|op| match op.response.as_ref().unwrap() {
@@ -88,7 +88,7 @@ fn new_directory_serves_requests() {
             .collect();
         assert_eq!(counts, [(2, 1), (3, 1), (3, 0)]);
         let error =
-            node.propose(Checked::Compact(CompactionRequest { revision: 9, physical: false }));
+            node.propose(WriteRequest::Compact(CompactionRequest { revision: 9, physical: false }));
         let error = error.await.unwrap_err().to_string();
         assert_eq!(error, "etcdserver: mvcc: required revision is a future revision");
         let large = "v".repeat(2 << 20);
@@ -99,7 +99,7 @@ fn new_directory_serves_requests() {
         assert_eq!(facts.cluster_version.unwrap().to_string(), "3.7.0");
     });
     running.stop().unwrap();
-    assert_eq!(node.life(), Life::Stopping);
+    assert_eq!(node.life(), RunState::Stopping);
     assert_eq!(block_on(node.propose(put("b", "2"))).unwrap_err(), Unanswered::Stopped);
 }
 
@@ -128,7 +128,7 @@ fn each_interested_runtime_receives_a_batch_once() {
         done.complete();
         // A grant changes no key, so only the runtime that waits for the reply receives the batch.
         let grant = LeaseGrantRequest { ttl: 1, id: second.lease_id() };
-        let request = async { second.propose(Checked::LeaseGrant(grant)).await.unwrap() };
+        let request = async { second.propose(WriteRequest::LeaseGrant(grant)).await.unwrap() };
         let receive = async { other.next().await.unwrap().complete() };
         tokio::join!(request, receive);
         let leases = node.ask(|applier| {
@@ -275,7 +275,7 @@ fn rejected_transaction_changes_nothing() {
             vec![nested(vec![delete("a")]), nested(vec![keep("c", false)])],
         ] {
             let txn = TxnRequest { success: ops, ..TxnRequest::default() };
-            let error = node.propose(Checked::Txn(Box::new(txn))).await.unwrap_err();
+            let error = node.propose(WriteRequest::Txn(Box::new(txn))).await.unwrap_err();
             assert_eq!(error.to_string(), "etcdserver: key not found");
             let view = node.view();
             assert_eq!((view.revision(), view.count(KeyRange::all(), 0).unwrap()), (4, 3));
@@ -284,7 +284,7 @@ fn rejected_transaction_changes_nothing() {
         // revision.
         let txn =
             TxnRequest { success: vec![delete("b"), keep("a", false)], ..TxnRequest::default() };
-        assert_eq!(node.propose(Checked::Txn(Box::new(txn))).await.unwrap().revision, 5);
+        assert_eq!(node.propose(WriteRequest::Txn(Box::new(txn))).await.unwrap().revision, 5);
         assert_eq!(node.propose(put("b", "2")).await.unwrap().revision, 6);
     });
     drop(node);
@@ -350,7 +350,7 @@ fn thread_panic_stops_the_server_and_is_reported() {
         let result = node.ask(|_| -> i32 { panic!("this panic is expected") }).await;
         assert_eq!(result.unwrap_err(), Unanswered::Stopped);
         let reason = "the apply thread panicked";
-        assert_eq!(node.ended().await, Life::Failed(reason.into()));
+        assert_eq!(node.ended().await, RunState::Failed(reason.into()));
         let error = node.propose(put("a", "2")).await.unwrap_err();
         assert_eq!(error, Unanswered::Stopped);
     });
@@ -374,11 +374,11 @@ fn checkpoint_of_a_revoked_lease_changes_nothing() {
     let (node, running) = serve(&options);
     block_on(async {
         let grant = LeaseGrantRequest { ttl: 1000, id: 7 };
-        node.propose(Checked::LeaseGrant(grant)).await.unwrap();
-        node.propose(Checked::LeaseRevoke(LeaseRevokeRequest { id: 7 })).await.unwrap();
+        node.propose(WriteRequest::LeaseGrant(grant)).await.unwrap();
+        node.propose(WriteRequest::LeaseRevoke(LeaseRevokeRequest { id: 7 })).await.unwrap();
         let checkpoint = LeaseCheckpoint { id: 7, remaining_ttl: 5 };
         let request = LeaseCheckpointRequest { checkpoints: vec![checkpoint] };
-        let outcome = node.propose(Checked::LeaseCheckpoint(request)).await.unwrap();
+        let outcome = node.propose(WriteRequest::LeaseCheckpoint(request)).await.unwrap();
         assert_eq!(outcome.revision, 1);
     });
     running.stop().unwrap();
@@ -443,7 +443,7 @@ fn start_defragments_if_the_free_space_exceeds_the_threshold() {
         node.committed().await.unwrap();
         let revision = node.view().revision();
         let compact = CompactionRequest { revision, physical: true };
-        node.propose(Checked::Compact(compact)).await.unwrap();
+        node.propose(WriteRequest::Compact(compact)).await.unwrap();
         node.compaction(revision).await.unwrap();
     });
     running.stop().unwrap();

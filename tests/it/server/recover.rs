@@ -10,7 +10,7 @@ use etcdkit::disk::{OnDisk, Storage};
 use etcdkit::pb::etcdserverpb::{InternalRaftRequest, Request};
 use etcdkit::pb::raftpb::{ConfState, HardState};
 use etcdkit::pb::write::Release;
-use etcdkit::server::{Checked, ClusterChange, DirectoryRefused, Error, Options, start};
+use etcdkit::server::{ClusterChange, DirectoryRefused, Error, Options, WriteRequest, start};
 use etcdkit::snap::{self, Membership, SnapName};
 use etcdkit::store::KeyRange;
 use etcdkit::wal::{
@@ -63,7 +63,7 @@ pub(crate) fn wal_of(options: &Options) -> PathBuf {
 
 /// Returns the index of the WAL's newest snapshot record.
 pub(crate) fn last_snapshot(options: &Options) -> u64 {
-    let wal = wal::look(&*disk(), &wal_of(options)).unwrap().unwrap();
+    let wal = wal::open_read_only_if_exists(&*disk(), &wal_of(options)).unwrap().unwrap();
     wal::valid_snapshots(&wal).unwrap().last().unwrap().index
 }
 
@@ -73,7 +73,7 @@ pub(crate) fn segment(options: &Options) -> PathBuf {
 
 /// Returns the offset and length of an entry's frame in the first segment.
 pub(crate) fn frame(options: &Options, index: u64) -> (usize, usize) {
-    let wal = wal::look(&*disk(), &wal_of(options)).unwrap().unwrap();
+    let wal = wal::open_read_only_if_exists(&*disk(), &wal_of(options)).unwrap().unwrap();
     let mut cursor = Cursor::new(&wal);
     while let Some(event) = cursor.next() {
         let located = event.unwrap();
@@ -101,7 +101,7 @@ pub(crate) fn write(
     committed: bool,
 ) -> u64 {
     let wal_options = wal::Options {
-        ahead: wal::Ahead::Never,
+        ahead: wal::Preallocation::Never,
         segment_bytes: options.segment_bytes,
         ..wal::Options::new(release)
     };
@@ -319,9 +319,9 @@ fn release_follows_the_cluster_version_without_a_storage_version() {
     running.stop().unwrap();
 }
 
-fn version(text: &str) -> Checked {
+fn version(text: &str) -> WriteRequest {
     let version = etcdkit::schema::Version::parse(text).unwrap();
-    Checked::Cluster(Box::new(ClusterChange::Version(version)))
+    WriteRequest::Cluster(Box::new(ClusterChange::Version(version)))
 }
 
 /// A future cluster version is rejected before it is applied, so a second start fails the same way.
@@ -386,7 +386,7 @@ fn downgrade_to_3_4_logs_no_downgrade_entry() {
     let under_way = br#"{"target-version":"3.4.0","enabled":true}"#;
     set(&db_of(&options), "cluster", b"downgrade", Some(under_way));
     serve_puts(&options, 1);
-    let wal = wal::look(&*disk(), &wal_of(&options)).unwrap().unwrap();
+    let wal = wal::open_read_only_if_exists(&*disk(), &wal_of(&options)).unwrap().unwrap();
     let mut cursor = Cursor::new(&wal);
     let mut seen = 0;
     while let Some(event) = cursor.next() {
@@ -415,7 +415,7 @@ fn forced_cluster_with_an_empty_wal_begins_at_term_1() {
     let dir = tempfile::tempdir().unwrap();
     let mut options = small_options(dir.path(), Release::V3_7);
     let wal_options = wal::Options {
-        ahead: wal::Ahead::Never,
+        ahead: wal::Preallocation::Never,
         segment_bytes: options.segment_bytes,
         ..wal::Options::new(Release::V3_7)
     };
@@ -423,7 +423,7 @@ fn forced_cluster_with_an_empty_wal_begins_at_term_1() {
     drop(wal::create(&disk(), &wal_of(&options), metadata, &wal_options).unwrap());
     options.force_new_cluster = true;
     serve_puts(&options, 1);
-    let wal = wal::look(&*disk(), &wal_of(&options)).unwrap().unwrap();
+    let wal = wal::open_read_only_if_exists(&*disk(), &wal_of(&options)).unwrap().unwrap();
     let mut cursor = Cursor::new(&wal);
     let first = loop {
         let located = cursor.next().unwrap().unwrap();
@@ -529,7 +529,7 @@ fn entries_beyond_the_database_include_uncommitted_ones() {
         stderr()
     );
     write(&options, Release::V3_7, EntryKind::Normal, &[&data, &data], false);
-    let beyond = etcdkit::inspect::beyond(&options.data_dir, None, last).unwrap().ahead.unwrap();
+    let beyond = etcdkit::inspect::unapplied(&options.data_dir, None, last).unwrap().ahead.unwrap();
     assert_eq!((beyond.entries, beyond.committed), (3, 1));
     assert!(stderr().contains("3 entries beyond the database (1 known"), "{}", stderr());
 }
@@ -558,7 +558,7 @@ fn sparse_snap_and_wal_files_are_rejected_without_being_read() {
     let image = etcdkit::disk::Positioned::new(&segment(&options), file.into()).unwrap();
     let name = wal::SegmentName { sequence: 0, index: 0 };
     let wal = wal::Wal::new(vec![wal::Segment::new(name, Box::new(image))]);
-    let (_, message) = wal::read_all(&wal, Start::default()).unwrap_err().words(Start::default());
+    let (_, message) = wal::read_all(&wal, Start::default()).unwrap_err().message(Start::default());
     assert!(message.contains("found a hole in the file"), "{message}");
     assert!(wal::check(&wal).findings.iter().any(|found| found.to_string().contains("a hole")));
 }

@@ -11,7 +11,7 @@ use bytes::Bytes;
 use etcdkit::client::Code;
 use etcdkit::pb::etcdserverpb::{PutRequest, PutResponse, RangeRequest, ResponseHeader};
 use etcdkit::server::grpc::{
-    Admit, Answers, Body, Call, Encoded, Incoming, Limits, Outgoing, Served, Stop, Table,
+    Admit, Body, Call, Encoded, Incoming, Limits, Outgoing, PingAcks, Served, Stop, Table,
     connection,
 };
 use etcdkit::server::{Refused, texts};
@@ -154,7 +154,7 @@ fn start(limits: Limits) -> EchoServer {
         tokio::task::LocalSet::new().block_on(&runtime, async move {
             let listener = tokio::net::TcpListener::from_std(socket).unwrap();
             let stop = Stop::default();
-            let (table, state, answers) = (table(), Rc::new(Echo), Answers::default());
+            let (table, state, answers) = (table(), Rc::new(Echo), PingAcks::default());
             let served = Rc::new(Served { table, state, limits, stop: stop.clone(), answers });
             loop {
                 tokio::select! {

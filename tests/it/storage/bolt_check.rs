@@ -1,6 +1,6 @@
 //! Tests of the findings that the bbolt structure check reports for each kind of damage.
 
-use etcdkit::bolt::check::{Report, Wrong, check};
+use etcdkit::bolt::check::{Problem, Report, check};
 use etcdkit::bolt::{Fault, Pgid};
 use etcdkit::disk::Memory;
 
@@ -258,7 +258,7 @@ fn high_water_mark_is_checked_against_the_file_and_the_tree() {
     for freelist in [u64::MAX, 2, 5] {
         let mut file = small_file();
         write_metas(&mut file, freelist, 1 << 40);
-        assert!(matches!(checked(file).findings[0].wrong, Wrong::Short { .. }));
+        assert!(matches!(checked(file).findings[0].wrong, Problem::Short { .. }));
     }
 }
 
@@ -317,7 +317,7 @@ fn damaged_meta_pages_are_reported() {
     let mut file = small_file();
     file[at(1, 75)] ^= 1;
     assert!(
-        matches!(checked(file).findings[..], [ref one] if matches!(one.wrong, Wrong::Meta { .. })
+        matches!(checked(file).findings[..], [ref one] if matches!(one.wrong, Problem::Meta { .. })
             && one.byte == Some(PAGE as u64 + 75))
     );
     let mut file = small_file();
@@ -346,7 +346,7 @@ fn excessive_depth_is_reported() {
     }
     builder.meta(0, 2, u64::MAX, 2000);
     let report = checked(builder.pages);
-    assert!(report.findings.iter().any(|finding| finding.wrong == Wrong::Page(Fault::Depth)));
+    assert!(report.findings.iter().any(|finding| finding.wrong == Problem::Page(Fault::Depth)));
 }
 
 fn check_damaged_copies(step: usize) {

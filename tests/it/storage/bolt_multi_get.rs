@@ -10,7 +10,7 @@ use etcdkit::disk::simulator::Random;
 use etcdkit::disk::{Memory, OnDisk, Positioned, open_read_only};
 use etcdkit::mvcc::Revision;
 use etcdkit::pb::etcdserverpb::RangeRequest;
-use etcdkit::store::{End, Found, KeyRange, Loaded, View, Walked, load};
+use etcdkit::store::{End, KeyRange, Loaded, RangeItem, View, WalkOutcome, load};
 use proptest::prelude::*;
 
 use crate::support::bolt_builder::{self, Content};
@@ -163,18 +163,18 @@ fn filled_store(dir: &Path) -> Loaded {
     loaded
 }
 
-fn found(view: &View, at: i64) -> Vec<Found<'_>> {
+fn found(view: &View, at: i64) -> Vec<RangeItem<'_>> {
     let mut found = Vec::new();
     let walked = view.walk(KeyRange::all(), at, |key| {
         found.push(key);
         Ok(ControlFlow::Continue(()))
     });
-    assert_eq!(walked.unwrap(), Walked::Ended);
+    assert_eq!(walked.unwrap(), WalkOutcome::Ended);
     found
 }
 
 /// Reads up to `limit` of the keys in one batch.
-fn read_batched(view: &View, keys: &[Found<'_>], limit: usize) -> Result<Vec<Vec<u8>>, String> {
+fn read_batched(view: &View, keys: &[RangeItem<'_>], limit: usize) -> Result<Vec<Vec<u8>>, String> {
     let mut rows = Vec::new();
     let read = view.encoded_each(keys, |key, row| {
         assert_eq!(key.key, keys[rows.len()].key);
@@ -184,7 +184,7 @@ fn read_batched(view: &View, keys: &[Found<'_>], limit: usize) -> Result<Vec<Vec
     read.map(|()| rows).map_err(|error| error.to_string())
 }
 
-fn one_by_one(keys: &[Found<'_>]) -> Result<Vec<Vec<u8>>, String> {
+fn one_by_one(keys: &[RangeItem<'_>]) -> Result<Vec<Vec<u8>>, String> {
     let rows = keys.iter().map(|key| key.encoded(<[u8]>::to_vec));
     rows.collect::<Result<_, _>>().map_err(|error| error.to_string())
 }
@@ -268,8 +268,8 @@ fn walk_at_an_old_revision_pauses_among_later_keys() {
             Ok(ControlFlow::Continue(()))
         });
         match walked.unwrap() {
-            Walked::Paused(key) => (start, pauses) = (key, pauses + 1),
-            ended => break assert_eq!(ended, Walked::Ended),
+            WalkOutcome::Paused(key) => (start, pauses) = (key, pauses + 1),
+            ended => break assert_eq!(ended, WalkOutcome::Ended),
         }
     }
     assert_eq!(found, old);

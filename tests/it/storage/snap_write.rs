@@ -8,8 +8,8 @@ use etcdkit::disk::{InMemory, Memory, Open, Simulator, Storage};
 use etcdkit::pb::raftpb::ConfState;
 use etcdkit::pb::write::Release;
 use etcdkit::snap::{
-    Member, Membership, Snap, SnapName, Store, carry, choose, encode, generate, purge,
-    release_databases, remove_leftovers, save,
+    Member, Membership, Snap, SnapName, Store, choose, encode, generate, purge, release_databases,
+    remove_leftovers, save, update_membership,
 };
 
 use crate::support::fixtures;
@@ -101,7 +101,7 @@ fn carried_store_keeps_unknown_data() {
     let old = snap.store().unwrap();
     assert_eq!(old.user_keys.len(), 6);
     let file = Path::new("old.snap");
-    let same = carry(file, snap.json(), &Membership::from(&old)).unwrap();
+    let same = update_membership(file, snap.json(), &Membership::from(&old)).unwrap();
     assert!(same == snap.json(), "the same membership leaves every byte");
 
     let mut now = old.clone();
@@ -111,7 +111,7 @@ fn carried_store_keeps_unknown_data() {
     now.members.insert(0, added);
     now.removed.push(7);
     now.version = Some("3.5.0".into());
-    let json = carry(file, snap.json(), &Membership::from(&now)).unwrap();
+    let json = update_membership(file, snap.json(), &Membership::from(&now)).unwrap();
     let found = read(&json);
     assert_eq!(found.current_index, old.current_index + 5, "each change takes an index");
     assert_eq!(Store { current_index: old.current_index, ..found }, now);
@@ -128,11 +128,14 @@ fn carried_store_keeps_unknown_data() {
     assert_eq!(from(&after, "\"Stats\""), from(&before, "\"Stats\""));
 
     now.members.remove(0);
-    let removed = carry(file, after.as_bytes(), &Membership::from(&now)).unwrap();
+    let removed = update_membership(file, after.as_bytes(), &Membership::from(&now)).unwrap();
     assert_eq!(read(&removed).members, now.members);
 
     for broken in ["", "{}", "{\"Root\":{}}", "{\"Root\":{\"Children\":{}}}", "[]"] {
-        assert!(carry(file, broken.as_bytes(), &Membership::from(&now)).is_err(), "{broken}");
+        assert!(
+            update_membership(file, broken.as_bytes(), &Membership::from(&now)).is_err(),
+            "{broken}"
+        );
     }
 }
 

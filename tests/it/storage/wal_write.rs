@@ -9,8 +9,8 @@ use etcdkit::disk::{InMemory, Memory, Open, Simulator, Storage};
 use etcdkit::pb::raftpb::{ConfState, HardState};
 use etcdkit::pb::write::Release;
 use etcdkit::wal::{
-    self, Ahead, Cursor, Entry, EntryKind, Metadata, Opened, Options, RecordKind, Refusal, Segment,
-    SegmentName, SnapshotRecord, Start, Wal, WriteError, Writer,
+    self, Cursor, EncodeError, Entry, EntryKind, Metadata, Opened, Options, Preallocation,
+    RecordKind, Segment, SegmentName, SnapshotRecord, Start, Wal, WriteError, Writer,
 };
 use rustix::io::Errno;
 
@@ -21,7 +21,7 @@ use crate::support::process::wait_until;
 const WAL_DIR: &str = "member/wal";
 
 fn options(release: Release) -> Options {
-    Options { ahead: Ahead::Steps, segment_bytes: 4096, ..Options::new(release) }
+    Options { ahead: Preallocation::Steps, segment_bytes: 4096, ..Options::new(release) }
 }
 
 fn metadata() -> Metadata {
@@ -98,7 +98,7 @@ fn rewriting_a_log_of_each_release_gives_the_same_bytes() {
             match (record.kind, &mut writer) {
                 (RecordKind::Metadata, None) => {
                     let metadata = Metadata::decode(record.data()).unwrap();
-                    let options = Options { ahead: Ahead::Never, ..Options::new(release) };
+                    let options = Options { ahead: Preallocation::Never, ..Options::new(release) };
                     let made = wal::create(&storage, Path::new(WAL_DIR), metadata, &options);
                     writer = Some(made.unwrap());
                 }
@@ -376,7 +376,7 @@ fn snapshot(writer: &mut Writer, model: &mut Model, random: &mut Random) -> Resu
     let was = model.state;
     model.pending = Some((Vec::new(), Some(state)));
     match writer.append_snapshot(&SnapshotRecord { index, term, conf_state }) {
-        Err(WriteError::Refused(Refusal::Revives { .. })) => {
+        Err(WriteError::Refused(EncodeError::Revives { .. })) => {
             (model.mark, model.pending) = (None, None);
             return Ok(());
         }
@@ -641,7 +641,7 @@ fn background_preallocation_is_used_and_leaves_no_file() {
     let dir = tempfile::tempdir().unwrap();
     let wal_dir = dir.path().join("wal");
     let storage: Arc<dyn Storage> = Arc::new(etcdkit::disk::OnDisk::default());
-    let ahead = Ahead::Background(std::time::Duration::from_millis(1));
+    let ahead = Preallocation::Background(std::time::Duration::from_millis(1));
     let options = Options { ahead, segment_bytes: 20_000, release: Release::V3_7 };
     let mut writer = wal::create(&storage, &wal_dir, metadata(), &options).unwrap();
     for index in 1..=100 {
@@ -670,7 +670,7 @@ fn next_segment_is_zeroed_once_the_current_one_is_half_full() {
     }
     let zeroing = Arc::new(Zeroing::default());
     let storage = with_faults(Arc::new(InMemory::new()), Arc::clone(&zeroing) as _);
-    let ahead = Ahead::Background(std::time::Duration::ZERO);
+    let ahead = Preallocation::Background(std::time::Duration::ZERO);
     let options = Options { ahead, segment_bytes: 20_000, release: Release::V3_7 };
     let mut writer = wal::create(&storage, Path::new(WAL_DIR), metadata(), &options).unwrap();
     let next = Path::new(WAL_DIR).join("0.tmp");
@@ -704,7 +704,9 @@ fn preallocation_is_retried_when_the_segment_is_needed() {
             Action::Fail(Errno::NOSPC)
         }
     }
-    for ahead in [Ahead::Steps, Ahead::Background(std::time::Duration::from_millis(1))] {
+    for ahead in
+        [Preallocation::Steps, Preallocation::Background(std::time::Duration::from_millis(1))]
+    {
         let memory = InMemory::new();
         let full = Arc::new(Full::default());
         let storage =
@@ -785,7 +787,7 @@ fn torn_commit_indexes_before_the_last_batch_are_repaired() {
     let empty = |index| Entry { kind: EntryKind::Normal, term: 1, index, data: None };
     let commit = |index| Some(HardState { term: Some(1), vote: Some(1), commit: Some(index) });
     writer.append((1..=40).map(empty), commit(0)).unwrap();
-    let log = wal::look_at_all(&*storage, dir).unwrap();
+    let log = wal::open_all_read_only(&*storage, dir).unwrap();
     let synced = wal::read_all(&log, Start::default()).unwrap().end.offset;
     (1..=40).for_each(|index| writer.append([], commit(index)).unwrap());
     writer.append([empty(41)], None).unwrap();

@@ -28,7 +28,7 @@ impl InMemoryServer {
             unreachable!("the socket is TCP")
         };
         let mut listen =
-            Listen { runtimes: 2, ..Listen::new(vec![(server::Door::Client, socket)]) };
+            Listen { runtimes: 2, ..Listen::new(vec![(server::ListenerKind::Client, socket)]) };
         change(&mut options, &mut listen);
         storage.create_dir_all(Path::new("data"), 0o700).unwrap();
         let parts = server::start(&storage, &options).unwrap();

@@ -95,8 +95,11 @@ fn snap_still_abbreviates_snapshot() {
 
 pub(super) fn create_wal(sandbox: &Sandbox) -> Writer {
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
-    let options =
-        wal::Options { release: Release::V3_6, ahead: wal::Ahead::Never, segment_bytes: 1024 };
+    let options = wal::Options {
+        release: Release::V3_6,
+        ahead: wal::Preallocation::Never,
+        segment_bytes: 1024,
+    };
     let metadata = wal::Metadata { node_id: 1, cluster_id: 2 };
     wal::create(&storage, &sandbox.path("log"), metadata, &options).unwrap()
 }
