@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use rustix::process::{Pid, Signal, WaitOptions, waitpid};
 use rustix::termios::{LocalModes, Winsize, tcgetattr, tcsetwinsize};
 
-use super::harness::Sandbox;
+use super::harness::KubernetesSandbox;
 use crate::cli::ctl::terminal::terminal;
 use crate::support::etcd::servers;
 use crate::support::process::send_signal;
@@ -44,13 +44,13 @@ impl Browser {
     }
 
     /// Starts a browser that has the pseudo-terminal as its controlling terminal.
-    fn start(sandbox: &Sandbox, program: &str, line: &str) -> Self {
+    fn start(sandbox: &KubernetesSandbox, program: &str, line: &str) -> Self {
         let mut command = sandbox.command(Path::new("setsid"), "--ctty");
         command.args([program, "browse"]).args(line.split_whitespace());
         Self::spawn(command.env("TMPDIR", sandbox.path("")))
     }
 
-    fn connect(sandbox: &Sandbox, flags: &str) -> Self {
+    fn connect(sandbox: &KubernetesSandbox, flags: &str) -> Self {
         let endpoint = sandbox.endpoint();
         Self::start(
             sandbox,
@@ -138,12 +138,15 @@ fn resize(device: &File, ws_col: u16) {
 
 #[test]
 fn output_must_be_a_terminal() {
-    assert_eq!(Sandbox::new().utl("browse k8s.db").exits(128).warns("needs a terminal").stdout, "");
+    assert_eq!(
+        KubernetesSandbox::new().utl("browse k8s.db").exits(128).warns("needs a terminal").stdout,
+        ""
+    );
 }
 
 #[test]
 fn signals_restore_the_terminal_and_remove_unpacked_files() {
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     let files = || fs::read_dir(sandbox.path("")).unwrap().count();
     let before = files();
     for signal in [Signal::TERM, Signal::HUP, Signal::INT] {
@@ -156,7 +159,7 @@ fn signals_restore_the_terminal_and_remove_unpacked_files() {
 
 #[test]
 fn errors_name_the_input_instead_of_its_temporary_copy() {
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     let mut bytes = fs::read(sandbox.path("k8s.db")).unwrap();
     let keys: Vec<_> = memchr::memmem::find_iter(&bytes, b"/registry/configmaps/").collect();
     for at in keys {
@@ -168,7 +171,7 @@ fn errors_name_the_input_instead_of_its_temporary_copy() {
 
 #[test]
 fn truncating_the_file_restores_the_terminal() {
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     let browser = Browser::start(&sandbox, EKUTL, "k8s.db");
     browser.expect("", &["configmaps/"]);
     fs::write(sandbox.path("k8s.db"), "").unwrap();
@@ -177,7 +180,7 @@ fn truncating_the_file_restores_the_terminal() {
 
 #[test]
 fn suspending_restores_the_terminal_until_the_job_continues() {
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     // The leader of its own session could not be suspended.
     let browser =
         Browser::spawn(sandbox.command(Path::new(EKUTL), "browse k8s.db").process_group(0));
@@ -194,7 +197,7 @@ fn suspending_restores_the_terminal_until_the_job_continues() {
 
 #[test]
 fn secrets_are_masked_in_every_view_until_asked() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     for data in ["b2xk", "bmV3"] {
         let secret = format!(r#"{{"apiVersion":"v1","kind":"Secret","data":{{"pin":"{data}"}}}}"#);
         sandbox.script(&format!("put /registry/secrets/a/b {secret}"));
@@ -213,7 +216,7 @@ fn secrets_are_masked_in_every_view_until_asked() {
 
 #[test]
 fn damaged_secret_is_hidden_under_a_custom_root() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     for data in ["b2xk", "bmV3"] {
         sandbox.script(&format!(r#"put /own/secrets/a/b {{"kind":"Secret","data":"{data}"#));
     }
@@ -228,7 +231,7 @@ fn damaged_secret_is_hidden_under_a_custom_root() {
 
 #[test]
 fn kubernetes_snapshot_is_decoded_and_follows_a_resize() {
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     let browser = Browser::start(&sandbox, EKUTL, "k8s.db");
     browser.expect("/^/registry/namespaces/default$\r", &["kind: Namespace", "not searched"]);
     resize(&browser.device, 50);
@@ -237,12 +240,13 @@ fn kubernetes_snapshot_is_decoded_and_follows_a_resize() {
 
 #[test]
 fn file_name_given_to_ekctl_points_to_ekutl() {
-    Browser::connect(&Sandbox::with_ekd(""), "k8s.db").expect("", &["use `ekutl browse`"]);
+    Browser::connect(&KubernetesSandbox::with_ekd(""), "k8s.db")
+        .expect("", &["use `ekutl browse`"]);
 }
 
 #[test]
 fn large_level_loads_in_pages() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.fill((0..900).map(|n| (format!("/big/k{n:03}"), format!("value {n}"))));
     sandbox.script("snapshot save s.db");
     for browser in [Browser::connect(&sandbox, ""), Browser::start(&sandbox, EKUTL, "s.db")] {
@@ -252,7 +256,7 @@ fn large_level_loads_in_pages() {
     }
 }
 
-fn follows_the_prefix_of_a_restricted_user(sandbox: Sandbox) {
+fn follows_the_prefix_of_a_restricted_user(sandbox: KubernetesSandbox) {
     sandbox.script(
         "put /app/a first; put /app/old/x gone; put /hidden/a 1; put /single 1; user add root:pw; \
          user grant-role root root; user add dev:pw; role add dev; user grant-role dev dev; \
@@ -274,20 +278,20 @@ fn follows_the_prefix_of_a_restricted_user(sandbox: Sandbox) {
 
 #[test]
 fn restricted_user_on_ekd() {
-    follows_the_prefix_of_a_restricted_user(Sandbox::with_ekd("--bcrypt-cost=4"));
+    follows_the_prefix_of_a_restricted_user(KubernetesSandbox::with_ekd("--bcrypt-cost=4"));
 }
 
 #[test]
 #[ignore = "needs real etcd in ETCDKIT_LIVE"]
 fn restricted_user_on_etcd() {
     for (_, program) in servers(&["3.4", "3.5.1", "3.7.1"]) {
-        follows_the_prefix_of_a_restricted_user(Sandbox::with_etcd(&program));
+        follows_the_prefix_of_a_restricted_user(KubernetesSandbox::with_etcd(&program));
     }
 }
 
 #[test]
 fn a_key_file_can_be_browsed_and_searched() {
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     fs::write(sandbox.path("map.yaml"), "/app/a: first\n/app/b: needle\n").unwrap();
     let browser = Browser::start(&sandbox, EKUTL, "/app/ map.yaml");
     browser.expect(":/app/a\r", &["FILE", "first"]);

@@ -2,11 +2,11 @@
 
 use serde_json::{Value, json};
 
-use super::harness::Sandbox;
+use super::harness::KubernetesSandbox;
 
 #[test]
 fn changes_are_listed_and_set_the_exit_code() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script(
         "put same 1; put gone 1; put edit 1; snapshot save a.db; \
          put same 1; del gone; put edit 2; put new 1; put brief 1; del brief; snapshot save b.db",
@@ -30,7 +30,7 @@ fn changes_are_listed_and_set_the_exit_code() {
 #[test]
 fn divergence_is_found_despite_lag_and_compaction() {
     let [one, other] = ["2", "wrong"].map(|value| {
-        let member = Sandbox::with_ekd("");
+        let member = KubernetesSandbox::with_ekd("");
         member.script(&format!(
             "put a 1; snapshot save early.db; put a 2; put b {value}; put a 3; put b 3; \
              snapshot save full.db; compact 5 --physical; snapshot save compacted.db"

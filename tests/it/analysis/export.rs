@@ -5,10 +5,10 @@ use std::os::unix::fs::PermissionsExt;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::json;
 
-use super::harness::{Sandbox, json_lines};
+use super::harness::{KubernetesSandbox, json_lines};
 use crate::support::etcd;
 
-fn check_round_trip(sandbox: &Sandbox) {
+fn check_round_trip(sandbox: &KubernetesSandbox) {
     // The API server's own lease is short enough to expire on a slow machine.
     let export = sandbox.utl("export k8s.db").ok().replace("\"ttl\":", "\"ttl\":100");
     assert!(export.contains(r#""type":"lease""#));
@@ -29,20 +29,20 @@ fn check_round_trip(sandbox: &Sandbox) {
 
 #[test]
 fn import_adapts_to_small_server_limits() {
-    check_round_trip(&Sandbox::with_ekd("--max-txn-ops=20 --max-request-bytes=71000"));
+    check_round_trip(&KubernetesSandbox::with_ekd("--max-txn-ops=20 --max-request-bytes=71000"));
 }
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn export_round_trips_through_etcd() {
     for (_, program) in etcd::servers(&["3.4", "3.7.1"]) {
-        check_round_trip(&Sandbox::with_etcd(&program));
+        check_round_trip(&KubernetesSandbox::with_etcd(&program));
     }
 }
 
 #[test]
 fn paging_returns_every_binary_key_once() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     // All keys of up to six bytes from an alphabet that has both ends of the byte range.
     let keys = (1..=6).flat_map(|length| {
         (0..4_usize.pow(length)).map(move |n| {
@@ -63,7 +63,7 @@ fn paging_returns_every_binary_key_once() {
 
 #[test]
 fn invalid_input_writes_nothing() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     let export = sandbox.utl("export k8s.db").ok();
     let lines: Vec<_> = export.lines().collect();
     let with = |line: &str| format!("{export}{line}\n");
@@ -90,7 +90,7 @@ fn invalid_input_writes_nothing() {
 
 #[test]
 fn existing_keys_change_only_with_overwrite() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script("put /a 1; put /b 1; put /c 1; export --out e; put /a 2; del /b");
     let values = || sandbox.ctl("get / --prefix --print-value-only").ok();
     let run = sandbox.ctl("import e").exits(7).warns("\n  /a\n");
@@ -102,7 +102,7 @@ fn existing_keys_change_only_with_overwrite() {
 
 #[test]
 fn key_of_an_ended_lease_needs_ignore_leases() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     let id = sandbox.ctl("lease grant 600 -w json").json()["ID"].as_i64().unwrap();
     sandbox
         .script(&format!("put k v --lease {id:x}; lease revoke {id:x}; export --deleted --out e"));
@@ -114,7 +114,7 @@ fn key_of_an_ended_lease_needs_ignore_leases() {
 
 #[test]
 fn oversized_value_is_named() {
-    let sandbox = Sandbox::with_ekd("--max-request-bytes=2000");
+    let sandbox = KubernetesSandbox::with_ekd("--max-request-bytes=2000");
     let line = json!({"type": "key", "key": "big", "value": "x".repeat(3000)}).to_string();
     sandbox
         .pipe(&line, "import --skip-checksum")
@@ -124,7 +124,7 @@ fn oversized_value_is_named() {
 
 #[test]
 fn out_replaces_only_earlier_output() {
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     for command in ["export", "report"] {
         sandbox.utl(&format!("{command} k8s.db --out k8s.db")).exits(1).warns("another path");
         for _ in 0..2 {
@@ -139,7 +139,7 @@ fn out_replaces_only_earlier_output() {
 
 #[test]
 fn replay_includes_writes_that_only_the_wal_has() {
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     let server = &json_lines(&sandbox.read("fixtures/killed-3.7/get-all.json"))[0];
     let export = "export fixtures/killed-3.7 --out e -w json";
     assert_ne!(sandbox.utl(export).warns("WAL").json()["revision"], server["header"]["revision"]);

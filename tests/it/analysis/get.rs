@@ -1,10 +1,10 @@
 //! The behavior that both `get` commands share.
 
-use super::harness::Sandbox;
+use super::harness::KubernetesSandbox;
 
 #[test]
 fn a_file_as_range_end_is_reported() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script("put /a live");
     assert_eq!(sandbox.ctl("get /a k8s.db").warns("`ekutl get KEY FILE`").ok(), "/a\nlive\n");
     sandbox.ctl("get --prefix /a data").exits(128).warns("`ekutl get KEY FILE`");
@@ -14,7 +14,7 @@ fn a_file_as_range_end_is_reported() {
 
 #[test]
 fn a_terminal_gets_escaped_values_and_hints() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script("put /a/blob x\x1b[2J");
     sandbox.pipe("k8s\0", "put /pod").ok();
     sandbox.script("snapshot save now.db");
@@ -34,7 +34,7 @@ fn a_terminal_gets_escaped_values_and_hints() {
 
 #[test]
 fn both_tools_show_deleted_keys() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script("put ka 1; put kb 2; put kc 3; put kd 4; del ka kd; snapshot save now.db");
     for (line, expected) in [
         ("kb", "# deleted at revision 6, last written at revision 3\nkb\n2\n"),

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use serde_json::json;
 
-use super::harness::{Sandbox, gunzip, json_lines};
+use super::harness::{KubernetesSandbox, gunzip, json_lines};
 
 #[test]
 fn flags_and_exit_codes_follow_grep() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     let pairs = [
         ("/a", "host=db.internal\nport=5432\n"),
         ("/b", "DBxinternal"),
@@ -52,7 +52,7 @@ fn flags_and_exit_codes_follow_grep() {
 
 #[test]
 fn objects_match_as_the_api_server_returns_them() {
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     let rows = json_lines(str::from_utf8(&gunzip("kubernetes/expected.jsonl.gz")).unwrap());
     let live = rows.iter().filter(|row| row["state"] == "live");
     let in_shop = live.filter(|row| row["object"]["metadata"]["namespace"] == "shop-gudido");
@@ -70,7 +70,7 @@ fn objects_match_as_the_api_server_returns_them() {
 #[test]
 fn masked_data_neither_matches_nor_prints() {
     const KEY: &str = "/registry/secrets/shop-gudido/kakazo";
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     let grep = |flags| {
         sandbox.utl(&format!("grep {flags} --exact-key {KEY} --encryption-config keys.yaml k8s.db"))
     };
@@ -83,7 +83,7 @@ fn masked_data_neither_matches_nor_prints() {
 #[test]
 fn encrypted_values_are_reported() {
     const KEY: &str = "/registry/secrets/shop-gudido/aesgcm-2";
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     for (flags, code) in [("k8s:enc", 1), ("-v nothing", 1), ("shop", 0), ("shop --strict", 2)] {
         let run = sandbox.utl(&format!("grep {flags} --exact-key {KEY} k8s.db")).exits(code);
         run.warns("could not search the value of 1 key: the value is encrypted").warns(KEY);
@@ -92,7 +92,7 @@ fn encrypted_values_are_reported() {
 
 #[test]
 fn skipping_objects_loses_no_match() {
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     for pattern in [
         "zagozu",
         "-i ZAGOZU",
@@ -119,7 +119,7 @@ fn skipping_objects_loses_no_match() {
 
 #[test]
 fn words_end_at_bytes_that_are_not_utf8() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     // `12 02 "db" 82 01`, `ff "odb"` and "édb".
     let values = [("/a", "EgJkYoIB"), ("/b", "/29kYg=="), ("/c", "w6lkYg==")];
     let lines = values
@@ -137,7 +137,7 @@ fn widget(metadata: &str, spec: &str) -> String {
 
 #[test]
 fn stored_json_matches_unless_it_is_masked() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     let pool = widget("", r#"{"ipipMode":"Always"}"#);
     let secret = r#"{"apiVersion":"v1","kind":"Secret","data":{"ipipMode":"Always"}}"#;
     sandbox.fill([("/pool".into(), pool.clone()), ("/secret".into(), secret.into())]);
@@ -156,7 +156,7 @@ fn stored_json_matches_unless_it_is_masked() {
 
 #[test]
 fn a_terminal_shows_managed_fields_only_if_nothing_else_matches() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     let managed = r#""managedFields":[{"manager":"helm","fieldsV1":{"f:image":{}}}]"#;
     sandbox.fill([("/w".into(), widget(managed, r#"{"image":"nginx"}"#))]);
     let shown = sandbox.on_terminal("ekctl grep image").warns("--show-managed-fields");
@@ -177,7 +177,7 @@ fn a_terminal_shows_managed_fields_only_if_nothing_else_matches() {
 fn an_object_that_expands_too_far_is_reported() {
     const WARNING: &str =
         "did not fully search the value of 1 key: its fields expand to more than 32 MiB";
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     let spec = format!(r#"{{"{}":[{}2]}}"#, "k".repeat(500_000), "1,".repeat(250_000));
     sandbox.pipe(&widget("", &spec), "put /w").ok();
     let matches = sandbox.ctl("grep -o ^1$").warns(WARNING).ok();
@@ -191,7 +191,7 @@ fn an_object_that_expands_too_far_is_reported() {
 fn a_pattern_that_is_too_slow_is_reported() {
     const WARNING: &str =
         "did not fully search the value of 1 key: the pattern needs more than 2 s";
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     let mut random = fastrand::Rng::with_seed(1);
     let noise: String = (0..1_000_000).map(|_| if random.bool() { 'a' } else { 'b' }).collect();
     sandbox.pipe(&"a".repeat(1_000_000), "put /same").ok();

@@ -23,13 +23,13 @@ pub(super) fn gunzip(name: &str) -> Vec<u8> {
 }
 
 /// A directory with the Kubernetes fixture as `k8s.db` and `keys.yaml`, and a link `fixtures`.
-pub(super) struct Sandbox {
+pub(super) struct KubernetesSandbox {
     // Declared first, so that the server exits before its directory is removed.
     server: Option<Server>,
     directory: TempDir,
 }
 
-impl Sandbox {
+impl KubernetesSandbox {
     pub(super) fn new() -> Self {
         let this = Self { directory: TempDir::new().unwrap(), server: None };
         fs::write(this.path("k8s.db"), gunzip("kubernetes/snapshot.db.gz")).unwrap();

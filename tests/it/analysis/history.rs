@@ -4,12 +4,12 @@ use std::io::Read;
 
 use serde_json::json;
 
-use super::harness::{Sandbox, json_lines};
+use super::harness::{KubernetesSandbox, json_lines};
 use crate::cli::ctl::terminal::terminal;
 use crate::support::etcd;
 use crate::support::sandbox::EKCTL;
 
-fn check_history(sandbox: &Sandbox) {
+fn check_history(sandbox: &KubernetesSandbox) {
     assert_eq!(sandbox.ctl("history k").ok(), "the key was never put\n");
     for value in ["lost", "a\nb", "a\nc"] {
         sandbox.pipe(value, "put k").ok();
@@ -37,20 +37,20 @@ fn check_history(sandbox: &Sandbox) {
 
 #[test]
 fn ekd_and_its_snapshot_have_the_same_history() {
-    check_history(&Sandbox::with_ekd(""));
+    check_history(&KubernetesSandbox::with_ekd(""));
 }
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn etcd_and_its_snapshot_have_the_same_history() {
     for (_, program) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
-        check_history(&Sandbox::with_etcd(&program));
+        check_history(&KubernetesSandbox::with_etcd(&program));
     }
 }
 
 #[test]
 fn deleted_keys_have_their_last_value() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script(
         "put /twice 1; del /twice; put /twice 2; del /twice; put /back 3; del /back; put /back 4; \
          put /last 5; del /last; snapshot save s.db; compact 10 --physical; snapshot save c.db",
@@ -70,7 +70,7 @@ fn deleted_keys_have_their_last_value() {
 
 #[test]
 fn a_terminal_gets_escaped_values_and_says_what_it_waits_for() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     let screen = |line: &str| {
         let (mut person, program) = terminal();
         let status = sandbox

@@ -6,7 +6,7 @@ use std::fs;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::{Value, json};
 
-use super::harness::{Sandbox, gunzip, json_lines};
+use super::harness::{KubernetesSandbox, gunzip, json_lines};
 
 const SECRET: &str = "/registry/secrets/shop-gudido/rotated";
 
@@ -24,8 +24,8 @@ pub(super) fn object(api_version: &str, kind: &str, fields: &[u8]) -> Vec<u8> {
 }
 
 /// Starts a server with these keys under `/registry/`.
-pub(super) fn serving(pairs: &[(&str, Vec<u8>)]) -> Sandbox {
-    let sandbox = Sandbox::with_ekd("");
+pub(super) fn serving(pairs: &[(&str, Vec<u8>)]) -> KubernetesSandbox {
+    let sandbox = KubernetesSandbox::with_ekd("");
     let lines = pairs.iter().map(|(key, value)| {
         let (key, value) = (format!("/registry/{key}"), BASE64_STANDARD.encode(value));
         json!({"type": "key", "key": key, "value_b64": value}).to_string()
@@ -135,7 +135,7 @@ fn an_object_that_decodes_can_be_damaged() {
 
 #[test]
 fn audit_applies_the_configuration_by_resource() {
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     let keys = sandbox.read("keys.yaml");
     let rejected = |from: &str, to: &str| {
         fs::write(sandbox.path("new.yaml"), keys.replacen(from, to, 1)).unwrap();
@@ -198,7 +198,7 @@ fn audit_names_the_key_of_each_secret() {
 
 #[test]
 fn configurations_are_read_as_the_api_server_reads_them() {
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     let text = sandbox.read("keys.yaml");
     for form in [
         format!("---\n{text}---\n").into_bytes(),
@@ -213,7 +213,7 @@ fn configurations_are_read_as_the_api_server_reads_them() {
 
 #[test]
 fn decode_reads_each_form_of_a_value() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     let data = field(2, [field(1, "file"), field(2, "\tlisten 80;\n")].concat());
     let value = String::from_utf8(object("v1", "ConfigMap", &data)).unwrap();
     // kubectl rejects a literal block that starts with a tab.

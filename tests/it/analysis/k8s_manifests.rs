@@ -2,15 +2,15 @@
 
 use serde_json::{Value, json};
 
-use super::harness::{Sandbox, gunzip, json_lines};
+use super::harness::{KubernetesSandbox, gunzip, json_lines};
 use super::k8s_decode::{field, object, serving};
 use crate::support::fixtures::read_fixture;
 
 const SHOP: &str = "k8s manifests --namespace shop -w json";
 const REVEAL: &str = "--show-secrets --encryption-config keys.yaml";
 
-fn shop() -> Sandbox {
-    let sandbox = Sandbox::with_ekd("");
+fn shop() -> KubernetesSandbox {
+    let sandbox = KubernetesSandbox::with_ekd("");
     std::fs::write(sandbox.path("shop.db"), gunzip("kubernetes/shop.db.gz")).unwrap();
     sandbox
 }

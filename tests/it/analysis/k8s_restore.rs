@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::harness::{Sandbox, json_lines};
+use super::harness::{KubernetesSandbox, json_lines};
 
 /// An empty `owner` stands for none.
 fn owned(uid: &str, owner: &str) -> String {
@@ -14,7 +14,7 @@ fn owned(uid: &str, owner: &str) -> String {
 #[test]
 fn owners_are_written_first_and_the_namespace_last() {
     // Each key gets its own revision.
-    let sandbox = Sandbox::with_ekd("--max-txn-ops=1");
+    let sandbox = KubernetesSandbox::with_ekd("--max-txn-ops=1");
     let pairs = [
         ("/text", "other".to_owned()),
         ("/registry/b.test/clusters/n/a", owned("cluster", "")),
@@ -39,7 +39,7 @@ fn owners_are_written_first_and_the_namespace_last() {
 
 #[test]
 fn an_owned_object_is_committed_before_what_it_owns() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     let pairs = [
         ("/registry/a.test/databases/n/a", owned("database", "")),
         ("/registry/namespaces/n", owned("namespace", "")),

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use serde_json::Value;
 
-use super::harness::{Sandbox, gunzip, json_lines};
+use super::harness::{KubernetesSandbox, gunzip, json_lines};
 
 const REVEAL: &str = "--show-secrets --encryption-config keys.yaml";
 const SECRET: &str = "/registry/secrets/shop-gudido/rotated";
@@ -32,7 +32,7 @@ fn normalize(value: &mut Value, path: &[Value], mask: &[Value]) {
 
 #[test]
 fn objects_equal_the_api_servers_answers() {
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     let mut objects = HashMap::new();
     let revision = |object: &Value| object["metadata"]["resourceVersion"].to_string();
     let live = sandbox.utl(&format!("get /registry/ --prefix k8s.db -w k8s-json {REVEAL}"));
@@ -58,7 +58,7 @@ fn objects_equal_the_api_servers_answers() {
 
 #[test]
 fn every_decoded_output_masks_secrets() {
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     let secret = sandbox.utl(&format!("get {SECRET} k8s.db -w k8s-json {REVEAL}")).json();
     let values = secret["data"].as_object().unwrap().values().filter_map(Value::as_str);
     let data = values.max_by_key(|value| value.len()).unwrap();
@@ -78,7 +78,7 @@ fn every_decoded_output_masks_secrets() {
 
 #[test]
 fn missing_and_wrong_keys_are_reported_once() {
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     let line = format!("history {SECRET} k8s.db -w k8s-json");
     let run = sandbox.utl(&line);
     assert_eq!(run.stderr.matches("encrypted with aescbc key key2").count(), 1, "{run:?}");
@@ -94,7 +94,7 @@ fn missing_and_wrong_keys_are_reported_once() {
 
 #[test]
 fn configuration_errors_do_not_quote_keys() {
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     let broken = sandbox.read("keys.yaml").replace("secret: lH2U", "secret: [lH2U");
     std::fs::write(sandbox.path("broken.yaml"), broken).unwrap();
     let run = sandbox.utl("history k k8s.db --encryption-config broken.yaml").exits(128);

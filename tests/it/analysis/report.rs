@@ -6,13 +6,13 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use serde_json::{Value, json};
 
-use super::harness::Sandbox;
+use super::harness::KubernetesSandbox;
 use crate::support::fixtures::read_fixture;
 
 const MARKUP: &str = "<img src=x onerror=alert(1)>&amp;<!--<script>";
 
-fn report_with_markup_in_keys() -> Sandbox {
-    let sandbox = Sandbox::with_ekd("");
+fn report_with_markup_in_keys() -> KubernetesSandbox {
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.fill([
         (format!("/a/{MARKUP}"), "hunter2".repeat(200)),
         ("/a/small".into(), "x".repeat(900)),
@@ -35,7 +35,7 @@ fn keys_are_text_and_values_are_absent() {
 
 #[test]
 fn header_has_the_etcd_version_and_dates() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     fs::write(sandbox.path("s.db"), read_fixture("bolt/compacted-3.6.14.snapshot.db")).unwrap();
     let modified = UNIX_EPOCH + Duration::from_secs(1_700_000_000);
     fs::File::open(sandbox.path("s.db")).unwrap().set_modified(modified).unwrap();
@@ -60,7 +60,7 @@ fn damaged_database_gets_a_report_without_value_bytes() {
 
 #[test]
 fn size_is_bounded_for_keys_that_escape_badly() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     let segment = "<".repeat(100);
     sandbox.fill((0..3500).map(|n| (format!("{segment}{n}/{segment}/{segment}"), String::new())));
     sandbox.script("snapshot save s.db");

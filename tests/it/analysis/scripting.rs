@@ -4,12 +4,12 @@ use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::Stdio;
 
-use super::harness::Sandbox;
+use super::harness::KubernetesSandbox;
 use crate::support::sandbox::EKCTL;
 
 #[test]
 fn strict_get_tests_for_a_key() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script("put /a/1 v; put /gone v; del /gone; snapshot save s.db");
     for (flags, code) in [
         ("/a/1", 0),
@@ -31,7 +31,7 @@ fn strict_get_tests_for_a_key() {
 
 #[test]
 fn watch_ends_after_count_events() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.pipe("\nput /a 1\nput /b 2\nput /c 3\n\n\n", "txn").ok();
     assert_eq!(sandbox.ctl("watch / --prefix --rev 1 --count 2").ok(), "PUT\n/a\n1\nPUT\n/b\n2\n");
     assert_eq!(sandbox.ctl("watch /c --initial --count 1").ok(), "PUT\n/c\n3\n");
@@ -48,7 +48,7 @@ fn watch_ends_after_count_events() {
 
 #[test]
 fn progress_notifications_do_not_break_a_record_format() {
-    let sandbox = Sandbox::with_ekd("--watch-progress-notify-interval=100ms");
+    let sandbox = KubernetesSandbox::with_ekd("--watch-progress-notify-interval=100ms");
     sandbox.script("put /a 1");
     for format in ["ndjson", "yaml"] {
         let line =
@@ -69,7 +69,7 @@ fn progress_notifications_do_not_break_a_record_format() {
 
 #[test]
 fn compaction_keeps_the_newest_revisions() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script("put k 2; put k 3; put k 4; put k 5");
     assert_eq!(sandbox.ctl("compaction --keep 9").ok(), "nothing to compact at revision 5\n");
     assert_eq!(sandbox.ctl("compaction --keep 2").ok(), "compacted revision 3\n");
@@ -82,7 +82,7 @@ fn compaction_keeps_the_newest_revisions() {
 
 #[test]
 fn timetolive_accepts_a_key() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script("put /session v --ttl 6000; put /plain v");
     let lease = sandbox.ctl("lease timetolive /session --keys").ok();
     assert!(lease.contains("granted with TTL(6000s)") && lease.contains("[/session]"), "{lease}");
@@ -92,7 +92,7 @@ fn timetolive_accepts_a_key() {
 
 #[test]
 fn export_is_compressed_on_request() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script("put /a 1");
     let plain = sandbox.ctl("export").ok();
     // The second run replaces the output of the first.
@@ -110,7 +110,7 @@ fn export_is_compressed_on_request() {
 
 #[test]
 fn ndjson_also_works_for_the_commands_that_have_a_json_flag() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     let saved = sandbox.ctl("snapshot save s.db -w ndjson");
     assert!(!saved.stderr.contains("no effect"), "{saved:?}");
     assert_eq!(saved.json()["path"], "s.db");

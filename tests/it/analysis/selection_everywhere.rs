@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::json;
 
-use super::harness::{Sandbox, json_lines};
+use super::harness::{KubernetesSandbox, json_lines};
 use crate::support::etcd;
 
 /// The keys of one API server, relative to its root. Each has its resource and its namespace.
@@ -27,7 +27,7 @@ const OBJECTS: [(&str, &str, &str); 12] = [
     ("services/specs/shop/web", "services", "shop"),
 ];
 
-fn fill(sandbox: &Sandbox, root: &str) {
+fn fill(sandbox: &KubernetesSandbox, root: &str) {
     sandbox.fill(OBJECTS.map(|(key, resource, _)| (format!("{root}{key}"), resource.into())));
 }
 
@@ -44,7 +44,7 @@ fn keys(ndjson: &str) -> Vec<String> {
 
 #[test]
 fn roots_of_several_segments_are_grouped_correctly() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     let roots = [
         "/sites/us.test/",
         "/sites/eu/",
@@ -100,7 +100,7 @@ fn roots_of_several_segments_are_grouped_correctly() {
     assert_eq!(groups("/sites/ --by namespace"), json!(doubled));
 }
 
-fn check_get_watch_and_del(sandbox: &Sandbox) {
+fn check_get_watch_and_del(sandbox: &KubernetesSandbox) {
     fill(sandbox, "/registry/");
     fill(sandbox, "/sites/us.test/");
     sandbox.script("put /other 1; put /registry/pods/shop/web again; snapshot save s.db");
@@ -159,20 +159,20 @@ fn check_get_watch_and_del(sandbox: &Sandbox) {
 
 #[test]
 fn get_watch_and_del_select_objects() {
-    check_get_watch_and_del(&Sandbox::with_ekd(""));
+    check_get_watch_and_del(&KubernetesSandbox::with_ekd(""));
 }
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn get_watch_and_del_select_objects_in_etcd() {
     for (_, program) in etcd::servers(&["3.4", "3.7.1"]) {
-        check_get_watch_and_del(&Sandbox::with_etcd(&program));
+        check_get_watch_and_del(&KubernetesSandbox::with_etcd(&program));
     }
 }
 
 #[test]
 fn del_covers_more_resources_than_one_transaction_holds() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     for namespace in ["shop", "other"] {
         sandbox
             .fill((0..200).map(|n| (format!("/registry/a.test/r{n}/{namespace}/x"), "v".into())));
@@ -183,7 +183,7 @@ fn del_covers_more_resources_than_one_transaction_holds() {
 
 #[test]
 fn an_ambiguous_selection_deletes_nothing() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     fill(&sandbox, "/registry/");
     for flags in [
         "--namespace shop --prefix",
@@ -202,7 +202,7 @@ fn an_ambiguous_selection_deletes_nothing() {
 
 #[test]
 fn del_keeps_a_root_that_has_the_name_of_a_resource() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     // The last key also has the shape of an Event under the root `/k/`.
     sandbox.script(
         "put /k/events/events/shop/e v; put /k/events/pods/shop/web v; \
@@ -217,7 +217,7 @@ fn del_keeps_a_root_that_has_the_name_of_a_resource() {
 
 #[test]
 fn del_tells_resources_of_the_same_name_apart() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     fill(&sandbox, "/registry/");
     assert_eq!(sandbox.ctl("del --resource pods.metrics.k8s.io").ok(), "0\n");
     sandbox.script("put /registry/deployments/shop/other x");
@@ -236,7 +236,7 @@ fn del_tells_resources_of_the_same_name_apart() {
 
 #[test]
 fn read_only_commands_take_a_bare_prefix_and_any_input() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script("put /app/color green; put /jobs/a green; backup run backups --once");
     std::fs::create_dir(sandbox.path("snapshots")).unwrap();
     sandbox.script("snapshot save snapshots/s.db");
@@ -270,7 +270,7 @@ fn read_only_commands_take_a_bare_prefix_and_any_input() {
 
 #[test]
 fn a_selection_without_keys_is_reported() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     fill(&sandbox, "/registry/");
     sandbox.script("snapshot save s.db");
     for command in ["get", "tree", "top", "grep pods", "grep -c pods --in keys"] {
@@ -296,7 +296,7 @@ fn a_selection_without_keys_is_reported() {
 
 #[test]
 fn a_denied_read_names_the_range_and_the_readable_keys() {
-    let sandbox = Sandbox::with_ekd("--bcrypt-cost=4");
+    let sandbox = KubernetesSandbox::with_ekd("--bcrypt-cost=4");
     sandbox.script(
         "user add root:pw; user add app:pw; role add app; user grant-role app app; \
          role grant-permission app read /app/db --prefix; auth enable",
@@ -313,7 +313,7 @@ fn a_denied_read_names_the_range_and_the_readable_keys() {
 
 #[test]
 fn read_only_commands_take_a_key_file() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     let object =
         r#"{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a","namespace":"shop"}}"#;
     let map =

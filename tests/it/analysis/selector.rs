@@ -6,7 +6,7 @@ use etcdkit::client::{Client, Config};
 use etcdkit::pb::etcdserverpb::RangeRequest;
 use serde_json::{Value, json};
 
-use super::harness::{Sandbox, json_lines};
+use super::harness::{KubernetesSandbox, json_lines};
 use crate::support::etcd;
 
 /// Each key with the letters of the selections that contain it.
@@ -51,7 +51,7 @@ fn leaves(tree: &Value, above: &str) -> Vec<String> {
     (tree["key"] == true).then(|| name.clone()).into_iter().chain(below).collect()
 }
 
-fn check_selections(sandbox: &Sandbox) {
+fn check_selections(sandbox: &KubernetesSandbox) {
     // These fill more than a page, so that the search for resources has to skip them.
     sandbox.fill((0..300).map(|n| (format!("/registry/events/other/{n}"), String::new())));
     let gone = ["/app/db/host", "/registry/pods/shop/web"];
@@ -103,7 +103,7 @@ fn check_selections(sandbox: &Sandbox) {
     check_restricted_user(sandbox);
 }
 
-fn check_restricted_user(sandbox: &Sandbox) {
+fn check_restricted_user(sandbox: &KubernetesSandbox) {
     let lines = ["export", "export --deleted", "tree", "grep new", "history", "diff new.db"]
         .map(|command| format!("{command} --prefix /registry/pods/"));
     let expected = lines.each_ref().map(|line| sandbox.ctl(line).ok());
@@ -130,20 +130,20 @@ fn check_restricted_user(sandbox: &Sandbox) {
 
 #[test]
 fn ekd_and_its_snapshot_match_the_model() {
-    check_selections(&Sandbox::with_ekd("--bcrypt-cost=4"));
+    check_selections(&KubernetesSandbox::with_ekd("--bcrypt-cost=4"));
 }
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn etcd_and_its_snapshot_match_the_model() {
     for (_, program) in etcd::servers(&["3.4", "3.7.1"]) {
-        check_selections(&Sandbox::with_etcd(&program));
+        check_selections(&KubernetesSandbox::with_etcd(&program));
     }
 }
 
 #[test]
 fn namespace_does_not_download_other_values() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.pipe(&"x".repeat(50_000), "put /registry/pods/other/large").ok();
     sandbox.script("put /registry/pods/shop/web 1");
     sandbox.ctl("export --max-recv-bytes 10000 --max-request-bytes 5000").exits(1);
@@ -154,7 +154,7 @@ fn namespace_does_not_download_other_values() {
 
 #[test]
 fn a_tenant_prefix_is_grouped_by_resource() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script("put /t/configmaps/shop/a 1; put /t/configmaps/shop/b 1; put /t/minions/n1 1; snapshot save s.db");
     for (flags, expected) in [
         ("--by resource --prefix /t/", json!({"configmaps": 2, "nodes": 1})),
@@ -177,7 +177,7 @@ fn a_tenant_prefix_is_grouped_by_resource() {
 
 #[test]
 fn an_incomplete_selector_never_selects_everything() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     for (flags, message) in [
         ("--prefix", "--prefix needs a value"),
         ("--prefix --deleted", "--prefix needs a value"),
@@ -196,7 +196,7 @@ fn an_incomplete_selector_never_selects_everything() {
 
 #[test]
 fn export_names_each_flag_that_matches_nothing() {
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     for (flags, term) in [
         ("--prefix /registry/pods/ --prefix /registry/pdos/", r#"prefix "/registry/pdos/""#),
         ("--namespace shop-gudido,typo", r#"namespace "typo""#),
@@ -212,7 +212,7 @@ fn export_names_each_flag_that_matches_nothing() {
 
 #[test]
 fn a_damaged_secret_stays_hidden_under_a_custom_root() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     let truncated = r#"{"kind":"Secret","apiVersion":"v1","data":{"password":"aHVudGVyMg=="}"#;
     sandbox.pipe(truncated, "put /t/secrets/shop/db").ok();
     sandbox.script("snapshot save s.db");
@@ -233,7 +233,7 @@ fn a_damaged_secret_stays_hidden_under_a_custom_root() {
 
 #[test]
 fn ekutl_prints_yaml() {
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     for command in ["top", "tree", "diff --rev-a 300", "export --out e"] {
         let [json, yaml] = ["json", "yaml"].map(|format| {
             sandbox.utl(&format!("{command} k8s.db --resource cm -w {format}")).stdout
@@ -248,7 +248,7 @@ fn ekutl_prints_yaml() {
 
 #[tokio::test]
 async fn pages_stay_full_across_prefix_boundaries() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     let keys: Vec<_> = (0..5000).map(|n| format!("k/{n:04}")).collect();
     sandbox.fill(keys.iter().map(|key| (key.clone(), String::new())));
     let endpoints = vec![sandbox.endpoint().to_owned()];

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::harness::Sandbox;
+use super::harness::KubernetesSandbox;
 use crate::support::etcd;
 
 const WRITES: &str = "put /a/x 1; put /a/x 22; put /a/x 333; put /a/y 4444; put /b/z 55555; \
@@ -10,7 +10,7 @@ const WRITES: &str = "put /a/x 1; put /a/x 22; put /a/x 333; put /a/y 4444; put 
 
 #[test]
 fn space_is_split_into_live_and_history() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script(WRITES);
     let top = sandbox.utl("top s.db -w json").json();
     let group = |name: &str, [keys, live, history, revisions, tombstones]: [u64; 5]| {
@@ -38,13 +38,13 @@ fn space_is_split_into_live_and_history() {
 
 #[test]
 fn kubernetes_resources_have_kubectls_names() {
-    let top = Sandbox::new().utl("top k8s.db --by resource --limit 0 -w json").json();
+    let top = KubernetesSandbox::new().utl("top k8s.db --by resource --limit 0 -w json").json();
     let groups = top["groups"].as_array().unwrap();
     let keys = |name: &str| &groups.iter().find(|group| group["name"] == name).unwrap()["keys"];
     assert_eq!([keys("nodes"), keys("widgets.example.test")], [1, 5]);
 }
 
-fn check_size_prediction(sandbox: &Sandbox) {
+fn check_size_prediction(sandbox: &KubernetesSandbox) {
     // Rows just over half a page, and rows of several pages, pack least predictably.
     let sizes = [30, 700, 2100, 9000];
     for filler in ["a", "b"] {
@@ -63,18 +63,18 @@ fn check_size_prediction(sandbox: &Sandbox) {
 
 #[test]
 fn size_prediction_matches_ekd() {
-    check_size_prediction(&Sandbox::with_ekd(""));
+    check_size_prediction(&KubernetesSandbox::with_ekd(""));
 }
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn size_prediction_matches_etcd() {
-    check_size_prediction(&Sandbox::with_etcd(&etcd::newest()));
+    check_size_prediction(&KubernetesSandbox::with_etcd(&etcd::newest()));
 }
 
 #[test]
 fn churn_counts_puts_deletes_and_transactions() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script(WRITES);
     sandbox.pipe("version(\"t\") > \"0\"\n\nget t\n\nput t 1\n\n", "txn").ok();
     let segment = "data/member/wal/0000000000000000-0000000000000000.wal";
@@ -88,7 +88,7 @@ fn churn_counts_puts_deletes_and_transactions() {
 
 #[test]
 fn watch_counts_concurrent_writes() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     // On a busy machine, a short window can pass without a write.
     let watch =
         |seconds| sandbox.ctl(&format!("top --watch {seconds}s --prefix /a/ -w json")).json();

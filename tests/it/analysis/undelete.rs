@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::harness::{Sandbox, json_lines};
+use super::harness::{KubernetesSandbox, json_lines};
 use crate::support::sandbox::Outcome;
 
 const KEY: &str = "/registry/namespaces/shop";
@@ -13,7 +13,7 @@ fn revisions(run: Outcome) -> Vec<i64> {
 
 #[test]
 fn a_terminating_object_is_exported_as_it_was_before() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     let put = |metadata| {
         format!(
             "put {KEY} {}",
@@ -51,7 +51,7 @@ fn a_terminating_object_is_exported_as_it_was_before() {
 
 #[test]
 fn an_encrypted_object_is_checked_only_with_its_key() {
-    let sandbox = Sandbox::new();
+    let sandbox = KubernetesSandbox::new();
     let line = "export --deleted --exact-key /registry/secrets/shop-gudido/deleted-1 k8s.db";
     let unchecked =
         sandbox.utl(line).warns("cannot check for a deletionTimestamp").warns("encrypted");
@@ -62,7 +62,7 @@ fn an_encrypted_object_is_checked_only_with_its_key() {
 
 #[test]
 fn a_missing_exact_key_is_named() {
-    let sandbox = Sandbox::with_ekd("");
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script("put here 1; put gone 1; del gone; snapshot save s.db");
     for (flags, code, message) in [
         ("--exact-key typo", 0, "key not found: typo"),

@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use super::harness::{QUICK, Recorder, delete, put, wait_for_backup};
 use super::s3::Minio;
-use crate::live::doctors::site::Site;
+use crate::live::doctors::site::TrackedCluster;
 use crate::support::etcd::{binary, servers};
 use crate::support::process::{Server, eventually};
 use crate::support::requests::txn;
@@ -81,49 +81,52 @@ impl Load {
 #[ignore = "needs real etcd and MinIO"]
 fn restores_equal_the_cluster_after_failures() {
     let (version, etcd) = servers(&["3.7.1", "3.6.14", "3.5.1"]).remove(0);
-    let (mut site, mut minio) = (Site::new(version, etcd), Minio::new());
-    site.launch(&[]);
-    let endpoints: Vec<_> = (0..3).map(|at| site.url(at)).collect();
-    let (exports, home) = (minio.exports(), site.path(""));
+    let (mut cluster, mut minio) = (TrackedCluster::new(version, etcd), Minio::new());
+    cluster.launch(&[]);
+    let endpoints: Vec<_> = (0..3).map(|at| cluster.url(at)).collect();
+    let (exports, home) = (minio.exports(), cluster.path(""));
     let flags = format!("s3://bucket/b --hash-interval 500ms --endpoints {}", endpoints.join(","));
     let record = || Recorder::start(&home, &exports, &flags);
     let list = format!("{exports}ekutl backup list s3://bucket/b -w json || true");
     let client = Client::new(Config { endpoints, ..Config::default() })
         .unwrap()
         .within(Duration::from_secs(2));
-    site.runtime
-        .block_on(site.client(0).lease_grant(LeaseGrantRequest { id: KEYLESS, ttl: ttl(KEYLESS) }))
+    cluster
+        .runtime
+        .block_on(
+            cluster.client(0).lease_grant(LeaseGrantRequest { id: KEYLESS, ttl: ttl(KEYLESS) }),
+        )
         .unwrap();
     let mut recorder = record();
-    wait_for_backup(|| site.shell(&list));
+    wait_for_backup(|| cluster.shell(&list));
 
     let load = std::sync::Arc::new(Load::default());
     let shared = load.clone();
-    let states = site.runtime.spawn(async move { shared.run(&client).await });
+    let states = cluster.runtime.spawn(async move { shared.run(&client).await });
     load.advance(60);
     // The recorder follows the first endpoint, so it loses its member with the leader.
-    site.lead(0);
-    site.kill(0);
+    cluster.lead(0);
+    cluster.kill(0);
     load.advance(20);
     // The second pause is long enough for a compaction to overtake the backup.
     for pause in [10, 70] {
-        wait_for_backup(|| site.shell(&list));
+        wait_for_backup(|| cluster.shell(&list));
         drop(recorder);
         load.advance(pause);
         recorder = record();
     }
-    wait_for_backup(|| site.shell(&list));
+    wait_for_backup(|| cluster.shell(&list));
     minio.process = None;
     load.advance(30);
     minio.start();
     eventually("leases expire", || load.expiries.load(Relaxed) >= 3);
     load.stop.store(true, Relaxed);
-    let states = site.runtime.block_on(states).unwrap();
-    wait_for_backup(|| site.shell(&list));
+    let states = cluster.runtime.block_on(states).unwrap();
+    wait_for_backup(|| cluster.shell(&list));
     recorder.stop();
-    site.kill_all(&[0, 1, 2]);
+    cluster.kill_all(&[0, 1, 2]);
 
-    let listing = site.shell(&format!("{exports}ekutl backup verify s3://bucket/b -w json"));
+    let listing = cluster.shell(&format!("{exports}ekutl backup verify s3://bucket/b -w json"));
     assert!(listing.contains("compacted") && !listing.contains("history-changed"), "{listing}");
     let listing: Value = serde_json::from_str(&listing).unwrap();
     let last = states.len() as i64 - 1;
@@ -135,12 +138,18 @@ fn restores_equal_the_cluster_after_failures() {
     assert!(listed.remove(&last) && listed.len() >= 50, "{listing}");
     let count = std::env::var("ETCDKIT_RESTORES").map_or(4, |count| count.parse().unwrap());
     for revision in fastrand::choose_multiple(listed, count).into_iter().chain([last]) {
-        check_restore(&site, version, &exports, revision, &states[revision as usize]);
+        check_restore(&cluster, version, &exports, revision, &states[revision as usize]);
     }
 }
 
-fn check_restore(site: &Site, version: &str, exports: &str, revision: i64, keys: &[KeyValue]) {
-    let report = site.shell(&format!(
+fn check_restore(
+    cluster: &TrackedCluster,
+    version: &str,
+    exports: &str,
+    revision: i64,
+    keys: &[KeyValue],
+) {
+    let report = cluster.shell(&format!(
         "{exports}rm -rf out.db restored
          ekutl backup restore s3://bucket/b --to-rev {revision} --out out.db -w json
          {} snapshot restore out.db --data-dir restored >&2",
@@ -150,7 +159,7 @@ fn check_restore(site: &Site, version: &str, exports: &str, revision: i64, keys:
     assert_eq!(report["revision"], revision);
     let status = format!("{} snapshot status out.db -w json", binary(version, "etcdutl").display());
     let status: Value =
-        serde_json::from_str(&site.shell(&format!("{status} 2>/dev/null"))).unwrap();
+        serde_json::from_str(&cluster.shell(&format!("{status} 2>/dev/null"))).unwrap();
     // etcdutl reports 0 for a database without rows.
     assert_eq!(status["revision"].as_i64().unwrap().max(1), revision);
     let estimated = report["estimated_leases"].as_array().unwrap();
@@ -160,16 +169,16 @@ fn check_restore(site: &Site, version: &str, exports: &str, revision: i64, keys:
         ids.map(|id| (id, if is_estimated(id) && ttl(id) == 3 { 60 } else { ttl(id) })).collect();
 
     // Short leases expire soon after the start, so their TTLs are read from the restored file.
-    let dump = site.shell("ek-dump-db iterate-bucket restored lease --decode");
+    let dump = cluster.shell("ek-dump-db iterate-bucket restored lease --decode");
     for (id, ttl) in &expected {
         assert!(
             dump.contains(&format!("ID={id:016x}, TTL={ttl}s")),
             "revision {revision}: {id:x}\n{dump}"
         );
     }
-    let server = Server::start(&binary(version, "etcd"), &site.path("restored"), &QUICK);
+    let server = Server::start(&binary(version, "etcd"), &cluster.path("restored"), &QUICK);
     let client = server.client();
-    site.runtime.block_on(async {
+    cluster.runtime.block_on(async {
         assert_eq!(
             client.range(all_keys(revision)).await.unwrap().kvs,
             keys,

@@ -3,12 +3,12 @@
 use etcdkit::server::embedded::Fault;
 use serde_json::json;
 
-use super::harness::Cluster;
+use super::harness::EmbeddedServer;
 use crate::support::shell::bash;
 
 #[test]
 fn copies_share_the_lease_of_their_source() {
-    let cluster = Cluster::with("/a/1=x /ab=y");
+    let cluster = EmbeddedServer::with("/a/1=x /ab=y");
     cluster.ok("ekctl put /a/2 z --ttl 1h; ekctl cp --prefix /a/ /b/; ekctl mv /a/ /c/ --prefix; ekctl mv /ab /abc");
     assert_eq!(cluster.state(), "/abc=y /b/1=x /b/2=z* /c/1=x /c/2=z*");
     assert_eq!(cluster.json("ekctl lease list --details -w ndjson")["key_count"], 2);
@@ -16,7 +16,7 @@ fn copies_share_the_lease_of_their_source() {
 
 #[test]
 fn existing_destination_keeps_its_value_and_its_source() {
-    let cluster = Cluster::with("a1=x a2=x a3=x b2=x b3=y");
+    let cluster = EmbeddedServer::with("a1=x a2=x a3=x b2=x b3=y");
     assert_eq!(
         cluster.exits("ekctl mv a b --prefix --dry-run", 7, "--overwrite"),
         "+ a1 -> b1\n= a2 -> b2\n! a3 -> b3 (exists with another value or lease)\n\
@@ -33,7 +33,7 @@ fn existing_destination_keeps_its_value_and_its_source() {
 
 #[test]
 fn keep_after_leaves_newer_sources_in_place() {
-    let cluster = Cluster::with("a1=x a2=x a3=x");
+    let cluster = EmbeddedServer::with("a1=x a2=x a3=x");
     // The first run moved a1. Its owner then wrote it again.
     cluster.ok("ekctl mv a1 b1; ekctl put a1 x; ekctl put a2 y; ekctl put a4 y");
     cluster.exits("ekctl mv a b --prefix --keep-after 4", 7, "skipped 3 keys");
@@ -42,7 +42,7 @@ fn keep_after_leaves_newer_sources_in_place() {
 
 #[test]
 fn mistakes_write_nothing() {
-    let cluster = Cluster::with("/a/1=x /a/v/2=y /a/v/v/3=z");
+    let cluster = EmbeddedServer::with("/a/1=x /a/v/2=y /a/v/v/3=z");
     for (arguments, code, message) in [
         ("/a/1 /a/1", 128, "are the same"),
         ("/a/1 /a/v/2 /b", 128, "one source and one destination"),
@@ -62,7 +62,7 @@ fn mistakes_write_nothing() {
 
 #[test]
 fn kubernetes_objects_need_force() {
-    let cluster = Cluster::with_kubernetes();
+    let cluster = EmbeddedServer::with_kubernetes();
     for prefix in ["pods", "secrets", "apiextensions.k8s.io"] {
         cluster.exits(
             &format!("ekctl mv /registry/{prefix}/ /x/ --prefix"),
@@ -96,7 +96,7 @@ fn move_adapts_to_limits_and_passes_over_an_oversized_key() {
 
 #[test]
 fn unknown_outcome_is_resolved_and_applied_once() {
-    let cluster = Cluster::with("a=x");
+    let cluster = EmbeddedServer::with("a=x");
     cluster.lose_reply("timeout");
     assert_eq!(cluster.json("ekctl mv a b -w json")["deleted"], 1);
     cluster.server.fail_next(Fault::new("leader-changed").method("Txn")).unwrap();
@@ -107,7 +107,7 @@ fn unknown_outcome_is_resolved_and_applied_once() {
 
 #[test]
 fn retry_does_not_undo_a_deletion() {
-    let cluster = Cluster::with("a=x");
+    let cluster = EmbeddedServer::with("a=x");
     cluster.lose_reply("timeout");
     cluster.server.fail_next(Fault::new("timeout").method("Txn").count(100_000)).unwrap();
     std::thread::scope(|threads| {
@@ -120,7 +120,7 @@ fn retry_does_not_undo_a_deletion() {
 
 #[test]
 fn one_slash_gets_the_likely_command() {
-    let cluster = Cluster::with("/apple=x /app/a=x");
+    let cluster = EmbeddedServer::with("/apple=x /app/a=x");
     for (arguments, result, likely) in [
         ("mv /apple /app/", "/apple becomes the key /app/\n", "mv /apple /app/apple"),
         (
@@ -137,7 +137,7 @@ fn one_slash_gets_the_likely_command() {
 
 #[test]
 fn keep_after_is_mentioned_only_if_it_helps() {
-    let cluster = Cluster::with("a1=x a2=x");
+    let cluster = EmbeddedServer::with("a1=x a2=x");
     let errors = |command: &str| cluster.ok(&format!("ekctl {command} 2>&1 >/dev/null || true"));
     assert_eq!(errors("cp a b --prefix"), "");
     assert_eq!(
@@ -151,7 +151,7 @@ fn keep_after_is_mentioned_only_if_it_helps() {
 
 #[test]
 fn denied_move_names_the_ranges_and_the_access() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     let seed = "keys: {/a/1: x, /a/2: x}\nusers: {u: {password: p, roles: [r]}, root: {password: p}}\n\
                 roles: {r: [{access: read, prefix: /a/}, {access: readwrite, prefix: /b/}]}";
     std::fs::write(cluster.path("users"), seed).unwrap();

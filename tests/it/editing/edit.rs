@@ -1,16 +1,16 @@
 //! Tests of `edit`.
 
-use super::harness::Cluster;
+use super::harness::EmbeddedServer;
 
 /// Returns a command that edits with `script`, which gets the file as `$1`.
-fn edit(cluster: &Cluster, script: &str, arguments: &str) -> String {
+fn edit(cluster: &EmbeddedServer, script: &str, arguments: &str) -> String {
     std::fs::write(cluster.path("editor"), script).unwrap();
     format!("umask 0; EDITOR='sh -e editor' ekctl edit {arguments}")
 }
 
 #[test]
 fn edit_keeps_the_lease_and_leaves_no_file() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     cluster.ok("ekctl put k 80 --ttl 1h");
     cluster.lose_reply("timeout");
     let script = "ls -ld ${1%/*} $1 | cut -c1-10; echo 81 >> $1";
@@ -21,7 +21,7 @@ fn edit_keeps_the_lease_and_leaves_no_file() {
 
 #[test]
 fn final_newline_follows_the_old_value() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     cluster.exits(&edit(&cluster, "true", "k"), 1, "pass --create");
     for (saved, flags, result, value) in [
         (r"a\n", "--create", "OK\n", "a"),
@@ -38,7 +38,7 @@ fn final_newline_follows_the_old_value() {
 
 #[test]
 fn failure_keeps_the_text() {
-    let cluster = Cluster::with("k=old");
+    let cluster = EmbeddedServer::with("k=old");
     cluster.exits(&edit(&cluster, ": > $1", "k"), 3, "the file is empty");
     for (then, flags, code, state) in [
         ("exit 1", "", 1, "k=old"),
@@ -55,7 +55,7 @@ fn failure_keeps_the_text() {
 
 #[test]
 fn values_that_an_editor_would_damage_are_refused() {
-    let cluster = Cluster::with_kubernetes();
+    let cluster = EmbeddedServer::with_kubernetes();
     let first = |prefix| format!("$(ekctl get /registry/{prefix} --prefix --keys-only --limit 1)");
     cluster.ok(r"printf 'a\377' | ekctl put binary; ekctl put secret k8s:enc:aescbc:v1:key:text");
     for (key, code, message) in [
@@ -73,7 +73,7 @@ fn values_that_an_editor_would_damage_are_refused() {
 
 #[test]
 fn json_must_stay_valid() {
-    let cluster = Cluster::with("port=80");
+    let cluster = EmbeddedServer::with("port=80");
     cluster.ok(r#"ekctl put k '{"a":{"b":1}}'"#);
     let lose_brace = r#"echo '{"a":{"b":2}' > $1"#;
     cluster.exits(&edit(&cluster, lose_brace, "k"), 3, "no longer valid JSON");

@@ -17,12 +17,13 @@ pub(super) fn shell(directory: &Path, endpoints: &str, script: &str) -> Command 
     command
 }
 
-pub(super) struct Cluster {
+/// A server in the test process, and a working directory for scripts.
+pub(super) struct EmbeddedServer {
     pub(super) server: Server,
     directory: TempDir,
 }
 
-impl Cluster {
+impl EmbeddedServer {
     /// Starts a server and puts each `key=value`. The first gets revision 2.
     pub(super) fn with(pairs: &str) -> Self {
         let directory = TempDir::new().unwrap();

@@ -4,12 +4,12 @@ use std::fs;
 
 use serde_json::{Value, json};
 
-use super::harness::Cluster;
+use super::harness::EmbeddedServer;
 use crate::support::fixtures::read_fixture;
 
 #[test]
 fn dry_run_names_the_keys() {
-    let cluster = Cluster::with("host=a port=81");
+    let cluster = EmbeddedServer::with("host=a port=81");
     let import = "echo '{host: a, mode: no, port: 80}' | ekctl import --overwrite --dry-run";
     assert_eq!(
         cluster.exits(import, 0, "+ mode\n~ port\n"),
@@ -29,7 +29,7 @@ fn recorded_output_of_etcdctl_is_loaded() {
         let pairs = reply["kvs"].as_array().unwrap().iter();
         pairs.map(|pair| json!([pair["key"], pair["value"]])).collect()
     };
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     cluster.ok("ekctl import --ignore-leases $FIXTURES/killed-3.7/get-all.json");
     let recorded = serde_json::from_slice(&read_fixture("killed-3.7/get-all.json")).unwrap();
     assert_eq!(pairs(cluster.json("ekctl get '' --prefix -w json")), pairs(recorded));
@@ -37,7 +37,7 @@ fn recorded_output_of_etcdctl_is_loaded() {
 
 #[test]
 fn output_of_get_keeps_bytes_and_existing_leases() {
-    let cluster = Cluster::with("a=green b=''");
+    let cluster = EmbeddedServer::with("a=green b=''");
     cluster.ok(r"printf '\0\377\n' | ekctl put c; ekctl put d x --ttl 1h");
     let get = "ekctl get '' --prefix";
     let before = cluster.ok(&format!("{get} --hex"));
@@ -53,7 +53,7 @@ fn output_of_get_keeps_bytes_and_existing_leases() {
 
 #[test]
 fn every_form_is_read_as_editors_save_it() {
-    let cluster = Cluster::with("a=1.10 b=no");
+    let cluster = EmbeddedServer::with("a=1.10 b=no");
     for text in [
         "# settings\na: 1.10\nb: no\n",
         "keys:\n  a: 1.10\n  b: no",
@@ -77,7 +77,7 @@ fn every_form_is_read_as_editors_save_it() {
 
 #[test]
 fn incomplete_or_foreign_input_writes_nothing() {
-    let cluster = Cluster::with("a1=x a2=y");
+    let cluster = EmbeddedServer::with("a1=x a2=y");
     for (producer, message) in [
         ("ekctl get a --prefix -w json --limit 1", "left out some keys"),
         ("ekctl get a --prefix -w json --keys-only", "--keys-only"),

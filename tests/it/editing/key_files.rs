@@ -2,11 +2,11 @@
 
 use std::fs;
 
-use super::harness::Cluster;
+use super::harness::EmbeddedServer;
 
 #[test]
 fn diff_and_revert_read_every_file_that_import_reads() {
-    let cluster = Cluster::with("/a/1=x /a/2=x /b=x");
+    let cluster = EmbeddedServer::with("/a/1=x /a/2=x /b=x");
     cluster.ok(r#"ekctl export --prefix /a/ > export; gzip -k export
         ekctl get /a/ --prefix -w json > range; ekctl get /a/ --prefix -w ndjson | tac > pairs
         printf '/a/2: x\n/a/1: x\n' > yaml; echo '{"/a/2": "x", "/a/1": "x"}' > json
@@ -28,7 +28,7 @@ fn diff_and_revert_read_every_file_that_import_reads() {
 
 #[test]
 fn doubtful_key_file_reverts_nothing() {
-    let cluster = Cluster::with("a1=x a2=x");
+    let cluster = EmbeddedServer::with("a1=x a2=x");
     cluster.ok("ekctl export | sed '$d' > cut; ekctl get a --prefix -w json --limit 1 > partial
         echo '{keys: {a1: x}, users: {u: {}}}' > seed; echo 'a1: x' > map");
     for (file, message) in [
@@ -46,7 +46,7 @@ fn doubtful_key_file_reverts_nothing() {
 
 #[test]
 fn revert_has_the_safeguards_of_prune() {
-    let cluster = Cluster::with("/app/a=1 /db/a=1");
+    let cluster = EmbeddedServer::with("/app/a=1 /db/a=1");
     cluster.ok("printf '/app/a: 1\\n/other: 1\\n' > a.yaml");
     let revert = "ekctl revert --prefix /app/ --from a.yaml";
     cluster.exits(&format!("{revert} --prefix /db/"), 1, "matches prefix \"/db/\"");
@@ -58,7 +58,7 @@ fn revert_has_the_safeguards_of_prune() {
 
 #[test]
 fn second_file_does_not_become_a_prefix() {
-    let cluster = Cluster::with("/app/a=1 /app/b=1");
+    let cluster = EmbeddedServer::with("/app/a=1 /app/b=1");
     cluster.ok("echo '/app/a: 1' > a.yaml; echo '/app/b: 1' > b.yaml");
     for command in [
         "import --prune /app/ a.yaml b.yaml --prefix",
@@ -72,7 +72,7 @@ fn second_file_does_not_become_a_prefix() {
 
 #[test]
 fn saved_error_message_is_not_read_as_a_backup() {
-    let cluster = Cluster::with("/a=1");
+    let cluster = EmbeddedServer::with("/a=1");
     cluster.ok(r#"echo '{"error":"AccessDenied"}' | tee backup.db db.json > download"#);
     for command in ["ekutl export", "ekutl get /a", "ekctl revert --prefix / --force --from"] {
         cluster.exits(&format!("{command} backup.db"), 1, "not a snapshot");
@@ -85,7 +85,7 @@ fn saved_error_message_is_not_read_as_a_backup() {
 
 #[test]
 fn export_does_not_vouch_for_the_output_of_get() {
-    let cluster = Cluster::with("a1=x a2=x");
+    let cluster = EmbeddedServer::with("a1=x a2=x");
     cluster.ok("ekctl get a --prefix -w json --limit 1 > partial; ekctl put leased x --ttl 600
         ekctl get '' --prefix -w ndjson > pairs");
     cluster.exits("ekutl export partial", 1, "may not be an exact copy");
@@ -95,7 +95,7 @@ fn export_does_not_vouch_for_the_output_of_get() {
 
 #[test]
 fn diff_reports_a_selection_without_keys() {
-    let cluster = Cluster::with("/same/a=1 /registry/example.com/widgets/shop/w=1");
+    let cluster = EmbeddedServer::with("/same/a=1 /registry/example.com/widgets/shop/w=1");
     cluster.ok("ekctl snapshot save a.db; ekctl export > a.ndjson");
     for diff in ["ekctl diff a.db", "ekutl diff a.db a.db", "ekutl diff a.ndjson a.db"] {
         for (selection, term) in [
@@ -114,7 +114,7 @@ fn diff_reports_a_selection_without_keys() {
 
 #[test]
 fn one_line_json_is_compared_by_field() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     cluster.ok(r#"ekctl put k '{"uri":"\/a,\"{","nodes":{},"weight":1.10}'
         ekctl put k '{"uri": "\/a,\"{", "nodes": {}, "weight": [2]}'"#);
     let expected = r#" {
@@ -136,7 +136,7 @@ fn one_line_json_is_compared_by_field() {
 
 #[test]
 fn invalid_json_is_not_read_as_yaml() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     for (text, message) in [
         ("{\n\"/port\":8080\n\"/host\":\"db\"\n}", "line 3: invalid JSON: expected `,` or `}`"),
         ("# note\n{ # note\n\"/a\":1\n\"/b\":2}", "line 4: invalid JSON"),
@@ -165,7 +165,7 @@ fn invalid_json_is_not_read_as_yaml() {
 
 #[test]
 fn seed_may_be_a_yaml_flow_map_that_starts_like_json() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     let values = "ekd run --seed file -- ekctl get / --prefix --print-value-only";
     for (text, expected) in [
         ("{\"/a\": yes}", "yes\n"),
@@ -189,7 +189,7 @@ fn seed_may_be_a_yaml_flow_map_that_starts_like_json() {
 
 #[test]
 fn format_is_detected_after_a_long_first_field() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     let long = "x".repeat(1_100_000);
     fs::write(cluster.path("record"), format!(r#"{{"value":"{long}","key":"/blob"}}"#)).unwrap();
     let keys = "ekctl get '' --prefix --keys-only";
@@ -202,7 +202,7 @@ fn format_is_detected_after_a_long_first_field() {
 /// Imports `start`, followed by a value that never ends.
 fn import_endless_value(start: &str) {
     let script = format!("(printf '{start}'; tr '\\0' a < /dev/zero) | ekctl import --dry-run");
-    Cluster::with("").exits(&script, 3, "a record exceeds 256 MiB");
+    EmbeddedServer::with("").exits(&script, 3, "a record exceeds 256 MiB");
 }
 
 #[test]
@@ -219,14 +219,14 @@ fn manual_endless_range_response_is_rejected() {
 #[test]
 #[ignore = "parses 10 million values, which is slow without optimization"]
 fn manual_node_count_is_limited() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     fs::write(cluster.path("file"), format!("a:\n{}", "- 0\n".repeat(10_000_000))).unwrap();
     cluster.exits("ekctl import file", 3, "more than 10 million names and values");
 }
 
 #[test]
 fn alias_expansion_is_limited() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     let aliases: String = (0..3000).map(|number| format!("k{number}: *big\n")).collect();
     fs::write(cluster.path("file"), format!("a: &big {}\n{aliases}", "x".repeat(100_000))).unwrap();
     cluster.exits("ekctl import file --dry-run", 3, "the aliases expand to more than 256 MiB");

@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use etcdkit::server::embedded::Fault;
 
-use super::harness::Cluster;
+use super::harness::EmbeddedServer;
 
 #[test]
 fn key_expires_after_its_ttl() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     assert_eq!(cluster.ok("ekctl put k v --ttl 1h30m"), "OK\n");
     let table = cluster.ok("ekctl lease list --details | awk 'NF > 1 {print $4, $8}'");
     assert_eq!(table, "TTL KEYS\n5400s 1\n");
@@ -20,7 +20,7 @@ fn key_expires_after_its_ttl() {
 
 #[test]
 fn lease_is_revoked_only_if_the_put_was_rejected() {
-    let cluster = Cluster::with("k=old");
+    let cluster = EmbeddedServer::with("k=old");
     for flags in ["0", "5M", "1500ms", "60 --lease 1", "60 --ignore-lease"] {
         cluster.exits(&format!("ekctl put k v --ttl {flags}"), 128, "");
     }

@@ -1,10 +1,10 @@
 //! Tests of the review of locks, elections and other keys on live leases.
 
-use super::harness::Cluster;
+use super::harness::EmbeddedServer;
 
 #[test]
 fn held_lock_is_skipped_by_every_command() {
-    let cluster = Cluster::with("/job/config=good");
+    let cluster = EmbeddedServer::with("/job/config=good");
     for command in [
         "ekctl revert --prefix /job/ --rev 2",
         "ekctl import --prune --prefix /job/ seed",
@@ -25,7 +25,7 @@ fn held_lock_is_skipped_by_every_command() {
 
 #[test]
 fn election_is_neither_ended_nor_restored() {
-    let cluster = Cluster::with("/e/config=x");
+    let cluster = EmbeddedServer::with("/e/config=x");
     cluster.ok("id=$(ekctl lease grant 3600 | cut -d' ' -f2); ekctl put /e/vote/$id me --lease $id
         ekctl export > elected");
     let end = "ekctl revert --prefix /e/ --rev 2";
@@ -42,7 +42,7 @@ fn election_is_neither_ended_nor_restored() {
 
 #[test]
 fn lock_of_an_export_is_restored_only_if_nobody_holds_it() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     cluster.ok("ekd run -- ekctl lock /mutex -- sh -c 'ekctl put /plain x --ttl 1h >&2; ekctl export' > old");
     let held = "ekd run -- ekctl lock /mutex -- sh -c 'ekctl import old; echo exit $?'";
     assert!(cluster.exits(held, 0, "as unsafe").ends_with("exit 7\n"));
@@ -55,7 +55,7 @@ fn lock_of_an_export_is_restored_only_if_nobody_holds_it() {
 
 #[test]
 fn leader_key_is_named_and_can_be_left_alone() {
-    let cluster = Cluster::with("/pg/config=good");
+    let cluster = EmbeddedServer::with("/pg/config=good");
     cluster.ok("ekctl put /pg/leader one --ttl 1h; ekctl export > old
         ekctl put /pg/leader two --ttl 1h; ekctl put /pg/config bad");
     let warning = "on a live lease, so a running client may depend on it\n  ~ /pg/leader\nhint: --skip-leased";
@@ -75,7 +75,7 @@ fn leader_key_is_named_and_can_be_left_alone() {
 
 #[test]
 fn copy_mentions_the_shared_lease() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     cluster.exits(
         "ekctl put a x --ttl 1h; ekctl cp a b",
         0,

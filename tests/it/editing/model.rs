@@ -274,16 +274,16 @@ fn no_write_is_lost() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE, and waits for three elections"]
 fn manual_no_write_is_lost_when_the_leader_is_killed() {
-    each_version(|site| {
-        site.launch(&[]);
+    each_version(|cluster| {
+        cluster.launch(&[]);
         let checks: [fn(&mut Trial<'_>); 3] =
             [|it| it.check_move(), |it| it.check_revert(), |it| it.check_edit()];
         for check in checks {
-            site.lead(0);
-            let endpoints = (0..3).map(|at| site.url(at)).collect();
-            check(&mut Trial::new(endpoints, 0, &mut |_| site.kill(0)));
-            site.start(0);
-            site.settle();
+            cluster.lead(0);
+            let endpoints = (0..3).map(|at| cluster.url(at)).collect();
+            check(&mut Trial::new(endpoints, 0, &mut |_| cluster.kill(0)));
+            cluster.start(0);
+            cluster.settle();
         }
     });
 }

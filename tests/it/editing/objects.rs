@@ -2,13 +2,13 @@
 
 use serde_json::{Value, json};
 
-use super::harness::Cluster;
+use super::harness::EmbeddedServer;
 
 pub(super) const CLAIM: &str = "persistentvolumeclaims/shop/data";
 const VOLUME: &str = "persistentvolumes/disk";
 
 /// Returns each change of a dry run as `CHANGE KEY RISK...`, with the last segment of the key.
-fn plan(cluster: &Cluster, command: &str) -> Vec<String> {
+fn plan(cluster: &EmbeddedServer, command: &str) -> Vec<String> {
     let report = cluster.json(&format!("{command} --dry-run -w json || [ $? = 7 ]"));
     let describe = |change: &Value| {
         let risks = change["risks"].as_array().into_iter().flatten();
@@ -23,12 +23,12 @@ fn revert(revision: i64) -> String {
     format!("ekctl revert --prefix /registry/ --rev {revision}")
 }
 
-pub(super) fn put_claim(cluster: &Cluster, metadata: Value) {
+pub(super) fn put_claim(cluster: &EmbeddedServer, metadata: Value) {
     let fields = json!({"metadata": metadata, "spec": {"volumeName": "disk"}});
     cluster.put_object(CLAIM, "PersistentVolumeClaim", fields);
 }
 
-pub(super) fn put_volume(cluster: &Cluster, claim: &str, policy: &str) {
+pub(super) fn put_volume(cluster: &EmbeddedServer, claim: &str, policy: &str) {
     let spec = json!({"claimRef": {"uid": claim}, "persistentVolumeReclaimPolicy": policy});
     cluster.put_object(
         VOLUME,
@@ -39,7 +39,7 @@ pub(super) fn put_volume(cluster: &Cluster, claim: &str, policy: &str) {
 
 #[test]
 fn no_command_deletes_a_real_claim_volume_or_namespace() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     let keys = "ekctl export --resource pvc,pv,ns | grep '\"type\":\"key\"'";
     let before = cluster
         .ok(&format!("ekutl export $FIXTURES/kubernetes/shop.db.gz | ekctl import >&2; {keys}"));
@@ -59,7 +59,7 @@ fn no_command_deletes_a_real_claim_volume_or_namespace() {
 
 #[test]
 fn claim_keeps_its_uid_but_can_get_an_older_value() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     put_claim(&cluster, json!({"uid": "first"}));
     cluster.ok("ekctl export > first");
     put_claim(&cluster, json!({"uid": "second"}));
@@ -84,7 +84,7 @@ fn claim_keeps_its_uid_but_can_get_an_older_value() {
 
 #[test]
 fn finalizers_are_found_in_json_and_cbor_under_any_root() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     let fields = json!({"metadata": {"uid": "a", "finalizers": ["example.com/bucket"]}});
     cluster.put_object("example.com/buckets/shop/json", "Bucket", fields);
     cluster.put_object(
@@ -107,7 +107,7 @@ fn finalizers_are_found_in_json_and_cbor_under_any_root() {
 
 #[test]
 fn owners_of_a_claim_are_protected() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     let owned = |uid: &str, owner: &str| json!({"uid": uid, "ownerReferences": [{"uid": owner}]});
     let put_set = |metadata| {
         cluster.put_object("statefulsets/shop/set", "StatefulSet", json!({"metadata": metadata}))
@@ -131,7 +131,7 @@ fn owners_of_a_claim_are_protected() {
 
 #[test]
 fn volume_is_not_released() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     put_claim(&cluster, json!({"uid": "first"}));
     put_volume(&cluster, "first", "Delete");
     put_volume(&cluster, "first", "Retain");
@@ -149,7 +149,7 @@ fn volume_is_not_released() {
 
 #[test]
 fn claim_is_not_restored_without_an_owner() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     let put_set = |metadata| {
         cluster.put_object("statefulsets/shop/set", "StatefulSet", json!({"metadata": metadata}))
     };
@@ -183,7 +183,7 @@ fn claim_is_not_restored_without_an_owner() {
 
 #[test]
 fn deleted_volume_is_not_restored_to_be_erased() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     cluster.put_object("namespaces/shop", "Namespace", json!({"metadata": {"uid": "ns"}}));
     put_claim(&cluster, json!({"uid": "first"}));
     put_volume(&cluster, "first", "Delete");
@@ -202,7 +202,7 @@ fn deleted_volume_is_not_restored_to_be_erased() {
 
 #[test]
 fn restore_into_an_empty_cluster_names_no_encryption_key() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     let import =
         "ekutl export $FIXTURES/kubernetes/snapshot.db.gz > all; grep -q 'k8s:enc\\|azhzOmVuYz' all
         ekctl import all 2>&1 >/dev/null";
@@ -215,7 +215,7 @@ fn restore_into_an_empty_cluster_names_no_encryption_key() {
 
 #[test]
 fn encrypted_objects_are_judged_by_resource_and_history() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     let put = |path: &str, text: &str| {
         cluster.ok(&format!("ekctl put /registry/{path} k8s:enc:kms:v1:vault:{text}"))
     };
@@ -247,7 +247,7 @@ fn encrypted_objects_are_judged_by_resource_and_history() {
 
 #[test]
 fn possible_owner_of_an_encrypted_claim_is_named() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     cluster.ok(&format!("ekctl put /registry/{CLAIM} k8s:enc:kms:v1:vault:x"));
     cluster.put_object("statefulsets/shop/set", "StatefulSet", json!({"metadata": {"uid": "set"}}));
     assert_eq!(plan(&cluster, &revert(2)), ["removed set unchecked"]);
@@ -255,7 +255,7 @@ fn possible_owner_of_an_encrypted_claim_is_named() {
 
 #[test]
 fn encryption_config_lets_the_review_read_objects() {
-    let cluster = Cluster::with_kubernetes();
+    let cluster = EmbeddedServer::with_kubernetes();
     let command = "ekctl revert --resource vaults --rev 1 --force";
     assert!(plan(&cluster, command).iter().any(|change| change.ends_with(" undecodable")));
     let command = format!("{command} --encryption-config $FIXTURES/kubernetes/encryption.yaml");
@@ -264,7 +264,7 @@ fn encryption_config_lets_the_review_read_objects() {
 
 #[test]
 fn value_under_a_retired_key_is_named() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     let secrets = |key: &str| {
         format!(
             "for n in $(seq 12); do echo /registry/secrets/shop/$n: k8s:enc:aescbc:v1:{key}:x; done"
@@ -287,7 +287,7 @@ fn value_under_a_retired_key_is_named() {
 
 #[test]
 fn restored_terminating_object_is_named() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     let metadata = json!({"uid": "a", "deletionTimestamp": "2030-01-01T00:00:00Z"});
     cluster.put_object("namespaces/shop", "Namespace", json!({"metadata": metadata}));
     cluster.ok("ekctl export > old");
@@ -303,7 +303,7 @@ fn restored_terminating_object_is_named() {
 
 #[test]
 fn dry_run_masks_the_values_of_secrets() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     for data in ["b2xk", "bmV3"] {
         cluster.put_object(
             "secrets/n/a",

@@ -6,13 +6,13 @@ use std::time::Duration;
 
 use serde_json::json;
 
-use super::harness::Cluster;
+use super::harness::EmbeddedServer;
 use super::objects::{CLAIM, put_claim, put_volume};
 use crate::cli::ctl::terminal::terminal;
 
 /// Waits for `prompt`, and types the result of `answer`. Returns the screen and the exit code.
 fn converse(
-    cluster: &Cluster,
+    cluster: &EmbeddedServer,
     script: &str,
     prompt: &str,
     answer: &dyn Fn() -> &'static str,
@@ -37,7 +37,7 @@ fn converse(
 #[test]
 fn prompt_names_the_context_the_range_and_the_keys() {
     let pairs = "/app/1=x /app/2=x /app/3=x /app/4=x /apple=x /apps=x";
-    let cluster = Cluster::with(pairs);
+    let cluster = EmbeddedServer::with(pairs);
     let endpoint = cluster.server.endpoint();
     cluster.ok(&format!("unset ETCDCTL_ENDPOINTS; ekctl context add prod --endpoints {endpoint}; ekctl context use prod"));
     for command in ["del /app", "mv /app /b", "cp /app /b", "revert /app --rev 1 --force"] {
@@ -59,7 +59,7 @@ fn changes_and_a_compaction_during_the_prompt_are_safe() {
         ("cp a b --overwrite", "a1=new a3=y a4=y a5=y a9=new b1=y b2=y b3=new b4=y b5=y"),
         ("revert a --rev 5", "a1=new a3=x a4=x a9=new b3=new"),
     ] {
-        let cluster = Cluster::with("a1=x a2=x a3=x a4=x");
+        let cluster = EmbeddedServer::with("a1=x a2=x a3=x a4=x");
         cluster.ok("echo '{a1: y, a2: y, a3: y, a4: y, a5: y}' | ekctl import --overwrite; ekctl put a6 y --ttl 1h");
         let interfere = || {
             cluster.server.advance_leases(Duration::from_secs(3600)).unwrap();
@@ -76,7 +76,7 @@ fn changes_and_a_compaction_during_the_prompt_are_safe() {
 
 #[test]
 fn revert_does_not_delete_a_key_that_changed_during_the_prompt() {
-    let cluster = Cluster::with("a1=x a2=x a3=x");
+    let cluster = EmbeddedServer::with("a1=x a2=x a3=x");
     let interfere = || {
         cluster.ok("ekctl put a2 new");
         "y\n"
@@ -87,7 +87,7 @@ fn revert_does_not_delete_a_key_that_changed_during_the_prompt() {
 
 #[test]
 fn summary_reflects_what_another_client_did_during_the_prompt() {
-    let cluster = Cluster::with("a1=x a2=x");
+    let cluster = EmbeddedServer::with("a1=x a2=x");
     let interfere = || {
         cluster.ok("ekctl mv a1 b1; ekctl put a3 y");
         "y\n"
@@ -102,7 +102,7 @@ fn summary_reflects_what_another_client_did_during_the_prompt() {
 
 #[test]
 fn put_and_txn_say_what_they_wait_for() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     assert_eq!(converse(&cluster, "ekctl put a", "Ctrl-D", &|| "x\n\x04").1, 0);
     assert_eq!(converse(&cluster, "ekctl txn", "an empty line", &|| "\nput b y\n\n\n").1, 0);
     assert_eq!(cluster.state(), "a=x\n b=y");
@@ -110,7 +110,7 @@ fn put_and_txn_say_what_they_wait_for() {
 
 #[test]
 fn prompt_starts_with_risks_and_deletions() {
-    let cluster = Cluster::with("/registry/configmaps/n/a=x");
+    let cluster = EmbeddedServer::with("/registry/configmaps/n/a=x");
     cluster.ok("ekctl export > old; ekctl put /registry/configmaps/n/a y; ekctl put /registry/z x --ttl 1h");
     for path in ["pods/n/a", "pods/n/b", "secrets/n/a"] {
         cluster.put_object(path, "Any", json!({}));
@@ -133,7 +133,7 @@ fn prompt_starts_with_risks_and_deletions() {
 
 #[test]
 fn piped_import_asks_about_a_retired_key() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     cluster.ok("ekctl put /registry/secrets/n/a k8s:enc:aescbc:v1:key2:x");
     let import =
         "echo '{first: x, /registry/secrets/n/b: \"k8s:enc:aescbc:v1:key1:x\"}' | ekctl import";
@@ -147,7 +147,7 @@ fn piped_import_asks_about_a_retired_key() {
 #[test]
 fn object_that_gets_a_finalizer_during_the_prompt_stays() {
     for command in ["revert --prefix / --from old", "import old --overwrite"] {
-        let cluster = Cluster::with("");
+        let cluster = EmbeddedServer::with("");
         let put = |metadata| cluster.put_object("pods/n/a", "Pod", json!({"metadata": metadata}));
         put(json!({"uid": "old"}));
         // The encrypted value makes `import` ask.
@@ -166,7 +166,7 @@ fn object_that_gets_a_finalizer_during_the_prompt_stays() {
 #[test]
 fn volume_is_skipped_if_its_claim_is_created_again_during_the_prompt() {
     for command in ["revert --prefix / --from old", "import old --overwrite"] {
-        let cluster = Cluster::with("");
+        let cluster = EmbeddedServer::with("");
         put_claim(&cluster, json!({"uid": "first"}));
         put_volume(&cluster, "first", "Delete");
         // The encrypted value makes `import` ask.
@@ -187,7 +187,7 @@ fn volume_is_skipped_if_its_claim_is_created_again_during_the_prompt() {
 
 #[test]
 fn diffs_hide_managed_fields_only_on_a_terminal() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     for version in ["one", "two"] {
         let fields = json!({"metadata": {"managedFields": [version]}, "spec": version});
         cluster.put_object("pods/n/a", "Pod", fields);

@@ -2,11 +2,11 @@
 
 use serde_json::json;
 
-use super::harness::Cluster;
+use super::harness::EmbeddedServer;
 
 #[test]
 fn prune_makes_the_selection_match_the_file() {
-    let cluster = Cluster::with("/a/changed=x /a/gone=x /a/same=x /ab=x");
+    let cluster = EmbeddedServer::with("/a/changed=x /a/gone=x /a/same=x /ab=x");
     cluster.ok("echo '{/a/same: x, /a/new: y, /a/changed: y, /other: y}' > file");
     let prune = "ekctl import --prune --prefix /a/ file";
     assert_eq!(
@@ -29,14 +29,14 @@ fn prune_makes_the_selection_match_the_file() {
 
 #[test]
 fn prune_grants_the_leases_of_an_export() {
-    let cluster = Cluster::with("b=x");
+    let cluster = EmbeddedServer::with("b=x");
     cluster.ok("ekd run -- sh -c 'ekctl put a x --ttl 1h >&2; ekctl export' | ekctl import --prune --prefix ''");
     assert_eq!(cluster.state(), "a=x*");
 }
 
 #[test]
 fn mistakes_delete_nothing() {
-    let cluster = Cluster::with("/a/1=x /a/2=x");
+    let cluster = EmbeddedServer::with("/a/1=x /a/2=x");
     for (producer, flags, code, message) in [
         ("echo /a/1: x", "--prune", 128, "--prune needs --prefix"),
         ("echo /a/1: x", "--prune --prefix", 128, "--prefix needs a value"),
@@ -55,7 +55,7 @@ fn mistakes_delete_nothing() {
 
 #[test]
 fn one_of_several_prefixes_is_emptied_only_with_force() {
-    let cluster = Cluster::with("/a/1=x /b/1=x");
+    let cluster = EmbeddedServer::with("/a/1=x /b/1=x");
     let prune = "ekctl import --prune --prefix /a/ --prefix /b/ file";
     cluster.exits(&format!("echo /a/1: y > file; {prune}"), 3, "would only delete");
     cluster.ok(&format!("{prune} --force; {prune}"));
@@ -64,13 +64,13 @@ fn one_of_several_prefixes_is_emptied_only_with_force() {
 
 #[test]
 fn file_after_a_bare_prefix_is_not_reported_as_ignored() {
-    let cluster = Cluster::with("/a/1=x");
+    let cluster = EmbeddedServer::with("/a/1=x");
     assert_eq!(cluster.ok("ekctl import /a/ seed --prefix --prune 2>&1 >/dev/null"), "");
 }
 
 #[test]
 fn dry_run_shows_why_a_key_conflicts() {
-    let cluster = Cluster::with("a=x");
+    let cluster = EmbeddedServer::with("a=x");
     let output = cluster.exits("echo a: y | ekctl import --dry-run --values", 7, "--overwrite");
     assert!(output.starts_with("! a (exists with another value or lease)\n-x\n+y\n"), "{output}");
 }

@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use super::harness::Cluster;
+use super::harness::EmbeddedServer;
 
 #[test]
 fn selection_returns_to_a_revision_or_a_backup() {
     for target in ["--rev 6", "--from old.db", "--from new.db.gz --rev 6"] {
-        let cluster = Cluster::with("a1=x a2=x a3=x b=x");
+        let cluster = EmbeddedServer::with("a1=x a2=x a3=x b=x");
         cluster.ok("ekctl put a5 x --ttl 1h; ekctl snapshot save old.db
             ekctl del a2; echo '{a1: y, a4: y, a5: x, b: y}' | ekctl import --overwrite
             ekctl snapshot save - | gzip > new.db.gz");
@@ -26,7 +26,7 @@ fn selection_returns_to_a_revision_or_a_backup() {
 
 #[test]
 fn key_of_an_ended_lease_is_restored_only_on_request() {
-    let cluster = Cluster::with("");
+    let cluster = EmbeddedServer::with("");
     cluster.ok("ekctl put lock old --ttl 1h");
     cluster.server.advance_leases(Duration::from_secs(3600)).unwrap();
     cluster.exits("ekctl put lock new; ekctl revert lock --rev 2", 0, "lock (its lease has ended)");
@@ -37,7 +37,7 @@ fn key_of_an_ended_lease_is_restored_only_on_request() {
 
 #[test]
 fn doubtful_target_writes_nothing() {
-    let cluster = Cluster::with("a=x b=x c=x");
+    let cluster = EmbeddedServer::with("a=x b=x c=x");
     cluster
         .ok("ekd run -- sh -c 'ekctl put a y; ekctl snapshot save other.db'; ekctl compaction 3");
     for (arguments, code, message) in [
@@ -60,7 +60,7 @@ fn doubtful_target_writes_nothing() {
 
 #[test]
 fn damaged_snapshot_writes_nothing() {
-    let cluster = Cluster::with("a=original b=x");
+    let cluster = EmbeddedServer::with("a=original b=x");
     cluster.ok("ekctl snapshot save - | LC_ALL=C sed s/original/0riginal/g > bad.db
         gzip -k bad.db; ekctl del a");
     for arguments in ["bad.db", "bad.db.gz", "bad.db --force"] {
@@ -76,7 +76,7 @@ fn damaged_snapshot_writes_nothing() {
 
 #[test]
 fn named_key_that_never_existed_is_reported() {
-    let cluster = Cluster::with("a=x");
+    let cluster = EmbeddedServer::with("a=x");
     let revert = "ekctl put a y; ekctl revert a typo --rev 2";
     cluster.exits(revert, 0, "warning: key typo does not exist, now or in revision 2\n");
     assert_eq!(cluster.state(), "a=x");
@@ -84,7 +84,7 @@ fn named_key_that_never_existed_is_reported() {
 
 #[test]
 fn backup_without_a_surviving_key_is_judged_by_history_or_members() {
-    let cluster = Cluster::with("a=x");
+    let cluster = EmbeddedServer::with("a=x");
     cluster.ok("ekd run --initial-cluster-token other -- sh -c 'ekctl put a y; ekctl snapshot save other.db'
         ekctl snapshot save own.db; ekctl del a");
     cluster.exits("ekctl revert a --from other.db", 1, "they disagree about a");
@@ -95,7 +95,7 @@ fn backup_without_a_surviving_key_is_judged_by_history_or_members() {
 
 #[test]
 fn second_run_keeps_what_was_written_after_the_first() {
-    let cluster = Cluster::with("a=x b=x c=x d=x");
+    let cluster = EmbeddedServer::with("a=x b=x c=x d=x");
     cluster.ok("ekctl snapshot save old.db; ekctl del '' --prefix");
     cluster.lose_reply("no-space");
     let revert = "ekctl revert --prefix '' --from old.db";

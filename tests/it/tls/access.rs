@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::Path;
 
-use super::setup::{EKCTL, EKD, IDENTITY, MUTUAL, Site, assert_rejected};
+use super::setup::{CertificateDir, EKCTL, EKD, IDENTITY, MUTUAL, assert_rejected};
 use crate::cli::ekd::ekd;
 use crate::support::etcd;
 
@@ -29,20 +29,20 @@ const LISTS: [(&str, &str); 6] = [
 
 fn check_admitted(program: &Path, cases: &[(&str, &str)]) {
     for (config, expected) in cases {
-        let site = Site::new();
-        site.install("revoked-der.crl", "crl");
-        let server = site.serve_config(program, config);
+        let certs = CertificateDir::new();
+        certs.install("revoked-der.crl", "crl");
+        let server = certs.serve_config(program, config);
         let mut admitted = vec!["leaf", "comma-cn", "no-cn", "wrong-name", "revoked"];
-        admitted.retain(|name| site.put(&server.endpoint, Some(name)).is_ok());
+        admitted.retain(|name| certs.put(&server.endpoint, Some(name)).is_ok());
         assert_eq!(admitted.join(" "), *expected, "{config}");
     }
 }
 
 fn check_certificate_without_common_name(program: &Path) {
-    let site = Site::new();
-    let server = site.serve_config(program, "");
+    let certs = CertificateDir::new();
+    let server = certs.serve_config(program, "");
     let run = |line: &str| {
-        let mut client = site.client(EKCTL.as_ref(), &server.endpoint, Some("no-cn"));
+        let mut client = certs.client(EKCTL.as_ref(), &server.endpoint, Some("no-cn"));
         let output = client.args(line.split(' ')).output().unwrap();
         output.status.success().then_some(()).ok_or(String::from_utf8(output.stderr).unwrap())
     };
@@ -82,19 +82,19 @@ fn etcd_admits_the_same_clients() {
 
 #[test]
 fn empty_hostname_list_admits_nobody() {
-    let site = Site::new();
+    let certs = CertificateDir::new();
     for flag in ["--client-cert-allowed-hostname=", "--client-cert-allowed-hostname=,"] {
-        let server = site.serve(&[MUTUAL, flag]);
-        assert_rejected(site.put(&server.endpoint, Some("leaf")), "certificate");
+        let server = certs.serve(&[MUTUAL, flag]);
+        assert_rejected(certs.put(&server.endpoint, Some("leaf")), "certificate");
     }
 }
 
 /// Starts `ekd` with flags and `ETCD_` variables, and expects it to fail with `message`.
 #[track_caller]
-fn assert_start_fails(site: &Site, settings: &str, message: &str) {
+fn assert_start_fails(certs: &CertificateDir, settings: &str, message: &str) {
     let (flags, variables): (Vec<_>, Vec<_>) =
         settings.split(' ').partition(|it| it.starts_with("--"));
-    let mut command = ekd(site.path());
+    let mut command = ekd(certs.path());
     command.envs(variables.iter().map(|variable| variable.split_once('=').unwrap()));
     let output =
         command.arg("run").args(IDENTITY).args(flags).args(["--", "true"]).output().unwrap();
@@ -104,8 +104,8 @@ fn assert_start_fails(site: &Site, settings: &str, message: &str) {
 
 #[test]
 fn list_in_a_flag_or_variable_is_never_ignored() {
-    let site = Site::new();
-    fs::write(site.path().join("f"), "name: a").unwrap();
+    let certs = CertificateDir::new();
+    fs::write(certs.path().join("f"), "name: a").unwrap();
     for (settings, message) in [
         ("--client-crl-file=crl", "requires --trusted-ca-file"),
         ("--client-cert-allowed-cn=a", "requires --trusted-ca-file"),
@@ -115,13 +115,13 @@ fn list_in_a_flag_or_variable_is_never_ignored() {
         ("ETCD_CLIENT_CERT_ALLOWED_HOSTNAME=''", "only literal quotes"),
         ("ETCD_CLIENT_CERT_ALLOWED_CN=a", "use --client-cert-allowed-cn"),
     ] {
-        assert_start_fails(&site, settings, message);
+        assert_start_fails(&certs, settings, message);
     }
 }
 
 #[test]
 fn list_in_a_config_file_is_never_ignored() {
-    let site = Site::new();
+    let certs = CertificateDir::new();
     for (config, message) in [
         ("client-transport-security: {crl-file: crl}", "did you mean client-crl-file"),
         ("client_transport_security: {allowed-cn: [a]}", "could admit unwanted clients"),
@@ -135,14 +135,14 @@ fn list_in_a_config_file_is_never_ignored() {
         ("client-crl-file: a\nClientTLSInfo: {CRLFile: b}", "conflicts with another key"),
         ("ClientTLSInfo: {CRLFile: a}\nClientTLSInfo: {AllowedCN: b}", "discards client-crl-file"),
     ] {
-        fs::write(site.path().join("f"), config).unwrap();
-        assert_start_fails(&site, "--config-file=f", message);
+        fs::write(certs.path().join("f"), config).unwrap();
+        assert_start_fails(&certs, "--config-file=f", message);
     }
 }
 
 #[test]
 fn ignored_list_that_rejects_no_further_client_is_accepted() {
-    let site = Site::new();
+    let certs = CertificateDir::new();
     for (config, variable) in [
         ("host-whitelist: a,b", "b, a"),
         ("host-whitelist: a", "a,b"),
@@ -150,8 +150,8 @@ fn ignored_list_that_rejects_no_further_client_is_accepted() {
         ("host_whitelist: '*'", ""),
         ("host-whitelist: '*'\nhost-whitelist: a", ""),
     ] {
-        fs::write(site.path().join("f"), config).unwrap();
-        let mut command = ekd(site.path());
+        fs::write(certs.path().join("f"), config).unwrap();
+        let mut command = ekd(certs.path());
         command.env("ETCD_HOST_WHITELIST", variable).args(["run", "--config-file=f", "--", "true"]);
         let output = command.output().unwrap();
         assert!(output.status.success(), "{config}: {output:?}");

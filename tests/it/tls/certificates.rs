@@ -1,6 +1,6 @@
 //! One table of certificates, checked in both roles by our verifier and by Go's.
 
-use super::setup::{EKCTL, MUTUAL, Site, put};
+use super::setup::{CertificateDir, EKCTL, MUTUAL, put};
 use crate::support::etcd;
 
 /// Valid for both servers and clients.
@@ -112,45 +112,45 @@ fn mismatch(name: &str, result: &Result<(), String>, reason: Option<&str>) -> Op
     }
 }
 
-fn check_client_certificates(site: &Site, endpoint: &str, skipped: &[&str]) {
+fn check_client_certificates(certs: &CertificateDir, endpoint: &str, skipped: &[&str]) {
     let wrong = cases().filter(|(name, _)| !skipped.contains(name)).filter_map(|(name, _)| {
         let valid = VALID.contains(&name) || CLIENT_ONLY.contains(&name);
-        mismatch(name, &site.put(endpoint, Some(name)), (!valid).then_some("certificate"))
+        mismatch(name, &certs.put(endpoint, Some(name)), (!valid).then_some("certificate"))
     });
     assert_eq!(wrong.collect::<Vec<_>>(), [""; 0]);
 }
 
 #[test]
 fn ekctl_verifies_server_certificates() {
-    let site = Site::new();
-    let server = site.serve(&[]);
+    let certs = CertificateDir::new();
+    let server = certs.serve(&[]);
     let wrong = cases().filter_map(|(name, reason)| {
-        site.present(name);
-        mismatch(name, &site.put(&server.endpoint, None), reason)
+        certs.present(name);
+        mismatch(name, &certs.put(&server.endpoint, None), reason)
     });
     assert_eq!(wrong.collect::<Vec<_>>(), [""; 0]);
-    site.present("v1");
-    let mut client = site.client(EKCTL.as_ref(), &server.endpoint, None);
+    certs.present("v1");
+    let mut client = certs.client(EKCTL.as_ref(), &server.endpoint, None);
     put(client.arg("--insecure-skip-tls-verify")).unwrap();
 }
 
 #[test]
 fn ekd_verifies_client_certificates() {
-    let site = Site::new();
+    let certs = CertificateDir::new();
     for version in ["--tls-max-version=TLS1.2", "--tls-min-version=TLS1.3"] {
-        check_client_certificates(&site, &site.serve(&[MUTUAL, version]).endpoint, &[]);
+        check_client_certificates(&certs, &certs.serve(&[MUTUAL, version]).endpoint, &[]);
     }
 }
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn etcdctl_connects_with_mutual_tls() {
-    let site = Site::new();
-    let server = site.serve(&[MUTUAL]);
+    let certs = CertificateDir::new();
+    let server = certs.serve(&[MUTUAL]);
     for version in ["3.4", "3.5.1", "3.6.14", "3.7.1"] {
         let Some(etcdctl) = etcd::optional(version, "etcdctl") else { continue };
         for name in ["leaf", "v1", "p521", "rsa4224"] {
-            let result = put(&mut site.client(&etcdctl, &server.endpoint, Some(name)));
+            let result = put(&mut certs.client(&etcdctl, &server.endpoint, Some(name)));
             assert_eq!(result, Ok(()), "{version} {name}");
         }
     }
@@ -160,11 +160,11 @@ fn etcdctl_connects_with_mutual_tls() {
 #[test]
 #[ignore = "needs etcd 3.7 in ETCDKIT_LIVE"]
 fn manual_etcdctl_agrees_on_server_certificates() {
-    let (site, etcdctl) = (Site::new(), etcd::binary("3.7.1", "etcdctl"));
-    let server = site.serve(&[]);
+    let (certs, etcdctl) = (CertificateDir::new(), etcd::binary("3.7.1", "etcdctl"));
+    let server = certs.serve(&[]);
     let wrong = cases().filter_map(|(name, reason)| {
-        site.present(name);
-        let mut client = site.client(&etcdctl, &server.endpoint, None);
+        certs.present(name);
+        let mut client = certs.client(&etcdctl, &server.endpoint, None);
         if reason.is_some() {
             // etcdctl retries a failed handshake until it times out.
             client.args(["--dial-timeout=1s", "--command-timeout=1s"]);
@@ -178,12 +178,12 @@ fn manual_etcdctl_agrees_on_server_certificates() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn etcd_agrees_on_client_certificates() {
     for (version, etcd) in etcd::servers(&["3.7.1", "3.5.1", "3.4"]) {
-        let site = Site::new();
-        let (real, ours) = (site.serve_config(&etcd, ""), site.serve(&[MUTUAL]));
+        let certs = CertificateDir::new();
+        let (real, ours) = (certs.serve_config(&etcd, ""), certs.serve(&[MUTUAL]));
         let skipped = if version == "3.7.1" { &[][..] } else { &NEWER_GO_RULES };
-        check_client_certificates(&site, &real.endpoint, skipped);
+        check_client_certificates(&certs, &real.endpoint, skipped);
         for (name, accepted) in DIFFERENCES {
-            let results = [&real, &ours].map(|it| site.put(&it.endpoint, Some(name)).is_ok());
+            let results = [&real, &ours].map(|it| certs.put(&it.endpoint, Some(name)).is_ok());
             assert_eq!(results, [accepted, !accepted], "{version} {name}");
         }
     }

@@ -3,18 +3,18 @@
 use etcdkit::client::{Client, Config};
 use etcdkit::pb::etcdserverpb::PutRequest;
 
-use super::setup::{EKCTL, MUTUAL, Site, assert_rejected, put};
+use super::setup::{CertificateDir, EKCTL, MUTUAL, assert_rejected, put};
 use crate::cli::ekd::{start_ekd, within};
 use crate::support::process::Server;
 
 #[test]
 fn first_tls_endpoint_rules_out_plaintext() {
-    let site = Site::new();
-    let (plain, secure) = (start_ekd(site.path(), &["--ephemeral"]), site.serve(&[]));
+    let certs = CertificateDir::new();
+    let (plain, secure) = (start_ekd(certs.path(), &["--ephemeral"]), certs.serve(&[]));
     for scheme in ["", "http://"] {
         let put_through = |server: &Server| {
             let address = server.endpoint.split_once("://").unwrap().1;
-            let mut client = within(site.path(), EKCTL.as_ref());
+            let mut client = within(certs.path(), EKCTL.as_ref());
             client.arg(format!("--endpoints=unixs://missing.sock,{scheme}{address}"));
             client.args(["--dial-timeout=30s", "--command-timeout=30s"]);
             put(client.env("SSL_CERT_FILE", "ca.crt"))
@@ -43,9 +43,9 @@ async fn library_endpoint_without_a_scheme_follows_the_first() {
 
 #[test]
 fn files_can_be_pipes() {
-    let site = Site::new();
-    let server = site.serve(&[MUTUAL]);
-    std::os::unix::fs::symlink(EKCTL, site.path().join("etcdctl")).unwrap();
+    let certs = CertificateDir::new();
+    let server = certs.serve(&[MUTUAL]);
+    std::os::unix::fs::symlink(EKCTL, certs.path().join("etcdctl")).unwrap();
     for program in [EKCTL, "./etcdctl"] {
         // The second command creates several clients.
         for command in ["put k v", "endpoint status --cluster"] {
@@ -53,7 +53,7 @@ fn files_can_be_pipes() {
                 "\"$0\" --endpoints \"$1\" --dial-timeout=30s --command-timeout=30s \
                  --cacert <(cat ca.crt) --cert <(cat server.crt) --key <(cat server.key) {command}"
             );
-            let mut shell = within(site.path(), "bash".as_ref());
+            let mut shell = within(certs.path(), "bash".as_ref());
             let output = shell.args(["-c", &script, program, &server.endpoint]).output().unwrap();
             assert!(output.status.success(), "{program} {command}: {output:?}");
         }

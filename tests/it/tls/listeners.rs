@@ -13,7 +13,7 @@ use tokio_rustls::rustls::sign::{CertifiedKey, SingleCertAndKey};
 use tokio_rustls::rustls::version::{TLS12, TLS13};
 use tokio_rustls::rustls::{self, CipherSuite, SupportedProtocolVersion};
 
-use super::setup::{EKCTL, IDENTITY, MUTUAL, Site, assert_rejected, fixture};
+use super::setup::{CertificateDir, EKCTL, IDENTITY, MUTUAL, assert_rejected, fixture};
 use crate::cli::ekd::{ekd, rejected};
 use crate::support::process::Server;
 
@@ -50,9 +50,9 @@ fn leaf_key() -> PrivateKeyDer<'static> {
 
 #[test]
 fn client_needs_a_certificate_and_its_key() {
-    let site = Site::new();
-    let server = site.serve(&[MUTUAL]);
-    assert_rejected(site.put(&server.endpoint, None), "--cert and --key");
+    let certs = CertificateDir::new();
+    let server = certs.serve(&[MUTUAL]);
+    assert_rejected(certs.put(&server.endpoint, None), "--cert and --key");
     for version in [&TLS12, &TLS13] {
         let other = rcgen::KeyPair::generate().unwrap().serialize_der();
         health(&server, version, other.try_into().unwrap()).unwrap_err();
@@ -63,8 +63,8 @@ fn client_needs_a_certificate_and_its_key() {
 /// rustls has no setting that accepts such a name.
 #[test]
 fn invalid_server_name_is_named_in_the_log() {
-    let site = Site::new();
-    let mut server = site.serve(&[]);
+    let certs = CertificateDir::new();
+    let mut server = certs.serve(&[]);
     let provider = rustls::crypto::ring::default_provider();
     let config = rustls::ClientConfig::builder_with_provider(provider.into())
         .with_safe_default_protocol_versions()
@@ -85,12 +85,12 @@ fn invalid_server_name_is_named_in_the_log() {
 
 #[test]
 fn versions_and_cipher_suites_are_enforced() {
-    let site = Site::new();
-    let server = site.serve(&["--tls-min-version=TLS1.3"]);
+    let certs = CertificateDir::new();
+    let server = certs.serve(&["--tls-min-version=TLS1.3"]);
     health(&server, &TLS13, leaf_key()).unwrap();
     health(&server, &TLS12, leaf_key()).unwrap_err();
     let suites = "--cipher-suites=TLS_RSA_WITH_RC4_128_SHA,TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305";
-    let server = site.serve(&["--tls-max-version=TLS1.2", suites]);
+    let server = certs.serve(&["--tls-max-version=TLS1.2", suites]);
     health(&server, &TLS13, leaf_key()).unwrap_err();
     let suite = health(&server, &TLS12, leaf_key()).unwrap();
     assert_eq!(suite, CipherSuite::TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256);
@@ -100,41 +100,41 @@ fn versions_and_cipher_suites_are_enforced() {
 
 #[test]
 fn revocation_applies_without_a_restart_and_fails_closed() {
-    let site = Site::new();
-    site.install("empty-pem.crl", "crl");
-    let server = site.serve(&[MUTUAL, "--client-crl-file=crl"]);
-    let put = |name| site.put(&server.endpoint, Some(name));
+    let certs = CertificateDir::new();
+    certs.install("empty-pem.crl", "crl");
+    let server = certs.serve(&[MUTUAL, "--client-crl-file=crl"]);
+    let put = |name| certs.put(&server.endpoint, Some(name));
     put("revoked").unwrap();
     put("intermediate").unwrap();
-    site.install("revoked-der.crl", "crl");
+    certs.install("revoked-der.crl", "crl");
     assert_rejected(put("revoked"), "certificate");
     assert_rejected(put("intermediate"), "certificate");
     put("leaf").unwrap();
-    fs::write(site.path().join("crl"), "").unwrap();
+    fs::write(certs.path().join("crl"), "").unwrap();
     assert_rejected(put("leaf"), "certificate");
 }
 
 #[test]
 fn client_names_can_be_restricted() {
-    let site = Site::new();
+    let certs = CertificateDir::new();
     for flag in ["--client-cert-allowed-hostname=x,a.etcd", "--client-cert-allowed-cn=x,leaf"] {
-        let server = site.serve(&[MUTUAL, flag]);
-        site.put(&server.endpoint, Some("leaf")).unwrap();
-        assert_rejected(site.put(&server.endpoint, Some("wrong-name")), "certificate");
+        let server = certs.serve(&[MUTUAL, flag]);
+        certs.put(&server.endpoint, Some("leaf")).unwrap();
+        assert_rejected(certs.put(&server.endpoint, Some("wrong-name")), "certificate");
     }
 }
 
 #[test]
 fn rotation_keeps_serving_until_the_new_files_are_valid() {
-    let site = Site::new();
-    let server = site.serve(&[MUTUAL]);
-    let put = |name| site.put(&server.endpoint, Some(name));
-    site.install("p521.crt", "server.crt");
+    let certs = CertificateDir::new();
+    let server = certs.serve(&[MUTUAL]);
+    let put = |name| certs.put(&server.endpoint, Some(name));
+    certs.install("p521.crt", "server.crt");
     put("leaf").unwrap();
     assert_rejected(put("wrong-ca"), "certificate");
     // The new CA bundle is saved as Notepad would.
     let bundle = fs::read_to_string(fixture("wrong-ca.crt")).unwrap().replace('\n', "\r\n");
-    fs::write(site.path().join("ca.crt"), format!("\u{feff}{bundle}")).unwrap();
+    fs::write(certs.path().join("ca.crt"), format!("\u{feff}{bundle}")).unwrap();
     put("wrong-ca").unwrap();
     assert_rejected(put("leaf"), "certificate");
     let log = server.stop_with(Signal::TERM);
@@ -143,13 +143,13 @@ fn rotation_keeps_serving_until_the_new_files_are_valid() {
 
 #[test]
 fn tls_plaintext_and_unix_listeners_run_together() {
-    let site = Site::new();
+    let certs = CertificateDir::new();
     let listen = "--listen-client-urls=https://127.0.0.1:0,http://127.0.0.1:0,unixs://a.etcd:0";
-    let server = site.serve(&[listen, "--advertise-client-urls=https://a.etcd:1"]);
+    let server = certs.serve(&[listen, "--advertise-client-urls=https://a.etcd:1"]);
     for endpoint in
         [server.endpoint.as_str(), &server.endpoint.replace("https", "http"), "unixs://a.etcd:0"]
     {
-        assert_eq!(site.put(endpoint, None), Ok(()), "{endpoint}");
+        assert_eq!(certs.put(endpoint, None), Ok(()), "{endpoint}");
     }
     let log = server.stop_with(Signal::TERM);
     assert_eq!(log.matches("serving client traffic securely").count(), 2, "{log}");
@@ -158,10 +158,10 @@ fn tls_plaintext_and_unix_listeners_run_together() {
 
 #[test]
 fn common_name_is_the_user_only_with_client_cert_auth() {
-    let site = Site::new();
+    let certs = CertificateDir::new();
     for enabled in [true, false] {
         let flag = format!("--client-cert-auth={enabled}");
-        let server = site.serve(&[MUTUAL, &flag, "--bcrypt-cost=4"]);
+        let server = certs.serve(&[MUTUAL, &flag, "--bcrypt-cost=4"]);
         for line in [
             "user add root:secret",
             "user add v1 --no-password",
@@ -170,41 +170,41 @@ fn common_name_is_the_user_only_with_client_cert_auth() {
             "user grant-role v1 root",
             "auth enable",
         ] {
-            let mut client = site.client(EKCTL.as_ref(), &server.endpoint, Some("leaf"));
+            let mut client = certs.client(EKCTL.as_ref(), &server.endpoint, Some("leaf"));
             let output = client.args(line.split(' ')).output().unwrap();
             assert!(output.status.success(), "{line}: {output:?}");
         }
-        assert_eq!(site.put(&server.endpoint, Some("v1")).is_ok(), enabled);
+        assert_eq!(certs.put(&server.endpoint, Some("v1")).is_ok(), enabled);
         let reason = if enabled { "permission denied" } else { "user name is empty" };
-        assert_rejected(site.put(&server.endpoint, Some("leaf")), reason);
+        assert_rejected(certs.put(&server.endpoint, Some("leaf")), reason);
     }
 }
 
 #[test]
 fn auto_tls_certificate_is_reused_until_it_expires() {
-    let site = Site::new();
+    let certs = CertificateDir::new();
     let run = || {
         let args = ["run", "--auto-tls", "--data-dir=d", "--", EKCTL, "member", "list"];
-        let output = ekd(site.path()).args(args).output().unwrap();
+        let output = ekd(certs.path()).args(args).output().unwrap();
         assert!(
             String::from_utf8_lossy(&output.stdout).contains("https://127.0.0.1:"),
             "{output:?}"
         );
-        fs::read(site.path().join("d/fixtures/client/cert.pem")).unwrap()
+        fs::read(certs.path().join("d/fixtures/client/cert.pem")).unwrap()
     };
     let first = run();
     assert_eq!(run(), first);
-    let key = fs::metadata(site.path().join("d/fixtures/client/key.pem")).unwrap();
+    let key = fs::metadata(certs.path().join("d/fixtures/client/key.pem")).unwrap();
     assert_eq!(key.permissions().mode() & 0o777, 0o600);
-    site.install("expired.crt", "d/fixtures/client/cert.pem");
+    certs.install("expired.crt", "d/fixtures/client/cert.pem");
     assert_ne!(run(), first);
 }
 
 #[test]
 fn unusable_files_stop_the_start_before_data_is_created() {
-    let site = Site::new();
-    site.install("p521.key", "other.key");
-    fs::write(site.path().join("locked.key"), "-----BEGIN ENCRYPTED PRIVATE KEY-----\n").unwrap();
+    let certs = CertificateDir::new();
+    certs.install("p521.key", "other.key");
+    fs::write(certs.path().join("locked.key"), "-----BEGIN ENCRYPTED PRIVATE KEY-----\n").unwrap();
     for (flags, message) in [
         ("--cert-file=missing", "missing: no such file or directory"),
         ("--cert-file=server.key", "server.key: no certificate in PEM form"),
@@ -219,8 +219,8 @@ fn unusable_files_stop_the_start_before_data_is_created() {
     ] {
         let args: Vec<_> =
             IDENTITY.into_iter().chain(["--port=0"]).chain(flags.split(' ')).collect();
-        let log = rejected(site.path(), &args, 1);
+        let log = rejected(certs.path(), &args, 1);
         assert!(log.contains(message), "{log}");
     }
-    assert!(!site.path().join("default.etcd").exists());
+    assert!(!certs.path().join("default.etcd").exists());
 }

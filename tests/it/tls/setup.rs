@@ -23,14 +23,14 @@ fn key_of(name: &str) -> String {
 }
 
 /// A directory with the server's files: `server.crt`, `server.key` and `ca.crt`.
-pub(super) struct Site(TempDir);
+pub(super) struct CertificateDir(TempDir);
 
-impl Site {
+impl CertificateDir {
     pub(super) fn new() -> Self {
-        let site = Self(tempfile::tempdir().unwrap());
-        site.install("roots.crt", "ca.crt");
-        site.present("leaf");
-        site
+        let certs = Self(tempfile::tempdir().unwrap());
+        certs.install("roots.crt", "ca.crt");
+        certs.present("leaf");
+        certs
     }
 
     pub(super) fn path(&self) -> &Path {

@@ -9,7 +9,7 @@ use std::process::Stdio;
 use rustix::process::Signal;
 use tar::EntryType;
 
-use super::sandbox::{FIRST_SEGMENT, SNAPSHOT, Sandbox};
+use super::sandbox::{FIRST_SEGMENT, OfflineSandbox, SNAPSHOT};
 use crate::support::fixtures::{fixture, read_fixture};
 use crate::support::process::send_signal;
 use crate::support::sandbox::Outcome;
@@ -105,11 +105,11 @@ fn member_at(prefix: &str) -> Files {
 }
 
 fn assert_same_results(fixture: &str, commands: &[&str], packagings: &[(&str, Vec<u8>)]) {
-    let plain = Sandbox::with_input(fixture);
+    let plain = OfflineSandbox::with_input(fixture);
     let expected: Vec<_> = commands.iter().map(|line| plain.succeeds(line)).collect();
     let hash = plain.succeeds("ekutl hashkv input").stdout;
     for (packaging, bytes) in packagings {
-        let packed = Sandbox::new();
+        let packed = OfflineSandbox::new();
         packed.write("input", bytes);
         for (line, expected) in commands.iter().zip(&expected) {
             assert_eq!(&packed.run(line), expected, "{packaging}: {line}");
@@ -168,7 +168,7 @@ fn pax_sparse_segment_is_expanded() {
 
 #[test]
 fn several_candidates_are_listed_and_can_be_chosen() {
-    let sandbox = Sandbox::new();
+    let sandbox = OfflineSandbox::new();
     let inner = tar(&[snapshot_at("monday.db"), member_at("node/member/")].concat());
     for (prefix, bytes) in
         [("", inner.clone()), ("all.tar/", zip(&vec![("all.tar".into(), inner)]))]
@@ -219,7 +219,7 @@ fn bad_input_is_named_and_leaves_nothing_behind() {
         (b"SQLite format 3\0\x10\0".to_vec(), "is a SQLite database"),
         (big_endian, "is a big-endian database"),
     ];
-    let sandbox = Sandbox::new();
+    let sandbox = OfflineSandbox::new();
     for (content, message) in cases {
         sandbox.write("input", content);
         for tool in ["ekutl snapshot restore --data-dir new", "ek-dump-db hash", "ek-dump-logs"] {
@@ -233,7 +233,7 @@ fn bad_input_is_named_and_leaves_nothing_behind() {
 
 #[test]
 fn limits_are_enforced_and_adjustable() {
-    let sandbox = Sandbox::new();
+    let sandbox = OfflineSandbox::new();
     let files = snapshot_at("a.db");
     for (content, flag, too_low, enough) in [
         (gzip(&files[1].1), "--max-unpacked-size", "40991", "40992"),
@@ -251,7 +251,7 @@ fn limits_are_enforced_and_adjustable() {
 /// Reports wrap lines at a space, and escape `&` in JSON. Neither may hide a temporary path.
 #[test]
 fn reports_of_damage_contain_no_temporary_path() {
-    let sandbox = Sandbox::new();
+    let sandbox = OfflineSandbox::new();
     let temporary = sandbox.path("tmp/a & b");
     fs::create_dir(&temporary).unwrap();
     for damaged in ["/db", ".snap", ".wal"] {
@@ -283,7 +283,7 @@ fn reports_of_damage_contain_no_temporary_path() {
 
 #[test]
 fn temporary_files_are_private_sparse_and_removed_on_a_signal() {
-    let sandbox = Sandbox::new();
+    let sandbox = OfflineSandbox::new();
     let mut child = sandbox.command("ekutl hashkv -").stdin(Stdio::piped()).spawn().unwrap();
     let mut stdin = child.stdin.take().unwrap();
     // This exceeds every buffer, so the child has written the first file when the call returns.
@@ -301,7 +301,7 @@ fn temporary_files_are_private_sparse_and_removed_on_a_signal() {
 
 #[test]
 fn compatibility_mode_does_not_unpack() {
-    let sandbox = Sandbox::new();
+    let sandbox = OfflineSandbox::new();
     sandbox.write("input", tar(&snapshot_at("a.db")));
     sandbox.fails("etcdutl snapshot restore input", 1, "snapshot missing hash");
 }

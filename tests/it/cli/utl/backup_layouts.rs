@@ -1,11 +1,11 @@
 //! Backups as OpenShift, kOps and Gardener store them.
 
-use super::sandbox::{SNAPSHOT, Sandbox};
+use super::sandbox::{OfflineSandbox, SNAPSHOT};
 use crate::support::shell::bash;
 
 /// Runs `script` next to a snapshot at revision 703, named `input`.
-fn prepare(script: &str) -> Sandbox {
-    let sandbox = Sandbox::with_input(SNAPSHOT);
+fn prepare(script: &str) -> OfflineSandbox {
+    let sandbox = OfflineSandbox::with_input(SNAPSHOT);
     bash(&sandbox.path(""), script);
     sandbox
 }

@@ -5,7 +5,7 @@ use std::fs;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::os::unix::process::CommandExt as _;
 
-use super::sandbox::Sandbox;
+use super::sandbox::OfflineSandbox;
 use crate::support::fixtures::fixture;
 use crate::support::sandbox::{self, Outcome};
 
@@ -14,7 +14,7 @@ const SNAP: &str = "0000000000000002-00000000000002ca.snap";
 
 #[test]
 fn members_reads_the_ids_from_a_damaged_wal() {
-    let work = Sandbox::with_data("data-3.6");
+    let work = OfflineSandbox::with_data("data-3.6");
     let segment = format!("data/member/wal/{SEGMENT}");
     let whole = work.run("ekutl members data");
     assert_eq!(whole.code, 0, "{whole:?}");
@@ -47,13 +47,13 @@ fn members_reads_the_ids_from_a_damaged_wal() {
     assert_eq!(writer(&work.run("ekutl members data -w json")), (unknown.clone(), unknown));
 
     // A directory without a `.snap` file is healthy.
-    let work = Sandbox::with_data("killed-3.7");
+    let work = OfflineSandbox::with_data("killed-3.7");
     assert_eq!(work.run("ekutl members data").code, 0);
 }
 
 #[test]
 fn directory_readers_warn_about_entries_beyond_the_database() {
-    let work = Sandbox::with_data("killed-3.7");
+    let work = OfflineSandbox::with_data("killed-3.7");
     let beyond = |outcome: &Outcome| outcome.stderr.contains("entries beyond the database");
     for command in ["hashkv", "snapshot status", "get k"] {
         let outcome = work.run(&format!("ekutl {command} data"));
@@ -67,7 +67,7 @@ fn directory_readers_warn_about_entries_beyond_the_database() {
             assert_eq!((original.stdout, original.stderr), (ours.stdout, String::new()));
         }
     }
-    let work = Sandbox::with_data("data-3.7");
+    let work = OfflineSandbox::with_data("data-3.7");
     for command in ["hashkv", "snapshot status", "get k"] {
         assert_eq!(work.run(&format!("ekutl {command} data")).stderr, "", "{command}");
     }
@@ -109,7 +109,7 @@ fn directory_readers_warn_about_entries_beyond_the_database() {
 #[test]
 fn renamed_database_verifies_without_a_hash() {
     for name in ["data-3.5", "data-3.6", "data-3.7"] {
-        let work = Sandbox::with_data(name);
+        let work = OfflineSandbox::with_data(name);
         fs::copy(work.path("data/member/snap/db"), work.path("x.db")).unwrap();
         let outcome = work.run("ekutl verify x.db");
         assert_eq!((outcome.code, outcome.stderr.as_str()), (0, ""), "{name}: {outcome:?}");
@@ -126,7 +126,7 @@ fn renamed_database_verifies_without_a_hash() {
 
 #[test]
 fn snapshot_without_its_hash_is_distinguished_from_a_database() {
-    let work = Sandbox::new();
+    let work = OfflineSandbox::new();
     let whole = fs::read(fixture("bolt/compacted-3.6.14.snapshot.db")).unwrap();
     for (left, message) in [
         (whole.len() - 32, "found none: the file ends with its last page"),
@@ -145,7 +145,7 @@ fn snapshot_without_its_hash_is_distinguished_from_a_database() {
 
 #[test]
 fn single_segment_or_snap_file_can_be_verified() {
-    let work = Sandbox::with_data("data-3.6");
+    let work = OfflineSandbox::with_data("data-3.6");
     let files = [
         (format!("data/member/wal/{SEGMENT}"), "copied-log", "wal", 3000),
         (format!("data/member/snap/{SNAP}"), "copied-snap", "snap", 3000),
@@ -175,7 +175,7 @@ fn single_segment_or_snap_file_can_be_verified() {
 
 #[test]
 fn database_commands_name_the_actual_file_type() {
-    let work = Sandbox::with_data("data-3.6");
+    let work = OfflineSandbox::with_data("data-3.6");
     let (segment, snap) =
         (format!("data/member/wal/{SEGMENT}"), format!("data/member/snap/{SNAP}"));
     for command in [
@@ -214,7 +214,7 @@ fn database_commands_name_the_actual_file_type() {
 
 #[test]
 fn directory_commands_describe_what_they_found() {
-    let work = Sandbox::with_data("data-3.6");
+    let work = OfflineSandbox::with_data("data-3.6");
     fs::write(work.path("file"), "hello\n").unwrap();
     fs::create_dir(work.path("empty")).unwrap();
     symlink("loop", work.path("loop")).unwrap();
@@ -263,7 +263,7 @@ fn directory_commands_describe_what_they_found() {
 /// Runs a command as an unprivileged user, because root ignores permissions. Returns `None` if the
 /// user cannot be changed.
 #[expect(clippy::print_stderr, reason = "reports a skipped check")]
-fn as_nobody(work: &Sandbox, line: &str) -> Option<Outcome> {
+fn as_nobody(work: &OfflineSandbox, line: &str) -> Option<Outcome> {
     let (tool, args) = line.split_once(' ').unwrap();
     let copy = work.path(tool);
     if !copy.exists() {
@@ -286,7 +286,7 @@ fn as_nobody(work: &Sandbox, line: &str) -> Option<Outcome> {
 
 #[test]
 fn unreadable_directory_reports_permission_denied() {
-    let work = Sandbox::with_data("data-3.6");
+    let work = OfflineSandbox::with_data("data-3.6");
     fs::set_permissions(work.path(""), fs::Permissions::from_mode(0o755)).unwrap();
     for (closed, named) in [("data", "data/member"), ("data/member", "data/member/snap")] {
         let mode = |mode| {
@@ -314,8 +314,8 @@ fn unreadable_directory_reports_permission_denied() {
 
 #[test]
 fn counts_of_damaged_files_are_marked_as_partial() {
-    let work = Sandbox::with_data("data-3.6");
-    let verify = |work: &Sandbox, path: &str| {
+    let work = OfflineSandbox::with_data("data-3.6");
+    let verify = |work: &OfflineSandbox, path: &str| {
         let text = work.run(&format!("ekutl verify {path}"));
         let json = work.run(&format!("ekutl verify {path} -w json"));
         (text.stdout, serde_json::from_str::<serde_json::Value>(&json.stdout).unwrap())
@@ -361,7 +361,7 @@ fn counts_of_damaged_files_are_marked_as_partial() {
 
 #[test]
 fn version_flag_depends_on_the_program_name() {
-    let work = Sandbox::new();
+    let work = OfflineSandbox::new();
     for tool in ["ekutl", "ekctl", "ek-dump-db", "ek-dump-logs", "ekd"] {
         let outcome = work.run(&format!("{tool} --version"));
         assert_eq!((outcome.code, outcome.stderr.as_str()), (0, ""), "{tool}");
@@ -386,7 +386,7 @@ fn version_flag_depends_on_the_program_name() {
 #[cfg(target_os = "linux")]
 #[test]
 fn full_disk_on_stdout_fails_every_tool() {
-    let work = Sandbox::new();
+    let work = OfflineSandbox::new();
     for line in [
         "ekutl --help",
         "ekutl version",
@@ -415,7 +415,7 @@ fn full_disk_on_stdout_fails_every_tool() {
 
 #[test]
 fn usage_errors_share_one_format() {
-    let work = Sandbox::new();
+    let work = OfflineSandbox::new();
     for (line, message) in [
         ("ek-dump-logs --bogus x", "unknown flag: --bogus"),
         ("ek-dump-logs", "accepts 1 arg(s), received 0"),
@@ -452,7 +452,7 @@ fn usage_errors_share_one_format() {
 #[test]
 fn special_files_fail_every_command_cleanly() {
     use std::os::unix::net::UnixListener;
-    let work = Sandbox::with_data("data-3.6");
+    let work = OfflineSandbox::with_data("data-3.6");
     let fifo = work.path("fifo");
     let mode = nix::sys::stat::Mode::S_IRUSR;
     nix::unistd::mkfifo(&fifo, mode).unwrap();

@@ -11,7 +11,7 @@ use etcdkit::pb::mvccpb::KeyValue;
 use etcdkit::wal::{Entry, EntryKind};
 use prost::Message;
 
-use super::sandbox::Sandbox;
+use super::sandbox::OfflineSandbox;
 use super::single_files::create_wal;
 
 const BINARY: &[u8] = b"caf\xc3\xa9\x1b[2J\0\xff";
@@ -19,8 +19,8 @@ const SECRET_KEY: &str = "/registry/secrets/default/db";
 const SECRET: &str =
     r#"{"apiVersion":"v1","kind":"Secret","metadata":{"name":"db"},"data":{"pw":"aHVudGVy"}}"#;
 
-fn sandbox() -> Sandbox {
-    let sandbox = Sandbox::new();
+fn sandbox() -> OfflineSandbox {
+    let sandbox = OfflineSandbox::new();
     let file = OnDisk::default().open(&sandbox.path("db"), Open::New(0o600)).unwrap();
     let mut bulk = Bulk::new(file, 4096);
     bulk.bucket(b"key", 0).unwrap();

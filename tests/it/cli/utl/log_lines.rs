@@ -1,10 +1,10 @@
 //! What the offline writers report. The expected log lines are those of etcdutl 3.7.1.
 
-use super::sandbox::{SNAPSHOT, Sandbox};
+use super::sandbox::{OfflineSandbox, SNAPSHOT};
 
 #[test]
 fn compatibility_mode_logs_as_etcdutl() {
-    let sandbox = Sandbox::with_input(SNAPSHOT);
+    let sandbox = OfflineSandbox::with_input(SNAPSHOT);
     let member = r#"{"cluster-id": "cdf818194e3a8c32", "local-member-id": "0", "added-peer-id": "8e9e05c52164694d", "added-peer-peer-urls": ["http://localhost:2380"], "added-peer-is-learner": false}"#;
     for (command, message, fields) in [
         ("snapshot restore input", "added member", member),
@@ -37,7 +37,7 @@ fn compatibility_mode_logs_as_etcdutl() {
 
 #[test]
 fn native_mode_describes_the_result() {
-    let sandbox = Sandbox::with_input(SNAPSHOT);
+    let sandbox = OfflineSandbox::with_input(SNAPSHOT);
     let restore = "ekutl snapshot restore input --data-dir d";
     sandbox.succeeds(restore);
     sandbox.write("d/.keep", "");

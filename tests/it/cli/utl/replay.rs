@@ -12,7 +12,7 @@ use etcdkit::pb::write::Release;
 use etcdkit::wal::{ConfChange, ConfChangeType, Entry, EntryKind};
 use prost::Message;
 
-use super::sandbox::{FIRST_SEGMENT, Sandbox};
+use super::sandbox::{FIRST_SEGMENT, OfflineSandbox};
 use crate::support::etcd;
 use crate::support::files::open_wal;
 use crate::support::process::Server;
@@ -32,8 +32,8 @@ fn written(count: usize) -> Keys {
 
 /// Starts a server that rejects a second member and then acknowledges 20 writes.
 /// Also returns its database as of the first write.
-async fn running(program: &Path) -> (Sandbox, Server, Vec<u8>) {
-    let (sandbox, mut writes) = (Sandbox::new(), written(20));
+async fn running(program: &Path) -> (OfflineSandbox, Server, Vec<u8>) {
+    let (sandbox, mut writes) = (OfflineSandbox::new(), written(20));
     let mut server = Server::start(program, &sandbox.path("input"), FLAGS);
     let (key, value) = writes.pop_first().unwrap();
     server.put(&key, &value).await;
@@ -54,7 +54,7 @@ async fn running(program: &Path) -> (Sandbox, Server, Vec<u8>) {
 }
 
 /// Returns the directory of a killed server, with 19 of its 20 keys only in the WAL.
-async fn killed(program: &Path) -> Sandbox {
+async fn killed(program: &Path) -> OfflineSandbox {
     let (sandbox, server, early) = running(program).await;
     drop(server);
     sandbox.write(DATABASE, early);
@@ -62,7 +62,7 @@ async fn killed(program: &Path) -> Sandbox {
 }
 
 /// Appends entries without a commit index.
-fn append(sandbox: &Sandbox, entries: &[(EntryKind, Vec<u8>)]) {
+fn append(sandbox: &OfflineSandbox, entries: &[(EntryKind, Vec<u8>)]) {
     let mut opened = open_wal(&sandbox.path("input"), Release::V3_5);
     let (last, term) = (opened.summary.last_index.unwrap(), opened.summary.hard_state.term());
     let entries = (last + 1..).zip(entries);
@@ -80,13 +80,13 @@ fn unacknowledged_put() -> (EntryKind, Vec<u8>) {
 }
 
 /// Zeroes the WAL from `start` to the next sector boundary.
-fn zero_from(sandbox: &Sandbox, start: usize) {
+fn zero_from(sandbox: &OfflineSandbox, start: usize) {
     let file = File::options().write(true).open(sandbox.path("input").join(FIRST_SEGMENT)).unwrap();
     file.write_all_at(&[0; 512][start % 512..], start as u64).unwrap();
 }
 
 /// Returns the offset of the WAL frame that holds `key`.
-fn frame_of(sandbox: &Sandbox, key: &str) -> usize {
+fn frame_of(sandbox: &OfflineSandbox, key: &str) -> usize {
     let (mut head, mut start) = (vec![0; 1 << 16], 0);
     let file = File::open(sandbox.path("input").join(FIRST_SEGMENT)).unwrap();
     file.read_exact_at(&mut head, 0).unwrap();
@@ -101,7 +101,7 @@ fn frame_of(sandbox: &Sandbox, key: &str) -> usize {
 }
 
 /// Zeroes a sector in the WAL's value of `key`.
-fn zero_sector(sandbox: &Sandbox, key: &str) {
+fn zero_sector(sandbox: &OfflineSandbox, key: &str) {
     zero_from(sandbox, (frame_of(sandbox, key) + 64).next_multiple_of(512));
 }
 
@@ -143,7 +143,7 @@ fn parse(text: &str) -> Option<Keys> {
 }
 
 /// Runs `get`, `export`, `restore`, `salvage` and `ekd`. Only the last one changes the directory.
-fn read_with_each(sandbox: &Sandbox, ekd_flags: &str) -> [Reading; 5] {
+fn read_with_each(sandbox: &OfflineSandbox, ekd_flags: &str) -> [Reading; 5] {
     let printed = |name, Outcome { stdout, stderr, code }| Reading {
         name,
         code,

@@ -8,13 +8,13 @@ use etcdkit::disk::{OnDisk, Storage};
 use etcdkit::pb::write::Release;
 use etcdkit::wal;
 
-use super::sandbox::{FIRST_SEGMENT, SNAPSHOT, Sandbox};
+use super::sandbox::{FIRST_SEGMENT, OfflineSandbox, SNAPSHOT};
 use crate::server::recover::set;
 use crate::support::shell::bash;
 
 const RESTORE: &str = "ekutl snapshot restore input --data-dir new";
 
-fn assert_has_acknowledged_writes(sandbox: &Sandbox, source: &str) {
+fn assert_has_acknowledged_writes(sandbox: &OfflineSandbox, source: &str) {
     let served = fs::read(sandbox.path("input/get-all.json")).unwrap();
     let served: serde_json::Value = serde_json::from_slice(&served).unwrap();
     let found = sandbox.succeeds(&format!("ekutl get '' --prefix -w json {source}")).json_lines();
@@ -25,7 +25,7 @@ fn assert_has_acknowledged_writes(sandbox: &Sandbox, source: &str) {
 #[test]
 fn data_directory_is_restored_with_its_wal() {
     for name in ["killed-3.5", "killed-3.7"] {
-        let sandbox = Sandbox::with_input(name);
+        let sandbox = OfflineSandbox::with_input(name);
         assert!(sandbox.succeeds(RESTORE).stderr.starts_with("replayed WAL entries"));
         assert_has_acknowledged_writes(&sandbox, "new");
         sandbox.succeeds("ekutl verify new");
@@ -36,14 +36,14 @@ fn data_directory_is_restored_with_its_wal() {
 fn database_behind_its_wal_gets_a_warning() {
     for (name, warns) in [("killed-3.7", true), ("data-3.7", false)] {
         let line = "ekutl snapshot restore input/member/snap/db --skip-hash-check";
-        let stderr = Sandbox::with_input(name).succeeds(line).stderr;
+        let stderr = OfflineSandbox::with_input(name).succeeds(line).stderr;
         assert_eq!(stderr.contains("acknowledged writes may be missing"), warns, "{stderr}");
     }
 }
 
 #[test]
 fn running_member_can_be_replayed_but_not_restored() {
-    let sandbox = Sandbox::with_input("killed-3.7");
+    let sandbox = OfflineSandbox::with_input("killed-3.7");
     let database = File::open(sandbox.path("input/member/snap/db")).unwrap();
     database.lock().unwrap();
     assert_has_acknowledged_writes(&sandbox, "--replay input");
@@ -52,7 +52,7 @@ fn running_member_can_be_replayed_but_not_restored() {
 
 #[test]
 fn separate_wal_directory_has_a_flag() {
-    let sandbox = Sandbox::with_input("data-3.7");
+    let sandbox = OfflineSandbox::with_input("data-3.7");
     fs::rename(sandbox.path("input/member/wal"), sandbox.path("log")).unwrap();
     let migrate = "ekutl migrate --data-dir input --target-version 3.6";
     for (line, flag) in [(RESTORE, "--source-wal-dir"), (migrate, "--wal-dir")] {
@@ -64,7 +64,7 @@ fn separate_wal_directory_has_a_flag() {
 
 #[test]
 fn prepared_volume_keeps_its_owner_and_lost_and_found() {
-    let sandbox = Sandbox::with_input(SNAPSHOT);
+    let sandbox = OfflineSandbox::with_input(SNAPSHOT);
     fs::create_dir_all(sandbox.path("new/lost+found")).unwrap();
     if rustix::process::geteuid().is_root() {
         chown(sandbox.path("new"), Some(65534), Some(65534)).unwrap();
@@ -82,7 +82,7 @@ fn prepared_volume_keeps_its_owner_and_lost_and_found() {
 #[test]
 fn damaged_snapshot_points_to_doctor() {
     let check = |damage: &dyn Fn(&mut Vec<u8>), message: &str| {
-        let sandbox = Sandbox::with_input(SNAPSHOT);
+        let sandbox = OfflineSandbox::with_input(SNAPSHOT);
         sandbox.edit("input", damage);
         let stderr = sandbox.fails(RESTORE, 1, message).stderr;
         assert!(stderr.contains("`ekutl doctor input`") && !stderr.contains("skip"), "{stderr}");
@@ -101,7 +101,7 @@ fn corrupt_wal_is_not_mistaken_for_a_torn_one() {
     let damages: [fn(&mut [u8]); 3] =
         [|frame| frame[4] ^= 1, |frame| frame[..8].fill(0), |frame| frame[..700].fill(0)];
     for damage in damages {
-        let sandbox = Sandbox::with_input("killed-3.7");
+        let sandbox = OfflineSandbox::with_input("killed-3.7");
         let entries = sandbox.succeeds("ek-dump-logs input -w json").json_lines();
         let offset = entries[entries.len() / 3]["offset"].as_u64().unwrap() as usize;
         let segment = format!("input/{FIRST_SEGMENT}");
@@ -122,7 +122,7 @@ fn corrupt_wal_is_not_mistaken_for_a_torn_one() {
 
 #[test]
 fn common_mistakes_get_a_hint() {
-    let sandbox = Sandbox::with_input(SNAPSHOT);
+    let sandbox = OfflineSandbox::with_input(SNAPSHOT);
     sandbox.fails(&format!("{RESTORE} --name m1"), 1, "--initial-cluster m1=PEER_URL");
     sandbox.fails("ekutl get input some-key", 1, "the file is the last argument");
     sandbox.edit("input", |bytes| *bytes = zstd::encode_all(&bytes[..], 1).unwrap()[..1000].into());
@@ -131,7 +131,7 @@ fn common_mistakes_get_a_hint() {
 
 #[test]
 fn hole_after_the_last_page_is_not_copied() {
-    let sandbox = Sandbox::with_input("data-3.7/member/snap/db");
+    let sandbox = OfflineSandbox::with_input("data-3.7/member/snap/db");
     File::options().write(true).open(sandbox.path("input")).unwrap().set_len(1 << 30).unwrap();
     sandbox.succeeds(&format!("{RESTORE} --skip-hash-check"));
     assert!(sandbox.path("new/member/snap/db").metadata().unwrap().len() < 64 << 20);
@@ -140,7 +140,7 @@ fn hole_after_the_last_page_is_not_copied() {
 
 #[test]
 fn defrag_keeps_a_linked_database_on_its_volume() {
-    let sandbox = Sandbox::with_input("data-3.6");
+    let sandbox = OfflineSandbox::with_input("data-3.6");
     let (link, target) = (sandbox.path("input/member/snap/db"), sandbox.path("db"));
     fs::rename(&link, &target).unwrap();
     symlink(&target, &link).unwrap();
@@ -152,7 +152,7 @@ fn defrag_keeps_a_linked_database_on_its_volume() {
 #[test]
 fn restored_alarm_is_reported_with_a_command_that_clears_it() {
     for (kind, name) in [(1, "NOSPACE"), (2, "CORRUPT")] {
-        let sandbox = Sandbox::with_input("killed-3.7");
+        let sandbox = OfflineSandbox::with_input("killed-3.7");
         // An AlarmMember of member 7, which the new cluster does not have.
         set(&sandbox.path("input/member/snap/db"), "alarm", &[8, 7, 16, kind], Some(b""));
         let stderr = sandbox.succeeds(RESTORE).stderr;
@@ -172,7 +172,8 @@ fn bump_revision_is_suggested_only_for_kubernetes_data() {
     for (input, flags, warns) in
         [(kubernetes, "", true), (kubernetes, bump, false), (SNAPSHOT, "", false)]
     {
-        let stderr = Sandbox::with_input(input).succeeds(&format!("{RESTORE}{flags}")).stderr;
+        let stderr =
+            OfflineSandbox::with_input(input).succeeds(&format!("{RESTORE}{flags}")).stderr;
         assert_eq!((stderr.contains("warning"), stderr.contains(bump)), (warns, warns), "{stderr}");
     }
 }

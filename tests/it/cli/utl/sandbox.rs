@@ -11,9 +11,10 @@ use crate::support::sandbox::{self, Outcome};
 pub(super) const SNAPSHOT: &str = "bolt/compacted-3.6.14.snapshot.db";
 pub(super) const FIRST_SEGMENT: &str = "member/wal/0000000000000000-0000000000000000.wal";
 
-pub(super) struct Sandbox(tempfile::TempDir);
+/// A working directory with its own `TMPDIR`. No server runs in it.
+pub(super) struct OfflineSandbox(tempfile::TempDir);
 
-impl Sandbox {
+impl OfflineSandbox {
     pub(super) fn new() -> Self {
         let sandbox = Self(tempfile::tempdir().unwrap());
         fs::create_dir(sandbox.path("tmp")).unwrap();

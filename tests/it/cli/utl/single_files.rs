@@ -11,7 +11,7 @@ use etcdkit::snap::SnapName;
 use etcdkit::wal::{self, Entry, EntryKind, Writer};
 use serde_json::{Value, json};
 
-use super::sandbox::{SNAPSHOT, Sandbox};
+use super::sandbox::{OfflineSandbox, SNAPSHOT};
 use crate::support::fixtures::{fixture, read_fixture};
 
 const OLDER: &str = "0000000000000002-0000000000000297.snap";
@@ -22,7 +22,7 @@ fn snap_files_of_every_version_decode() {
     for entry in fs::read_dir(fixture("snap")).unwrap() {
         let name = entry.unwrap().file_name().into_string().unwrap();
         let expected = SnapName::parse(&name[name.len() - NEWER.len()..]).unwrap();
-        let sandbox = Sandbox::with_input(&format!("snap/{name}"));
+        let sandbox = OfflineSandbox::with_input(&format!("snap/{name}"));
         let report = sandbox.succeeds("ekutl snap input -w json").json_lines().remove(0);
         assert_eq!([&report["term"], &report["index"]], [expected.term, expected.index]);
         assert_eq!(report["crc"]["ok"], true);
@@ -44,7 +44,7 @@ fn snap_files_of_every_version_decode() {
 
 #[test]
 fn crc_mismatch_prints_what_still_decodes() {
-    let sandbox = Sandbox::with_input(&format!("data-3.6/member/snap/{NEWER}"));
+    let sandbox = OfflineSandbox::with_input(&format!("data-3.6/member/snap/{NEWER}"));
     sandbox.edit("input", |bytes| {
         let version = bytes.windows(5).position(|text| text == b"3.6.0").unwrap();
         bytes[version] = b'7';
@@ -55,12 +55,12 @@ fn crc_mismatch_prints_what_still_decodes() {
             assert!(stdout.contains(line), "{stdout}");
         }
     }
-    Sandbox::with_input(SNAPSHOT).fails("ekutl snap input", 1, "ekutl snapshot status");
+    OfflineSandbox::with_input(SNAPSHOT).fails("ekutl snap input", 1, "ekutl snapshot status");
 }
 
 #[test]
 fn directory_listing_names_the_file_that_a_server_starts_from() {
-    let sandbox = Sandbox::with_input("data-3.6");
+    let sandbox = OfflineSandbox::with_input("data-3.6");
     let statuses = |path: &str| {
         let outcome = sandbox.run(&format!("ekutl snap {path} -w json"));
         let files = outcome.json_lines()[0]["files"].as_array().unwrap().clone();
@@ -86,14 +86,14 @@ fn directory_listing_names_the_file_that_a_server_starts_from() {
 
 #[test]
 fn snap_still_abbreviates_snapshot() {
-    let sandbox = Sandbox::with_input(SNAPSHOT);
+    let sandbox = OfflineSandbox::with_input(SNAPSHOT);
     for tool in ["ekutl", "etcdutl"] {
         let status = sandbox.succeeds(&format!("{tool} -w json snap status input"));
         assert_eq!(status.json_lines()[0]["revision"], 703);
     }
 }
 
-pub(super) fn create_wal(sandbox: &Sandbox) -> Writer {
+pub(super) fn create_wal(sandbox: &OfflineSandbox) -> Writer {
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
     let options = wal::Options {
         release: Release::V3_6,
@@ -110,7 +110,7 @@ fn append(writer: &mut Writer, term: u64, indexes: RangeInclusive<u64>, commit: 
     writer.append(entries, Some(state)).unwrap();
 }
 
-fn entry_field(sandbox: &Sandbox, arguments: &str, field: &str) -> Value {
+fn entry_field(sandbox: &OfflineSandbox, arguments: &str, field: &str) -> Value {
     let outcome = sandbox.succeeds(&format!("ek-dump-logs -w json {arguments}"));
     assert_eq!(outcome.stderr, "");
     outcome
@@ -123,7 +123,7 @@ fn entry_field(sandbox: &Sandbox, arguments: &str, field: &str) -> Value {
 
 #[test]
 fn segment_from_the_middle_is_read_under_any_name() {
-    let sandbox = Sandbox::new();
+    let sandbox = OfflineSandbox::new();
     let mut writer = create_wal(&sandbox);
     append(&mut writer, 1, 1..=50, 50);
     append(&mut writer, 1, 51..=100, 100);
@@ -140,7 +140,7 @@ fn segment_from_the_middle_is_read_under_any_name() {
 
 #[test]
 fn entries_that_a_snapshot_replaced_are_not_committed() {
-    let sandbox = Sandbox::new();
+    let sandbox = OfflineSandbox::new();
     let mut writer = create_wal(&sandbox);
     append(&mut writer, 1, 1..=4, 1);
     let conf_state = Some(ConfState::default());

@@ -13,153 +13,156 @@ const ZERO_METAS: &str = "dd if=/dev/zero bs=4096 count=2 conv=notrunc";
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn damaged_leader_is_replaced() {
-    each_version(|site| {
-        site.launch(&[]);
-        site.kill(0);
-        site.shell(&format!("{ZERO_METAS} of=m0/member/snap/db"));
-        site.follow(&site.expect(1, "ekutl doctor m0"));
-        site.assert_recovered();
+    each_version(|cluster| {
+        cluster.launch(&[]);
+        cluster.kill(0);
+        cluster.shell(&format!("{ZERO_METAS} of=m0/member/snap/db"));
+        cluster.follow(&cluster.expect(1, "ekutl doctor m0"));
+        cluster.assert_recovered();
     });
 }
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn removed_member_is_added_again() {
-    each_version(|site| {
-        site.launch(&[]);
+    each_version(|cluster| {
+        cluster.launch(&[]);
         // A leader always applies its own removal.
-        site.shell(&format!("ekctl member remove m0 --wait 1m --endpoints {}", site.url(1)));
-        site.wait_for_exit(0);
-        let report = site.expect(1, "ekutl doctor m0");
+        cluster.shell(&format!("ekctl member remove m0 --wait 1m --endpoints {}", cluster.url(1)));
+        cluster.wait_for_exit(0);
+        let report = cluster.expect(1, "ekutl doctor m0");
         assert!(!report.contains("member remove"), "{report}");
-        site.follow(&report);
-        site.assert_recovered();
+        cluster.follow(&report);
+        cluster.assert_recovered();
     });
 }
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn removal_that_the_member_only_logged_is_reported() {
-    each_version(|site| {
-        site.launch(&["--strict-reconfig-check=false", "--election-timeout=3000"]);
+    each_version(|cluster| {
+        cluster.launch(&["--strict-reconfig-check=false", "--election-timeout=3000"]);
         // Without followers, the leader logs its removal and cannot commit it.
-        let id = site.id(0);
-        site.stop(&[1, 2]);
-        site.expect(
+        let id = cluster.id(0);
+        cluster.stop(&[1, 2]);
+        cluster.expect(
             1,
-            &format!("ekctl member remove m0 --command-timeout 3s --endpoints {}", site.url(0)),
+            &format!("ekctl member remove m0 --command-timeout 3s --endpoints {}", cluster.url(0)),
         );
-        site.kill(0);
-        let report = site.expect(2, "ekutl doctor m0");
+        cluster.kill(0);
+        let report = cluster.expect(2, "ekutl doctor m0");
         assert_has(&report, &format!("removes this member ({id:x})"));
 
         // The others remove it while it is down, which only their files show.
-        (1..3).for_each(|at| site.start(at));
-        site.settle();
-        site.shell(&format!("ekctl member remove m0 --wait 1m --endpoints {}", site.url(1)));
-        site.write();
-        assert_has(&site.expect(1, "ekutl doctor m0 m1 m2"), "m0 │ removed");
-        site.follow(&report);
-        site.assert_recovered();
+        (1..3).for_each(|at| cluster.start(at));
+        cluster.settle();
+        cluster.shell(&format!("ekctl member remove m0 --wait 1m --endpoints {}", cluster.url(1)));
+        cluster.write();
+        assert_has(&cluster.expect(1, "ekutl doctor m0 m1 m2"), "m0 │ removed");
+        cluster.follow(&report);
+        cluster.assert_recovered();
     });
 }
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn corrupt_member_is_found_by_comparing_directories() {
-    each_version(|site| {
-        site.launch(&[site.corruption_check()]);
-        site.corrupt_value(2);
-        site.wait_for_alarm("CORRUPT");
-        site.stop(&[0, 1, 2]);
-        let healthy = site.expect(0, "ekutl doctor m0");
+    each_version(|cluster| {
+        cluster.launch(&[cluster.corruption_check()]);
+        cluster.corrupt_value(2);
+        cluster.wait_for_alarm("CORRUPT");
+        cluster.stop(&[0, 1, 2]);
+        let healthy = cluster.expect(0, "ekutl doctor m0");
         assert!(!healthy.contains("member remove"), "{healthy}");
         // Two members cannot outvote each other, but the value also differs from its WAL entry.
-        assert_has(&site.expect(1, "ekutl doctor m2 m1"), "Keep m1");
-        let report = site.expect(1, "ekutl doctor m2 m1 m0");
+        assert_has(&cluster.expect(1, "ekutl doctor m2 m1"), "Keep m1");
+        let report = cluster.expect(1, "ekutl doctor m2 m1 m0");
         assert_has(&report, "m2 │ diverged");
         assert_has(&report, "m2 and m1 differ at revision 3, in key /kept/1");
-        site.follow(&report);
-        site.assert_recovered();
+        cluster.follow(&report);
+        cluster.assert_recovered();
     });
 }
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn lost_quorum_is_rebuilt_from_the_member_that_has_every_write() {
-    each_version(|site| {
-        site.launch(&[]);
-        site.lose_writes(2);
-        site.stop(&[0, 1, 2]);
-        site.shell("rm -r m0");
-        let report = site.expect(1, "ekutl doctor --quorum-lost m2 m1");
+    each_version(|cluster| {
+        cluster.launch(&[]);
+        cluster.lose_writes(2);
+        cluster.stop(&[0, 1, 2]);
+        cluster.shell("rm -r m0");
+        let report = cluster.expect(1, "ekutl doctor --quorum-lost m2 m1");
         assert_has(&report, "Keep m1");
-        site.follow(&report);
-        site.assert_recovered();
+        cluster.follow(&report);
+        cluster.assert_recovered();
     });
 }
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn lost_quorum_keeps_the_writes_that_only_damaged_members_have() {
-    each_version(|site| {
-        site.launch(&[]);
-        site.stop(&[2]);
-        site.write();
-        site.kill_all(&[0, 1]);
-        assert_has(&site.expect(0, "ekutl doctor m2 m1"), "Keep m1");
-        site.shell("rm -r m0/member/wal m0/member/snap/db m1/member/snap/db");
-        let report = site.expect(1, "ekutl doctor m0 m1 m2");
+    each_version(|cluster| {
+        cluster.launch(&[]);
+        cluster.stop(&[2]);
+        cluster.write();
+        cluster.kill_all(&[0, 1]);
+        assert_has(&cluster.expect(0, "ekutl doctor m2 m1"), "Keep m1");
+        cluster.shell("rm -r m0/member/wal m0/member/snap/db m1/member/snap/db");
+        let report = cluster.expect(1, "ekutl doctor m0 m1 m2");
         assert_has(&report, "ekutl salvage m1 --base m2");
         assert_has(&report, "the advice assumes m0");
-        site.follow(&report);
-        site.assert_recovered();
+        cluster.follow(&report);
+        cluster.assert_recovered();
     });
 }
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn full_cluster_is_compacted() {
-    each_version(|site| {
-        site.launch(&["--quota-backend-bytes=2000000"]);
-        site.fill();
-        site.stop(&[1]);
-        let report = site.expect(0, "ekutl doctor m1");
-        site.start(1);
-        site.settle();
-        site.follow(report.split_once("To keep the quota").unwrap().1);
-        site.assert_recovered();
+    each_version(|cluster| {
+        cluster.launch(&["--quota-backend-bytes=2000000"]);
+        cluster.fill();
+        cluster.stop(&[1]);
+        let report = cluster.expect(0, "ekutl doctor m1");
+        cluster.start(1);
+        cluster.settle();
+        cluster.follow(report.split_once("To keep the quota").unwrap().1);
+        cluster.assert_recovered();
     });
 }
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn outdated_copy_does_not_count_toward_a_quorum() {
-    each_version(|site| {
-        site.launch(&[]);
-        site.stop(&[2]);
-        site.copy(1, "m1.copy");
-        site.write();
-        site.stop(&[0, 1]);
-        site.shell("rm m0/member/snap/db m1/member/snap/db");
-        let report = site.expect(1, "ekutl doctor m2 m1.copy m1 m0");
+    each_version(|cluster| {
+        cluster.launch(&[]);
+        cluster.stop(&[2]);
+        cluster.copy(1, "m1.copy");
+        cluster.write();
+        cluster.stop(&[0, 1]);
+        cluster.shell("rm m0/member/snap/db m1/member/snap/db");
+        let report = cluster.expect(1, "ekutl doctor m2 m1.copy m1 m0");
         assert_has(&report, "m1.copy │ m1 │ outdated");
-        site.follow(&report);
-        site.assert_recovered();
+        cluster.follow(&report);
+        cluster.assert_recovered();
     });
 }
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn newest_copy_of_a_member_casts_its_vote() {
-    each_version(|site| {
-        site.launch(&[]);
-        site.copy(1, "m1.copy");
-        site.write();
-        site.stop(&[0, 1, 2]);
-        site.shell("LC_ALL=C sed -i s/value-7-end/Value-7-end/g m2/member/snap/db");
+    each_version(|cluster| {
+        cluster.launch(&[]);
+        cluster.copy(1, "m1.copy");
+        cluster.write();
+        cluster.stop(&[0, 1, 2]);
+        cluster.shell("LC_ALL=C sed -i s/value-7-end/Value-7-end/g m2/member/snap/db");
         for copies in ["m1.copy m1", "m1 m1.copy"] {
-            assert_has(&site.expect(1, &format!("ekutl doctor {copies} m0 m2")), "m2 │ diverged");
+            assert_has(
+                &cluster.expect(1, &format!("ekutl doctor {copies} m0 m2")),
+                "m2 │ diverged",
+            );
         }
     });
 }
@@ -167,49 +170,49 @@ fn newest_copy_of_a_member_casts_its_vote() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn old_leader_with_a_longer_uncommitted_log_is_not_kept() {
-    each_version(|site| {
-        site.launch(&["--election-timeout=3000"]);
-        site.stop(&[1, 2]);
-        let client = site.client(0).within(Duration::from_secs(2));
+    each_version(|cluster| {
+        cluster.launch(&["--election-timeout=3000"]);
+        cluster.stop(&[1, 2]);
+        let client = cluster.client(0).within(Duration::from_secs(2));
         let put = PutRequest { key: "unacknowledged".into(), ..Default::default() };
-        site.runtime.block_on(join_all((0..40).map(|_| client.put(put.clone()))));
-        site.kill(0);
-        (1..3).for_each(|at| site.start(at));
-        site.settle();
-        site.write();
-        site.copy(1, "lagging");
-        site.write();
-        site.stop(&[1, 2]);
-        site.shell("rm m2/member/snap/db");
-        assert_has(&site.expect(0, "ekutl doctor m0 lagging"), "Keep lagging");
-        assert_has(&site.expect(1, "ekutl doctor m0 lagging m2"), "Keep lagging");
+        cluster.runtime.block_on(join_all((0..40).map(|_| client.put(put.clone()))));
+        cluster.kill(0);
+        (1..3).for_each(|at| cluster.start(at));
+        cluster.settle();
+        cluster.write();
+        cluster.copy(1, "lagging");
+        cluster.write();
+        cluster.stop(&[1, 2]);
+        cluster.shell("rm m2/member/snap/db");
+        assert_has(&cluster.expect(0, "ekutl doctor m0 lagging"), "Keep lagging");
+        assert_has(&cluster.expect(1, "ekutl doctor m0 lagging m2"), "Keep lagging");
     });
 }
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn both_doctors_report_a_split_by_force_new_cluster() {
-    each_version(|site| {
-        site.launch(&[]);
-        site.stop(&[2]);
-        site.write();
-        site.stop(&[0, 1]);
+    each_version(|cluster| {
+        cluster.launch(&[]);
+        cluster.stop(&[2]);
+        cluster.write();
+        cluster.stop(&[0, 1]);
         for at in [1, 2] {
             // The sides must not reach each other, or one learns of its removal and exits.
-            site.cluster().inject("isolate", at);
-            site.flags[at].push("--force-new-cluster".to_owned());
-            site.start(at);
-            eventually("it leads", || site.status(at).leader == site.id(at));
+            cluster.members().inject("isolate", at);
+            cluster.flags[at].push("--force-new-cluster".to_owned());
+            cluster.start(at);
+            eventually("it leads", || cluster.status(at).leader == cluster.id(at));
         }
         for _ in 0..10 {
             let put = PutRequest { key: "split".into(), ..Default::default() };
-            site.runtime.block_on(site.client(2).put(put)).unwrap();
+            cluster.runtime.block_on(cluster.client(2).put(put)).unwrap();
         }
-        let both = format!("ekctl doctor --endpoints {},{}", site.url(1), site.url(2));
-        assert_has(&site.expect(1, &both), "is not one of its members");
-        site.stop(&[1, 2]);
-        assert_has(&site.expect(1, "ekutl doctor m1 m2"), "the cluster was split");
+        let both = format!("ekctl doctor --endpoints {},{}", cluster.url(1), cluster.url(2));
+        assert_has(&cluster.expect(1, &both), "is not one of its members");
+        cluster.stop(&[1, 2]);
+        assert_has(&cluster.expect(1, "ekutl doctor m1 m2"), "the cluster was split");
         // Each of these two has acknowledged writes that the other lacks.
-        assert_has(&site.expect(1, "ekutl doctor m0 m2"), "Cannot tell which to keep");
+        assert_has(&cluster.expect(1, "ekutl doctor m0 m2"), "Cannot tell which to keep");
     });
 }

@@ -15,14 +15,16 @@ use crate::support::etcd::servers;
 use crate::support::process::eventually;
 use crate::support::shell::bash;
 
-/// Runs `test` on a new, unstarted site for each installed etcd version. The tests mostly wait for
+/// Runs `test` on a new, unstarted cluster for each installed etcd version. The tests mostly wait for
 /// etcd's timers, so the versions run concurrently.
-pub(crate) fn each_version(test: impl Fn(&mut Site) + Sync) {
+pub(crate) fn each_version(test: impl Fn(&mut TrackedCluster) + Sync) {
     std::thread::scope(|threads| {
         for (version, binary) in servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
             let thread = std::thread::Builder::new().name(format!("etcd {version}"));
             let test = &test;
-            thread.spawn_scoped(threads, move || test(&mut Site::new(version, binary))).unwrap();
+            thread
+                .spawn_scoped(threads, move || test(&mut TrackedCluster::new(version, binary)))
+                .unwrap();
         }
     });
 }
@@ -34,7 +36,7 @@ pub(crate) fn assert_has(text: &str, part: &str) {
 }
 
 /// The members m0, m1 and m2. Their data directories have the same names.
-pub(crate) struct Site {
+pub(crate) struct TrackedCluster {
     version: &'static str,
     binary: PathBuf,
     cluster: Option<Cluster>,
@@ -49,7 +51,7 @@ pub(crate) struct Site {
     pub(super) root: Option<Client>,
 }
 
-impl Site {
+impl TrackedCluster {
     pub(crate) fn new(version: &'static str, binary: PathBuf) -> Self {
         Self {
             version,
@@ -72,8 +74,8 @@ impl Site {
         self.write();
     }
 
-    pub(super) fn cluster(&self) -> &Cluster {
-        self.cluster.as_ref().expect("the site has been launched")
+    pub(super) fn members(&self) -> &Cluster {
+        self.cluster.as_ref().expect("the cluster has been launched")
     }
 
     pub(crate) fn lead(&self, at: usize) {
@@ -84,15 +86,15 @@ impl Site {
     }
 
     pub(crate) fn path(&self, name: &str) -> PathBuf {
-        self.cluster().directory().join(name)
+        self.members().directory().join(name)
     }
 
     pub(crate) fn url(&self, at: usize) -> String {
-        self.cluster().url(at)
+        self.members().url(at)
     }
 
     pub(super) fn peer_url(&self, at: usize) -> String {
-        self.cluster().peer_url(at)
+        self.members().peer_url(at)
     }
 
     pub(crate) fn start(&mut self, at: usize) {
@@ -107,7 +109,7 @@ impl Site {
             format!("--{}={}", name.to_lowercase().replace('_', "-"), value.trim_matches('"'))
         });
         let flags: Vec<_> = flags.chain(self.flags[at].iter().cloned()).collect();
-        self.cluster().run_with(at, &flags.iter().map(String::as_str).collect::<Vec<_>>());
+        self.members().run_with(at, &flags.iter().map(String::as_str).collect::<Vec<_>>());
         self.is_running[at] = true;
     }
 
@@ -116,7 +118,7 @@ impl Site {
     }
 
     pub(crate) fn kill_all(&mut self, members: &[usize]) {
-        self.cluster().kill_all(members.iter().copied());
+        self.members().kill_all(members.iter().copied());
         members.iter().for_each(|at| self.is_running[*at] = false);
     }
 
@@ -135,7 +137,7 @@ impl Site {
     }
 
     pub(super) fn wait_for_exit(&mut self, at: usize) {
-        eventually("the member exits", || self.cluster().exit_log(at).is_some());
+        eventually("the member exits", || self.members().exit_log(at).is_some());
         self.is_running[at] = false;
     }
 
@@ -250,7 +252,7 @@ impl Site {
     }
 
     pub(crate) fn shell(&self, line: &str) -> String {
-        bash(self.cluster().directory(), line)
+        bash(self.members().directory(), line)
     }
 
     /// Runs a command that must exit with `code`, and returns all its output.
