@@ -12,10 +12,10 @@ use rustix::process::{Pid, Signal, WaitOptions, waitpid};
 use rustix::termios::{LocalModes, Winsize, tcgetattr, tcsetwinsize};
 
 use super::harness::KubernetesSandbox;
-use crate::cli::ctl::terminal::terminal;
 use crate::support::etcd::servers;
 use crate::support::process::send_signal;
 use crate::support::sandbox::{EKCTL, EKUTL};
+use crate::support::terminal::terminal;
 
 struct Browser {
     child: Child,

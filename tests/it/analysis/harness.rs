@@ -102,7 +102,7 @@ impl KubernetesSandbox {
     pub(super) fn on_terminal(&self, line: &str) -> Outcome {
         let (program, line) = line.split_once(' ').unwrap();
         let program = Path::new(EKCTL).with_file_name(program);
-        let (mut screen, terminal) = crate::cli::ctl::terminal::terminal();
+        let (mut screen, terminal) = crate::support::terminal::terminal();
         let mut command = self.command(&program, line);
         command.env("ETCDCTL_ENDPOINTS", self.endpoint());
         command.env("ETCDCTL_COMMAND_TIMEOUT", "60s").env("ETCDCTL_DIAL_TIMEOUT", "60s");

@@ -5,9 +5,9 @@ use std::io::Read;
 use serde_json::json;
 
 use super::harness::{KubernetesSandbox, json_lines};
-use crate::cli::ctl::terminal::terminal;
 use crate::support::etcd;
 use crate::support::sandbox::EKCTL;
+use crate::support::terminal::terminal;
 
 fn check_history(sandbox: &KubernetesSandbox) {
     assert_eq!(sandbox.ctl("history k").ok(), "the key was never put\n");

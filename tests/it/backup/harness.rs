@@ -11,7 +11,7 @@ use rustix::process::Signal;
 use serde_json::Value;
 use tokio::runtime::Runtime;
 
-use crate::live::doctors::site::assert_has;
+use crate::support::assertions::assert_has;
 use crate::support::process::{Server, eventually, free_ports, http_get, send_signal, wait_until};
 use crate::support::requests::{self, txn};
 use crate::support::sandbox::{self, EKCTL, EKD};

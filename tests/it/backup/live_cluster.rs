@@ -3,7 +3,8 @@
 //! `ETCDKIT_RESTORES` sets the number of random revisions that are booted on real etcd.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::atomic::{AtomicBool, AtomicI64, Ordering::Relaxed};
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicBool, AtomicI64};
 use std::time::Duration;
 
 use etcdkit::client::{Client, Config};
@@ -13,10 +14,10 @@ use serde_json::Value;
 
 use super::harness::{QUICK, Recorder, delete, put, wait_for_backup};
 use super::s3::Minio;
-use crate::live::doctors::site::TrackedCluster;
 use crate::support::etcd::{binary, servers};
 use crate::support::process::{Server, eventually};
 use crate::support::requests::txn;
+use crate::support::tracked_cluster::TrackedCluster;
 
 const KEYLESS: i64 = 1;
 

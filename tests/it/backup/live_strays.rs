@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::harness::{Monitor, QUICK, Recorder, wait_for_backup};
 use super::s3::Minio;
-use crate::live::doctors::site::assert_has;
+use crate::support::assertions::assert_has;
 use crate::support::cluster::Cluster;
 use crate::support::etcd::{binary, servers};
 use crate::support::process::{Server, eventually};

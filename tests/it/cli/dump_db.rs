@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use tempfile::TempDir;
 
-use crate::storage::bolt::fixture;
+use crate::support::fixtures::bolt_fixture;
 use crate::support::sandbox::{self, Outcome};
 
 /// A data directory and a snapshot made from the fixture.
@@ -18,7 +18,7 @@ impl Workspace {
         let dir = tempfile::tempdir().unwrap();
         let snap = dir.path().join("data/member/snap");
         fs::create_dir_all(&snap).unwrap();
-        let snapshot = fs::read(fixture("compacted-3.6.14.snapshot.db")).unwrap();
+        let snapshot = fs::read(bolt_fixture("compacted-3.6.14.snapshot.db")).unwrap();
         fs::write(snap.join("db"), &snapshot[..snapshot.len() - 32]).unwrap();
         fs::write(dir.path().join("saved.snapshot"), &snapshot).unwrap();
         Self { dir }
@@ -477,7 +477,7 @@ fn errors_depend_on_the_program_name() {
 
 /// Returns copies of the database with misordered keys. Each page is still readable by itself.
 fn disordered() -> [(&'static str, Vec<u8>); 5] {
-    let intact = fs::read(fixture("compacted-3.6.14.snapshot.db")).unwrap();
+    let intact = fs::read(bolt_fixture("compacted-3.6.14.snapshot.db")).unwrap();
     let made = |edit: &dyn Fn(&mut [u8])| {
         let mut bytes = intact[..intact.len() - 32].to_vec();
         edit(&mut bytes);
@@ -676,7 +676,7 @@ fn scan_reports_damage_only_in_used_pages() {
 #[test]
 fn scan_reports_an_inline_bucket() {
     let work = Workspace::new();
-    let db = fixture("../db/checkpoint-3.7.1.db");
+    let db = bolt_fixture("../db/checkpoint-3.7.1.db");
     let db = db.to_str().unwrap();
     let rows = work.stdout(&["iterate-bucket", db, "key", "--decode", "-w", "json"]);
     let scanned = work.stdout(&["scan-keys", db, "0", "-w", "json"]);
@@ -698,7 +698,7 @@ fn scan_reports_an_inline_bucket() {
 #[test]
 fn json_uses_the_field_names_of_etcd() {
     let work = Workspace::new();
-    let auth = fixture("../db/auth-3.7.1.db");
+    let auth = bolt_fixture("../db/auth-3.7.1.db");
     let rows = work.stdout(&[
         "iterate-bucket",
         auth.to_str().unwrap(),
@@ -708,7 +708,7 @@ fn json_uses_the_field_names_of_etcd() {
         "json",
     ]);
     assert!(rows.contains(r#""permType":"WRITE""#) && rows.contains(r#""permType":"READWRITE""#));
-    let leases = fixture("../db/checkpoint-3.7.1.db");
+    let leases = bolt_fixture("../db/checkpoint-3.7.1.db");
     let rows = work.stdout(&[
         "iterate-bucket",
         leases.to_str().unwrap(),

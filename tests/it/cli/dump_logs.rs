@@ -5,9 +5,9 @@ use std::path::PathBuf;
 
 use etcdkit::pb::write::varint;
 
-use crate::inspect::verify_log::{Record, encode};
 use crate::support::fixtures::read_fixture;
 use crate::support::sandbox::{self, Outcome};
+use crate::support::wal_records::{Record, encode};
 
 const SEGMENT: &str = "0000000000000000-0000000000000000.wal";
 

@@ -10,9 +10,11 @@ use etcdkit::pb::etcdserverpb::*;
 use tokio::net::UdpSocket;
 use tokio::task::JoinSet;
 
-use crate::client::retry::{client_of, put};
-use crate::client::tls::{Authority, acceptor, write};
+use crate::client::retry::put;
+use crate::support::certificates::{Authority, acceptor};
+use crate::support::client::client_of;
 use crate::support::fake_server::{Exchange, FakeServer, reply_ok};
+use crate::support::files::write_file;
 use crate::support::process::until;
 use crate::support::requests::get;
 
@@ -90,7 +92,7 @@ fn answer(asked: &[u8], end: usize, ports: Option<&Vec<u16>>) -> Vec<u8> {
 async fn srv_records_select_tls_or_plaintext() {
     let dir = tempfile::tempdir().unwrap();
     let ours = Authority::new();
-    let ca = Some(write(dir.path(), "ca.crt", &ours.pem()));
+    let ca = Some(write_file(dir.path(), "ca.crt", &ours.pem()));
     let tls =
         FakeServer::start_with(Some(acceptor(&ours.issue(&["localhost"]), None)), reply_ok).await;
     let plain = FakeServer::start(reply_ok).await;

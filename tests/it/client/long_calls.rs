@@ -8,7 +8,8 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 
-use super::retry::{client_of, put, skip_time};
+use super::retry::{put, skip_time};
+use crate::support::client::client_of;
 use crate::support::fake_server::{Exchange, FakeServer, RawServer};
 use crate::support::requests::get;
 
@@ -68,7 +69,7 @@ async fn unread_streams_do_not_block_other_calls() {
     let server = FakeServer::start(|mut exchange: Exchange| async move {
         if exchange.path.ends_with("/Range") {
             // The reply is too large for any part of the connection window that is left over.
-            let kvs = vec![crate::cli::ctl::harness::pair("k", &"v".repeat(1 << 20), 2); 16];
+            let kvs = vec![crate::support::responses::pair("k", &"v".repeat(1 << 20), 2); 16];
             return exchange.answer(&RangeResponse { kvs, ..Default::default() }).await;
         }
         let chunk = SnapshotResponse { blob: vec![0; 32 << 10].into(), ..Default::default() };

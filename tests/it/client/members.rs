@@ -3,7 +3,7 @@
 use etcdkit::client::{Identity, KeepAliveError, WatchError};
 use etcdkit::pb::etcdserverpb::{AlarmRequest, AuthenticateResponse};
 
-use super::retry::client_of;
+use crate::support::client::client_of;
 use crate::support::fake_server::{Exchange, FakeServer, reply_ok};
 use crate::support::requests::watch;
 

@@ -5,26 +5,17 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use etcdkit::client::{
-    Cause, Client, Code, Config, Election, Error, Identity, Mutex, Outcome, RecipeError, Session,
+    Cause, Client, Code, Election, Error, Identity, Mutex, Outcome, RecipeError, Session,
 };
 use etcdkit::pb::etcdserverpb::*;
 use futures_util::FutureExt as _;
 use h2::Reason;
 
+use crate::support::client::client_of;
 use crate::support::fake_server::{Exchange, FakeServer, RawServer, refusing_endpoint, reply_ok};
 use crate::support::process::until;
 use crate::support::proxy::Proxy;
 use crate::support::requests::get;
-
-pub(crate) fn client_of(endpoints: &[String], change: impl FnOnce(&mut Config)) -> Client {
-    let mut config = Config {
-        endpoints: endpoints.to_vec(),
-        connect_timeout: Duration::from_secs(5),
-        ..Config::default()
-    };
-    change(&mut config);
-    Client::new(config).unwrap()
-}
 
 pub(crate) fn put(key: &str) -> PutRequest {
     PutRequest { key: key.to_owned().into(), ..Default::default() }

@@ -4,7 +4,7 @@ use etcdkit::client::{Isolation, Stm};
 use etcdkit::pb::etcdserverpb::{RangeRequest, RangeResponse, ResponseHeader};
 use etcdkit::pb::mvccpb::KeyValue;
 
-use super::retry::client_of;
+use crate::support::client::client_of;
 use crate::support::fake_server::FakeServer;
 
 /// A follower that lags serves the pinned revision only to a linearizable read.

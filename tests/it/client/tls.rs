@@ -1,85 +1,15 @@
 //! Tests of TLS connections and their failure causes, with generated certificates.
 
-use std::path::Path;
-use std::sync::Arc;
-
 use etcdkit::client::{Cause, Client, ConfigError, Error, Tls};
-use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
-use tokio_rustls::TlsAcceptor;
-use tokio_rustls::rustls::pki_types::pem::PemObject;
-use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
-use tokio_rustls::rustls::server::WebPkiClientVerifier;
-use tokio_rustls::rustls::{self, RootCertStore, ServerConfig};
+use rcgen::{BasicConstraints, CertificateParams, IsCa, KeyPair};
 
-use crate::client::retry::{client_of, put};
+use crate::client::retry::put;
+use crate::support::certificates::{Authority, Pair, acceptor};
+use crate::support::client::client_of;
 use crate::support::fake_server::{FakeServer, RawServer, reply_ok};
+use crate::support::files::write_file;
 use crate::support::process::until;
 use crate::support::requests::get;
-
-pub(crate) struct Authority(CertifiedIssuer<'static, KeyPair>);
-
-pub(crate) struct Pair {
-    pub(crate) cert: String,
-    pub(crate) key: String,
-}
-
-impl Authority {
-    pub(crate) fn new() -> Self {
-        let mut params = CertificateParams::new(Vec::new()).unwrap();
-        params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-        Self(CertifiedIssuer::self_signed(params, KeyPair::generate().unwrap()).unwrap())
-    }
-
-    pub(crate) fn issue(&self, names: &[&str]) -> Pair {
-        self.issue_with(names, |_| {})
-    }
-
-    pub(crate) fn issue_with(
-        &self,
-        names: &[&str],
-        change: impl FnOnce(&mut CertificateParams),
-    ) -> Pair {
-        let names: Vec<_> = names.iter().map(|name| (*name).to_owned()).collect();
-        let mut params = CertificateParams::new(names).unwrap();
-        change(&mut params);
-        let key = KeyPair::generate().unwrap();
-        let cert = params.signed_by(&key, &self.0).unwrap();
-        Pair { cert: cert.pem(), key: key.serialize_pem() }
-    }
-
-    pub(crate) fn pem(&self) -> String {
-        self.0.pem()
-    }
-}
-
-pub(crate) fn acceptor(pair: &Pair, clients: Option<&Authority>) -> TlsAcceptor {
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
-    let builder = ServerConfig::builder_with_provider(provider.clone())
-        .with_safe_default_protocol_versions()
-        .unwrap();
-    let builder = match clients {
-        None => builder.with_no_client_auth(),
-        Some(authority) => {
-            let mut roots = RootCertStore::empty();
-            roots.add(authority.0.der().clone()).unwrap();
-            let verifier = WebPkiClientVerifier::builder_with_provider(roots.into(), provider)
-                .build()
-                .unwrap();
-            builder.with_client_cert_verifier(verifier)
-        }
-    };
-    let chain = vec![CertificateDer::from_pem_slice(pair.cert.as_bytes()).unwrap()];
-    let key = PrivateKeyDer::from_pem_slice(pair.key.as_bytes()).unwrap();
-    let mut config = builder.with_single_cert(chain, key).unwrap();
-    config.alpn_protocols = vec![b"h2".to_vec()];
-    TlsAcceptor::from(Arc::new(config))
-}
-
-pub(crate) fn write(dir: &Path, name: &str, text: &str) -> std::path::PathBuf {
-    let path = dir.join(name);
-    std::fs::write(&path, text).unwrap();
-    path
-}
 
 fn client(endpoint: &str, tls: Tls) -> Client {
     client_of(&[endpoint.to_owned()], |config| {
@@ -98,7 +28,7 @@ async fn cause(client: &Client) -> Cause {
 async fn each_mismatch_has_its_own_cause() {
     let dir = tempfile::tempdir().unwrap();
     let (ours, theirs) = (Authority::new(), Authority::new());
-    let ca = Some(write(dir.path(), "ca.crt", &ours.pem()));
+    let ca = Some(write_file(dir.path(), "ca.crt", &ours.pem()));
     let trusting = || Tls { ca: ca.clone(), ..Tls::default() };
 
     let good =
@@ -145,7 +75,7 @@ async fn each_mismatch_has_its_own_cause() {
 async fn disconnect_is_not_blamed_on_a_certificate_that_was_never_requested() {
     let dir = tempfile::tempdir().unwrap();
     let ours = Authority::new();
-    let ca = Some(write(dir.path(), "ca.crt", &ours.pem()));
+    let ca = Some(write_file(dir.path(), "ca.crt", &ours.pem()));
     let asking = acceptor(&ours.issue(&["127.0.0.1"]), Some(&ours));
     let asking = FakeServer::start_with(Some(asking), reply_ok).await;
     let closing = acceptor(&ours.issue(&["127.0.0.1"]), None);
@@ -165,7 +95,7 @@ async fn disconnect_is_not_blamed_on_a_certificate_that_was_never_requested() {
 async fn client_certificate_is_reloaded_for_each_connection() {
     let dir = tempfile::tempdir().unwrap();
     let (ours, theirs) = (Authority::new(), Authority::new());
-    let ca = Some(write(dir.path(), "ca.crt", &ours.pem()));
+    let ca = Some(write_file(dir.path(), "ca.crt", &ours.pem()));
     let server = acceptor(&ours.issue(&["127.0.0.1"]), Some(&ours));
     let mut fake = FakeServer::start_with(Some(server), reply_ok).await;
     let url = format!("https://{}", fake.endpoint());
@@ -173,14 +103,14 @@ async fn client_certificate_is_reloaded_for_each_connection() {
     assert!(matches!(cause(&without).await, Cause::ClientCertificate(_)));
 
     let wrong = theirs.issue(&["client"]);
-    let cert = Some(write(dir.path(), "client.crt", &wrong.cert));
-    let key = Some(write(dir.path(), "client.key", &wrong.key));
+    let cert = Some(write_file(dir.path(), "client.crt", &wrong.cert));
+    let key = Some(write_file(dir.path(), "client.key", &wrong.key));
     let with = client(&url, Tls { ca, cert, key, ..Tls::default() });
     assert!(matches!(cause(&with).await, Cause::ClientCertificate(_)));
     // Replace the files. The next connection must use the new certificate.
     let right = ours.issue(&["client"]);
-    write(dir.path(), "client.crt", &right.cert);
-    write(dir.path(), "client.key", &right.key);
+    write_file(dir.path(), "client.crt", &right.cert);
+    write_file(dir.path(), "client.key", &right.key);
     // The client caches a failure briefly, so that a retry loop does not flood the server.
     until("a put succeeds", async || with.put(put("k")).await.is_ok()).await;
     fake.stop().await;
@@ -192,7 +122,7 @@ async fn client_certificate_is_reloaded_for_each_connection() {
 async fn each_endpoint_uses_its_own_scheme() {
     let dir = tempfile::tempdir().unwrap();
     let ours = Authority::new();
-    let ca = Some(write(dir.path(), "ca.crt", &ours.pem()));
+    let ca = Some(write_file(dir.path(), "ca.crt", &ours.pem()));
     let plain = FakeServer::start(reply_ok).await;
     let tls =
         FakeServer::start_with(Some(acceptor(&ours.issue(&["127.0.0.1"]), None)), reply_ok).await;
@@ -245,7 +175,7 @@ async fn self_signed_ca_certificate_is_checked_for_name_and_expiry() {
         ),
     ] {
         let fake = FakeServer::start_with(Some(acceptor(&pair, None)), reply_ok).await;
-        let ca = Some(write(dir.path(), "own.crt", &pair.cert));
+        let ca = Some(write_file(dir.path(), "own.crt", &pair.cert));
         let client = client(&format!("https://{}", fake.endpoint()), Tls { ca, ..Tls::default() });
         match wanted {
             None => drop(client.put(put("k")).await.unwrap()),
@@ -271,7 +201,7 @@ async fn http1_peer_is_reported() {
 #[tokio::test]
 async fn invalid_files_are_reported_before_connecting() {
     let dir = tempfile::tempdir().unwrap();
-    let empty = write(dir.path(), "empty.crt", "");
+    let empty = write_file(dir.path(), "empty.crt", "");
     let tls = Tls { ca: Some(empty.clone()), ..Tls::default() };
     let config = etcdkit::client::Config {
         endpoints: vec!["https://127.0.0.1:1".into()],

@@ -8,9 +8,11 @@ use etcdkit::pb::etcdserverpb::{PutResponse, RangeResponse};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, copy_bidirectional};
 use tokio::net::TcpStream;
 
-use super::retry::{client_of, put, skip_time};
-use super::tls::{Authority, acceptor, write};
+use super::retry::{put, skip_time};
+use crate::support::certificates::{Authority, acceptor};
+use crate::support::client::client_of;
 use crate::support::fake_server::{Exchange, FakeServer, RawServer};
+use crate::support::files::write_file;
 use crate::support::requests::get;
 
 async fn accept(exchange: Exchange) {
@@ -56,7 +58,7 @@ async fn calls_pass_through_a_connect_proxy() {
         let server = FakeServer::start_with(tls, accept).await;
         let proxy = connect_proxy(server.address, secure).await;
         let client = |password: &str| {
-            let ca = secure.then(|| write(directory.path(), "ca.crt", &authority.pem()));
+            let ca = secure.then(|| write_file(directory.path(), "ca.crt", &authority.pem()));
             let (endpoints, tls) =
                 (vec!["etcd.test:2379".to_owned()], Tls { ca, ..Tls::default() });
             let proxy = Proxy::new(&format!("http://u:{password}@{}", proxy.address), "other.test");

@@ -10,7 +10,8 @@ use etcdkit::pb::etcdserverpb::watch_request::RequestUnion;
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::mvccpb::{Event, KeyValue};
 
-use crate::client::retry::{client_of, ignore_stalls, skip_time};
+use crate::client::retry::{ignore_stalls, skip_time};
+use crate::support::client::client_of;
 use crate::support::fake_server::{Exchange, FakeServer, rejected_watch};
 
 fn header(revision: i64) -> Option<ResponseHeader> {

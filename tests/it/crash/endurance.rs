@@ -24,7 +24,7 @@ use etcdkit::pb::mvccpb;
 use etcdkit::pb::mvccpb::event::EventType;
 use rustix::process::Signal;
 
-use crate::cli::ekd::start_ekd;
+use crate::support::ekd::start_ekd;
 use crate::support::linearizability::{
     Answer, Call, History, Kv, Op, Outcome, Step, WatchHistory, Write,
 };

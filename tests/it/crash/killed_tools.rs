@@ -19,7 +19,7 @@ use etcdkit::wal;
 use prost::Message;
 use sha2::{Digest, Sha256};
 
-use crate::storage::bolt::forward;
+use crate::support::database::forward;
 use crate::support::sandbox;
 
 const ROWS: i64 = 30_000;

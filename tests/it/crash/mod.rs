@@ -1,5 +1,5 @@
 //! Tests that kill processes and inject disk faults.
 
-pub(crate) mod endurance;
-pub(crate) mod killed_tools;
-pub(crate) mod server;
+mod endurance;
+mod killed_tools;
+mod server;

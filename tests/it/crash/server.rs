@@ -27,8 +27,9 @@ use etcdkit::store::View;
 use etcdkit::wal;
 use rustix::io::Errno;
 
-use crate::server::node::{block_on, put, range};
 use crate::support::faulty_fs::{Action, FaultInjector, is_database, is_wal, with_faults};
+use crate::support::node::{put, range};
+use crate::support::runtime::block_on;
 
 const KEYS: u64 = 12;
 
@@ -597,7 +598,7 @@ fn full_or_broken_disk_stops_the_server_without_losing_writes() {
         let applies_to = if log { is_wal } else { is_database };
         let disk = Arc::new(BrokenDisk { applies_to, sync, errno, broken: AtomicBool::new(false) });
         let storage = with_faults(Arc::new(OnDisk::default()), disk.clone());
-        let options = crate::server::node::options(dir.path());
+        let options = crate::support::node::options(dir.path());
         let (node, running) = start(&storage, &options).unwrap().run(Arc::clone(&storage)).unwrap();
         let what = format!(
             "{} {} {errno}",

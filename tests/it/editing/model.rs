@@ -15,7 +15,7 @@ use fastrand::Rng;
 use tokio::runtime::Runtime;
 
 use super::harness::shell;
-use crate::live::doctors::site::each_version;
+use crate::support::tracked_cluster::each_version;
 
 const KEYS: usize = 150;
 

@@ -8,7 +8,7 @@ use serde_json::json;
 
 use super::harness::EmbeddedServer;
 use super::objects::{CLAIM, put_claim, put_volume};
-use crate::cli::ctl::terminal::terminal;
+use crate::support::terminal::terminal;
 
 /// Waits for `prompt`, and types the result of `answer`. Returns the screen and the exit code.
 fn converse(

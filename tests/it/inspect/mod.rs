@@ -1,7 +1,7 @@
 //! Tests of the offline readers.
 
 mod live;
-pub(crate) mod open;
-pub(crate) mod rejected_membership;
-pub(crate) mod verify;
-pub(crate) mod verify_log;
+mod open;
+mod rejected_membership;
+mod verify;
+mod verify_log;

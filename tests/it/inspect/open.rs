@@ -11,8 +11,8 @@ use etcdkit::inspect::{
 };
 use rustix::fs::{FlockOperation, flock};
 
-use crate::storage::bolt::fixture;
 use crate::support::bolt_builder::{self, Builder, PAGE};
+use crate::support::fixtures::bolt_fixture;
 use crate::support::stop_flag::SetOnDrop;
 
 /// Appends a `key` bucket in which every value is `number`, and returns the root page.
@@ -163,7 +163,7 @@ fn directory_file_and_snapshot_open_without_changes() {
     let dir = tempfile::tempdir().unwrap();
     let snap = dir.path().join("member").join("snap");
     std::fs::create_dir_all(&snap).unwrap();
-    let source = fixture("compacted-3.6.14.snapshot.db");
+    let source = bolt_fixture("compacted-3.6.14.snapshot.db");
     let bytes = std::fs::read(&source).unwrap();
     std::fs::write(snap.join("db"), &bytes[..bytes.len() - 32]).unwrap();
     assert_eq!(database_path(dir.path()), snap.join("db"));

@@ -5,17 +5,17 @@
 //! URL, for a second learner, and for a `member update` or `member promote` of an unknown ID. They
 //! report the same members as before, also after a restart.
 
+use ConfChangeType::{AddLearnerNode, AddNode, RemoveNode, UpdateNode};
 use etcdkit::pb::write::Release;
 use etcdkit::server::{MemberChange, Options};
 use etcdkit::store::{ReplayOptions, replay};
 use etcdkit::wal::{ConfChange, ConfChangeType, EntryKind};
 use serde_json::Value;
 
-use crate::server::node::{block_on, serve};
-use crate::server::recover::{append, new_directory, segment, serve_puts, small_options};
+use crate::support::data_dir::{append, new_directory, segment, serve_puts, small_options};
+use crate::support::node::serve;
+use crate::support::runtime::block_on;
 use crate::support::sandbox;
-
-use ConfChangeType::{AddLearnerNode, AddNode, RemoveNode, UpdateNode};
 
 /// The member ID in a directory created with `small`.
 const OWN_ID: u64 = 0x8e9e_05c5_2164_694d;
@@ -174,9 +174,9 @@ fn rejected_changes_do_not_stop_a_replay_before_the_last_entry() {
     for release in RELEASES {
         let (_folder, options) = new_directory(release);
         append_rejected_changes(&options, release);
-        let data = crate::server::node::put("tail", "v").encode(7, release);
+        let data = crate::support::node::put("tail", "v").encode(7, release);
         let last =
-            crate::server::recover::write(&options, release, EntryKind::Normal, &[&data], false);
+            crate::support::data_dir::write(&options, release, EntryKind::Normal, &[&data], false);
         let replayed = replay(&options.data_dir, None, ReplayOptions::default()).unwrap();
         assert_eq!(replayed.voters, [OWN_ID].into(), "{release:?}");
         assert_eq!((replayed.to, replayed.count().unwrap()), (last, 2), "{release:?}");

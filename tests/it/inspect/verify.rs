@@ -6,9 +6,10 @@ use std::path::{Path, PathBuf};
 use etcdkit::inspect::verify::{As, Kind, Report, Severity, verify};
 use etcdkit::pb::write::Release;
 
-use crate::server::recover::{db_of, new_directory, set};
-use crate::support::files::{copy_dir, edit_file};
-use crate::support::fixtures::fixture;
+use crate::support::data_dir::{db_of, new_directory};
+use crate::support::database::set;
+use crate::support::files::edit_file;
+use crate::support::fixtures::{copy_data_dir, fixture};
 use crate::support::sandbox::{self, Outcome};
 
 fn verify_path(path: &Path) -> Report {
@@ -16,8 +17,8 @@ fn verify_path(path: &Path) -> Report {
 }
 
 /// A temporary copy of a fixture's data directory.
-pub(super) struct DataCopy {
-    pub(super) dir: tempfile::TempDir,
+struct DataCopy {
+    dir: tempfile::TempDir,
 }
 
 const SEGMENT: &str = "member/wal/0000000000000000-0000000000000000.wal";
@@ -25,10 +26,8 @@ const DB: &str = "member/snap/db";
 const NEWEST_SNAP: &str = "member/snap/0000000000000002-00000000000002ca.snap";
 
 impl DataCopy {
-    pub(super) fn of(name: &str) -> Self {
-        let dir = tempfile::tempdir().unwrap();
-        copy_dir(&fixture(name).join("member"), &dir.path().join("member"));
-        Self { dir }
+    fn of(name: &str) -> Self {
+        Self { dir: copy_data_dir(name) }
     }
 
     fn path(&self, file: &str) -> PathBuf {

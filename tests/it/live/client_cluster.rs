@@ -12,8 +12,8 @@ use etcdkit::pb::{v3electionpb, v3lockpb};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
-use crate::client::retry::client_of;
 use crate::live::client::JUST_BEFORE_RENEWAL;
+use crate::support::client::client_of;
 use crate::support::cluster::Cluster;
 use crate::support::etcd;
 use crate::support::process::until;

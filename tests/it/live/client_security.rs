@@ -10,10 +10,11 @@ use etcdkit::pb::authpb::Permission;
 use etcdkit::pb::etcdserverpb::*;
 use rcgen::DnType;
 
-use crate::client::retry::client_of;
-use crate::client::tls::{Authority, write};
+use crate::support::certificates::Authority;
+use crate::support::client::client_of;
 use crate::support::cluster::Cluster;
 use crate::support::etcd;
+use crate::support::files::write_file;
 use crate::support::process::{Server, add_member_flags_for};
 use crate::support::requests::{get, put};
 use crate::support::sandbox;
@@ -31,9 +32,9 @@ impl TlsServer {
         let dir = tempfile::tempdir().unwrap();
         let ours = Authority::new();
         let pair = ours.issue(names);
-        let ca = write(dir.path(), "ca.crt", &ours.pem());
-        let cert = write(dir.path(), "server.crt", &pair.cert);
-        let key = write(dir.path(), "server.key", &pair.key);
+        let ca = write_file(dir.path(), "ca.crt", &ours.pem());
+        let cert = write_file(dir.path(), "server.crt", &pair.cert);
+        let key = write_file(dir.path(), "server.key", &pair.key);
         let mut command = sandbox::command(dir.path(), binary);
         let address = add_member_flags_for("https", &mut command, &dir.path().join("data"));
         command.args(["--unsafe-no-fsync", "--cert-file"]).arg(cert).arg("--key-file").arg(key);
@@ -54,8 +55,8 @@ impl TlsServer {
             params.distinguished_name.push(DnType::CommonName, name);
             params.extended_key_usages = vec![rcgen::ExtendedKeyUsagePurpose::ClientAuth];
         });
-        let cert = write(self.dir.path(), &format!("{name}.crt"), &pair.cert);
-        let key = write(self.dir.path(), &format!("{name}.key"), &pair.key);
+        let cert = write_file(self.dir.path(), &format!("{name}.crt"), &pair.cert);
+        let key = write_file(self.dir.path(), &format!("{name}.key"), &pair.key);
         Tls { ca: self.ca(), cert: Some(cert), key: Some(key), ..Tls::default() }
     }
 
@@ -90,7 +91,7 @@ async fn each_tls_mismatch_has_its_own_cause() {
         assert_eq!(cause(&server.client("http://", trusting())).await, Cause::SpeaksTls);
         assert_eq!(cause(&server.client("", Tls::default())).await, Cause::SpeaksTls);
         let foreign = Authority::new();
-        let other = write(server.dir.path(), "other.crt", &foreign.pem());
+        let other = write_file(server.dir.path(), "other.crt", &foreign.pem());
         let tls = Tls { ca: Some(other), ..Tls::default() };
         assert_eq!(cause(&server.client("https://", tls)).await, Cause::UnknownAuthority);
         let tls = Tls { server_name: Some("etcd.example".into()), ..trusting() };
@@ -188,7 +189,7 @@ async fn certificate_identity_survives_auth_changes() {
 async fn jwt_is_renewed_after_an_auth_change() {
     for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
         let dir = tempfile::tempdir().unwrap();
-        let key = write(dir.path(), "secret", "0123456789abcdef0123456789abcdef");
+        let key = write_file(dir.path(), "secret", "0123456789abcdef0123456789abcdef");
         let token = format!("jwt,priv-key={},sign-method=HS256,ttl=5m", key.display());
         let cluster = Cluster::start(&binary, 1, &["--auth-token", &token]).await;
         let anyone = cluster.client().within(Duration::from_secs(10));

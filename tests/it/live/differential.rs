@@ -28,21 +28,12 @@ use etcdkit::pb::etcdserverpb::watch_request::RequestUnion;
 use etcdkit::pb::etcdserverpb::*;
 use prost::Message;
 
-use crate::server::watch::Stream;
 use crate::support::cluster::Cluster;
 use crate::support::etcd;
+use crate::support::grpc_stream::Stream;
 use crate::support::in_memory::InMemoryServer;
-use crate::support::random_requests::{Requests, STREAMS};
+use crate::support::random_requests::{Requests, STREAMS, Step};
 use crate::support::wire::{GRPC, Sender, connect, raw, send};
-
-/// One request.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Step {
-    /// Service and method; `Watch/<stream>` for a message of a watch stream. `As` selects the user
-    /// of later steps.
-    pub(crate) method: String,
-    pub(crate) body: Vec<u8>,
-}
 
 impl Step {
     fn watch(&self) -> Option<(usize, WatchRequest)> {
@@ -255,11 +246,11 @@ fn show(method: &str, bytes: &[u8]) -> String {
 /// The longest time that etcd takes to send past events to a new watch.
 const WATCH_SYNC_DELAY: Duration = Duration::from_millis(150);
 
-/// Waits up to two seconds for a condition on watch events, which arrive asynchronously.
-async fn settle(condition: impl Fn() -> bool) -> bool {
+/// Waits up to `limit` for a condition on watch events, which arrive asynchronously.
+async fn settle(limit: Duration, condition: impl Fn() -> bool) -> bool {
     let begun = Instant::now();
     while !condition() {
-        if begun.elapsed() > Duration::from_secs(2) {
+        if begun.elapsed() > limit {
             return false;
         }
         tokio::time::sleep(Duration::from_millis(2)).await;
@@ -310,7 +301,9 @@ impl Pair {
     }
 
     async fn settled(&self, at: usize) -> Result<(), Difference> {
-        if settle(|| self.ours.watch_log() == self.theirs.watch_log()).await {
+        // The limit is short, because shrinking waits this long for each difference.
+        if settle(Duration::from_secs(2), || self.ours.watch_log() == self.theirs.watch_log()).await
+        {
             return Ok(());
         }
         let (ours, theirs) = (self.ours.watch_log(), self.theirs.watch_log());
@@ -607,7 +600,7 @@ async fn replay(file: &Path, text: &str) {
             .map(|(watch, lines)| (watch, escape(lines)))
             .collect::<BTreeMap<_, _>>()
     };
-    settle(|| watch_log() == expected).await;
+    settle(Duration::from_secs(120), || watch_log() == expected).await;
     assert_eq!(watch_log(), expected, "{}", file.display());
     drop(side);
     server.stop();

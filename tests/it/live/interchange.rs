@@ -19,12 +19,14 @@ use etcdkit::store::{KeyRange, View};
 use prost::Message;
 use tokio::task::JoinSet;
 
-use super::scenarios::{Archive, Etcd, Fixture, VERSIONS, each_fixture};
-use crate::server::node::{block_on, put, range, serve};
-use crate::storage::wal_replay::{holds, number};
+use crate::support::archive::Archive;
 use crate::support::etcd;
+use crate::support::node::{put, range, serve};
 use crate::support::process::until;
+use crate::support::recorded_responses::{holds, number};
+use crate::support::runtime::block_on;
 use crate::support::sandbox;
+use crate::support::scenarios::{Etcd, Fixture, VERSIONS, each_fixture};
 
 fn options(fixture: &Fixture, data_dir: &Path) -> Options {
     let mut options = Options::new(data_dir.to_owned(), range);

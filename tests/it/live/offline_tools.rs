@@ -7,41 +7,22 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::Output;
 
-use etcdkit::bolt::Reader;
-use etcdkit::disk::{OnDisk, Open, Storage};
+use etcdkit::disk::OnDisk;
 use serde_json::Value;
 
 use super::interchange::assert_etcd_tools_accept;
-use super::scenarios::{
+use crate::support::database::{Rows, rows_of};
+use crate::support::etcd;
+use crate::support::recorded_responses::number;
+use crate::support::sandbox::EKUTL;
+use crate::support::scenarios::{
     BUMP_FLAGS, Etcd, Fixture, assert_success, each_fixture, offline_tool, run,
 };
-use crate::storage::bolt::forward;
-use crate::storage::wal_replay::number;
-use crate::support::etcd;
-use crate::support::sandbox::EKUTL;
 
 const PEER: &str = "http://127.0.0.1:23999";
 
-/// The bucket name, key and value of every row in a database.
-pub(crate) type Rows = Vec<(String, Vec<u8>, Vec<u8>)>;
-
 fn rows(db: &Path) -> Rows {
     rows_of(&OnDisk::default(), db)
-}
-
-pub(crate) fn rows_of(storage: &dyn Storage, db: &Path) -> Rows {
-    let file = storage.open(db, Open::Read).unwrap();
-    let image = file.window(file.length().unwrap()).unwrap();
-    let (reader, mut rows) = (Reader::open(&*image).unwrap(), Rows::new());
-    for (name, bucket) in reader.tx().buckets().unwrap() {
-        let name = String::from_utf8(name).unwrap();
-        // This marker makes empty buckets visible.
-        rows.push((name.clone(), Vec::new(), Vec::new()));
-        rows.extend(
-            forward(&bucket).unwrap().into_iter().map(|(key, value)| (name.clone(), key, value)),
-        );
-    }
-    rows
 }
 
 /// Asserts that two databases have the same rows in the buckets that `include` selects.

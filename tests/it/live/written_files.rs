@@ -2,9 +2,13 @@
 
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
 
 use etcdkit::bolt::Bulk;
 use etcdkit::disk::{OnDisk, Open, Storage};
+use etcdkit::maintain::{
+    InitialCluster, PeerUrl, Resolver, Restore, Restored, SEGMENT_BYTES, restore,
+};
 use etcdkit::pb::etcdserverpb::{
     CompactionRequest, DeleteRangeRequest, HashKvRequest, InternalRaftRequest, LeaseGrantRequest,
     PutRequest, RangeRequest, RangeResponse, RequestHeader,
@@ -18,11 +22,12 @@ use etcdkit::wal::{
 };
 use prost::Message;
 
-use super::scenarios::VERSIONS;
-use crate::storage::wal_write::state;
+use crate::support::data_dir::hard_state;
 use crate::support::etcd;
+use crate::support::fixtures::read_fixture;
 use crate::support::process::Server;
 use crate::support::sandbox::{self, Outcome};
+use crate::support::scenarios::VERSIONS;
 
 const ID: u64 = 0x1234;
 
@@ -37,7 +42,7 @@ fn bootstrap(writer: &mut Writer, release: Release, vote: u64) {
     let change = ConfChange { id: 0, kind, node_id: ID, context: context.as_bytes() };
     let data = change.encode(release);
     let entry = Entry { kind: EntryKind::ConfChange, term: 1, index: 1, data: Some(&data) };
-    writer.append([entry], Some(state(1, vote, 1))).unwrap();
+    writer.append([entry], Some(hard_state(1, vote, 1))).unwrap();
 }
 
 fn put_entry(number: u64, key: &str, value: &[u8]) -> Vec<u8> {
@@ -69,9 +74,9 @@ async fn etcd_and_our_writer_continue_each_others_wal() {
         for index in 2..=70 {
             let data = put_entry(index, &format!("big{index}"), &big);
             let entry = Entry { kind: EntryKind::Normal, term: 1, index, data: Some(&data) };
-            writer.append([entry], Some(state(1, ID, index - 1))).unwrap();
+            writer.append([entry], Some(hard_state(1, ID, index - 1))).unwrap();
         }
-        writer.append([], Some(state(1, ID, 70))).unwrap();
+        writer.append([], Some(hard_state(1, ID, 70))).unwrap();
         writer.flush().unwrap();
         drop(writer);
         let segments = storage.list(&data_dir.join("member/wal")).unwrap();
@@ -94,7 +99,7 @@ async fn etcd_and_our_writer_continue_each_others_wal() {
         let data = put_entry(index, "ours", b"2");
         let entry = Entry { kind: EntryKind::Normal, term, index, data: Some(&data) };
         let vote = writer.encoder().hard_state().vote();
-        writer.append([entry], Some(state(term, vote, index))).unwrap();
+        writer.append([entry], Some(hard_state(term, vote, index))).unwrap();
         drop(writer);
 
         let mut server = Server::start(&binary, &data_dir, &[]);
@@ -179,7 +184,7 @@ async fn manual_etcd_serves_a_restore_at_the_bumped_revision() {
     for (version, binary) in etcd::servers(&["3.6.14", "3.7.1"]) {
         let temp = tempfile::tempdir().unwrap();
         let data_dir = temp.path().join("data");
-        let done = crate::maintain::restore::restored(&data_dir, "http://127.0.0.1:2380");
+        let done = restored(&data_dir, "http://127.0.0.1:2380");
         assert_eq!(done.revision, 1703);
         let mut server = Server::start(&binary, &data_dir, &[]);
         server.put("theirs", "1").await;
@@ -267,4 +272,30 @@ async fn etcd_serves_the_same_data_after_defrag_and_migrate() {
             server.stop();
         }
     }
+}
+
+/// Restores a one-member cluster.
+fn restored(dir: &Path, peer: &str) -> Restored {
+    let source = dir.with_extension("snapshot");
+    std::fs::write(&source, read_fixture("bolt/compacted-3.6.14.snapshot.db")).unwrap();
+    let cluster = InitialCluster::parse(&format!("m0={peer}")).unwrap();
+    let urls = PeerUrl::parse_all([peer]).unwrap();
+    let nobody = |_: &str| Err(String::new());
+    let resolver = Resolver { lookup: &nobody, patience: Duration::ZERO };
+    cluster.verify("m0", &urls, &resolver).unwrap();
+    let plan = Restore {
+        snapshot: &source,
+        name: "m0",
+        cluster: &cluster,
+        token: "etcd-cluster",
+        data_dir: dir,
+        wal_dir: None,
+        skip_hash_check: false,
+        placed: false,
+        bump_revision: 1000,
+        release: Release::V3_7,
+        segment_bytes: SEGMENT_BYTES,
+    };
+    let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
+    restore(&storage, &plan).unwrap()
 }

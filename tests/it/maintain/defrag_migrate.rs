@@ -14,7 +14,7 @@ use etcdkit::schema::Version;
 use etcdkit::wal;
 use prost::Message as _;
 
-use crate::live::offline_tools::{Rows, rows_of};
+use crate::support::database::{Rows, rows_of};
 use crate::support::faulty_fs::{FaultInjector, with_faults};
 
 const DB: &str = "d/member/snap/db";

@@ -1,4 +1,4 @@
 //! Tests of the offline writers.
 
-pub(crate) mod defrag_migrate;
-pub(crate) mod restore;
+mod defrag_migrate;
+mod restore;

@@ -3,20 +3,18 @@
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Barrier, Mutex};
-use std::time::Duration;
 
 use etcdkit::bolt::{Bulk, Db, Options, check};
 use etcdkit::disk::simulator::{Fault, Random, each_seed};
 use etcdkit::disk::{InMemory, Lock, OnDisk, Open, Simulator, Storage};
 use etcdkit::maintain::{
-    InitialCluster, Occupant, PeerUrl, Release, Resolver, Restore, RestoreError, Restored,
-    SEGMENT_BYTES, restore,
+    InitialCluster, Occupant, Release, Restore, RestoreError, Restored, restore,
 };
 use etcdkit::snap;
 use etcdkit::wal::{self, Preallocation, Start};
 use sha2::{Digest, Sha256};
 
-use crate::storage::bolt::forward;
+use crate::support::database::forward;
 use crate::support::faulty_fs::{Action, FaultInjector, with_faults};
 use crate::support::files::files;
 use crate::support::fixtures;
@@ -791,30 +789,4 @@ fn file_size_limit_is_reported_as_an_error() {
     let line = "ulimit -f 8; exec \"$0\" snapshot restore s.db --data-dir o";
     let output = sandbox::command(dir, "sh").args(["-c", line, EKUTL]).output().unwrap();
     Outcome::from(output).exits(1).warns("File too large");
-}
-
-/// Restores a one-member cluster for the `live` tests.
-pub(crate) fn restored(dir: &Path, peer: &str) -> Restored {
-    let source = dir.with_extension("snapshot");
-    std::fs::write(&source, snapshot()).unwrap();
-    let cluster = InitialCluster::parse(&format!("m0={peer}")).unwrap();
-    let urls = PeerUrl::parse_all([peer]).unwrap();
-    let nobody = |_: &str| Err(String::new());
-    let resolver = Resolver { lookup: &nobody, patience: Duration::ZERO };
-    cluster.verify("m0", &urls, &resolver).unwrap();
-    let plan = Restore {
-        snapshot: &source,
-        name: "m0",
-        cluster: &cluster,
-        token: "etcd-cluster",
-        data_dir: dir,
-        wal_dir: None,
-        skip_hash_check: false,
-        placed: false,
-        bump_revision: 1000,
-        release: Release::V3_7,
-        segment_bytes: SEGMENT_BYTES,
-    };
-    let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
-    restore(&storage, &plan).unwrap()
 }

@@ -6,8 +6,8 @@ use etcdkit::pb::etcdserverpb::PutRequest;
 use etcdkit::server::WriteRequest;
 
 use super::workspace::{DB, PAGE, WAL, Workspace, compact, delete, guarded, listed};
-use crate::server::node::put;
-use crate::server::recover::set;
+use crate::support::database::set;
+use crate::support::node::put;
 
 pub(super) fn puts(prefix: &str, count: usize, value: &str) -> Vec<WriteRequest> {
     (0..count).map(|n| put(&format!("{prefix}/{n}"), &format!("{value}-{n}-{:900}", ""))).collect()

@@ -8,8 +8,8 @@ use etcdkit::server::WriteRequest;
 
 use super::aged::puts;
 use super::workspace::{DB, PAGE, WAL, Workspace, compact, delete, guarded, listed};
-use crate::server::node::put;
-use crate::server::recover::set;
+use crate::support::database::set;
+use crate::support::node::put;
 use crate::support::requests;
 
 /// Returns a defragmented member with 900 keys in three levels of pages, and then these requests.

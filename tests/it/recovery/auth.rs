@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::workspace::{DB, PAGE, Workspace};
-use crate::server::recover::set;
+use crate::support::database::set;
 use crate::support::files::files;
 
 #[test]

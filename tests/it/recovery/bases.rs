@@ -4,8 +4,8 @@ use std::fs;
 
 use super::aged::puts;
 use super::workspace::{DB, Workspace, compact, delete, guarded, listed, pairs};
-use crate::server::node::put;
-use crate::server::recover::set;
+use crate::support::database::set;
+use crate::support::node::put;
 
 /// Returns a member and its purged copy. `a` had the value 2 at revision 5, which is compacted.
 /// The copy has `backup.db` from revision 4.

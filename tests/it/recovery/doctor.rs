@@ -7,8 +7,8 @@ use etcdkit::server::WriteRequest;
 use serde_json::{Value, json};
 
 use super::workspace::{DB, PAGE, WAL, Workspace};
-use crate::server::node::put;
-use crate::server::recover::set;
+use crate::support::database::set;
+use crate::support::node::put;
 
 const SNAP: &str = "data/member/snap/0000000000000002-00000000000002ca.snap";
 
@@ -150,7 +150,7 @@ fn index_just_beyond_the_wal_only_delays_the_start() {
     for (excess, start) in [(3, "starts"), (6, "hangs")] {
         let work = Workspace::serving([]);
         let index = (work.serve([]) + excess).to_be_bytes();
-        crate::server::recover::set(&work.path(DB), "meta", b"consistent_index", Some(&index));
+        crate::support::database::set(&work.path(DB), "meta", b"consistent_index", Some(&index));
         let report = work.json(1, "ekutl doctor data");
         assert_eq!([&report["verdict"], &report["start"]], ["damaged", start]);
         assert!(report["steps"][0].to_string().contains("ekutl salvage"), "{report}");

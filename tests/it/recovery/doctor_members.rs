@@ -10,11 +10,11 @@ use prost::Message;
 use serde_json::{Value, json};
 
 use super::workspace::{DB, PAGE, Workspace};
-use crate::inspect::verify_log::{entry, state};
-use crate::server::recover::set;
+use crate::support::database::set;
 use crate::support::files::copy_dir;
 use crate::support::fixtures::fixture;
 use crate::support::requests;
+use crate::support::wal_records::{entry, state};
 
 /// Creates the voters `a`, `b` and `c`. Each has committed this many puts that `data` lacks.
 fn three_voters(extra_puts: [u64; 3], user: &str) -> Workspace {

@@ -5,7 +5,7 @@ use serde_json::json;
 
 use super::bases::with_backup;
 use super::workspace::{Workspace, compact, delete, guarded};
-use crate::server::node::put;
+use crate::support::node::put;
 
 #[test]
 fn compacted_value_is_found_in_the_wal() {

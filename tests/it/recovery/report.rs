@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::aged::puts;
 use super::workspace::{DB, PAGE, Workspace, compact, delete, guarded, listed};
-use crate::server::node::put;
+use crate::support::node::put;
 
 /// Returns a defragmented member with 100 keys that are older than its WAL.
 fn aged() -> Workspace {

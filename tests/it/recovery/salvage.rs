@@ -5,9 +5,9 @@ use std::fs;
 use serde_json::json;
 
 use super::workspace::{DB, PAGE, WAL, Workspace, compact, delete, pairs};
-use crate::server::node::put;
-use crate::server::recover::set;
+use crate::support::database::set;
 use crate::support::etcd;
+use crate::support::node::put;
 
 const FIXTURES: [&str; 6] =
     ["data-3.4", "data-3.5", "data-3.6", "data-3.7", "killed-3.5", "killed-3.7"];

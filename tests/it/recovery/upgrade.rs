@@ -5,7 +5,7 @@
 use serde_json::json;
 
 use super::workspace::{DB, Workspace};
-use crate::server::recover::set;
+use crate::support::database::set;
 
 #[test]
 fn v2_content_is_judged_as_etcd_does() {

@@ -13,15 +13,16 @@ use etcdkit::pb::write::Release;
 use etcdkit::server::WriteRequest;
 use serde_json::Value;
 
-use crate::inspect::verify_log::{
-    Record, RewrittenWal, entry_position, purge, snapshot_record, term_of,
-};
-use crate::server::node::{block_on, serve};
-use crate::server::recover::small_options;
+use crate::support::data_dir::small_options;
 use crate::support::files::{copy_dir, edit_file, files};
 use crate::support::fixtures::fixture;
+use crate::support::node::serve;
 use crate::support::requests;
+use crate::support::runtime::block_on;
 use crate::support::sandbox::{self, Outcome};
+use crate::support::wal_records::{
+    Record, RewrittenWal, entry_position, purge, snapshot_record, term_of,
+};
 
 pub(super) const DB: &str = "data/member/snap/db";
 pub(super) const WAL: &str = "data/member/wal/0000000000000000-0000000000000000.wal";

@@ -5,10 +5,11 @@ use std::net::{SocketAddr, TcpStream};
 use std::time::Duration;
 
 use etcdkit::client::Code;
-use etcdkit::pb::etcdserverpb::{self as pb, watch_request::RequestUnion};
+use etcdkit::pb::etcdserverpb::watch_request::RequestUnion;
+use etcdkit::pb::etcdserverpb::{self as pb};
 use etcdkit::server::embedded::{Error, Fault, Server};
 
-use crate::cli::ekd::start_ekd;
+use crate::support::ekd::start_ekd;
 use crate::support::wire;
 
 fn start() -> Server {

@@ -13,10 +13,12 @@ use etcdkit::server::{
     ClusterChange, Downgrade, Node, Options, Proposal, RunState, Running, WriteRequest, start,
 };
 
-use crate::server::node::{block_on, put, serve};
-use crate::server::recover::{disk, last_snapshot, new_directory, serve_puts};
+use crate::server::recover::last_snapshot;
+use crate::support::data_dir::{disk, new_directory, serve_puts};
 use crate::support::faulty_fs::{Action, FaultInjector, is_wal, with_faults};
+use crate::support::node::{put, serve};
 use crate::support::process::eventually;
+use crate::support::runtime::block_on;
 
 /// While closed, blocks each fsync of a matching file.
 #[derive(Debug)]

@@ -8,7 +8,7 @@ use etcdkit::pb::etcdserverpb::{
     PutRequest, PutResponse, RangeRequest, RangeResponse,
 };
 
-use crate::server::watch::Stream;
+use crate::support::grpc_stream::Stream;
 use crate::support::in_memory::InMemoryServer;
 use crate::support::process::until;
 use crate::support::wire::{Sender, connect, unary};

@@ -10,10 +10,10 @@ use etcdkit::server::{self, Listen, Node, WriteRequest};
 use futures_util::FutureExt as _;
 use prost::Message;
 
-use crate::server::node::{options, serve};
-use crate::server::watch::Stream;
 use crate::support::frames::{PREFACE, SETTINGS, frame, read_frame};
+use crate::support::grpc_stream::Stream;
 use crate::support::in_memory::InMemoryServer;
+use crate::support::node::{options, serve};
 use crate::support::process::until;
 use crate::support::wire::{Sender, connect, unary};
 

@@ -308,7 +308,7 @@ async fn guard_membership_rejects_a_second_voter() {
     let (code, text) = outcome.unwrap_err();
     assert_eq!(code, Code::FailedPrecondition as u32);
     assert!(text.contains("--guard-membership"), "{text}");
-    let client = crate::client::retry::client_of(&[server.address.to_string()], |_| {});
+    let client = crate::support::client::client_of(&[server.address.to_string()], |_| {});
     let error = client.member_add(request).await.unwrap_err();
     assert_eq!(error.outcome(), etcdkit::client::Outcome::NotApplied);
     unary::<PutResponse>(&conn, "KV/Put", &put("a", "1")).await.unwrap();

@@ -1,56 +1,26 @@
 //! The server below its gRPC layer: one node with its WAL and key space.
 
-use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
 use etcdkit::bolt::Db;
-use etcdkit::disk::{OnDisk, Storage, Unsynced};
+use etcdkit::disk::{OnDisk, Storage};
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::response_op::Response;
 use etcdkit::pb::etcdserverpb::{
     CompactionRequest, DeleteRangeRequest, LeaseCheckpoint, LeaseCheckpointRequest,
-    LeaseGrantRequest, LeaseRevokeRequest, PutRequest, RangeRequest, RangeResponse, RequestOp,
-    TxnRequest,
+    LeaseGrantRequest, LeaseRevokeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest,
 };
 use etcdkit::pb::write::Release;
 use etcdkit::server::{
-    Downgrade, DowngradeRefused, MemberChange, Node, Options, RunState, Running, Unanswered,
-    WriteRequest, start,
+    Downgrade, DowngradeRefused, MemberChange, Options, RunState, Unanswered, WriteRequest, start,
 };
-use etcdkit::store::{self, Applied, KeyRange, View};
+use etcdkit::store::{Applied, KeyRange};
 use etcdkit::wal;
 
 use crate::support::files::{copy_dir, open_wal};
-
-/// A minimal range handler that only counts keys.
-pub(crate) fn range(view: &View, request: &RangeRequest) -> Result<RangeResponse, store::Error> {
-    let range = KeyRange::new(&request.key, &request.range_end);
-    let count = view.count(range, request.revision)?.cast_signed();
-    Ok(RangeResponse { count, ..RangeResponse::default() })
-}
-
-pub(crate) fn options(dir: &Path) -> Options {
-    Options { ahead: etcdkit::wal::Preallocation::Never, ..Options::new(dir.join("data"), range) }
-}
-
-/// Starts a node without fsync, which can outlast the proposal timeout on a busy disk. The crash
-/// tests cover durability.
-pub(crate) fn serve(options: &Options) -> (Node, Running) {
-    let storage: Arc<dyn Storage> = Arc::new(Unsynced(OnDisk::default()));
-    start(&storage, options).unwrap().run(storage).unwrap()
-}
-
-pub(crate) fn put(key: &str, value: &str) -> WriteRequest {
-    let (key, value) = (key.to_owned().into(), value.to_owned().into());
-    WriteRequest::Put(PutRequest { key, value, ..PutRequest::default() })
-}
-
-/// Runs a future to completion on a new runtime.
-pub(crate) fn block_on<T>(run: impl Future<Output = T>) -> T {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    runtime.unwrap().block_on(run)
-}
+use crate::support::node::{options, put, serve};
+use crate::support::runtime::block_on;
 
 #[test]
 fn new_directory_serves_requests() {
@@ -223,13 +193,13 @@ fn new_wal_has_the_bootstrap_entries_of_its_release() {
 #[test]
 fn directory_of_a_killed_etcd_is_recovered() {
     for version in ["3.5", "3.7"] {
-        let (original, answers) = crate::storage::wal_replay::killed(version);
+        let (original, answers) = crate::support::recorded_responses::killed(version);
         let dir = tempfile::tempdir().unwrap();
         let mut options = options(dir.path());
         copy_dir(&original, &options.data_dir);
         options.client_urls = vec!["http://127.0.0.1:1".into()];
         let (node, running) = serve(&options);
-        crate::storage::wal_replay::holds(&node.view(), &answers, version);
+        crate::support::recorded_responses::holds(&node.view(), &answers, version);
         let members: serde_json::Value =
             serde_json::from_str(&answers("members.json").unwrap()).unwrap();
         assert_eq!(Some(node.ids().member), members["members"][0]["ID"].as_u64());

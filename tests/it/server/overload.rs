@@ -23,13 +23,13 @@ use etcdkit::pb::etcdserverpb::{
 };
 use etcdkit::pb::write::varint;
 
-use crate::server::node::block_on;
 use crate::support::frames::{
     ACK, CONTINUATION, DATA, END_HEADERS, END_STREAM, Frame, HEADERS, PING, PREFACE, RST_STREAM,
     SETTINGS, WINDOW_UPDATE, call_headers, fields, frame, read_frame,
 };
 use crate::support::in_memory::InMemoryServer;
 use crate::support::process::Server;
+use crate::support::runtime::block_on;
 use crate::support::sandbox::EKD;
 use crate::support::wire::{framed, raw};
 

@@ -2,13 +2,10 @@
 //! it unchanged.
 
 use std::os::unix::fs::FileExt;
-use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::path::Path;
 
-use etcdkit::bolt::{self, Db};
-use etcdkit::disk::{OnDisk, Storage};
 use etcdkit::pb::etcdserverpb::{InternalRaftRequest, Request};
-use etcdkit::pb::raftpb::{ConfState, HardState};
+use etcdkit::pb::raftpb::ConfState;
 use etcdkit::pb::write::Release;
 use etcdkit::server::{ClusterChange, DirectoryRefused, Error, Options, WriteRequest, start};
 use etcdkit::snap::{self, Membership, SnapName};
@@ -19,56 +16,19 @@ use etcdkit::wal::{
 };
 use prost::Message;
 
-use crate::server::node::{block_on, options, put, serve};
+use crate::support::data_dir::{
+    append, db_of, disk, new_directory, segment, serve_puts, small_options, wal_of, write,
+};
+use crate::support::database::set;
 use crate::support::files::{copy_dir, files, open_wal};
 use crate::support::fixtures;
+use crate::support::node::{put, serve};
 use crate::support::sandbox;
-
-/// Returns the options for a data directory with small files.
-pub(crate) fn small_options(dir: &Path, release: Release) -> Options {
-    let mut options = options(dir);
-    options.new.release = release;
-    options.segment_bytes = 1 << 17;
-    options.bolt.headroom = 0;
-    options
-}
-
-/// Creates a data directory with small files, on which a server has made one put.
-pub(crate) fn new_directory(release: Release) -> (tempfile::TempDir, Options) {
-    let dir = tempfile::tempdir().unwrap();
-    let options = small_options(dir.path(), release);
-    serve_puts(&options, 1);
-    (dir, options)
-}
-
-pub(crate) fn disk() -> Arc<dyn Storage> {
-    Arc::new(OnDisk::default())
-}
-
-/// Starts a server, makes `puts` puts, and stops it. Returns the last Raft index.
-pub(crate) fn serve_puts(options: &Options, puts: usize) -> u64 {
-    let (node, running) = serve(options);
-    for number in 0..puts {
-        block_on(node.propose(put(&format!("key-{number}"), &"v".repeat(2000)))).unwrap();
-    }
-    let last = node.facts().raft_index;
-    drop(node);
-    running.stop().unwrap();
-    last
-}
-
-pub(crate) fn wal_of(options: &Options) -> PathBuf {
-    options.data_dir.join("member/wal")
-}
 
 /// Returns the index of the WAL's newest snapshot record.
 pub(crate) fn last_snapshot(options: &Options) -> u64 {
     let wal = wal::open_read_only_if_exists(&*disk(), &wal_of(options)).unwrap().unwrap();
     wal::valid_snapshots(&wal).unwrap().last().unwrap().index
-}
-
-pub(crate) fn segment(options: &Options) -> PathBuf {
-    wal_of(options).join("0000000000000000-0000000000000000.wal")
 }
 
 /// Returns the offset and length of an entry's frame in the first segment.
@@ -85,63 +45,6 @@ pub(crate) fn frame(options: &Options, index: u64) -> (usize, usize) {
         }
     }
     panic!("no entry {index}");
-}
-
-/// Appends committed entries to the WAL of a stopped server, and returns the last index.
-pub(crate) fn append(options: &Options, release: Release, kind: EntryKind, data: &[&[u8]]) -> u64 {
-    write(options, release, kind, data, true)
-}
-
-/// Like [`append`], but writes the hard state that commits the entries only if `committed` is set.
-pub(crate) fn write(
-    options: &Options,
-    release: Release,
-    kind: EntryKind,
-    data: &[&[u8]],
-    committed: bool,
-) -> u64 {
-    let wal_options = wal::Options {
-        ahead: wal::Preallocation::Never,
-        segment_bytes: options.segment_bytes,
-        ..wal::Options::new(release)
-    };
-    let mut opened =
-        wal::open(&disk(), &wal_of(options), Start::default(), 0, &wal_options).unwrap();
-    let last = opened.summary.last_index.unwrap();
-    let entries = (last + 1..).zip(data).map(|(index, data)| Entry {
-        kind,
-        term: 2,
-        index,
-        data: Some(data),
-    });
-    let last = last + data.len() as u64;
-    let state = HardState { commit: Some(last), ..opened.summary.hard_state };
-    opened.writer.append(entries, Some(state).filter(|_| committed)).unwrap();
-    opened.writer.flush().unwrap();
-    last
-}
-
-fn edit(path: &Path, edit: impl FnOnce(&mut bolt::WriteTx<'_>)) {
-    let options = bolt::Options { headroom: 0, ..bolt::Options::default() };
-    let mut db = Db::open(&*disk(), path, &options).unwrap();
-    let mut tx = db.begin().unwrap();
-    edit(&mut tx);
-    tx.commit().unwrap();
-}
-
-/// Sets a key in a database file, or deletes it if `value` is `None`.
-pub(crate) fn set(path: &Path, bucket: &str, key: &[u8], value: Option<&[u8]>) {
-    edit(path, |tx| {
-        let bucket = tx.bucket_or_create(bucket.as_bytes()).unwrap();
-        match value {
-            Some(value) => tx.put(bucket, key, value).unwrap(),
-            None => drop(tx.delete(bucket, key).unwrap()),
-        }
-    });
-}
-
-pub(crate) fn db_of(options: &Options) -> PathBuf {
-    options.data_dir.join("member/snap/db")
 }
 
 fn start_error(options: &Options) -> String {

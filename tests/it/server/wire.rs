@@ -20,8 +20,8 @@ use prost::Message;
 use tokio::sync::Semaphore;
 
 use crate::server::gateway::http_client::bounded;
-use crate::server::node::block_on;
 use crate::support::in_memory::InMemoryServer;
+use crate::support::runtime::block_on;
 use crate::support::wire::{GRPC, call, connect, finish, framed, raw, request, send};
 
 /// State of the handlers below.

@@ -7,25 +7,10 @@ use etcdkit::disk::{Image, Mapped, Memory, Positioned, open_read_only};
 use proptest::prelude::*;
 
 use crate::support::bolt_builder::{self, Builder, Content};
-use crate::support::fixtures;
-
-pub(crate) fn fixture(name: &str) -> std::path::PathBuf {
-    fixtures::fixture("bolt").join(name)
-}
+use crate::support::database::forward;
+use crate::support::fixtures::bolt_fixture;
 
 type Rows = Vec<(Vec<u8>, Vec<u8>)>;
-
-/// Returns the keys and values of a bucket, in key order.
-pub(crate) fn forward(bucket: &Bucket<'_>) -> Result<Rows, Error> {
-    let mut rows = Rows::new();
-    let mut cursor = bucket.cursor();
-    cursor.first()?;
-    while let Some(entry) = cursor.entry()? {
-        rows.push((entry.key.to_vec(), entry.value.to_vec()));
-        cursor.forward()?;
-    }
-    Ok(rows)
-}
 
 fn backward(bucket: &Bucket<'_>) -> Result<Rows, Error> {
     let mut rows = Rows::new();
@@ -73,7 +58,7 @@ fn read_all(tx: &Tx<'_>) -> Result<BTreeMap<Vec<u8>, Rows>, Error> {
 
 #[test]
 fn every_access_method_reads_the_same_snapshot() {
-    let path = fixture("compacted-3.6.14.snapshot.db");
+    let path = bolt_fixture("compacted-3.6.14.snapshot.db");
     let mapped = Mapped::new(&path, &open_read_only(&path).unwrap()).unwrap();
     let positioned = Positioned::new(&path, open_read_only(&path).unwrap()).unwrap();
     let memory = Memory { name: path.clone(), content: std::fs::read(&path).unwrap() };

@@ -4,8 +4,8 @@ use etcdkit::bolt::check::{Problem, Report, check};
 use etcdkit::bolt::{Fault, Pgid};
 use etcdkit::disk::Memory;
 
-use crate::storage::bolt::fixture;
 use crate::support::bolt_builder::{self, Builder, Content, PAGE};
+use crate::support::fixtures::bolt_fixture;
 
 fn checked(content: Vec<u8>) -> Report {
     check(&Memory { name: "db".into(), content }).unwrap()
@@ -68,7 +68,7 @@ fn valid_file_has_no_findings() {
     let report = checked(small_file());
     assert_eq!(report.findings, []);
     assert_eq!((report.in_use, report.hwm, report.present), (9, 9, 9));
-    let report = checked(std::fs::read(fixture("compacted-3.6.14.snapshot.db")).unwrap());
+    let report = checked(std::fs::read(bolt_fixture("compacted-3.6.14.snapshot.db")).unwrap());
     assert_eq!(report.findings, []);
 }
 

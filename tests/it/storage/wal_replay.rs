@@ -1,7 +1,6 @@
 //! Replays the WAL of a data directory on top of its database, without a server.
 
 use std::collections::BTreeSet;
-use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
 use etcdkit::pb::etcdserverpb::{
@@ -9,67 +8,17 @@ use etcdkit::pb::etcdserverpb::{
 };
 use etcdkit::pb::leasepb::Lease;
 use etcdkit::pb::write::Release;
-use etcdkit::store::{KeyRange, ReplayError, ReplayOptions, View, replay};
+use etcdkit::store::{ReplayError, ReplayOptions, replay};
 use etcdkit::wal::{ConfChange, ConfChangeType, Entry, EntryKind};
 use prost::Message;
 use serde_json::Value;
 
-use crate::live::scenarios::each_fixture;
-use crate::server::node::put;
-use crate::server::recover::{db_of, new_directory, segment, serve_puts, small_options};
+use crate::support::data_dir::{db_of, new_directory, segment, serve_puts, small_options};
 use crate::support::files::open_wal;
-use crate::support::fixtures;
+use crate::support::node::put;
+use crate::support::recorded_responses::{base64, holds, killed, number};
 use crate::support::sandbox;
-
-pub(crate) fn number(value: &Value) -> i64 {
-    value.as_i64().or_else(|| value.as_str().and_then(|text| text.parse().ok())).unwrap_or(0)
-}
-
-pub(crate) fn base64(text: &str) -> Vec<u8> {
-    etcdkit::pb::base64::decode(text).unwrap()
-}
-
-/// Checks `view` against the recorded responses of a restarted etcd and the acknowledged writes.
-pub(crate) fn holds(view: &View, answers: &dyn Fn(&str) -> Option<String>, name: &str) {
-    let json = |file: &str| -> Value {
-        serde_json::from_str(&answers(file).unwrap_or_else(|| panic!("{name}: no {file}"))).unwrap()
-    };
-    let all = json("get-all.json");
-    assert_eq!(view.revision(), number(&all["header"]["revision"]), "{name}");
-    let mut kvs = all["kvs"].as_array().unwrap().iter();
-    // `get '' --from-key` starts at the key `\0`.
-    let answer = view
-        .range(KeyRange::new(b"\0", b"\0"), 0, 0, |found| {
-            let kv = kvs.next().unwrap_or_else(|| panic!("{name}: more keys than the server has"));
-            let field = |field: &str| number(&kv[field]);
-            found.record(|record| {
-                assert_eq!(record.key, base64(kv["key"].as_str().unwrap()), "{name}");
-                let value = kv["value"].as_str().map(base64).unwrap_or_default();
-                assert!(record.value == value, "{name}: value of {:?}", record.key);
-                assert_eq!(record.create, field("create_revision"), "{name}");
-                assert_eq!(record.modified, field("mod_revision"), "{name}");
-                assert_eq!(record.version, field("version"), "{name}");
-                assert_eq!(record.lease, field("lease"), "{name}");
-            })?;
-            Ok(ControlFlow::Continue(()))
-        })
-        .unwrap();
-    assert_eq!(kvs.next(), None, "{name}");
-    assert_eq!(answer.count as i64, number(&all["count"]), "{name}");
-    let hash = json("hashkv.json");
-    let hash = &hash[0]["HashKV"];
-    let (sum, at) = view.hash_kv(number(&hash["hash_revision"])).unwrap();
-    assert_eq!(i64::from(sum), number(&hash["hash"]), "{name}: HashKV at {at}");
-    for line in answers("acknowledged.txt").unwrap_or_default().lines() {
-        let (key, value) = line.split_once(['\t', ' ']).unwrap_or((line, ""));
-        let found = view.get(key.as_bytes(), 0, |bytes| {
-            let record = etcdkit::mvcc::KeyValue::decode(bytes).unwrap();
-            String::from_utf8_lossy(record.value).into_owned()
-        });
-        let found = found.unwrap().unwrap_or_else(|| panic!("{name}: {key} was acknowledged"));
-        assert!(value.contains(&found) || found.contains(value), "{name}: {line}: {found}");
-    }
-}
+use crate::support::scenarios::each_fixture;
 
 /// Runs the same check on the output of `ekutl get '' --from-key --replay`.
 fn command_holds(dir: &Path, answers: &dyn Fn(&str) -> Option<String>, name: &str) {
@@ -89,14 +38,6 @@ fn command_holds(dir: &Path, answers: &dyn Fn(&str) -> Option<String>, name: &st
         let acknowledged = line.split(['\t', ' ']).next().unwrap();
         assert!(keys.contains(acknowledged.as_bytes()), "{name}: {line} was acknowledged");
     }
-}
-
-/// Returns a killed server's directory, and a reader for that server's responses after a restart.
-pub(crate) fn killed(version: &str) -> (PathBuf, impl Fn(&str) -> Option<String>) {
-    let dir = fixtures::fixture("");
-    let dir = dir.join(format!("killed-{version}"));
-    let answers = dir.clone();
-    (dir, move |file: &str| std::fs::read_to_string(answers.join(file)).ok())
 }
 
 #[test]
@@ -200,14 +141,14 @@ fn non_voter_replays_only_committed_entries() {
     let member = br#"{"id":7,"peerURLs":["http://other"],"name":"o"}"#;
     let add = conf(ConfChangeType::AddNode, 7, member);
     let leave = conf(ConfChangeType::RemoveNode, 0x8e9e_05c5_2164_694d, b"");
-    let commit = crate::server::recover::append(
+    let commit = crate::support::data_dir::append(
         &options,
         Release::V3_7,
         EntryKind::ConfChange,
         &[&add, &leave],
     );
     let data = put("tail", "v").encode(7, Release::V3_7);
-    crate::server::recover::write(&options, Release::V3_7, EntryKind::Normal, &[&data], false);
+    crate::support::data_dir::write(&options, Release::V3_7, EntryKind::Normal, &[&data], false);
     let replayed = replay(&options.data_dir, None, ReplayOptions::default()).unwrap();
     assert_eq!(replayed.voters, [7].into());
     assert_eq!((replayed.to, replayed.count().unwrap()), (commit, 1));
@@ -227,7 +168,7 @@ fn lease_checkpoints_are_stored_only_since_3_6() {
             ..InternalRaftRequest::default()
         };
         let (grant, left) = (grant.encode_to_vec(), left.encode_to_vec());
-        crate::server::recover::append(&options, release, EntryKind::Normal, &[&grant, &left]);
+        crate::support::data_dir::append(&options, release, EntryKind::Normal, &[&grant, &left]);
         let replayed = replay(&options.data_dir, None, ReplayOptions::default()).unwrap();
         let reader = etcdkit::bolt::Reader::open(&*replayed.image).unwrap();
         let bucket = reader.tx().bucket(b"lease").unwrap().unwrap();

@@ -14,6 +14,7 @@ use etcdkit::wal::{
 };
 use rustix::io::Errno;
 
+use crate::support::data_dir::hard_state;
 use crate::support::faulty_fs::{Action, FaultInjector, with_faults};
 use crate::support::fixtures;
 use crate::support::process::wait_until;
@@ -26,10 +27,6 @@ fn options(release: Release) -> Options {
 
 fn metadata() -> Metadata {
     Metadata { node_id: 7, cluster_id: 9 }
-}
-
-pub(crate) fn state(term: u64, vote: u64, commit: u64) -> HardState {
-    HardState { term: Some(term), vote: Some(vote), commit: Some(commit) }
 }
 
 /// An entry that owns its data.
@@ -337,7 +334,7 @@ fn append(writer: &mut Writer, model: &mut Model, random: &mut Random) -> Result
     };
     let entries: Vec<_> = (next..next + count).map(|index| entry(index, random)).collect();
     let commit = model.commit + random.below(next - model.commit);
-    let state = Some(state(term, term % 3, commit));
+    let state = Some(hard_state(term, term % 3, commit));
     let state = state.filter(|_| term != model.state.term() || random.one_in(2));
     model.pending = Some((entries.clone(), state));
     writer.append(entries.iter().map(OwnedEntry::entry), state)?;
@@ -350,7 +347,7 @@ fn commit(writer: &mut Writer, model: &mut Model, random: &mut Random) -> Result
         return Ok(());
     }
     let commit = model.commit + random.below(model.log.len() as u64 - model.commit + 1);
-    let state = state(model.state.term(), model.state.vote(), commit);
+    let state = hard_state(model.state.term(), model.state.vote(), commit);
     model.pending = Some((Vec::new(), Some(state)));
     writer.append([], Some(state))?;
     model.acknowledge();
@@ -365,7 +362,7 @@ fn snapshot(writer: &mut Writer, model: &mut Model, random: &mut Random) -> Resu
     // A snapshot follows the state that commits its index.
     let index = (model.snapshot.index + 1 + random.below(last - model.snapshot.index)).min(last);
     let commit = model.commit.max(index);
-    let state = state(model.state.term().max(1), model.state.vote(), commit);
+    let state = hard_state(model.state.term().max(1), model.state.vote(), commit);
     model.pending = Some((Vec::new(), Some(state)));
     writer.append([], Some(state))?;
     model.acknowledge();
@@ -472,7 +469,7 @@ fn full_segment_is_rotated_and_the_crc_chain_continues() {
     let mut writer = wal::create(&storage, dir, metadata(), &options(Release::V3_7)).unwrap();
     for index in 1..=10 {
         let entry = Entry { kind: EntryKind::Normal, term: 1, index, data: Some(&[7; 1000]) };
-        writer.append([entry], Some(state(1, 7, index - 1))).unwrap();
+        writer.append([entry], Some(hard_state(1, 7, index - 1))).unwrap();
     }
     let files: Vec<_> = memory.files().into_iter().collect();
     let names: Vec<_> = files.iter().map(|(path, _)| path.file_name().unwrap()).collect();
@@ -505,7 +502,7 @@ fn full_segment_is_rotated_and_the_crc_chain_continues() {
         kinds
     };
     assert_eq!(kinds, [RecordKind::Crc, RecordKind::Metadata, RecordKind::State]);
-    assert_eq!(opened.summary.hard_state, state(1, 7, 9));
+    assert_eq!(opened.summary.hard_state, hard_state(1, 7, 9));
 }
 
 #[test]
@@ -613,7 +610,7 @@ fn last_segment_without_a_header_gets_one() {
         let entry =
             |index| Entry { kind: EntryKind::Normal, term: 1, index, data: Some(&[7; 1200]) };
         for index in 1..=4 {
-            writer.append([entry(index)], Some(state(1, 7, index))).unwrap();
+            writer.append([entry(index)], Some(hard_state(1, 7, index))).unwrap();
         }
         drop(writer);
         let path = dir.join("0000000000000001-0000000000000005.wal");
@@ -625,7 +622,7 @@ fn last_segment_without_a_header_gets_one() {
         let mut opened = again(Start::default());
         assert_eq!(opened.summary.last_index, Some(4));
         assert_eq!(opened.repaired.is_some(), content.iter().any(|byte| *byte != 0));
-        opened.writer.append([entry(5), entry(6)], Some(state(1, 7, 6))).unwrap();
+        opened.writer.append([entry(5), entry(6)], Some(hard_state(1, 7, 6))).unwrap();
         opened.writer.flush().unwrap();
         drop(opened);
         assert_eq!(again(Start::default()).summary.last_index, Some(6));
@@ -646,7 +643,7 @@ fn background_preallocation_is_used_and_leaves_no_file() {
     let mut writer = wal::create(&storage, &wal_dir, metadata(), &options).unwrap();
     for index in 1..=100 {
         let entry = Entry { kind: EntryKind::Normal, term: 1, index, data: Some(&[7; 1000]) };
-        writer.append([entry], Some(state(1, 7, index))).unwrap();
+        writer.append([entry], Some(hard_state(1, 7, index))).unwrap();
     }
     writer.release(90);
     assert_eq!(writer.purge(2).unwrap().len(), 4);
@@ -678,7 +675,7 @@ fn next_segment_is_zeroed_once_the_current_one_is_half_full() {
     for index in 1..=10 {
         assert!(!zeroing.0.load(Ordering::SeqCst), "before entry {index}");
         let entry = Entry { kind: EntryKind::Normal, term: 1, index, data: Some(&[7; 1000]) };
-        writer.append([entry], Some(state(1, 7, index))).unwrap();
+        writer.append([entry], Some(hard_state(1, 7, index))).unwrap();
     }
     wait_until("the next segment is zeroed", || zeroing.0.load(Ordering::SeqCst).then_some(()));
 }
@@ -715,15 +712,15 @@ fn preallocation_is_retried_when_the_segment_is_needed() {
         let mut writer = wal::create(&storage, Path::new(WAL_DIR), metadata(), &options).unwrap();
         let entry =
             |index| Entry { kind: EntryKind::Normal, term: 1, index, data: Some(&[7; 900]) };
-        writer.append([entry(1)], Some(state(1, 7, 1))).unwrap();
+        writer.append([entry(1)], Some(hard_state(1, 7, 1))).unwrap();
         while full.seen.load(Ordering::SeqCst) < 2 {
             std::thread::yield_now();
         }
-        writer.append([entry(2)], Some(state(1, 7, 2))).unwrap();
+        writer.append([entry(2)], Some(hard_state(1, 7, 2))).unwrap();
         assert_eq!(full.seen.load(Ordering::SeqCst), 2, "not again before it is needed");
         full.over.store(true, Ordering::SeqCst);
         for index in 3..=6 {
-            writer.append([entry(index)], Some(state(1, 7, index))).unwrap();
+            writer.append([entry(index)], Some(hard_state(1, 7, index))).unwrap();
         }
         drop(writer);
         assert_eq!(memory.files().len(), 2, "{:?}", memory.files().keys());
@@ -746,7 +743,7 @@ fn failed_preallocation_leaves_no_file() {
         wal::create(&storage, Path::new(WAL_DIR), metadata(), &options(Release::V3_6)).unwrap();
     for index in 1..=2 {
         let entry = Entry { kind: EntryKind::Normal, term: 1, index, data: None };
-        writer.append([entry], Some(state(1, 7, index))).unwrap();
+        writer.append([entry], Some(hard_state(1, 7, index))).unwrap();
     }
     assert_eq!(memory.files().len(), 1, "{:?}", memory.files().keys());
 }

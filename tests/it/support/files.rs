@@ -50,3 +50,10 @@ pub(crate) fn open_wal(data_dir: &Path, release: Release) -> wal::Opened {
     let options = wal::Options { ahead: wal::Preallocation::Never, ..wal::Options::new(release) };
     wal::open(&storage, &data_dir.join("member/wal"), wal::Start::default(), 0, &options).unwrap()
 }
+
+/// Writes `text` to `dir/name`, and returns that path.
+pub(crate) fn write_file(dir: &Path, name: &str, text: &str) -> PathBuf {
+    let path = dir.join(name);
+    fs::write(&path, text).unwrap();
+    path
+}

@@ -1,20 +1,36 @@
 //! Helpers shared by the integration tests.
 
+pub(crate) mod archive;
+pub(crate) mod assertions;
 pub(crate) mod bolt_builder;
+pub(crate) mod certificates;
+pub(crate) mod client;
 pub(crate) mod cluster;
+pub(crate) mod data_dir;
+pub(crate) mod database;
+pub(crate) mod ekd;
 pub(crate) mod etcd;
 pub(crate) mod fake_server;
 pub(crate) mod faulty_fs;
 pub(crate) mod files;
 pub(crate) mod fixtures;
 pub(crate) mod frames;
+pub(crate) mod grpc_stream;
 pub(crate) mod in_memory;
 pub(crate) mod linearizability;
+pub(crate) mod node;
 pub(crate) mod process;
 pub(crate) mod proxy;
 pub(crate) mod random_requests;
+pub(crate) mod recorded_responses;
 pub(crate) mod requests;
+pub(crate) mod responses;
+pub(crate) mod runtime;
 pub(crate) mod sandbox;
+pub(crate) mod scenarios;
 pub(crate) mod shell;
 pub(crate) mod stop_flag;
+pub(crate) mod terminal;
+pub(crate) mod tracked_cluster;
+pub(crate) mod wal_records;
 pub(crate) mod wire;

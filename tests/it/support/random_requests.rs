@@ -10,14 +10,21 @@ use etcdkit::pb::etcdserverpb::watch_request::RequestUnion;
 use etcdkit::pb::etcdserverpb::*;
 use prost::Message;
 
-use crate::live::differential::Step;
-
 /// The number of watch streams.
 pub(crate) const STREAMS: u64 = 3;
 
 const KEYS: [&[u8]; 11] =
     [b"a", b"a\0", b"aa", b"ab", b"b", b"b/1", b"b/2", b"c", b"\0", b"\xff", b"\xff\xff"];
 const LEASES: [i64; 5] = [1, 2, 3, i64::MAX, -3];
+
+/// One request.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Step {
+    /// Service and method; `Watch/<stream>` for a message of a watch stream. `As` selects the user
+    /// of later steps.
+    pub(crate) method: String,
+    pub(crate) body: Vec<u8>,
+}
 
 /// A generator of random requests.
 pub(crate) struct Requests {

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use super::setup::{CertificateDir, EKCTL, EKD, IDENTITY, MUTUAL, assert_rejected};
-use crate::cli::ekd::ekd;
+use crate::support::ekd::ekd;
 use crate::support::etcd;
 
 /// Config lines, and the certificates that etcd admits with them.

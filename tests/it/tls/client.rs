@@ -4,7 +4,7 @@ use etcdkit::client::{Client, Config};
 use etcdkit::pb::etcdserverpb::PutRequest;
 
 use super::setup::{CertificateDir, EKCTL, MUTUAL, assert_rejected, put};
-use crate::cli::ekd::{start_ekd, within};
+use crate::support::ekd::{start_ekd, within};
 use crate::support::process::Server;
 
 #[test]

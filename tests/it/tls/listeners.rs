@@ -14,7 +14,7 @@ use tokio_rustls::rustls::version::{TLS12, TLS13};
 use tokio_rustls::rustls::{self, CipherSuite, SupportedProtocolVersion};
 
 use super::setup::{CertificateDir, EKCTL, IDENTITY, MUTUAL, assert_rejected, fixture};
-use crate::cli::ekd::{ekd, rejected};
+use crate::support::ekd::{ekd, rejected};
 use crate::support::process::Server;
 
 /// Fetches /health over HTTP/1.1, presenting `leaf.crt` and signing with `key`.

@@ -6,9 +6,10 @@ use std::process::Command;
 
 use tempfile::TempDir;
 
-use crate::cli::ekd::{start_ekd, within};
+use crate::support::ekd::{start_ekd, within};
 use crate::support::fixtures;
 use crate::support::process::{Server, free_ports};
+
 pub(super) use crate::support::sandbox::{EKCTL, EKD};
 
 pub(super) const IDENTITY: [&str; 2] = ["--cert-file=server.crt", "--key-file=server.key"];

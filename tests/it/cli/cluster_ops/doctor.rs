@@ -6,10 +6,11 @@ use etcdkit::pb::etcdserverpb::*;
 use serde_json::Value;
 
 use super::run::{shell, stderr};
-use crate::client::tls::{Authority, acceptor, write};
+use crate::support::certificates::{Authority, acceptor};
 use crate::support::cluster::Cluster;
 use crate::support::etcd::servers;
 use crate::support::fake_server::{Exchange, FakeServer};
+use crate::support::files::write_file;
 
 const VERSIONS: [&str; 3] = ["3.4", "3.5.1", "3.7.1"];
 
@@ -162,7 +163,7 @@ async fn full_member(cluster_id: u64, exchange: Exchange) {
 #[tokio::test]
 async fn report_over_tls_has_usable_commands_and_no_secrets() {
     let (authority, directory) = (Authority::new(), tempfile::tempdir().unwrap());
-    write(directory.path(), "my ca.crt", &authority.pem());
+    write_file(directory.path(), "my ca.crt", &authority.pem());
     let tls = || Some(acceptor(&authority.issue(&["127.0.0.1"]), None));
     let own = FakeServer::start_with(tls(), |exchange| full_member(7, exchange)).await;
     let other = FakeServer::start_with(tls(), |exchange| full_member(8, exchange)).await;
@@ -193,7 +194,7 @@ async fn report_over_tls_has_usable_commands_and_no_secrets() {
 #[tokio::test]
 async fn metrics_urls_replace_a_client_port_without_metrics() {
     let (authority, directory) = (Authority::new(), tempfile::tempdir().unwrap());
-    write(directory.path(), "ca.crt", &authority.pem());
+    write_file(directory.path(), "ca.crt", &authority.pem());
     let tls = || Some(acceptor(&authority.issue(&["127.0.0.1"]), None));
     let member = FakeServer::start_with(tls(), |exchange: Exchange| async move {
         match exchange.path.as_str() {
@@ -228,7 +229,7 @@ async fn metrics_urls_replace_a_client_port_without_metrics() {
 #[tokio::test]
 async fn member_flag_does_not_leave_tls() {
     let (authority, directory) = (Authority::new(), tempfile::tempdir().unwrap());
-    write(directory.path(), "ca.crt", &authority.pem());
+    write_file(directory.path(), "ca.crt", &authority.pem());
     let plaintext = FakeServer::start(|exchange| full_member(7, exchange)).await;
     let (address, tls) = (plaintext.address, acceptor(&authority.issue(&["127.0.0.1"]), None));
     let seed = FakeServer::start_with(Some(tls), move |exchange: Exchange| async move {

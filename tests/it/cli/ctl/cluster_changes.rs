@@ -12,10 +12,11 @@ use etcdkit::pb::mvccpb::KeyValue;
 use prost::Message;
 use rustix::process::Signal;
 
-use super::commands::{call, call_in, header, ranged, unexpected};
+use super::harness::{call, call_in, ranged, unexpected};
 use crate::cli::ctl::harness::command_as;
 use crate::support::fake_server::{Exchange, FakeServer, rejected_watch};
 use crate::support::process::{send_signal, until};
+use crate::support::responses::header;
 
 /// Starts a mirror source with `keys` keys. `size` gives the length of each value. The server
 /// cancels every watch.

@@ -4,8 +4,9 @@ use std::path::Path;
 
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, call_in, command_as, header, outcome, unexpected};
+use crate::cli::ctl::harness::{call, call_in, command_as, outcome, unexpected};
 use crate::support::fake_server::{Exchange, FakeServer};
+use crate::support::responses::header;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn unreachable_endpoint_is_reported() {

@@ -5,8 +5,9 @@ use std::path::Path;
 use etcdkit::pb::etcdserverpb::AuthenticateResponse;
 
 use crate::cli::ctl::harness::command_as;
-use crate::client::tls::{Authority, acceptor, write};
+use crate::support::certificates::{Authority, acceptor};
 use crate::support::fake_server::{Exchange, FakeServer, RawServer, refusing_endpoint, reply_ok};
+use crate::support::files::write_file;
 
 /// Runs a command. Returns stderr without log lines or the address, and the exit code.
 async fn run_masked(name: &'static str, line: &str, endpoint: &str, dir: &Path) -> (String, i32) {
@@ -36,13 +37,13 @@ async fn run_masked(name: &'static str, line: &str, endpoint: &str, dir: &Path) 
 async fn each_cause_has_its_message_in_both_modes() {
     let dir = tempfile::tempdir().unwrap();
     let (ours, theirs) = (Authority::new(), Authority::new());
-    write(dir.path(), "ca.crt", &ours.pem());
-    write(dir.path(), "other.crt", &theirs.pem());
-    write(dir.path(), "junk.crt", "junk");
+    write_file(dir.path(), "ca.crt", &ours.pem());
+    write_file(dir.path(), "other.crt", &theirs.pem());
+    write_file(dir.path(), "junk.crt", "junk");
     let (stranger, other) = (theirs.issue(&["me"]), ours.issue(&["me"]));
-    write(dir.path(), "stranger.crt", &stranger.cert);
-    write(dir.path(), "stranger.key", &stranger.key);
-    write(dir.path(), "other.key", &other.key);
+    write_file(dir.path(), "stranger.crt", &stranger.cert);
+    write_file(dir.path(), "stranger.key", &stranger.key);
+    write_file(dir.path(), "other.key", &other.key);
     let silent = RawServer::silent().await;
     let pending = FakeServer::start(|exchange: Exchange| async move {
         let _held = exchange;

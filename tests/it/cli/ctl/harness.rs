@@ -4,9 +4,9 @@ use std::path::Path;
 use std::process::{Command, Output};
 
 use etcdkit::pb::etcdserverpb::*;
-use etcdkit::pb::mvccpb::KeyValue;
 
 use crate::support::fake_server::{Exchange, FakeServer};
+use crate::support::responses::{header, pair};
 use crate::support::sandbox::{self, Outcome};
 
 /// Runs `ekctl` under the program name `name`, and removes the JSON log lines from its stderr.
@@ -52,21 +52,6 @@ pub(crate) fn run(name: &str, args: &[String], stdin: &str, home: Option<&Path>)
 
 pub(crate) fn outcome(stdout: &str, stderr: &str, code: i32) -> Outcome {
     Outcome { stdout: stdout.to_owned(), stderr: stderr.to_owned(), code }
-}
-
-pub(crate) fn header(revision: i64) -> Option<ResponseHeader> {
-    Some(ResponseHeader { cluster_id: 1, member_id: 2, revision, raft_term: 3 })
-}
-
-pub(crate) fn pair(key: &str, value: &str, revision: i64) -> KeyValue {
-    KeyValue {
-        key: key.to_owned().into(),
-        value: value.to_owned().into(),
-        create_revision: revision,
-        mod_revision: revision,
-        version: 1,
-        lease: 0,
-    }
 }
 
 pub(crate) async fn unexpected(exchange: Exchange) {

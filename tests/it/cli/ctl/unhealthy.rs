@@ -8,8 +8,9 @@ use etcdkit::pb::mvccpb::KeyValue;
 use futures_util::future::join_all;
 use tokio::sync::Semaphore;
 
-use super::harness::{call, call_in, command_as, header, outcome, ranged, unexpected};
+use super::harness::{call, call_in, command_as, outcome, ranged, unexpected};
 use crate::support::fake_server::{Exchange, FakeServer, refusing_endpoint, rejected_watch};
+use crate::support::responses::header;
 
 const NO_LEADER: &str = "hint: the member is cut off, or most members are down; list every member in --endpoints, run `ekctl doctor`, or read possibly stale data with `ekctl get --consistency s`\n";
 

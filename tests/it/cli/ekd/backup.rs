@@ -8,8 +8,8 @@ use etcdkit::data_dir::Kind;
 use rustix::process::Signal;
 use sha2::{Digest as _, Sha256};
 
-use super::harness::{ekd, rejected, start_ekd};
 use crate::support::bolt_builder::fnv1a;
+use crate::support::ekd::{ekd, rejected, start_ekd};
 use crate::support::files::files;
 use crate::support::process::Server;
 

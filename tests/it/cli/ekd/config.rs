@@ -4,7 +4,7 @@ use std::fs;
 
 use rustix::process::Signal;
 
-use super::harness::{ekd, rejected, start_ekd, text};
+use crate::support::ekd::{ekd, rejected, start_ekd, text};
 use crate::support::process::start_command;
 
 #[test]

@@ -5,7 +5,7 @@ use std::fs;
 
 use rustix::process::Signal;
 
-use super::harness::start_ekd;
+use crate::support::ekd::start_ekd;
 use crate::support::fixtures;
 use crate::support::process::{free_ports, wait_until};
 

@@ -3,10 +3,7 @@
 mod backup;
 mod cluster;
 mod config;
-mod harness;
 mod metrics;
 mod seed;
 mod signals;
 mod startup;
-
-pub(crate) use harness::{ekd, rejected, start_ekd, within};

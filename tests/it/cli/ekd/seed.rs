@@ -4,7 +4,7 @@ use std::fs;
 use std::io::{BufRead as _, BufReader};
 use std::path::Path;
 
-use super::{ekd, rejected};
+use crate::support::ekd::{ekd, rejected};
 use crate::support::process::Server;
 use crate::support::shell::bash;
 

@@ -8,10 +8,10 @@ use std::process::Stdio;
 
 use rustix::process::Signal;
 
-use super::harness::{ekd, rejected, start_ekd, start_ignoring, text};
-use crate::cli::ctl::terminal::terminal;
+use crate::support::ekd::{ekd, rejected, start_ekd, start_ignoring, text};
 use crate::support::process::{send_signal, wait_until};
 use crate::support::sandbox::EKCTL;
+use crate::support::terminal::terminal;
 
 #[test]
 fn ephemeral_server_leaves_no_files() {

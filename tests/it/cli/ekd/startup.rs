@@ -1,19 +1,18 @@
 //! Startup: log lines, the ready file, sockets and resource limits.
 
 use std::fs;
-use std::io::{BufRead as _, BufReader};
-use std::io::{Read as _, Write as _};
+use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::TcpListener;
 use std::os::unix::net::UnixStream;
 use std::path::Path;
 
 use rustix::process::Signal;
 
-use super::harness::{ekd, rejected, start_ekd, text, within};
-use crate::cli::ctl::terminal::terminal;
+use crate::support::ekd::{ekd, rejected, start_ekd, text, within};
 use crate::support::etcd;
 use crate::support::process::{free_ports, send_signal};
 use crate::support::sandbox::EKD;
+use crate::support::terminal::terminal;
 
 #[test]
 fn log_lines_follow_the_order_of_etcd() {

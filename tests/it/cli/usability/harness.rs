@@ -6,10 +6,10 @@ use std::process::Command;
 
 use rustix::termios::{Winsize, tcsetwinsize};
 
-use crate::cli::ctl::terminal::terminal;
 use crate::support::process::Server;
 use crate::support::sandbox::{EKD, Outcome};
 use crate::support::shell::bash_command;
+use crate::support::terminal::terminal;
 
 pub(super) struct Home {
     server: Option<Server>,

@@ -53,7 +53,7 @@ fn values_are_exact_in_a_pipe() {
 #[test]
 fn values_are_escaped_on_a_terminal() {
     let sandbox = sandbox();
-    let (mut screen, terminal) = crate::cli::ctl::terminal::terminal();
+    let (mut screen, terminal) = crate::support::terminal::terminal();
     let mut command = sandbox.command("ekutl get binary db -w raw");
     assert!(command.stdout(terminal).status().unwrap().success());
     let mut shown = [0; 100];

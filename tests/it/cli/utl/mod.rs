@@ -2,11 +2,11 @@
 
 mod archives;
 mod backup_layouts;
-pub(crate) mod bad_input;
-pub(crate) mod commands;
+mod bad_input;
+mod commands;
 mod get_formats;
 mod log_lines;
-pub(crate) mod messages;
+mod messages;
 mod replay;
 mod restore;
 mod sandbox;

@@ -9,7 +9,7 @@ use etcdkit::pb::write::Release;
 use etcdkit::wal;
 
 use super::sandbox::{FIRST_SEGMENT, OfflineSandbox, SNAPSHOT};
-use crate::server::recover::set;
+use crate::support::database::set;
 use crate::support::shell::bash;
 
 const RESTORE: &str = "ekutl snapshot restore input --data-dir new";

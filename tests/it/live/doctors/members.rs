@@ -1,6 +1,7 @@
 //! Member names in `member`, `move-leader` and `--member`.
 
-use super::site::{assert_has, each_version};
+use crate::support::assertions::assert_has;
+use crate::support::tracked_cluster::each_version;
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]

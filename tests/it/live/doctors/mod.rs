@@ -4,4 +4,3 @@ mod members;
 mod offline;
 mod online;
 mod salvage;
-pub(crate) mod site;

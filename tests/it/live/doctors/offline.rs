@@ -5,8 +5,9 @@ use std::time::Duration;
 use etcdkit::pb::etcdserverpb::PutRequest;
 use futures_util::future::join_all;
 
-use super::site::{assert_has, each_version};
+use crate::support::assertions::assert_has;
 use crate::support::process::eventually;
+use crate::support::tracked_cluster::each_version;
 
 const ZERO_METAS: &str = "dd if=/dev/zero bs=4096 count=2 conv=notrunc";
 

@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use etcdkit::pb::etcdserverpb::{CompactionRequest, DeleteRangeRequest, PutRequest};
 
-use super::site::{TrackedCluster, assert_has, each_version};
+use crate::support::assertions::assert_has;
 use crate::support::process::{eventually, free_ports};
+use crate::support::tracked_cluster::{TrackedCluster, each_version};
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]

@@ -4,7 +4,8 @@ use etcdkit::pb::etcdserverpb::compare::TargetUnion;
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::*;
 
-use super::site::{TrackedCluster, assert_has, each_version};
+use crate::support::assertions::assert_has;
+use crate::support::tracked_cluster::{TrackedCluster, each_version};
 
 /// Runs four writers that compete for the same keys, as Kubernetes controllers do.
 fn churn(cluster: &TrackedCluster, round: i64) {

@@ -14,12 +14,13 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::server::gateway::http_client;
-use crate::server::node::block_on;
 use crate::support::fixtures::{fixture, read_fixture};
 use crate::support::process::{Server, add_member_flags};
+use crate::support::runtime::block_on;
 use crate::support::sandbox;
-pub(super) use crate::support::sandbox::EKD;
 use crate::support::wire::{self, GRPC};
+
+pub(super) use crate::support::sandbox::EKD;
 
 pub(super) const ANONYMOUS: &str = "";
 

@@ -2,13 +2,16 @@
 
 use std::collections::BTreeSet;
 
+use Caller::*;
+use Needs::*;
 use etcdkit::pb::etcdserverpb::{SnapshotRequest, SnapshotResponse};
 use serde_json::{Value, json};
 
 use super::harness::*;
-use crate::server::node::block_on;
-use crate::server::watch::Stream;
-use crate::support::{etcd, wire};
+use crate::support::etcd;
+use crate::support::grpc_stream::Stream;
+use crate::support::runtime::block_on;
+use crate::support::wire;
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 enum Needs {
@@ -32,9 +35,6 @@ enum Caller {
     SufficientRole,
     RootUser,
 }
-
-use Caller::*;
-use Needs::*;
 
 /// The RPC, its gateway route, its rule, a request, and the error that a permitted caller gets.
 type Row = (&'static str, &'static str, Needs, Value, Option<&'static str>);

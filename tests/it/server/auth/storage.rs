@@ -7,7 +7,8 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::harness::*;
-use crate::server::recover::{db_of, new_directory, serve_puts, set};
+use crate::support::data_dir::{db_of, new_directory, serve_puts};
+use crate::support::database::set;
 use crate::support::etcd;
 use crate::support::fixtures::read_fixture;
 use crate::support::process::wait_until;

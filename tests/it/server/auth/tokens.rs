@@ -9,7 +9,7 @@ use rustix::process::Signal;
 use serde_json::json;
 
 use super::harness::*;
-use crate::cli::ekd::rejected;
+use crate::support::ekd::rejected;
 use crate::support::etcd;
 use crate::support::fixtures::{fixture, read_fixture};
 use crate::support::process::{free_ports, wait_until};

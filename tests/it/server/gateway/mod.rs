@@ -3,6 +3,6 @@
 mod bad_input;
 mod calls;
 mod half_close;
-pub(crate) mod http_client;
+pub(super) mod http_client;
 mod tls;
 mod websocket;

@@ -8,7 +8,7 @@ use tokio_rustls::rustls::pki_types::pem::PemObject as _;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::{TlsConnector, rustls};
 
-use crate::cli::ekd::start_ekd;
+use crate::support::ekd::start_ekd;
 use crate::support::fixtures::fixture;
 use crate::support::process::Server;
 use crate::support::wire::{RawResponse, Sender, finish, request, send, unary};

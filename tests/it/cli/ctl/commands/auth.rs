@@ -4,8 +4,9 @@ use std::sync::{Arc, Mutex};
 
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, header, outcome, unexpected};
+use crate::cli::ctl::harness::{call, outcome, unexpected};
 use crate::support::fake_server::FakeServer;
+use crate::support::responses::header;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn enable_creates_the_root_role() {

@@ -4,8 +4,9 @@ use std::path::Path;
 
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, header};
+use crate::cli::ctl::harness::call;
 use crate::support::fake_server::FakeServer;
+use crate::support::responses::header;
 use crate::support::sandbox::{self, EKCTL};
 
 #[tokio::test(flavor = "multi_thread")]

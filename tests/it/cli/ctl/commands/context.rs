@@ -5,10 +5,9 @@ use std::path::{Path, PathBuf};
 
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{
-    call_in, command_as, ekctl, header, outcome, pair, run, unexpected,
-};
+use crate::cli::ctl::harness::{call_in, command_as, ekctl, outcome, run, unexpected};
 use crate::support::fake_server::{Exchange, FakeServer};
+use crate::support::responses::{header, pair};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn context_selects_the_cluster() {

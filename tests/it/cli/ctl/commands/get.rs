@@ -4,8 +4,9 @@ use std::sync::{Arc, Mutex};
 
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, header, outcome, pair, ranged, unexpected};
+use crate::cli::ctl::harness::{call, outcome, ranged, unexpected};
 use crate::support::fake_server::{Exchange, FakeServer};
+use crate::support::responses::{header, pair};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn count_only_supports_each_format() {

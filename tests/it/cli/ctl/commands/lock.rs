@@ -5,8 +5,9 @@ use std::sync::{Arc, Mutex};
 use etcdkit::pb::etcdserverpb::response_op::Response;
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, header, outcome, unexpected};
+use crate::cli::ctl::harness::{call, outcome, unexpected};
 use crate::support::fake_server::FakeServer;
+use crate::support::responses::header;
 
 /// Starts a server that grants every lock, and records the deleted keys.
 async fn lock_server() -> (FakeServer, Arc<Mutex<Vec<String>>>) {

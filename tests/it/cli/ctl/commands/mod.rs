@@ -12,5 +12,3 @@ mod tree;
 mod txn;
 mod user;
 mod watch;
-
-pub(crate) use super::harness::*;

@@ -4,8 +4,9 @@ use etcdkit::pb::etcdserverpb::compare::TargetUnion;
 use etcdkit::pb::etcdserverpb::response_op::Response;
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, header, outcome, pair};
+use crate::cli::ctl::harness::{call, outcome};
 use crate::support::fake_server::FakeServer;
+use crate::support::responses::{header, pair};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn false_condition_exits_7() {

@@ -4,8 +4,9 @@ use etcdkit::pb::authpb::Permission;
 use etcdkit::pb::authpb::permission::Type;
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, header, outcome};
+use crate::cli::ctl::harness::{call, outcome};
 use crate::support::fake_server::FakeServer;
+use crate::support::responses::header;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn get_supports_each_format() {

@@ -2,8 +2,9 @@
 
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, header, outcome, pair};
+use crate::cli::ctl::harness::{call, outcome};
 use crate::support::fake_server::{Exchange, FakeServer};
+use crate::support::responses::{header, pair};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn keys_are_grouped_by_delimiter() {

@@ -3,8 +3,9 @@
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::mvccpb::Event;
 
-use crate::cli::ctl::harness::{call, header, pair};
+use crate::cli::ctl::harness::call;
 use crate::support::fake_server::{Exchange, FakeServer};
+use crate::support::responses::{header, pair};
 
 /// Sends one deletion, then cancels the watch with its range as the reason.
 async fn delete_once(mut exchange: Exchange) {

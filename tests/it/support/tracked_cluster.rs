@@ -9,14 +9,15 @@ use etcdkit::client::{Client, Config, Identity};
 use etcdkit::pb::etcdserverpb::*;
 use tokio::runtime::Runtime;
 
-use crate::server::recover::set;
-use crate::support::cluster::Cluster;
-use crate::support::etcd::servers;
-use crate::support::process::eventually;
-use crate::support::shell::bash;
+use super::assertions::assert_has;
+use super::cluster::Cluster;
+use super::database::set;
+use super::etcd::servers;
+use super::process::eventually;
+use super::shell::bash;
 
-/// Runs `test` on a new, unstarted cluster for each installed etcd version. The tests mostly wait for
-/// etcd's timers, so the versions run concurrently.
+/// Runs `test` on a new, unstarted cluster for each installed etcd version. The tests mostly wait
+/// for etcd's timers, so the versions run concurrently.
 pub(crate) fn each_version(test: impl Fn(&mut TrackedCluster) + Sync) {
     std::thread::scope(|threads| {
         for (version, binary) in servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
@@ -29,26 +30,22 @@ pub(crate) fn each_version(test: impl Fn(&mut TrackedCluster) + Sync) {
     });
 }
 
-#[track_caller]
-pub(crate) fn assert_has(text: &str, part: &str) {
-    let unwrapped = text.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(unwrapped.contains(part), "{part:?} is missing from\n{text}");
-}
-
-/// The members m0, m1 and m2. Their data directories have the same names.
+/// A cluster that tracks its acknowledged writes and its running members.
+///
+/// The members are m0, m1 and m2. Their data directories have the same names.
 pub(crate) struct TrackedCluster {
     version: &'static str,
     binary: PathBuf,
     cluster: Option<Cluster>,
     is_running: [bool; 3],
     /// Extra flags for the next starts of each member.
-    pub(super) flags: [Vec<String>; 3],
+    pub(crate) flags: [Vec<String>; 3],
     pub(crate) runtime: Runtime,
     /// Every acknowledged key under `/kept/`.
     keys: BTreeMap<Vec<u8>, Vec<u8>>,
     revision: i64,
     /// The client to use while auth is enabled. It is shared, because each login is a raft entry.
-    pub(super) root: Option<Client>,
+    pub(crate) root: Option<Client>,
 }
 
 impl TrackedCluster {
@@ -74,7 +71,7 @@ impl TrackedCluster {
         self.write();
     }
 
-    pub(super) fn members(&self) -> &Cluster {
+    pub(crate) fn members(&self) -> &Cluster {
         self.cluster.as_ref().expect("the cluster has been launched")
     }
 
@@ -93,7 +90,7 @@ impl TrackedCluster {
         self.members().url(at)
     }
 
-    pub(super) fn peer_url(&self, at: usize) -> String {
+    pub(crate) fn peer_url(&self, at: usize) -> String {
         self.members().peer_url(at)
     }
 
@@ -102,7 +99,7 @@ impl TrackedCluster {
     }
 
     /// Starts a member with settings in the format that `member add` prints.
-    pub(super) fn start_with(&mut self, at: usize, settings: &str) {
+    pub(crate) fn start_with(&mut self, at: usize, settings: &str) {
         let settings =
             settings.lines().filter_map(|line| line.strip_prefix("ETCD_")?.split_once('='));
         let flags = settings.map(|(name, value)| {
@@ -123,7 +120,7 @@ impl TrackedCluster {
     }
 
     /// Kills members after they commit their databases, which the Hash RPC forces.
-    pub(super) fn stop(&mut self, members: &[usize]) {
+    pub(crate) fn stop(&mut self, members: &[usize]) {
         for at in members {
             self.runtime.block_on(self.client(*at).hash()).unwrap();
         }
@@ -131,12 +128,12 @@ impl TrackedCluster {
     }
 
     /// Copies the data directory of an idle member.
-    pub(super) fn copy(&self, at: usize, to: &str) {
+    pub(crate) fn copy(&self, at: usize, to: &str) {
         self.runtime.block_on(self.client(at).hash()).unwrap();
         self.shell(&format!("cp -r m{at} {to}"));
     }
 
-    pub(super) fn wait_for_exit(&mut self, at: usize) {
+    pub(crate) fn wait_for_exit(&mut self, at: usize) {
         eventually("the member exits", || self.members().exit_log(at).is_some());
         self.is_running[at] = false;
     }
@@ -174,7 +171,7 @@ impl TrackedCluster {
     }
 
     /// Writes five new keys through the first running member.
-    pub(super) fn write(&mut self) {
+    pub(crate) fn write(&mut self) {
         let client = self.client(self.running().next().unwrap());
         for number in self.keys.len()..self.keys.len() + 5 {
             let (key, value) = (format!("/kept/{number}"), format!("value-{number}-end"));
@@ -188,7 +185,7 @@ impl TrackedCluster {
     }
 
     /// Restarts a member with one changed byte in a stored value.
-    pub(super) fn corrupt_value(&mut self, at: usize) {
+    pub(crate) fn corrupt_value(&mut self, at: usize) {
         self.stop(&[at]);
         let file = self.path(&format!("m{at}/member/snap/db"));
         let mut bytes = fs::read(&file).unwrap();
@@ -201,7 +198,7 @@ impl TrackedCluster {
     }
 
     /// Restarts a member with a database that lacks five writes, but counts them as applied.
-    pub(super) fn lose_writes(&mut self, at: usize) {
+    pub(crate) fn lose_writes(&mut self, at: usize) {
         let file = self.path(&format!("m{at}/member/snap/db"));
         self.runtime.block_on(self.client(at).hash()).unwrap();
         let earlier = fs::read(&file).unwrap();
@@ -215,7 +212,7 @@ impl TrackedCluster {
     }
 
     /// Enables auth, and writes the password of root to the file `password`.
-    pub(super) fn enable_auth(&mut self) {
+    pub(crate) fn enable_auth(&mut self) {
         self.shell(&format!(
             "export ETCDCTL_ENDPOINTS={}; echo secret >password; ekctl user add root:secret
              ekctl auth enable",
@@ -228,7 +225,7 @@ impl TrackedCluster {
     }
 
     /// Returns the flag that makes the leader compare hashes every two seconds.
-    pub(super) fn corruption_check(&self) -> &'static str {
+    pub(crate) fn corruption_check(&self) -> &'static str {
         if self.version < "3.6" {
             "--experimental-corrupt-check-time=2s"
         } else {
@@ -237,7 +234,7 @@ impl TrackedCluster {
     }
 
     /// Rewrites one key until the quota is reached.
-    pub(super) fn fill(&self) {
+    pub(crate) fn fill(&self) {
         let put =
             PutRequest { key: "big".into(), value: vec![0; 100_000].into(), ..Default::default() };
         let client = self.client(0);
@@ -245,7 +242,7 @@ impl TrackedCluster {
         self.wait_for_alarm("NOSPACE");
     }
 
-    pub(super) fn wait_for_alarm(&self, alarm: &str) {
+    pub(crate) fn wait_for_alarm(&self, alarm: &str) {
         eventually(alarm, || {
             self.running().all(|at| self.status(at).errors.concat().contains(alarm))
         });
@@ -257,20 +254,20 @@ impl TrackedCluster {
 
     /// Runs a command that must exit with `code`, and returns all its output.
     #[track_caller]
-    pub(super) fn expect(&self, code: i32, line: &str) -> String {
+    pub(crate) fn expect(&self, code: i32, line: &str) -> String {
         let output = self.shell(&format!("set +e; {line} 2>&1; echo \"exit $?\""));
         assert!(output.ends_with(&format!("exit {code}\n")), "{line}\n{output}");
         output
     }
 
     #[track_caller]
-    pub(super) fn doctor(&self, code: i32, at: usize) -> String {
+    pub(crate) fn doctor(&self, code: i32, at: usize) -> String {
         self.expect(code, &format!("ekctl doctor --endpoints {}", self.url(at)))
     }
 
     /// Runs each command of a report's first alternative, and starts and stops members where its
     /// text says so.
-    pub(super) fn follow(&mut self, report: &str) {
+    pub(crate) fn follow(&mut self, report: &str) {
         let mut settings = String::new();
         for line in report.lines().take_while(|line| !line.starts_with("  2. ")) {
             let text = line.trim_start().trim_start_matches("then: ").to_lowercase();
@@ -305,7 +302,7 @@ impl TrackedCluster {
     }
 
     /// Asserts that three voters accept writes, and that each has every acknowledged key.
-    pub(super) fn assert_recovered(&mut self) {
+    pub(crate) fn assert_recovered(&mut self) {
         self.settle();
         self.write();
         for at in 0..3 {

@@ -4,8 +4,8 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use crate::support::process::{Server, start_command};
-use crate::support::sandbox::{self, EKD};
+use super::process::{Server, start_command};
+use super::sandbox::{self, EKD};
 
 /// Builds a [`sandbox::command`] whose temporary files go to `dir/tmp`.
 pub(crate) fn within(dir: &Path, program: &Path) -> Command {

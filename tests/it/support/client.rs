@@ -1,0 +1,15 @@
+//! Builds a client for a list of endpoints.
+
+use std::time::Duration;
+
+use etcdkit::client::{Client, Config};
+
+pub(crate) fn client_of(endpoints: &[String], change: impl FnOnce(&mut Config)) -> Client {
+    let mut config = Config {
+        endpoints: endpoints.to_vec(),
+        connect_timeout: Duration::from_secs(5),
+        ..Config::default()
+    };
+    change(&mut config);
+    Client::new(config).unwrap()
+}

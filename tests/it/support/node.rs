@@ -1,0 +1,32 @@
+//! Runs a server node in the test process, without its gRPC layer.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use etcdkit::disk::{OnDisk, Storage, Unsynced};
+use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest, RangeResponse};
+use etcdkit::server::{Node, Options, Running, WriteRequest, start};
+use etcdkit::store::{self, KeyRange, View};
+
+/// A minimal range handler that only counts keys.
+pub(crate) fn range(view: &View, request: &RangeRequest) -> Result<RangeResponse, store::Error> {
+    let range = KeyRange::new(&request.key, &request.range_end);
+    let count = view.count(range, request.revision)?.cast_signed();
+    Ok(RangeResponse { count, ..RangeResponse::default() })
+}
+
+pub(crate) fn options(dir: &Path) -> Options {
+    Options { ahead: etcdkit::wal::Preallocation::Never, ..Options::new(dir.join("data"), range) }
+}
+
+/// Starts a node without fsync, which can outlast the proposal timeout on a busy disk. The crash
+/// tests cover durability.
+pub(crate) fn serve(options: &Options) -> (Node, Running) {
+    let storage: Arc<dyn Storage> = Arc::new(Unsynced(OnDisk::default()));
+    start(&storage, options).unwrap().run(storage).unwrap()
+}
+
+pub(crate) fn put(key: &str, value: &str) -> WriteRequest {
+    let (key, value) = (key.to_owned().into(), value.to_owned().into());
+    WriteRequest::Put(PutRequest { key, value, ..PutRequest::default() })
+}
