@@ -6,3 +6,4 @@ mod guides;
 mod layers;
 mod man;
 mod released;
+mod test_layout;
