@@ -62,6 +62,8 @@ pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error
         }
         Err(_) => text.lines().collect(),
     };
+    // A seed that an earlier release loaded must still load.
+    let is_strict = invalid_json == InvalidJson::Reject;
     let mut alias_bytes = 0;
     let mut node_count = 0;
     let mut is_flow_map = false;
@@ -85,7 +87,7 @@ pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error
             }
             // Word processors and chat tools replace quotes. YAML would store them as text.
             Event::Scalar(text, ScalarStyle::Plain, ..)
-                if is_json && text.starts_with(['“', '”', '„']) =>
+                if is_strict && is_json && text.starts_with(['“', '”', '„']) =>
             {
                 return Err(Error::new(line, "replace the typographic quotes with straight ones"));
             }
@@ -138,7 +140,7 @@ pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error
             _ => continue,
         };
         node_count += 1;
-        if node_count > MAX_NODES {
+        if is_strict && node_count > MAX_NODES {
             return Err(Error::new(
                 line,
                 "the file has more than 10 million names and values; use NDJSON",

@@ -78,6 +78,7 @@ fn saved_error_message_is_not_read_as_a_backup() {
         cluster.exits(&format!("{command} backup.db"), 1, "not a snapshot");
     }
     cluster.exits("ekctl import --prune --prefix '' backup.db", 3, "not a snapshot");
+    cluster.exits("ekctl import --dry-run backup.db", 0, "warning: backup.db is a JSON or YAML");
     assert_eq!(cluster.ok("echo '/a: 1' > db.conf; ekutl get /a db.conf 2>&1"), "/a\n1\n");
     cluster.exits("ekutl get /a download", 0, "reading it as a map of keys");
     assert_eq!(cluster.ok("ekutl get error db.json 2>&1"), "error\nAccessDenied\n");
@@ -222,6 +223,13 @@ fn manual_node_count_is_limited() {
     let cluster = EmbeddedServer::with("");
     fs::write(cluster.path("file"), format!("a:\n{}", "- 0\n".repeat(10_000_000))).unwrap();
     cluster.exits("ekctl import file", 3, "more than 10 million names and values");
+}
+
+#[test]
+fn seed_keeps_typographic_quotes() {
+    let cluster = EmbeddedServer::with("");
+    fs::write(cluster.path("file"), "{/a: “x”}").unwrap();
+    assert_eq!(cluster.ok("ekd run --seed file -- ekctl get /a"), "/a\n“x”\n");
 }
 
 #[test]

@@ -107,8 +107,13 @@ fn read(args: &ImportArgs, path: Option<&OsStr>, session: &Session) -> Result<Ke
     if let Some(doubts) = file.doubts().filter(|_| !args.force) {
         return Err(rejected(path, &doubts, "pass --force to import it as it is"));
     }
-    if let Some((reason, hint)) = misnamed_map(&file, &name(path)).filter(|_| args.prune) {
-        return Err(rejected(path, reason, hint));
+    if let Some((reason, hint)) = misnamed_map(&file, &name(path)) {
+        if args.prune {
+            return Err(rejected(path, reason, hint));
+        }
+        write_stderr_line(
+            Diagnostic::new(format_args!("warning: {} {reason}", name(path))).hint(hint),
+        );
     }
     if file.has_accounts() {
         let hint = "remove those sections, or load the file with `ekd --seed`";
