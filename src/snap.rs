@@ -239,7 +239,9 @@ impl Snap {
         let mut raft = Raft::default();
         errors.extend(raft.merge(data).err().map(|bad| Error::Raft { file: file(), bad }));
         let data_at = offset_in(&bytes, raft.data);
-        let (index, term, data) = (raft.index, raft.term, raft.data.to_vec());
+        let index = raft.index;
+        let term = raft.term;
+        let data = raft.data.to_vec();
         let conf_state = raft.conf_state;
         Ok((Self { file: file(), crc, index, term, conf_state, data, data_at }, errors))
     }
@@ -261,7 +263,8 @@ fn offset_in(whole: &[u8], part: &[u8]) -> u64 {
 }
 
 fn envelope(bytes: &[u8]) -> Result<(u32, &[u8]), Bad> {
-    let (mut crc, mut data) = (0, &[][..]);
+    let mut crc = 0;
+    let mut data = &[][..];
     let mut wire = Wire::new(bytes);
     while let Some(tag) = wire.tag()? {
         match tag.number {

@@ -229,13 +229,15 @@ impl Chain {
         out: &mut dyn Write,
         progress: OnProgress<'_>,
     ) -> Result<(), Error> {
-        let (origin, name) = (&self.head()?.origin, format!("{}/{SNAPSHOT}", self.name));
+        let origin = &self.head()?.origin;
+        let name = format!("{}/{SNAPSHOT}", self.name);
         let stored = self.store.open(&name).map_err(|error| self.confine(error))?;
         let (stored, _) = stored.ok_or_else(|| missing(&name))?;
         let damaged = || Error::damaged(format!("{name} is truncated or corrupt"));
         let source = Source { stored, bytes: 0, failed: false };
         let mut decoder = zstd::Decoder::new(source).map_err(Error::io(&name))?;
-        let (mut verifier, mut buffer) = (Verifier::default(), vec![0; 256 << 10]);
+        let mut verifier = Verifier::default();
+        let mut buffer = vec![0; 256 << 10];
         loop {
             let chunk = match decoder.read(&mut buffer) {
                 Ok(0) => break,

@@ -104,7 +104,8 @@ fn download(
     }
     let path = directory.join(url.file_name().unwrap_or("input".as_ref()));
     let mut copy = || {
-        let (mut file, mut done) = (AtomicFile::create(&path)?, 0);
+        let mut file = AtomicFile::create(&path)?;
+        let mut done = 0;
         while let count @ 1.. = io::copy(&mut content.by_ref().take(1 << 20), &mut file)? {
             done += count;
             progress(done, size);

@@ -142,7 +142,8 @@ impl Backup {
         {
             selection = earlier;
         }
-        let (chain, revision) = (&self.chains[selection.index], selection.point.revision);
+        let chain = &self.chains[selection.index];
+        let revision = selection.point.revision;
         let is_after_end = time.0 > head.state.time.max(chain.head()?.state.time);
         let problem = match self.chains.get(index + 1).filter(|_| is_after_end) {
             Some(next) if next.follows_pruned => format!("the chains for {time} were pruned"),
@@ -160,7 +161,8 @@ impl Backup {
     fn time_in(&self, index: usize, time: Time) -> Result<Selection, Error> {
         let (last, next, sequence) =
             marks_around(&self.chains[index], time).map_err(|error| self.explain(error, index))?;
-        let (revision, seen) = (last.revision, Time(last.time));
+        let revision = last.revision;
+        let seen = Time(last.time);
         let imprecision = match next {
             Some(next) => (next.catch_up && next.revision > revision && seen < time).then(|| {
                 format!(
@@ -184,7 +186,8 @@ impl Backup {
 /// Returns the last mark by `time`, the next confirmed mark, and the last file written by then.
 fn marks_around(chain: &Chain, time: Time) -> Result<(Mark, Option<Mark>, u64), Error> {
     let head = chain.head()?;
-    let (mut low, mut high) = (0, head.sequence.saturating_add(1));
+    let mut low = 0;
+    let mut high = head.sequence.saturating_add(1);
     while low < high {
         let middle = low.midpoint(high);
         // Nothing after a damaged file can be restored, so the search continues before it.

@@ -16,7 +16,8 @@ impl Backup {
         progress: OnProgress<'_>,
     ) -> Result<Listing, Error> {
         let mut listing = Listing::new(self);
-        let (mut before, total) = (0, self.chains.iter().map(Chain::bytes).sum());
+        let mut before = 0;
+        let total = self.chains.iter().map(Chain::bytes).sum();
         for (index, chain) in self.chains.iter().enumerate() {
             let progress = |done, _| progress(before + done, total);
             let compared = match compare(chain, temporary, &progress) {

@@ -95,10 +95,12 @@ mod tests {
         for shape in shapes {
             let mut keys: Vec<Bytes> = (0..KEYS).map(|n| shape(n).into()).collect();
             keys.sort();
-            let (key, range_end) = (keys[5].clone(), keys.pop().unwrap());
+            let key = keys[5].clone();
+            let range_end = keys.pop().unwrap();
             let range = RangeRequest { key, range_end, ..RangeRequest::default() };
-            let (mut cursor, mut read, mut counted) =
-                (RangeCursor::new(range.clone()), Vec::new(), 0);
+            let mut cursor = RangeCursor::new(range.clone());
+            let mut read = Vec::new();
+            let mut counted = 0;
             while let Some(request) = cursor.request(100) {
                 assert!(range.key <= request.key && request.range_end <= range.range_end);
                 let [start, end] = [request.key, request.range_end]

@@ -105,7 +105,8 @@ pub(crate) fn describe_truncation(file: &Path) -> Option<String> {
 
 /// Returns the next step for an input that turned out to be damaged.
 pub(crate) fn damage_hint(input: &Input) -> String {
-    let (path, name) = (input.path(), quote_path(Path::new(input.name())));
+    let path = input.path();
+    let name = quote_path(Path::new(input.name()));
     let doctor = format!("run `ekutl doctor {name}` to see what can be recovered");
     match describe_truncation(path) {
         Some(truncated) => format!("{truncated}; download it again, or {doctor}"),

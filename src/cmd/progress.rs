@@ -41,7 +41,8 @@ impl Progress {
         }
         let (stop, stopped) = mpsc::channel();
         let state = Arc::<State>::default();
-        let (shared, activity) = (state.clone(), activity.to_owned());
+        let shared = state.clone();
+        let activity = activity.to_owned();
         // If no thread is available, the command runs without an indicator.
         let thread = std::thread::Builder::new().spawn(move || draw(&shared, activity, &stopped));
         Self { state, drawing: thread.ok().map(|thread| (stop, thread)) }

@@ -312,7 +312,8 @@ fn aesgcm(secret: &[u8], etcd_key: &[u8], payload: &[u8]) -> Option<Vec<u8>> {
     };
     let (nonce, ciphertext) = payload.split_first_chunk::<12>()?;
     let key = aead::LessSafeKey::new(aead::UnboundKey::new(algorithm, secret).ok()?);
-    let (nonce, aad) = (aead::Nonce::assume_unique_for_key(*nonce), aead::Aad::from(etcd_key));
+    let nonce = aead::Nonce::assume_unique_for_key(*nonce);
+    let aad = aead::Aad::from(etcd_key);
     Some(key.open_in_place(nonce, aad, &mut ciphertext.to_vec()).ok()?.to_vec())
 }
 

@@ -128,7 +128,8 @@ impl<S: BuildHasher> KeySet<S> {
     ) -> Result<Option<T>, E> {
         let mask = self.location_mask;
         assert!(location < mask, "the location exceeds the limit");
-        let (shard, tag) = (&mut self.shards[hash as usize % SHARDS], hash & !mask);
+        let shard = &mut self.shards[hash as usize % SHARDS];
+        let tag = hash & !mask;
         if shard.used >= shard.slots.len() / 5 * 4 {
             shard.grow(mask);
         }

@@ -95,7 +95,8 @@ impl<'a> Mirror<'a> {
     async fn copy_existing(&self, syncer: &Syncer) -> Result<(), MirrorError> {
         let mut pages = syncer.base();
         while let Some(page) = pages.next().await.map_err(MirrorError::Read)? {
-            let (mut batch, mut bytes) = (Vec::new(), 0);
+            let mut batch = Vec::new();
+            let mut bytes = 0;
             for pair in page.kvs {
                 let size =
                     pair.key.len() + self.options.destination_prefix.len() + pair.value.len();
@@ -141,7 +142,8 @@ impl<'a> Mirror<'a> {
                 continue;
             };
             if let [Request::RequestPut(put)] = batch {
-                let (key, value_size) = (put.key.clone(), put.value.len());
+                let key = put.key.clone();
+                let value_size = put.value.len();
                 return Err(MirrorError::Put { key, value_size, source });
             }
             let too_many = source.is(errors::TOO_MANY_OPS);

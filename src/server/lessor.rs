@@ -370,7 +370,8 @@ mod tests {
 
     #[test]
     fn lease_expires_unless_renewed() {
-        let (lessor, start) = (Lessor::new(false), Instant::now());
+        let lessor = Lessor::new(false);
+        let start = Instant::now();
         lessor.follow(&[grant(1, 10), grant(2, 10), grant(3, 5)], start);
         assert_eq!(lessor.by_deadline(), [3, 1, 2]);
         let left = |id, millis| lessor.left(id, after(start, millis)).map(|left| left.seconds);
@@ -393,7 +394,8 @@ mod tests {
 
     #[test]
     fn late_keepalive_waits_for_the_revocation() {
-        let (lessor, start) = (Lessor::new(false), Instant::now());
+        let lessor = Lessor::new(false);
+        let start = Instant::now();
         lessor.follow(&[grant(1, 2)], start);
         let Renewal::Expired(mut woken) = lessor.renew(1, after(start, 2000)) else {
             panic!("the lease should have expired")
@@ -429,7 +431,8 @@ mod tests {
 
     #[test]
     fn expiry_scans_are_bounded_and_start_with_the_oldest() {
-        let (lessor, start) = (Lessor::new(false), Instant::now());
+        let lessor = Lessor::new(false);
+        let start = Instant::now();
         let all: Vec<_> = (0..1200).map(|id| grant(id, 2 + id % 2)).collect();
         lessor.follow(&all, start);
         let first = lessor.expired(after(start, 60_000), MAX_EXPIRED_PER_SCAN);
@@ -442,7 +445,8 @@ mod tests {
 
     #[test]
     fn restart_resumes_from_the_full_ttl_or_the_checkpoint() {
-        let (lessor, start) = (Lessor::new(true), Instant::now());
+        let lessor = Lessor::new(true);
+        let start = Instant::now();
         lessor.follow(
             &[grant(1, 10), LeaseChange::Granted { id: 2, ttl: 1000, remaining: 400 }],
             start,
@@ -462,7 +466,8 @@ mod tests {
 
     #[test]
     fn restart_spreads_out_simultaneous_expiries() {
-        let (lessor, start) = (Lessor::new(false), Instant::now());
+        let lessor = Lessor::new(false);
+        let start = Instant::now();
         let all: Vec<_> = (0..3000).map(|id| grant(id, 5)).collect();
         lessor.follow(&all, start);
         lessor.promote(start, Duration::ZERO);
@@ -475,7 +480,8 @@ mod tests {
 
     #[test]
     fn long_leases_are_checkpointed_every_five_minutes() {
-        let (lessor, start) = (Lessor::new(true), Instant::now());
+        let lessor = Lessor::new(true);
+        let start = Instant::now();
         lessor.follow(&[grant(1, 1000), grant(2, 300), grant(3, 500)], start);
         assert_eq!(lessor.due_checkpoints(after(start, 299_999)), []);
         let now = after(start, 300_000);
@@ -502,7 +508,8 @@ mod tests {
 
     #[test]
     fn revoked_leases_are_pruned_from_the_heaps() {
-        let (lessor, start) = (Lessor::new(true), Instant::now());
+        let lessor = Lessor::new(true);
+        let start = Instant::now();
         for id in 0..10_000 {
             lessor.follow(&[grant(id, i64::MAX), LeaseChange::Revoked { id }], start);
         }

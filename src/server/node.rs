@@ -346,7 +346,8 @@ impl Node {
     /// Rewrites the database without its free pages. Reads and writes continue meanwhile.
     pub async fn defragment(&self) -> Result<(), DefragmentError> {
         self.committed().await?;
-        let (commits, storage) = (self.commits.clone(), Arc::clone(&self.storage));
+        let commits = self.commits.clone();
+        let storage = Arc::clone(&self.storage);
         let (reply, answer) = oneshot::channel();
         let state = Arc::clone(&self.state);
         std::thread::Builder::new()
@@ -410,7 +411,8 @@ impl Node {
     }
 
     pub fn facts(&self) -> NodeStatus {
-        let (state, known) = (&*self.state, self.state.known());
+        let state = &*self.state;
+        let known = self.state.known();
         let (db_size, db_size_in_use) = state.store.sizes();
         let cluster_version = known.cluster.version().cloned();
         NodeStatus {

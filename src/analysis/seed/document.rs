@@ -68,7 +68,8 @@ pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error
     let mut node_count = 0;
     let mut is_flow_map = false;
     let mut anchors = HashMap::<usize, Node>::new();
-    let (mut parents, mut nodes) = (Vec::new(), Vec::<Node>::new());
+    let mut parents = Vec::new();
+    let mut nodes = Vec::<Node>::new();
     let is_json = text.trim_start().starts_with('{') || !invalid_json_lines.is_empty();
     let escaped = escape_json(text);
     for event in Parser::new_from_str_with_options(escaped.as_deref().unwrap_or(text), options()) {
@@ -281,7 +282,8 @@ impl Node {
         let mut fields = [const { None }; N];
         for Entry { name, value } in self.entries(subject)? {
             let Some(index) = names.iter().position(|known| name == *known) else {
-                let (name, names) = (quoted(&name), names.join(", "));
+                let name = quoted(&name);
+                let names = names.join(", ");
                 return Err(value.error(format!("unknown field {name}; {subject} takes {names}")));
             };
             fields[index] = Some(value);

@@ -132,7 +132,8 @@ impl Writer {
             self.leases.apply_row(&KeyValue::decode(value)?, true);
             Ok(self.bulk.put(key, value)?)
         })?;
-        let (target, mut sequence) = (self.point.revision, 0);
+        let target = self.point.revision;
+        let mut sequence = 0;
         chain.each_file(progress, &mut |file| {
             let header = &file.header;
             self.leases.apply_file(header, target);

@@ -57,7 +57,8 @@ impl Backup {
         let replayed = database::write(chain, selection.point, min_ttl, &file, progress)
             .map_err(|error| self.explain(error, selection.index))?;
         let written = std::fs::File::open(&temporary).map_err(failed())?;
-        let (length, image) = (file.length()?, disk::image(out, &written, true)?);
+        let length = file.length()?;
+        let image = disk::image(out, &written, true)?;
         file.write_at(&trailer::digest(&*image, length)?, length)?;
         output.keep_existing().commit().map_err(failed())?;
 
@@ -114,7 +115,8 @@ impl Backup {
 
     /// Warns if the user may have meant the other side of a change of history.
     fn history_warning(&self, target: Target, index: usize, revision: i64) -> Option<String> {
-        let (earlier, later) = (&self.chains[..index], &self.chains[index + 1..]);
+        let earlier = &self.chains[..index];
+        let later = &self.chains[index + 1..];
         match target {
             Target::Revision(_) => {
                 let history = &self.chains[index].head.as_ref()?.origin.history;

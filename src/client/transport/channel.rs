@@ -232,7 +232,8 @@ impl Channel {
         let cause = match opened.await {
             Ok(((conn, driver), wants_client_certificate)) => {
                 let conn = Arc::new(conn);
-                let (same, mut health_changes) = (Arc::downgrade(&conn), conn.health_changes());
+                let same = Arc::downgrade(&conn);
+                let mut health_changes = conn.health_changes();
                 self.change(State::Ready(conn));
                 let mut run = pin!(driver.run());
                 let (mut cause, spoke) = loop {

@@ -199,7 +199,8 @@ impl Export<'_> {
             note("warning: this .xz file is not compressed with xz; omit --out and pipe to xz");
         }
         format.write(&summary, stdout, |summary, out| {
-            let (keys, leases) = (count(summary.keys, "key"), count(summary.leases, "lease"));
+            let keys = count(summary.keys, "key");
+            let leases = count(summary.leases, "lease");
             writeln!(out, "Exported {keys} and {leases} at revision {}", summary.revision)
         })?;
         Ok(summary)

@@ -158,7 +158,8 @@ impl Show for HistoryView<'_> {
         let mut previous: Option<KeyValue> = None;
         for item in 0..self.history.len {
             let event = self.load(item)?;
-            let (kind, pair) = (event.r#type(), event.kv.unwrap_or_default());
+            let kind = event.r#type();
+            let pair = event.kv.unwrap_or_default();
             if previous.is_some() || compacted > 0 {
                 writeln!(out)?;
             }

@@ -177,11 +177,13 @@ impl KubernetesPrinter {
             Ok(None) => Ok(readable(value)),
             // The checksum shows whether the stored bytes changed.
             Err(_) => {
-                let (length, checksum) = (value.len(), crc32fast::hash(value));
+                let length = value.len();
+                let checksum = crc32fast::hash(value);
                 Ok(format!("(not decoded: {length} bytes, CRC-32 {checksum:08x})"))
             }
         };
-        let (before, after) = (text(before, old, None)?, text(after, new, unmasked.as_ref())?);
+        let before = text(before, old, None)?;
+        let after = text(after, new, unmasked.as_ref())?;
         if before == after && objects_differ && self.hides_managed_fields {
             return writeln!(out, " (only hidden fields changed, such as managedFields)");
         }

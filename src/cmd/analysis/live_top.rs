@@ -59,7 +59,8 @@ fn to_json(LiveTop { revision, status, usage, most_rewritten }: &LiveTop) -> Val
 }
 
 fn write_text(top: &LiveTop, out: &mut dyn Write) -> io::Result<()> {
-    let (usage, total) = (&top.usage, top.usage.total);
+    let usage = &top.usage;
+    let total = top.usage.total;
     if top.revision > 0 {
         writeln!(out, "Revision:  {}", top.revision)?;
     }

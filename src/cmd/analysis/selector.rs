@@ -98,8 +98,9 @@ impl SelectorArgs {
         inputs: usize,
         positional: Positional,
     ) -> Result<(Selector, Vec<OsString>), SelectionError> {
-        let (mut prefixes, mut keys, mut rest) =
-            (self.prefix.clone(), self.exact_key.clone(), rest.to_vec());
+        let mut prefixes = self.prefix.clone();
+        let mut keys = self.exact_key.clone();
+        let mut rest = rest.to_vec();
         prefixes.retain(|prefix| prefix.as_bytes() != BARE_PREFIX);
         let mut is_bare = prefixes.len() < self.prefix.len();
         // In `P --prefix FILE`, the parser takes the file for the flag's value.

@@ -165,7 +165,8 @@ mod tests {
             root.add(key, b"/", usize::MAX);
         }
         let tree = Tree { name: b"/".to_vec(), root, count: false };
-        let (mut drawn, mut json) = (Vec::new(), Vec::new());
+        let mut drawn = Vec::new();
+        let mut json = Vec::new();
         tree.simple(&OutputOptions::of(Format::Simple), &mut drawn).unwrap();
         let drawn = String::from_utf8(drawn).unwrap();
         assert_eq!(drawn, "/\n├── \\n\n├── \\\\n\n├── \\\\xff\n└── \\xff\n");

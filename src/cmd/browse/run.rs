@@ -110,8 +110,10 @@ fn interact(
     event::poll(Duration::ZERO)?;
     // A read cannot be interrupted, so this thread ends with the process.
     thread::spawn(move || while sender.send(Message::Input(event::read())).is_ok() {});
-    let (mut ticked, mut drawn) = (Instant::now(), Instant::now());
-    let (mut urgent, mut changed) = (true, false);
+    let mut ticked = Instant::now();
+    let mut drawn = Instant::now();
+    let mut urgent = true;
+    let mut changed = false;
     while !screen.saw_panic() {
         if ticked.elapsed() >= TICK {
             app.tick();

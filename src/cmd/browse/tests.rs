@@ -44,7 +44,8 @@ impl Fixture {
 
     /// Puts or deletes a key, without telling the browser.
     fn write(&self, key: &str, value: Option<&str>) {
-        let (client, key) = (self.server.client(), key.to_owned().into());
+        let client = self.server.client();
+        let key = key.to_owned().into();
         self.runtime.block_on(async {
             match value.map(|value| value.to_owned().into()) {
                 Some(value) => {

@@ -47,7 +47,8 @@ impl std::fmt::Display for GoDuration {
             };
             return write!(f, "{}{unit}", decimal(nanos, digits));
         }
-        let (minutes, rest) = (nanos / 60_000_000_000, nanos % 60_000_000_000);
+        let minutes = nanos / 60_000_000_000;
+        let rest = nanos % 60_000_000_000;
         if minutes >= 60 {
             write!(f, "{}h", minutes / 60)?;
         }
@@ -203,7 +204,9 @@ pub fn duration(text: &[u8]) -> Result<i64, String> {
                 .ok_or_else(invalid)?;
         }
         rest = &rest[whole..];
-        let (mut fraction, mut scale, mut after) = (0u64, 1f64, 0);
+        let mut fraction = 0u64;
+        let mut scale = 1f64;
+        let mut after = 0;
         if let Some(b'.') = rest.first() {
             rest = &rest[1..];
             after = digits(rest);
@@ -232,7 +235,8 @@ pub fn duration(text: &[u8]) -> Result<i64, String> {
             b"m" => 60_000_000_000,
             b"h" => 3_600_000_000_000,
             _ => {
-                let (unit, text) = (time_quote(unit), time_quote(text));
+                let unit = time_quote(unit);
+                let text = time_quote(text);
                 return Err(format!("time: unknown unit {unit} in duration {text}"));
             }
         };

@@ -355,7 +355,8 @@ pub(crate) fn apply(
     may_prompt: bool,
 ) -> Result<Applied, ContextError> {
     let name_in = |flags| values(flags, "context").pop().filter(|name| !name.is_empty());
-    let (typed, named) = (name_in(line), name_in(inherited));
+    let typed = name_in(line);
+    let named = name_in(inherited);
     if typed.is_none()
         && let Some(flag) = CLUSTER_FLAGS.iter().find(|flag| inherited.is_given(flag))
     {

@@ -108,8 +108,8 @@ impl Stop {
         let listen = |kind| {
             signal(kind).map_err(|error| Error::new(format!("cannot listen for signals: {error}")))
         };
-        let (interrupt, terminate) =
-            (listen(SignalKind::interrupt())?, listen(SignalKind::terminate())?);
+        let interrupt = listen(SignalKind::interrupt())?;
+        let terminate = listen(SignalKind::terminate())?;
         Ok(Self { interrupt, terminate })
     }
 

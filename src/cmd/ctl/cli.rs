@@ -275,12 +275,14 @@ mod tests {
 
     #[test]
     fn outline_matches_the_full_tree() {
-        let (outline, full) = (super::Ctl::outline(), super::Ctl::command());
+        let outline = super::Ctl::outline();
+        let full = super::Ctl::command();
         let args =
             |command: &clap::Command| format!("{:?}", command.get_arguments().collect::<Vec<_>>());
         assert_eq!(args(&outline), args(&full));
         let summary = |command: &clap::Command| {
-            let (about, heading) = (command.get_about(), command.get_next_help_heading());
+            let about = command.get_about();
+            let heading = command.get_next_help_heading();
             format!("{} {about:?} {heading:?} {}", command.get_name(), command.is_hide_set())
         };
         let all = |root: &clap::Command| root.get_subcommands().map(summary).collect::<Vec<_>>();

@@ -106,7 +106,8 @@ pub(super) fn get(job: &Job, args: &GetArgs, out: &mut Output) -> Result<(), Dum
         value.map(std::borrow::Cow::into_owned).ok_or_else(|| {
             let mut digits = Vec::new();
             hex(&mut digits, &key);
-            let (digits, key) = (String::from_utf8_lossy(&digits), quoted(&key));
+            let digits = String::from_utf8_lossy(&digits);
+            let key = quoted(&key);
             let theirs = format!("Error key not found for key: {key} hex: \"{digits}\"");
             job.fail_of_file(theirs, || {
                 let bucket = names.last().map_or_else(String::new, |name| quoted(name.as_bytes()));
@@ -222,7 +223,8 @@ fn node(text: &mut Vec<u8>, of: &Node, depth: usize, pretty: bool) -> std::io::R
 pub(super) fn stats(job: &Job, args: &[OsString], out: &mut Output) -> Result<(), DumpError> {
     let prefix = args.get(1).map(|prefix| prefix.as_bytes()).unwrap_or_default();
     let (count, stats) = with_database(&job.path, &job.opening, |db| {
-        let (mut count, mut all) = (0, Stats::default());
+        let mut count = 0;
+        let mut all = Stats::default();
         for (name, bucket) in db::buckets(&db.tx())? {
             if name.starts_with(prefix) {
                 all.add(&db::stats(&bucket)?);

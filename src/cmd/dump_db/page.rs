@@ -123,7 +123,8 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), D
     if job.is_ours() {
         job.format("format-value", &args.format_value)?;
     }
-    let (mut failed, mut reached) = (0u64, None);
+    let mut failed = 0u64;
+    let mut reached = None;
     let terminal = out.is_terminal();
     let mut text = Vec::new();
     with_steady_database(&job.path, &job.opening, |db| {
@@ -206,7 +207,9 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), D
 }
 
 fn fault(reader: &Reader<'_>, page: &Page<'_>) -> impl Fn(Fault) -> DumpError {
-    let (reader, offset, id) = (*reader, page.offset(), page.id());
+    let reader = *reader;
+    let offset = page.offset();
+    let id = page.id();
     let file = reader.image().path().to_owned();
     move |fault| {
         let (byte, expected, found) = fault.describe();
@@ -227,7 +230,8 @@ fn page_text(
     text: &mut Vec<u8>,
 ) -> Result<u64, DumpError> {
     let page = read_page(reader, id)?;
-    let (header, wrong) = (*page.header(), fault(reader, &page));
+    let header = *page.header();
+    let wrong = fault(reader, &page);
     write!(
         text,
         "Page ID:    {}\nPage Type:  {}\nTotal Size: {} bytes\nOverflow pages: {}\n",
@@ -296,7 +300,8 @@ fn page_text(
 /// Appends a page as one JSON object, and returns its number of overflow pages.
 fn page_json(reader: &Reader<'_>, id: Pgid, text: &mut Vec<u8>) -> Result<u64, DumpError> {
     let page = read_page(reader, id)?;
-    let (header, wrong) = (*page.header(), fault(reader, &page));
+    let header = *page.header();
+    let wrong = fault(reader, &page);
     text.push(b'{');
     json_number(text, "id", header.id.0);
     json_name(text, "type");
@@ -463,7 +468,8 @@ pub(super) fn dump(job: &Job, args: &[OsString], out: &mut Output) -> Result<(),
 /// of the page.
 fn hex_lines(text: &mut Vec<u8>, offset: u64, bytes: &[u8]) {
     let (lines, _) = bytes.as_chunks::<16>();
-    let (mut before, mut skipped) = (None, false);
+    let mut before = None;
+    let mut skipped = false;
     for (index, line) in lines.iter().enumerate() {
         let at = offset + 16 * index as u64;
         if before == Some(line) && index + 1 < lines.len() {

@@ -98,7 +98,8 @@ impl Job {
 }
 
 fn version(job: &Job, out: &mut Output) -> Result<(), DumpError> {
-    let (os, arch) = (std::env::consts::OS, std::env::consts::ARCH);
+    let os = std::env::consts::OS;
+    let arch = std::env::consts::ARCH;
     let arch = match arch {
         "x86_64" => "amd64",
         "aarch64" => "arm64",

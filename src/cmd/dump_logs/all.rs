@@ -138,7 +138,8 @@ impl All<'_> {
 
     fn finding(&mut self, finding: &Finding, out: &mut dyn Write) -> Result<(), DumpError> {
         let torn = finding.severity == Severity::Torn;
-        let (file, offset) = (base(&finding.file), finding.offset);
+        let file = base(&finding.file);
+        let offset = finding.offset;
         if self.json {
             self.line.clear();
             json::damage(&mut self.line, &file, offset, torn, &finding.fault.to_string());
@@ -171,7 +172,8 @@ impl All<'_> {
     fn record(&mut self, located: &Located<'_>, out: &mut dyn Write) -> Result<(), DumpError> {
         // An undecodable record is reported as a separate finding.
         let Ok(content) = Content::of(&located.record) else { return Ok(()) };
-        let (mut state, mut shape) = (None, None);
+        let mut state = None;
+        let mut shape = None;
         if let Content::Entry(entry) = &content {
             shape = Shape::of(entry);
             state = Some(self.state(located, entry));
@@ -218,12 +220,14 @@ fn text(
 ) {
     let columns = match content {
         Content::Metadata(metadata) => {
-            let (node, cluster) = (metadata.node_id, metadata.cluster_id);
+            let node = metadata.node_id;
+            let cluster = metadata.cluster_id;
             format!("metadata\t\t\t\tnodeID={node:x} clusterID={cluster:x}")
         }
         Content::Crc(crc) => format!("crc\t\t\t\t{crc:08x}"),
         Content::State(state) => {
-            let (vote, commit) = (state.vote(), state.commit());
+            let vote = state.vote();
+            let commit = state.commit();
             format!("state\t{}\t\t\tvote={vote:x} commit={commit}", state.term())
         }
         Content::Snapshot(snapshot) => {

@@ -286,7 +286,8 @@ fn complaint(message: &clap::Error) -> String {
         let names = names.split(' ').filter(|word| word.starts_with('-')).map(bare);
         names.collect::<Vec<_>>().join(", ")
     };
-    let (given, value) = (text(ContextKind::InvalidArg), text(ContextKind::InvalidValue));
+    let given = text(ContextKind::InvalidArg);
+    let value = text(ContextKind::InvalidValue);
     match message.kind() {
         ErrorKind::UnknownArgument if given.starts_with("--") => format!("unknown flag: {given}"),
         ErrorKind::UnknownArgument if given.starts_with('-') => {
@@ -306,7 +307,8 @@ fn complaint(message: &clap::Error) -> String {
             format!("invalid argument {value:?} for \"{flag}\" flag: {why}")
         }
         ErrorKind::ArgumentConflict => {
-            let (one, other) = (flags(ContextKind::InvalidArg), flags(ContextKind::PriorArg));
+            let one = flags(ContextKind::InvalidArg);
+            let other = flags(ContextKind::PriorArg);
             match one == other {
                 true => format!("{one} is given more than once"),
                 false => format!("{one} cannot be used with {other}"),
@@ -395,7 +397,8 @@ fn parse_go(name: &str, args: &[OsString]) -> Parsed {
         stderr: format!("{complaint}Usage of {name}:\n{USAGE}"),
         exit,
     };
-    let (mut options, mut args) = (Options::default(), GoArgs(args));
+    let mut options = Options::default();
+    let mut args = GoArgs(args);
     match read_go_flags(&mut args, &mut options) {
         Ok(ControlFlow::Continue(())) => {}
         Ok(ControlFlow::Break(())) => return usage(String::new(), Exit::Success),

@@ -55,8 +55,9 @@ impl Decoder {
             ours: format!("stream decoder {shown}: {error}"),
         };
         let mut child = child.map_err(|error| failed(&error))?;
-        let (stdin, stdout, stderr) =
-            (child.stdin.take(), child.stdout.take(), child.stderr.take());
+        let stdin = child.stdin.take();
+        let stdout = child.stdout.take();
+        let stderr = child.stderr.take();
         let (Some(stdin), Some(stdout), Some(stderr)) = (stdin, stdout, stderr) else {
             return Err(failed(&std::io::ErrorKind::BrokenPipe.into()));
         };

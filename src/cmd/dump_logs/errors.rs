@@ -107,7 +107,8 @@ impl DumpError {
                 fatal(&format!("Failed opening WAL: [openAtIndex] {}", go_open(error)))
             }
             Self::Before { folder, index, .. } => {
-                let (folder, index) = (folder.clone(), *index);
+                let folder = folder.clone();
+                let index = *index;
                 Self::Open(OpenError::NotFound { folder, index }).compat()
             }
             Self::Unopened(error) => fatal(&format!("Error: Reading failed: {}", go_disk(error))),

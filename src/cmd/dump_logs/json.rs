@@ -39,8 +39,10 @@ pub(super) fn dump(
         let mut notes = Notes { mode: Mode::Native, paths, out, errors };
         open(options, paths, &mut notes, false)?
     };
-    let (log, summary) = (&opened.log, &opened.summary);
-    let (metadata, state) = (summary.metadata.unwrap_or_default(), &summary.hard_state);
+    let log = &opened.log;
+    let summary = &opened.summary;
+    let metadata = summary.metadata.unwrap_or_default();
+    let state = &summary.hard_state;
     let snapshot = opened.snapshot.as_ref().map_or("null".to_owned(), |snapshot| {
         format!(
             r#"{{"term":{},"index":{},"conf_state":{}}}"#,
@@ -185,7 +187,8 @@ fn body(out: &mut Vec<u8>, shape: Option<Shape>, entry: &Entry<'_>) {
             out.push(b'}');
         }
         (_, Some(Ok(change))) => {
-            let (method, id) = (method(change.kind), change.node_id);
+            let method = method(change.kind);
+            let id = change.node_id;
             let text = format!(r#","conf_change":{{"method":"{method}","id":"{id:x}","context":"#);
             out.extend_from_slice(text.as_bytes());
             // The context is normally a member in JSON. Anything else is printed as a string.

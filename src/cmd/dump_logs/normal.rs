@@ -79,14 +79,16 @@ impl Notes<'_> {
     /// Reports the entries that are missing from the log, and a torn tail.
     fn limits(&mut self, log: &Log, summary: &Summary) -> Result<(), DumpError> {
         for absent in &summary.absent {
-            let (first, last) = (absent.start(), absent.end());
+            let first = absent.start();
+            let last = absent.end();
             self.note(format_args!(
                 "entries {first} to {last} are not in the log: a snapshot from \
                  the leader replaced them"
             ))?;
         }
         if let (Mode::Native, Some(torn)) = (self.mode, &summary.torn) {
-            let (file, offset) = (log.file(torn.at).display(), torn.at.offset);
+            let file = log.file(torn.at).display();
+            let offset = torn.at.offset;
             let what = crate::inspect::logs::describe(&torn.kind);
             self.note(format_args!("{file}: byte {offset}: the log ends here: {what}"))?;
         }
@@ -138,7 +140,8 @@ pub(super) fn open(
     {
         return Ok(opened);
     }
-    let (mut start, mut snapshot) = (Start::default(), None);
+    let mut start = Start::default();
+    let mut snapshot = None;
     if let Some(index) = options.start_index {
         if text {
             writeln!(notes.out, "Start dumping log entries from index {index}.")?;
@@ -163,7 +166,8 @@ pub(super) fn open(
         Ok(log) => log,
         Err(OpenError::NotFound { .. }) if options.start_index.is_some() => {
             let first = listing.segments.first().map_or(0, |(name, _)| name.index);
-            let (folder, index) = (paths.wal.clone(), start.index);
+            let folder = paths.wal.clone();
+            let index = start.index;
             return Err(DumpError::Before { folder, index, first });
         }
         Err(error) => return Err(DumpError::Open(error)),
@@ -179,7 +183,8 @@ pub(super) fn open(
         Err(error) => return Err(read_failure(&log, error)),
     };
     if !summary.found_start && options.start_index.is_none() {
-        let (folder, index) = (paths.wal.clone(), start.index);
+        let folder = paths.wal.clone();
+        let index = start.index;
         let why = log.survey().findings.first().map(ToString::to_string);
         return Err(DumpError::StartNotFound { folder, index, why });
     }
@@ -334,7 +339,9 @@ fn snapshot_lines(out: &mut dyn Write, snapshot: Option<&Snap>) -> Result<(), Du
         Some(found) => {
             let nodes: Vec<String> =
                 found.conf_state.voters.iter().map(|id| format!("{id:x}")).collect();
-            let (term, index, nodes) = (found.term, found.index, nodes.join(" "));
+            let term = found.term;
+            let index = found.index;
+            let nodes = nodes.join(" ");
             let conf_state = conf_state_json(&found.conf_state);
             writeln!(out, "term={term} index={index} nodes=[{nodes}] confstate={conf_state}")?;
         }

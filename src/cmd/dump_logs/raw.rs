@@ -32,7 +32,8 @@ pub(super) fn dump(
     let RawLog { log, unopened, others } = match opened {
         Ok(opened) => opened,
         Err(OpenError::Folder { folder, source }) if mode == Mode::Compat => {
-            let (folder, what) = (folder.display(), go_error(&source));
+            let folder = folder.display();
+            let what = go_error(&source);
             let what =
                 format!("Error: Failed to read directory '{folder}' error:open {folder}: {what}");
             errors.write_all(fatal(&what).as_bytes())?;
@@ -52,7 +53,8 @@ pub(super) fn dump(
     }
     // etcd-dump-logs ignores `-end-index` in a raw dump.
     let end_index = options.end_index.filter(|_| mode == Mode::Native);
-    let (from, below) = (options.start_index.unwrap_or(0), end_index.unwrap_or(u64::MAX));
+    let from = options.start_index.unwrap_or(0);
+    let below = end_index.unwrap_or(u64::MAX);
     let text = match mode {
         Mode::Native => text::write,
         Mode::Compat => text::write_as_original,
@@ -141,7 +143,8 @@ impl Raw<'_> {
             Ok(Content::State(state)) => ("HardState", &RAFTPB_HARDSTATE, state.commit()),
             // etcd-dump-logs panics here.
             Err(bad) => {
-                let (file, offset) = (base(self.log.file(located.at)), located.at.offset);
+                let file = base(self.log.file(located.at));
+                let offset = located.at.offset;
                 return Some(format!(
                     "{file}: byte {offset}: a record of type {} that cannot be decoded: {bad}",
                     record.kind

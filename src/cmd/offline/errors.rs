@@ -261,7 +261,8 @@ fn etcdutl_message(error: &HistoryError) -> String {
             error.to_string()
         }
         HistoryError::Row { row, .. } => {
-            let (key, value) = (quoted(&row.key), quoted(&row.value));
+            let key = quoted(&row.key);
+            let value = quoted(&row.value);
             let inner = match row.fault {
                 RowFault::Key(error) => format!("cannot parse revision key: {key} err: {error}"),
                 RowFault::Value(error) => {

@@ -100,7 +100,8 @@ impl KeyInput {
 /// Resolves a revision flag. The error names the revisions that the database has.
 pub(crate) fn resolve(rows: &Rows<'_>, revision: i64) -> Result<i64, Error> {
     rows.resolve(revision).map_err(|error| {
-        let (first, last) = (rows.compact_revision().max(1), rows.revision());
+        let first = rows.compact_revision().max(1);
+        let last = rows.revision();
         Error::new(format_args!("cannot read revision {revision}: {error}"))
             .hint(format_args!("the database has revisions {first} to {last}"))
     })

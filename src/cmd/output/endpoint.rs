@@ -40,7 +40,8 @@ impl Show for Healths {
     /// Prints the healthy endpoints. The command reports the others on stderr.
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         for each in self.0.iter().filter(|each| each.error.is_empty()) {
-            let (name, took) = (&each.endpoint, each.took());
+            let name = &each.endpoint;
+            let took = each.took();
             writeln!(out, "{name} is healthy: successfully committed proposal: took = {took}")?;
         }
         Ok(())

@@ -37,7 +37,8 @@ pub fn humanize(bytes: u64) -> String {
     #[expect(clippy::cast_precision_loss, reason = "as the original rounds")]
     let size = bytes as f64;
     // Avoid logarithms, which would be the only reason for `ekctl` to load libm.
-    let (mut unit, mut one) = (0, 1.0);
+    let mut unit = 0;
+    let mut one = 1.0;
     while size >= one * 1000.0 && unit + 1 < UNITS.len() {
         (unit, one) = (unit + 1, one * 1000.0);
     }

@@ -83,7 +83,8 @@ impl Backup {
 fn replace_overlay_path(text: &str, overlay: &Path, backup: &Path) -> String {
     let is_member = backup.is_dir() && !backup.join("member").is_dir();
     let overlay = if is_member { overlay.join("member") } else { overlay.to_owned() };
-    let (overlay, name) = (overlay.display().to_string(), backup.display().to_string());
+    let overlay = overlay.display().to_string();
+    let name = backup.display().to_string();
     let mut text = text.to_owned();
     if !backup.is_dir() {
         for member in ["member.unfinished", "member"] {

@@ -69,7 +69,8 @@ pub(super) fn spawn(mut child: Command, events: Sender<Event>) -> Result<u32, Er
 pub(super) fn supervise(pid: u32, events: &Receiver<Event>, kill_timeout: Duration) -> Option<u8> {
     // The command may have exited already.
     let send = |signal: Signal| kill(Pid::from_raw(pid.cast_signed()), signal).unwrap_or_default();
-    let (mut server_failed, mut kill_at) = (false, None::<Instant>);
+    let mut server_failed = false;
+    let mut kill_at = None::<Instant>;
     loop {
         let timeout = kill_at.map(|at| at.saturating_duration_since(Instant::now()));
         match events.recv_timeout(timeout.unwrap_or(Duration::MAX)) {
@@ -133,7 +134,8 @@ mod tests {
         for (from_terminal, expected) in [(true, ""), (false, "interrupted\n")] {
             let (sender, events) = mpsc::channel();
             let mut child = shell("trap 'echo interrupted' INT; trap 'exit 3' TERM");
-            let (pid, stdout) = (child.id(), child.stdout.take().unwrap());
+            let pid = child.id();
+            let stdout = child.stdout.take().unwrap();
             sender.send(Event::Signal { signal: Signal::SIGINT, from_terminal }).unwrap();
             sender.send(Event::Signal { signal: Signal::SIGTERM, from_terminal: false }).unwrap();
             std::thread::spawn(move || sender.send(Event::ChildExited(child.wait().unwrap())));

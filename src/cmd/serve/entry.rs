@@ -77,7 +77,8 @@ fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
     crate::signals::discard_nonfatal_signals();
     file_limit::raise();
 
-    let (quiet, plain) = (command.is_some() || log.uses_stdout() || as_etcd, log.is_plain_text());
+    let quiet = command.is_some() || log.uses_stdout() || as_etcd;
+    let plain = log.is_plain_text();
     // This fails only if the calling program has its own subscriber.
     let _ = tracing::subscriber::set_global_default(log);
     log_configuration(&values);
@@ -134,7 +135,8 @@ fn log_configuration(values: &Values) {
 }
 
 fn report_failure(failure: &Error, plain: bool, as_etcd: bool) {
-    let (error, hint) = (failure.to_string(), failure.hint());
+    let error = failure.to_string();
+    let hint = failure.hint();
     if plain {
         return print_error(&Diagnostic::new(error).hints(hint).to_string());
     }

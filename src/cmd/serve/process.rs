@@ -94,7 +94,8 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
         status.map(Ended::Child).ok_or_else(|| failure(&serving))
     });
     drop(ready_file);
-    let (name, data_dir) = (&settings.options.new.name, settings.options.data_dir.display());
+    let name = &settings.options.new.name;
+    let data_dir = settings.options.data_dir.display();
     tracing::info!(name, %data_dir, "closing etcd server");
     let stopped = serving.stop();
     drop(input);
@@ -109,7 +110,8 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
 
 /// Returns one socket per listener, and the first client endpoint.
 fn bind(settings: &mut Settings) -> Result<(Vec<Socket>, String), Error> {
-    let (mut bound, mut urls) = (Vec::new(), Vec::new());
+    let mut bound = Vec::new();
+    let mut urls = Vec::new();
     for listener in &mut settings.listeners {
         bound.push(sockets::bind(listener, settings.reuse_port)?);
         if matches!(listener.kind, ListenerKind::Client | ListenerKind::Grpc) {

@@ -59,7 +59,8 @@ pub(super) fn forward(
 ) -> io::Result<Startup> {
     let starting = Arc::new(Mutex::new(true));
     let guard = Startup(Arc::clone(&starting));
-    let (source, temporary) = (SignalSource::new(signals)?, temporary.map(Path::to_owned));
+    let source = SignalSource::new(signals)?;
+    let temporary = temporary.map(Path::to_owned);
     let wait = move || {
         while let Ok((signal, from_terminal)) = source.next() {
             let starting = starting.lock().unwrap_or_else(PoisonError::into_inner);

@@ -37,7 +37,8 @@ pub(super) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Error>
     let failed = |error| defrag_error(&directory, &error);
     if context.mode == Mode::Native {
         let done = maintain::defrag(&storage, &data_dir, context.wait).map_err(failed)?;
-        let (before, after) = (humanize(done.before), humanize(done.after));
+        let before = humanize(done.before);
+        let after = humanize(done.after);
         context.note(format_args!(
             "{}: defragmented, {before} before, {after} now",
             directory.display()

@@ -49,7 +49,8 @@ pub(super) fn run(args: &HashkvArgs, context: &mut Context) -> Result<(), Error>
 
 impl HashKvReport {
     fn row(&self) -> Vec<String> {
-        let (hash, compact) = (self.hash.to_string(), self.compact_revision.to_string());
+        let hash = self.hash.to_string();
+        let compact = self.compact_revision.to_string();
         vec![hash, self.revision.to_string(), compact]
     }
 }

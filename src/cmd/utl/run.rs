@@ -124,7 +124,8 @@ fn print_error(error: &Error, mode: Mode, arguments: &[OsString]) {
 fn positionals(arguments: &[OsString]) -> impl Iterator<Item = (usize, &OsString)> {
     let mut is_value = false;
     arguments.iter().enumerate().filter(move |(_, argument)| {
-        let (text, was_value) = (argument.to_string_lossy(), is_value);
+        let text = argument.to_string_lossy();
+        let was_value = is_value;
         is_value = !was_value && GLOBAL_VALUE_FLAGS.contains(&&*text);
         !was_value && !text.starts_with('-')
     })

@@ -90,7 +90,8 @@ impl Show for SnapReport {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
 
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        let (snap, state) = (&self.snap, &self.snap.conf_state);
+        let snap = &self.snap;
+        let state = &self.snap.conf_state;
         let mut field = |name: &str, value: &str| {
             let value = if value.is_empty() { "-" } else { value };
             writeln!(out, "{:<17}{}", format!("{name}:"), one_line(value))
@@ -128,7 +129,9 @@ impl Show for SnapReport {
     }
 
     fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        let (snap, state, store) = (&self.snap, &self.snap.conf_state, self.store.as_ref());
+        let snap = &self.snap;
+        let state = &self.snap.conf_state;
+        let store = self.store.as_ref();
         let conf_state = json!({
             "voters": state.voters,
             "learners": state.learners,
@@ -136,7 +139,8 @@ impl Show for SnapReport {
             "learners_next": state.learners_next,
             "auto_leave": state.auto_leave(),
         });
-        let (stored, computed) = (snap.crc, self.computed_crc);
+        let stored = snap.crc;
+        let computed = self.computed_crc;
         let report = json!({
             "file": snap.file.to_string_lossy(),
             "crc": { "ok": stored == computed, "stored": stored, "computed": computed },
@@ -164,7 +168,8 @@ fn one_line(text: &str) -> String {
 
 fn member_row(member: &Member) -> Vec<String> {
     let role = if member.is_learner { "learner" } else { "voter" };
-    let (peers, clients) = (member.peer_urls.join(","), member.client_urls.join(","));
+    let peers = member.peer_urls.join(",");
+    let clients = member.client_urls.join(",");
     vec![format!("{:x}", member.id), member.name.clone(), role.to_owned(), peers, clients]
 }
 
@@ -220,7 +225,8 @@ impl Show for SnapListing {
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let number = |number: Option<u64>| number.map_or("-".to_owned(), |n| n.to_string());
         let row = |file: &SnapFile| {
-            let (size, status) = (humanize(file.size), status_name(file.status).to_owned());
+            let size = humanize(file.size);
+            let status = status_name(file.status).to_owned();
             vec![file.name.clone(), size, number(file.term), number(file.index), status]
         };
         let rows: Vec<_> = self.files.iter().map(row).collect();

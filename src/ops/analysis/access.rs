@@ -40,7 +40,9 @@ pub(crate) async fn readable_keys(client: &Client) -> Option<(Selector, u64)> {
         Identity::None => common_name(read_certificates(config.tls.cert.as_ref()?).ok()?.first()?)?,
         Identity::Token(_) => return None,
     };
-    let (mut prefixes, mut keys, mut others) = (Vec::new(), Vec::new(), 0);
+    let mut prefixes = Vec::new();
+    let mut keys = Vec::new();
+    let mut others = 0;
     for role in client.user_get(AuthUserGetRequest { name }).await.ok()?.roles {
         let granted = client.role_get(AuthRoleGetRequest { role }).await.ok()?.perm;
         for grant in granted.iter().filter(|grant| grant.perm_type() != Type::Write) {

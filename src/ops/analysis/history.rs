@@ -210,7 +210,8 @@ async fn watch_until(
     let silence = if matches!(end, End::Quiet(_)) { QUIET_PERIOD } else { Duration::ZERO };
     let mut watcher = client.watch(request).await?;
     let mut ticks = tokio::time::interval(PROGRESS_INTERVAL);
-    let (mut deadline, mut last_response) = (client.limit(), Instant::now());
+    let mut deadline = client.limit();
+    let mut last_response = Instant::now();
     loop {
         let response = tokio::select! {
             biased;
@@ -230,7 +231,8 @@ async fn watch_until(
         let mut reached =
             if is_notification { response.header.unwrap_or_default().revision } else { 0 };
         for event in response.events {
-            let (kind, pair) = (event.r#type(), event.kv.unwrap_or_default());
+            let kind = event.r#type();
+            let pair = event.kv.unwrap_or_default();
             (reached, deadline) = (pair.mod_revision, client.limit());
             if reached <= last {
                 visit(kind, pair);

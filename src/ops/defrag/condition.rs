@@ -68,7 +68,8 @@ impl Condition {
     /// Returns `None` if the condition needs the quota, and `quota` is `None`.
     #[expect(clippy::cast_precision_loss, reason = "sizes of files")]
     pub(super) fn holds(self, status: &StatusResponse, quota: Option<i64>) -> Option<bool> {
-        let (size, used) = (status.db_size as f64, status.db_size_in_use as f64);
+        let size = status.db_size as f64;
+        let used = status.db_size_in_use as f64;
         let (value, whole) = match self.quantity {
             Quantity::Free => (size - used, size),
             Quantity::Size => (size, size),

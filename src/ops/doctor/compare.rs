@@ -132,7 +132,8 @@ impl<'a> Run<'a> {
             if a.member.id != b.member.id
                 && let Some([low, high]) = shortfall(&a.replies, &b.replies)
             {
-                let (a, b) = (a.member, b.member);
+                let a = a.member;
+                let b = b.member;
                 let evidence = format!(
                     "{} has revision {} at index {}, but {} has revision {} at index {}",
                     a.name, low.revision, low.index, b.name, high.revision, high.index

@@ -70,7 +70,8 @@ impl fmt::Display for Fix {
             Self::MoveLeader { to } => write!(f, "move-leader {to:x}"),
             Self::Remove { member } => write!(f, "member remove {} --wait=1m", word(member)),
             Self::AddLearner { name, peer_urls } => {
-                let (name, urls) = (word(name), quote(peer_urls));
+                let name = word(name);
+                let urls = quote(peer_urls);
                 write!(f, "member add {name} --peer-urls {urls} --learner --wait=1m")
             }
             Self::Promote { member } => write!(f, "member promote {} --wait=10m", word(member)),

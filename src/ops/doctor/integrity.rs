@@ -38,7 +38,8 @@ fn divergence(survey: &Survey) -> Finding {
     let evidence = wrong.iter().filter_map(|member| {
         Some(comparison.agreement.differences().find(|(pair, _)| pair.contains(&member.id))?.1)
     });
-    let (list, evidence) = (names(&wrong), evidence.collect::<Vec<_>>().join("; "));
+    let list = names(&wrong);
+    let evidence = evidence.collect::<Vec<_>>().join("; ");
     let message = format!("the data of {list} differs from the majority: {evidence}");
     let finding = Finding::new("hashes", Severity::Error, message);
     if !survey.can_spare(&wrong) {
@@ -110,7 +111,8 @@ pub(super) fn corrupt_alarm(survey: &Survey) -> Option<Finding> {
     let named = alarmed.iter().map(name).collect::<Vec<_>>().join(", ");
     let message = format!("CORRUPT: the cluster rejects writes; the alarm names {named}");
     let finding = Finding::new("alarms", Severity::Error, message);
-    let (voters, mut suspects) = (survey.responding_voters(), survey.unreachable());
+    let voters = survey.responding_voters();
+    let mut suspects = survey.unreachable();
     // Treat any learner that the alarm names as possibly corrupt. Learners reject `HashKV`, so
     // their data cannot be checked, and replacing a learner is safe.
     let reachable = survey.reachable().map(|(member, _)| member);

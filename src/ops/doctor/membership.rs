@@ -74,7 +74,8 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
         return finding(Severity::Skipped, "the members cannot be listed".to_owned());
     }
     let voters = survey.voter_ids().len();
-    let (needed, active) = (majority(voters), survey.active_voters().len());
+    let needed = majority(voters);
+    let active = survey.active_voters().len();
     let responding = survey.responding_voters();
     let count = format!("{} of {voters} voters respond", responding.len());
     if survey.leader().is_none() && responding.len() >= needed {

@@ -15,7 +15,8 @@ pub(crate) fn member_id(page: &str) -> Option<u64> {
 pub(super) fn quantile(page: &str, name: &str, quantile: f64) -> Option<f64> {
     let rank = quantile * value(page, &format!("{name}_count")).filter(|count| *count > 0.0)?;
     let prefix = format!("{name}_bucket{{le=\"");
-    let (mut lower, mut below) = (0.0, 0.0);
+    let mut lower = 0.0;
+    let mut below = 0.0;
     for line in page.lines().filter_map(|line| line.strip_prefix(&prefix)) {
         let (upper, count) = line.split_once("\"}")?;
         let Some(upper) = number(upper) else { return Some(lower) };

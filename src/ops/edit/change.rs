@@ -76,7 +76,8 @@ impl Change {
     }
 
     pub(super) fn delete(current: &KeyValue) -> Self {
-        let (key, revision) = (current.key.clone(), current.mod_revision);
+        let key = current.key.clone();
+        let revision = current.mod_revision;
         Self { action: Action::Delete.into(), key, revision, ..Self::default() }
     }
 
@@ -117,7 +118,8 @@ impl Change {
     }
 
     pub(super) fn to_put(&self) -> PutRequest {
-        let (key, value) = (self.key.clone(), self.value.clone());
+        let key = self.key.clone();
+        let value = self.value.clone();
         PutRequest { key, value, lease: self.lease, ..PutRequest::default() }
     }
 

@@ -29,7 +29,8 @@ pub(super) fn next_batch<T, E>(
     items: &mut dyn Iterator<Item = Result<T, E>>,
     size: fn(&T) -> usize,
 ) -> Result<Vec<T>, E> {
-    let (mut batch, mut bytes) = (Vec::new(), 0);
+    let mut batch = Vec::new();
+    let mut bytes = 0;
     while batch.len() < MAX_OPERATIONS && bytes < MAX_BYTES {
         let Some(item) = items.next().transpose()? else { break };
         bytes += size(&item);
@@ -133,7 +134,8 @@ impl<'a> Writer<'a> {
 
     /// Returns how many changes fit in the next transaction, which is at least one.
     fn fitting(&self, queue: &VecDeque<Change>) -> usize {
-        let (mut operations, mut bytes) = (0, 0);
+        let mut operations = 0;
+        let mut bytes = 0;
         let fits = |change: &&Change| {
             operations += change.guards().count();
             bytes += change.size();
@@ -209,7 +211,9 @@ impl<'a> Writer<'a> {
     }
 
     async fn ranges(&mut self, ranges: Vec<RangeRequest>) -> Result<Vec<Option<KeyValue>>, Error> {
-        let (mut pairs, mut rest, mut length) = (Vec::new(), &ranges[..], self.max_operations);
+        let mut pairs = Vec::new();
+        let mut rest = &ranges[..];
+        let mut length = self.max_operations;
         while !rest.is_empty() {
             length = length.min(rest.len());
             let requests = rest[..length].iter().cloned().map(Request::RequestRange);

@@ -24,7 +24,8 @@ pub(super) struct Planner<'a> {
 impl<'a> Planner<'a> {
     /// Returns alternatives, safest first.
     pub(super) fn plan(&self, quorum_lost: bool, warnings: &mut Vec<String>) -> Vec<Step> {
-        let (mut usable, mut absent) = (Vec::new(), Vec::new());
+        let mut usable = Vec::new();
+        let mut absent = Vec::new();
         for id in &self.voters {
             match self.input_of(*id) {
                 Some((_, State::Sound | State::Blocked)) => usable.push(*id),
@@ -131,7 +132,8 @@ impl<'a> Planner<'a> {
             self.names(&running),
             quorum(self.voters.len())
         );
-        let (mut seen, mut faulty) = (BTreeSet::new(), Vec::new());
+        let mut seen = BTreeSet::new();
+        let mut faulty = Vec::new();
         for &(subject, state) in &self.ranked {
             let path = subject.path().display();
             match state {
@@ -154,7 +156,8 @@ impl<'a> Planner<'a> {
         // etcd adds no member while a voter is down, so all removals come first.
         for (subject, state) in &faulty {
             if subject.evidence.removal() != Some(Removal::Committed) {
-                let (state, path) = (<&str>::from(*state), subject.path().display());
+                let state = <&str>::from(*state);
+                let path = subject.path().display();
                 let description = format!(
                     "Stop the {state} member in {path}, and remove it. Add your TLS flags."
                 );
@@ -189,7 +192,8 @@ impl<'a> Planner<'a> {
 
     /// Restores the best data as a new cluster, and adds the other members to it.
     fn rebuild(&self, introduction: &str) -> Step {
-        let (keeper, evidence) = (self.keeper, &self.keeper.evidence);
+        let keeper = self.keeper;
+        let evidence = &self.keeper.evidence;
         let is_source = |subject: &Subject<'_>| std::ptr::eq(subject, self.source);
         let is_whole =
             |(subject, state): &(&Subject<'_>, State)| is_source(subject) && *state == State::Sound;

@@ -104,7 +104,8 @@ impl DataComparison {
 fn read(a: &Subject<'_>, b: &Subject<'_>) -> Result<(Divergence, [Progress; 2]), HistoryError> {
     with_steady_database(a.input.path, a.input.opening, |a| {
         with_steady_database(b.input.path, b.input.opening, |b| {
-            let (one, other) = (Rows::open(a)?, Rows::open(b)?);
+            let one = Rows::open(a)?;
+            let other = Rows::open(b)?;
             let progress = [(applied(a), one.revision()), (applied(b), other.revision())];
             let sides = [&one, &other].map(|rows| Side { rows, revision: rows.revision() });
             let found = divergence(sides, &Selector::all())?;

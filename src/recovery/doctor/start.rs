@@ -112,7 +112,8 @@ impl<'e> Boot<'e> {
 
     /// Returns how a finding affects this start.
     pub(super) fn effect(&self, finding: &Finding, cause: &Cause) -> Start {
-        let (minor, damaged) = (self.minor, finding.severity == Severity::Damaged);
+        let minor = self.minor;
+        let damaged = finding.severity == Severity::Damaged;
         let has_peers = !self.evidence.other_voters().is_empty();
         let fails = match cause {
             Cause::WalEnd | Cause::DiffersFromWal => false,

@@ -152,7 +152,8 @@ impl<'a> Subject<'a> {
     pub(super) fn rebuild(&self, description: &str, source: &Self, bases: &[&Self]) -> Step {
         let [snapshot, restored] =
             [".salvaged.db", ".restored"].map(|suffix| quote_path(&self.sibling(suffix)));
-        let (evidence, wal) = (&source.evidence, &source.evidence.wal);
+        let evidence = &source.evidence;
+        let wal = &source.evidence.wal;
         let has_peers = !evidence.other_voters().is_empty();
 
         let mut salvage = format!("ekutl salvage {}", quote_path(source.path()));
@@ -234,7 +235,8 @@ fn is_writable(directory: &Path) -> bool {
 
 /// Appends `suffix` to the file name, and also a number if that path exists.
 pub(super) fn unused(path: &Path, suffix: &str) -> PathBuf {
-    let (mut candidate, mut number) = (with_suffix(path, suffix), 1);
+    let mut candidate = with_suffix(path, suffix);
+    let mut number = 1;
     while candidate.symlink_metadata().is_ok() {
         number += 1;
         candidate = with_suffix(path, &format!(".{number}{suffix}"));

@@ -47,8 +47,9 @@ impl<'i> Sources<'i> {
         };
         let own = Table { rows: base.rows, files: vec![image], spill: None };
         let fit = base.trees.first().map(|tree| Fit::check(&self.logs, &own, tree)).transpose()?;
-        let (fit, first, file) =
-            (fit.unwrap_or_default(), self.trees.len(), self.table.files.len() as u8);
+        let fit = fit.unwrap_or_default();
+        let first = self.trees.len();
+        let file = self.table.files.len() as u8;
         self.trees.extend(base.trees.into_iter().map(|tree| Tree { file, ..tree }));
         let mut overlap = self.merge_rows(own, first)?;
         let relation = match shares_entries {
@@ -66,10 +67,8 @@ impl<'i> Sources<'i> {
                 self.first_revision = self.first_revision.max(self.trees[first].revision.low);
             }
             Relation::SameLog => {
-                let (index, before) = (
-                    self.trees[first..].iter().filter_map(|tree| tree.index).max(),
-                    self.last_index,
-                );
+                let index = self.trees[first..].iter().filter_map(|tree| tree.index).max();
+                let before = self.last_index;
                 self.last_index = before.max(index.unwrap_or(0));
                 if let Some(log) = log {
                     let own_end = self.logs.all.iter().map(Log::last_index).max().unwrap_or(0);

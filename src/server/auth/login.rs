@@ -124,7 +124,8 @@ impl Tokens {
 /// Returns 16 ASCII letters from the secure random number generator.
 pub(crate) fn random_secret() -> Result<String, Refused> {
     const LETTERS: usize = 16;
-    let (mut secret, mut bytes) = (String::new(), [0; 128]);
+    let mut secret = String::new();
+    let mut bytes = [0; 128];
     while secret.len() < LETTERS {
         aws_lc_rs::rand::fill(&mut bytes).map_err(Refused::unknown)?;
         secret.extend(bytes.into_iter().filter(u8::is_ascii_alphabetic).map(char::from));

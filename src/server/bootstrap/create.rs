@@ -73,7 +73,8 @@ fn open_locked(
     path: &Path,
     options: &bolt::Options,
 ) -> Result<Db, bolt::WriteError> {
-    let (begun, mut warned) = (Instant::now(), false);
+    let begun = Instant::now();
+    let mut warned = false;
     loop {
         match Db::open(storage, path, options) {
             Err(bolt::WriteError::Disk(disk::Error::Locked { .. })) => {
@@ -177,7 +178,8 @@ pub(crate) fn write_first_entry(
     member: Member,
     release: Release,
 ) -> Result<(), Error> {
-    let (kind, node) = (ConfChangeType::AddNode, member.id);
+    let kind = ConfChangeType::AddNode;
+    let node = member.id;
     let conf = Conf { id: 0, kind, node, member: Some(member), promote: false };
     let request = WriteRequest::Cluster(Box::new(ClusterChange::Conf(conf)));
     let data = request.encode(0, release);

@@ -108,7 +108,8 @@ fn copy_except(from: &Path, to: &Path, skip: &Path) -> Result<(), Error> {
     fs::create_dir(to).map_err(at(to))?;
     for entry in fs::read_dir(from).map_err(at(from))? {
         let entry = entry.map_err(at(from))?;
-        let (path, target) = (entry.path(), to.join(entry.file_name()));
+        let path = entry.path();
+        let target = to.join(entry.file_name());
         let kind = fs::metadata(&path).map_err(at(&path))?.file_type();
         if kind.is_dir() {
             copy_except(&path, &target, skip)?;

@@ -52,7 +52,8 @@ impl Database {
     fn read(db: &mut Db) -> Result<Self, store::Error> {
         let snapshot = db.snapshot()?;
         let tx = snapshot.tx();
-        let (mut cluster, mut has_keys) = (Cluster::default(), false);
+        let mut cluster = Cluster::default();
+        let mut has_keys = false;
         // Decode `auth` only to reject a damaged `authEnabled` flag, which etcd reads as disabled.
         for bucket in [Bucket::Members, Bucket::MembersRemoved, Bucket::Cluster, Bucket::Auth] {
             store::each_row(tx, bucket, |row| match row {
@@ -101,7 +102,8 @@ pub(crate) fn recover(
         (Some(mut db), None) => {
             let database = Database::read(&mut db)?;
             if database.has_keys || database.index() > 0 {
-                let (db, wal) = (paths.db.clone(), paths.wal.clone());
+                let db = paths.db.clone();
+                let wal = paths.wal.clone();
                 return Err(Refused::NoLog { db, wal, found: database.index() }.into());
             }
             Ok(None)
@@ -165,7 +167,8 @@ fn open_existing(
     if let Some(copy) = &opened.repaired {
         tracing::warn!(copy = %copy.display(), "truncated a torn write at the end of the WAL and kept a copy of the segment");
     }
-    let (from, term) = (database.index(), database.meta.term.unwrap_or(0));
+    let from = database.index();
+    let term = database.meta.term.unwrap_or(0);
     let recovery = Recovery { options, paths, release, base, from, term, opened };
     let plan = recovery.plan()?;
     if let Some(newer) = received {
@@ -211,7 +214,8 @@ impl Base {
             tracing::warn!(%error, "skipped an unreadable .snap file; run `ekutl doctor` for details");
         }
         let Some(snap) = chosen.snap else {
-            let (start, cluster) = (Start::default(), Cluster::default());
+            let start = Start::default();
+            let cluster = Cluster::default();
             return Ok(Self { start, cluster, cluster_at: 0, v2_store: None });
         };
         let store = snap.store()?;
@@ -261,7 +265,8 @@ impl Recovery<'_> {
 
     /// Validates the WAL before any entry is applied.
     fn plan(&self) -> Result<Plan, Refused> {
-        let (summary, start) = (self.summary(), self.base.start);
+        let summary = self.summary();
+        let start = self.base.start;
         let wal = || self.paths.wal.clone();
         let metadata = summary.metadata.ok_or_else(|| Refused::NoMetadata { wal: wal() })?;
         let last = summary.last_index.unwrap_or(0).max(start.index);
@@ -280,7 +285,8 @@ impl Recovery<'_> {
         // Simulate the membership changes to find the cluster after the replay.
         let mut cluster = self.base.cluster.clone();
         let rows = &mut ClusterRows { writer: None, release: self.release };
-        let (own_id, committed) = (metadata.node_id, commit.max(self.from));
+        let own_id = metadata.node_id;
+        let committed = commit.max(self.from);
         // If the member records are lost, assume that this member is the sole voter, so that
         // `--force-new-cluster` keeps every entry.
         let assumed_voter =
@@ -315,7 +321,8 @@ impl Recovery<'_> {
                 Err(reason @ (UnsupportedEntry::V2 { .. } | UnsupportedEntry::Kind(_)))
                     if entry.index > self.base.cluster_at =>
                 {
-                    let (index, snap) = (entry.index, self.paths.snap.clone());
+                    let index = entry.index;
+                    let snap = self.paths.snap.clone();
                     Err(Refused::V2 { wal: wal(), index, reason, snap })
                 }
                 _ => Ok(()),

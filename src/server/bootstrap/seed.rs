@@ -71,7 +71,8 @@ pub(crate) fn create_seeded(
     mut seed: Seed,
 ) -> Result<Option<String>, SeedError> {
     let directory = &options.data_dir;
-    let (member, staging) = (directory.join("member"), directory.join(STAGING_DIR));
+    let member = directory.join("member");
+    let staging = directory.join(STAGING_DIR);
     storage.create_dir_all(directory, DIR_MODE)?;
     // Lock the data directory, because another process may be using the staging directory.
     let lock = File::open(directory).map_err(at(directory))?;
@@ -87,7 +88,8 @@ pub(crate) fn create_seeded(
         let password = random_secret().map_err(rejected(None, "the root password"))?;
         storage.create_dir_all(parent_of(&password_file), DIR_MODE)?;
         AtomicFile::write(&password_file, password.as_bytes()).map_err(at(&password_file))?;
-        let (name, password) = (ROOT.to_owned(), Some(password));
+        let name = ROOT.to_owned();
+        let password = Some(password);
         seed.users.push(User { line: None, name, password, roles: Vec::new() });
     }
     add_root_role(&mut seed);
@@ -212,7 +214,8 @@ async fn change(node: &Node, change: AuthChange) -> Result<(), Refused> {
 async fn add_role(node: &Node, Role { name, permissions, .. }: &Role) -> Result<(), Refused> {
     change(node, AuthChange::RoleAdd(pb::AuthRoleAddRequest { name: name.clone() })).await?;
     for permission in permissions {
-        let (name, perm) = (name.clone(), Some(permission.clone()));
+        let name = name.clone();
+        let perm = Some(permission.clone());
         let grant = pb::AuthRoleGrantPermissionRequest { name, perm };
         change(node, AuthChange::RoleGrantPermission(grant)).await?;
     }

@@ -81,7 +81,8 @@ pub(crate) fn start_with_auth(
     } = opened;
     applier.writer.set_pace(options.pace);
     committer.set_pace(options.pace);
-    let (count, keep) = (options.snapshot_count, options.max_snapshots);
+    let count = options.snapshot_count;
+    let keep = options.max_snapshots;
     let mut snapshots = Snapshots::new(release, paths, count, keep, snapshot, v2_store.as_ref());
     if force_snapshot {
         snapshots.force();
@@ -139,7 +140,8 @@ impl Parts {
         debug_assert!(stepped.proposals.is_empty(), "cluster changes use no quota");
         let leases: Vec<LeaseChange> = (self.applier.writer().leases().iter())
             .map(|lease| {
-                let (id, ttl) = (lease.id, lease.ttl.max(options.least_ttl));
+                let id = lease.id;
+                let ttl = lease.ttl.max(options.least_ttl);
                 LeaseChange::Granted { id, ttl, remaining: lease.remaining }
             })
             .collect();

@@ -56,7 +56,9 @@ pub(in super::super) fn render(node: &Node) -> String {
 }
 
 fn cluster(text: &mut Text, node: &Node, sums: &Totals) {
-    let (facts, ids, counters) = (node.facts(), node.ids(), node.counters());
+    let facts = node.facts();
+    let ids = node.ids();
+    let counters = node.counters();
     let leads = u64::from(facts.leader == ids.member);
     if let Some(version) = &facts.cluster_version {
         let version = format!("{}.{}", version.major, version.minor);
@@ -179,7 +181,8 @@ fn cluster(text: &mut Text, node: &Node, sums: &Totals) {
 }
 
 fn keys(text: &mut Text, node: &Node, sums: &Totals) {
-    let (view, operations) = (node.view(), &node.counters().operations);
+    let view = node.view();
+    let operations = &node.counters().operations;
     let called =
         |method| super::calls::method_index(method).map_or(0, |index| sums.methods[index].0);
     let ranges = called("/etcdserverpb.KV/Range") + called("/etcdserverpb.KV/RangeStream");
@@ -213,7 +216,8 @@ fn keys(text: &mut Text, node: &Node, sums: &Totals) {
     text.counter("etcd_debugging_lease_granted_total", "Leases granted.", operations.granted.get());
     let help = "Leases revoked, including expired leases.";
     text.counter("etcd_debugging_lease_revoked_total", help, operations.revoked.get());
-    let (counters, renewed) = (node.counters(), node.lessor().renewed());
+    let counters = node.counters();
+    let renewed = node.lessor().renewed();
     text.counter("etcd_debugging_lease_renewed_total", "Lease renewals.", renewed);
     let help = "TTL of each granted lease, in seconds.";
     text.histogram("etcd_debugging_lease_ttl_total", help, &counters.lease_ttls);
@@ -252,7 +256,8 @@ fn keys(text: &mut Text, node: &Node, sums: &Totals) {
 }
 
 fn disk(text: &mut Text, node: &Node) {
-    let (facts, counters) = (node.facts(), node.counters());
+    let facts = node.facts();
+    let counters = node.counters();
     text.gauge(
         "etcd_mvcc_db_total_size_in_bytes",
         "Size of the database in bytes, including free pages.",
@@ -431,7 +436,8 @@ fn process(text: &mut Text) {
 
 /// Renders `/debug/vars`, with the variables that apply to this server.
 pub(in super::super) fn variables(node: &Node) -> String {
-    let (facts, ids) = (node.facts(), node.ids());
+    let facts = node.facts();
+    let ids = node.ids();
     let limit = rustix::process::getrlimit(rustix::process::Resource::Nofile).current;
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
     format!(

@@ -80,7 +80,8 @@ impl Local {
         leaderless: tokio::sync::watch::Receiver<bool>,
     ) -> Self {
         let calls = node.counters().join(rules.timed);
-        let (bytes, interval) = (rules.max_request_bytes, rules.notify_interval);
+        let bytes = rules.max_request_bytes;
+        let interval = rules.notify_interval;
         let watching = WatchDriver::new(&node, interest, bytes, interval, Arc::clone(&calls));
         let heavy = Arc::new(Semaphore::new(1));
         let ahead = Rc::default();

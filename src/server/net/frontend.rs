@@ -51,7 +51,8 @@ struct Connection {
 
 impl Frontend {
     pub(super) async fn serve(self, stream: Stream) -> Result<(), ConnectionError> {
-        let (served, address) = (Rc::clone(&self.served), stream.peer());
+        let served = Rc::clone(&self.served);
+        let address = stream.peer();
         let (stream, peer) = tokio::select! {
             negotiated = self.security.negotiate(stream.into_io()?, address) => negotiated?,
             () = served.stop.begun() => return Ok(()),

@@ -23,7 +23,8 @@ pub(super) const PLAIN: HeaderValue = HeaderValue::from_static("text/plain; char
 pub(crate) async fn discard_body(request: Request<Incoming>) {
     const MAX_BYTES: u64 = 64 << 10;
     const TIMEOUT: Duration = Duration::from_secs(10);
-    let (version, mut body) = (request.version(), request.into_body());
+    let version = request.version();
+    let mut body = request.into_body();
     if version == Version::HTTP_2 && body.size_hint().exact().is_some_and(|it| it <= MAX_BYTES) {
         let read = async { while let Some(Ok(_)) = body.frame().await {} };
         let _ = tokio::time::timeout(TIMEOUT, read).await;

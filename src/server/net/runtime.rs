@@ -116,7 +116,8 @@ impl Runtime {
         if index == 0 {
             tasks.spawn_local(background::expire_leases(Rc::clone(&state), shutdown.clone()));
         }
-        let (stop, answers) = (Stop::default(), PingAcks::default());
+        let stop = Stop::default();
+        let answers = PingAcks::default();
         if let Some(controls) = &self.controls {
             tasks.spawn_local(controls.attach(stop.clone()));
         }
@@ -127,8 +128,10 @@ impl Runtime {
                 }
                 None => table(kind),
             };
-            let (state, limits) = (Rc::clone(&state), self.limits.clone());
-            let (stop, answers) = (stop.clone(), answers.clone());
+            let state = Rc::clone(&state);
+            let limits = self.limits.clone();
+            let stop = stop.clone();
+            let answers = answers.clone();
             Rc::new(Served { table, state, limits, stop, answers })
         });
         let gateway = self.gateway.then(|| Rc::clone(&served[ListenerKind::Client as usize]));
@@ -141,7 +144,8 @@ impl Runtime {
             tokio::select! {
                 Some(Accepted { stream, kind, security, permit }) = queue.recv() => {
                     let served = Rc::clone(&served[kind as usize]);
-                    let (gateway, controls) = (gateway.clone(), self.controls.clone());
+                    let gateway = gateway.clone();
+                    let controls = self.controls.clone();
                     let frontend = Frontend { kind, security, served, gateway, controls };
                     let balancer = Arc::clone(&balancer);
                     connections.spawn_local(async move {

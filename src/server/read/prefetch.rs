@@ -87,7 +87,9 @@ impl Prefetcher {
         self.next_id.set(id + 1);
         let page = prefetch.then(|| {
             let (sender, page) = oneshot::channel();
-            let (prefetcher, node, request) = (Rc::downgrade(self), node.clone(), request.clone());
+            let prefetcher = Rc::downgrade(self);
+            let node = node.clone();
+            let request = request.clone();
             tokio::task::spawn_local(async move {
                 read(node, request, size, sender).await;
                 if let Some(prefetcher) = prefetcher.upgrade() {
@@ -138,7 +140,8 @@ mod tests {
     }
 
     async fn put(node: &Node, key: usize, value: &str) {
-        let (key, value) = (format!("k{key:03}").into(), value.to_owned().into());
+        let key = format!("k{key:03}").into();
+        let value = value.to_owned().into();
         let request = PutRequest { key, value, ..PutRequest::default() };
         node.propose(WriteRequest::Put(request)).await.unwrap();
     }

@@ -138,8 +138,8 @@ impl Applier {
         for (waiter, error) in denied {
             state.deny(waiter, error);
         }
-        let (leases, proposals) =
-            (std::mem::take(&mut self.leases), std::mem::take(&mut self.proposals));
+        let leases = std::mem::take(&mut self.leases);
+        let proposals = std::mem::take(&mut self.proposals);
         for lease in &leases {
             if let LeaseChange::Granted { ttl, .. } = lease {
                 state.counters.lease_ttls.record(Duration::from_secs(ttl.cast_unsigned()));
@@ -226,7 +226,8 @@ impl Applier {
         let ranges: store::Ranges<'_> = if respond { Some(&mut answer) } else { None };
         // From 3.6 on, etcd persists lease checkpoints and enforces NOSPACE in nested transactions.
         let checkpoints = self.options.release >= Release::V3_6;
-        let (op, compacted) = (request.op(), self.writer.compacted());
+        let op = request.op();
+        let compacted = self.writer.compacted();
         let applied = store::apply(&mut self.writer, &mut self.alarms, op, ranges, checkpoints)?;
         if matches!(request, WriteRequest::Compact(_)) {
             self.compacted_before = Some(compacted);
@@ -256,7 +257,8 @@ impl Applier {
         match request {
             WriteRequest::LeaseGrant(grant) => {
                 if let Some(lease) = self.writer.leases().get(grant.id) {
-                    let (id, ttl) = (lease.id, lease.ttl);
+                    let id = lease.id;
+                    let ttl = lease.ttl;
                     self.leases.push(LeaseChange::Granted { id, ttl, remaining: 0 });
                 }
             }
@@ -265,7 +267,8 @@ impl Applier {
             }
             WriteRequest::LeaseCheckpoint(checkpoint) => {
                 for each in &checkpoint.checkpoints {
-                    let (id, remaining) = (each.id, each.remaining_ttl);
+                    let id = each.id;
+                    let remaining = each.remaining_ttl;
                     if self.writer.leases().get(id).is_some() {
                         self.leases.push(LeaseChange::Checkpointed { id, remaining });
                     }

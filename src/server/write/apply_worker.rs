@@ -229,7 +229,8 @@ impl ApplyStage {
         let slow = took > state.warn_apply;
         state.counters.applies.record(took, &stepped.tally, slow);
         if slow {
-            let (expected_duration, entries) = (state.warn_apply, stepped.tally.all());
+            let expected_duration = state.warn_apply;
+            let entries = stepped.tally.all();
             tracing::warn!(?took, ?expected_duration, entries, "apply request took too long");
         }
     }
@@ -291,8 +292,8 @@ impl ApplyStage {
             }
             SnapshotStage::Committing(pending) => {
                 let Some(mut snapshots) = self.snapshots.take() else { return Ok(()) };
-                let (storage, persist_tx) =
-                    (Arc::clone(&self.node.storage), self.node.persist_tx.clone());
+                let storage = Arc::clone(&self.node.storage);
+                let persist_tx = self.node.persist_tx.clone();
                 let state = Arc::clone(&self.node.state);
                 let write = move || {
                     let written = snapshots.write(&*storage, &pending)?;

@@ -75,7 +75,8 @@ impl Persister {
 
     /// Writes and fsyncs a batch.
     pub fn step(&mut self, proposals: Vec<Proposal>) -> Result<Durable, WriteError> {
-        let (term, first) = (self.term, self.encoder.last_index() + 1);
+        let term = self.term;
+        let first = self.encoder.last_index() + 1;
         let last = self.encoder.last_index() + proposals.len() as u64;
         let entries = (first..).zip(&proposals).map(|(index, proposal)| {
             let data = Some(proposal.data.as_slice()).filter(|data| !data.is_empty());

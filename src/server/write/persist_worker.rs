@@ -48,8 +48,10 @@ impl PersistThread {
         let mut previous_len = 0;
         loop {
             let mut batch = Vec::with_capacity(previous_len);
-            let (mut bytes, mut has_conf_change) = (0, false);
-            let (mut mark, mut forward) = (None, None);
+            let mut bytes = 0;
+            let mut has_conf_change = false;
+            let mut mark = None;
+            let mut forward = None;
             let stop = loop {
                 let message = match deferred.take() {
                     Some(message) => Some(message),

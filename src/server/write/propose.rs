@@ -89,7 +89,9 @@ impl Conf {
 
     fn encode(&self, release: Release) -> Vec<u8> {
         let context = self.context();
-        let (id, kind, node_id) = (self.id, self.kind, self.node);
+        let id = self.id;
+        let kind = self.kind;
+        let node_id = self.node;
         ConfChange { id, kind, node_id, context: context.as_bytes() }.encode(release)
     }
 }
@@ -248,7 +250,8 @@ impl ClusterChange {
             }
             Self::Version(version) if v2 => v2_put(id, "/0/version", &version.to_string()),
             Self::Attributes { member, name, client_urls } => {
-                let (name, client_urls) = (name.clone(), client_urls.clone());
+                let name = name.clone();
+                let client_urls = client_urls.clone();
                 let member_attributes = Some(Attributes { name, client_urls });
                 let set = ClusterMemberAttrSetRequest { member_id: *member, member_attributes };
                 InternalRaftRequest { cluster_member_attr_set: Some(set), ..request }

@@ -67,7 +67,8 @@ impl Parts {
             abandoned: Vec::new(),
         };
         let spawn = |name: &'static str, run: Box<dyn FnOnce() + Send>| {
-            let (state, apply_tx) = (Arc::clone(&node.state), node.apply_tx.clone());
+            let state = Arc::clone(&node.state);
+            let apply_tx = node.apply_tx.clone();
             let run = move || {
                 if catch_unwind(AssertUnwindSafe(run)).is_err() {
                     state.fail(&format!("the {name} thread panicked"));

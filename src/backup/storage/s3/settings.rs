@@ -138,7 +138,8 @@ fn with_bucket(endpoint: &str, bucket: &str) -> Result<String, Error> {
 /// Returns the variables of the one credential source to use.
 fn credential_source(environment: &Environment) -> Result<&'static [&'static str], Error> {
     for source in [KEYS, WEB_IDENTITY] {
-        let (first, second) = (source[0], source[1]);
+        let first = source[0];
+        let second = source[1];
         match (environment.contains_key(first), environment.contains_key(second)) {
             (true, true) => return Ok(source),
             (false, false) => {}
@@ -171,7 +172,9 @@ mod tests {
 
     #[test]
     fn metadata_credentials_need_the_opt_in() {
-        let (id, secret, opt_in) = ((KEYS[0], "a"), (KEYS[1], "b"), (METADATA_OPT_IN, "true"));
+        let id = (KEYS[0], "a");
+        let secret = (KEYS[1], "b");
+        let opt_in = (METADATA_OPT_IN, "true");
         assert_eq!(source(&[]), None);
         for name in [KEYS, WEB_IDENTITY, METADATA, &[METADATA_OPT_IN]].concat() {
             assert_eq!(source(&[(name, "false")]), None, "{name}");

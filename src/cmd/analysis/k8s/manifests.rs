@@ -154,7 +154,8 @@ impl ManifestFlags {
     }
 
     fn report_warnings(&self, manifests: &[Manifest]) {
-        let (mut added, mut warnings) = (Vec::new(), Vec::new());
+        let mut added = Vec::new();
+        let mut warnings = Vec::new();
         for Manifest { object, warnings: own, is_selected, .. } in manifests {
             if !is_selected {
                 added.push(object.to_string());

@@ -31,7 +31,8 @@ pub(super) enum Detail {
 impl<'c> Grammar<'c> {
     /// Renders the help of the last command in `path`.
     pub(super) fn native_help(&self, path: &[&'c Command], detail: Detail) -> String {
-        let (name, command) = (self.our_path(path), path[path.len() - 1]);
+        let name = self.our_path(path);
+        let command = path[path.len() - 1];
         let usage = if command.has_subcommands() && command.get_overridden_usage().is_none() {
             " <command> [options]".to_owned()
         } else {
@@ -209,7 +210,8 @@ pub(in crate::cmd) fn with_full_usage(root: Command, style: &Style) -> Command {
             None => command,
         }
     }
-    let (name, globals) = (root.get_name().to_owned(), root.get_arguments().cloned());
+    let name = root.get_name().to_owned();
+    let globals = root.get_arguments().cloned();
     let globals: Vec<_> = globals.filter(Arg::is_global_set).map(|arg| (arg, None)).collect();
     root.mut_subcommands(|each| qualify(each, &name, &globals, style))
 }

@@ -56,7 +56,8 @@ const MOVED: [&str; 2] = ["ekctl snapshot status", "ekctl snapshot restore"];
 impl<'c> Grammar<'c> {
     /// Returns the full names of the commands that `typed` may mean after `path`.
     pub(super) fn similar_commands(&self, path: &[&'c Command], typed: &str) -> Vec<String> {
-        let (parent, prefix) = (path[path.len() - 1], self.our_path(path));
+        let parent = path[path.len() - 1];
+        let prefix = self.our_path(path);
         let group = COMMAND_SYNONYMS.iter().find(|group| group.contains(&typed));
         let is_synonym =
             |name: &str| name == typed || group.is_some_and(|group| group.contains(&name));

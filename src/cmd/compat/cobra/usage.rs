@@ -157,7 +157,8 @@ fn flag_row(flag: &Flag<'_>) -> (String, String) {
         None => format!("      --{}", flag.name),
     };
     let help = flag.help();
-    let (mut word, mut right) = (flag.kind.word().to_owned(), help.clone());
+    let mut word = flag.kind.word().to_owned();
+    let mut right = help.clone();
     // As in pflag, a backquoted name in the description replaces the type name.
     if let Some((before, rest)) = help.split_once('`')
         && let Some((name, after)) = rest.split_once('`')

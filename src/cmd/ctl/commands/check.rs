@@ -138,7 +138,8 @@ fn key_of(prefix: &[u8]) -> bytes::Bytes {
 }
 
 fn delete_all(prefix: &[u8]) -> DeleteRangeRequest {
-    let (key, range_end) = (key_of(prefix), prefix_end(prefix).into());
+    let key = key_of(prefix);
+    let range_end = prefix_end(prefix).into();
     DeleteRangeRequest { key, range_end, prev_kv: false }
 }
 

@@ -90,7 +90,8 @@ fn warn_about_slash(CopyOptions { from, to, prefix, delete_sources, .. }: CopyOp
     if from.ends_with(b"/") == to.ends_with(b"/") || to.is_empty() {
         return;
     }
-    let (from, to) = (escape(from), escape(to));
+    let from = escape(from);
+    let to = escape(to);
     let with_slash = |name: &str| quote(&format!("{}/", name.strip_suffix('/').unwrap_or(name)));
     let arguments = if prefix || from.ends_with('/') {
         format!("--prefix {} {}", with_slash(&from), with_slash(&to))

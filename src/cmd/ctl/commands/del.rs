@@ -72,7 +72,8 @@ impl DelArgs {
         if let [key, end] = &self.args[..]
             && !self.range
         {
-            let (key, end) = (quoted(key.as_bytes()), quoted(end.as_bytes()));
+            let key = quoted(key.as_bytes());
+            let end = quoted(end.as_bytes());
             write_stderr(&format!(
                 "Warning: Keys between {key} and {end} will be deleted. Please interrupt the command \
                  within next 2 seconds to cancel. You can provide `--range` flag to avoid the delay.\n"
@@ -176,7 +177,8 @@ fn connect(args: &DelArgs, context: &mut Context) -> Result<Session, Error> {
 }
 
 fn range_to_delete(request: &DeleteRangeRequest) -> RangeRequest {
-    let (key, range_end) = (request.key.clone(), request.range_end.clone());
+    let key = request.key.clone();
+    let range_end = request.range_end.clone();
     RangeRequest { key, range_end, ..Default::default() }
 }
 

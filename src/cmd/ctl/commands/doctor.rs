@@ -164,7 +164,8 @@ impl Show for Report {
         )?;
         let width = fit::terminal_width().unwrap_or(usize::MAX);
         for finding in &self.findings {
-            let (severity, message) = (finding.severity.name(), single_line(&finding.message));
+            let severity = finding.severity.name();
+            let message = single_line(&finding.message);
             fit::paragraph(out, &format!("{severity:<8} {:<14} ", finding.check), &message, width)?;
             let first = finding.hint.iter().map(|hint| ("hint", hint, &finding.commands));
             let rest =

@@ -52,8 +52,8 @@ pub(crate) fn run(args: &EditArgs, context: &mut Context) -> Result<(), Error> {
     let key = Bytes::copy_from_slice(key.as_bytes());
     let session = context.connect()?;
     let format = SummaryFormat::of(session.output.format)?;
-    let (client, range) =
-        (session.client_with_timeout(), RangeRequest { key: key.clone(), ..Default::default() });
+    let client = session.client_with_timeout();
+    let range = RangeRequest { key: key.clone(), ..Default::default() };
     let current = session.block_on(session.call("KV/Range", client.range(range)))?.kvs.pop();
     let old = match &current {
         Some(pair) => text_of(pair)?,
@@ -128,10 +128,12 @@ fn check(key: &[u8], old: &[u8], new: &[u8], force: bool) -> Result<(), Error> {
 }
 
 fn save(change: Change, session: &Session) -> Result<(), Error> {
-    let (client, key, mut action) =
-        (session.client_with_timeout(), quoted(&change.key), change.action());
+    let client = session.client_with_timeout();
+    let key = quoted(&change.key);
+    let mut action = change.action();
     session.block_on(async {
-        let (mut writer, mut done) = (Writer::new(&client), |it: Change| action = it.action());
+        let mut writer = Writer::new(&client);
+        let mut done = |it: Change| action = it.action();
         let write = session.call("KV/Txn", writer.write(vec![change], &mut done));
         Stop::listen()?.clean_up(write).await?
     })?;

@@ -186,7 +186,8 @@ fn add(args: &AddArgs, context: &mut Context) -> Result<(), Error> {
             let name = if member.id == added { &name } else { member.name.as_str() };
             cluster.extend(member.peer_ur_ls.iter().map(|url| format!("{name}={url}")));
         }
-        let (name, cluster) = (quoted(name.as_bytes()), quoted(cluster.join(",").as_bytes()));
+        let name = quoted(name.as_bytes());
+        let cluster = quoted(cluster.join(",").as_bytes());
         let urls = quoted(args.peer_urls.as_bytes());
         write!(
             context.out,

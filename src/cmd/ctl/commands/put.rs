@@ -189,7 +189,8 @@ async fn send(
         };
         return (session.call("KV/Put", put).await, is_rejected);
     };
-    let (key, put) = (request.key.clone(), Request::RequestPut(request));
+    let key = request.key.clone();
+    let put = Request::RequestPut(request);
     match conditional::apply(&key, &condition, put, client, session).await {
         Ok((Some(Response::ResponsePut(put)), header)) => {
             (Ok(PutResponse { header, ..put }), false)

@@ -84,7 +84,8 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
     let session = context.connect()?;
     SummaryFormat::of(session.output.format)?;
     let cluster = session.source(selector, 0)?;
-    let (current, revision) = (cluster.revision(), args.rev.unwrap_or(0));
+    let current = cluster.revision();
+    let revision = args.rev.unwrap_or(0);
     let mut bulk = Bulk::new(&args.bulk, &session, selector, current)?;
     bulk.reads_stdin = args.from.as_ref().is_some_and(|path| path == "-");
     let mut ask = Ask::Always;

@@ -146,7 +146,9 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Error> {
         })?
     };
     if args.json || context.asks_for_ndjson() {
-        let (path, size, version) = (path.to_string_lossy(), saved.bytes, &saved.version);
+        let path = path.to_string_lossy();
+        let size = saved.bytes;
+        let version = &saved.version;
         let mut result =
             serde_json::json!({ "path": path, "size_bytes": size, "version": version });
         if let Some(warning) = warning {

@@ -65,7 +65,8 @@ fn show_rates(
     }
     let progress = Progress::start(context.mode, "counting writes");
     let wait = async {
-        let (start, mut stop) = (Instant::now(), Stop::listen()?);
+        let start = Instant::now();
+        let mut stop = Stop::listen()?;
         let _ = tokio::time::timeout(duration, stop.wanted()).await;
         Ok::<_, Error>(start.elapsed().as_secs_f64())
     };

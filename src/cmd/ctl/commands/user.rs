@@ -261,7 +261,8 @@ fn grant(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
             "user grant command requires user name and role name as its argument",
         ));
     };
-    let (user, role) = (text(user)?, text(role)?);
+    let user = text(user)?;
+    let role = text(role)?;
     let session = context.connect_for::<Note<'_, AuthUserGrantRoleResponse>>()?;
     let client = session.client_with_timeout();
     let request = AuthUserGrantRoleRequest { user: user.clone(), role: role.clone() };
@@ -277,7 +278,8 @@ fn revoke(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
             "user revoke-role requires user name and role name as its argument",
         ));
     };
-    let (name, role) = (text(user)?, text(role)?);
+    let name = text(user)?;
+    let role = text(role)?;
     let session = context.connect_for::<Note<'_, AuthUserRevokeRoleResponse>>()?;
     let client = session.client_with_timeout();
     let request = AuthUserRevokeRoleRequest { name: name.clone(), role: role.clone() };

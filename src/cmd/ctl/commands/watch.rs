@@ -324,7 +324,8 @@ async fn monitor_leader(session: &Session) -> Infallible {
     if !session.behavior.checks_leader {
         return std::future::pending().await;
     }
-    let (mut pause, mut has_warned) = (session.timeout().max(Duration::from_millis(1)), false);
+    let mut pause = session.timeout().max(Duration::from_millis(1));
+    let mut has_warned = false;
     loop {
         tokio::time::sleep(pause).await;
         match diagnose_no_leader(&session.client, session.timeout()).await {

@@ -178,7 +178,8 @@ impl Samples {
         if self.requests == 0 {
             return Vec::new();
         }
-        let (low, high) = (self.fastest().max(1e-9), self.slowest().max(1e-9));
+        let low = self.fastest().max(1e-9);
+        let high = self.slowest().max(1e-9);
         let step = (high / low).powf(1.0 / f64::from(rows));
         let mut counts: Vec<(f64, u64)> = (1..=rows)
             .map(|row| (if row == rows { high } else { low * step.powi(row.cast_signed()) }, 0))

@@ -24,8 +24,10 @@ pub(in crate::cmd::ctl) async fn drive<F>(
     let request = Rc::new(request);
     let mut workers = tokio::task::JoinSet::new();
     for client in clients {
-        let (client, turns) = (client.clone(), turns.clone());
-        let (samples, request) = (samples.clone(), request.clone());
+        let client = client.clone();
+        let turns = turns.clone();
+        let samples = samples.clone();
+        let request = request.clone();
         workers.spawn_local(async move {
             while let Some(turn) = turns.next().await {
                 let began = Instant::now();

@@ -241,8 +241,10 @@ impl Op {
                 if range.prev_kv {
                     return Err("get: prev_kv applies only to put and delete".to_owned());
                 }
-                let (limit, revision) = (range.limit, range.rev);
-                let (keys_only, count_only) = (range.keys_only, range.count_only);
+                let limit = range.limit;
+                let revision = range.rev;
+                let keys_only = range.keys_only;
+                let count_only = range.count_only;
                 let (key, range_end) = range.keys()?;
                 Request::RequestRange(RangeRequest {
                     key,

@@ -370,7 +370,8 @@ fn debug_lines(inherited: &Inherited, known: &[&str], hides_secrets: bool) -> St
 
 /// Replaces the endpoints with those from DNS SRV records, if there are any.
 fn discover(globals: &mut Globals, tls: &mut Tls) -> Result<(), Error> {
-    let (domain, name) = (&globals.discovery_srv, Some(&*globals.discovery_srv_name));
+    let domain = &globals.discovery_srv;
+    let name = Some(&*globals.discovery_srv_name);
     let found = runtime()?.block_on(client::discover(domain, name));
     let mut found = found.map_err(Error::new)?;
     if !globals.insecure_discovery {

@@ -16,7 +16,8 @@ pub(crate) struct CommandRuntime(Option<Runtime>);
 impl CommandRuntime {
     /// Like [`Runtime::block_on`], but compiles tokio's scheduler loop once instead of per caller.
     pub(crate) fn block_on<F: Future>(&self, work: F) -> F::Output {
-        let (mut work, mut output) = (pin!(work), None);
+        let mut work = pin!(work);
+        let mut output = None;
         self.block_on_dyn(pin!(poll_fn(|cx| work.as_mut().poll(cx).map(|it| output = Some(it)))));
         output.expect("the future has completed")
     }

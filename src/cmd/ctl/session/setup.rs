@@ -174,7 +174,8 @@ impl Setup {
             ));
         }
         self.check()?;
-        let (connect, dial) = (Config::default().connect_timeout, globals.dial_timeout.wait());
+        let connect = Config::default().connect_timeout;
+        let dial = globals.dial_timeout.wait();
         let required = self.requires_tls(endpoints);
         let secured = |url: &String| {
             upgrade_to_https(url).filter(|_| required).unwrap_or_else(|| url.clone())

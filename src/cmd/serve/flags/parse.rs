@@ -34,11 +34,14 @@ fn describe_stray(arg: &[u8]) -> String {
 }
 
 fn try_parse(args: &[OsString]) -> Result<Parsed, String> {
-    let (mut values, mut version, mut old_flags) = (Values::default(), false, Vec::new());
+    let mut values = Values::default();
+    let mut version = false;
+    let mut old_flags = Vec::new();
     let mut args = GoArgs(args);
     while let Some(given) = args.next_flag()? {
         let name = given.name.to_string();
-        let (current, old) = (flag(&name), legacy::find(&name));
+        let current = flag(&name);
+        let old = legacy::find(&name);
         let kind = match name.as_str() {
             "h" => return Ok(Parsed::ShortHelp),
             "help" => return Ok(Parsed::Help),

@@ -33,7 +33,8 @@ pub(super) fn run(args: &ChurnArgs, context: &mut Context) -> Result<Exit, Error
     }
     context.reader.name_inputs(&mut found.damage);
     format.write(&found, &mut context.out, |found, out| {
-        let (first, last) = (found.first_index, found.last_index);
+        let first = found.first_index;
+        let last = found.last_index;
         writeln!(out, "Entries:  {} (index {first} to {last})", found.entries)?;
         tables::write_churn(&found.churn, None, out)
     })?;

@@ -57,7 +57,8 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Error> {
         }
         drop(progress);
         let changes = Box::new(diff.changes.iter().map(|(_, change)| {
-            let (old, new) = (change.a.map(|id| a.pair(id)), change.b.map(|id| b.pair(id)));
+            let old = change.a.map(|id| a.pair(id));
+            let new = change.b.map(|id| b.pair(id));
             Ok([old.transpose()?, new.transpose()?])
         }));
         let found = Comparison {

@@ -53,7 +53,8 @@ pub(super) fn verify(
     format: SummaryFormat,
     context: &mut Context,
 ) -> Result<Exit, Error> {
-    let (backup, temporary) = (args.open()?, &context.reader.opening.temporary);
+    let backup = args.open()?;
+    let temporary = &context.reader.opening.temporary;
     let listing =
         with_progress(context, "verifying", |progress| backup.verify(temporary, progress))?;
     report(&listing, format, context)
@@ -83,7 +84,8 @@ fn write_text(listing: &Listing, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "  revisions  {} to {}", range.first_revision, range.last_revision)?;
         writeln!(out, "  times      {} to {}", range.first_time, range.last_time)?;
         for period in &chain.imprecise {
-            let (first, last) = (period.first_revision, period.last_revision);
+            let first = period.first_revision;
+            let last = period.last_revision;
             writeln!(
                 out,
                 "  imprecise  {} to {} (revisions {first} to {last})",

@@ -53,8 +53,8 @@ pub(super) fn run(
     }
     format.write(&pruned, &mut context.out, |pruned, out| {
         let verb = if args.dry_run { "Would remove" } else { "Removed" };
-        let (removed, size) =
-            (count(pruned.removed.len() as u64, "chain"), humanize(pruned.size_bytes));
+        let removed = count(pruned.removed.len() as u64, "chain");
+        let size = humanize(pruned.size_bytes);
         writeln!(out, "{verb} {removed} ({size}), leaving {}", pruned.kept.len())?;
         pruned.removed.iter().try_for_each(|name| writeln!(out, "  {name}"))
     })?;

@@ -55,7 +55,8 @@ pub(super) fn run(
     let path = (args.out.as_deref())
         .filter(|path| path.file_name().is_some() && path.as_os_str() != "-" && !is_url(path))
         .ok_or_else(|| Error::usage("--out must name the local snapshot file to create"))?;
-    let (backup, min_ttl) = (args.source.open()?, args.min_lease_ttl.unwrap_or_default());
+    let backup = args.source.open()?;
+    let min_ttl = args.min_lease_ttl.unwrap_or_default();
     let mut restored = with_progress(context, "restoring", |progress| {
         backup.restore(target, path, min_ttl, progress)
     })?;

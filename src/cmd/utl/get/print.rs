@@ -74,7 +74,9 @@ impl Printer {
             Some(selector) => printer.under(selector.root()),
             None => printer,
         });
-        let (hex, value_only, keys_only) = (args.hex, args.print_value_only, args.keys_only);
+        let hex = args.hex;
+        let value_only = args.print_value_only;
+        let keys_only = args.keys_only;
         Ok(Self {
             output: OutputOptions {
                 format: if kubernetes.is_some() { Format::Simple } else { format },

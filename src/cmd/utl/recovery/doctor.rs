@@ -127,7 +127,8 @@ impl Show for Diagnosis {
         let condition = if self.is_directory { "" } else { "Restored from this file, " };
         writeln!(out, "{condition}etcd {} {outcome}.", self.etcd_version)?;
         if self.size_bytes > 0 && !self.damaged {
-            let (size, free) = (humanize(self.size_bytes), humanize(self.free_bytes));
+            let size = humanize(self.size_bytes);
+            let free = humanize(self.free_bytes);
             writeln!(out, "The database takes {size}, of which {free} is free space.")?;
         }
         let first = |items: &[String]| abridge(items.iter().cloned(), items.len(), MAX_ITEMS);

@@ -80,8 +80,8 @@ impl<'a> Feed<'a> {
         let Some(response) = response else { return self.heartbeat().await };
         let mut changes = Vec::new();
         for event in response.events {
-            let (deleted, pair) =
-                (event.r#type() == EventType::Delete, event.kv.unwrap_or_default());
+            let deleted = event.r#type() == EventType::Delete;
+            let pair = event.kv.unwrap_or_default();
             self.is_late |= pair.mod_revision <= self.overdue;
             if self.selector.contains(&pair.key) {
                 changes.push(Change { key: pair.key.to_vec(), deleted });

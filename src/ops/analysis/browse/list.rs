@@ -182,7 +182,8 @@ async fn probe(
 /// Reads at least `PROBE_KEYS` keys if they exist, and then cancels the stream. The request sets no
 /// limit, because a limit would make etcd count the remaining keys.
 async fn read_stream(client: &Client, request: &RangeRequest) -> Result<RangeResponse, Error> {
-    let (mut stream, mut reply) = (client.range_stream(request), RangeResponse::default());
+    let mut stream = client.range_stream(request);
+    let mut reply = RangeResponse::default();
     while !reply.more
         && let Some(chunk) = stream.next().await?
     {
@@ -237,7 +238,8 @@ mod tests {
     async fn check(mut keys: Vec<Vec<u8>>, selector: &Selector, prefixes: &[&str]) -> usize {
         keys.sort();
         keys.dedup();
-        let (mut lister, mut counted) = (Lister::default(), 0);
+        let mut lister = Lister::default();
+        let mut counted = 0;
         for &prefix in prefixes {
             let mut listing = Listing {
                 prefix: prefix.into(),
@@ -246,7 +248,8 @@ mod tests {
                 limit: usize::MAX,
             };
             let selected = keys.iter().map(Vec::as_slice).filter(|key| selector.contains(key));
-            let (expected, mut found) = (Page::select(&listing, selected).entries, Vec::new());
+            let expected = Page::select(&listing, selected).entries;
+            let mut found = Vec::new();
             listing.limit = 20;
             loop {
                 let read = async |start: &[u8], end: Option<&[u8]>| {

@@ -20,12 +20,14 @@ pub(super) fn lacks_snapshot(
     snapshot: u64,
     applier: &Applier,
 ) -> Result<bool, disk::Error> {
-    let (cluster, applied) = (applier.cluster(), applier.writer.applied().0);
+    let cluster = applier.cluster();
+    let applied = applier.writer.applied().0;
     // The newest version cannot result from a downgrade, so most starts skip the scan.
     if cluster.version() == Some(&version_of(Release::V3_7)) {
         return Ok(false);
     }
-    let (mut has_version, mut has_downgrade) = (false, cluster.downgrade().is_some());
+    let mut has_version = false;
+    let mut has_downgrade = cluster.downgrade().is_some();
     summary.try_each_entry_above(wal, snapshot, |entry| -> Result<(), disk::Error> {
         if entry.index <= applied {
             match entry::cluster_change(entry) {

@@ -56,7 +56,8 @@ async fn alarm(
 }
 
 async fn status(local: Rc<Local>, _: Call, _: StatusRequest) -> Result<StatusResponse, Refused> {
-    let (node, facts) = (&local.node, local.node.facts());
+    let node = &local.node;
+    let facts = local.node.facts();
     let signed = |number: u64| i64::try_from(number).unwrap_or(i64::MAX);
     let no_leader = (facts.leader == 0).then(|| texts::NO_LEADER.text.into_owned());
     let errors = no_leader.into_iter().chain(facts.alarms.iter().map(alarm_text)).collect();
@@ -155,7 +156,8 @@ async fn hash_kv(
         });
     }
     let view = local.node.view();
-    let (header, compact_revision) = (Some(local.node.header(view.revision())), view.compacted());
+    let header = Some(local.node.header(view.revision()));
+    let compact_revision = view.compacted();
     let work = move |view: &View| view.hash_kv(request.revision);
     let begun = Instant::now();
     let (hash, hash_revision) = run_scan(&local, move || work(&view)).await??;

@@ -86,7 +86,8 @@ impl Harness {
                 write_stderr(&format!("note: no request has succeeded after {timeout}{why}\n"));
             }
         };
-        let (mut late, mut has_warned) = (std::pin::pin!(late), false);
+        let mut late = std::pin::pin!(late);
+        let mut has_warned = false;
         loop {
             tokio::select! {
                 biased;

@@ -47,10 +47,12 @@ pub struct PutArgs {
 pub(super) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Error> {
     let size = check(args.key_size, args.key_space_size)?;
     let value = random(args.val_size);
-    let (space, sequential) = (args.key_space_size, args.sequential_keys);
+    let space = args.key_space_size;
+    let sequential = args.sequential_keys;
     let request = async move |client: &Client, turn: u64| {
         let number = if sequential { turn % space } else { fastrand::u64(..space) };
-        let (key, value) = (key(number, size), value.clone());
+        let key = key(number, size);
+        let value = value.clone();
         client.put(PutRequest { key, value, ..Default::default() }).await.map(|_| ())
     };
     let harness = Harness::connect(&args.shared, context)?;

@@ -96,7 +96,8 @@ pub(super) fn run(args: &RangeArgs, context: &mut Context) -> Result<(), Error> 
         keys_only: args.keys_only,
         ..Default::default()
     };
-    let (paginate, stream) = (args.paginate, args.stream);
+    let paginate = args.paginate;
+    let stream = args.stream;
     let load = async move |client: &Client, _turn: u64| {
         if paginate {
             pages(client, request.clone()).await

@@ -286,7 +286,8 @@ mod tests {
             samples.add_latency(Duration::from_millis(millis), now);
         }
         samples.errors.insert("etcdserver: too many requests".to_owned(), 2);
-        let (cpu, wall) = (Duration::from_micros(1020), Duration::from_secs(1));
+        let cpu = Duration::from_micros(1020);
+        let wall = Duration::from_secs(1);
         Load { name: "put".to_owned(), clients: 10, connections: 2, cpu, wall, samples }
     }
 

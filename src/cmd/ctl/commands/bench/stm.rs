@@ -107,8 +107,10 @@ pub(super) fn run(args: &StmArgs, context: &mut Context) -> Result<(), Error> {
             }
         }
         let free = Rc::new(RefCell::new(sessions));
-        let (pool, counted) = (free.clone(), tries.clone());
-        let (keys, per_txn) = (args.keys, args.keys_per_txn);
+        let pool = free.clone();
+        let counted = tries.clone();
+        let keys = args.keys;
+        let per_txn = args.keys_per_txn;
         let writes = per_txn * args.txn_wr_percent / 100;
         let value = random(args.val_size);
         let load = async move |client: &Client, _turn: u64| {

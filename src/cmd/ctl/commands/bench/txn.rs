@@ -84,7 +84,8 @@ fn then(ops: impl IntoIterator<Item = Request>) -> TxnRequest {
 
 pub(super) fn run_put(args: &TxnPutArgs, context: &mut Context) -> Result<(), Error> {
     let size = check(args.key_size, args.key_space_size)?;
-    let (ops, space) = (args.txn_ops, args.key_space_size);
+    let ops = args.txn_ops;
+    let space = args.key_space_size;
     if ops > space {
         return Err(Error::usage(format!(
             "expected --txn-ops no larger than --key-space-size, got txn-ops({ops}) \
@@ -95,7 +96,8 @@ pub(super) fn run_put(args: &TxnPutArgs, context: &mut Context) -> Result<(), Er
     let load = async move |client: &Client, turn: u64| {
         let puts = (0..ops).map(|op| {
             let number = (turn.wrapping_mul(ops).wrapping_add(op)) % space;
-            let (key, value) = (key(number, size), value.clone());
+            let key = key(number, size);
+            let value = value.clone();
             Request::RequestPut(PutRequest { key, value, ..Default::default() })
         });
         client.txn(then(puts)).await.map(|_| ())
@@ -134,13 +136,15 @@ pub(super) fn run_mixed(args: &TxnMixedArgs, context: &mut Context) -> Result<()
     let read_samples = Rc::new(RefCell::new(Samples::begin()));
     let write_samples = Rc::new(RefCell::new(Samples::begin()));
     let both = Rc::new(RefCell::new(Samples::begin()));
-    let (reads_to, writes_to) = (read_samples.clone(), write_samples.clone());
+    let reads_to = read_samples.clone();
+    let writes_to = write_samples.clone();
     let load = async move |client: &Client, turn: u64| {
         let is_read = fastrand::f64() < reads;
         let request = if is_read {
             Request::RequestRange(read.clone())
         } else {
-            let (key, value) = (key(turn % space, size), value.clone());
+            let key = key(turn % space, size);
+            let value = value.clone();
             Request::RequestPut(PutRequest { key, value, ..Default::default() })
         };
         let began = Instant::now();

@@ -205,7 +205,8 @@ pub(super) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Error> 
         let start_revision = revision(&harness).await? + 1;
         let per_stream = args.watch_per_stream;
         let watchers = Rc::new(RefCell::new(Vec::new()));
-        let (into, watched) = (watchers.clone(), keys.clone());
+        let into = watchers.clone();
+        let watched = keys.clone();
         // There is one worker per stream, and each creates part of the watches.
         let made = Rc::new(RefCell::new(Samples::begin()));
         let total = args.streams * per_stream;

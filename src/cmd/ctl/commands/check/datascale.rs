@@ -42,9 +42,11 @@ pub(super) fn run(args: &DatascaleArgs, context: &mut Context) -> Result<(), Err
     let turns = Rc::new(Turns::new(limit, 0));
     let samples = Rc::new(RefCell::new(Samples::begin_in(session.mode)));
     let bar = Rc::new(Bar::new(limit));
-    let (under, counted) = (prefix.clone(), bar.clone());
+    let under = prefix.clone();
+    let counted = bar.clone();
     let put = async move |client: &Client, _turn: u64| {
-        let (key, value) = (random_key(&under, KEY_SIZE), Bytes::from_static(VALUE));
+        let key = random_key(&under, KEY_SIZE);
+        let value = Bytes::from_static(VALUE);
         let put = client.put(PutRequest { key, value, ..Default::default() }).await;
         counted.add(1);
         put.map(|_| ())
@@ -73,7 +75,8 @@ fn used(prefix: &[u8], mode: Mode) -> String {
     let tool = if mode == Mode::Native { "ekctl" } else { "etcdctl" };
     let mut quoted = Vec::new();
     quote(&mut quoted, prefix);
-    let (quoted, prefix) = (String::from_utf8_lossy(&quoted), String::from_utf8_lossy(prefix));
+    let quoted = String::from_utf8_lossy(&quoted);
+    let prefix = String::from_utf8_lossy(prefix);
     // etcdctl quotes the command in `check perf`, but not here.
     format!("prefix {quoted} has keys. Delete with {tool} del --prefix {prefix} first")
 }

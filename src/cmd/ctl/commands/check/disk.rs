@@ -113,7 +113,8 @@ fn interruptible<T: Send>(work: impl FnOnce(&AtomicBool) -> T + Send) -> Result<
 
 impl Report {
     fn of(args: &DiskArgs, pace: &DiskTimings) -> Self {
-        let (mut syncs, mut writes) = (Samples::begin(), Samples::begin());
+        let mut syncs = Samples::begin();
+        let mut writes = Samples::begin();
         let now = Instant::now();
         for (write, sync) in &pace.appends {
             writes.add_latency(*write, now);
@@ -161,13 +162,16 @@ impl Show for Report {
         )?;
         writeln!(out, "\n             write   fdatasync")?;
         for (name, share) in SHARES {
-            let (write, sync) = (self.writes.percentile(share), self.syncs.percentile(share));
+            let write = self.writes.percentile(share);
+            let sync = self.syncs.percentile(share);
             writeln!(out, "  {name:>5}%  {:>7.3} ms  {:>7.3} ms", millis(write), millis(sync))?;
         }
-        let (write, sync) = (self.writes.slowest(), self.syncs.slowest());
+        let write = self.writes.slowest();
+        let sync = self.syncs.slowest();
         writeln!(out, "  slowest {:>6.3} ms  {:>7.3} ms\n", millis(write), millis(sync))?;
         let p99 = millis(self.syncs.percentile(99.0));
-        let (good, bad) = (RECOMMENDED_LATENCY.as_millis(), MAX_LATENCY.as_millis());
+        let good = RECOMMENDED_LATENCY.as_millis();
+        let bad = MAX_LATENCY.as_millis();
         match self.verdict() {
             Verdict::Good => writeln!(
                 out,

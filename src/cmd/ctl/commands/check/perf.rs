@@ -40,7 +40,8 @@ pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Error> {
     let bar = Bar::new(SECONDS);
     let under = prefix.clone();
     let put = async move |client: &Client, _turn: u64| {
-        let (key, value) = (random_key(&under, KEY_SIZE), Bytes::from_static(VALUE));
+        let key = random_key(&under, KEY_SIZE);
+        let value = Bytes::from_static(VALUE);
         client.put(PutRequest { key, value, ..Default::default() }).await.map(|_| ())
     };
     let interrupted = session.block_on(locally(async {
@@ -99,7 +100,8 @@ fn used(prefix: &[u8], mode: Mode) -> String {
     let tool = if mode == Mode::Native { "ekctl" } else { "etcdctl" };
     let mut quoted = Vec::new();
     quote(&mut quoted, prefix);
-    let (quoted, prefix) = (String::from_utf8_lossy(&quoted), String::from_utf8_lossy(prefix));
+    let quoted = String::from_utf8_lossy(&quoted);
+    let prefix = String::from_utf8_lossy(prefix);
     format!("prefix {quoted} has keys. Delete with '{tool} del --prefix {prefix}' first")
 }
 

@@ -156,7 +156,8 @@ impl Task {
 async fn run_command(command: &[OsString], response: WatchResponse) -> Result<(), Stop> {
     let revision = response.header.unwrap_or_default().revision;
     for event in response.events {
-        let (words, variables) = (command.to_vec(), variables(revision, &event));
+        let words = command.to_vec();
+        let variables = variables(revision, &event);
         let text = match exec::run_in_background(&words, &variables, false).await {
             Ok(()) => continue,
             Err(ended) => ended.to_string(),

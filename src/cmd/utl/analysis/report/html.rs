@@ -48,7 +48,8 @@ impl Display for Page<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let [style, script] =
             [STYLE, SCRIPT].map(|text| BASE64_STANDARD.encode(Sha256::digest(text)));
-        let (name, verdict) = (Escaped(self.name), self.verdict);
+        let name = Escaped(self.name);
+        let verdict = self.verdict;
         writeln!(
             f,
             r#"{SIGNATURE}<html lang="en"><head><meta charset="utf-8">
@@ -154,7 +155,8 @@ impl Page<'_> {
 <input id="search" class="wide" type="search" aria-label="Search the tables" placeholder="Search the keys, resources and namespaces in the tables">"#
         )?;
         let prefixes = self.overview.tree.iter().map(|node| node.parent).collect();
-        let (largest, rewritten) = (&top.usage.largest, &top.most_rewritten);
+        let largest = &top.usage.largest;
+        let rewritten = &top.most_rewritten;
         let nodes: Vec<_> = largest.iter().map(|row| self.node_of(&row.key, &prefixes)).collect();
         let table = tables::live_keys("Largest keys", largest);
         write_table_with_nodes(f, &table, "searchable", &nodes)?;
@@ -172,7 +174,8 @@ impl Page<'_> {
         let text = |text: &str| Cell::Text(shorten(escape(text.as_bytes()), MAX_MESSAGE_CHARS));
         let rows = members.iter().take(MAX_ROWS).map(|member| {
             let role = if member.is_learner { "learner" } else { "voter" };
-            let (peer, client) = (member.peer_urls.join(", "), member.client_urls.join(", "));
+            let peer = member.peer_urls.join(", ");
+            let client = member.client_urls.join(", ");
             [format!("{:x}", member.id).as_str(), &member.name, role, &peer, &client].map(text)
         });
         let headings = ["ID", "name", "role", "peer URLs", "client URLs"];
