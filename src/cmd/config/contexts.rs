@@ -503,7 +503,7 @@ mod tests {
         assert_eq!(all.chosen(Some("dev"), file).unwrap().unwrap().0, "dev");
         assert_eq!(all.chosen(None, file).unwrap().unwrap().0, "prod: #1");
         assert_eq!(
-            all.chosen(Some("prd"), file).unwrap_err().to_string(),
+            Diagnostic::from(all.chosen(Some("prd"), file).unwrap_err()).to_string(),
             "there is no context \"prd\" in /c\nhint: the saved contexts are dev, prod: #1"
         );
         assert!(Contexts::default().chosen(None, file).unwrap().is_none());

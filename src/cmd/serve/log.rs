@@ -331,7 +331,7 @@ mod tests {
                 "multi logoutput for \"default\" is not supported yet",
             ),
         ] {
-            assert_eq!(of(line).unwrap_err(), message);
+            assert_eq!(of(line).unwrap_err().to_string(), message);
         }
     }
 

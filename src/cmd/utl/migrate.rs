@@ -186,7 +186,9 @@ mod tests {
             ("03.4", r#"target version "3.4" not supported. Minimal "3.5""#),
         ] {
             match target(text.as_bytes()) {
-                Err(super::Error::usage(found)) => assert_eq!(found, message),
+                Err(error) if error.exit(super::Mode::Compat) == crate::cmd::Exit::BadArgs => {
+                    assert_eq!(error.render(super::Mode::Compat), message);
+                }
                 other => panic!("{text}: {other:?}"),
             }
         }

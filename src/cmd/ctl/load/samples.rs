@@ -247,7 +247,7 @@ mod tests {
         samples.add(now, now, None);
         assert_eq!(samples.requests, 1);
         assert_eq!(samples.errors.values().sum::<u64>(), 1);
-        let failures = vec![client::Error { endpoint: "h:1".into(), cause: Cause::Refused }];
+        let failures = vec![client::Failure { endpoint: "h:1".into(), cause: Cause::Refused }];
         let late = |millis| client::Error::Deadline {
             after: Duration::from_millis(millis),
             failures: failures.clone(),
