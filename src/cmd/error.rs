@@ -45,7 +45,7 @@ pub(crate) enum ErrorKind {
 }
 
 impl Error {
-    /// Creates an error with exit code 1.
+    /// Creates an error with exit code 1. To keep the hints of a [`Diagnostic`], use `from`.
     pub(crate) fn new(text: impl Display) -> Self {
         Self::with(Exit::Error, text.to_string())
     }
@@ -160,6 +160,11 @@ impl Error {
             Mode::Native => self.0.diagnostic.to_string(),
             Mode::Compat => self.0.compat_text.as_ref().unwrap_or(&self.0.diagnostic.text).clone(),
         }
+    }
+
+    /// Prints `summary (message)` for one of several endpoints, while the command goes on.
+    pub(crate) fn print_under(&self, summary: &str, mode: Mode) {
+        write_stderr(&format!("{}\n", self.clone().under(summary).render(mode)));
     }
 
     /// Prints the error, and returns its exit code.

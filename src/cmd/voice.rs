@@ -1,4 +1,4 @@
-//! The released name of [`Mode`], and the released functions that take it.
+//! The released name of [`Mode`], and the released functions that take or name a mode.
 //!
 //! An alias cannot rename a variant, so this is a separate type. Nothing in the crate uses it.
 
@@ -7,6 +7,7 @@ use std::ffi::{OsStr, OsString};
 use clap::CommandFactory;
 
 use super::cobra::{self, Line, Message, Style, Tree};
+use super::output::Format;
 use super::{Mode, Progress};
 
 /// The mode of a tool, selected by the name under which it was started.
@@ -48,6 +49,13 @@ pub fn wrong<C: CommandFactory>(name: &str, error: &str, voice: Voice, style: &S
 /// Lists the global flags for `etcdctl options`, one per line.
 pub fn root_flags<C: CommandFactory>(voice: Voice, style: &Style) -> String {
     cobra::global_flags::<C>(voice.mode(), style)
+}
+
+impl Format {
+    /// Returns the format with this name, including those that etcd's tools lack.
+    pub fn named_by_us(name: &str) -> Option<Self> {
+        Self::named_in_native_mode(name)
+    }
 }
 
 impl Progress {

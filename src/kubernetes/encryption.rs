@@ -58,7 +58,7 @@ impl fmt::Display for KeyName {
 /// An unusable encryption configuration. The message never quotes a secret.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
-pub(crate) struct ConfigError(pub(crate) Diagnostic);
+pub(crate) struct ConfigError(Diagnostic);
 
 impl ConfigError {
     fn new(path: &Path, reason: &str) -> Self {
@@ -320,4 +320,10 @@ fn aesgcm(secret: &[u8], etcd_key: &[u8], payload: &[u8]) -> Option<Vec<u8>> {
 fn secretbox(secret: &[u8], _etcd_key: &[u8], payload: &[u8]) -> Option<Vec<u8>> {
     let (nonce, ciphertext) = payload.split_first_chunk::<24>()?;
     XSalsa20Poly1305::new_from_slice(secret).ok()?.decrypt(&(*nonce).into(), ciphertext).ok()
+}
+
+impl From<ConfigError> for Diagnostic {
+    fn from(error: ConfigError) -> Self {
+        error.0
+    }
 }

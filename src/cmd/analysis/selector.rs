@@ -11,7 +11,7 @@ use crate::cmd::compat::cobra::{BARE_PREFIX, NATIVE_ONLY};
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::{ResourceName, Root};
 
-/// The start of the error for a positional argument that selects nothing.
+/// Arguments that do not form a selection.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum SelectionError {
     #[error("unexpected argument {0:?}; select keys with --prefix or --exact-key")]

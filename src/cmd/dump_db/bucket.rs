@@ -85,9 +85,9 @@ pub(super) fn get(job: &Job, args: &GetArgs, out: &mut Output) -> Result<(), Dum
     };
     let key = match args.parse_format.as_str() {
         "ascii-encoded" => key.as_bytes().to_vec(),
-        "hex" => unhex(key.as_bytes()).map_err(|theirs| {
-            let ours = format!("key {} is not hexadecimal: {theirs}", quoted(key.as_bytes()));
-            job.fail(theirs, || ours)
+        "hex" => unhex(key.as_bytes()).map_err(|compat| {
+            let native = format!("key {} is not hexadecimal: {compat}", quoted(key.as_bytes()));
+            job.fail(compat, || native)
         })?,
         other => {
             return Err(job.fail(format!("parseBytes: unsupported format: {other}"), || {
@@ -96,11 +96,11 @@ pub(super) fn get(job: &Job, args: &GetArgs, out: &mut Output) -> Result<(), Dum
         }
     };
     if key.is_empty() {
-        let ours = || "the key is empty".to_owned();
-        return Err(job.fail("key is required: key required", ours));
+        let native = || "the key is empty".to_owned();
+        return Err(job.fail("key is required: key required", native));
     }
     let format = job.format("format", &args.format);
-    let format = if job.is_ours() { Ok(format?) } else { format };
+    let format = if job.is_native() { Ok(format?) } else { format };
     let value = with_database(&job.path, &job.opening, |db| {
         let value = db::value(&find(job, &db.tx(), names)?, &key)?;
         value.map(std::borrow::Cow::into_owned).ok_or_else(|| {
@@ -108,8 +108,8 @@ pub(super) fn get(job: &Job, args: &GetArgs, out: &mut Output) -> Result<(), Dum
             hex(&mut digits, &key);
             let digits = String::from_utf8_lossy(&digits);
             let key = quoted(&key);
-            let theirs = format!("Error key not found for key: {key} hex: \"{digits}\"");
-            job.fail_of_file(theirs, || {
+            let compat = format!("Error key not found for key: {key} hex: \"{digits}\"");
+            job.fail_of_file(compat, || {
                 let bucket = names.last().map_or_else(String::new, |name| quoted(name.as_bytes()));
                 format!("bucket {bucket} has no key {key} (hexadecimal {digits})")
             })

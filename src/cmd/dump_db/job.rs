@@ -128,31 +128,31 @@ fn etcd_arity(command: &Command, args: &[OsString]) -> Result<(), DumpError> {
 }
 
 impl Job {
-    pub(super) fn is_ours(&self) -> bool {
+    pub(super) fn is_native(&self) -> bool {
         self.name == Name::Native
     }
 
     /// Returns the upstream message in compatibility mode, and ours in native mode.
     pub(super) fn fail(
         &self,
-        theirs: impl Into<String>,
-        ours: impl FnOnce() -> String,
+        compat: impl Into<String>,
+        native: impl FnOnce() -> String,
     ) -> DumpError {
-        failure(if self.is_ours() { ours() } else { theirs.into() })
+        failure(if self.is_native() { native() } else { compat.into() })
     }
 
     /// Like [`Job::fail`], but starts our message with the path.
     pub(super) fn fail_of_file(
         &self,
-        theirs: impl Into<String>,
-        ours: impl FnOnce() -> String,
+        compat: impl Into<String>,
+        native: impl FnOnce() -> String,
     ) -> DumpError {
-        self.fail(theirs, || format!("{}: {}", self.path.display(), ours()))
+        self.fail(compat, || format!("{}: {}", self.path.display(), native()))
     }
 
     pub(super) fn format(&self, flag: &str, name: &str) -> Result<Format, DumpError> {
-        Format::named(name).map_err(|theirs| {
-            self.fail(theirs, || {
+        Format::named(name).map_err(|compat| {
+            self.fail(compat, || {
                 format!("--{flag} {name}: expected auto, ascii-encoded, hex, bytes or redacted")
             })
         })

@@ -90,8 +90,8 @@ fn column(text: &mut Vec<u8>, width: usize, write: impl FnOnce(&mut Vec<u8>)) {
 
 /// Parses a numeric argument. `what` names it in the error.
 fn number(job: &Job, what: &str, text: &OsString) -> Result<u64, DumpError> {
-    go_flags::uint(text.as_bytes(), 10).map_err(|theirs| {
-        job.fail(theirs, || {
+    go_flags::uint(text.as_bytes(), 10).map_err(|compat| {
+        job.fail(compat, || {
             format!("{what} {}: expected a non-negative number", quoted(text.as_bytes()))
         })
     })
@@ -106,7 +106,7 @@ fn page_ids(job: &Job, args: &[OsString]) -> Result<Vec<Pgid>, DumpError> {
 /// In native mode, adds the page's location to a page error.
 fn with_location(job: &Job, reader: &Reader<'_>, id: Pgid, fail: DumpError) -> DumpError {
     match fail {
-        DumpError::Page(error) if job.is_ours() => error.placed(reader, id).into(),
+        DumpError::Page(error) if job.is_native() => error.placed(reader, id).into(),
         fail => fail,
     }
 }
@@ -117,10 +117,10 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), D
         return Err(job.fail("page id required", || "expected page ids, or --all".to_owned()));
     }
     if !ids.is_empty() && args.all {
-        let theirs = "invalid args: either use '--all' or 'pageid...'";
-        return Err(job.fail(theirs, || "expected page ids or --all, found both".to_owned()));
+        let compat = "invalid args: either use '--all' or 'pageid...'";
+        return Err(job.fail(compat, || "expected page ids or --all, found both".to_owned()));
     }
-    if job.is_ours() {
+    if job.is_native() {
         job.format("format-value", &args.format_value)?;
     }
     let mut failed = 0u64;
@@ -138,7 +138,7 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), D
             let overflow = match (shown, job.form) {
                 (Ok(overflow), _) => overflow,
                 // bbolt prints the error to stdout and continues.
-                (Err(fail), _) if !job.is_ours() => {
+                (Err(fail), _) if !job.is_native() => {
                     writeln!(text, "Prining page {id} failed: {fail}. Continuing...")?;
                     0
                 }
@@ -387,17 +387,17 @@ pub(super) fn item(job: &Job, args: &PageItemArgs, out: &mut Output) -> Result<(
     let format = job.format("format", &args.format)?;
     let terminal = out.is_terminal();
     // bbolt truncates the index to 16 bits.
-    let item = if job.is_ours() { item } else { item & 0xffff };
+    let item = if job.is_native() { item } else { item & 0xffff };
     let index = usize::try_from(item).unwrap_or(usize::MAX);
     let text = with_database(&job.path, &job.opening, |db| {
         let page = read_page(db.reader(), id)
             .map_err(|error| with_location(job, db.reader(), id, error.into()))?;
         let kind = kind_name(page.header());
-        if page.is_leaf() && index >= page.count() || index >= page.count() && !job.is_ours() {
+        if page.is_leaf() && index >= page.count() || index >= page.count() && !job.is_native() {
             let count = page.count();
-            let theirs =
+            let compat =
                 format!("leafPageElement: expected item index less than {count}, but got {index}");
-            return Err(job.fail_of_file(theirs, || {
+            return Err(job.fail_of_file(compat, || {
                 let byte = page.offset() + 10;
                 format!(
                     "byte {byte}: expected page {id} to have an item {index}, found {count} items"
@@ -405,8 +405,8 @@ pub(super) fn item(job: &Job, args: &PageItemArgs, out: &mut Output) -> Result<(
             }));
         }
         if !page.is_leaf() {
-            let theirs = format!("leafPageElement: expected page type of 'leaf', but got '{kind}'");
-            return Err(job.fail_of_file(theirs, || {
+            let compat = format!("leafPageElement: expected page type of 'leaf', but got '{kind}'");
+            return Err(job.fail_of_file(compat, || {
                 format!("byte {}: expected page {id} to be a leaf, found {kind}", page.offset() + 8)
             }));
         }

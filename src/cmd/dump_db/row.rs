@@ -62,9 +62,9 @@ pub(super) fn iterate(job: &Job, args: &IterateArgs, out: &mut Output) -> Result
     let undecoded = Undecoded::default();
     let walked = with_steady_database(&job.path, &job.opening, |db| {
         let Some(rows) = Rows::of(&db.tx(), name)? else {
-            let theirs = format!("got nil bucket for {}", String::from_utf8_lossy(name));
-            let ours = || format!("the database has no bucket {}", quoted(name));
-            return Err(job.fail_of_file(theirs, ours));
+            let compat = format!("got nil bucket for {}", String::from_utf8_lossy(name));
+            let native = || format!("the database has no bucket {}", quoted(name));
+            return Err(job.fail_of_file(compat, native));
         };
         let line = |row: &Row<'_>, text: &mut Vec<u8>| {
             let split =
@@ -175,7 +175,7 @@ impl ScanClassifier {
 }
 
 /// Returns etcd-dump-db's message for a scanned item that is not a valid row.
-fn complaint(scanned: Scanned<'_>) -> String {
+fn describe_problem(scanned: Scanned<'_>) -> String {
     let shown = |key: &[u8]| {
         let mut digits = Vec::new();
         hex(&mut digits, key);
@@ -218,17 +218,17 @@ fn complaint(scanned: Scanned<'_>) -> String {
 pub(super) fn scan(job: &Job, args: &ScanArgs, out: &mut Output) -> Result<(), DumpError> {
     let printer = args.kubernetes.printer().map_err(failure)?;
     let given = args.args.get(1).map(|arg| arg.as_bytes()).unwrap_or_default();
-    let start = go_flags::int(given, 10).map_err(|theirs| {
-        job.fail(theirs, || format!("start revision {}: expected a number", quoted(given)))
+    let start = go_flags::int(given, 10).map_err(|compat| {
+        job.fail(compat, || format!("start revision {}: expected a number", quoted(given)))
     })?;
     with_steady_database(&job.path, &job.opening, |db| {
         let mut text = Vec::new();
         let mut errors = stderr();
         let tx = db.tx();
-        let mut classifier = if job.is_ours() { Some(ScanClassifier::of(&tx)?) } else { None };
+        let mut classifier = if job.is_native() { Some(ScanClassifier::of(&tx)?) } else { None };
         // Text output omits inline buckets, as etcd-dump-db does.
         let inline = job.form == Form::Json;
-        if job.is_ours()
+        if job.is_native()
             && !inline
             && let Some(rows) = Rows::of(&tx, b"key")?
             && rows.is_inline()
@@ -261,7 +261,7 @@ pub(super) fn scan(job: &Job, args: &ScanArgs, out: &mut Output) -> Result<(), D
             }
             let message = match &mut classifier {
                 Some(classifier) => classifier.describe(db.reader(), scanned),
-                None => Some(complaint(scanned)),
+                None => Some(describe_problem(scanned)),
             };
             let Some(message) = message else { return Ok(()) };
             // Flush stdout first, so that rows and errors stay in order.

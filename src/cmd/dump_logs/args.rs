@@ -216,7 +216,7 @@ fn parse_native(args: &[OsString]) -> Parsed {
         Ok(cli) => cli,
         Err(message) => {
             if message.use_stderr() {
-                return write_stderr(&complaint(&message));
+                return write_stderr(&describe_problem(&message));
             }
             let stdout = message.render().to_string();
             return Parsed::Message { stdout, stderr: String::new(), exit: Exit::Success };
@@ -273,7 +273,7 @@ fn write_stderr(what: &str) -> Parsed {
 }
 
 /// Rewords a clap error in pflag's style.
-fn complaint(message: &clap::Error) -> String {
+fn describe_problem(message: &clap::Error) -> String {
     let text = |kind| match message.get(kind) {
         Some(ContextValue::String(text)) => text.clone(),
         Some(ContextValue::Strings(texts)) => texts.join(", "),
@@ -406,8 +406,8 @@ fn parse_go(name: &str, args: &[OsString]) -> Parsed {
     }
     match check_go_args(&mut options, args.0) {
         Ok(()) => Parsed::Options(Box::new(options)),
-        Err(complaint) => {
-            let stderr = super::errors::fatal(&complaint);
+        Err(describe_problem) => {
+            let stderr = super::errors::fatal(&describe_problem);
             Parsed::Message { stdout: String::new(), stderr, exit: Exit::Error }
         }
     }

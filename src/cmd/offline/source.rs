@@ -93,10 +93,14 @@ impl Source<'_> {
             reader.note(format_args!("warning: {path}: {warning}"));
         }
         if replayed.to < replayed.last {
-            reader.note(Diagnostic::new(format!("warning: {path}: WAL entries after {} are omitted, because this member did not \
-                 record them as committed", replayed.to)).hint("compare the members with `ekutl verify`, and use the one with the highest \
-                 commit index. If every member omits them, `ekutl salvage --include-uncommitted` \
-                 keeps them"));
+            let text = format!(
+                "warning: {path}: WAL entries after {} are omitted, because this member did not \
+                 record them as committed",
+                replayed.to
+            );
+            reader.note(Diagnostic::new(text).hint(
+"compare the members with `ekutl verify`, and use the one with the highest commit \
+                 index. If every member omits them, `ekutl salvage --include-uncommitted` keeps them"));
         }
         Ok(replayed)
     }

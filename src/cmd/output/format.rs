@@ -24,7 +24,7 @@ pub enum Format {
 
 impl Format {
     /// Parses a format name in native mode.
-    pub fn named_by_us(name: &str) -> Option<Self> {
+    pub(crate) fn named_in_native_mode(name: &str) -> Option<Self> {
         Some(match name {
             "ndjson" => Self::Ndjson,
             "yaml" => Self::Yaml,

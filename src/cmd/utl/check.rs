@@ -25,9 +25,11 @@ pub(super) struct CheckArgs {
 enum Command {
     /// Check for v2 data that keeps etcd 3.6 from starting
     #[command(
-        override_usage = "v2store", arg = reader_timeout(), arg = formats::no_effect(),
+        override_usage = "v2store",
         after_help = "Exit codes: 0 if there is no v2 data, 1 if there is some or the check fails.",
-        after_long_help = "  ekutl check v2store --data-dir /var/lib/etcd"
+        after_long_help = "  ekutl check v2store --data-dir /var/lib/etcd",
+        arg = reader_timeout(),
+        arg = formats::no_effect()
     )]
     V2store(V2storeArgs),
 }

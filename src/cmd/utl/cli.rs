@@ -89,12 +89,17 @@ pub(super) enum Command {
     #[command(flatten)]
     Recovery(recovery::Command),
     /// Show the tool and API versions
-    #[command(override_usage = "version", arg = formats::no_effect(), after_long_help = "  ekutl version")]
+    #[command(
+        override_usage = "version",
+        after_long_help = "  ekutl version",
+        arg = formats::no_effect()
+    )]
     Version(Ignored),
     /// Print a tab completion script for a shell
     #[command(
-        override_usage = "completion [bash|zsh|fish|powershell]", arg = formats::no_effect(),
-        after_long_help = "  source <(ekutl completion bash)"
+        override_usage = "completion [bash|zsh|fish|powershell]",
+        after_long_help = "  source <(ekutl completion bash)",
+        arg = formats::no_effect()
     )]
     Completion(Ignored),
 }

@@ -18,8 +18,9 @@ use crate::maintain::{self, OnDisk, Storage};
 /// Shrink the database of a stopped member by removing free pages
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "defrag", arg = formats::no_effect(),
-    after_long_help = "  ekutl defrag /var/lib/etcd\n  ekutl defrag --data-dir /var/lib/etcd"
+    override_usage = "defrag",
+    after_long_help = "  ekutl defrag /var/lib/etcd\n  ekutl defrag --data-dir /var/lib/etcd",
+    arg = formats::no_effect()
 )]
 pub(super) struct DefragArgs {
     /// Data directory of a stopped member

@@ -29,10 +29,15 @@ use crate::pb::errors;
 /// newer writes in its WAL than in its database. --replay includes them.
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "get [options] <key> [range_end] <file|data-dir>", arg = reader_timeout(), arg = formats::of(&["fields", "json", "k8s-json", "k8s-yaml", "ndjson", "protobuf", "raw", "simple", "table", "yaml"]),
+    override_usage = "get [options] <key> [range_end] <file|data-dir>",
     after_long_help = "  ekutl get /app/ --prefix --keys-only backup.db\n  \
         ekutl get /app/logo -w raw backup.db > logo.png\n  \
-        ekutl get --namespace shop --resource pods -w k8s-yaml backup.db"
+        ekutl get --namespace shop --resource pods -w k8s-yaml backup.db",
+    arg = reader_timeout(),
+    arg = formats::of(&[
+        "fields", "json", "k8s-json", "k8s-yaml", "ndjson", "protobuf", "raw", "simple", "table",
+        "yaml",
+    ])
 )]
 pub(super) struct GetArgs {
     /// Sort direction: ASCEND or DESCEND

@@ -15,8 +15,10 @@ use crate::inspect::{self, HashKvReport};
 /// Compute the key history hash that members use to compare their data
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "hashkv <filename>", arg = reader_timeout(), arg = formats::of(&["fields", "json", "simple", "table"]),
-    after_long_help = "  ekutl hashkv /var/lib/etcd --rev 1200"
+    override_usage = "hashkv <filename>",
+    after_long_help = "  ekutl hashkv /var/lib/etcd --rev 1200",
+    arg = reader_timeout(),
+    arg = formats::of(&["fields", "json", "simple", "table"])
 )]
 pub(super) struct HashkvArgs {
     /// Hash the history up to this revision instead of the latest

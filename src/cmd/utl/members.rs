@@ -19,8 +19,10 @@ use crate::inspect::{self, MemberFacts, MembersReport, Membership};
 /// For a snapshot or database file, lists the members that the file records.
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "members <file|data-dir>", arg = reader_timeout(), arg = formats::of(&["json", "simple", "table"]),
-    after_long_help = "  ekutl members /var/lib/etcd\n  ekutl members backup.db"
+    override_usage = "members <file|data-dir>",
+    after_long_help = "  ekutl members /var/lib/etcd\n  ekutl members backup.db",
+    arg = reader_timeout(),
+    arg = formats::of(&["json", "simple", "table"])
 )]
 pub(super) struct MembersArgs {
     /// WAL directory, if it is outside the data directory

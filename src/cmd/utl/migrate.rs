@@ -20,8 +20,9 @@ use crate::maintain::{self, MigrateError, OLDEST_TARGET_VERSION, OnDisk, Plan, S
 /// Change the storage version of a stopped member
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "migrate", arg = formats::no_effect(),
-    after_long_help = "  ekutl migrate --data-dir /var/lib/etcd --target-version 3.6 --dry-run"
+    override_usage = "migrate",
+    after_long_help = "  ekutl migrate --data-dir /var/lib/etcd --target-version 3.6 --dry-run",
+    arg = formats::no_effect()
 )]
 pub(super) struct MigrateArgs {
     /// Data directory of a stopped member

@@ -19,9 +19,11 @@ use crate::inspect::{self, OpenError, PathKind};
 /// the command prints what still decodes and exits with code 1.
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "snap [options] <file|dir>", arg = reader_timeout(), arg = formats::json_report(),
+    override_usage = "snap [options] <file|dir>",
     after_long_help = "  ekutl snap /var/lib/etcd\n  \
-        ekutl snap 0000000000000002-00000000000002ca.snap -w json"
+        ekutl snap 0000000000000002-00000000000002ca.snap -w json",
+    arg = reader_timeout(),
+    arg = formats::json_report()
 )]
 pub(super) struct SnapArgs {
     /// Print only the raw payload, which is the v2 store as JSON

@@ -31,16 +31,20 @@ enum Command {
     /// The input is a snapshot, or the data directory of a stopped member, whose WAL is then
     /// replayed. The target directory must be missing or empty.
     #[command(
-        override_usage = "restore <filename> --data-dir {output dir} [options]", arg = unused_timeout(), arg = formats::no_effect(),
+        override_usage = "restore <filename> --data-dir {output dir} [options]",
         after_long_help = "  ekutl snapshot restore backup.db.gz --data-dir /var/lib/etcd\n  \
             ekutl snapshot restore old.etcd --data-dir new.etcd\n  \
-            ekutl snapshot restore backup.db --member a=http://a:2380,b=http://b:2380 --out new"
+            ekutl snapshot restore backup.db --member a=http://a:2380,b=http://b:2380 --out new",
+        arg = unused_timeout(),
+        arg = formats::no_effect()
     )]
     Restore(Box<restore::RestoreArgs>),
     /// Show the hash, revision, key count and size of a snapshot
     #[command(
-        override_usage = "status <filename>", arg = reader_timeout(), arg = formats::of(&["fields", "json", "simple", "table"]),
-        after_long_help = "  ekutl snapshot status backup.db -w table"
+        override_usage = "status <filename>",
+        after_long_help = "  ekutl snapshot status backup.db -w table",
+        arg = reader_timeout(),
+        arg = formats::of(&["fields", "json", "simple", "table"])
     )]
     Status(StatusArgs),
 }

@@ -21,9 +21,11 @@ use crate::text;
 #[derive(Debug, clap::Args)]
 #[command(next_help_heading = cobra::NATIVE_ONLY)]
 #[command(
-    override_usage = "verify [options] <path>", arg = reader_timeout(), arg = formats::json_report(),
+    override_usage = "verify [options] <path>",
     after_long_help = "  ekutl verify backup.db.gz\n  \
-        ekutl verify /var/lib/etcd -w json"
+        ekutl verify /var/lib/etcd -w json",
+    arg = reader_timeout(),
+    arg = formats::json_report()
 )]
 pub(super) struct VerifyArgs {
     /// Override file type detection: db or snapshot

@@ -96,7 +96,9 @@ impl Applier {
         state: &State,
         now: Instant,
     ) -> Result<BatchResult, store::Error> {
-        let (first, term, proposals) = batch.into_parts();
+        let first = batch.first_index();
+        let term = batch.term();
+        let proposals = batch.into_proposals();
         let mut outcomes = Vec::with_capacity(proposals.len());
         let mut tally = Tally::default();
         let mut denied = Vec::new();

@@ -34,9 +34,12 @@ impl Durable {
         &self.proposals
     }
 
-    /// Returns the index of the first entry, the term and the proposals.
-    pub(crate) fn into_parts(self) -> (u64, u64, Vec<Proposal>) {
-        (self.first, self.term, self.proposals)
+    pub(crate) fn term(&self) -> u64 {
+        self.term
+    }
+
+    pub(crate) fn into_proposals(self) -> Vec<Proposal> {
+        self.proposals
     }
 }
 

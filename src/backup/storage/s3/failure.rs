@@ -138,30 +138,36 @@ impl Rejection {
 
 impl fmt::Display for Rejection {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut text = String::new();
         if self.credentials == Credentials::Requested {
-            f.write_str("cannot get credentials: ")?;
+            text += "cannot get credentials: ";
         }
         // A response with the status 200 can hold an error too.
-        match (self.status.is_success(), &*self.code) {
-            (true, code) => f.write_str(code)?,
-            (false, "") => write!(f, "{}", self.status)?,
-            (false, code) => write!(f, "{} ({code})", self.status)?,
-        }
+        text += &match (self.status.is_success(), &*self.code) {
+            (true, code) => code.to_owned(),
+            (false, "") => self.status.to_string(),
+            (false, code) => format!("{} ({code})", self.status),
+        };
         if !self.message.is_empty() {
-            write!(f, ": {}", self.message)?;
+            text += &format!(": {}", self.message);
         }
+        Diagnostic::new(text).hints(self.hint()).fmt(f)
+    }
+}
+
+impl Rejection {
+    fn hint(&self) -> Option<String> {
         let is_from_s3 = !self.code.is_empty() || self.region.is_some();
         let is_wrong_region = self.status == StatusCode::MOVED_PERMANENTLY && is_from_s3
             || matches!(&*self.code, "AuthorizationHeaderMalformed" | "InvalidRegion");
-        let hint = match &self.region {
-            _ if !is_wrong_region && self.status.is_redirection() => {
-                "redirects are not followed; check AWS_ENDPOINT_URL"
-            }
-            _ if !is_wrong_region => return Ok(()),
-            Some(region) => &format!("set AWS_REGION={region}"),
-            None => "set AWS_REGION to the bucket's region",
-        };
-        write!(f, "{}", Diagnostic::default().hint(hint))
+        if is_wrong_region {
+            return Some(match &self.region {
+                Some(region) => format!("set AWS_REGION={region}"),
+                None => "set AWS_REGION to the bucket's region".to_owned(),
+            });
+        }
+        let hint = "redirects are not followed; check AWS_ENDPOINT_URL";
+        self.status.is_redirection().then(|| hint.to_owned())
     }
 }
 

@@ -130,7 +130,10 @@ fn with_bucket(endpoint: &str, bucket: &str) -> Result<String, Error> {
         return Ok(endpoint.to_owned());
     }
     if host.starts_with('[') || host.parse::<IpAddr>().is_ok() {
-        return Err(Error::invalid(Diagnostic::new(format!("{VIRTUAL_HOSTED} puts the bucket into the host name, but the endpoint is an IP address")).hint(format!("unset {VIRTUAL_HOSTED}"))));
+        let text = format!(
+            "{VIRTUAL_HOSTED} puts the bucket into the host name, but the endpoint is an IP address"
+        );
+        return Err(Error::invalid(Diagnostic::new(text).hint(format!("unset {VIRTUAL_HOSTED}"))));
     }
     Ok(endpoint.replacen("://", &format!("://{bucket}."), 1))
 }

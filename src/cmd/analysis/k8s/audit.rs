@@ -39,7 +39,7 @@ impl Task for AuditFlags {
         format: &str,
         out: &mut dyn Write,
     ) -> Result<Exit, TaskError> {
-        let format = Format::named_by_us(format)
+        let format = Format::named_in_native_mode(format)
             .and_then(|format| SummaryFormat::of(format).ok())
             .ok_or_else(|| {
                 Error::with(

@@ -16,7 +16,10 @@ pub(crate) enum TaskError {
 }
 
 pub(super) fn no_objects(selector: &Selector) -> Error {
-    Error::new(format_args!("found no Kubernetes objects; searched {selector}")).hint("deleted objects need --rev or an older backup, and a custom --etcd-prefix needs --k8s-root")
+    Error::new(format_args!("found no Kubernetes objects; searched {selector}")).hint(
+        "deleted objects need --rev or an older backup, and a custom --etcd-prefix \
+         needs --k8s-root",
+    )
 }
 
 impl From<TaskError> for Error {
@@ -36,7 +39,7 @@ impl From<Error> for TaskError {
 
 impl From<ConfigError> for TaskError {
     fn from(error: ConfigError) -> Self {
-        Error::usage(error.0).into()
+        Error::usage(error).into()
     }
 }
 

@@ -147,7 +147,7 @@ impl<'c> Grammar<'c> {
         if parsed.help {
             return Ok((Vec::new(), Directive::Nothing));
         }
-        let inherited = Inherited::new(self.our_path(&found.path), Vec::new(), &flags, &parsed);
+        let inherited = Inherited::new(self.native_path(&found.path), Vec::new(), &flags, &parsed);
         let native = |name: &str| {
             let slot = Slot { name, typed, inherited: &inherited };
             self.native_values(&slot, flag.is_some() || flags_end, lookup)

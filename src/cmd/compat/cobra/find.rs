@@ -98,7 +98,7 @@ impl<'c> Grammar<'c> {
     pub(super) fn unknown(&self, path: &[&'c Command], name: &OsStr) -> String {
         let typed = name.to_string_lossy().to_lowercase();
         let (parent, mut near) = if self.is_native() {
-            (self.our_path(path), self.similar_commands(path, &typed))
+            (self.native_path(path), self.similar_commands(path, &typed))
         } else {
             (self.path_name(path), Vec::new())
         };

@@ -25,7 +25,7 @@ pub struct Grammar<'c> {
 
 pub(crate) const DASH_HINT: &str = "to pass an argument that starts with a dash, put -- before it";
 
-type Understood<'c> = (Vec<&'c Command>, Parsed, Inherited);
+type Validated<'c> = (Vec<&'c Command>, Parsed, Inherited);
 
 impl<'c> Grammar<'c> {
     /// Returns whether etcdkit's extra commands and flags are available.
@@ -33,7 +33,7 @@ impl<'c> Grammar<'c> {
         self.mode == Mode::Native
     }
 
-    pub(super) fn understand(&self, words: &[OsString]) -> Result<Understood<'c>, Rejection> {
+    pub(super) fn validate(&self, words: &[OsString]) -> Result<Validated<'c>, Rejection> {
         if is_completion_request(words) {
             return Err(self.complete(words, &|_| None).into());
         }
@@ -82,7 +82,7 @@ impl<'c> Grammar<'c> {
         }
         let formats =
             self.annotation(&found.path, WRITE_OUT).map(|it| it.values).unwrap_or_default();
-        let inherited = Inherited::new(self.our_path(&found.path), formats, &flags, &parsed);
+        let inherited = Inherited::new(self.native_path(&found.path), formats, &flags, &parsed);
         Ok((found.path, parsed, inherited))
     }
 
@@ -104,7 +104,7 @@ impl<'c> Grammar<'c> {
                 let arg = go_flags::quoted(arg.as_bytes());
                 let name = match self.mode {
                     Mode::Compat => self.path_name(path),
-                    Mode::Native => self.our_path(path),
+                    Mode::Native => self.native_path(path),
                 };
                 Err(format!("invalid argument {arg} for \"{name}\""))
             }
@@ -153,7 +153,7 @@ impl<'c> Grammar<'c> {
                 text
             }
             Mode::Native => {
-                let name = self.our_path(path);
+                let name = self.native_path(path);
                 let usage = usage::usage_line(path[path.len() - 1]);
                 let rest = usage.strip_prefix(path[path.len() - 1].get_name()).unwrap_or(&usage);
                 format!("Error: {error}\n\nUsage: {name}{rest}\n\nFor more, try '{name} --help'.\n")
@@ -187,10 +187,10 @@ impl<'c> Grammar<'c> {
     }
 
     pub(super) fn annotation(&self, path: &[&'c Command], flag: &str) -> Option<Annotation> {
-        Annotation::find(path, &self.our_path(path), flag, self.style)
+        Annotation::find(path, &self.native_path(path), flag, self.style)
     }
 
-    pub(super) fn our_path(&self, path: &[&'c Command]) -> String {
+    pub(super) fn native_path(&self, path: &[&'c Command]) -> String {
         self.path_name(path).replacen(self.style.name, self.style.our_name, 1)
     }
 }

@@ -31,7 +31,7 @@ pub(super) enum Detail {
 impl<'c> Grammar<'c> {
     /// Renders the help of the last command in `path`.
     pub(super) fn native_help(&self, path: &[&'c Command], detail: Detail) -> String {
-        let name = self.our_path(path);
+        let name = self.native_path(path);
         let command = path[path.len() - 1];
         let usage = if command.has_subcommands() && command.get_overridden_usage().is_none() {
             " <command> [options]".to_owned()

@@ -61,7 +61,7 @@ pub(crate) fn parse_with_surplus<C: Tree>(
         message: grammar.distinguish_from_verdict(words, message),
         error,
     };
-    let (path, parsed, inherited) = grammar.understand(words).map_err(reject)?;
+    let (path, parsed, inherited) = grammar.validate(words).map_err(reject)?;
     let line = canonical_line(&path, &parsed, grammar.style);
     let matched = pruned(&path, style)
         .try_get_matches_from_mut(line)

@@ -2,6 +2,7 @@
 
 use clap::Command;
 
+use super::annotation::target;
 use super::{DASH_HINT, FlagError, Grammar, usage};
 use crate::cmd::definitions::sibling;
 
@@ -57,7 +58,7 @@ impl<'c> Grammar<'c> {
     /// Returns the full names of the commands that `typed` may mean after `path`.
     pub(super) fn similar_commands(&self, path: &[&'c Command], typed: &str) -> Vec<String> {
         let parent = path[path.len() - 1];
-        let prefix = self.our_path(path);
+        let prefix = self.native_path(path);
         let group = COMMAND_SYNONYMS.iter().find(|group| group.contains(&typed));
         let is_synonym =
             |name: &str| name == typed || group.is_some_and(|group| group.contains(&name));
@@ -95,7 +96,9 @@ impl<'c> Grammar<'c> {
         if found.is_empty() {
             if let Some((name, other)) = self.in_sibling(path)
                 && flags.find(typed.as_bytes()).is_none()
-                && other.get_arguments().any(|arg| arg.get_long() == Some(typed))
+                && other
+                    .get_arguments()
+                    .any(|arg| arg.get_long() == Some(typed) && target(arg).is_none())
             {
                 return Some(format!("--{typed} is a flag of `{name}`"));
             }
@@ -114,7 +117,7 @@ impl<'c> Grammar<'c> {
         let root = sibling(self.style.our_name)?;
         let mut names = path[1..].iter().map(|command| command.get_name());
         let command = names.try_fold(&root, |parent, name| parent.find_subcommand(name))?;
-        let name = self.our_path(path).replacen(self.style.our_name, root.get_name(), 1);
+        let name = self.native_path(path).replacen(self.style.our_name, root.get_name(), 1);
         Some((name, command.clone()))
     }
 }

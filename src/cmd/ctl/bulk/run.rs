@@ -53,7 +53,7 @@ impl<'a> Bulk<'a> {
         current: i64,
     ) -> Result<Self, Error> {
         let printer = args.kubernetes.printer(KubernetesFormat::Yaml);
-        let printer = printer.map_err(|error| Error::usage(error.to_string()))?;
+        let printer = printer.map_err(Error::usage)?;
         let format = SummaryFormat::of(session.output.format)?;
         let is_on_screen = format == SummaryFormat::Text && io::stdout().is_terminal();
         Ok(Self {

@@ -44,11 +44,12 @@ enum Command {
     /// and of the storage. SIGUSR1 starts a snapshot. `ekutl backup restore` rebuilds any recorded
     /// revision or time.
     #[command(
-        override_usage = "run [options] <directory|s3://bucket/path>", arg = formats::report(),
+        override_usage = "run [options] <directory|s3://bucket/path>",
         next_help_heading = NATIVE_ONLY,
         after_help = "S3 settings come from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, \
                       AWS_ENDPOINT_URL and AWS_SERVER_SIDE_ENCRYPTION.",
-        after_long_help = EXAMPLES
+        after_long_help = EXAMPLES,
+        arg = formats::report()
     )]
     Run(RunArgs),
 }

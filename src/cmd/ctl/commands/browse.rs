@@ -5,7 +5,12 @@ use crate::cmd::ctl::session::Context;
 use crate::cmd::{Error, formats};
 
 #[derive(Debug, clap::Args)]
-#[command(override_usage = "browse [options] [prefix]", after_long_help = "  ekctl browse\n  ekctl browse /app/", arg = formats::no_effect(), after_help = "The browser never writes. Press ? for its key bindings.")]
+#[command(
+    override_usage = "browse [options] [prefix]",
+    after_long_help = "  ekctl browse\n  ekctl browse /app/",
+    after_help = "The browser never writes. Press ? for its key bindings.",
+    arg = formats::no_effect()
+)]
 pub struct BrowseArgs {
     #[command(flatten)]
     flags: BrowseFlags,

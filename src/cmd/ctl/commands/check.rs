@@ -34,7 +34,11 @@ pub enum CheckCommand {
     #[command(after_long_help = "  ekctl check datascale --load s --auto-compact")]
     Datascale(DatascaleArgs),
     /// Test whether a local disk syncs fast enough for the WAL
-    #[command(next_help_heading = crate::cmd::compat::cobra::NATIVE_ONLY, override_usage = "disk --dir <directory>", arg = formats::report())]
+    #[command(
+        next_help_heading = crate::cmd::compat::cobra::NATIVE_ONLY,
+        override_usage = "disk --dir <directory>",
+        arg = formats::report()
+    )]
     #[command(after_long_help = "  ekctl check disk --dir /var/lib/etcd")]
     Disk(disk::DiskArgs),
 }

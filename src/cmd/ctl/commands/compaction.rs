@@ -14,13 +14,13 @@ use crate::pb::etcdserverpb::CompactionRequest;
 
 #[derive(Debug, clap::Args)]
 #[command(
-    arg = formats::text_only(),
     override_usage = "compaction [options] <revision>",
     long_about = concat!(
         "Discard the history before a revision\n\n",
         "Compaction frees space inside the database file. Run defrag afterwards to shrink the file.",
     ),
-    after_long_help = "  ekctl compaction 1200 --physical\n  ekctl compaction --keep 1000"
+    after_long_help = "  ekctl compaction 1200 --physical\n  ekctl compaction --keep 1000",
+    arg = formats::text_only()
 )]
 pub struct CompactionArgs {
     /// Return only after the old revisions are deleted from the database

@@ -33,7 +33,10 @@ pub enum ContextCommand {
     #[command(after_long_help = "  ekctl context use prod")]
     Use(NameArgs),
     /// List the saved contexts
-    #[command(override_usage = "list", arg = formats::of(&["json", "simple", "table", "ndjson", "yaml"]))]
+    #[command(
+        override_usage = "list",
+        arg = formats::of(&["json", "simple", "table", "ndjson", "yaml"])
+    )]
     #[command(after_long_help = "  ekctl context list")]
     List(NameArgs),
     /// Show the settings of a context, by default the current one

@@ -14,10 +14,10 @@ use crate::shell::quote;
 
 #[derive(Debug, clap::Args)]
 #[command(
-    arg = formats::report(),
     after_help = "Keys keep their leases. No concurrent change is overwritten or deleted.\n\n\
                         The exit code is 7 if keys were skipped because the destination exists, \
-                        another client changed them, or the change is unsafe."
+                        another client changed them, or the change is unsafe.",
+    arg = formats::report()
 )]
 pub struct CopyArgs {
     /// Treat the source and the destination as prefixes

@@ -8,7 +8,6 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 
-use super::endpoint::print_under;
 use crate::client::choice::ClusterPin;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::GoDuration;
@@ -20,11 +19,11 @@ use crate::ops::defrag::{Condition, DefragError, DefragOptions, Event, defragmen
 
 #[derive(Debug, Clone, clap::Args)]
 #[command(
-    arg = formats::json_flag(),
     override_usage = "defrag",
     after_long_help = "  ekctl defrag --cluster --move-leader --if 'free>30%'
   # Make a full cluster writable again. This discards the history.
-  ekctl defrag --cluster --compact --move-leader --disarm"
+  ekctl defrag --cluster --compact --move-leader --disarm",
+    arg = formats::json_flag()
 )]
 pub struct DefragArgs {
     /// Defragment every member of the cluster, one at a time
@@ -119,8 +118,15 @@ fn warn_about_directory(args: &DefragArgs, setup: &Setup) {
     let Some(path) = args.args.iter().map(Path::new).find(|path| path.is_dir()) else {
         return;
     };
-    write_stderr_line(Diagnostic::new(format!("warning: this command defragments the running member at {}, not a directory\n\
-         warning: that member serves no reads or writes until it is done; stopping ekctl does not cancel it", setup.globals.endpoints.join(", "))).hint(format!("for a stopped member, run `ekutl defrag {}`", crate::shell::quote_path(path))));
+    let endpoints = setup.globals.endpoints.join(", ");
+    let text = format!(
+        "warning: this command defragments the running member at {endpoints}, not a directory\n\
+         warning: that member serves no reads or writes until it is done; stopping ekctl does not \
+         cancel it"
+    );
+    let hint =
+        format!("for a stopped member, run `ekutl defrag {}`", crate::shell::quote_path(path));
+    write_stderr_line(Diagnostic::new(text).hint(hint));
 }
 
 fn parse_condition(text: &str) -> Result<Condition, Error> {
@@ -140,7 +146,7 @@ fn run_rolling(
     let endpoints = setup.endpoints(args.cluster, &runtime, context)?;
     let session = setup.anonymous(&endpoints, &runtime, "etcd-client")?;
     let client = session.client.within(session.timeout());
-    let is_patient = args.has_steps() && !setup.inherited.is_given("command-timeout");
+    let needs_time = args.has_steps() && !setup.inherited.is_given("command-timeout");
     let options = DefragOptions {
         whole_cluster: args.cluster,
         condition,
@@ -148,7 +154,7 @@ fn run_rolling(
         move_leader: args.move_leader,
         disarm: args.disarm,
         dry_run: args.dry_run,
-        work_timeout: if is_patient { WORK_TIMEOUT } else { session.timeout() },
+        work_timeout: if needs_time { WORK_TIMEOUT } else { session.timeout() },
     };
     let mut has_begun = false;
     let mut report = |event: Event<'_>| {
@@ -307,5 +313,5 @@ fn print_finished(endpoint: &str, took: Duration, out: &mut dyn Write) -> std::i
 fn print_failed(endpoint: &str, took: Duration, failure: &Error, mode: Mode) {
     let summary =
         format!("Failed to defragment etcd member[{endpoint}]. took {}.", GoDuration::from(took));
-    print_under(&summary, failure, mode);
+    failure.print_under(&summary, mode);
 }

@@ -26,13 +26,13 @@ use crate::text;
 
 #[derive(Debug, clap::Args)]
 #[command(
-    arg = formats::response(),
     override_usage = "del [options] <key> [range_end]",
     after_long_help = concat!(
         "  ekctl del /app/port\n",
         "  ekctl del /app/ --prefix --dry-run\n",
         "  ekctl del --namespace shop --resource events",
-    )
+    ),
+    arg = formats::response()
 )]
 pub struct DelArgs {
     /// Delete every key that starts with the given key

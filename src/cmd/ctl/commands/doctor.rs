@@ -27,7 +27,12 @@ const EXAMPLES: &str = "  ekctl doctor --endpoints 10.0.0.1:2379,10.0.0.2:2379
   ekctl doctor --etcd-version 3.6";
 
 #[derive(Debug, clap::Args)]
-#[command(arg = formats::of(&["json", "simple", "table", "ndjson", "yaml"]), override_usage = "doctor [options]", after_help = DETAILS, after_long_help = EXAMPLES)]
+#[command(
+    override_usage = "doctor [options]",
+    after_help = DETAILS,
+    after_long_help = EXAMPLES,
+    arg = formats::of(&["json", "simple", "table", "ndjson", "yaml"])
+)]
 pub struct DoctorArgs {
     /// Do not compare data hashes, which makes each member read its whole database
     #[arg(long)]

@@ -26,12 +26,12 @@ use crate::shell::quote_path;
 
 #[derive(Debug, clap::Args)]
 #[command(
-    arg = formats::report(),
     override_usage = "edit [options] <key>",
     after_help = "The editor is $VISUAL, $EDITOR or vi. The key keeps its lease. If another client \
                   changes the key first, nothing is written and the exit code is 7. After any \
                   failure, your text stays in a temporary file.",
-    after_long_help = "  ekctl edit /app/config\n  EDITOR='code --wait' ekctl edit /app/config"
+    after_long_help = "  ekctl edit /app/config\n  EDITOR='code --wait' ekctl edit /app/config",
+    arg = formats::report()
 )]
 pub struct EditArgs {
     /// Start with an empty value if the key does not exist

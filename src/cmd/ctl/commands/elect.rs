@@ -12,12 +12,12 @@ use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 #[derive(Debug, clap::Args)]
 #[command(
-    arg = formats::of(formats::ALL),
     override_usage = "elect [options] <election> [proposal]",
     after_long_help = concat!(
         "  ekctl elect scheduler web-1\n",
         "  ekctl elect scheduler --listen",
-    )
+    ),
+    arg = formats::of(formats::ALL)
 )]
 pub struct ElectArgs {
     /// Print each new leader instead of campaigning
@@ -115,6 +115,9 @@ async fn lead(
             let resigned = stop.clean_up(election.resign()).await?;
             resigned.map_err(|error| recipe_failure(&error, session))
         }
-        gone = lease.gone() => Err(Error::new(format_args!("lost leadership: {gone}")).with_compat_text("elect: session expired".to_owned())),
+        gone = lease.gone() => {
+            let error = Error::new(format_args!("lost leadership: {gone}"));
+            Err(error.with_compat_text("elect: session expired".to_owned()))
+        }
     }
 }

@@ -139,15 +139,15 @@ fn health(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
             list.push(verdict(&sessions[checked.at], &endpoints[checked.at], checked));
         }
     });
-    let complaints: String =
+    let failure_lines: String =
         list.iter().filter(|each| !each.error.is_empty()).map(Health::complaint).collect();
     context.show(&setup.output, &Healths(list))?;
     context.out.flush()?;
-    if complaints.is_empty() {
+    if failure_lines.is_empty() {
         return Ok(());
     }
     if setup.output.format == Format::Simple {
-        write_stderr(&complaints);
+        write_stderr(&failure_lines);
     }
     Err(Error::new("unhealthy cluster"))
 }
@@ -200,7 +200,7 @@ fn status(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
             Err(failure) => {
                 failed = true;
                 let what = format!("Failed to get the status of endpoint {endpoint}");
-                print_under(&what, &failure, session.mode);
+                failure.print_under(&what, session.mode);
             }
         }
     }
@@ -227,7 +227,7 @@ fn hashkv(
             Ok(response) => list.push(output::Hash { endpoint, response }),
             Err(failure) => {
                 let what = format!("Failed to get the hash of endpoint {endpoint}");
-                print_under(&what, &failure, session.mode);
+                failure.print_under(&what, session.mode);
                 last = Err(failure);
             }
         }
@@ -238,9 +238,4 @@ fn hashkv(
         Mode::Compat => last,
         Mode::Native => last.map_err(|_| Error::reported(Exit::Error)),
     }
-}
-
-/// Prints `summary (error)` for one endpoint, while the command goes on with the others.
-pub(super) fn print_under(summary: &str, error: &Error, mode: Mode) {
-    write_stderr(&format!("{}\n", error.clone().under(summary).render(mode)));
 }

@@ -9,12 +9,12 @@ use crate::ops::analysis::AnalysisError;
 
 #[derive(Debug, clap::Args)]
 #[command(
-    arg = formats::report(),
     override_usage = "export [options] [prefix...]",
     after_help = "All keys come from one revision. Values are exported as stored, including \
                   Secrets. `ekctl import` reads the result.",
     after_long_help = "  ekctl export --prefix /app/ --out app.ndjson\n  \
-                       ekctl export --deleted --exact-key /app/config | ekctl import"
+                       ekctl export --deleted --exact-key /app/config | ekctl import",
+    arg = formats::report()
 )]
 pub struct ExportArgs {
     #[command(flatten)]

@@ -21,13 +21,16 @@ use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 #[derive(Debug, clap::Args)]
 #[command(
-    arg = formats::of(&["fields", "json", "protobuf", "simple", "table", "ndjson", "yaml", "raw", "k8s-json", "k8s-yaml"]),
     override_usage = "get [options] <key> [range_end]",
     after_long_help = concat!(
         "  ekctl get /app/port\n",
         "  ekctl get /app/ --prefix --keys-only\n",
         "  ekctl get --namespace shop --resource pods -w k8s-yaml",
-    )
+    ),
+    arg = formats::of(&[
+        "fields", "json", "protobuf", "simple", "table", "ndjson", "yaml", "raw", "k8s-json",
+        "k8s-yaml",
+    ])
 )]
 pub struct GetArgs {
     /// Read mode: l is linearizable; s is local and may be stale

@@ -6,11 +6,11 @@ use crate::cmd::{Error, Exit, formats};
 
 #[derive(Debug, clap::Args)]
 #[command(
-    arg = formats::report(),
     override_usage = "grep [options] <pattern> [prefix...]",
     after_help = GREP_HELP,
     after_long_help = "  ekctl grep -F db.internal --prefix /app/\n  \
-                       ekctl grep 'image: nginx' --namespace shop"
+                       ekctl grep 'image: nginx' --namespace shop",
+    arg = formats::report()
 )]
 pub struct GrepArgs {
     #[command(flatten)]

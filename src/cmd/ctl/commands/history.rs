@@ -6,7 +6,11 @@ use crate::cmd::ctl::session::Context;
 use crate::cmd::{Error, formats};
 
 #[derive(Debug, clap::Args)]
-#[command(override_usage = "history [options] <key | prefix... --prefix>", after_long_help = "  ekctl history /app/config --diff", arg = formats::of(&["json", "simple", "ndjson", "yaml", "k8s-json", "k8s-yaml"]))]
+#[command(
+    override_usage = "history [options] <key | prefix... --prefix>",
+    after_long_help = "  ekctl history /app/config --diff",
+    arg = formats::of(&["json", "simple", "ndjson", "yaml", "k8s-json", "k8s-yaml"])
+)]
 pub struct HistoryArgs {
     #[command(flatten)]
     flags: HistoryFlags,

@@ -26,7 +26,6 @@ const MAX_ATTEMPTS: u32 = 32;
 
 #[derive(Debug, clap::Args)]
 #[command(
-    arg = formats::report(),
     override_usage = "import [options] [prefix... --prefix] [file]",
     after_help = "The input is an export, the output of `get -w json` or `-w ndjson`, or a YAML or \
                   JSON map of keys to values. It is read from stdin if no file is given, and may be \
@@ -36,7 +35,8 @@ const MAX_ATTEMPTS: u32 = 32;
                   exist with another value or lease, or because the change is unsafe.",
     after_long_help = "  ekctl import --dry-run app.ndjson\n  \
                        ekctl import --prune --prefix /app/ app.yaml\n  \
-                       ekutl export --deleted --exact-key /app/config backup.db | ekctl import"
+                       ekutl export --deleted --exact-key /app/config backup.db | ekctl import",
+    arg = formats::report()
 )]
 pub struct ImportArgs {
     /// Replace keys that exist with another value or lease

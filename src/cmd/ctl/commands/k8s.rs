@@ -17,23 +17,26 @@ pub struct K8sArgs {
 enum Command {
     /// Print objects as manifests for `kubectl apply`
     #[command(
-        override_usage = "manifests [options] [prefix...]", arg = formats::objects(),
+        override_usage = "manifests [options] [prefix...]",
         after_help = ManifestFlags::HELP,
-        after_long_help = "  ekctl k8s manifests --namespace shop --rev 1200 --show-secrets > shop.yaml"
+        after_long_help = "  ekctl k8s manifests --namespace shop --rev 1200 --show-secrets > shop.yaml",
+        arg = formats::objects()
     )]
     Manifests(ManifestFlags),
     /// List undecodable objects and each Secret's encryption key
     #[command(
-        override_usage = "audit [options] [prefix...]", arg = formats::report(),
+        override_usage = "audit [options] [prefix...]",
         after_help = AuditFlags::HELP,
-        after_long_help = "  ekctl k8s audit --resource secrets"
+        after_long_help = "  ekctl k8s audit --resource secrets",
+        arg = formats::report()
     )]
     Audit(AuditFlags),
     /// Decode one stored value from stdin or a file
     #[command(
-        override_usage = "decode [options] [file]", arg = formats::objects(),
+        override_usage = "decode [options] [file]",
         after_help = DecodeArgs::HELP,
-        after_long_help = "  ekctl k8s decode value.bin"
+        after_long_help = "  ekctl k8s decode value.bin",
+        arg = formats::objects()
     )]
     Decode(DecodeArgs),
 }

@@ -34,7 +34,10 @@ pub enum LeaseCommand {
     #[command(after_long_help = "  ekctl lease grant 60\n  ekctl lease grant 12h")]
     Grant(LeaseArgs),
     /// End a lease and delete its keys
-    #[command(override_usage = "revoke <leaseID>", arg = formats::of(&["fields", "json", "simple", "ndjson", "yaml"]))]
+    #[command(
+        override_usage = "revoke <leaseID>",
+        arg = formats::of(&["fields", "json", "simple", "ndjson", "yaml"])
+    )]
     #[command(after_long_help = "  ekctl lease revoke 694d5765fc71500b")]
     Revoke(LeaseArgs),
     /// Show how long a lease has left

@@ -27,7 +27,6 @@ const CLEANUP_GRACE: Duration = Duration::from_secs(1);
 
 #[derive(Debug, clap::Args)]
 #[command(
-    arg = formats::list(),
     override_usage = "lock [options] <name> [command...]",
     long_about = concat!(
         "Hold a lock until interrupted, or while a command runs\n\n",
@@ -37,7 +36,8 @@ const CLEANUP_GRACE: Duration = Duration::from_secs(1);
     after_long_help = concat!(
         "  ekctl lock deploy --wait 30s -- ./deploy.sh\n",
         "  ekctl lock ls",
-    )
+    ),
+    arg = formats::list()
 )]
 pub struct LockArgs {
     /// Seconds until the lock is released if this process dies
@@ -192,7 +192,10 @@ async fn with_lease(
     tokio::select! {
         biased;
         () = stop.wanted() => stop.clean_up(unlock(&mut mutex, session)).await?,
-        gone = lease.gone() => Err(Error::new(format_args!("lost the lock: {gone}")).with_compat_text("session expired".to_owned())),
+        gone = lease.gone() => {
+            let error = Error::new(format_args!("lost the lock: {gone}"));
+            Err(error.with_compat_text("session expired".to_owned()))
+        }
     }
 }
 

@@ -17,9 +17,9 @@ use crate::pb::errors;
 
 #[derive(Debug, clap::Args)]
 #[command(
-    arg = formats::text_only(),
     override_usage = "make-mirror [options] <destination>",
-    after_long_help = "  ekctl make-mirror standby:2379 --prefix /app/"
+    after_long_help = "  ekctl make-mirror standby:2379 --prefix /app/",
+    arg = formats::text_only()
 )]
 pub struct MirrorArgs {
     /// Copy only the keys that start with this prefix

@@ -14,14 +14,14 @@ use crate::pb::etcdserverpb::{MoveLeaderRequest, MoveLeaderResponse};
 
 #[derive(Debug, clap::Args)]
 #[command(
-    arg = formats::message(),
     override_usage = "move-leader <member>",
     long_about = concat!(
         "Make another member the leader\n\n",
         "ekctl accepts a name or an ID, and finds the current leader by itself. etcdctl needs an ID,\n",
         "and the leader among its endpoints.",
     ),
-    after_long_help = "  ekctl move-leader 8211f1d0f64f3269"
+    after_long_help = "  ekctl move-leader 8211f1d0f64f3269",
+    arg = formats::message()
 )]
 pub struct MoveLeaderArgs {
     #[arg(hide = true)]

@@ -20,7 +20,6 @@ use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest,
 
 #[derive(Debug, clap::Args)]
 #[command(
-    arg = formats::response(),
     override_usage = "put [options] <key> [value]",
     long_about = concat!(
         "Write a key\n\n",
@@ -32,7 +31,8 @@ use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest,
         "  ekctl put /app/config < config.json\n",
         "  ekctl put /app/maintenance on --ttl 30m\n",
         "  ekctl put /app/owner web-1 --if-absent",
-    )
+    ),
+    arg = formats::response()
 )]
 pub struct PutArgs {
     /// Delete the key when this lease (hex ID) ends

@@ -17,14 +17,14 @@ use crate::ops::edit::{Coverage, Mismatch, Revert, find_mismatch, plan_revert};
 
 #[derive(Debug, clap::Args)]
 #[command(
-    arg = formats::report(),
     override_usage = "revert [options] [key...]",
     after_help = "Selected keys that were created since then are deleted. A key is skipped if it \
                   changes while the command runs, or if the change is unsafe: it affects a held \
                   lock, or removes a Kubernetes object with finalizers or a bound volume. The exit \
                   code is then 7.",
     after_long_help = "  ekctl revert /app/config --rev 1200\n  \
-                       ekctl revert --prefix /app/ --from backup.db --dry-run"
+                       ekctl revert --prefix /app/ --from backup.db --dry-run",
+    arg = formats::report()
 )]
 pub struct RevertArgs {
     /// Revision to return to

@@ -27,7 +27,7 @@ const EXAMPLES: &str = "  ekctl snapshot save backup.db
   ekctl snapshot save - --compress gzip | ssh backups 'cat > etcd.db.gz'";
 
 #[derive(Debug, clap::Args)]
-#[command(arg = formats::text_only(), after_long_help = EXAMPLES)]
+#[command(after_long_help = EXAMPLES, arg = formats::text_only())]
 pub struct Snapshot {
     #[command(subcommand)]
     pub command: SnapshotCommand,
@@ -39,7 +39,11 @@ pub enum SnapshotCommand {
     ///
     /// ekctl takes the snapshot from a voter that has every acknowledged write. If no endpoint is
     /// one, it uses the member with the newest data and prints a warning.
-    #[command(override_usage = "save <filename>", arg = formats::json_flag(), after_long_help = EXAMPLES)]
+    #[command(
+        override_usage = "save <filename>",
+        after_long_help = EXAMPLES,
+        arg = formats::json_flag()
+    )]
     Save(SaveArgs),
     /// See `ekutl snapshot status`
     #[command(override_usage = "status <filename>", next_help_heading = NATIVE_ONLY)]

@@ -17,11 +17,11 @@ use crate::ops::analysis::watch_writes;
 
 #[derive(Debug, clap::Args)]
 #[command(
-    arg = formats::report(),
     override_usage = "top [options] [prefix...]",
     after_help = "Reads all matching keys and values in pages, at one revision. To see the space \
                   that old revisions use, run `ekutl top` on a snapshot.",
-    after_long_help = "  ekctl top --by resource\n  ekctl top --watch 30s --prefix /registry/"
+    after_long_help = "  ekctl top --by resource\n  ekctl top --watch 30s --prefix /registry/",
+    arg = formats::report()
 )]
 pub struct TopArgs {
     #[command(flatten)]

@@ -5,7 +5,11 @@ use crate::cmd::ctl::session::Context;
 use crate::cmd::{Error, formats};
 
 #[derive(Debug, clap::Args)]
-#[command(override_usage = "tree [options] [prefix...]", after_long_help = "  ekctl tree /registry/ --depth 2 --count", arg = formats::report())]
+#[command(
+    override_usage = "tree [options] [prefix...]",
+    after_long_help = "  ekctl tree /registry/ --depth 2 --count",
+    arg = formats::report()
+)]
 pub struct TreeArgs {
     #[command(flatten)]
     flags: TreeFlags,

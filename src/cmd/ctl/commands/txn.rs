@@ -15,7 +15,6 @@ use crate::pb::etcdserverpb::TxnResponse;
 
 #[derive(Debug, clap::Args)]
 #[command(
-    arg = formats::response(),
     override_usage = "txn [options]",
     long_about = concat!(
         "Compare keys, then run requests atomically\n\n",
@@ -28,7 +27,8 @@ use crate::pb::etcdserverpb::TxnResponse;
     after_long_help = concat!(
         "  printf 'version(\"owner\") = \"0\"\\n\\nput owner me\\n\\nget owner\\n' | ekctl txn\n",
         "  ekctl txn --file claim.yaml",
-    )
+    ),
+    arg = formats::response()
 )]
 pub struct TxnArgs {
     /// Print a prompt before each section

@@ -12,7 +12,6 @@ use std::time::Duration;
 use tokio::sync::{Notify, mpsc};
 use tokio::task::JoinSet;
 
-use super::endpoint::print_under;
 use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source};
 use crate::client::{Client, WatchError};
 use crate::cmd::analysis::{KubernetesArgs, ObjectArgs, warn_empty};
@@ -33,7 +32,6 @@ use task::{Message, Stop, Task};
 
 #[derive(Debug, clap::Args)]
 #[command(
-    arg = formats::of(&["fields", "json", "protobuf", "simple", "ndjson", "yaml", "k8s-json", "k8s-yaml"]),
     override_usage = "watch [options] [key] [range_end] [-- command...]",
     long_about = concat!(
         "Print changes to keys as they happen\n\n",
@@ -44,7 +42,10 @@ use task::{Message, Stop, Task};
         "  ekctl watch /app/ --prefix\n",
         "  ekctl watch /jobs/done --initial --count 1\n",
         "  ekctl watch /app/config -- ./reload.sh",
-    )
+    ),
+    arg = formats::of(&[
+        "fields", "json", "protobuf", "simple", "ndjson", "yaml", "k8s-json", "k8s-yaml",
+    ])
 )]
 pub struct WatchArgs {
     /// Read watch and progress commands from stdin
@@ -101,7 +102,7 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Error> 
         std::iter::once(OsString::from("etcdctl")).chain(context.words.iter().cloned()).collect();
     let (keys, command) =
         watch_args::of_command(&argv, &args.args, &named).map_err(Error::usage)?;
-    let keys = args.keys(keys, &command, &named, context.mode);
+    let keys = args.keys(keys, &command, &named, context.behavior);
     let selector = args.objects.selector(&keys, args.prefix, false).map_err(Error::usage)?;
     let session = connect(args, context)?;
     let request = match &selector {
@@ -191,14 +192,14 @@ impl WatchArgs {
         compatible: Vec<OsString>,
         command: &[OsString],
         named: &Named,
-        mode: Mode,
+        behavior: Behavior,
     ) -> Vec<OsString> {
-        if mode == Mode::Compat {
+        if !behavior.splits_watch_command {
             return compatible;
         }
         let keys = named.before(&self.args[..self.args.len().saturating_sub(command.len())]);
         if keys.len() > 2 {
-            warn_ignored(&keys[1..], Behavior::of(mode));
+            warn_ignored(&keys[1..], behavior);
         }
         keys
     }
@@ -359,7 +360,7 @@ fn print(
                 why.under("watch failed").report(session.mode);
                 return Ok(());
             }
-            print_under("watch was canceled", &why, session.mode);
+            why.print_under("watch was canceled", session.mode);
             match error {
                 // For a rejected watch, clientv3 reports only that it was canceled.
                 WatchError::Canceled { reply, .. }
@@ -472,7 +473,7 @@ fn run_line(
         }
         Some(b"watch") => {
             let (args, (keys, command)) = typed(&words[1..], named).map_err(Error::usage)?;
-            match args.request(&args.keys(keys, &command, named, session.mode)) {
+            match args.request(&args.keys(keys, &command, named, session.behavior)) {
                 Ok(request) => watches.start(&session.client, request, None, command, &args),
                 Err(error) => write_stderr(&format!("Invalid command {shown} ({error})\n")),
             }

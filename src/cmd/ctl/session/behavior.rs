@@ -27,6 +27,10 @@ pub(crate) struct Behavior {
     pub(crate) checks_format_early: bool,
     /// `lock` and `elect` revoke their lease on exit. etcdctl lets it expire.
     pub(crate) revokes_leases: bool,
+    /// `watch` never takes an argument of its command for a key.
+    pub(crate) splits_watch_command: bool,
+    /// `--command-timeout` can also come from the environment or a context.
+    pub(crate) inherits_timeout: bool,
     /// Commands warn about likely mistakes that etcdctl accepts silently.
     pub(crate) warns: bool,
 }
@@ -46,6 +50,8 @@ impl Behavior {
             has_extra_formats: is_native,
             checks_format_early: is_native,
             revokes_leases: is_native,
+            splits_watch_command: is_native,
+            inherits_timeout: is_native,
             warns: is_native,
         }
     }

@@ -115,7 +115,7 @@ impl Context {
             Some(_) if setup.output.hex => {
                 return Err(Error::usage("--hex cannot be used with -w k8s-json or k8s-yaml"));
             }
-            Some(format) => Some(args.printer(format).map_err(|error| Error::usage(error.0))?),
+            Some(format) => Some(args.printer(format).map_err(Error::usage)?),
             None if args.is_set() => {
                 return Err(Error::usage(
                     "--encryption-config and --show-secrets require -w k8s-json or k8s-yaml",
@@ -156,7 +156,7 @@ impl Context {
         if globals.debug {
             write_stderr(&debug_lines(&inherited, known, self.behavior.uses_saved_settings));
         }
-        if self.behavior.uses_saved_settings {
+        if self.behavior.inherits_timeout {
             self.globals.command_timeout = globals.command_timeout;
         }
         let mut globals = globals;
@@ -169,8 +169,11 @@ impl Context {
             discover(&mut globals, &mut tls)?;
         }
         let identity = self.identity(&globals)?;
-        let named =
-            if self.behavior.has_extra_formats { Format::named_by_us } else { Format::named };
+        let named = if self.behavior.has_extra_formats {
+            Format::named_in_native_mode
+        } else {
+            Format::named
+        };
         let decodes =
             self.kubernetes_formats && KubernetesFormat::named(&globals.write_out).is_some();
         let format = named(if decodes { "simple" } else { &globals.write_out })

@@ -13,25 +13,31 @@ pub(in crate::cmd::utl) enum Command {
     ///
     /// The browser never writes. Press ? for its key bindings.
     #[command(
-        override_usage = "browse [options] [prefix] <file|data-dir>", arg = reader_timeout(), arg = formats::no_effect(),
+        override_usage = "browse [options] [prefix] <file|data-dir>",
         next_help_heading = cobra::NATIVE_ONLY,
-        after_long_help = "  ekutl browse backup.db\n  ekutl browse --namespace shop backup.db"
+        after_long_help = "  ekutl browse backup.db\n  ekutl browse --namespace shop backup.db",
+        arg = reader_timeout(),
+        arg = formats::no_effect()
     )]
     Browse(browse::BrowseArgs),
     /// Show keys as a directory tree
     #[command(
-        override_usage = "tree [options] [prefix] <file|data-dir>", arg = reader_timeout(), arg = formats::report(),
+        override_usage = "tree [options] [prefix] <file|data-dir>",
         next_help_heading = cobra::NATIVE_ONLY,
-        after_long_help = "  ekutl tree /registry/ --depth 2 --count backup.db"
+        after_long_help = "  ekutl tree /registry/ --depth 2 --count backup.db",
+        arg = reader_timeout(),
+        arg = formats::report()
     )]
     Tree(tree::TreeArgs),
     /// Search keys and decoded values
     #[command(
-        override_usage = "grep [options] <pattern> [prefix] <file|data-dir>", arg = reader_timeout(), arg = formats::report(),
+        override_usage = "grep [options] <pattern> [prefix] <file|data-dir>",
         next_help_heading = cobra::NATIVE_ONLY,
         after_help = GREP_HELP,
         after_long_help = "  ekutl grep -F db.internal backup.db\n  \
-                           ekutl grep 'image: nginx' --namespace shop backup.db"
+                           ekutl grep 'image: nginx' --namespace shop backup.db",
+        arg = reader_timeout(),
+        arg = formats::report()
     )]
     Grep(grep::GrepArgs),
     /// Show what fills a database, and what compaction and defragmentation would free
@@ -39,10 +45,12 @@ pub(in crate::cmd::utl) enum Command {
     /// Sizes are the lengths of keys and values. "Live" is the newest revision of each key that
     /// exists. "History" is every other revision, which compaction removes.
     #[command(
-        override_usage = "top [options] [prefix] <file|data-dir>", arg = reader_timeout(), arg = formats::report(),
+        override_usage = "top [options] [prefix] <file|data-dir>",
         next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl top backup.db\n  \
-                           ekutl top --by namespace --prefix /registry/secrets/ backup.db"
+                           ekutl top --by namespace --prefix /registry/secrets/ backup.db",
+        arg = reader_timeout(),
+        arg = formats::report()
     )]
     Top(top::TopArgs),
     /// Count the writes in a WAL by prefix and by key
@@ -50,9 +58,11 @@ pub(in crate::cmd::utl) enum Command {
     /// The WAL records requests, not their results. A transaction counts with its success branch,
     /// or with its failure branch if only that one writes. A range delete counts once.
     #[command(
-        override_usage = "churn [options] [prefix] <data-dir|wal-dir|segment>", arg = reader_timeout(), arg = formats::report(),
+        override_usage = "churn [options] [prefix] <data-dir|wal-dir|segment>",
         next_help_heading = cobra::NATIVE_ONLY,
-        after_long_help = "  ekutl churn --by resource /var/lib/etcd"
+        after_long_help = "  ekutl churn --by resource /var/lib/etcd",
+        arg = reader_timeout(),
+        arg = formats::report()
     )]
     Churn(churn::ChurnArgs),
     /// Show every stored revision of a key
@@ -60,9 +70,11 @@ pub(in crate::cmd::utl) enum Command {
     /// The default output decodes Kubernetes objects and masks Secrets. Use -w json for the stored
     /// bytes.
     #[command(
-        override_usage = "history [options] <key> <file|data-dir>", arg = reader_timeout(), arg = formats::of(&["json", "k8s-json", "k8s-yaml", "ndjson", "simple", "yaml"]),
+        override_usage = "history [options] <key> <file|data-dir>",
         next_help_heading = cobra::NATIVE_ONLY,
-        after_long_help = "  ekutl history --diff /registry/deployments/shop/web backup.db"
+        after_long_help = "  ekutl history --diff /registry/deployments/shop/web backup.db",
+        arg = reader_timeout(),
+        arg = formats::of(&["json", "k8s-json", "k8s-yaml", "ndjson", "simple", "yaml"])
     )]
     History(history::HistoryArgs),
     /// Compare two snapshots, members or revisions
@@ -73,21 +85,25 @@ pub(in crate::cmd::utl) enum Command {
     ///
     /// Exit codes: 0 if the keys are the same, 1 if they differ, 2 on an error.
     #[command(
-        override_usage = "diff [options] <a> [b]", arg = reader_timeout(), arg = formats::report(),
+        override_usage = "diff [options] <a> [b]",
         next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl diff monday.db tuesday.db\n  \
                            ekutl diff --strict --summary member1/ member2/\n  \
-                           ekutl diff --rev-a 1200 --values backup.db"
+                           ekutl diff --rev-a 1200 --values backup.db",
+        arg = reader_timeout(),
+        arg = formats::report()
     )]
     Diff(diff::DiffArgs),
     /// Write keys and their leases as NDJSON for `ekctl import`
     ///
     /// Values are exported as stored, including Secrets.
     #[command(
-        override_usage = "export [options] [prefix] <file|data-dir>", arg = reader_timeout(), arg = formats::report(),
+        override_usage = "export [options] [prefix] <file|data-dir>",
         next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl export --prefix /app/ --out app.ndjson backup.db\n  \
-                           ekutl export --deleted --exact-key /app/config backup.db | ekctl import"
+                           ekutl export --deleted --exact-key /app/config backup.db | ekctl import",
+        arg = reader_timeout(),
+        arg = formats::report()
     )]
     Export(export::ExportArgs),
     /// Write a self-contained HTML report about a database
@@ -95,9 +111,11 @@ pub(in crate::cmd::utl) enum Command {
     /// The report has the verify result, a treemap of space, the largest and most rewritten keys,
     /// members, leases and alarms. It contains key names but no values.
     #[command(
-        override_usage = "report [options] <file|data-dir>", arg = reader_timeout(), arg = formats::json_report(),
+        override_usage = "report [options] <file|data-dir>",
         next_help_heading = cobra::NATIVE_ONLY,
-        after_long_help = "  ekutl report backup.db --out report.html"
+        after_long_help = "  ekutl report backup.db --out report.html",
+        arg = reader_timeout(),
+        arg = formats::json_report()
     )]
     Report(report::ReportArgs),
     /// Recover, audit and decode Kubernetes objects

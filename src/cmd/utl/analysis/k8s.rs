@@ -18,9 +18,11 @@ pub(in crate::cmd::utl) struct K8sArgs {
 enum Command {
     /// Print objects as manifests for `kubectl apply`
     #[command(
-        override_usage = "manifests [options] [prefix] <file|data-dir>", arg = reader_timeout(), arg = formats::objects(),
+        override_usage = "manifests [options] [prefix] <file|data-dir>",
         after_help = ManifestFlags::HELP,
-        after_long_help = "  ekutl k8s manifests --namespace shop --show-secrets backup.db > shop.yaml"
+        after_long_help = "  ekutl k8s manifests --namespace shop --show-secrets backup.db > shop.yaml",
+        arg = reader_timeout(),
+        arg = formats::objects()
     )]
     Manifests {
         #[command(flatten)]
@@ -30,9 +32,11 @@ enum Command {
     },
     /// List undecodable objects and each Secret's encryption key
     #[command(
-        override_usage = "audit [options] [prefix] <file|data-dir>", arg = reader_timeout(), arg = formats::report(),
+        override_usage = "audit [options] [prefix] <file|data-dir>",
         after_help = AuditFlags::HELP,
-        after_long_help = "  ekutl k8s audit --encryption-config enc.yaml backup.db"
+        after_long_help = "  ekutl k8s audit --encryption-config enc.yaml backup.db",
+        arg = reader_timeout(),
+        arg = formats::report()
     )]
     Audit {
         #[command(flatten)]
@@ -42,9 +46,11 @@ enum Command {
     },
     /// Decode one stored value from stdin or a file
     #[command(
-        override_usage = "decode [options] [file]", arg = unused_timeout(), arg = formats::objects(),
+        override_usage = "decode [options] [file]",
         after_help = DecodeArgs::HELP,
-        after_long_help = "  ekutl k8s decode value.bin"
+        after_long_help = "  ekutl k8s decode value.bin",
+        arg = unused_timeout(),
+        arg = formats::objects()
     )]
     Decode(DecodeArgs),
 }

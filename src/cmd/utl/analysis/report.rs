@@ -40,7 +40,7 @@ pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Erro
     let input = one_input("report", &args.args)?;
     let path = context.reader.database(input)?;
     let file = (args.out != Path::new("-")).then(|| OutFile::create(&args.out, html::SIGNATURE));
-    let file = file.transpose().map_err(Error::new)?;
+    let file = file.transpose()?;
 
     let progress = Progress::start(context.mode, "verifying and scanning");
     let files =

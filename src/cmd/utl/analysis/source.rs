@@ -94,5 +94,7 @@ pub(in crate::cmd::utl) fn one_input<'a>(
 
 /// Returns the format that `--write-out` names, including those that etcdutl lacks.
 pub(super) fn native_output(context: &Context) -> Result<OutputOptions, Error> {
-    Format::named_by_us(&context.write_out).map(OutputOptions::of).ok_or_else(Error::unknown_format)
+    Format::named_in_native_mode(&context.write_out)
+        .map(OutputOptions::of)
+        .ok_or_else(Error::unknown_format)
 }

@@ -23,11 +23,13 @@ pub(in crate::cmd::utl) struct BackupArgs {
 enum Command {
     /// Show the revisions and times that can be restored
     #[command(
-        override_usage = "list [options] <location>", arg = unused_timeout(), arg = formats::json_report(),
+        override_usage = "list [options] <location>",
         next_help_heading = NATIVE_ONLY,
         after_help = "Exit codes: 0 if all files are present, 1 if not or if --max-age or --strict \
                       fails, 2 if the backup cannot be read.",
-        after_long_help = "  ekutl backup list s3://backups/etcd --max-age 1m"
+        after_long_help = "  ekutl backup list s3://backups/etcd --max-age 1m",
+        arg = unused_timeout(),
+        arg = formats::json_report()
     )]
     List(list::ListArgs),
     /// Write a snapshot of any recorded revision or time
@@ -35,18 +37,22 @@ enum Command {
     /// The default is the latest revision. Keys keep their revisions, versions and leases. Pass the
     /// result to `ekutl snapshot restore` or `etcdutl snapshot restore`.
     #[command(
-        override_usage = "restore [options] <location> --out <file>", arg = unused_timeout(), arg = formats::json_report(),
+        override_usage = "restore [options] <location> --out <file>",
         next_help_heading = NATIVE_ONLY,
         after_long_help = "  ekutl backup restore /var/backups/etcd --to-time '2m ago' --out before.db\n  \
-                           ekutl backup restore s3://backups/etcd --to-rev 4711 --out before.db"
+                           ekutl backup restore s3://backups/etcd --to-rev 4711 --out before.db",
+        arg = unused_timeout(),
+        arg = formats::json_report()
     )]
     Restore(restore::RestoreArgs),
     /// Replay the backup, and compare it with hashes from the server
     #[command(
-        override_usage = "verify [options] <location>", arg = unused_timeout(), arg = formats::json_report(),
+        override_usage = "verify [options] <location>",
         next_help_heading = NATIVE_ONLY,
         after_help = "Exit codes: 0 if the backup is sound, 1 if it is damaged, 2 if it cannot be read.",
-        after_long_help = "  ekutl backup verify /var/backups/etcd"
+        after_long_help = "  ekutl backup verify /var/backups/etcd",
+        arg = unused_timeout(),
+        arg = formats::json_report()
     )]
     Verify(VerifyArgs),
     /// Remove old snapshots and their changes
@@ -55,9 +61,11 @@ enum Command {
     /// needs it. The newest chain always stays. So does the last chain of an earlier history that
     /// reached a higher revision.
     #[command(
-        override_usage = "prune [options] <location>", arg = unused_timeout(), arg = formats::json_report(),
+        override_usage = "prune [options] <location>",
         next_help_heading = NATIVE_ONLY,
-        after_long_help = "  ekutl backup prune /var/backups/etcd --keep-for 7d --dry-run"
+        after_long_help = "  ekutl backup prune /var/backups/etcd --keep-for 7d --dry-run",
+        arg = unused_timeout(),
+        arg = formats::json_report()
     )]
     Prune(prune::PruneArgs),
 }

@@ -46,7 +46,7 @@ impl Printer {
         let format = match kubernetes {
             // The Kubernetes formats conflict with the same flags as ndjson.
             Some(_) => Format::Ndjson,
-            None => Format::named_by_us(name).ok_or_else(Error::unknown_format)?,
+            None => Format::named_in_native_mode(name).ok_or_else(Error::unknown_format)?,
         };
         let invalid = |text: &str| Err(Error::usage(text));
         if args.print_value_only && format != Format::Simple {
@@ -69,7 +69,7 @@ impl Printer {
             _ => return invalid(&format!("--hex cannot be used with -w {name}")),
         }
         let kubernetes = kubernetes.map(|format| args.kubernetes.printer(format)).transpose();
-        let kubernetes = kubernetes.map_err(|error| Error::usage(error.to_string()))?;
+        let kubernetes = kubernetes.map_err(Error::usage)?;
         let kubernetes = kubernetes.map(|printer| match &selector {
             Some(selector) => printer.under(selector.root()),
             None => printer,

@@ -32,11 +32,13 @@ enum Command {
     ///
     /// Includes changes that are only in the WAL. Never prints password hashes.
     #[command(
-        override_usage = "show [options] <data-dir|file>", arg = reader_timeout(), arg = formats::json_report(),
+        override_usage = "show [options] <data-dir|file>",
         next_help_heading = cobra::NATIVE_ONLY,
         after_help = "Exit codes: 0 on success, 1 if damage makes the list incomplete, 2 if the \
              input cannot be read.",
-        after_long_help = "  ekutl auth show backup.db"
+        after_long_help = "  ekutl auth show backup.db",
+        arg = reader_timeout(),
+        arg = formats::json_report()
     )]
     Show(SourceArgs),
     /// Write a snapshot in which root has a new password
@@ -44,10 +46,12 @@ enum Command {
     /// Asks for the password, or reads it from the first line of stdin. The input is not changed:
     /// the password takes effect when you restore the snapshot.
     #[command(
-        override_usage = "reset-root [options] <data-dir|file> --out <file>", arg = reader_timeout(), arg = formats::json_report(),
+        override_usage = "reset-root [options] <data-dir|file> --out <file>",
         next_help_heading = cobra::NATIVE_ONLY,
         after_help = "Exit codes: 0 if the snapshot was written, 2 if not.",
-        after_long_help = "  ekutl auth reset-root /var/lib/etcd --out unlocked.db"
+        after_long_help = "  ekutl auth reset-root /var/lib/etcd --out unlocked.db",
+        arg = reader_timeout(),
+        arg = formats::json_report()
     )]
     ResetRoot(ResetRootArgs),
 }

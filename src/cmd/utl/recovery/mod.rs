@@ -19,12 +19,14 @@ pub(super) enum Command {
     ///
     /// Given the data directories of several members, compares them and says which to keep.
     #[command(
-        override_usage = "doctor [options] <data-dir|file> [data-dir...]", arg = reader_timeout(), arg = formats::of(&["json", "ndjson", "simple", "table", "yaml"]),
+        override_usage = "doctor [options] <data-dir|file> [data-dir...]",
         next_help_heading = cobra::NATIVE_ONLY,
         after_help = "Exit codes: 0 if the data is undamaged and etcd would start, 1 if not, 2 if \
              that cannot be determined.",
         after_long_help = "  ekutl doctor /var/lib/etcd\n  ekutl doctor data --etcd-version 3.7\n  \
-                           ekutl doctor etcd-1.tar.gz etcd-2.tar.gz etcd-3.tar.gz"
+                           ekutl doctor etcd-1.tar.gz etcd-2.tar.gz etcd-3.tar.gz",
+        arg = reader_timeout(),
+        arg = formats::of(&["json", "ndjson", "simple", "table", "yaml"])
     )]
     Doctor(doctor::DoctorArgs),
     /// Recover the keys of a damaged directory or file into a new snapshot
@@ -33,13 +35,15 @@ pub(super) enum Command {
     /// may be wrong. Keeps leases, users and roles. Never changes the input or overwrites a file.
     /// Restore the result with "ekutl snapshot restore".
     #[command(
-        override_usage = "salvage [options] <data-dir|file> --out <file>", arg = reader_timeout(), arg = formats::json_report(),
+        override_usage = "salvage [options] <data-dir|file> --out <file>",
         next_help_heading = cobra::NATIVE_ONLY,
         after_help = "Exit codes: 0 if the result is complete, 1 if it is partial or unverified, \
              2 if nothing was recovered.",
         after_long_help = "  ekutl salvage /var/lib/etcd --out recovered.db\n  \
                            ekutl salvage /var/lib/etcd --base backup.db --out recovered.db\n  \
-                           ekutl salvage /var/lib/etcd --to-rev 4711 --out before-delete.db"
+                           ekutl salvage /var/lib/etcd --to-rev 4711 --out before-delete.db",
+        arg = reader_timeout(),
+        arg = formats::json_report()
     )]
     Salvage(salvage::SalvageArgs),
     /// List users and roles, or reset the root password, without a server

@@ -21,28 +21,29 @@ pub(super) fn advise(data_dir: &Path, bumped: bool, context: &Context) {
                 .note(format_args!("warning: cannot check the restored database: {error}"));
         }
     };
+    let warn = |text: &str, hint: &str| {
+        context.note(Diagnostic::new(format_args!("warning: {text}")).hint(hint))
+    };
     if alarms.contains(&AlarmType::Nospace) {
-        context.note(
-            Diagnostic::new(
-                "warning: the backup has an active NOSPACE alarm, so the new cluster rejects puts",
-            )
-            .hint(
-                "start it with a --quota-backend-bytes above the database size, then run \
+        warn(
+            "the backup has an active NOSPACE alarm, so the new cluster rejects puts",
+            "start it with a --quota-backend-bytes above the database size, then run \
              `ekctl alarm disarm`",
-            ),
         );
     }
     if alarms.contains(&AlarmType::Corrupt) {
-        context.note(
-            Diagnostic::new("warning: the backup has an active CORRUPT alarm, so the new cluster rejects writes").hint("make sure that the backup is from a healthy member, then start the cluster and \
-             run `ekctl alarm disarm`"),
+        warn(
+            "the backup has an active CORRUPT alarm, so the new cluster rejects writes",
+            "make sure that the backup is from a healthy member, then start the cluster and run \
+             `ekctl alarm disarm`",
         );
     }
     if needs_bump {
-        context.note(
-            Diagnostic::new("warning: this is Kubernetes data, and controllers keep stale caches if the revision \
-             moves backwards").hint("for an existing Kubernetes cluster, restore with --bump-revision 1000000000 \
-             --mark-compacted"),
+        warn(
+            "this is Kubernetes data, and controllers keep stale caches if the revision moves \
+             backwards",
+            "for an existing Kubernetes cluster, restore with --bump-revision 1000000000 \
+             --mark-compacted",
         );
     }
 }

@@ -49,8 +49,8 @@ struct Report {
 }
 
 pub(super) fn run(args: &DiskArgs, context: &mut Context) -> Result<(), Error> {
-    let format =
-        Format::named_by_us(&context.globals.write_out).ok_or_else(Error::unknown_format)?;
+    let format = Format::named_in_native_mode(&context.globals.write_out)
+        .ok_or_else(Error::unknown_format)?;
     let output = OutputOptions::of(format);
     output.allows::<Report>()?;
     if args.size == 0 || args.size > 64 << 20 || args.count == 0 {
