@@ -94,7 +94,7 @@ pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error
             }
             // Without a comma, YAML reads the next quoted name as part of an unquoted value.
             Event::Scalar(text, ScalarStyle::Plain, ..)
-                if is_flow_map && (text.contains("\":") || text.contains("':")) =>
+                if is_flow_map && has_quoted_name(&text) =>
             {
                 return Err(Error::new(line, "a comma is missing; otherwise quote the value"));
             }
@@ -290,4 +290,9 @@ impl Node {
         }
         Ok(fields)
     }
+}
+
+/// Returns whether a quote is followed by one colon. SQL's `'a'::text` has two.
+fn has_quoted_name(text: &str) -> bool {
+    text.split(['"', '\'']).skip(1).any(|rest| rest.starts_with(':') && !rest.starts_with("::"))
 }

@@ -226,10 +226,12 @@ fn manual_node_count_is_limited() {
 }
 
 #[test]
-fn seed_keeps_typographic_quotes() {
+fn seed_keeps_quotes_inside_an_unquoted_value() {
     let cluster = EmbeddedServer::with("");
     fs::write(cluster.path("file"), "{/a: “x”}").unwrap();
     assert_eq!(cluster.ok("ekd run --seed file -- ekctl get /a"), "/a\n“x”\n");
+    fs::write(cluster.path("file"), "{/a: select 'a'::text}").unwrap();
+    assert_eq!(cluster.ok("ekd run --seed file -- ekctl get /a"), "/a\nselect 'a'::text\n");
 }
 
 #[test]
