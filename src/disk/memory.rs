@@ -10,6 +10,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, RwLock};
 
 use super::{Error, Handle, Image, Lock, Name, Open, Storage, Window};
+use crate::disk::zeros;
 
 /// An in-memory filesystem. Clones share their contents.
 #[derive(Debug, Clone, Default)]
@@ -331,7 +332,7 @@ impl Handle for MemoryFile {
         let end = checked_len("write", &self.path, offset.saturating_add(bytes.len() as u64))?;
         let mut content = self.content();
         if content.len() < end {
-            content.resize(end, 0);
+            zeros::resize(&mut content, end);
         }
         content[end - bytes.len()..end].copy_from_slice(bytes);
         Ok(())
@@ -339,7 +340,7 @@ impl Handle for MemoryFile {
 
     fn set_length(&self, length: u64) -> Result<(), Error> {
         self.writable("truncate")?;
-        self.content().resize(checked_len("truncate", &self.path, length)?, 0);
+        zeros::resize(&mut self.content(), checked_len("truncate", &self.path, length)?);
         Ok(())
     }
 
@@ -348,7 +349,7 @@ impl Handle for MemoryFile {
         let length = checked_len("fallocate", &self.path, length)?;
         let mut content = self.content();
         if content.len() < length {
-            content.resize(length, 0);
+            zeros::resize(&mut content, length);
         }
         Ok(())
     }

@@ -25,6 +25,7 @@ pub mod simulator;
 mod sparse;
 mod storage;
 mod unsynced;
+mod zeros;
 
 pub(crate) use atomic_file::AtomicFile;
 pub use error::{Corrupt, Error};
@@ -45,6 +46,7 @@ pub use simulator::Simulator;
 pub use sparse::copy_sparse;
 pub use storage::{Handle, Lock, Name, Open, Storage, Window, clean, parent_of, with_suffix};
 pub use unsynced::Unsynced;
+pub(crate) use zeros::{first_not_zero, is_zero};
 
 // Aliases for names that earlier releases exported.
 #[doc(hidden)]

@@ -23,6 +23,7 @@ use crate::pb::wire::{Bad, What};
 
 use super::frame::{Frame, LENGTH_FIELD_BYTES, Record, RecordKind, decode_unframed, plausible};
 use super::segment::{Segment, Wal};
+use crate::disk::{first_not_zero, is_zero};
 
 /// A position in a log: an index into [`Wal::segments`], and a byte offset in that segment.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -539,19 +540,11 @@ fn empty_sector(mut body: &[u8], mut offset: u64) -> Option<u64> {
     while !body.is_empty() {
         let whole = usize::try_from(sector_end(offset) - offset).unwrap_or(usize::MAX);
         let (part, rest) = body.split_at(whole.min(body.len()));
-        if part.iter().all(|&byte| byte == 0) {
+        if is_zero(part) {
             return Some(offset);
         }
         body = rest;
         offset += part.len() as u64;
     }
     None
-}
-
-fn first_not_zero(bytes: &[u8]) -> Option<usize> {
-    let (blocks, rest) = bytes.as_chunks::<64>();
-    let block = blocks.iter().position(|block| *block != [0; 64]);
-    let from = block.unwrap_or(blocks.len()) * 64;
-    let tail = if block.is_some() { bytes.get(from..).unwrap_or_default() } else { rest };
-    tail.iter().position(|&byte| byte != 0).map(|index| from + index)
 }

@@ -244,7 +244,7 @@ fn read(wal: &Wal, start: Start) -> Result<Summary, OpenError> {
 fn is_zero(file: &dyn Handle, from: u64, to: u64) -> Result<bool, disk::Error> {
     let mut zero = true;
     for_each_chunk(file, from, to, |chunk, _| {
-        zero &= chunk.iter().all(|byte| *byte == 0);
+        zero &= disk::is_zero(chunk);
         Ok(())
     })?;
     Ok(zero)

@@ -28,7 +28,7 @@ pub(super) fn repair(
     let length = segment.length()?;
     for_each_chunk(&**segment, 0, length, |chunk, at| {
         // Skip chunks of zeros, so that the copy is sparse.
-        if chunk.iter().any(|byte| *byte != 0) { file.write_at(chunk, at) } else { Ok(()) }
+        if crate::disk::is_zero(chunk) { Ok(()) } else { file.write_at(chunk, at) }
     })?;
     file.set_length(length)?;
     file.sync_all()?;

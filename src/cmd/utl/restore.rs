@@ -200,7 +200,7 @@ fn restore_members(
     let mut options = RestoreOptions { image: None, adopt_directory: context.mode == Mode::Native };
     // Check every target before unpacking or creating anything.
     for plan in &plans {
-        options.check_target(&*storage, plan).map_err(|error| name_contents(error))?;
+        options.check_target(&*storage, plan).map_err(name_contents)?;
     }
     let source = Source::open(input, args.source_wal_dir.as_deref(), context)?;
     if let Some(replayed) = &source.replayed {

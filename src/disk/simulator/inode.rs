@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use super::Random;
 use crate::disk::memory::Locks;
+use crate::disk::zeros;
 
 pub(super) const SECTOR: usize = 512;
 /// The number of versions kept for one unsynced sector. Older versions are dropped.
@@ -45,7 +46,7 @@ pub(super) fn sector_of(content: &[u8], sector: usize) -> &[u8] {
 pub(super) fn put_sector(content: &mut Vec<u8>, sector: usize, bytes: &[u8]) {
     let start = sector * SECTOR;
     if content.len() < start + bytes.len() {
-        content.resize(start + bytes.len(), 0);
+        zeros::resize(content, start + bytes.len());
     }
     content[start..start + bytes.len()].copy_from_slice(bytes);
     // A sector is written as a whole, so zero the rest of it.
@@ -69,7 +70,7 @@ impl Inode {
     pub(super) fn write(&mut self, operation: u64, bytes: &[u8], start: usize) {
         let end = start + bytes.len();
         if self.visible.len() < end {
-            self.visible.resize(end, 0);
+            zeros::resize(&mut self.visible, end);
             self.lengths.push((operation, end));
         }
         self.visible[start..end].copy_from_slice(bytes);
@@ -78,7 +79,7 @@ impl Inode {
 
     pub(super) fn set_length(&mut self, operation: u64, length: usize) {
         let before = self.visible.len();
-        self.visible.resize(length, 0);
+        zeros::resize(&mut self.visible, length);
         self.lengths.push((operation, length));
         if length < before {
             // If the file grows again, the truncated range must read as zeros.
@@ -107,7 +108,7 @@ impl Inode {
             return;
         }
         if !self.lengths.is_empty() {
-            self.durable.resize(self.visible.len(), 0);
+            zeros::resize(&mut self.durable, self.visible.len());
         }
         self.lengths.clear();
     }
@@ -140,6 +141,6 @@ impl Inode {
             }
         }
         self.lengths.clear();
-        self.durable.resize(length, 0);
+        zeros::resize(&mut self.durable, length);
     }
 }
