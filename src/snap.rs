@@ -45,20 +45,20 @@ pub use self::{has_envelope as begins, update_membership as carry};
 /// The reason that a `.snap` file cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("{}: the file is empty", file.display())]
+    #[error("{}: {}", file.display(), self.reason())]
     Empty { file: PathBuf },
     /// The file has no data, or a checksum of 0. etcd treats both as an empty snapshot.
-    #[error("{}: the snapshot is empty: {length} bytes of data, checksum {crc:08x}", file.display())]
+    #[error("{}: {}", file.display(), self.reason())]
     NoData { file: PathBuf, length: usize, crc: u32 },
-    #[error("{}: crc mismatch: expected {stored:08x} as stored, found {computed:08x} over {length} bytes", file.display())]
+    #[error("{}: {}", file.display(), self.reason())]
     Crc { file: PathBuf, stored: u32, computed: u32, length: usize },
-    #[error("{}: expected a snapshot of at most {MAX_FILE_BYTES} bytes, found a file of {length}", file.display())]
+    #[error("{}: {}", file.display(), self.reason())]
     Long { file: PathBuf, length: u64 },
-    #[error("{}: {length} bytes, most of which are a hole in the file", file.display())]
+    #[error("{}: {}", file.display(), self.reason())]
     Hollow { file: PathBuf, length: u64 },
-    #[error("{}: expected a snapshot envelope, found {bad}", file.display())]
+    #[error("{}: {}", file.display(), self.reason())]
     Envelope { file: PathBuf, bad: Bad },
-    #[error("{}: expected a raft snapshot in the envelope, found {bad}", file.display())]
+    #[error("{}: {}", file.display(), self.reason())]
     Raft { file: PathBuf, bad: Bad },
     #[error(transparent)]
     Corrupt(#[from] disk::Corrupt),
@@ -73,6 +73,33 @@ impl Error {
             Self::Corrupt(corrupt) => Some(corrupt.offset),
             Self::Envelope { bad, .. } => Some(bad.at as u64),
             _ => None,
+        }
+    }
+
+    /// Returns the message without the path and the offset.
+    pub(crate) fn reason(&self) -> String {
+        match self {
+            Self::Empty { .. } => "the file is empty".to_owned(),
+            Self::NoData { length, crc, .. } => {
+                format!("the snapshot is empty: {length} bytes of data, checksum {crc:08x}")
+            }
+            Self::Crc { stored, computed, length, .. } => format!(
+                "crc mismatch: expected {stored:08x} as stored, found {computed:08x} over {length} bytes"
+            ),
+            Self::Long { length, .. } => format!(
+                "expected a snapshot of at most {MAX_FILE_BYTES} bytes, found a file of {length}"
+            ),
+            Self::Hollow { length, .. } => {
+                format!("{length} bytes, most of which are a hole in the file")
+            }
+            Self::Envelope { bad, .. } => format!("expected a snapshot envelope, found {bad}"),
+            Self::Raft { bad, .. } => {
+                format!("expected a raft snapshot in the envelope, found {bad}")
+            }
+            Self::Corrupt(disk::Corrupt { expected, found, .. }) => {
+                format!("expected {expected}, found {found}")
+            }
+            Self::Disk(error) => error.reason(),
         }
     }
 }

@@ -16,22 +16,47 @@ pub struct Corrupt {
 
 /// A file operation failed.
 #[derive(Debug, thiserror::Error)]
+#[error("{}: {}", self.file().display(), self.reason())]
 pub enum Error {
-    #[error("{}: {source}", file.display())]
-    Io { file: PathBuf, source: io::Error },
+    Io {
+        file: PathBuf,
+        source: io::Error,
+    },
     /// A writer's operation failed.
-    #[error("{}: {operation}: {source}", file.display())]
-    Failed { operation: &'static str, file: PathBuf, source: io::Error },
+    Failed {
+        operation: &'static str,
+        file: PathBuf,
+        source: io::Error,
+    },
     /// The requested range extends past the end of the file.
-    #[error("{}: the file ends at byte {length}, {wanted} bytes at byte {offset} are missing", file.display())]
-    PastEnd { file: PathBuf, length: u64, offset: u64, wanted: u64 },
-    #[error("{}: is a directory, not a file", file.display())]
-    Directory { file: PathBuf },
-    #[error("{}: locked by another process", file.display())]
-    Locked { file: PathBuf },
+    PastEnd {
+        file: PathBuf,
+        length: u64,
+        offset: u64,
+        wanted: u64,
+    },
+    Directory {
+        file: PathBuf,
+    },
+    Locked {
+        file: PathBuf,
+    },
 }
 
 impl Error {
+    /// Returns the message without the path.
+    pub(crate) fn reason(&self) -> String {
+        match self {
+            Self::Io { source, .. } => source.to_string(),
+            Self::Failed { operation, source, .. } => format!("{operation}: {source}"),
+            Self::PastEnd { length, offset, wanted, .. } => format!(
+                "the file ends at byte {length}, {wanted} bytes at byte {offset} are missing"
+            ),
+            Self::Directory { .. } => "is a directory, not a file".to_owned(),
+            Self::Locked { .. } => "locked by another process".to_owned(),
+        }
+    }
+
     /// Returns the path that the error refers to.
     pub fn file(&self) -> &Path {
         match self {

@@ -277,13 +277,7 @@ impl<'a> Walk<'a> {
             BreakKind::Hollow { .. } => {
                 (Severity::Damaged, Fault::Hollow { sentence: describe(&stop.kind) })
             }
-            BreakKind::Disk(error) => {
-                // Remove the file name from the message, because the finding includes it.
-                let (text, file) = (error.to_string(), self.wal.path(stop.at.segment));
-                let named = format!("{}: ", file.display());
-                let text = text.strip_prefix(&named).unwrap_or(&text);
-                (Severity::Damaged, Fault::Disk { sentence: text.to_owned() })
-            }
+            BreakKind::Disk(error) => (Severity::Damaged, Fault::Disk { sentence: error.reason() }),
         };
         self.lost |= !matches!(stop.kind, BreakKind::Crc { .. } | BreakKind::Chain { .. });
         self.ended |= stop.ends_reading();

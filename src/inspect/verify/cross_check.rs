@@ -172,7 +172,7 @@ impl DirectoryCheck<'_> {
                 return found;
             }
             Err(error) => {
-                self.findings.unread(folder, &error);
+                self.findings.unread(folder, error.to_string());
                 found.unread = true;
                 return found;
             }
@@ -197,7 +197,7 @@ impl DirectoryCheck<'_> {
                         Ok(None) => {}
                         Err(_) if is_gone(&file, live) => {}
                         Err(error) => {
-                            self.findings.unread(&file, &error);
+                            self.findings.unread(&file, error.reason());
                             found.unread = true;
                         }
                     }
@@ -235,7 +235,7 @@ impl DirectoryCheck<'_> {
                 // A running server has renamed the file to `db` since the listing.
                 Err(_) if is_gone(file, live) => continue,
                 Err(error) => {
-                    self.findings.unread(file, &error);
+                    self.findings.unread(file, error.reason());
                     continue;
                 }
             };
@@ -269,7 +269,7 @@ impl DirectoryCheck<'_> {
             Err(wal::Error::Folder { folder, source })
                 if source.kind() != std::io::ErrorKind::NotFound =>
             {
-                self.findings.unread(&folder, &source);
+                self.findings.unread(&folder, source.to_string());
                 return None;
             }
             Ok(_) | Err(wal::Error::Folder { .. }) => {
@@ -289,7 +289,7 @@ impl DirectoryCheck<'_> {
         match Wal::open(&listing, 0..listing.segments.len(), Access::Positioned) {
             Ok(wal) => Some(wal),
             Err(wal::Error::Disk(error)) => {
-                self.findings.unread(error.file(), &error);
+                self.findings.unread(error.file(), error.reason());
                 None
             }
             Err(error) => {

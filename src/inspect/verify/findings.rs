@@ -115,13 +115,7 @@ impl Findings {
     }
 
     /// Adds a finding for a file that could not be read.
-    pub(super) fn unread(&mut self, file: &Path, error: &dyn std::fmt::Display) {
-        self.add(Severity::Unread, Cause::Other, file, None, without_path(file, error));
+    pub(super) fn unread(&mut self, file: &Path, reason: String) {
+        self.add(Severity::Unread, Cause::Other, file, None, reason);
     }
-}
-
-/// Returns an error's message without the leading path, because a finding already prints the path.
-pub(super) fn without_path(file: &Path, error: &dyn std::fmt::Display) -> String {
-    let text = error.to_string();
-    text.strip_prefix(&format!("{}: ", file.display())).unwrap_or(&text).to_owned()
 }

@@ -30,13 +30,13 @@ pub enum VerifyError {
 }
 
 impl VerifyError {
-    /// Returns whether this is an I/O error, as opposed to contention with a writer.
-    fn is_io(&self) -> bool {
+    /// Returns the I/O error, if this is one. Contention with a writer is not.
+    fn io_error(&self) -> Option<&crate::disk::Error> {
         use crate::inspect::{BoltError, DiskError};
         match self {
             Self::Open(OpenError::Disk(error) | OpenError::Bolt(BoltError::Disk(error)))
-            | Self::Disk(error) => !matches!(error, DiskError::Locked { .. }),
-            _ => false,
+            | Self::Disk(error) => (!matches!(error, DiskError::Locked { .. })).then_some(error),
+            _ => None,
         }
     }
 }
@@ -201,10 +201,10 @@ fn read_directory(
             witness.database(image, &facts);
             Ok::<_, VerifyError>(facts)
         });
-        match checked {
+        match checked.as_ref().err().and_then(VerifyError::io_error) {
             // Record an I/O error as a finding, so that the other files are still checked.
-            Err(error) if error.is_io() => findings.unread(&file, &error),
-            other => report.database = Some(other?),
+            Some(error) => findings.unread(&file, error.reason()),
+            None => report.database = Some(checked?),
         }
     }
     let (files, mut found) = raft.unwrap_or_else(|| read_raft(report.live, witness));

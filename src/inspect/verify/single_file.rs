@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::cross_check::{drop_after_io_error, is_io_error};
-use super::findings::{Cause, Findings, without_path};
+use super::findings::{Cause, Findings};
 use super::{LogFacts, Severity, VerifyError};
 use crate::disk;
 use crate::snap::{self, Snap, SnapName};
@@ -90,12 +90,6 @@ pub(super) fn read_snap(
         Err(snap::Error::Disk(error)) => return Err(error),
         Err(error) => (Cause::SnapFile, error),
     };
-    let (byte, what) = match error {
-        snap::Error::Corrupt(disk::Corrupt { offset, expected, found, .. }) => {
-            (Some(offset), format!("expected {expected}, found {found}"))
-        }
-        other => (other.byte(), without_path(file, &other)),
-    };
-    findings.add(Severity::Damaged, cause, file, byte, what);
+    findings.add(Severity::Damaged, cause, file, error.byte(), error.reason());
     Ok(None)
 }
