@@ -11,7 +11,7 @@ use super::{Mode, Progress};
 use crate::backup::{self, Environment};
 use crate::cmd::output::stderr;
 use crate::input::{self, Input, Options};
-use crate::inspect::{self};
+use crate::inspect;
 use crate::shell::quote_path;
 use crate::signals::TerminationHook;
 

@@ -9,12 +9,13 @@
 
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, HashMap};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use tokio::sync::oneshot;
 
 use crate::pb::etcdserverpb::LeaseCheckpoint;
+use crate::server::sync::lock;
 use crate::server::write::batch::LeaseChange;
 
 /// The interval between scans for expired leases. This value and the limits below are etcd's.
@@ -106,7 +107,7 @@ impl Lessor {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.state)
     }
 
     /// Records the lease changes of an applied batch.

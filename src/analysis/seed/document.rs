@@ -62,7 +62,8 @@ pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error
         }
         Err(_) => text.lines().collect(),
     };
-    // A seed that an earlier release loaded must still load.
+    // Seeds are a released format, so the node limit and the check for typographic quotes do not
+    // apply to them. The alias limit does, because a small file could otherwise fill the disk.
     let is_strict = invalid_json == InvalidJson::Reject;
     let mut alias_bytes = 0;
     let mut node_count = 0;

@@ -66,6 +66,7 @@ fn warning(app: &App) -> Option<String> {
     }
     app.notice.clone().or_else(|| match app.results.as_ref()?.outcome.as_ref()? {
         Ok(summary) => (!summary.gaps.is_empty()).then(|| summary.gaps.join(". ")),
+        // The regex crate draws the pattern above the reason, and the bar has only one line.
         Err(error) => error.lines().last().map(str::to_owned),
     })
 }

@@ -12,7 +12,7 @@ use super::commands::{
 };
 use super::session::Context;
 use super::{complete, log};
-use crate::cmd::compat::cobra::{self};
+use crate::cmd::compat::cobra;
 use crate::cmd::exit::print_message;
 use crate::cmd::output::write_stderr;
 use crate::cmd::{Error, ErrorKind, Exit, Mode, completion};

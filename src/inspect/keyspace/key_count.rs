@@ -9,7 +9,8 @@ use crate::bolt::{Page, Tx};
 use crate::mvcc::Checksum;
 use crate::parallel;
 
-/// Each part of the count passes over all rows, so more parts gain little.
+/// The most threads that count keys. Each thread handles a share of the keys but reads every row,
+/// so more threads gain little.
 const MAX_PARTS: usize = 4;
 
 /// What `snapshot status` reports about the `key` bucket.

@@ -13,13 +13,13 @@ use std::time::Instant;
 
 use crate::disk::Storage;
 use crate::pb::write::Release;
-use crate::snap::{self};
+use crate::snap;
 use crate::store::Committer;
 
 use super::create::{self, DIR_MODE};
 use super::directory::OpenedDir;
 use super::error::Error;
-use super::recover::{self};
+use super::recover;
 use crate::server::auth::{Auth, AuthOptions};
 use crate::server::cluster::version::version_of;
 use crate::server::maintenance::snapshot::Snapshots;

@@ -1,13 +1,14 @@
 //! The counters and histograms that all threads of a server share.
 
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use super::{Applies, Calls};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest, RequestOp, TxnRequest, TxnResponse};
+use crate::server::sync::lock;
 use crate::server::write::propose::WriteRequest;
 use crate::store::{Applied, Durations};
 
@@ -91,7 +92,7 @@ impl Counters {
     }
 
     pub(super) fn lock(&self) -> std::sync::MutexGuard<'_, Vec<Arc<Calls>>> {
-        self.runtimes.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.runtimes)
     }
 }
 

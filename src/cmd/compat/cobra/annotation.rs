@@ -39,6 +39,8 @@ pub(super) struct Annotation {
 
 impl Annotation {
     /// Finds the innermost annotation of `flag` along `path`. `name` is the command's full name.
+    ///
+    /// Without one, it uses [`Style::here`], which is a released way to give the same information.
     pub(super) fn find(path: &[&Command], name: &str, flag: &str, style: &Style) -> Option<Self> {
         let mut args = path.iter().rev().flat_map(|command| command.get_arguments());
         let own = args.find(|arg| target(arg) == Some(flag)).map(|arg| Self {

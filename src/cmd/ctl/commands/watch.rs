@@ -194,7 +194,7 @@ impl WatchArgs {
         named: &Named,
         behavior: Behavior,
     ) -> Vec<OsString> {
-        if !behavior.splits_watch_command {
+        if !behavior.excludes_command_from_watch_keys {
             return compatible;
         }
         let keys = named.before(&self.args[..self.args.len().saturating_sub(command.len())]);

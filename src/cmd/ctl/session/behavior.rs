@@ -27,8 +27,8 @@ pub(crate) struct Behavior {
     pub(crate) checks_format_early: bool,
     /// `lock` and `elect` revoke their lease on exit. etcdctl lets it expire.
     pub(crate) revokes_leases: bool,
-    /// `watch` never takes an argument of its command for a key.
-    pub(crate) splits_watch_command: bool,
+    /// `watch KEY -- COMMAND` never reads an argument of the command as a key.
+    pub(crate) excludes_command_from_watch_keys: bool,
     /// `--command-timeout` can also come from the environment or a context.
     pub(crate) inherits_timeout: bool,
     /// Commands warn about likely mistakes that etcdctl accepts silently.
@@ -50,7 +50,7 @@ impl Behavior {
             has_extra_formats: is_native,
             checks_format_early: is_native,
             revokes_leases: is_native,
-            splits_watch_command: is_native,
+            excludes_command_from_watch_keys: is_native,
             inherits_timeout: is_native,
             warns: is_native,
         }
