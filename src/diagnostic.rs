@@ -31,6 +31,27 @@ impl Diagnostic {
         self
     }
 
+    /// Appends the text of `other` on a new line, and adds its hints and notes.
+    pub(crate) fn join(mut self, other: Self) -> Self {
+        self.text = format!("{}\n{}", self.text, other.text);
+        self.notes.extend(other.notes);
+        self.hints(other.hints)
+    }
+
+    /// Returns the hints and notes as one line, for a log field or a table cell.
+    pub(crate) fn advice(&self) -> Option<String> {
+        let lines = [&self.hints[..], &self.notes[..]].concat();
+        (!lines.is_empty()).then(|| lines.join("; "))
+    }
+
+    /// Returns the text, followed by the advice in parentheses.
+    pub(crate) fn to_line(&self) -> String {
+        match self.advice() {
+            Some(advice) => format!("{} ({advice})", self.text),
+            None => self.text.clone(),
+        }
+    }
+
     /// Rewrites the text, and keeps the hints.
     pub(crate) fn map_text(self, map: impl FnOnce(&str) -> String) -> Self {
         Self { text: map(&self.text), ..self }
@@ -70,5 +91,23 @@ impl From<&str> for Diagnostic {
 impl From<Cow<'_, str>> for Diagnostic {
     fn from(text: Cow<'_, str>) -> Self {
         text.into_owned().into()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn joined_messages_keep_all_hints_after_the_text() {
+        let first = Diagnostic::new("a").hint("one").note("background");
+        let joined = first.join(Diagnostic::new("b").hint("two"));
+        assert_eq!(joined.to_string(), "a\nb\nhint: one\nhint: two\nnote: background");
+    }
+
+    #[test]
+    fn one_line_form_keeps_the_advice() {
+        assert_eq!(Diagnostic::new("a").to_line(), "a");
+        assert_eq!(Diagnostic::new("a").hint("one").note("two").to_line(), "a (one; two)");
     }
 }

@@ -36,7 +36,7 @@ pub(super) fn read_pruned_before(store: &dyn Store, newest: u64) -> Result<u64, 
         // The file can be as old as a chain, so its KMS key can be disabled too.
         Err(error) if error.is_permanent() => {
             store.list("")?;
-            return Err(Error::damaged(error.to_string().replace('\n', "; ")));
+            return Err(Error::damaged(error.diagnostic().to_line()));
         }
         content => content?,
     };

@@ -124,7 +124,7 @@ impl Chain {
         }
         match self.store.list("") {
             Ok(_) => {
-                let cause = error.to_string().replace('\n', "; ");
+                let cause = error.diagnostic().to_line();
                 Error::damaged(format!("{} cannot be read: {cause}", self.name))
             }
             Err(error) => error,

@@ -70,6 +70,20 @@ impl Error {
         }
     }
 
+    /// Returns the message, with its hints apart from the text.
+    pub(crate) fn diagnostic(&self) -> Diagnostic {
+        match self {
+            Self::Invalid(diagnostic) | Self::Ambiguous(diagnostic) | Self::Damaged(diagnostic) => {
+                diagnostic.clone()
+            }
+            #[cfg(feature = "s3")]
+            Self::Io { name, source } => super::storage::diagnostic_of(source)
+                .unwrap_or_else(|| Diagnostic::new(source))
+                .map_text(|text| format!("{name}: {text}")),
+            other => Diagnostic::new(other),
+        }
+    }
+
     /// Returns the kind of an I/O error.
     pub(super) fn io_kind(&self) -> Option<ErrorKind> {
         match self {

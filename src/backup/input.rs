@@ -49,7 +49,7 @@ pub(crate) fn open_input(
         Ok((file, restored.warnings))
     };
     let input = input::open_fetched(path, options, &unpacking, &mut |directory| {
-        fetch(directory).map_err(|error: Error| error.to_string())
+        fetch(directory).map_err(|error: Error| error.diagnostic())
     })?;
     Ok((input, choice))
 }

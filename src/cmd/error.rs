@@ -40,6 +40,8 @@ pub(crate) enum ErrorKind {
     NoInput,
     /// The input is damaged.
     Damage,
+    /// The condition of a conditional write did not hold, so nothing changed.
+    ConditionFailed,
     /// Servers rejected the request with these messages.
     Rejected(Vec<String>),
 }

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::{fmt, io};
 
 use super::format::Foreign;
+use crate::diagnostic::Diagnostic;
 
 /// The most candidates that an error lists.
 const MAX_LISTED: usize = 50;
@@ -19,7 +20,7 @@ impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.kind {
             // The name is omitted, because a rejected URL may contain a secret.
-            ErrorKind::Fetch(message) => f.write_str(message),
+            ErrorKind::Fetch(diagnostic) => f.write_str(&diagnostic.text),
             kind => write!(f, "{} {kind}", self.name),
         }
     }
@@ -64,19 +65,21 @@ pub(super) enum ErrorKind {
     SeveralSnapshots(Vec<PathBuf>),
     #[error("was not unpacked because the operation was cancelled")]
     Cancelled,
-    /// A complete message, with any hint.
+    /// A complete message, which does not follow the name.
     #[error("{0}")]
-    Fetch(String),
+    Fetch(Diagnostic),
 }
 
 impl Error {
-    /// Returns what the user can do next.
-    pub(crate) fn hint(&self) -> Option<String> {
-        self.next_step().map(str::to_owned)
+    /// Returns the message, with what the user can do next.
+    pub(crate) fn diagnostic(&self) -> Diagnostic {
+        match &self.kind {
+            ErrorKind::Fetch(diagnostic) => diagnostic.clone(),
+            _ => Diagnostic::new(self).hints(self.hint()),
+        }
     }
 
-    /// Like [`Error::hint`], without allocating.
-    pub(crate) fn next_step(&self) -> Option<&'static str> {
+    fn hint(&self) -> Option<&'static str> {
         let hint = match &self.kind {
             ErrorKind::Foreign(foreign) => foreign.hint,
             ErrorKind::Empty => "check the command that produced it",

@@ -14,6 +14,7 @@ use super::format::{Format, peek};
 use super::scratch::Scratch;
 use super::select::{choose, siblings, snapshot_in};
 use super::{decompress, gardener};
+use crate::diagnostic::Diagnostic;
 
 /// The most layers of packaging. A compressed tar archive counts as one.
 const MAX_DEPTH: usize = 4;
@@ -125,8 +126,8 @@ pub(crate) fn open(
     }
 }
 
-/// Creates a file in the given directory. Returns its path and any warnings, or an error message.
-type Fetch<'a> = &'a mut dyn FnMut(&Path) -> Result<(PathBuf, Vec<String>), String>;
+/// Creates a file in the given directory. Returns its path and any warnings.
+type Fetch<'a> = &'a mut dyn FnMut(&Path) -> Result<(PathBuf, Vec<String>), Diagnostic>;
 
 /// Like [`open`], for an input that `fetch` has to download or build first.
 pub(crate) fn open_fetched(

@@ -8,6 +8,8 @@ mod store;
 
 pub(super) use location::open;
 pub(crate) use location::{Environment, RemoteFile, is_url};
+#[cfg(feature = "s3")]
+pub(super) use s3::diagnostic_of;
 #[cfg(test)]
 pub(super) use store::Download;
 pub(super) use store::Store;

@@ -5,7 +5,7 @@ use bytes::Bytes;
 use super::session::Session;
 use crate::client::Client;
 use crate::cmd::compat::go_flags::quoted;
-use crate::cmd::{Error, Exit};
+use crate::cmd::{Error, ErrorKind, Exit};
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
@@ -87,7 +87,8 @@ pub(super) async fn apply(
     if reply.succeeded {
         return Ok((answer, reply.header));
     }
-    Err(Error::with(Exit::Conflict, conflict(key, condition, &reply)))
+    Err(Error::with(Exit::Conflict, conflict(key, condition, &reply))
+        .with_kind(ErrorKind::ConditionFailed))
 }
 
 fn conflict(key: &[u8], condition: &Condition, reply: &TxnResponse) -> String {

@@ -1,6 +1,6 @@
 //! The errors of `ek-dump-db`, formatted for each name that it runs under.
 
-use std::io::{self};
+use std::io;
 use std::time::SystemTime;
 
 use super::Name;
@@ -56,6 +56,9 @@ pub(super) fn report(
         matches!(fail, DumpError::Message(_)) && arity.check(command.args().len()).is_err();
     let error = match fail {
         DumpError::Write(error) => Error::from(error),
+        DumpError::Input(ref error) => {
+            Error::from(error.diagnostic()).with_compat_text(upstream_message(command, &fail))
+        }
         DumpError::Open(ref error) if error.is_timeout() => {
             Error::new(format_args!("{fail} after {}", timeout.unwrap_or_default()))
                 .hint("omit --timeout to read the database while the server runs")
@@ -83,7 +86,6 @@ pub(super) fn report(
 /// Returns the next step to suggest in native mode.
 fn hint(command: &Command, fail: &DumpError, input: Option<&Input>) -> Option<String> {
     match fail {
-        DumpError::Input(error) => error.hint(),
         DumpError::Open(OpenError::Bolt(_)) => input.map(damage_hint),
         // A wrong page ID from the user is not damage.
         _ if matches!(command, Command::Dump(_) | Command::Page(_) | Command::PageItem(_)) => None,

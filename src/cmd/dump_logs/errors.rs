@@ -7,6 +7,7 @@ use std::time::SystemTime;
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::compat::{go_error, go_flags};
 use crate::cmd::{Error, Exit};
+use crate::diagnostic::Diagnostic;
 use crate::inspect::DataDirError;
 use crate::inspect::logs::{
     Break, BreakKind, DiskError, OpenError, Position, ReadAllError, RecordKind, SnapError, describe,
@@ -79,10 +80,9 @@ impl From<DumpError> for Error {
             _ => Exit::Error,
         };
         let compat_text = error.compat();
-        let (text, hint) = error.native();
         match error {
             DumpError::Output(error) => Self::from(error),
-            _ => Self::with(exit, text).hints(hint),
+            _ => Self::with(exit, error.diagnostic()),
         }
         .with_compat_text(compat_text)
     }
@@ -93,7 +93,7 @@ impl DumpError {
     fn compat(&self) -> String {
         match self {
             Self::Output(error) => fatal(&error.to_string()),
-            Self::Input(_) | Self::NoRecord(_) => fatal(&self.native().0),
+            Self::Input(_) | Self::NoRecord(_) => fatal(&self.diagnostic().text),
             Self::What(error) => fatal(&error.to_string()),
             Self::SnapFolder { folder, source } => {
                 fatal(&format!("Failed loading snapshot: {}", go_directory_error(folder, source)))
@@ -127,11 +127,11 @@ impl DumpError {
     }
 
     /// Returns the message and the hint for native mode.
-    pub(super) fn native(&self) -> (String, Option<&'static str>) {
+    pub(super) fn diagnostic(&self) -> Diagnostic {
         const DOCTOR: Option<&str> = Some("run `ekutl doctor` on the data directory");
         const AROUND: Option<&str> =
             Some("--all lists every record that can be read around the damage");
-        match self {
+        let (text, hint) = match self {
             Self::Output(error) => (format!("writing to stdout: {error}"), None),
             Self::What(error @ DataDirError::NoDataDir { .. }) => {
                 (error.to_string(), Some("to read a directory of .wal files, use --wal-dir"))
@@ -139,7 +139,7 @@ impl DumpError {
             Self::NoRecord(file) => {
                 (format!("{}: the file does not start with a WAL record", file.display()), AROUND)
             }
-            Self::Input(error) => (error.to_string(), error.next_step()),
+            Self::Input(error) => return error.diagnostic(),
             Self::What(error) => (error.to_string(), None),
             Self::SnapFolder { folder, source } => (
                 format!("{}: {source}", folder.display()),
@@ -181,7 +181,8 @@ impl DumpError {
             Self::Damaged { findings } => {
                 (format!("the log is damaged in {findings} places"), DOCTOR)
             }
-        }
+        };
+        Diagnostic::from(text).hints(hint)
     }
 }
 

@@ -245,7 +245,7 @@ fn open_from_first_segment(
         Ok(opened) => opened,
         Err(failure) if paths.snap.is_none() => return Err(failure),
         Err(failure) => {
-            let (what, _) = failure.native();
+            let what = failure.diagnostic().text;
             notes.note(format_args!("entries before the newest snapshot were skipped: {what}"))?;
             return Ok(None);
         }

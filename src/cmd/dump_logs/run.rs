@@ -12,7 +12,6 @@ use super::{Paths, all, json, normal, raw};
 use crate::cmd::output::Escaping;
 use crate::cmd::output::{self, OutputOptions, Show};
 use crate::cmd::{Error, Exit, Mode, Output, Progress, completion, input};
-use crate::diagnostic::Diagnostic;
 use crate::inspect::logs::Log;
 use crate::inspect::snap::SnapReport;
 use crate::inspect::{PathKind, expect_data_dir};
@@ -77,12 +76,7 @@ fn report_failure(
     let message = match mode {
         _ if error.is_silent() => String::new(),
         Mode::Compat => error.render(mode),
-        Mode::Native => {
-            let Diagnostic { text, hints, .. } = error.diagnostic();
-            hints.iter().fold(format!("ek-dump-logs: {text}\n"), |text, hint| {
-                text + "  hint: " + hint + "\n"
-            })
-        }
+        Mode::Native => format!("ek-dump-logs: {}\n", error.render(mode)),
     };
     let message = paths.map(|paths| paths.display(&message)).unwrap_or(message);
     drop(errors.write_all(message.as_bytes()));

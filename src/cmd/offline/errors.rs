@@ -8,7 +8,6 @@ use crate::cmd::compat::go_error;
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::output::escape_controls;
 use crate::cmd::{Error, ErrorKind, Exit};
-use crate::diagnostic::Diagnostic;
 use crate::inspect::verify::VerifyError;
 use crate::inspect::{
     DataDirError, DiskError, HistoryError, OpenError, OutOfRange, RowFault, StatusError,
@@ -34,7 +33,7 @@ fn damage_if(is_damage: bool) -> ErrorKind {
 
 impl From<input::Error> for Error {
     fn from(error: input::Error) -> Self {
-        Self::new(&error).hints(error.hint())
+        error.diagnostic().into()
     }
 }
 
@@ -288,12 +287,9 @@ fn etcdutl_message(error: &HistoryError) -> String {
 
 impl From<backup::Error> for Error {
     fn from(error: backup::Error) -> Self {
-        use backup::Error::{Ambiguous, Cluster, Damaged, Invalid};
-        let diagnostic = match error {
-            Cluster(error) => return Self::from(&*error),
-            Invalid(diagnostic) | Ambiguous(diagnostic) | Damaged(diagnostic) => diagnostic,
-            other => Diagnostic::new(other),
-        };
-        diagnostic.map_lines(|line| escape_controls(line).into_owned()).into()
+        match error {
+            backup::Error::Cluster(error) => Self::from(&*error),
+            other => other.diagnostic().map_lines(|line| escape_controls(line).into_owned()).into(),
+        }
     }
 }

@@ -135,11 +135,12 @@ fn log_configuration(values: &Values) {
 }
 
 fn report_failure(failure: &Error, plain: bool, as_etcd: bool) {
-    let error = failure.to_string();
-    let hint = failure.hint();
+    let diagnostic = failure.diagnostic();
     if plain {
-        return print_error(&Diagnostic::new(error).hints(hint).to_string());
+        return print_error(&diagnostic.to_string());
     }
+    let hint = diagnostic.advice();
+    let error = diagnostic.text;
     let message = match failure {
         Error::FileLimit { limit } => {
             return tracing::error!(

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use super::data_dir::{is_named_like_seed, suggest_flag};
 use crate::cmd::compat::go_error;
+use crate::diagnostic::Diagnostic;
 use crate::server::{self, Address, DirectoryRefused as Refused, FromError};
 use crate::shell::quote_path;
 use crate::{input, local_cluster, tls};
@@ -84,14 +85,22 @@ impl Error {
         }
     }
 
-    pub(super) fn hint(&self) -> Option<String> {
+    /// Returns the message, with what the user can do next.
+    pub(super) fn diagnostic(&self) -> Diagnostic {
+        match self {
+            Self::Input(error) => error.diagnostic(),
+            _ => Diagnostic::new(self).hints(self.hint()),
+        }
+    }
+
+    fn hint(&self) -> Option<String> {
         match self {
             Self::Bind { source, .. } if source.kind() == io::ErrorKind::AddrInUse => Some(
                 "stop the other server, or choose another address with --port or --listen-client-urls"
                     .to_owned(),
             ),
             Self::TempDir(_) => Some("set TMPDIR to a writable directory".to_owned()),
-            Self::Input(error) => error.hint(),
+
             Self::Cluster(error) => error.hint(),
             Self::NotDirectory(path) => suggest_flag(path),
             Self::Data { damaged: Some(path), .. } if is_named_like_seed(path) => {

@@ -208,7 +208,7 @@ fn flipped_byte_stops_the_table_but_not_the_all_listing() {
     let hint = "hint: run `ekutl doctor` on the data directory";
     assert_eq!(
         (code, stderr),
-        (1, format!("ek-dump-logs: the log is damaged in 1 place\n  {hint}\n"))
+        (1, format!("ek-dump-logs: the log is damaged in 1 place\n{hint}\n"))
     );
     assert_eq!(stdout.lines().filter(|line| line.contains("\tdamage\t")).count(), 1);
     // The listing has every record, including the damaged one if it still decodes.

@@ -138,6 +138,12 @@ impl Rejection {
 
 impl fmt::Display for Rejection {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.diagnostic().fmt(f)
+    }
+}
+
+impl Rejection {
+    fn diagnostic(&self) -> Diagnostic {
         let mut text = String::new();
         if self.credentials == Credentials::Requested {
             text += "cannot get credentials: ";
@@ -151,11 +157,9 @@ impl fmt::Display for Rejection {
         if !self.message.is_empty() {
             text += &format!(": {}", self.message);
         }
-        Diagnostic::new(text).hints(self.hint()).fmt(f)
+        Diagnostic::new(text).hints(self.hint())
     }
-}
 
-impl Rejection {
     fn hint(&self) -> Option<String> {
         let is_from_s3 = !self.code.is_empty() || self.region.is_some();
         let is_wrong_region = self.status == StatusCode::MOVED_PERMANENTLY && is_from_s3
@@ -211,6 +215,12 @@ pub(super) fn to_io(error: object_store::Error) -> io::Error {
     }
     // The outer errors can contain a URL with a token.
     io::Error::other(causes().last().map(ToString::to_string).unwrap_or_default())
+}
+
+/// Returns the message and hints of an error from [`to_io`], if it is of a kind that has hints.
+pub(in crate::backup) fn diagnostic_of(error: &io::Error) -> Option<Diagnostic> {
+    let rejection = Rejection::of(error).map(Rejection::diagnostic);
+    rejection.or_else(|| error.get_ref()?.downcast_ref().cloned())
 }
 
 /// Like [`StdError::source`], which skips the error that an [`io::Error`] wraps.
@@ -276,6 +286,22 @@ mod tests {
             let source = Box::new(io::Error::other(rustls::Error::InvalidCertificate(problem)));
             let error = to_io(object_store::Error::Generic { store: "S3", source });
             assert_eq!(Error::io("name")(error).is_permanent(), is_permanent);
+        }
+    }
+
+    #[test]
+    fn hints_stay_apart_from_the_message() {
+        let moved = rejection(301, "<Error><Region>north-1</Region></Error>", Static);
+        let untrusted = rustls::Error::InvalidCertificate(CertificateError::UnknownIssuer);
+        let sources: [(Box<dyn StdError + Send + Sync>, _); 2] = [
+            (moved.into(), "set AWS_REGION=north-1"),
+            (untrusted.into(), "AWS_CA_BUNDLE names more certificates to trust"),
+        ];
+        for (source, hint) in sources {
+            let error = to_io(object_store::Error::Generic { store: "S3", source });
+            let Diagnostic { text, hints, .. } = Error::io("name")(error).diagnostic();
+            assert!(text.starts_with("name: ") && !text.contains(hint), "{text}");
+            assert_eq!(hints, [hint]);
         }
     }
 

@@ -14,4 +14,5 @@ mod settings;
 mod store;
 mod transport;
 
+pub(in crate::backup) use failure::diagnostic_of;
 pub(super) use store::open;

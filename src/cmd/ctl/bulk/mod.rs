@@ -10,4 +10,4 @@ mod skipped;
 pub(super) use args::{BulkArgs, is_compacted};
 pub(super) use report::{Report, explain, name_permission};
 pub(super) use run::{Ask, Bulk};
-pub(super) use skipped::{join_lists, list_protected, list_skipped};
+pub(super) use skipped::{list_protected, list_skipped};

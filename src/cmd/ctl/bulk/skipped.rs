@@ -43,11 +43,6 @@ pub(crate) fn list_protected(summary: &Summary) -> Option<Diagnostic> {
     )
 }
 
-/// Joins lists of skipped keys. Each list keeps its hints below it.
-pub(crate) fn join_lists(lists: Vec<Diagnostic>) -> Option<Diagnostic> {
-    lists.into_iter().reduce(|first, next| next.map_text(|text| format!("{first}\n{text}")))
-}
-
 pub(super) fn report_skipped(summary: &Summary, hints: &Hints) -> Result<(), Error> {
     let reasons = [
         (Action::Exists, "pass --overwrite to replace existing keys"),
@@ -64,7 +59,7 @@ pub(super) fn report_skipped(summary: &Summary, hints: &Hints) -> Result<(), Err
             Diagnostic::new(format_args!("skipped {}:{keys}", count(total, "key"))).hints(hints),
         );
     }
-    let Some(text) = join_lists(messages) else { return Ok(()) };
+    let Some(text) = messages.into_iter().reduce(Diagnostic::join) else { return Ok(()) };
     if summary.too_large > 0 {
         return Err(text.into());
     }

@@ -12,7 +12,7 @@ use crate::cmd::analysis::{
     misnamed_map,
 };
 use crate::cmd::ctl::bulk::{
-    Ask, Bulk, BulkArgs, Report, join_lists, list_protected, list_skipped, name_permission,
+    Ask, Bulk, BulkArgs, Report, list_protected, list_skipped, name_permission,
 };
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{stderr, write_stderr, write_stderr_line};
@@ -273,5 +273,6 @@ fn report_skipped(summary: &Summary, file: &KeyFile) -> Result<(), Error> {
             .hint("pass --overwrite to replace existing keys"),
         );
     }
-    join_lists(errors).map_or(Ok(()), |text| Err(Error::with(Exit::Conflict, text)))
+    let joined = errors.into_iter().reduce(Diagnostic::join);
+    joined.map_or(Ok(()), |text| Err(Error::with(Exit::Conflict, text)))
 }

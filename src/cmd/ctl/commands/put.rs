@@ -12,7 +12,7 @@ use crate::cmd::ctl::args::report_failed_revoke;
 use crate::cmd::ctl::conditional::{self, Condition};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::write_stderr;
-use crate::cmd::{Error, Exit, Mode, formats};
+use crate::cmd::{Error, ErrorKind, Mode, formats};
 use crate::kubernetes::ObjectKey;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
@@ -196,7 +196,7 @@ async fn send(
             (Ok(PutResponse { header, ..put }), false)
         }
         Ok((_, header)) => (Ok(PutResponse { header, prev_kv: None }), false),
-        Err(failure) if failure.exit(session.mode) == Exit::Conflict => (Err(failure), true),
-        Err(failure) => (Err(failure), false),
+        Err(error) if *error.kind() == ErrorKind::ConditionFailed => (Err(error), true),
+        Err(error) => (Err(error), false),
     }
 }

@@ -38,18 +38,14 @@ pub(super) fn main(args: RunArgs<'_>) -> Exit {
         Ok(Ended::Child(status)) => Exit::Status(status),
         Err(Error::Command { program, source }) => report_exec_failure(&program, &source),
         Err(error) => {
-            print_with_hint(&error.to_string(), error.hint());
+            print_error(&error.diagnostic().to_string());
             Exit::Error
         }
     }
 }
 
 pub(super) fn report(error: &local_cluster::Error) {
-    print_with_hint(&error.to_string(), error.hint());
-}
-
-fn print_with_hint(message: &str, hint: Option<String>) {
-    print_error(&Diagnostic::new(message).hints(hint).to_string());
+    print_error(&Diagnostic::new(error).hints(error.hint()).to_string());
 }
 
 pub(super) fn locate_etcd(program: &Path) -> Result<PathBuf, local_cluster::Error> {
