@@ -51,6 +51,15 @@ pub(super) struct Entry {
     pub(super) value: Node,
 }
 
+/// A list or a map whose end has not been read yet.
+struct Parent {
+    line: usize,
+    anchor: usize,
+    /// The position of its first child in the stack of nodes.
+    first: usize,
+    is_flow_map: bool,
+}
+
 /// Parses a file with exactly one document.
 pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error> {
     let invalid_json_lines: Vec<_> = match json::check(text) {
@@ -67,9 +76,9 @@ pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error
     let is_strict = invalid_json == InvalidJson::Reject;
     let mut alias_bytes = 0;
     let mut node_count = 0;
-    let mut is_flow_map = false;
+    let mut follows_quotes = false;
     let mut anchors = HashMap::<usize, Node>::new();
-    let mut parents = Vec::new();
+    let mut parents = Vec::<Parent>::new();
     let mut nodes = Vec::<Node>::new();
     let is_json = text.trim_start().starts_with('{') || !invalid_json_lines.is_empty();
     let escaped = escape_json(text);
@@ -77,9 +86,12 @@ pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error
         let (event, span) =
             event.map_err(|error| Error::new(error.marker().line(), with_advice(&error.info())))?;
         let line = span.start.line();
-        if parents.is_empty() {
-            is_flow_map = matches!(event, Event::MappingStart(StructureStyle::Flow, ..));
-        }
+        let in_flow_map = parents.last().is_some_and(|parent| parent.is_flow_map);
+        let is_quoted = matches!(
+            event,
+            Event::Scalar(_, ScalarStyle::SingleQuoted | ScalarStyle::DoubleQuoted, ..)
+        );
+        let has_quoted_name = std::mem::replace(&mut follows_quotes, is_quoted);
         let (anchor, node) = match event {
             // Reject `//` and `/*` comments, which YAML would read as part of a key or a value.
             Event::Scalar(text, ScalarStyle::Plain, ..)
@@ -94,8 +106,11 @@ pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error
                 return Err(Error::new(line, "replace the typographic quotes with straight ones"));
             }
             // Without a comma, YAML reads the next quoted name as part of an unquoted value.
+            // One line after an unquoted name, such as `run: chown "$U":"$G"`, is just a value.
             Event::Scalar(text, ScalarStyle::Plain, ..)
-                if is_flow_map && has_quoted_name(&text) =>
+                if in_flow_map
+                    && (has_quoted_name || span.end.line() > line)
+                    && json::contains_quoted_name(&text) =>
             {
                 return Err(Error::new(line, "a comma is missing; otherwise quote the value"));
             }
@@ -125,11 +140,12 @@ pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error
                 (0, Node { line, ..node.clone() })
             }
             Event::SequenceStart(_, anchor, _) | Event::MappingStart(_, anchor, _) => {
-                parents.push((line, anchor, nodes.len()));
+                let is_flow_map = matches!(event, Event::MappingStart(StructureStyle::Flow, ..));
+                parents.push(Parent { line, anchor, first: nodes.len(), is_flow_map });
                 continue;
             }
             Event::SequenceEnd | Event::MappingEnd => {
-                let Some((line, anchor, first)) = parents.pop() else { continue };
+                let Some(Parent { line, anchor, first, .. }) = parents.pop() else { continue };
                 let children: Rc<[Node]> = nodes.drain(first..).collect();
                 let depth = 1 + children.iter().map(|child| child.depth).max().unwrap_or(0);
                 if depth > MAX_DEPTH {
@@ -291,9 +307,4 @@ impl Node {
         }
         Ok(fields)
     }
-}
-
-/// Returns whether a quote is followed by one colon. SQL's `'a'::text` has two.
-fn has_quoted_name(text: &str) -> bool {
-    text.split(['"', '\'']).skip(1).any(|rest| rest.starts_with(':') && !rest.starts_with("::"))
 }

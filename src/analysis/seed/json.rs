@@ -4,7 +4,9 @@
 //! it replaces the line breaks in a string with spaces.
 
 use std::borrow::Cow;
+use std::sync::LazyLock;
 
+use regex::Regex;
 use serde::de::IgnoredAny;
 
 use super::Error;
@@ -43,6 +45,19 @@ pub(super) fn check(text: &str) -> Result<(), Error> {
         _ => "if the file is YAML, start it with a `---` line",
     };
     Err(Error::new(error.line(), format!("invalid JSON: {reason}; {advice}")))
+}
+
+/// Returns whether an unquoted value contains what looks like the start of another member.
+///
+/// That is a name in quotes and one colon, after a space or a JSON literal. `PATH="$HOME":/bin` and
+/// SQL's `'a'::text` are not.
+pub(super) fn contains_quoted_name(value: &str) -> bool {
+    static MEMBER: LazyLock<Regex> = LazyLock::new(|| {
+        let before = r"\s|^(true|false|null|[-+.0-9eE]+)";
+        let name = r#""(\\.|[^"\\])*"|'(''|[^'])*'"#;
+        Regex::new(&format!(r"({before})({name})\s*:($|[^:])")).expect("the pattern is valid")
+    });
+    value.contains(['"', '\'']) && MEMBER.is_match(value)
 }
 
 pub(super) fn is_comment(text: &str) -> bool {

@@ -406,8 +406,8 @@ fn parse_go(name: &str, args: &[OsString]) -> Parsed {
     }
     match check_go_args(&mut options, args.0) {
         Ok(()) => Parsed::Options(Box::new(options)),
-        Err(describe_problem) => {
-            let stderr = super::errors::fatal(&describe_problem);
+        Err(message) => {
+            let stderr = super::errors::fatal(&message);
             Parsed::Message { stdout: String::new(), stderr, exit: Exit::Error }
         }
     }

@@ -98,9 +98,10 @@ impl Source<'_> {
                  record them as committed",
                 replayed.to
             );
-            reader.note(Diagnostic::new(text).hint(
-"compare the members with `ekutl verify`, and use the one with the highest commit \
-                 index. If every member omits them, `ekutl salvage --include-uncommitted` keeps them"));
+            let hint = "compare the members with `ekutl verify`, and use the one with the highest \
+                 commit index. If every member omits them, `ekutl salvage --include-uncommitted` \
+                 keeps them";
+            reader.note(Diagnostic::new(text).hint(hint));
         }
         Ok(replayed)
     }

@@ -228,10 +228,28 @@ fn manual_node_count_is_limited() {
 #[test]
 fn seed_keeps_quotes_inside_an_unquoted_value() {
     let cluster = EmbeddedServer::with("");
-    fs::write(cluster.path("file"), "{/a: “x”}").unwrap();
-    assert_eq!(cluster.ok("ekd run --seed file -- ekctl get /a"), "/a\n“x”\n");
-    fs::write(cluster.path("file"), "{/a: select 'a'::text}").unwrap();
-    assert_eq!(cluster.ok("ekd run --seed file -- ekctl get /a"), "/a\nselect 'a'::text\n");
+    for (name, value) in [
+        ("/a", "“x”"),
+        ("/a", r#"chown "$U":"$G" /d"#),
+        ("/a", "scp f 'host':/tmp"),
+        ("'/a'", "select 'a'::text"),
+        ("'/a'", r#"PATH="$HOME/bin":$PATH"#),
+        ("'/a'", r#"host="db":5432"#),
+    ] {
+        fs::write(cluster.path("file"), format!("{{{name}: {value}}}")).unwrap();
+        assert_eq!(cluster.ok("ekd run --seed file -- ekctl get /a"), format!("/a\n{value}\n"));
+    }
+}
+
+#[test]
+fn missing_comma_is_found_in_any_flow_map() {
+    let cluster = EmbeddedServer::with("");
+    for members in ["\"/a\":1\n  \"/b\":2", "/a: x\n  '/b':2", "'/a':x '/b' :2", "\"/a\":1\"/b\":2"]
+    {
+        fs::write(cluster.path("file"), format!("keys: {{\n  {members}\n  }}\n")).unwrap();
+        cluster.exits("ekctl import file", 3, "line 2: a comma is missing");
+        cluster.exits("ekd run --seed file -- true", 1, "file:2: a comma is missing");
+    }
 }
 
 #[test]
