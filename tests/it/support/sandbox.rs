@@ -1,11 +1,13 @@
 //! Runs programs in a directory, isolated from the environment of the test process.
 
-use std::ffi::OsStr;
+use std::ffi::{OsStr, c_int};
 use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
+use std::sync::Once;
 
 use nix::sys::signal::Signal::{SIGHUP, SIGINT, SIGQUIT};
+use nix::sys::signal::{SaFlags, SigAction, SigHandler, SigSet, sigaction};
 use serde_json::Value;
 
 use super::fixtures::fixture;
@@ -31,26 +33,42 @@ pub(crate) fn binary(name: &str) -> &'static str {
 /// The environment has three variables. `HOME` is `directory`, `PATH` starts with the directory of
 /// this crate's binaries, and `FIXTURES` is `tests/fixtures`. The program does not inherit the
 /// signals that a background job or `nohup` leaves ignored.
-#[expect(unsafe_code, reason = "only pre_exec can reset a signal for one child")]
 pub(crate) fn command(directory: &Path, program: impl AsRef<OsStr>) -> Command {
+    static SIGNALS: Once = Once::new();
+    SIGNALS.call_once(catch_ignored_signals);
+    let program = program.as_ref();
     let binaries = Path::new(EKD).parent().unwrap();
-    let mut command = Command::new(program);
+    let path = format!("{}:{}", binaries.display(), std::env::var("PATH").unwrap());
+    // `Command` forks if it must search a changed PATH, or run a `pre_exec` hook. Forking a process
+    // as large as this one is much slower than posix_spawn.
+    let found = std::env::split_paths(&path)
+        .map(|directory| directory.join(program))
+        .find(|file| !program.as_encoded_bytes().contains(&b'/') && file.is_file());
+    let mut command = Command::new(found.unwrap_or(program.into()));
     command
+        .arg0(program)
         .env_clear()
-        .env("PATH", format!("{}:{}", binaries.display(), std::env::var("PATH").unwrap()))
+        .env("PATH", path)
         .env("HOME", directory)
         .env("FIXTURES", fixture(""))
         .current_dir(directory)
         .stdin(Stdio::null());
-    let reset = || {
-        for signal in [SIGHUP, SIGINT, SIGQUIT] {
-            etcdkit::server::ignore_signal(signal, false);
-        }
-        Ok(())
-    };
-    // SAFETY: the closure only calls sigaction, which is async-signal-safe.
-    unsafe { command.pre_exec(reset) };
     command
+}
+
+/// Gives each ignored signal an empty handler, which `exec` resets to the default action.
+#[expect(unsafe_code, reason = "sigaction has no safe wrapper")]
+fn catch_ignored_signals() {
+    extern "C" fn discard(_: c_int) {}
+    let catch = SigAction::new(SigHandler::Handler(discard), SaFlags::SA_RESTART, SigSet::empty());
+    for signal in [SIGHUP, SIGINT, SIGQUIT] {
+        // SAFETY: an empty handler is async-signal-safe.
+        let before = unsafe { sigaction(signal, &catch) }.unwrap();
+        if !matches!(before.handler(), SigHandler::SigIgn) {
+            // SAFETY: this action was installed a moment ago.
+            unsafe { sigaction(signal, &before) }.unwrap();
+        }
+    }
 }
 
 /// Builds a [`command`] for the binary that implements `name`, and passes `name` as `argv[0]`.
