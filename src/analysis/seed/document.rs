@@ -76,7 +76,7 @@ pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error
     let is_strict = invalid_json == InvalidJson::Reject;
     let mut alias_bytes = 0;
     let mut node_count = 0;
-    let mut follows_quotes = false;
+    let mut previous_end = 0;
     let mut anchors = HashMap::<usize, Node>::new();
     let mut parents = Vec::<Parent>::new();
     let mut nodes = Vec::<Node>::new();
@@ -87,11 +87,9 @@ pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error
             event.map_err(|error| Error::new(error.marker().line(), with_advice(&error.info())))?;
         let line = span.start.line();
         let in_flow_map = parents.last().is_some_and(|parent| parent.is_flow_map);
-        let is_quoted = matches!(
-            event,
-            Event::Scalar(_, ScalarStyle::SingleQuoted | ScalarStyle::DoubleQuoted, ..)
-        );
-        let has_quoted_name = std::mem::replace(&mut follows_quotes, is_quoted);
+        // In `"name":value`, only the colon separates the two.
+        let is_compact = span.start.index() == previous_end + 1;
+        previous_end = span.end.index();
         let (anchor, node) = match event {
             // Reject `//` and `/*` comments, which YAML would read as part of a key or a value.
             Event::Scalar(text, ScalarStyle::Plain, ..)
@@ -106,11 +104,9 @@ pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error
                 return Err(Error::new(line, "replace the typographic quotes with straight ones"));
             }
             // Without a comma, YAML reads the next quoted name as part of an unquoted value.
-            // One line after an unquoted name, such as `run: chown "$U":"$G"`, is just a value.
             Event::Scalar(text, ScalarStyle::Plain, ..)
                 if in_flow_map
-                    && (has_quoted_name || span.end.line() > line)
-                    && json::contains_quoted_name(&text) =>
+                    && json::lacks_comma(&text, is_compact || span.end.line() > line) =>
             {
                 return Err(Error::new(line, "a comma is missing; otherwise quote the value"));
             }

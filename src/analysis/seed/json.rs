@@ -47,17 +47,23 @@ pub(super) fn check(text: &str) -> Result<(), Error> {
     Err(Error::new(error.line(), format!("invalid JSON: {reason}; {advice}")))
 }
 
-/// Returns whether an unquoted value contains what looks like the start of another member.
+/// Returns whether an unquoted value seems to include the next member of its map.
 ///
-/// That is a name in quotes and one colon, after a space or a JSON literal. `PATH="$HOME":/bin` and
-/// SQL's `'a'::text` are not.
-pub(super) fn contains_quoted_name(value: &str) -> bool {
-    static MEMBER: LazyLock<Regex> = LazyLock::new(|| {
-        let before = r"\s|^(true|false|null|[-+.0-9eE]+)";
-        let name = r#""(\\.|[^"\\])*"|'(''|[^'])*'"#;
-        Regex::new(&format!(r"({before})({name})\s*:($|[^:])")).expect("the pattern is valid")
-    });
-    value.contains(['"', '\'']) && MEMBER.is_match(value)
+/// A member starts with a name in quotes and one colon. A command such as `chown "$U":"$G"` has that
+/// too, so the name counts only after a number or a keyword, or in a value that `is_suspect`: one
+/// that spans lines, or that itself follows its colon without a space.
+pub(super) fn lacks_comma(value: &str, is_suspect: bool) -> bool {
+    // SQL's `'a'::text` has two colons.
+    const NAME: &str = r#"("(\\.|[^"\\])*"|'(''|[^'])*')\s*:($|[^:])"#;
+    const LITERAL: &str = r"(?i:true|false|null|[-+.]?[0-9][-+.0-9a-z_]*)";
+    fn name_after(prefix: &str) -> Regex {
+        Regex::new(&format!("{prefix}{NAME}")).expect("the pattern is valid")
+    }
+    static AFTER_LITERAL: LazyLock<Regex> =
+        LazyLock::new(|| name_after(&format!(r"^{LITERAL}\s*")));
+    static AFTER_SPACE: LazyLock<Regex> = LazyLock::new(|| name_after(r"\s"));
+    value.contains(['"', '\''])
+        && (AFTER_LITERAL.is_match(value) || is_suspect && AFTER_SPACE.is_match(value))
 }
 
 pub(super) fn is_comment(text: &str) -> bool {

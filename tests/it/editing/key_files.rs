@@ -233,6 +233,7 @@ fn seed_keeps_quotes_inside_an_unquoted_value() {
         ("/a", r#"chown "$U":"$G" /d"#),
         ("/a", "scp f 'host':/tmp"),
         ("'/a'", "select 'a'::text"),
+        ("\"/a\"", r#"docker run -v "$PWD":/src img"#),
         ("'/a'", r#"PATH="$HOME/bin":$PATH"#),
         ("'/a'", r#"host="db":5432"#),
     ] {
@@ -244,8 +245,14 @@ fn seed_keeps_quotes_inside_an_unquoted_value() {
 #[test]
 fn missing_comma_is_found_in_any_flow_map() {
     let cluster = EmbeddedServer::with("");
-    for members in ["\"/a\":1\n  \"/b\":2", "/a: x\n  '/b':2", "'/a':x '/b' :2", "\"/a\":1\"/b\":2"]
-    {
+    for members in [
+        "\"/a\":1\n  \"/b\":2",
+        "/a: x\n  '/b':2",
+        "'/a':x '/b' :2",
+        "/a: 1 '/b':2",
+        r#""/a":True"/b":2"#,
+        r#""/a":0x1F"/b":2"#,
+    ] {
         fs::write(cluster.path("file"), format!("keys: {{\n  {members}\n  }}\n")).unwrap();
         cluster.exits("ekctl import file", 3, "line 2: a comma is missing");
         cluster.exits("ekd run --seed file -- true", 1, "file:2: a comma is missing");
