@@ -38,8 +38,10 @@ pub(crate) fn list_protected(summary: &Summary) -> Option<Diagnostic> {
                 has_encrypted
                     .then_some("--encryption-config lets the check read encrypted objects"),
             )
-            .hints(has_objects.then_some("change or delete such objects with kubectl"))
-            .hint("--allow-unsafe includes these keys, with effects that a revert cannot undo"),
+            .hints(has_objects.then_some("change or delete the unsafe objects with kubectl"))
+            .hint(
+                "--allow-unsafe includes the unsafe keys, with effects that a revert cannot undo",
+            ),
     )
 }
 
