@@ -79,6 +79,11 @@ impl Error {
         }
     }
 
+    /// Returns whether the input could not be downloaded or rebuilt, so its content is unknown.
+    pub(crate) fn is_fetch(&self) -> bool {
+        matches!(self.kind, ErrorKind::Fetch(_))
+    }
+
     fn hint(&self) -> Option<&'static str> {
         let hint = match &self.kind {
             ErrorKind::Foreign(foreign) => foreign.hint,

@@ -54,7 +54,7 @@ impl Backup {
         };
         let opened = open_input(&self.path, &options, &environment(), &report);
         let (input, choice) = opened.map_err(|error| {
-            if is_named_like_seed(&self.path) {
+            if is_named_like_seed(&self.path) && !error.is_fetch() {
                 return Error::Data {
                     message: error.to_string(),
                     damaged: Some(self.path.clone()),

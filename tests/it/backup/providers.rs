@@ -182,6 +182,10 @@ fn wrong_settings_are_named() {
     s3.set_rule(|_| Some((301, "PermanentRedirect")));
     setup.expect(1, "ekctl snapshot save s3://bucket/s.db", "set AWS_REGION=basement-1");
     setup.expect(1, "ekctl backup run $B", "set AWS_REGION=basement-1");
+    for name in ["s.db", "s.json"] {
+        let serve = format!("ekd run --from s3://bucket/{name} -- true");
+        setup.expect(1, &serve, "set AWS_REGION=basement-1");
+    }
 }
 
 #[test]
