@@ -1,6 +1,7 @@
 //! Runs programs in a directory, isolated from the environment of the test process.
 
 use std::ffi::{OsStr, c_int};
+use std::os::unix::fs::MetadataExt as _;
 use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
@@ -43,7 +44,7 @@ pub(crate) fn command(directory: &Path, program: impl AsRef<OsStr>) -> Command {
     // as large as this one is much slower than posix_spawn.
     let found = std::env::split_paths(&path)
         .map(|directory| directory.join(program))
-        .find(|file| !program.as_encoded_bytes().contains(&b'/') && file.is_file());
+        .find(|file| !program.as_encoded_bytes().contains(&b'/') && is_executable(file));
     let mut command = Command::new(found.unwrap_or(program.into()));
     command
         .arg0(program)
@@ -54,6 +55,10 @@ pub(crate) fn command(directory: &Path, program: impl AsRef<OsStr>) -> Command {
         .current_dir(directory)
         .stdin(Stdio::null());
     command
+}
+
+fn is_executable(file: &Path) -> bool {
+    file.is_absolute() && file.metadata().is_ok_and(|it| it.is_file() && it.mode() & 0o111 != 0)
 }
 
 /// Gives each ignored signal an empty handler, which `exec` resets to the default action.
