@@ -185,6 +185,12 @@ impl<'s> Target<'s> {
     pub(super) fn create(&mut self, placed: bool) -> Result<Option<Arc<dyn Handle>>, RestoreError> {
         self.create_dirs(&self.data_dir.clone())?;
         self.create_unfinished(&self.staging.clone(), |target| target.occupied())?;
+        // Another restore may have finished since `check`. None can finish while this one has
+        // the `.unfinished` directory.
+        if !placed && self.storage.exists(&self.member)? {
+            let data_dir = self.requested.clone();
+            return Err(RestoreError::Occupied { data_dir, occupant: Occupant::Other });
+        }
         self.storage.create_dir(&self.snap(), DIR_MODE)?;
         let mut db = None;
         if !placed {
@@ -200,6 +206,9 @@ impl<'s> Target<'s> {
                 wal_dir: wal_dir.clone(),
                 unfinished: staging.clone(),
             })?;
+            if self.storage.exists(&wal_dir)? {
+                return Err(RestoreError::WalExists { wal_dir });
+            }
             self.storage.sync_dir(parent_of(&staging))?;
         }
         Ok(db)

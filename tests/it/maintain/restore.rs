@@ -2,7 +2,7 @@
 
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Barrier, Mutex};
+use std::sync::{Arc, Barrier, Mutex, Once};
 
 use etcdkit::bolt::{Bulk, Db, Options, check};
 use etcdkit::disk::simulator::{Fault, Random, each_seed};
@@ -358,6 +358,47 @@ fn second_restore_fails_without_disturbing_a_running_one() {
         };
     }
     assert!(!memory.exists(Path::new("other")).unwrap());
+}
+
+#[test]
+fn restore_that_finishes_first_makes_the_other_report_the_directory() {
+    /// Runs a whole restore when the other one has checked its target and created `data`.
+    #[derive(Debug)]
+    struct Rival {
+        storage: Arc<dyn Storage>,
+        data_dir: &'static str,
+        once: Once,
+    }
+    impl FaultInjector for Rival {
+        fn sync_dir(&self, _: &Path) -> Action {
+            self.once.call_once(|| {
+                run(&self.storage, |plan| {
+                    plan.data_dir = Path::new(self.data_dir);
+                    plan.wal_dir = Some(Path::new("log"));
+                })
+                .unwrap();
+            });
+            Action::Through
+        }
+    }
+    for data_dir in ["data", "other"] {
+        let (alone, storage) = with_snapshot(&snapshot());
+        Rival { storage, data_dir, once: Once::new() }.sync_dir(Path::new(""));
+
+        let (memory, storage) = with_snapshot(&snapshot());
+        let rival = Rival { storage: storage.clone(), data_dir, once: Once::new() };
+        let storage = with_faults(storage, Arc::new(rival));
+        let error = run(&storage, |plan| plan.wal_dir = Some(Path::new("log"))).unwrap_err();
+        match (data_dir, &error) {
+            ("data", RestoreError::Occupied { occupant: Occupant::Other, .. })
+            | ("other", RestoreError::WalExists { .. }) => {}
+            _ => panic!("{data_dir}: {error}"),
+        }
+        assert!(memory.files() == alone.files(), "{data_dir}");
+        for leftover in ["data/member.unfinished", "log.unfinished"] {
+            assert!(!memory.exists(Path::new(leftover)).unwrap(), "{data_dir}: {leftover}");
+        }
+    }
 }
 
 /// A restore that has written nothing may still be running, so it is not reported as interrupted.
