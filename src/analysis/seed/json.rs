@@ -42,6 +42,7 @@ pub(super) fn check(text: &str) -> Result<(), Error> {
     let advice = match reason {
         _ if reason.starts_with("control character") => "write a line break in a string as \\n",
         "key must be a string" if rest.starts_with('}') => "remove the comma before `}`",
+        _ if reason.starts_with("expected `,`") && rest.starts_with('"') => "add the missing comma",
         _ => "if the file is YAML, start it with a `---` line",
     };
     Err(Error::new(error.line(), format!("invalid JSON: {reason}; {advice}")))
@@ -55,7 +56,7 @@ pub(super) fn check(text: &str) -> Result<(), Error> {
 pub(super) fn lacks_comma(value: &str, is_suspect: bool) -> bool {
     // SQL's `'a'::text` has two colons.
     const NAME: &str = r#"("(\\.|[^"\\])*"|'(''|[^'])*')\s*:($|[^:])"#;
-    const LITERAL: &str = r"(?i:true|false|null|[-+.]?[0-9][-+.0-9a-z_]*)";
+    const LITERAL: &str = r"(?i:true|false|yes|no|on|off|null|~|[-+.]?[0-9][-+.:0-9a-z_]*)";
     fn name_after(prefix: &str) -> Regex {
         Regex::new(&format!("{prefix}{NAME}")).expect("the pattern is valid")
     }

@@ -140,6 +140,7 @@ fn invalid_json_is_not_read_as_yaml() {
     let cluster = EmbeddedServer::with("");
     for (text, message) in [
         ("{\n\"/port\":8080\n\"/host\":\"db\"\n}", "line 3: invalid JSON: expected `,` or `}`"),
+        (r#"{"/a":1 "/b":2}"#, "; add the missing comma"),
         ("# note\n{ # note\n\"/a\":1\n\"/b\":2}", "line 4: invalid JSON"),
         ("{\"/ca\": \"BEGIN\nEND\"}", "write a line break in a string as \\n"),
         ("{\"/a\": yes}", "start it with a `---` line"),
@@ -250,6 +251,9 @@ fn missing_comma_is_found_in_any_flow_map() {
         "/a: x\n  '/b':2",
         "'/a':x '/b' :2",
         "/a: 1 '/b':2",
+        "/a: yes '/b':2",
+        "/a: ~ '/b':2",
+        "/a: 10:30 '/b':2",
         r#""/a":True"/b":2"#,
         r#""/a":0x1F"/b":2"#,
     ] {
