@@ -208,7 +208,7 @@ fn restore_hint(error: &RestoreError) -> Option<&'static str> {
         },
         RestoreError::WalExists { .. } => "choose a --wal-dir that does not exist yet",
         RestoreError::WalUnfinished { .. } => {
-            "remove it if an interrupted restore left it, or choose another --wal-dir"
+            "remove it if no other restore is running, or choose another --wal-dir"
         }
         RestoreError::InUse { .. } => {
             "stop the server, or restore a snapshot from `ekctl snapshot save`"
