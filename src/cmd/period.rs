@@ -1,4 +1,4 @@
-//! Parses the durations of all native flags and arguments.
+//! Parses periods and ages. Timeouts and waits use Go's syntax, as etcdctl's do.
 
 use std::io::{self, Write};
 use std::path::Path;
