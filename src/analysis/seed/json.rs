@@ -42,7 +42,9 @@ pub(super) fn check(text: &str) -> Result<(), Error> {
     let advice = match reason {
         _ if reason.starts_with("control character") => "write a line break in a string as \\n",
         "key must be a string" if rest.starts_with('}') => "remove the comma before `}`",
-        _ if reason.starts_with("expected `,`") && rest.starts_with('"') => "add the missing comma",
+        _ if reason.starts_with("expected `,`") && rest.starts_with('"') => {
+            "add the missing comma, or check the quotes"
+        }
         _ => "if the file is YAML, start it with a `---` line",
     };
     Err(Error::new(error.line(), format!("invalid JSON: {reason}; {advice}")))
@@ -56,7 +58,9 @@ pub(super) fn check(text: &str) -> Result<(), Error> {
 pub(super) fn lacks_comma(value: &str, is_suspect: bool) -> bool {
     // SQL's `'a'::text` has two colons.
     const NAME: &str = r#"("(\\.|[^"\\])*"|'(''|[^'])*')\s*:($|[^:])"#;
-    const LITERAL: &str = r"(?i:true|false|yes|no|on|off|null|~|[-+.]?[0-9][-+.:0-9a-z_]*)";
+    // A number that ends in punctuation continues with the quoted text, as in `10.0.0."$N":80`.
+    // `yes` and `no` are not keywords here, because sentences start with them.
+    const LITERAL: &str = r"(?i:true|false|null|~\s|[-+.]?[0-9]([-+.:0-9a-z_]*[0-9a-z])?)";
     fn name_after(prefix: &str) -> Regex {
         Regex::new(&format!("{prefix}{NAME}")).expect("the pattern is valid")
     }

@@ -141,6 +141,7 @@ fn invalid_json_is_not_read_as_yaml() {
     for (text, message) in [
         ("{\n\"/port\":8080\n\"/host\":\"db\"\n}", "line 3: invalid JSON: expected `,` or `}`"),
         (r#"{"/a":1 "/b":2}"#, "; add the missing comma"),
+        (r#"{"/a":"x"","/b":"y"}"#, "or check the quotes"),
         ("# note\n{ # note\n\"/a\":1\n\"/b\":2}", "line 4: invalid JSON"),
         ("{\"/ca\": \"BEGIN\nEND\"}", "write a line break in a string as \\n"),
         ("{\"/a\": yes}", "start it with a `---` line"),
@@ -237,6 +238,11 @@ fn seed_keeps_quotes_inside_an_unquoted_value() {
         ("\"/a\"", r#"docker run -v "$PWD":/src img"#),
         ("'/a'", r#"PATH="$HOME/bin":$PATH"#),
         ("'/a'", r#"host="db":5432"#),
+        ("/a", r#"127.0.0.1:"$PORT":80"#),
+        ("/a", r#"10.0.0."$N":2379"#),
+        ("/a", r#"1.2-"$TAG":latest"#),
+        ("/a", r#"~"$USER":/data"#),
+        ("/a", r#"no "Host":header"#),
     ] {
         fs::write(cluster.path("file"), format!("{{{name}: {value}}}")).unwrap();
         assert_eq!(cluster.ok("ekd run --seed file -- ekctl get /a"), format!("/a\n{value}\n"));
@@ -251,7 +257,7 @@ fn missing_comma_is_found_in_any_flow_map() {
         "/a: x\n  '/b':2",
         "'/a':x '/b' :2",
         "/a: 1 '/b':2",
-        "/a: yes '/b':2",
+        "/a: true '/b':2",
         "/a: ~ '/b':2",
         "/a: 10:30 '/b':2",
         r#""/a":True"/b":2"#,
