@@ -33,16 +33,18 @@ pub(super) fn check(text: &str) -> Result<(), Error> {
         return Ok(());
     };
     let line = text.lines().nth(error.line().saturating_sub(1)).unwrap_or_default();
-    let rest = line.get(error.column().saturating_sub(1)..).unwrap_or_default();
+    let (before, rest) =
+        line.split_at_checked(error.column().saturating_sub(1)).unwrap_or_default();
     if is_comment(rest) {
         return Err(Error::new(error.line(), NO_COMMENTS));
     }
     let message = error.to_string();
     let reason = message.split(" at line ").next().unwrap_or_default();
+    let is_at_quote = rest.starts_with('"') || before.trim_end().ends_with('"');
     let advice = match reason {
         _ if reason.starts_with("control character") => "write a line break in a string as \\n",
         "key must be a string" if rest.starts_with('}') => "remove the comma before `}`",
-        _ if reason.starts_with("expected `,`") && rest.starts_with('"') => {
+        _ if reason.starts_with("expected `,`") && is_at_quote => {
             "add the missing comma, or check the quotes"
         }
         _ => "if the file is YAML, start it with a `---` line",
@@ -59,7 +61,7 @@ pub(super) fn lacks_comma(value: &str, is_suspect: bool) -> bool {
     // SQL's `'a'::text` has two colons.
     const NAME: &str = r#"("(\\.|[^"\\])*"|'(''|[^'])*')\s*:($|[^:])"#;
     // A number that ends in punctuation continues with the quoted text, as in `10.0.0."$N":80`.
-    // `yes` and `no` are not keywords here, because sentences start with them.
+    // `yes`, `no`, `on` and `off` are not keywords here, because sentences start with them.
     const LITERAL: &str = r"(?i:true|false|null|~\s|[-+.]?[0-9]([-+.:0-9a-z_]*[0-9a-z])?)";
     fn name_after(prefix: &str) -> Regex {
         Regex::new(&format!("{prefix}{NAME}")).expect("the pattern is valid")
