@@ -10,7 +10,11 @@ permissions:
   contents: read
 
 jobs:
-  test:
+  linux:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [lint, test, live]
     runs-on: ubuntu-24.04
     # The live tests use Debian 12's etcd 3.4. The Rust version is fixed because new lints are errors.
     container:
@@ -24,12 +28,16 @@ jobs:
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: Swatinem/rust-cache@v2
+        with:
+          key: ${{ matrix.part }}
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       # .ci/run covers every version that it finds in this directory.
       - name: Download etcd 3.6 and 3.7
+        if: matrix.part == 'live'
         run: |
           for version in 3.6.14 3.7.1; do
             archive=etcd-v$version-linux-amd64.tar.gz
@@ -41,7 +49,7 @@ jobs:
               tar -xzf "$archive" --strip-components 1 --no-same-owner
             )
           done
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}
 
   macos:
     runs-on: macos-15
@@ -50,6 +58,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - uses: Swatinem/rust-cache@v2
       - run: cargo build --locked --profile quick
       - name: Smoke test
         shell: bash
