@@ -17,6 +17,10 @@ impl Diagnostic {
         text.to_string().into()
     }
 
+    pub(crate) fn warning(text: impl Display) -> Self {
+        format!("warning: {text}").into()
+    }
+
     pub(crate) fn hint(self, hint: impl Display) -> Self {
         self.hints([hint])
     }

@@ -7,10 +7,9 @@ use std::rc::Rc;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
-use serde_saphyr::granit_parser::{Event, Options, Parser, ScalarStyle, StructureStyle, Tag};
+use serde_saphyr::granit_parser::{Event, Options, Parser, ScalarStyle, Tag};
 
 use super::Error;
-use super::json::{self, InvalidJson};
 use crate::analysis::export::MAX_RECORD_BYTES;
 
 /// Bounds the recursion of `Drop`. A valid seed has at most five levels.
@@ -57,66 +56,28 @@ struct Parent {
     anchor: usize,
     /// The position of its first child in the stack of nodes.
     first: usize,
-    is_flow_map: bool,
 }
 
 /// Parses a file with exactly one document.
-pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error> {
-    let invalid_json_lines: Vec<_> = match json::check(text) {
-        Ok(()) => Vec::new(),
-        Err(error)
-            if invalid_json == InvalidJson::Reject || json::is_comment(text.trim_start()) =>
-        {
-            return Err(error);
-        }
-        Err(_) => text.lines().collect(),
-    };
-    // Seeds are a released format, so the node limit and the check for typographic quotes do not
-    // apply to them. The alias limit does, because a small file could otherwise fill the disk.
-    let is_strict = invalid_json == InvalidJson::Reject;
+///
+/// A seed is a released format, so `is_seed` lifts the node limit. The alias limit always applies,
+/// because a small file could otherwise fill the disk.
+pub(super) fn parse(text: &str, is_seed: bool) -> Result<Node, Error> {
     let mut alias_bytes = 0;
     let mut node_count = 0;
-    let mut previous_end = 0;
     let mut anchors = HashMap::<usize, Node>::new();
     let mut parents = Vec::<Parent>::new();
     let mut nodes = Vec::<Node>::new();
-    let is_json = text.trim_start().starts_with('{') || !invalid_json_lines.is_empty();
     let escaped = escape_json(text);
     for event in Parser::new_from_str_with_options(escaped.as_deref().unwrap_or(text), options()) {
-        let (event, span) =
-            event.map_err(|error| Error::new(error.marker().line(), with_advice(&error.info())))?;
+        let (event, span) = event.map_err(|error| {
+            // The parser reports a key that is too long as a syntax error at its end.
+            let is_far = error.marker().col() > MAX_NAME_CHARS;
+            let limit = if is_far { " (a key is limited to 65,536 characters)" } else { "" };
+            Error::new(error.marker().line(), format!("{}{limit}", error.info()))
+        })?;
         let line = span.start.line();
-        let in_flow_map = parents.last().is_some_and(|parent| parent.is_flow_map);
-        // In `"name":value`, only the colon separates the two.
-        let is_compact = span.start.index() == previous_end + 1;
-        previous_end = span.end.index();
         let (anchor, node) = match event {
-            // Reject `//` and `/*` comments, which YAML would read as part of a key or a value.
-            Event::Scalar(text, ScalarStyle::Plain, ..)
-                if is_json && text.split_whitespace().any(json::is_comment) =>
-            {
-                return Err(Error::new(line, json::NO_COMMENTS));
-            }
-            // Word processors and chat tools replace quotes. YAML would store them as text.
-            Event::Scalar(text, ScalarStyle::Plain, ..)
-                if is_strict && is_json && text.starts_with(['“', '”', '„']) =>
-            {
-                return Err(Error::new(line, "replace the typographic quotes with straight ones"));
-            }
-            // Without a comma, YAML reads the next quoted name as part of an unquoted value.
-            Event::Scalar(text, ScalarStyle::Plain, ..)
-                if in_flow_map
-                    && json::lacks_comma(&text, is_compact || span.end.line() > line) =>
-            {
-                return Err(Error::new(line, "a comma is missing; otherwise quote the value"));
-            }
-            // YAML replaces a line break with a space, unless a backslash precedes it.
-            Event::Scalar(_, ScalarStyle::DoubleQuoted, ..)
-                if (invalid_json_lines.get(line - 1..span.end.line() - 1))
-                    .is_some_and(|lines| lines.iter().any(|it| !it.ends_with('\\'))) =>
-            {
-                return Err(Error::new(line, json::NO_LINE_BREAKS));
-            }
             Event::Scalar(text, ..) if text.len() as u64 > MAX_RECORD_BYTES => {
                 return Err(Error::new(line, "the value exceeds 256 MiB"));
             }
@@ -136,12 +97,11 @@ pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error
                 (0, Node { line, ..node.clone() })
             }
             Event::SequenceStart(_, anchor, _) | Event::MappingStart(_, anchor, _) => {
-                let is_flow_map = matches!(event, Event::MappingStart(StructureStyle::Flow, ..));
-                parents.push(Parent { line, anchor, first: nodes.len(), is_flow_map });
+                parents.push(Parent { line, anchor, first: nodes.len() });
                 continue;
             }
             Event::SequenceEnd | Event::MappingEnd => {
-                let Some(Parent { line, anchor, first, .. }) = parents.pop() else { continue };
+                let Some(Parent { line, anchor, first }) = parents.pop() else { continue };
                 let children: Rc<[Node]> = nodes.drain(first..).collect();
                 let depth = 1 + children.iter().map(|child| child.depth).max().unwrap_or(0);
                 if depth > MAX_DEPTH {
@@ -154,7 +114,7 @@ pub(super) fn parse(text: &str, invalid_json: InvalidJson) -> Result<Node, Error
             _ => continue,
         };
         node_count += 1;
-        if is_strict && node_count > MAX_NODES {
+        if !is_seed && node_count > MAX_NODES {
             return Err(Error::new(
                 line,
                 "the file has more than 10 million names and values; use NDJSON",
@@ -196,17 +156,6 @@ fn escape_json(text: &str) -> Option<String> {
         }
     }
     Some(escaped)
-}
-
-/// Adds the likely fix to a syntax error that an unquoted value causes.
-fn with_advice(error: &str) -> String {
-    let value = match error {
-        _ if error.contains("anchor") || error.contains("alias") => "starts with `*` or `&`",
-        _ if error.contains("mapping values are not allowed") => "contains `: ` or ends with `:`",
-        _ if error.contains("unexpected character") => "starts with `@`, `%` or a backtick",
-        _ => return error.to_owned(),
-    };
-    format!("{error}; quote a value that {value}")
 }
 
 fn scalar(text: &str, style: ScalarStyle, tag: Option<&Tag>) -> Result<Value, &'static str> {

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-#[derive(Debug, thiserror::Error)]
+#[derive(Debug, Clone, thiserror::Error)]
 #[error("{reason}")]
 pub(crate) struct Error {
     /// Counted from 1. `None` if no single line is at fault.

@@ -6,8 +6,7 @@ use std::os::unix::fs::FileExt;
 use std::path::Path;
 
 use super::form::Form;
-use super::json::InvalidJson;
-use super::{Seed, document};
+use super::{Seed, check_json, document};
 use crate::analysis::export::{GetOutput, Pairs, ReadError, ValidatedExport};
 use crate::pb::etcdserverpb::PutRequest;
 use crate::pb::mvccpb::KeyValue;
@@ -73,14 +72,15 @@ impl KeyFile {
         file: Option<File>,
         verify: Verify,
     ) -> Result<Self, ReadError> {
-        Self::read_with(input, file, verify, InvalidJson::Reject)
+        Self::read_with(input, file, verify, false)
     }
 
+    /// Like [`KeyFile::read`]. With `is_seed`, a map that is invalid JSON is read as YAML.
     pub(super) fn read_with(
         input: &mut dyn Read,
         file: Option<File>,
         verify: Verify,
-        invalid_json: InvalidJson,
+        is_seed: bool,
     ) -> Result<Self, ReadError> {
         let mut head = Vec::new();
         input.take(HEAD_BYTES).read_to_end(&mut head)?;
@@ -92,11 +92,11 @@ impl KeyFile {
                 // A long first value can hide the fields that identify another format.
                 let text = read_text(input)?;
                 match Form::detect(&text) {
-                    Form::Document => parse_document(&text, invalid_json).map(Self::Document),
-                    form => Self::read_as(form, &mut text.as_bytes(), file, verify, invalid_json),
+                    Form::Document => parse_document(&text, is_seed).map(Self::Document),
+                    form => Self::read_as(form, &mut text.as_bytes(), file, verify, is_seed),
                 }
             }
-            form => Self::read_as(form, input, file, verify, invalid_json),
+            form => Self::read_as(form, input, file, verify, is_seed),
         }
     }
 
@@ -105,7 +105,7 @@ impl KeyFile {
         input: &mut dyn Read,
         file: Option<File>,
         verify: Verify,
-        invalid_json: InvalidJson,
+        is_seed: bool,
     ) -> Result<Self, ReadError> {
         let verify = match form {
             Form::Export => verify != Verify::Never,
@@ -113,7 +113,7 @@ impl KeyFile {
             Form::Range => return GetOutput::from_json(input).map(Self::Get),
             Form::Pairs => return GetOutput::from_ndjson(input).map(Self::Get),
             Form::Document => {
-                return parse_document(&read_text(input)?, invalid_json).map(Self::Document);
+                return parse_document(&read_text(input)?, is_seed).map(Self::Document);
             }
         };
         Ok(Self::Export(match file {
@@ -186,13 +186,18 @@ fn read_text(input: &mut dyn Read) -> Result<String, ReadError> {
     Ok(text)
 }
 
-fn parse_document(text: &str, invalid_json: InvalidJson) -> Result<Seed, ReadError> {
+fn parse_document(text: &str, is_seed: bool) -> Result<Seed, ReadError> {
     let count = text.trim().strip_prefix(r#"{"count":"#).and_then(|rest| rest.strip_suffix('}'));
     if count.is_some_and(|count| count.parse::<u64>().is_ok()) {
         let reason = "this is the output of `get --count-only`; to store the number, quote it";
         return Err(ReadError::Content(reason.into()));
     }
-    let seed = document::parse(text, invalid_json).and_then(|root| Seed::from_document(&root));
+    let seed = match check_json(text) {
+        Err(error) if !is_seed => Err(error),
+        checked => document::parse(text, is_seed)
+            .and_then(|root| Seed::from_document(&root))
+            .map(|seed| Seed { warning: checked.err(), ..seed }),
+    };
     seed.map_err(|error| match error.line {
         Some(line) => ReadError::Invalid { line: line as u64, reason: error.reason },
         None => ReadError::Content(error.reason),

@@ -13,5 +13,6 @@ mod source;
 
 pub(crate) use accounts::{Role, User};
 pub(crate) use error::Error;
+pub(crate) use json::check_json;
 pub(crate) use key_file::{KeyFile, Verify};
 pub(crate) use reader::Seed;

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use super::document::{Entry, Node, quoted};
 use super::form::Form;
-use super::json::InvalidJson;
 use super::{Error, KeyFile, Role, User, Verify, accounts};
 use crate::analysis::export::ReadError;
 use crate::pb::etcdserverpb::PutRequest;
@@ -23,6 +22,8 @@ pub(crate) struct Seed {
     pub(crate) users: Vec<User>,
     /// Whether to enable authentication.
     pub(crate) auth: bool,
+    /// The syntax error of a file that starts like JSON and was read as YAML.
+    pub(crate) warning: Option<Error>,
 }
 
 impl Seed {
@@ -31,12 +32,7 @@ impl Seed {
     /// A seed may also be a YAML flow map that starts like JSON, because a server must still start
     /// with the seed file of an earlier release.
     pub(crate) fn parse(text: &str) -> Result<Self, Error> {
-        let file = KeyFile::read_with(
-            &mut text.as_bytes(),
-            None,
-            Verify::IfHeader,
-            InvalidJson::ReadAsYaml,
-        );
+        let file = KeyFile::read_with(&mut text.as_bytes(), None, Verify::IfHeader, true);
         file.and_then(Self::from_file).map_err(|error| match error {
             ReadError::Empty => Error::new(None, "the file is empty; write {} for no keys"),
             ReadError::Invalid { line, reason } => Error::new(usize::try_from(line).ok(), reason),

@@ -35,5 +35,9 @@ fn read_file(path: &Path) -> Result<Seed, Error> {
         return Err(Error::new(line, reason));
     };
     drop(bytes);
-    Seed::parse(&text)
+    let seed = Seed::parse(&text)?;
+    if let Some(warning) = &seed.warning {
+        tracing::warn!(error = warning.in_file(path), "reading the seed as YAML");
+    }
+    Ok(seed)
 }

@@ -140,24 +140,18 @@ fn invalid_json_is_not_read_as_yaml() {
     let cluster = EmbeddedServer::with("");
     for (text, message) in [
         ("{\n\"/port\":8080\n\"/host\":\"db\"\n}", "line 3: invalid JSON: expected `,` or `}`"),
-        (r#"{"/a":1 "/b":2}"#, "; add the missing comma"),
-        (r#"{"/a":"x"","/b":"y"}"#, "or check the quotes"),
-        (r#"{"/a":"{"k":1}"}"#, "or check the quotes"),
-        (r#"{"/a":"say " hi"}"#, "or check the quotes"),
-        (r#"{"/a":"x, "/b": "y"}"#, "or check the quotes"),
-        (r#"{"/a": 10s}"#, "start it with a `---` line"),
+        (r#"{"/a":1 "/b":2}"#, "line 1: invalid JSON"),
+        (r#"{"/a":"x"","/b":"y"}"#, "line 1: invalid JSON"),
+        (r#"{"/a":"{"k":1}"}"#, "line 1: invalid JSON"),
+        (r#"{"/a": 10s}"#, "start the file with a `---` line"),
         ("# note\n{ # note\n\"/a\":1\n\"/b\":2}", "line 4: invalid JSON"),
-        ("{\"/ca\": \"BEGIN\nEND\"}", "write a line break in a string as \\n"),
-        ("{\"/a\": yes}", "start it with a `---` line"),
-        ("{\"/a\": 1,\n}", "remove the comma before `}`"),
-        ("{'/a':1\n'/b':2}", "line 1: a comma is missing"),
-        ("---\n{\"/a\":1\n\"/b\":2}", "line 2: a comma is missing"),
-        ("// note\n{\"/a\": 1}", "line 1: JSON has no comments"),
-        ("{\n\"/a\": 1,\n  /* note */\n\"/b\": 1}", "line 3: JSON has no comments"),
-        ("/host: *.example.com", "quote a value that starts with `*`"),
-        ("/msg: Error: failed", "quote a value that contains `: `"),
-        ("{“/a”: “x”, “/b”: “y”}", "line 1: replace the typographic quotes"),
-        ("/user: @me", "quote a value that starts with `@`"),
+        ("{\"/ca\": \"BEGIN\nEND\"}", "invalid JSON: control character"),
+        ("{\"/a\": 1,\n}", "line 2: invalid JSON"),
+        ("// note\n{\"/a\": 1}", "line 1: invalid JSON"),
+        ("{\n\"/a\": 1,\n  /* note */\n\"/b\": 1}", "line 3: invalid JSON"),
+        ("# note\n{\"key\":\"/a\",\"value\":\"1\"}", "line 1"),
+        (&format!("{}: 1", "k".repeat(70_000)), "a key is limited to 65,536 characters"),
+        (&format!("{{\"{}\": 1}}", "k".repeat(70_000)), "a key is limited to 65,536 characters"),
     ] {
         fs::write(cluster.path("file"), text).unwrap();
         cluster.exits("ekctl import file", 3, message);
@@ -171,7 +165,7 @@ fn invalid_json_is_not_read_as_yaml() {
 }
 
 #[test]
-fn seed_may_be_a_yaml_flow_map_that_starts_like_json() {
+fn seed_that_is_invalid_json_loads_as_yaml_with_a_warning() {
     let cluster = EmbeddedServer::with("");
     let values = "ekd run --seed file -- ekctl get / --prefix --print-value-only";
     for (text, expected) in [
@@ -179,19 +173,25 @@ fn seed_may_be_a_yaml_flow_map_that_starts_like_json() {
         ("{\n  \"/a\": \"1\",\n  \"/b\": \"2\" # note\n  ,\n}", "1\n2\n"),
         ("{\"/a\": &x 'y', /b: *x, /c: !!binary eg==}", "y\ny\nz\n"),
         ("{\"keys\": {/a: \"b\\\n  c\"\n}}", "bc\n"),
+        ("{\n\"/port\":8080\n\"/host\":\"db\"\n}", "8080 \"/host\":\"db\"\n"),
+        ("{\"/ca\": \"BEGIN\nEND\"}", "BEGIN END\n"),
     ] {
         fs::write(cluster.path("file"), text).unwrap();
-        assert_eq!(cluster.ok(values), expected, "{text}");
+        assert_eq!(cluster.exits(values, 0, "invalid JSON"), expected, "{text}");
     }
-    for (text, message) in [
-        ("{\n\"/port\":8080\n\"/host\":\"db\"\n}", "file:2: a comma is missing"),
-        ("{\"/ca\": \"BEGIN\nEND\"}", "file:1: invalid JSON: write a line break"),
-        ("// note\n{\"/a\": 1}", "JSON has no comments"),
-        ("# note\n{\"/a\": 1 // note\n}", "JSON has no comments"),
-    ] {
-        fs::write(cluster.path("file"), text).unwrap();
-        cluster.exits(values, 1, message);
-    }
+    fs::write(cluster.path("file"), "{\"/a\": \"1\"}").unwrap();
+    assert_eq!(cluster.ok(&format!("{values} 2>&1")), "1\n");
+}
+
+#[test]
+fn transaction_that_is_invalid_json_runs_as_yaml_with_a_warning() {
+    let cluster = EmbeddedServer::with("");
+    let put = |members: &str| format!(r#"{{"success":[{{"put":{{"key":"a",{members}}}}}]}}"#);
+    fs::write(cluster.path("file"), put(r#""value":1 "lease":0"#)).unwrap();
+    cluster.exits("ekctl txn --file file", 0, "warning: reading the file as YAML: file:1: invalid");
+    assert_eq!(cluster.state(), r#"a=1 "lease":0"#);
+    fs::write(cluster.path("file"), put(r#""value":"2""#)).unwrap();
+    assert_eq!(cluster.ok("ekctl txn --file file 2>&1"), "SUCCESS\n\nOK\n");
 }
 
 #[test]
@@ -247,29 +247,10 @@ fn seed_keeps_quotes_inside_an_unquoted_value() {
         ("/a", r#"1.2-"$TAG":latest"#),
         ("/a", r#"~"$USER":/data"#),
         ("/a", r#"no "Host":header"#),
+        ("/a", r#"404 "Not Found":retry"#),
     ] {
         fs::write(cluster.path("file"), format!("{{{name}: {value}}}")).unwrap();
         assert_eq!(cluster.ok("ekd run --seed file -- ekctl get /a"), format!("/a\n{value}\n"));
-    }
-}
-
-#[test]
-fn missing_comma_is_found_in_any_flow_map() {
-    let cluster = EmbeddedServer::with("");
-    for members in [
-        "\"/a\":1\n  \"/b\":2",
-        "/a: x\n  '/b':2",
-        "'/a':x '/b' :2",
-        "/a: 1 '/b':2",
-        "/a: true '/b':2",
-        "/a: ~ '/b':2",
-        "/a: 10:30 '/b':2",
-        r#""/a":True"/b":2"#,
-        r#""/a":0x1F"/b":2"#,
-    ] {
-        fs::write(cluster.path("file"), format!("keys: {{\n  {members}\n  }}\n")).unwrap();
-        cluster.exits("ekctl import file", 3, "line 2: a comma is missing");
-        cluster.exits("ekd run --seed file -- true", 1, "file:2: a comma is missing");
     }
 }
 

@@ -5,12 +5,14 @@ use std::io::{self, IsTerminal, Read, Write};
 
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
+use crate::analysis::seed::check_json;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::ctl::parse::txn_file;
 use crate::cmd::ctl::parse::txn_lines::TxnReader;
 use crate::cmd::ctl::session::Context;
-use crate::cmd::output::write_stderr;
+use crate::cmd::output::{write_stderr, write_stderr_line};
 use crate::cmd::{Error, Exit, Mode, config, formats};
+use crate::diagnostic::Diagnostic;
 use crate::pb::etcdserverpb::TxnResponse;
 
 #[derive(Debug, clap::Args)]
@@ -70,6 +72,10 @@ fn from_file(file: &OsStr, interactive: bool, context: &mut Context) -> Result<(
         write_stderr("Type the transaction as YAML or JSON, then press Ctrl-D.\n");
     }
     let text = config::text_of(file).map_err(|error| Error::with(Exit::InvalidInput, error))?;
+    if let Err(error) = check_json(&text) {
+        let error = error.in_file(file.as_ref());
+        write_stderr_line(Diagnostic::warning(format!("reading the file as YAML: {error}")));
+    }
     let request = txn_file::parse(&text).map_err(|error| {
         Error::with(Exit::InvalidInput, format!("{}: {error}", file.to_string_lossy()))
     })?;

@@ -63,8 +63,6 @@ fn bad_seed_names_its_line_and_creates_no_store() {
         ("a: 1\nb: c: d", "seed:2: "),
         ("a: 1\n\0b: 2", "seed:2: invalid text"),
         ("a: 1\n---\nb: 2", "seed:3: found a second YAML document"),
-        ("{\n// note\n\"a\": 1}", "seed:2: JSON has no comments"),
-        ("{\n\"a\": 1 // note\n}", "seed:2: JSON has no comments"),
         ("# nothing\n", "seed: the file is empty"),
         (r#"{"key":"a","mod_revision":2}"#, "the output of `get --keys-only`"),
         (r#"{"kvs":[{"key":"YQ==","value":"Yg=="}],"more":true}"#, "left out some keys"),
