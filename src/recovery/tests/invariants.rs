@@ -21,13 +21,13 @@ macro_rules! invariants {
         mod $check {
             #[test]
             fn few_seeds() {
-                super::for_each_case(0..40, super::$check);
+                super::for_each_case(0..4, super::$check);
             }
 
             #[test]
             #[ignore = "a longer run of the same check"]
             fn manual_many_seeds() {
-                super::for_each_case(40..600, super::$check);
+                super::for_each_case(4..600, super::$check);
             }
         }
     )*};

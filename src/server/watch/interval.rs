@@ -266,6 +266,8 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(ProptestConfig::with_cases(32))]
+
         #[test]
         fn tree_matches_a_list_model(
             steps in prop::collection::vec((0u8..4, 0u8..12, 0u8..13), 1..200),

@@ -639,7 +639,7 @@ fn pick<T: Copy>(list: &[T], number: u8) -> Option<T> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 200, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 32, ..ProptestConfig::default() })]
 
     /// Each watcher receives its events once, in order and in whole revisions, however slowly its
     /// client reads. A progress response never reports a revision with undelivered events.

@@ -8,6 +8,7 @@ use etcdkit::pb::etcdserverpb::HashKvRequest;
 use sha2::{Digest, Sha256};
 
 use super::harness::{Setup, delete, now, put};
+use crate::support::effort::seeds;
 use crate::support::sandbox;
 
 #[test]
@@ -53,7 +54,7 @@ fn random_damage_never_restores_wrong_data() {
         Ok(())
     };
     let (mut restored, mut refused) = (0, 0);
-    for seed in 0..std::env::var("ETCDKIT_SEEDS").map_or(40, |count| count.parse().unwrap()) {
+    for seed in 0..seeds(40) {
         let (mut random, mut changed) = (fastrand::Rng::with_seed(seed), Vec::new());
         for _ in 0..random.u8(1..=3) {
             let index = random.usize(..paths.len());

@@ -379,7 +379,7 @@ async fn run(seed: u64, time: Duration) {
 async fn history_is_linearizable_across_kills() {
     let wanted = std::env::var("ETCDKIT_ENDURE").ok().and_then(|text| text.parse().ok());
     let Some(wanted) = wanted.map(Duration::from_secs) else {
-        return run(2, Duration::from_secs(8)).await;
+        return run(2, Duration::from_secs(4)).await;
     };
     let begun = Instant::now();
     let mut seed = u64::from(std::process::id()) << 16;

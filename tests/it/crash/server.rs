@@ -27,6 +27,7 @@ use etcdkit::store::View;
 use etcdkit::wal;
 use rustix::io::Errno;
 
+use crate::support::effort::{quick_or_long, seeds};
 use crate::support::faulty_fs::{Action, FaultInjector, is_database, is_wal, with_faults};
 use crate::support::node::{put, range};
 use crate::support::runtime::block_on;
@@ -256,11 +257,9 @@ fn crash_world(mut world: World, seed: u64, at: impl Fn(&mut Random, u64) -> u64
     }
 }
 
-/// Runs 100 seeds, or `ETCDKIT_SEEDS`.
 #[test]
 fn acknowledged_writes_survive_random_crashes() {
-    let seeds = std::env::var("ETCDKIT_SEEDS").ok().and_then(|count| count.parse().ok());
-    each_seed(0..seeds.unwrap_or(100), |seed| {
+    each_seed(0..seeds(30), |seed| {
         crash(seed, |choices, total| choices.draw() % total);
     });
 }
@@ -288,10 +287,11 @@ fn full_run_seeds() -> impl Iterator<Item = u64> {
 }
 
 /// For each disk operation of a run, stops the machine there once and fails the operation once.
+/// The quick run samples the operations.
 fn interrupt_each_operation(seed: u64) {
     let (mut world, mut random) = (World::new(seed), Random::new(seed));
     world.run(&mut random, FULL_RUN_STEPS).unwrap();
-    for at in 0..world.storage.operations() {
+    for at in (0..world.storage.operations()).step_by(quick_or_long(7, 1)) {
         for fault in [None, Some(Fault::Io)] {
             let (mut world, mut choices) = (World::new(seed), Random::new(seed ^ at << 20));
             match fault {
@@ -330,7 +330,7 @@ fn manual_crash_at_each_operation_of_many_runs_is_survived() {
 /// Interrupts each disk operation of the recovery from an earlier crash.
 #[test]
 fn crash_at_each_operation_of_a_recovery_is_survived() {
-    each_seed(0..6, |seed| {
+    each_seed(0..quick_or_long(3, 6), |seed| {
         let mut choices = Random::new(!seed);
         let mut world = World::new(seed);
         world.storage.stop_at(operations(seed, 40) * (1 + seed % 3) / 3);
@@ -366,7 +366,7 @@ fn crash_at_each_operation_of_a_recovery_is_survived() {
 fn crash_at_each_operation_of_the_first_start_is_survived() {
     let boot = operations(1, 0);
     each_seed(0..boot + 6, |at| {
-        for seed in [0, 1, 2] {
+        for seed in 0..quick_or_long(1, 3) {
             crash(seed, |_, _| at);
         }
     });
@@ -482,7 +482,7 @@ fn planted_faults_are_detected() {
             };
             std::panic::catch_unwind(run).is_err()
         });
-        let found = found.count();
+        let found = found.take(10).count();
         assert!(found >= 10, "{name}: found by {found} of 30 seeds");
     }
 }

@@ -213,7 +213,8 @@ fn import_endless_value(start: &str) {
 }
 
 #[test]
-fn endless_record_is_rejected() {
+#[ignore = "parses 256 MiB, which is slow without optimization"]
+fn manual_endless_record_is_rejected() {
     import_endless_value(r#"{"key":"a","value":""#);
 }
 

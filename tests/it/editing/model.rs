@@ -15,6 +15,7 @@ use fastrand::Rng;
 use tokio::runtime::Runtime;
 
 use super::harness::shell;
+use crate::support::effort::seeds;
 use crate::support::tracked_cluster::each_version;
 
 const KEYS: usize = 150;
@@ -242,8 +243,7 @@ fn assert_replaces_nothing_newer(events: &[Event], write: &Event, start: i64) {
 
 #[test]
 fn no_write_is_lost() {
-    let seeds = std::env::var("ETCDKIT_SEEDS").map_or(2, |count| count.parse().unwrap());
-    for seed in 0..seeds {
+    for seed in 0..seeds(1) {
         let test = move || {
             let server = Server::builder().test_controls(true).start().unwrap();
             let mut disturb = |random: &mut Rng| {

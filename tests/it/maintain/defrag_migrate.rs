@@ -15,6 +15,7 @@ use etcdkit::wal;
 use prost::Message as _;
 
 use crate::support::database::{Rows, rows_of};
+use crate::support::effort::{quick_or_long, seeds};
 use crate::support::faulty_fs::{FaultInjector, with_faults};
 
 const DB: &str = "d/member/snap/db";
@@ -225,8 +226,8 @@ fn crash_of_migrate(seed: u64, each: bool) {
 #[test]
 fn a_crash_or_fault_at_each_operation_leaves_the_old_or_the_new_database() {
     for crash in [crash_of_defrag, crash_of_migrate] {
-        each_seed(0..6, |seed| crash(seed, true));
-        each_seed(100..200, |seed| crash(seed, false));
+        each_seed(0..quick_or_long(1, 6), |seed| crash(seed, true));
+        each_seed(100..100 + seeds(10), |seed| crash(seed, false));
     }
 }
 

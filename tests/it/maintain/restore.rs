@@ -15,6 +15,7 @@ use etcdkit::wal::{self, Preallocation, Start};
 use sha2::{Digest, Sha256};
 
 use crate::support::database::forward;
+use crate::support::effort::{quick_or_long, seeds};
 use crate::support::faulty_fs::{Action, FaultInjector, with_faults};
 use crate::support::files::files;
 use crate::support::fixtures;
@@ -579,9 +580,9 @@ const SCENARIOS: [Scenario; 3] = [Scenario::Plain, Scenario::WalDir, Scenario::B
 #[test]
 fn crash_or_fault_leaves_a_complete_or_an_unfinished_directory() {
     for scenario in SCENARIOS {
-        each_seed(0..3, |seed| crash(seed, scenario, true));
+        each_seed(0..quick_or_long(1, 3), |seed| crash(seed, scenario, true));
     }
-    each_seed(100..200, |seed| crash(seed, SCENARIOS[(seed % 3) as usize], false));
+    each_seed(100..100 + seeds(9), |seed| crash(seed, SCENARIOS[(seed % 3) as usize], false));
 }
 
 #[test]

@@ -7,6 +7,7 @@ use std::ops::Range;
 use fastrand::Rng;
 
 use super::workspace::{DB, PAGE, WAL, Workspace};
+use crate::support::effort::quick_or_long;
 
 const SECTOR: usize = 512;
 
@@ -72,11 +73,12 @@ fn count_exact_recoveries(source: &Workspace, is_purged: bool, seeds: Range<u64>
     exact
 }
 
-/// A seed can be inexact only if it damages the WAL.
+/// A seed can be inexact only if it damages the WAL. The quick run takes the first three seeds.
 #[track_caller]
-fn assert_recovers(source: &Workspace, is_purged: bool, seeds: Range<u64>, minimum: usize) {
-    let exact = count_exact_recoveries(source, is_purged, seeds.clone());
-    assert!(exact >= minimum, "only {exact} of the seeds {seeds:?} recovered every key");
+fn assert_recovers(source: &Workspace, is_purged: bool, seeds: Range<u64>, max_inexact: usize) {
+    let seeds = quick_or_long(seeds.start..seeds.start + 3, seeds);
+    let inexact = seeds.clone().count() - count_exact_recoveries(source, is_purged, seeds.clone());
+    assert!(inexact <= max_inexact, "{inexact} of the seeds {seeds:?} did not recover every key");
 }
 
 /// Returns a stored copy of [`Workspace::mixed_workload`]. The page layout of a new one would
@@ -87,15 +89,15 @@ fn mixed() -> Workspace {
 
 #[test]
 fn salvage_recovers_with_the_full_wal() {
-    assert_recovers(&mixed(), false, 0..15, 14);
-    assert_recovers(&Workspace::fixture("data-3.4"), false, 15..25, 10);
-    assert_recovers(&Workspace::fixture("data-3.7"), false, 25..40, 15);
+    assert_recovers(&mixed(), false, 0..15, 1);
+    assert_recovers(&Workspace::fixture("data-3.4"), false, 15..25, 0);
+    assert_recovers(&Workspace::fixture("data-3.7"), false, 25..40, 0);
 }
 
 #[test]
 fn salvage_recovers_with_a_purged_wal_and_a_backup() {
-    assert_recovers(&mixed().purged(80), true, 40..60, 20);
-    assert_recovers(&Workspace::fixture("data-3.6").purged(408), true, 60..75, 15);
+    assert_recovers(&mixed().purged(80), true, 40..60, 0);
+    assert_recovers(&Workspace::fixture("data-3.6").purged(408), true, 60..75, 0);
 }
 
 #[test]

@@ -13,6 +13,7 @@ use etcdkit::pb::etcdserverpb::{
     WatchProgressRequest, WatchRequest, WatchResponse,
 };
 
+use crate::support::effort::quick_or_long;
 use crate::support::grpc_stream::Stream;
 use crate::support::in_memory::InMemoryServer;
 use crate::support::wire::{Sender, connect, unary};
@@ -288,7 +289,7 @@ type Event = (i64, String, Option<Vec<u8>>);
 /// must receive the model's events, and no progress response may precede its events.
 #[tokio::test]
 async fn random_watchers_receive_the_events_of_a_model() {
-    for seed in 0..3 {
+    for seed in 0..quick_or_long(1, 3) {
         let server = InMemoryServer::start();
         let mut random = Random::new(seed);
         let writers = [connect(server.address).await, connect(server.address).await];

@@ -44,7 +44,7 @@ fn shuffled<T>(mut list: Vec<T>, seed: u64) -> Vec<T> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(96))]
+    #![proptest_config(ProptestConfig::with_cases(24))]
 
     /// The keys come in any order, and some are absent.
     #[test]

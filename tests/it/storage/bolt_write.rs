@@ -9,6 +9,7 @@ use etcdkit::disk::simulator::{Random, Simulator, each_seed};
 use etcdkit::disk::{Handle, InMemory, OnDisk, Open, Storage};
 use proptest::prelude::*;
 
+use crate::support::effort::seeds;
 use crate::support::etcd;
 use crate::support::sandbox;
 
@@ -361,7 +362,7 @@ fn kill_then_lose_power(seed: u64) {
 
 #[test]
 fn power_loss_after_a_kill_and_restart_keeps_a_committed_state() {
-    each_seed(0..100, kill_then_lose_power);
+    each_seed(0..seeds(10), kill_then_lose_power);
 }
 
 /// A lookup would miss such keys. bbolt also checks the order when it collects the free pages.
@@ -390,7 +391,7 @@ fn unordered_keys_fail_the_open() {
 
 #[test]
 fn crash_at_any_operation_leaves_the_last_or_the_next_commit() {
-    each_seed(0..100, crash);
+    each_seed(0..seeds(10), crash);
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use etcdkit::fuzzing;
 use proptest::prelude::*;
 
+use crate::support::effort::quick_or_long;
 use crate::support::fixtures::read_fixture;
 
 /// One mutation of a file.
@@ -69,6 +70,7 @@ fn mutate_fixtures(files: &[&str], cases: u32, body: fn(&[u8])) {
 }
 
 fn mutate(files: &[Vec<u8>], cases: u32, body: fn(&[u8])) {
+    let cases = quick_or_long(cases / 5, cases);
     let config = ProptestConfig { cases, failure_persistence: None, ..ProptestConfig::default() };
     let mut runner = proptest::test_runner::TestRunner::new(config);
     let input = (0..files.len(), prop::collection::vec(change(), 1..6));

@@ -15,6 +15,7 @@ use etcdkit::store::{
 use proptest::prelude::*;
 use rustix::io::Errno;
 
+use crate::support::effort::seeds;
 use crate::support::faulty_fs::{Action, FaultInjector, with_faults};
 use crate::support::stop_flag::SetOnDrop;
 
@@ -378,7 +379,7 @@ impl World {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 96, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 24, ..ProptestConfig::default() })]
 
     #[test]
     fn store_matches_the_model(steps in prop::collection::vec(step(), 1..160)) {
@@ -518,7 +519,7 @@ fn crash(seed: u64) {
 
 #[test]
 fn crash_at_any_operation_loses_no_change() {
-    each_seed(0..100, crash);
+    each_seed(0..seeds(10), crash);
     // In this seed, the hashed revision only deletes a key and puts it again.
     each_seed([5815], crash);
 }

@@ -15,6 +15,7 @@ use etcdkit::wal::{
 use rustix::io::Errno;
 
 use crate::support::data_dir::hard_state;
+use crate::support::effort::{quick_or_long, seeds};
 use crate::support::faulty_fs::{Action, FaultInjector, with_faults};
 use crate::support::fixtures;
 use crate::support::process::wait_until;
@@ -434,7 +435,7 @@ fn failing_run(seed: u64, at: u64) {
 
 #[test]
 fn crash_at_each_operation_loses_no_acknowledged_entry() {
-    each_seed(0..4, |seed| {
+    each_seed(0..quick_or_long(1, 4), |seed| {
         for at in 0..clean_run(seed) {
             each_seed([seed], |seed| stopped_run(seed, at));
         }
@@ -443,7 +444,7 @@ fn crash_at_each_operation_loses_no_acknowledged_entry() {
 
 #[test]
 fn random_crashes_and_faults_lose_no_acknowledged_entry() {
-    each_seed(100..200, crash_and_fail);
+    each_seed(100..100 + seeds(10), crash_and_fail);
 }
 
 #[test]

@@ -8,6 +8,7 @@ pub(crate) mod client;
 pub(crate) mod cluster;
 pub(crate) mod data_dir;
 pub(crate) mod database;
+pub(crate) mod effort;
 pub(crate) mod ekd;
 pub(crate) mod etcd;
 pub(crate) mod fake_server;

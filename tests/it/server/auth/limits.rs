@@ -8,17 +8,19 @@ use serde_json::json;
 use tokio::task::JoinSet;
 
 use super::harness::*;
+use crate::support::effort::quick_or_long;
 use crate::support::wire::{connect, unary};
 
 #[test]
-fn five_thousand_simultaneous_logins_succeed() {
+fn simultaneous_logins_succeed() {
+    let per_connection = quick_or_long(60, 500);
     let server = AuthHarness::with_auth(&[]);
     let request = AuthenticateRequest { name: "app".into(), password: "app-secret".into() };
     let tokens: HashSet<_> = tokio::runtime::Runtime::new().unwrap().block_on(async {
         let mut logins = JoinSet::new();
         for _ in 0..10 {
             let sender = connect(server.address).await;
-            for _ in 0..500 {
+            for _ in 0..per_connection {
                 let (sender, request) = (sender.clone(), request.clone());
                 logins.spawn(async move {
                     unary::<AuthenticateResponse>(&sender, "Auth/Authenticate", &request).await
@@ -27,7 +29,7 @@ fn five_thousand_simultaneous_logins_succeed() {
         }
         logins.join_all().await.into_iter().map(|reply| reply.unwrap().token).collect()
     });
-    assert_eq!(tokens.len(), 5000);
+    assert_eq!(tokens.len(), 10 * per_connection);
 }
 
 #[test]

@@ -4,6 +4,7 @@
 use etcdkit::disk::simulator::Random;
 
 use super::*;
+use crate::support::effort::seeds;
 
 const KEYS: u64 = 5;
 
@@ -229,7 +230,7 @@ fn each_planted_fault_is_detected() {
         }),
     ];
     for (name, message, plant) in plants {
-        for seed in 0..50 {
+        for seed in 0..seeds(10) {
             let mut history = history(seed);
             plant(&mut history);
             let result = history.check().err();
