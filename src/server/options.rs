@@ -103,6 +103,9 @@ pub const QUOTA: u64 = 2 << 30;
 /// etcd's default for `--max-request-bytes`.
 pub const MAX_REQUEST_BYTES: usize = 1536 * 1024;
 
+/// How much a gRPC message may exceed `--max-request-bytes`. The value is etcd's.
+pub(crate) const GRPC_OVERHEAD_BYTES: usize = 512 << 10;
+
 impl Options {
     /// Returns etcd's defaults. `ranges` evaluates the ranges inside transactions.
     pub fn new(data_dir: impl Into<PathBuf>, ranges: RangeFn) -> Self {

@@ -10,5 +10,7 @@ pub(crate) mod listener;
 pub(crate) mod listener_kind;
 pub(crate) mod routes;
 mod runtime;
+#[cfg(target_os = "linux")]
+mod short_queue;
 pub(crate) mod socket;
 pub(crate) mod tls;

@@ -241,7 +241,10 @@ impl Stream {
                 sockopt::set_tcp_keepidle(&stream, TCP_KEEPALIVE)?;
                 sockopt::set_tcp_keepintvl(&stream, TCP_KEEPALIVE)?;
                 sockopt::set_socket_keepalive(&stream, true)?;
-                Box::new(tokio::net::TcpStream::from_std(stream)?)
+                let stream = tokio::net::TcpStream::from_std(stream)?;
+                #[cfg(target_os = "linux")]
+                let stream = super::short_queue::ShortQueue::new(stream);
+                Box::new(stream)
             }
             Self::Unix(stream) => Box::new(tokio::net::UnixStream::from_std(stream)?),
         })

@@ -12,15 +12,13 @@ use std::time::Duration;
 use super::{Counts, Hub, Ids, StreamId};
 use crate::server::metrics::Calls;
 use crate::server::node::Node;
+use crate::server::options::GRPC_OVERHEAD_BYTES;
 use crate::server::state::Interest;
 use crate::store::{self, View};
 
 /// The default of `--watch-progress-notify-interval`.
 pub const NOTIFY_INTERVAL: Duration = Duration::from_secs(600);
 const MIN_NOTIFY_INTERVAL: Duration = Duration::from_millis(100);
-
-/// How much a gRPC message may exceed `--max-request-bytes`. The value is etcd's.
-const GRPC_OVERHEAD_BYTES: usize = 512 << 10;
 
 /// Owns the watch hub of one server thread.
 #[derive(Debug)]
@@ -42,7 +40,8 @@ impl WatchDriver {
     ) -> Self {
         let crate::server::node::Ids { cluster, member, term } = node.ids();
         let ids = Ids { cluster, member, term };
-        let hub = Hub::new(ids, max_request_bytes + GRPC_OVERHEAD_BYTES, &node.view());
+        let hub =
+            Hub::new(ids, max_request_bytes.saturating_add(GRPC_OVERHEAD_BYTES), &node.view());
         Self {
             hub: RefCell::new(hub),
             interest,

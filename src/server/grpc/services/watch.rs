@@ -30,8 +30,8 @@ impl Reply for Response {
     }
 }
 
-/// A poll stops sending responses once it has sent this many bytes. A small value limits the memory
-/// that a stalled client uses. HTTP/2 splits larger writes into frames of this size anyway.
+/// A stream stops encoding responses once this many bytes wait to be sent. A small value limits the
+/// memory that a stalled client uses. HTTP/2 splits larger writes into frames of this size anyway.
 const MAX_SEND_BYTES: usize = 16 << 10;
 
 /// The number of requests to handle before yielding to other tasks.
@@ -156,21 +156,22 @@ impl WatchStream<'_> {
     fn send_responses(&mut self, cx: &mut Context<'_>) -> Poll<Result<(), Refused>> {
         let (local, stream) = (&self.guard.local, self.guard.stream);
         let mut hub = local.watching.hub();
-        let mut bytes = 0;
-        while self.out.has_room() && bytes < MAX_SEND_BYTES {
-            let Some(response) = hub.next(stream, cx.waker()) else { break };
-            bytes += response.encoded_len();
-            if self.out.push(&response).is_err() {
-                return Poll::Ready(Ok(()));
+        let outcome = loop {
+            let sent = match self.out.poll_below(MAX_SEND_BYTES, cx) {
+                Poll::Pending => break Poll::Pending,
+                Poll::Ready(Err(closed)) => Err(closed),
+                Poll::Ready(Ok(())) => match hub.next(stream, cx.waker()) {
+                    None => break Poll::Pending,
+                    Some(response) => self.out.push(&response),
+                },
+            };
+            if sent.is_err() {
+                break Poll::Ready(Ok(()));
             }
-        }
+        };
         if self.paused && hub.takes_requests(stream) {
             cx.waker().wake_by_ref();
         }
-        drop(hub);
-        match self.out.poll_ready(cx) {
-            Poll::Ready(Err(_)) => Poll::Ready(Ok(())),
-            _ => Poll::Pending,
-        }
+        outcome
     }
 }

@@ -38,8 +38,7 @@ enum Kind {
     Reply(Bytes),
     /// Only the OK status remains.
     Succeeded,
-    /// Boxed, because hyper moves every response several times.
-    Stream(Box<Running>),
+    Stream(Running),
 }
 
 impl Body {
@@ -89,7 +88,7 @@ impl http_body::Body for Body {
             Kind::Plain(bytes) => (Frame::data(bytes), Kind::End),
             Kind::Reply(bytes) => (Frame::data(bytes), Kind::Succeeded),
             Kind::Succeeded => (Frame::trailers(trailers(None)), Kind::End),
-            Kind::Stream(mut running) => match running.poll_data(cx) {
+            Kind::Stream(running) => match running.poll_data(cx) {
                 Poll::Pending => {
                     self.0 = Kind::Stream(running);
                     return Poll::Pending;
@@ -150,7 +149,7 @@ pub(crate) fn reply(content_type: HeaderValue, gzip: bool, frame: Bytes) -> Resp
 
 /// Builds a response that streams the handler's replies.
 pub(crate) fn stream(content_type: HeaderValue, gzip: bool, running: Running) -> Response<Body> {
-    answer(content_type, gzip, Kind::Stream(Box::new(running)))
+    answer(content_type, gzip, Kind::Stream(running))
 }
 
 /// Builds a trailers-only response, whose headers carry the status.

@@ -6,7 +6,7 @@
 //! | HTTP/2 | gRPC | gRPC or the HTTP handler, by content type |
 
 use std::convert::Infallible;
-use std::future::{pending, poll_fn};
+use std::future::poll_fn;
 use std::io;
 use std::net::SocketAddr;
 use std::pin::pin;
@@ -28,11 +28,14 @@ use super::coalesce::Coalescing;
 use super::guarded::{Activity, Guarded, MAX_FRAMES_PER_TURN};
 use super::half_close::HalfClose;
 use super::hooks::Admit;
+use super::keepalive;
 use super::rewind::Rewind;
 use super::router::{Answer, Table};
+use super::slices::{FRAME_BYTES, Sliced};
 use super::stream::Streams;
 use super::wait::PingAcks;
 use crate::server::error::Refused;
+use crate::server::options::{GRPC_OVERHEAD_BYTES, MAX_REQUEST_BYTES};
 
 /// Limits on what clients can make the server hold.
 #[derive(Debug, Clone)]
@@ -53,7 +56,7 @@ impl Default for Limits {
     /// Returns etcd's defaults.
     fn default() -> Self {
         Self {
-            receive: 1_572_864 + (512 << 10),
+            receive: MAX_REQUEST_BYTES + GRPC_OVERHEAD_BYTES,
             // Enough for about 170 concurrent requests of 1.5 MiB, the default request limit.
             unfinished: 256 << 20,
             streams: None,
@@ -74,9 +77,6 @@ const STREAM_WINDOW: u32 = 1 << 20;
 /// total exceeds half this window. A burst of lease renewals can fill a stream window with frames
 /// as small as 5 bytes, so this window must be at least 103 stream windows.
 const CONNECTION_WINDOW: u32 = 128 * STREAM_WINDOW;
-
-/// The reply bytes buffered per call while the client's window is full.
-const SEND_BUFFER: usize = 256 << 10;
 
 /// How long a client has to send its first bytes or its HTTP/1 headers. The value is etcd's.
 pub(crate) const HEADER_TIMEOUT: Duration = Duration::from_secs(5 * 60);
@@ -173,6 +173,7 @@ async fn serve_http2<S: Admit>(
     http: &dyn Fn(Request<Incoming>) -> Answer,
 ) -> Result<(), ConnectionError> {
     let Served { table, state, limits, stop, answers } = served;
+    let activity = Rc::<Activity>::default();
     let service = service_fn(|request: Request<Incoming>| {
         let answer = if peer.tls && !is_grpc(request.headers()) {
             http(request)
@@ -180,44 +181,36 @@ async fn serve_http2<S: Admit>(
             let started = table.call(state, stop.streams(), limits, peer, request);
             started.unwrap_or_else(|rejection| Box::pin(std::future::ready(*rejection)))
         };
-        answer.map(Ok::<_, Infallible>)
+        let turns = Rc::clone(&activity.turns);
+        answer.map(|response| Ok::<_, Infallible>(response.map(|body| Sliced::new(body, turns))))
     });
     let mut builder = http2::Builder::new(LocalExecutor);
     builder
-        .timer(TokioTimer::new())
         .auto_date_header(false)
         .max_concurrent_streams(limits.streams)
         .max_header_list_size(MAX_HEADER_BYTES)
-        .max_send_buf_size(SEND_BUFFER)
+        .max_send_buf_size(FRAME_BYTES)
         // `Guarded` bounds floods, so no client can reach these two limits.
         .max_pending_accept_reset_streams(MAX_FRAMES_PER_TURN)
         .max_local_error_reset_streams(None)
         .initial_stream_window_size(STREAM_WINDOW)
-        .initial_connection_window_size(CONNECTION_WINDOW)
-        .keep_alive_interval(limits.ping_after)
-        .keep_alive_timeout(limits.ping_timeout);
+        .initial_connection_window_size(CONNECTION_WINDOW);
 
-    let activity = Rc::<Activity>::default();
     let stream = Guarded::new(PREFACE, stream, Rc::clone(&activity), answers.clone());
     let io = TokioIo::new(Coalescing::new(stream));
     let mut connection = pin!(builder.serve_connection(io, service));
     let mut stopping = pin!(stop.begun().fuse());
-    // After an unanswered ping, hyper waits until it can write GOAWAY to a full socket.
-    let mut stalled = pin!(async {
-        match limits.ping_after {
-            Some(after) => activity.stalled(after.saturating_add(limits.ping_timeout)).await,
-            None => pending().await,
-        }
-    });
+    let mut silent = pin!(keepalive::until_silent(&activity, limits));
     poll_fn(|cx| {
         if stopping.as_mut().poll(cx).is_ready() {
             connection.as_mut().graceful_shutdown();
         }
-        if stalled.as_mut().poll(cx).is_ready() {
-            return Poll::Ready(Err("the client has stopped reading".into()));
-        }
         activity.begin_turn();
-        connection.as_mut().poll(cx).map_err(ConnectionError::from)
+        // Read first. After a pause of the server, the client's answer can still be in the socket.
+        if let Poll::Ready(closed) = connection.as_mut().poll(cx) {
+            return Poll::Ready(closed.map_err(ConnectionError::from));
+        }
+        silent.as_mut().poll(cx).map(|()| Err("the client did not answer a ping".into()))
     })
     .await
 }

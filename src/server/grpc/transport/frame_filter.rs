@@ -8,7 +8,8 @@
 //! | WINDOW_UPDATE of zero bytes | any | |
 //!
 //! The filter also passes each HEADERS frame to [`authority::rewrite_headers`], and removes
-//! grpc-go's bandwidth probe so that its acknowledgement can be delayed.
+//! grpc-go's bandwidth probe so that its acknowledgement can be delayed. It removes the
+//! acknowledgement of a keepalive ping too, because h2 did not send that ping.
 
 use std::collections::VecDeque;
 
@@ -26,6 +27,10 @@ pub(super) const PING: u8 = 6;
 pub(super) const WINDOW_UPDATE: u8 = 8;
 
 const END_STREAM: u8 = 1;
+pub(super) const ACK: u8 = 1;
+
+/// The payload of the server's keepalive PING.
+pub(super) const KEEPALIVE: [u8; 8] = [0; 8];
 
 /// The payload of the PING with which grpc-go measures bandwidth.
 pub(super) const PROBE: [u8; 8] = [2, 4, 16, 16, 9, 14, 7, 7];
@@ -51,6 +56,8 @@ pub(super) struct FrameFilter {
     pub(super) removed_data_bytes: usize,
     /// Whether a [`PROBE`] was removed. The caller must acknowledge it and clear this flag.
     pub(super) removed_probe: bool,
+    /// The largest increment of the connection's window so far.
+    pub(super) largest_window_update: usize,
 }
 
 impl FrameFilter {
@@ -89,6 +96,14 @@ impl FrameFilter {
             PING if (stream, flags, length) == (0, 0, PROBE.len()) && !self.removed_probe => {
                 self.removed_probe = *self.input.get(payload)? == PROBE;
                 !self.removed_probe
+            }
+            PING if (stream, flags, length) == (0, ACK, KEEPALIVE.len()) => {
+                *self.input.get(payload)? != KEEPALIVE
+            }
+            WINDOW_UPDATE if (stream, length) == (0, 4) => {
+                let increment = without_reserved_bit(*self.input[HEADER_BYTES..].first_chunk()?);
+                self.largest_window_update = self.largest_window_update.max(increment as usize);
+                true
             }
             // h2 handles the other frames that concern the whole connection, and oversized frames.
             _ if stream == 0 || length > MAX_FRAME_BYTES => true,

@@ -10,15 +10,15 @@ use std::mem::MaybeUninit;
 use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Context, Poll, ready};
-use std::time::Duration;
 
 use bytes::{Buf as _, BufMut as _, BytesMut};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::time::Instant;
 
-use super::frame_filter::{FrameFilter, PING, PROBE, WINDOW_UPDATE};
+use super::frame_filter::{ACK, FrameFilter, KEEPALIVE, PING, PROBE, WINDOW_UPDATE};
+use super::send_rate::SendRate;
+use super::slices::Turns;
 use super::wait::{PingAcks, Wait};
-
-const ACK: u8 = 1;
 
 const READ_BYTES: usize = 16 << 10;
 
@@ -39,14 +39,28 @@ const WINDOW_UPDATE_BYTES: usize = 16 << 10;
 const BULK_BYTES: usize = 32 << 10;
 
 /// The state that a [`Guarded`] stream shares with its connection's task.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(super) struct Activity {
     /// The frames read since the task was last polled.
     turn_frames: Cell<u64>,
     /// Whether the last write found the socket full.
     blocked: Cell<bool>,
-    /// Whether any bytes have moved since [`Activity::stalled`] last checked.
-    progressed: Cell<bool>,
+    last_seen: Cell<Instant>,
+    /// Whether the next flush sends a PING.
+    ping_due: Cell<bool>,
+    pub(super) turns: Rc<Turns>,
+}
+
+impl Default for Activity {
+    fn default() -> Self {
+        Self {
+            turn_frames: Cell::new(0),
+            blocked: Cell::new(false),
+            last_seen: Cell::new(Instant::now()),
+            ping_due: Cell::new(false),
+            turns: Rc::default(),
+        }
+    }
 }
 
 impl Activity {
@@ -55,14 +69,14 @@ impl Activity {
         self.turn_frames.set(0);
     }
 
-    /// Waits until the socket is full and no byte has moved for `period`.
-    pub(super) async fn stalled(&self, period: Duration) {
-        loop {
-            tokio::time::sleep(period).await;
-            if !self.progressed.take() && self.blocked.get() {
-                return;
-            }
-        }
+    /// Returns when the client last sent a byte, or made room in a full socket.
+    pub(super) fn last_seen(&self) -> Instant {
+        self.last_seen.get()
+    }
+
+    /// Sends a PING when the connection is next polled.
+    pub(super) fn request_ping(&self) {
+        self.ping_due.set(true);
     }
 }
 
@@ -80,6 +94,7 @@ pub(super) struct Guarded<T> {
     /// The delay before a removed probe is acknowledged.
     probe_wait: Option<Rc<Wait>>,
     written_since_probe: usize,
+    rate: SendRate,
 }
 
 impl<T> Guarded<T> {
@@ -100,11 +115,16 @@ impl<T> Guarded<T> {
             ping_acks,
             probe_wait: None,
             written_since_probe: 0,
+            rate: SendRate::new(Instant::now()),
         }
     }
 
-    /// Encodes the responses to removed frames that are due.
+    /// Encodes the keepalive ping and the responses to removed frames, if they are due.
     fn queue_responses(&mut self, cx: &Context<'_>) {
+        if self.activity.ping_due.take() {
+            self.responses.put_slice(&[0, 0, 8, PING, 0, 0, 0, 0, 0]);
+            self.responses.put_slice(&KEEPALIVE);
+        }
         if self.filter.removed_data_bytes >= WINDOW_UPDATE_BYTES {
             let increment = self.filter.removed_data_bytes.min(i32::MAX as usize);
             self.filter.removed_data_bytes -= increment;
@@ -128,9 +148,9 @@ impl<T> Guarded<T> {
     /// Records whether a write or a flush found the socket full.
     fn track<R>(&mut self, cx: &Context<'_>, poll: Poll<R>) -> Poll<R> {
         let was_blocked = self.activity.blocked.replace(poll.is_pending());
-        if was_blocked != poll.is_pending() {
-            self.activity.progressed.set(true);
-            if was_blocked && self.blocked_frames >= MAX_FRAMES_WHILE_BLOCKED {
+        if was_blocked && poll.is_ready() {
+            self.activity.last_seen.set(Instant::now());
+            if self.blocked_frames >= MAX_FRAMES_WHILE_BLOCKED {
                 cx.waker().wake_by_ref();
             }
         }
@@ -151,11 +171,12 @@ impl<T: AsyncRead + Unpin> AsyncRead for Guarded<T> {
             this.preface = later;
             return Poll::Ready(Ok(()));
         }
-        let Activity { turn_frames, blocked, progressed } = &*this.activity;
+        let Activity { turn_frames, blocked, last_seen, turns, .. } = &*this.activity;
         let room = buf.remaining();
         loop {
             let before = this.filter.frames;
             this.filter.pull(buf);
+            turns.window_update.set(this.filter.largest_window_update);
             let frames = this.filter.frames - before;
             turn_frames.set(turn_frames.get() + frames);
             this.blocked_frames = if blocked.get() { this.blocked_frames + frames } else { 0 };
@@ -176,7 +197,7 @@ impl<T: AsyncRead + Unpin> AsyncRead for Guarded<T> {
             if input.filled().is_empty() {
                 return Poll::Ready(Ok(()));
             }
-            progressed.set(true);
+            last_seen.set(Instant::now());
             this.filter.push(input.filled());
         }
     }
@@ -213,6 +234,8 @@ impl<T: AsyncWrite + Unpin> AsyncWrite for Guarded<T> {
         let poll = Pin::new(&mut self.stream).poll_write_vectored(cx, bufs);
         if let Poll::Ready(Ok(count)) = poll {
             self.written_since_probe = self.written_since_probe.saturating_add(count);
+            let queue_bytes = self.rate.record(Instant::now(), count);
+            self.activity.turns.queue_bytes.set(queue_bytes);
         }
         self.track(cx, poll)
     }

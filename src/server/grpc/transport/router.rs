@@ -4,7 +4,6 @@ use std::collections::HashMap;
 use std::fmt;
 use std::pin::Pin;
 use std::rc::Rc;
-use std::task::Poll;
 
 use futures_util::FutureExt as _;
 use hyper::body::Incoming as RequestBody;
@@ -16,7 +15,6 @@ use tokio::time::{Instant, timeout_at};
 use super::body::{self, Body};
 use super::call::{self, Call, Peer, content_type, quoted};
 use super::connection::Limits;
-use super::detached::{on_own_task, until_deadline};
 use super::frame::{self, Bounds, Chunks, Encoding, Messages, Reply, Source, Undecodable};
 use super::hooks::{Admit, CallTracker};
 use super::stream::{Incoming, Outgoing, Running, Streams};
@@ -142,8 +140,6 @@ impl<S: Admit> Table<S> {
     }
 
     /// Adds a method with one request and a stream of replies.
-    ///
-    /// The handler has its own task, so its timers fire even if the client does not read.
     #[must_use]
     pub fn server_stream<Q, R, F, A>(self, path: &'static str, handler: F) -> Self
     where
@@ -165,7 +161,7 @@ impl<S: Admit> Table<S> {
                     let text = "cardinality violation: received multiple request messages for non-client-streaming RPC";
                     return Err(Refused::new(Code::Internal, text));
                 }
-                on_own_task(handler(state, call, request, outgoing)).await
+                handler(state, call, request, outgoing).await
             })
         })
     }
@@ -390,28 +386,24 @@ where
         let work = handler(state, call, messages, own);
         let outcome = match deadline {
             None => work.await,
-            Some(at) => until_deadline(at, work).await,
+            Some(at) => timeout_at(at, work).await.unwrap_or(Err(texts::DEADLINE)),
         };
         tracker.done(&outcome);
         outcome
     };
-    let mut running = Some(Running::new(&outgoing, &streams, Box::pin(work)));
+    let running = Running::spawn(&outgoing, &streams, Box::pin(work));
     // As in grpc-go, the headers are sent only with the first reply or the final status.
-    Box::pin(std::future::poll_fn(move |cx| {
-        let Some(mut begun) = running.take() else { return Poll::Pending };
-        if begun.poll_run(cx).is_pending() {
-            running = Some(begun);
-            return Poll::Pending;
-        }
-        Poll::Ready(match begun.status_without_replies() {
-            Some(end) => {
-                host.answered(method, end.as_ref().map_or(Code::Ok, |refused| refused.code));
-                body::refused(content_type.clone(), end.as_ref())
+    Box::pin(async move {
+        match running.status_without_replies().await {
+            Some(outcome) => {
+                let error = outcome.err();
+                host.answered(method, error.as_ref().map_or(Code::Ok, |refused| refused.code));
+                body::refused(content_type, error.as_ref())
             }
             None => {
                 host.answered(method, Code::Ok);
-                body::stream(content_type.clone(), gzip, begun)
+                body::stream(content_type, gzip, running)
             }
-        })
-    }))
+        }
+    })
 }

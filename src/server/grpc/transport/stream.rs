@@ -1,21 +1,25 @@
-//! Streaming calls: the handler's request and reply streams, and the driver that polls it.
+//! Streaming calls: the handler's request and reply streams, and the task that runs it.
 //!
-//! hyper polls the driver only while the client's flow-control window has room. A client that
-//! stops reading therefore stalls only its own handler, and the server buffers at most
-//! [`Outgoing::ROOM`] bytes plus one reply for it. Other tasks on the same thread can
-//! [`push`](Outgoing::push) replies through a clone of [`Outgoing`].
+//! hyper polls a response body only while the client's flow-control window has room. Each handler
+//! therefore has its own task, where it reads requests and keeps its timers whatever the window
+//! holds. It waits only if its own replies pile up: the stream buffers at most [`Outgoing::ROOM`]
+//! bytes plus one reply. Other tasks on the same thread can [`push`](Outgoing::push) replies
+//! through a clone of [`Outgoing`].
 
 use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
 use std::fmt;
 use std::future::poll_fn;
 use std::marker::PhantomData;
+use std::panic::AssertUnwindSafe;
 use std::pin::Pin;
 use std::rc::{Rc, Weak};
-use std::task::{Context, Poll, Waker};
+use std::task::{Context, Poll, Waker, ready};
 
 use bytes::{Bytes, BytesMut};
+use futures_util::FutureExt as _;
 use prost::Message;
+use tokio::task::JoinHandle;
 
 use crate::framing::HEADER_BYTES;
 
@@ -87,6 +91,10 @@ struct Shared {
     buffer: RefCell<BytesMut>,
     /// The number of replies so far, and their total size.
     sent: Rc<Cell<(u64, u64)>>,
+    /// The result of the handler, once it has ended.
+    outcome: RefCell<Option<Result<(), Refused>>>,
+    /// The task that runs the handler.
+    handler: Cell<Option<Waker>>,
     /// The task that waits for replies to send.
     reader: Cell<Option<Waker>>,
     /// The tasks that wait for buffer space.
@@ -109,6 +117,8 @@ impl<R: Reply> Outgoing<R> {
             closed: Cell::new(false),
             buffer: RefCell::default(),
             sent: Rc::default(),
+            outcome: RefCell::default(),
+            handler: Cell::default(),
             reader: Cell::default(),
             writers: RefCell::default(),
         };
@@ -133,10 +143,19 @@ impl<R: Reply> Outgoing<R> {
 
     /// The polling form of [`Outgoing::ready`].
     pub fn poll_ready(&self, cx: &mut Context<'_>) -> Poll<Result<(), StreamClosed>> {
+        self.poll_below(Self::ROOM, cx)
+    }
+
+    /// Waits until fewer than `limit` bytes are buffered. Fails if the stream has ended.
+    pub(crate) fn poll_below(
+        &self,
+        limit: usize,
+        cx: &mut Context<'_>,
+    ) -> Poll<Result<(), StreamClosed>> {
         if self.shared.closed.get() {
             return Poll::Ready(Err(StreamClosed));
         }
-        if self.has_room() {
+        if self.shared.buffer.borrow().len() < limit {
             return Poll::Ready(Ok(()));
         }
         let mut writers = self.shared.writers.borrow_mut();
@@ -170,7 +189,7 @@ impl<R: Reply> Outgoing<R> {
         let more = (buffer.len() - before).saturating_sub(HEADER_BYTES);
         self.shared.sent.set((replies + 1, bytes + more as u64));
         drop(buffer);
-        self.shared.wake();
+        wake(&self.shared.reader);
         Ok(())
     }
 
@@ -179,13 +198,13 @@ impl<R: Reply> Outgoing<R> {
     }
 }
 
-impl Shared {
-    fn wake(&self) {
-        if let Some(reader) = self.reader.take() {
-            reader.wake();
-        }
+fn wake(task: &Cell<Option<Waker>>) {
+    if let Some(waker) = task.take() {
+        waker.wake();
     }
+}
 
+impl Shared {
     /// Takes the buffered frames, if any, and wakes the writers.
     fn take(&self) -> Option<Bytes> {
         let bytes = std::mem::take(&mut *self.buffer.borrow_mut());
@@ -215,7 +234,7 @@ impl Streams {
         *self.end.borrow_mut() = Some(with);
         let open: Vec<_> = self.open.borrow().values().filter_map(Weak::upgrade).collect();
         for shared in open {
-            shared.wake();
+            wake(&shared.handler);
         }
         self.ending.notify_waiters();
     }
@@ -225,7 +244,7 @@ impl Streams {
         let open: Vec<_> = self.open.take().values().filter_map(Weak::upgrade).collect();
         for shared in &open {
             shared.closed.set(true);
-            shared.wake();
+            wake(&shared.handler);
         }
         open.len()
     }
@@ -243,13 +262,31 @@ impl Streams {
 
 type Handler = Pin<Box<dyn Future<Output = Result<(), Refused>>>>;
 
-/// A running stream handler and its buffered replies.
+/// Runs `handler` until it returns, its stream is closed, or the server stops.
+async fn drive(shared: Rc<Shared>, streams: Rc<Streams>, mut handler: Handler) {
+    let run = poll_fn(|cx| {
+        if shared.closed.get() {
+            return Poll::Ready(Err(texts::STOPPED));
+        }
+        if let Poll::Ready(outcome) = handler.as_mut().poll(cx) {
+            return Poll::Ready(outcome);
+        }
+        shared.handler.set(Some(cx.waker().clone()));
+        streams.end.borrow().clone().map_or(Poll::Pending, |status| Poll::Ready(Err(status)))
+    });
+    // A panic must end the call too, or its client would wait forever.
+    let outcome = AssertUnwindSafe(run).catch_unwind().await;
+    let outcome = outcome.unwrap_or_else(|_| Err(Refused::unknown("the handler panicked")));
+    shared.outcome.replace(Some(outcome));
+    wake(&shared.reader);
+}
+
+/// The buffered replies of a running handler. Dropping this cancels the handler.
 pub(crate) struct Running {
     shared: Rc<Shared>,
-    handler: Option<Handler>,
+    task: JoinHandle<()>,
     streams: Rc<Streams>,
     id: u64,
-    end: Option<Refused>,
 }
 
 impl fmt::Debug for Running {
@@ -259,7 +296,8 @@ impl fmt::Debug for Running {
 }
 
 impl Running {
-    pub(crate) fn new<R: Reply>(
+    /// Starts `handler` on its own task.
+    pub(crate) fn spawn<R: Reply>(
         outgoing: &Outgoing<R>,
         streams: &Rc<Streams>,
         handler: Handler,
@@ -268,54 +306,37 @@ impl Running {
         let id = streams.opened.get();
         streams.opened.set(id + 1);
         streams.open.borrow_mut().insert(id, Rc::downgrade(&shared));
-        Self { shared, handler: Some(handler), streams, id, end: None }
+        let task =
+            tokio::task::spawn_local(drive(Rc::clone(&shared), Rc::clone(&streams), handler));
+        Self { shared, task, streams, id }
     }
 
-    /// Polls the handler. Returns `Ready` when there are replies to send or the handler has ended.
-    pub(crate) fn poll_run(&mut self, cx: &mut Context<'_>) -> Poll<()> {
-        if self.shared.closed.get() && self.handler.take().is_some() {
-            self.end = Some(texts::STOPPED);
-        }
-        if let Some(handler) = &mut self.handler {
-            let outcome = match handler.as_mut().poll(cx) {
-                Poll::Ready(outcome) => Some(outcome),
-                Poll::Pending => self.streams.end.borrow().clone().map(Err),
-            };
-            if let Some(outcome) = outcome {
-                self.end = outcome.err();
-                self.handler = None;
-            }
-        }
-        if self.handler.is_none() || !self.shared.buffer.borrow().is_empty() {
+    /// Waits until there are replies to send or the handler has ended.
+    fn poll_ready(&self, cx: &Context<'_>) -> Poll<()> {
+        if self.shared.outcome.borrow().is_some() || !self.shared.buffer.borrow().is_empty() {
             return Poll::Ready(());
         }
         self.shared.reader.set(Some(cx.waker().clone()));
         Poll::Pending
     }
 
-    /// Returns the final status if the handler has ended with no replies to send.
-    pub(crate) fn status_without_replies(&mut self) -> Option<Option<Refused>> {
-        let over = self.handler.is_none() && self.shared.buffer.borrow().is_empty();
-        over.then(|| self.end.take())
+    /// Waits for the first reply. Returns the handler's result if it ends without one.
+    pub(crate) async fn status_without_replies(&self) -> Option<Result<(), Refused>> {
+        poll_fn(|cx| self.poll_ready(cx)).await;
+        self.shared.outcome.borrow().clone().filter(|_| self.shared.buffer.borrow().is_empty())
     }
 
     /// Returns the next frames, or `Err` with the final status. A status of `None` means OK.
-    pub(crate) fn poll_data(
-        &mut self,
-        cx: &mut Context<'_>,
-    ) -> Poll<Result<Bytes, Option<Refused>>> {
-        if self.poll_run(cx).is_pending() {
-            return Poll::Pending;
-        }
-        Poll::Ready(match self.shared.take() {
-            Some(bytes) => Ok(bytes),
-            None => Err(self.end.take()),
-        })
+    pub(crate) fn poll_data(&self, cx: &Context<'_>) -> Poll<Result<Bytes, Option<Refused>>> {
+        ready!(self.poll_ready(cx));
+        let status = || self.shared.outcome.borrow().clone().and_then(Result::err);
+        Poll::Ready(self.shared.take().ok_or_else(status))
     }
 }
 
 impl Drop for Running {
     fn drop(&mut self) {
+        self.task.abort();
         self.streams.open.borrow_mut().remove(&self.id);
         self.shared.closed.set(true);
         for writer in self.shared.writers.borrow_mut().drain(..) {
