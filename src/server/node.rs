@@ -350,9 +350,9 @@ impl Node {
         let storage = Arc::clone(&self.storage);
         let (reply, answer) = oneshot::channel();
         let state = Arc::clone(&self.state);
-        std::thread::Builder::new()
-            .name("defragment".to_owned())
-            .spawn(move || {
+        self.state
+            .workers
+            .spawn("defragment", move || {
                 state.counters.defragmenting.fetch_add(1, Ordering::Relaxed);
                 let outcome = commits.defrag(storage);
                 state.counters.defragmenting.fetch_sub(1, Ordering::Relaxed);

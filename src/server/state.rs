@@ -17,6 +17,7 @@ use super::cluster::features::Feature;
 use super::cluster::members::{Cluster, Rules};
 use super::lessor::Lessor;
 use super::maintenance::hashes::Hashes;
+use super::maintenance::workers::Workers;
 use super::metrics::Counters;
 use super::sync::lock;
 use super::write::propose::{Outcome, Unanswered, Waiter};
@@ -65,6 +66,7 @@ pub struct State {
     pub(super) lessor: Lessor,
     pub(super) leases: Option<LeaseHook>,
     pub(super) hashes: Arc<Hashes>,
+    pub(super) workers: Workers,
     pub(super) counters: Counters,
     pub(super) features: Vec<(Feature, bool)>,
     pub(super) warn_apply: Duration,
@@ -124,6 +126,7 @@ impl State {
             lessor: Lessor::new(options.lease_checkpoint),
             leases: options.leases.clone(),
             hashes: Arc::default(),
+            workers: Workers::default(),
             counters: Counters::default(),
             features: options.features.clone(),
             warn_apply: options.warn_apply,

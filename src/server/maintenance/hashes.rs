@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use tokio::sync::watch;
 
+use super::workers::Workers;
 use crate::store::View;
 
 /// The number of hashes to keep. The value is etcd's.
@@ -39,7 +40,7 @@ impl Hashes {
     /// Starts hashing a compaction. `view` must show the compaction and still contain its rows.
     ///
     /// The compaction is skipped if another is still being hashed, which bounds the work.
-    pub(crate) fn start(self: &Arc<Self>, before: i64, view: Arc<View>) {
+    pub(crate) fn start(self: &Arc<Self>, before: i64, view: Arc<View>, workers: &Workers) {
         let revision = view.compacted();
         let idle = self.0.send_if_modified(|state| {
             let idle = state.running.is_empty();
@@ -68,8 +69,7 @@ impl Hashes {
                 }
             });
         };
-        let spawned = std::thread::Builder::new().name("hash".to_owned()).spawn(run);
-        if let Err(error) = spawned {
+        if let Err(error) = workers.spawn("hash", run) {
             tracing::warn!(%error, revision, "cannot hash the compacted revision");
             self.0.send_modify(|state| state.running.retain(|running| *running != revision));
         }

@@ -4,3 +4,4 @@ pub(crate) mod auto_compact;
 pub(crate) mod backup;
 pub(crate) mod hashes;
 pub(crate) mod snapshot;
+pub(crate) mod workers;

@@ -192,7 +192,8 @@ impl ApplyStage {
         self.record_latency(started.elapsed(), &stepped);
         let wanted = std::mem::take(&mut stepped.proposals);
         if let Some(before) = stepped.compacted_before {
-            self.node.state.hashes.start(before, Arc::clone(&stepped.changes.view));
+            let state = &self.node.state;
+            state.hashes.start(before, Arc::clone(&stepped.changes.view), &state.workers);
         }
         self.node.state.deliver(stepped);
         wanted.into_iter().for_each(|request| self.propose(request));

@@ -104,11 +104,14 @@ impl Running {
         let _ = finished.recv();
         // Sending fails only if the persist thread has stopped and has already reported why.
         let _ = node.persist_tx.send(PersistMessage::Stop);
-        for thread in [persist, apply] {
+        let join = |thread: JoinHandle<()>| {
             if thread.join().is_err() {
                 node.state.fail("a thread of the server panicked");
             }
-        }
+        };
+        join(persist);
+        join(apply);
+        node.state.workers.take().into_iter().for_each(join);
         lock(&node.state.runtimes).clear();
         match node.life() {
             RunState::Failed(reason) => Err(Error::Failed { reason: reason.to_string() }),
