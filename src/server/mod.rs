@@ -46,13 +46,16 @@ mod sync;
 pub mod watch;
 mod write;
 
+pub(crate) use bootstrap::data::Data;
 pub(crate) use bootstrap::seed::{
     PASSWORD_FILE, STAGING_DIR, create_seeded, existing_root_password,
 };
 pub(crate) use bootstrap::seed_file::read_seed;
 pub(crate) use metrics::MetricsText;
 pub(crate) use net::listener::ServerBuilder;
+pub(crate) use net::supervisor::{Launch, Supervisor};
 pub(crate) use net::tls::TlsListener;
+pub(crate) use options::GRPC_OVERHEAD_BYTES;
 
 #[doc(hidden)]
 pub use self::{

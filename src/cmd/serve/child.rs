@@ -1,6 +1,7 @@
 //! Runs and supervises the command of `ekd run` or `ekd cluster`.
 
 use std::ffi::OsString;
+use std::net::SocketAddr;
 use std::os::unix::process::{CommandExt as _, ExitStatusExt as _};
 use std::process::{Command, ExitStatus};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender};
@@ -38,6 +39,14 @@ pub(super) fn command(
     let all = endpoints.join(",");
     let first = endpoints.first().copied().unwrap_or_default();
     command.envs(ENDPOINT_VARIABLES.into_iter().zip([&all, &all, first, first]));
+    let address = first.strip_prefix("http://").or_else(|| first.strip_prefix("https://"));
+    match address.and_then(|address| address.parse::<SocketAddr>().ok()) {
+        Some(address) => command
+            .env("EKD_HOST", address.ip().to_string())
+            .env("EKD_PORT", address.port().to_string()),
+        // A Unix socket has neither, and inherited values would name another server.
+        None => command.env_remove("EKD_HOST").env_remove("EKD_PORT"),
+    };
     for name in REDIRECTING_VARIABLES {
         command.env_remove(name);
     }

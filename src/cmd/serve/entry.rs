@@ -10,7 +10,7 @@ use super::flags::{self, Parsed, Values};
 use super::log::{self, Log, LogError};
 use super::process::{self, Ended, Plan};
 use super::settings::Settings;
-use super::{cluster, file_limit, help, load, signals};
+use super::{cluster, file_limit, help, load, parent, signals};
 use crate::cmd::compat::go_error;
 use crate::cmd::{Exit, Mode, Output, completion};
 use crate::diagnostic::Diagnostic;
@@ -30,6 +30,7 @@ pub fn main_with(mut args: impl Iterator<Item = OsString>, on_ready: fn()) -> Ex
 }
 
 fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
+    let parent = rustix::process::getppid();
     if let Some(name @ ("grpc-proxy" | "gateway")) = args.first().and_then(|arg| arg.to_str()) {
         let error = Diagnostic::new(format_args!(
             "the {name} command is not supported: ekd provides only the server"
@@ -47,6 +48,7 @@ fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
         return Ok(cluster::main(&args[1..]));
     }
     let (args, command) = split_command(args).map_err(usage_error)?;
+    let reject = |error| reject(error, command.is_some());
     let values = match flags::parse(args) {
         Parsed::Values(values) => values,
         Parsed::Help | Parsed::ShortHelp if command.is_some() => {
@@ -82,6 +84,10 @@ fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
     // This fails only if the calling program has its own subscriber.
     let _ = tracing::subscriber::set_global_default(log);
     log_configuration(&values);
+    if values.boolean("exit-with-parent") {
+        parent::terminate_after(parent)
+            .map_err(|error| reject(Error::Thread(error).to_string()))?;
+    }
     let mode = if as_etcd { Mode::Compat } else { Mode::Native };
     match process::run(Plan { settings, command, quiet, mode, on_ready }, signals) {
         Ok(Ended::Signal(signal)) => signals::die_by(signal),
@@ -170,10 +176,11 @@ pub(super) fn usage_error(error: &str) -> Exit {
     Exit::CannotTell
 }
 
-/// Reports an invalid configuration: as text on a terminal, otherwise as etcd's log line.
-fn reject(error: String) -> Exit {
+/// Reports an invalid configuration: as text on a terminal and in `ekd run`, otherwise as etcd's
+/// log line.
+fn reject(error: String, for_command: bool) -> Exit {
     let log = Log::early();
-    if log.is_plain_text() {
+    if for_command || log.is_plain_text() {
         print_error(&error);
     } else {
         log.write_line("warn", "failed to verify flags", &[("error", &error)]);

@@ -40,14 +40,14 @@ const EXAMPLES: &str = "Examples:
 const RUN_ABOUT: &str = "Run a command against a temporary server
 
 The server uses a free port and a temporary directory, unless flags say otherwise. The command \
-finds the endpoint in ETCDCTL_ENDPOINTS, ETCD_ENDPOINTS, ETCD_ENDPOINT and EKD_ENDPOINT. When the \
-command exits, ekd stops the server and exits with the command's status.
+finds the endpoint in ETCDCTL_ENDPOINTS, ETCD_ENDPOINTS, ETCD_ENDPOINT and EKD_ENDPOINT, or in \
+EKD_HOST and EKD_PORT. When the command exits, ekd stops the server and exits with the command's status.
 
 Generated certificates are passed in ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KEY. With --seed or \
 --auto-auth, root's login is passed in ETCDCTL_USER.
 
-All options of `ekd --help` apply. Variables that name a directory, a listener or a config file, \
-such as ETCD_DATA_DIR, are ignored.";
+All options of `ekd --help` apply. Variables that describe another server are ignored: its \
+directories, addresses, cluster, keys, log files and config file.";
 
 const RUN_EXAMPLES: &str = "Examples:
   ekd run -- go test ./...

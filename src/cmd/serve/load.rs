@@ -19,12 +19,38 @@ const LOCATION_FLAGS: [&str; 7] = [
     "config-file",
 ];
 
+/// `ekd run` also ignores these, with a warning. They describe another member's cluster, keys and
+/// log files, and would stop the server or lock the command out.
+const MEMBER_FLAGS: [&str; 18] = [
+    "initial-cluster",
+    "initial-cluster-state",
+    "initial-advertise-peer-urls",
+    "listen-peer-urls",
+    "proxy",
+    "discovery",
+    "discovery-token",
+    "discovery-endpoints",
+    "discovery-srv",
+    "cert-file",
+    "key-file",
+    "trusted-ca-file",
+    "client-cert-auth",
+    "client-crl-file",
+    "client-cert-allowed-hostname",
+    "auth-token",
+    "log-outputs",
+    "log-output",
+];
+
 /// Completes the values from the command line. `for_command` is set for `ekd run`.
 pub(super) fn load(mut values: Values, for_command: bool) -> Result<Values, String> {
     let mut variables: Vec<_> = config::whole_environment().collect();
     if for_command {
-        let ignored = LOCATION_FLAGS.map(environment::variable);
-        variables.retain(|(name, _)| !ignored.iter().any(|each| name == each.as_str()));
+        remove_variables(&mut variables, &LOCATION_FLAGS);
+        let ignored = remove_variables(&mut variables, &MEMBER_FLAGS).join(", ");
+        if !ignored.is_empty() {
+            values.warn(format!("ekd run ignores {ignored}; use flags to change these settings"));
+        }
     }
     if !values.is_set("config-file") {
         let named = variables.extract_if(.., |(name, _)| *name == *"ETCD_CONFIG_FILE");
@@ -41,6 +67,16 @@ pub(super) fn load(mut values: Values, for_command: bool) -> Result<Values, Stri
         default_host::apply(&mut values, &host.to_string_lossy(), config_file.is_some())?;
     }
     Ok(values)
+}
+
+/// Removes the variables of `flags`, and returns the names of those that had a value.
+fn remove_variables(variables: &mut Vec<(OsString, OsString)>, flags: &[&str]) -> Vec<String> {
+    let names = flags.iter().map(|flag| environment::variable(flag));
+    let had_value = |name: &String| {
+        let removed = variables.extract_if(.., |(own, _)| own == name.as_str());
+        removed.filter(|(_, value)| !value.is_empty()).count() > 0
+    };
+    names.filter(had_value).collect()
 }
 
 /// As in etcd, the file replaces all of etcd's flags and variables. Our own flags still apply.
@@ -101,6 +137,7 @@ fn check_access_lists(
 
 /// By default `ekd run` takes a free port, keeps no data and logs only warnings.
 fn apply_run_defaults(values: &mut Values) {
+    values.for_command = true;
     for (flag, default, alternatives) in [
         ("port", "0", &["listen-client-urls"][..]),
         ("ephemeral", "true", &["data-dir", "from"]),

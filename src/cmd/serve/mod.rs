@@ -25,6 +25,7 @@ mod flags;
 mod help;
 mod load;
 mod log;
+mod parent;
 mod process;
 mod ready;
 mod settings;

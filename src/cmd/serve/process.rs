@@ -7,7 +7,7 @@ use std::fs::{DirBuilder, Permissions};
 use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
 use std::path::Path;
 use std::sync::Arc;
-use std::sync::mpsc::{self, Receiver, Sender};
+use std::sync::mpsc::{self, Receiver};
 use std::time::Instant;
 
 use nix::sys::signal::{SigSet, Signal};
@@ -21,9 +21,9 @@ use super::signals::{self, Event};
 use super::{child, data_dir, sockets};
 use crate::cmd::{Mode, Progress};
 use crate::input::Input;
-use crate::server::auth::start_with_auth;
 use crate::server::{
-    self, Listen, ListenerKind, Node, RunState, Running, Serving, Socket, VERSION,
+    self, Address, Data, GRACE, Launch, Listen, ListenerKind, Node, Running, Socket, Supervisor,
+    VERSION,
 };
 
 pub(super) struct Plan<'a> {
@@ -66,14 +66,19 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
     let startup = signals::forward(signals, sender.clone(), temporary.as_ref().map(TempDir::path))
         .map_err(Error::Thread)?;
     let password = seed(&settings, mode)?;
-    let (serving, input) = start(&settings, sockets, root, mode)?;
+    let addresses: Vec<_> = sockets.iter().map(Socket::address).collect();
+    let (launch, input) = prepare(&settings, sockets, root, mode)?;
+    let password = password.filter(|_| launch.node.auth_enabled());
+    let revision = launch.node.view().revision();
+    let failures = sender.clone();
+    // The receiver is gone if a signal came first.
+    let supervisor = Supervisor::start(launch, move || _ = failures.send(Event::ServerFailed))?;
+    log_serving(&settings, &addresses);
     drop(startup);
-    let password = password.filter(|_| serving.node().auth_enabled());
     let credentials = Credentials::new(&settings, root, &endpoint, password);
 
     // From here on, the server must stop before its files are removed.
     let ended = ready_file.as_mut().map_or(Ok(()), |file| file.write(&endpoint)).and_then(|()| {
-        let revision = serving.node().view().revision();
         let exports = credentials.exports(&endpoint);
         ready::announce(
             &endpoint,
@@ -87,23 +92,24 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
             ready::note_discarded_writes();
         }
         on_ready();
-        watch_for_failure(serving.node().clone(), sender.clone()).map_err(Error::Thread)?;
-        let Some(command) = command else { return wait_for_signal(&serving, &events) };
+        let Some(command) = command else { return Ok(wait_for_signal(&events)) };
         let pid = child::spawn(child::command(command, &[&endpoint], &credentials), sender)?;
-        let status = child::supervise(pid, &events, child::KILL_TIMEOUT);
-        status.map(Ended::Child).ok_or_else(|| failure(&serving))
+        Ok(child::supervise(pid, &events, child::KILL_TIMEOUT).map(Ended::Child))
     });
     drop(ready_file);
     let name = &settings.options.new.name;
     let data_dir = settings.options.data_dir.display();
     tracing::info!(name, %data_dir, "closing etcd server");
-    let stopped = serving.stop();
+    let stopped = supervisor.stop(GRACE);
     drop(input);
     if let Some(Err(error)) = temporary.map(TempDir::close) {
         tracing::warn!(%error, "cannot remove the temporary directory");
     }
     let ended = ended?;
     stopped?;
+    // `None` means that the server failed, which `stopped` has reported with its reason.
+    let unknown = || server::Error::Failed { reason: "no reason was recorded".to_owned() };
+    let ended = ended.ok_or_else(unknown)?;
     tracing::info!(name, %data_dir, "closed etcd server");
     Ok(ended)
 }
@@ -146,7 +152,7 @@ fn log_start(settings: &Settings) {
         name = options.new.name,
         data_dir = %options.data_dir.display(),
         member_initialized = options.data_dir.join("member").exists(),
-        force_new_cluster = options.force_new_cluster,
+        force_new_cluster = options.force_new_cluster || settings.backup.is_some(),
         quota_backend_bytes = options.quota.unwrap_or_default(),
         snapshot_catchup_entries = settings.catchup_entries,
         v2_deprecation = "write-only",
@@ -166,68 +172,76 @@ fn seed(settings: &Settings, mode: Mode) -> Result<Option<String>, Error> {
         .map_err(|error| Error::Seed(error.describe(file)))
 }
 
-/// Starts serving. Also returns the unpacked backup, which must outlive the server.
-fn start(
+/// Opens the data. Also returns the unpacked backup, which must outlive the server.
+fn prepare(
     settings: &Settings,
     sockets: Vec<Socket>,
     root: &Path,
     mode: Mode,
-) -> Result<(Serving, Option<Input>), Error> {
+) -> Result<(Launch, Option<Input>), Error> {
     let tls = settings.tls.as_ref().map(|tls| tls.load(root)).transpose()?;
     let input = settings.backup.as_ref().map(|backup| backup.unpack(root, mode)).transpose()?;
     let data_dir = &settings.options.data_dir;
-    let (node, running) = open(settings, input.as_ref(), mode).map_err(|error| {
-        match settings.backup.as_ref().zip(input.as_ref()) {
-            Some((backup, input)) => backup.explain(error, input, data_dir),
-            None => error.in_data(data_dir, error.to_string()),
-        }
-    })?;
+    let (data, node, running) =
+        open(settings, input.as_ref(), mode).map_err(|error| {
+            match settings.backup.as_ref().zip(input.as_ref()) {
+                Some((backup, input)) => backup.explain(error, input, data_dir),
+                None => error.in_data(data_dir, error.to_string()),
+            }
+        })?;
     tracing::info!(
         local_member_id = format!("{:x}", node.ids().member),
         cluster_id = format!("{:x}", node.ids().cluster),
         "published local member to cluster through raft"
     );
-    let addresses: Vec<_> = sockets.iter().map(Socket::address).collect();
     let listen = Listen {
         limits: settings.limits.clone(),
         rules: settings.rules.clone(),
         retention: settings.retention,
         ..Listen::new(Vec::new())
     };
-    let serving = sockets::attach(listen, settings.listeners.iter().zip(sockets), tls.as_ref())
-        .gateway(settings.gateway)
-        .controls(settings.test_controls.then(Arc::default))
-        .serve(node, running)?;
-    tracing::info!("ready to serve client requests");
-    tracing::info!(service = "", status = "SERVING", "grpc service status changed");
-    for (listener, address) in settings.listeners.iter().zip(&addresses) {
-        sockets::announce(listener, address.as_ref().unwrap_or(&listener.address));
-    }
-    Ok((serving, input))
+    let builder = sockets::attach(listen, settings.listeners.iter().zip(sockets), tls.as_ref())
+        .gateway(settings.gateway);
+    Ok((Launch { builder, data, node, running, test_controls: settings.test_controls }, input))
 }
 
-fn open(settings: &Settings, backup: Option<&Input>, mode: Mode) -> Result<(Node, Running), Error> {
+fn log_serving(settings: &Settings, addresses: &[std::io::Result<Address>]) {
+    tracing::info!("ready to serve client requests");
+    tracing::info!(service = "", status = "SERVING", "grpc service status changed");
+    for (listener, address) in settings.listeners.iter().zip(addresses) {
+        sockets::announce(listener, address.as_ref().unwrap_or(&listener.address));
+    }
+}
+
+fn open(
+    settings: &Settings,
+    backup: Option<&Input>,
+    mode: Mode,
+) -> Result<(Data, Node, Running), Error> {
     let _progress = Progress::start(mode, "loading the database");
-    let mut options = settings.options.clone();
-    let storage = match settings.backup.as_ref().zip(backup) {
+    let (mut options, auth) = (settings.options.clone(), settings.auth.clone());
+    let data = match settings.backup.as_ref().zip(backup) {
         Some((backup, input)) => {
             if backup.default_quota {
                 options.fit_quota_to(input.path());
             }
-            server::on_backup(input.path(), &options)?
+            Data::from_backup(input.path().to_owned(), options, auth)?
         }
-        None => server::on_disk(settings.fsync, settings.mlock),
+        None => Data::new(server::on_disk(settings.fsync, settings.mlock), options, auth),
     };
-    let parts = start_with_auth(&storage, &options, settings.auth.clone())?;
+    if settings.test_controls {
+        data.save_initial().map_err(|error| Error::Seed(error.to_string()))?;
+    }
+    let parts = data.open()?;
     let (size, _) = parts.committer.sizes();
-    if let Some(quota) = options.quota.filter(|quota| size >= *quota) {
+    if let Some(quota) = data.options.quota.filter(|quota| size >= *quota) {
         tracing::warn!(
             size,
             quota,
             "the database exceeds its quota, so writes will fail; raise --quota-backend-bytes"
         );
     }
-    let (node, running) = parts.run(storage)?;
+    let (node, running) = parts.run(Arc::clone(&data.storage))?;
     if node.auth_enabled()
         && let Err(error) = node.auth().check_token_keys()
     {
@@ -240,30 +254,12 @@ fn open(settings: &Settings, backup: Option<&Input>, mode: Mode) -> Result<(Node
         running.stop()?;
         return Err(Error::AuthDisabled);
     }
-    Ok((node, running))
+    Ok((data, node, running))
 }
 
-fn wait_for_signal(serving: &Serving, events: &Receiver<Event>) -> Result<Ended, Error> {
-    let Ok(Event::Signal { signal, .. }) = events.recv() else { return Err(failure(serving)) };
+/// Returns `None` if the server fails first.
+fn wait_for_signal(events: &Receiver<Event>) -> Option<Ended> {
+    let Ok(Event::Signal { signal, .. }) = events.recv() else { return None };
     tracing::info!(signal = signals::go_name(signal), "received signal; shutting down");
-    Ok(Ended::Signal(signal))
-}
-
-fn failure(serving: &Serving) -> Error {
-    let reason = match serving.node().life() {
-        RunState::Failed(reason) => reason.to_string(),
-        RunState::Serving | RunState::Stopping => "no reason was recorded".to_owned(),
-    };
-    Error::Server(server::Error::Failed { reason })
-}
-
-fn watch_for_failure(node: Node, events: Sender<Event>) -> std::io::Result<()> {
-    let runtime = tokio::runtime::Builder::new_current_thread().build()?;
-    let watch = move || {
-        if let RunState::Failed(_) = runtime.block_on(node.ended()) {
-            // The receiver is gone if a signal came first.
-            let _ = events.send(Event::ServerFailed);
-        }
-    };
-    std::thread::Builder::new().name("monitor".to_owned()).spawn(watch).map(drop)
+    Some(Ended::Signal(signal))
 }

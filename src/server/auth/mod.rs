@@ -18,7 +18,6 @@ pub(super) mod rules;
 mod sessions;
 mod shared;
 
-pub(crate) use super::bootstrap::start::start_with_auth;
 pub(crate) use caller::Caller;
 pub(super) use login::random_secret;
 pub(crate) use options::{AuthOptions, TokenConfigError, TokenProvider};

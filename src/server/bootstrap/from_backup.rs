@@ -39,7 +39,7 @@ pub enum Error {
     InUse { path: PathBuf },
 }
 
-fn at(path: &Path) -> impl FnOnce(io::Error) -> Error {
+pub(super) fn at(path: &Path) -> impl FnOnce(io::Error) -> Error {
     move |source| Error::Io { path: path.to_owned(), source }
 }
 
@@ -74,7 +74,7 @@ pub fn on_backup(backup: &Path, options: &Options) -> Result<Arc<dyn Storage>, E
         let overlay = open_overlay(length, &member.join("snap/db"))?;
         // The user may have named either the data directory or its `member` directory.
         let source = file.ancestors().nth(2).unwrap_or(backup);
-        copy_except(source, &member, &file)?;
+        copy_except(source, &member, Some(&file))?;
         return Ok(Arc::new(overlay));
     }
     let hash_offset = trailer::offset(length);
@@ -104,7 +104,7 @@ pub fn on_backup(backup: &Path, options: &Options) -> Result<Arc<dyn Storage>, E
     Ok(storage)
 }
 
-fn copy_except(from: &Path, to: &Path, skip: &Path) -> Result<(), Error> {
+pub(super) fn copy_except(from: &Path, to: &Path, skip: Option<&Path>) -> Result<(), Error> {
     fs::create_dir(to).map_err(at(to))?;
     for entry in fs::read_dir(from).map_err(at(from))? {
         let entry = entry.map_err(at(from))?;
@@ -113,7 +113,7 @@ fn copy_except(from: &Path, to: &Path, skip: &Path) -> Result<(), Error> {
         let kind = fs::metadata(&path).map_err(at(&path))?.file_type();
         if kind.is_dir() {
             copy_except(&path, &target, skip)?;
-        } else if kind.is_file() && path != skip {
+        } else if kind.is_file() && Some(&*path) != skip {
             disk::copy_sparse(&path, &target).map_err(|source| {
                 let file = if is_write_error(&source) { target } else { path };
                 Error::Io { path: file, source }

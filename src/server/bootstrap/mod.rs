@@ -1,6 +1,7 @@
 //! Startup: creates a data directory, or recovers one by replaying its WAL.
 
 pub(crate) mod create;
+pub(crate) mod data;
 pub(crate) mod directory;
 pub(crate) mod error;
 pub(crate) mod from_backup;

@@ -1,5 +1,6 @@
 //! The HTTP routes of the test controls.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use http_body_util::{BodyExt as _, Limited};
@@ -8,7 +9,7 @@ use hyper::header::{ALLOW, HeaderValue, ORIGIN};
 use hyper::{Method, Request, Response, StatusCode};
 use serde_json::{Value, json};
 
-use super::{Controls, Fault};
+use super::{Controls, Fault, OpenConnection, Restart};
 use crate::server::grpc::Body;
 use crate::server::net::health::Query;
 use crate::server::net::http::with_body;
@@ -22,9 +23,9 @@ fn invalid(reason: impl Into<String>) -> Rejection {
     (StatusCode::BAD_REQUEST, reason.into())
 }
 
-/// Handles a request whose path starts with [`PREFIX`].
+/// Handles a request whose path starts with [`PREFIX`]. `controls` is `None` if they are disabled.
 pub(crate) async fn respond(
-    controls: &Controls,
+    controls: Option<&(Arc<Controls>, OpenConnection)>,
     node: &Node,
     request: Request<Incoming>,
 ) -> Response<Body> {
@@ -39,10 +40,14 @@ pub(crate) async fn respond(
 }
 
 async fn run(
-    controls: &Controls,
+    controls: Option<&(Arc<Controls>, OpenConnection)>,
     node: &Node,
     request: Request<Incoming>,
 ) -> Result<Value, Rejection> {
+    let Some((controls, caller)) = controls else {
+        let text = "the test controls are disabled; start the server with --test-controls";
+        return Err((StatusCode::NOT_FOUND, text.into()));
+    };
     let (head, body) = request.into_parts();
     // Reject browsers, because any web page can send requests to loopback. Browsers add Origin to
     // every POST, even a same-origin one, so this check also stops DNS rebinding.
@@ -56,13 +61,14 @@ async fn run(
         return Err(invalid("the body must be empty; put the parameters in the query string"));
     }
     let query = Query::parse(head.uri.query().unwrap_or_default());
+    let restart = async |restart| match controls.restart(restart, caller).await {
+        Ok(()) => Ok(json!({})),
+        Err(reason) => Err((StatusCode::CONFLICT, reason.to_owned())),
+    };
     match head.uri.path().strip_prefix(PREFIX).unwrap_or_default() {
         "advance-leases" => {
             let [seconds] = query.only(["seconds"]).map_err(invalid)?;
-            let by = seconds
-                .and_then(|text| Duration::try_from_secs_f64(text.parse().ok()?).ok())
-                .ok_or_else(|| invalid("seconds must be a non-negative number"))?;
-            match controls.advance_leases(node, by).await {
+            match controls.advance_leases(node, duration(seconds.unwrap_or_default())?).await {
                 Ok(expired) => Ok(json!({ "expired": expired })),
                 Err(error) => Err((StatusCode::SERVICE_UNAVAILABLE, error.to_string())),
             }
@@ -79,11 +85,24 @@ async fn run(
             query.only([]).map_err(invalid)?;
             Ok(json!({ "cleared": controls.clear_faults() }))
         }
-        _ => Err((
-            StatusCode::NOT_FOUND,
-            "the controls are advance-leases, drop-streams, fail-next and clear-faults".into(),
-        )),
+        "restart" => {
+            let [seconds] = query.only(["seconds"]).map_err(invalid)?;
+            restart(Restart::SameData { away: duration(seconds.unwrap_or("0"))? }).await
+        }
+        "reset" => {
+            query.only([]).map_err(invalid)?;
+            restart(Restart::InitialData).await
+        }
+        _ => {
+            let names = "advance-leases, drop-streams, fail-next, clear-faults, restart and reset";
+            Err((StatusCode::NOT_FOUND, format!("the controls are {names}")))
+        }
     }
+}
+
+fn duration(seconds: &str) -> Result<Duration, Rejection> {
+    let duration = seconds.parse().ok().and_then(|it| Duration::try_from_secs_f64(it).ok());
+    duration.ok_or_else(|| invalid("seconds must be a non-negative number"))
 }
 
 fn fault(query: &Query) -> Result<Fault, String> {

@@ -1,4 +1,4 @@
-//! The controls of one server, shared by its runtimes.
+//! The controls of one server. Its runtimes share them, and they outlive a restart.
 
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
@@ -7,6 +7,7 @@ use futures_util::future::join_all;
 use tokio::sync::{mpsc, oneshot};
 
 use super::fault::{Fault, PendingFault};
+use super::restart::{OpenConnection, Restart, Restarts};
 use crate::server::error::Refused;
 use crate::server::grpc::Stop;
 use crate::server::grpc::transport::router::Injection;
@@ -18,15 +19,52 @@ use crate::store::Refusal;
 
 const MAX_PENDING_FAULTS: usize = 1024;
 
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(crate) struct Controls {
     /// The oldest fault comes first.
     faults: Mutex<Vec<PendingFault>>,
     /// Asks each runtime to drop its streams and to reply with their number.
     runtimes: Mutex<Vec<mpsc::Sender<oneshot::Sender<usize>>>>,
+    restarts: Restarts,
 }
 
 impl Controls {
+    /// `restart` must shut the server down without blocking, and start it again.
+    pub(crate) fn new(restart: impl Fn(Restart) + Send + Sync + 'static) -> Self {
+        Self {
+            faults: Mutex::default(),
+            runtimes: Mutex::default(),
+            restarts: Restarts::new(restart),
+        }
+    }
+
+    /// Forgets the runtimes of the previous run. Must run before each start.
+    pub(crate) fn begin_run(&self) {
+        lock(&self.runtimes).clear();
+        self.restarts.finish();
+    }
+
+    /// Registers a connection, or a runtime that accepts connections.
+    pub(crate) fn track(&self) -> OpenConnection {
+        self.restarts.track()
+    }
+
+    /// Restarts the server for a client. Returns once no later request can reach the old server.
+    pub(super) async fn restart(
+        &self,
+        restart: Restart,
+        caller: &OpenConnection,
+    ) -> Result<(), &'static str> {
+        if !self.restarts.request(restart) {
+            return Err("a different restart or reset is in progress");
+        }
+        if restart == Restart::InitialData {
+            self.clear_faults();
+        }
+        self.restarts.others_closed(caller).await;
+        Ok(())
+    }
+
     /// Ages every lease. Returns how many expired, once their keys are deleted.
     pub(crate) async fn advance_leases(&self, node: &Node, by: Duration) -> Result<usize, Refused> {
         let expired = node.lessor().advance(Instant::now(), by);

@@ -6,17 +6,18 @@ use std::ops::ControlFlow;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Duration;
 
 use tempfile::TempDir;
 
 use super::{Error, Server};
 use crate::analysis::seed::Seed;
 use crate::client::{Config, Identity, Tls};
-use crate::disk::Storage;
 use crate::input::{self, Input};
-use crate::server::auth::{AuthOptions, start_with_auth};
+use crate::server::auth::AuthOptions;
 use crate::server::{
-    self, Address, Listen, ListenerKind, Options, ServerBuilder, Socket, TlsListener,
+    self, Address, Data, GRPC_OVERHEAD_BYTES, Launch, Listen, ListenerKind, Options, ServerBuilder,
+    Socket, Supervisor, TlsListener,
 };
 use crate::store::auth::ROOT;
 use crate::tls::{self, ClientAuth, MutualTlsFiles, Protocol};
@@ -35,10 +36,13 @@ use crate::tls::{self, ClientAuth, MutualTlsFiles, Protocol};
 #[derive(Debug, Clone, Default)]
 #[must_use = "call `start` to run the server"]
 pub struct Builder {
-    data: Data,
+    data: Source,
     port: u16,
     threads: usize,
     quota_bytes: Option<u64>,
+    max_request_bytes: Option<usize>,
+    progress_interval: Option<Duration>,
+    bcrypt_cost: Option<u32>,
     seed: Option<PathBuf>,
     auto_mtls: bool,
     auto_auth: bool,
@@ -46,7 +50,7 @@ pub struct Builder {
 }
 
 #[derive(Debug, Clone, Default)]
-enum Data {
+enum Source {
     #[default]
     Temporary,
     Directory(PathBuf),
@@ -58,7 +62,7 @@ impl Builder {
     ///
     /// Every write is fsynced before it is acknowledged. A temporary server skips fsync.
     pub fn data_dir(self, path: impl Into<PathBuf>) -> Self {
-        Self { data: Data::Directory(path.into()), ..self }
+        Self { data: Source::Directory(path.into()), ..self }
     }
 
     /// Starts with the contents of a snapshot or a data directory. Replaces [`Self::data_dir`].
@@ -66,7 +70,7 @@ impl Builder {
     /// The backup may be compressed or archived. It is never modified, and writes are discarded
     /// when the server stops.
     pub fn backup(self, path: impl Into<PathBuf>) -> Self {
-        Self { data: Data::Backup(path.into()), ..self }
+        Self { data: Source::Backup(path.into()), ..self }
     }
 
     /// Listens on this port of 127.0.0.1. The default, 0, picks a free port.
@@ -84,6 +88,25 @@ impl Builder {
     /// 0 selects the default: 2 GiB, or a backup's size plus 1 GiB if that is more.
     pub fn quota_bytes(self, bytes: u64) -> Self {
         Self { quota_bytes: (bytes > 0).then_some(bytes), ..self }
+    }
+
+    /// Rejects requests above this size. 0 selects the default, 1.5 MiB.
+    pub fn max_request_bytes(self, bytes: usize) -> Self {
+        Self { max_request_bytes: (bytes > 0).then_some(bytes), ..self }
+    }
+
+    /// Sets how often an idle watch that asks for progress notifications gets one.
+    ///
+    /// Zero selects the default, 10 minutes. The minimum is 100 ms.
+    pub fn watch_progress_notify_interval(self, interval: Duration) -> Self {
+        Self { progress_interval: (!interval.is_zero()).then_some(interval), ..self }
+    }
+
+    /// Sets the cost of new password hashes, from 4 to 31. Other values select the default, 10.
+    ///
+    /// Each step doubles the time that a login takes.
+    pub fn bcrypt_cost(self, cost: u32) -> Self {
+        Self { bcrypt_cost: Some(cost), ..self }
     }
 
     /// Loads keys, users and roles from YAML, JSON or an export, as `ekd --seed` does.
@@ -108,8 +131,8 @@ impl Builder {
         Self { auto_auth, ..self }
     }
 
-    /// Enables [`Server::advance_leases`], [`Server::drop_streams`] and [`Server::fail_next`], and
-    /// their HTTP routes. They cannot be combined with [`Self::data_dir`].
+    /// Enables the test controls, such as [`Server::fail_next`] and [`Server::reset`], and their
+    /// HTTP routes. They cannot be combined with [`Self::data_dir`].
     pub fn test_controls(self, test_controls: bool) -> Self {
         Self { test_controls, ..self }
     }
@@ -120,7 +143,7 @@ impl Builder {
     /// Settings conflict, the seed is invalid, the port or the data directory is in use, or the
     /// data cannot be read or written.
     pub fn start(self) -> Result<Server, Error> {
-        if self.test_controls && matches!(self.data, Data::Directory(_)) {
+        if self.test_controls && matches!(self.data, Source::Directory(_)) {
             return Err(Error::Conflict(
                 "test_controls requires a temporary server; remove data_dir",
             ));
@@ -132,21 +155,31 @@ impl Builder {
             .and_then(|socket| Ok((format!("{scheme}://{}", socket.address()?), socket)))
             .map_err(|source| Error::Bind { address, source })?;
 
-        let (data_dir, temporary) = self.directory()?;
+        let (root, temporary) = self.directory()?;
+        // A reset replaces a temporary data directory, so the certificates stay outside it.
+        let data_dir = if temporary.is_some() { root.join("data") } else { root.clone() };
         let mut options = Options::new(data_dir, server::read::range);
         options.client_urls = vec![endpoint.clone()];
+        options.max_request_bytes = self.max_request_bytes.unwrap_or(options.max_request_bytes);
         if temporary.is_some() {
             options.minimize_preallocation();
+            std::fs::create_dir(&options.data_dir).map_err(Error::TempDir)?;
         }
-        let (storage, input) = self.storage(&mut options)?;
-        options.quota = self.quota_bytes.or(options.quota);
-        let tls = self.auto_mtls.then(|| mutual_tls(&options.data_dir)).transpose();
+        let mut auth = AuthOptions { client_cert_auth: self.auto_mtls, ..AuthOptions::default() };
+        auth.bcrypt_cost = self.bcrypt_cost.unwrap_or(auth.bcrypt_cost);
+        let (mut data, input) = self.data(options, auth.clone())?;
+        data.options.quota = self.quota_bytes.or(data.options.quota);
+        let tls = self.auto_mtls.then(|| mutual_tls(&root)).transpose();
         let tls = tls.map_err(|error| Error::Tls(error.into()))?;
-        let auth = AuthOptions { client_cert_auth: self.auto_mtls, ..AuthOptions::default() };
         let password = seed
-            .map_or(Ok(None), |seed| server::create_seeded(&storage, &options, &auth, seed))
+            .map_or(Ok(None), |seed| {
+                server::create_seeded(&data.storage, &data.options, &auth, seed)
+            })
             .map_err(|error| Error::Seed(error.describe(self.seed.as_deref())))?;
-        let (node, running) = start_with_auth(&storage, &options, auth)?.run(storage)?;
+        if self.test_controls {
+            data.save_initial().map_err(|error| Error::Seed(error.to_string()))?;
+        }
+        let (node, running) = data.open()?.run(Arc::clone(&data.storage))?;
         if self.auto_auth && !node.auth_enabled() {
             running.stop()?;
             return Err(Error::Conflict("auto_auth cannot enable auth in an existing store"));
@@ -156,8 +189,7 @@ impl Builder {
         if let Some(password) = password.filter(|_| node.auth_enabled()) {
             config.identity = Identity::Password { user: ROOT.to_owned(), password };
         }
-        let listen =
-            |sockets| ServerBuilder::new(Listen { runtimes: self.threads, ..Listen::new(sockets) });
+        let listen = |sockets| ServerBuilder::new(self.listen(sockets, &data.options));
         let builder = match tls {
             Some((listener, client)) => {
                 config.tls = client;
@@ -165,32 +197,38 @@ impl Builder {
             }
             None => listen(vec![(ListenerKind::Client, socket)]),
         };
-        let controls = self.test_controls.then(Arc::default);
-        let serving = Some(builder.controls(controls.clone()).serve(node, running)?);
-        Ok(Server { endpoint, config, controls, serving, _files: (input, temporary) })
+        let launch = Launch { builder, data, node, running, test_controls: self.test_controls };
+        let supervisor = Some(Supervisor::start(launch, || {})?);
+        Ok(Server { endpoint, config, supervisor, _files: (input, temporary) })
+    }
+
+    fn listen(&self, sockets: Vec<(ListenerKind, Socket)>, options: &Options) -> Listen {
+        let mut listen = Listen { runtimes: self.threads, ..Listen::new(sockets) };
+        listen.limits.receive = options.max_request_bytes.saturating_add(GRPC_OVERHEAD_BYTES);
+        listen.rules.max_request_bytes = options.max_request_bytes;
+        listen.rules.notify_interval = self.progress_interval.unwrap_or(server::NOTIFY_INTERVAL);
+        listen
     }
 
     fn read_seed(&self) -> Result<Option<Seed>, Error> {
-        if (self.seed.is_some() || self.auto_auth) && matches!(self.data, Data::Backup(_)) {
+        if (self.seed.is_some() || self.auto_auth) && matches!(self.data, Source::Backup(_)) {
             return Err(Error::Conflict("seed and auto_auth require a new store; remove backup"));
         }
         server::read_seed(self.seed.as_deref(), self.auto_auth).map_err(Error::Seed)
     }
 
-    fn storage(&self, options: &mut Options) -> Result<(Arc<dyn Storage>, Option<Input>), Error> {
-        let Data::Backup(path) = &self.data else {
-            return Ok((server::on_disk(matches!(self.data, Data::Directory(_)), false), None));
+    fn data(&self, options: Options, auth: AuthOptions) -> Result<(Data, Option<Input>), Error> {
+        let Source::Backup(path) = &self.data else {
+            let storage = server::on_disk(matches!(self.data, Source::Directory(_)), false);
+            return Ok((Data::new(storage, options, auth), None));
         };
-        // A backup may come from a cluster with several members.
-        options.force_new_cluster = true;
-        let (storage, input) = open_backup(path, options)
+        let (data, input) = open_backup(path, options, auth)
             .map_err(|source| Error::Backup { path: path.clone(), source })?;
-        options.fit_quota_to(input.path());
-        Ok((storage, Some(input)))
+        Ok((data, Some(input)))
     }
 
     fn directory(&self) -> Result<(PathBuf, Option<TempDir>), Error> {
-        let Data::Directory(path) = &self.data else {
+        let Source::Directory(path) = &self.data else {
             let mode = Permissions::from_mode(0o700);
             let temporary = tempfile::Builder::new().prefix("ekd-").permissions(mode).tempdir();
             let temporary = temporary.map_err(Error::TempDir)?;
@@ -228,18 +266,20 @@ fn stays_locked(database: &Path) -> bool {
         if !matches!(file.try_lock_shared(), Err(TryLockError::WouldBlock)) {
             return false;
         }
-        std::thread::sleep(std::time::Duration::from_millis(20));
+        std::thread::sleep(Duration::from_millis(20));
     }
     true
 }
 
 fn open_backup(
     path: &Path,
-    options: &Options,
-) -> Result<(Arc<dyn Storage>, Input), Box<dyn std::error::Error + Send + Sync>> {
+    mut options: Options,
+    auth: AuthOptions,
+) -> Result<(Data, Input), Box<dyn std::error::Error + Send + Sync>> {
     let input = input::open(path, &input::Options::default(), &|_, _| ControlFlow::Continue(()))?;
     input.log_warnings();
-    Ok((server::on_backup(input.path(), options)?, input))
+    options.fit_quota_to(input.path());
+    Ok((Data::from_backup(input.path().to_owned(), options, auth)?, input))
 }
 
 #[cfg(test)]
@@ -249,7 +289,7 @@ mod tests {
     #[test]
     fn temporary_server_takes_under_16_mib() {
         let server = Builder::default().start().unwrap();
-        let member = server._files.1.as_ref().unwrap().path().join("member");
+        let member = server._files.1.as_ref().unwrap().path().join("data/member");
         let files =
             ["wal", "snap"].into_iter().flat_map(|dir| member.join(dir).read_dir().unwrap());
         let bytes: u64 = files.map(|file| file.unwrap().metadata().unwrap().len()).sum();

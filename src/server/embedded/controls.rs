@@ -3,8 +3,9 @@
 use std::time::Duration;
 
 use super::{Error, Fault, Server};
+use crate::server::Supervisor;
 use crate::server::blocking::block_on;
-use crate::server::controls::Controls;
+use crate::server::controls::{Controls, Restart};
 
 /// These methods require [`Builder::test_controls`](super::Builder::test_controls). Each blocks
 /// until its effect is visible.
@@ -12,11 +13,14 @@ impl Server {
     /// Shortens every lease as if `by` had passed without a keepalive. Returns how many expired.
     ///
     /// # Errors
-    /// The controls are disabled, or the server cannot revoke a lease.
+    /// The controls are disabled, the server is away, or it cannot revoke a lease.
     pub fn advance_leases(&self, by: Duration) -> Result<usize, Error> {
-        let serving = self.serving.as_ref().expect("stopping consumes the server");
-        let expired = block_on(self.controls()?.advance_leases(serving.node(), by))?;
-        expired.map_err(|error| Error::Control(error.to_string()))
+        let controls = self.controls()?;
+        let expired = block_on(async {
+            let node = self.supervisor().node().await.ok_or("the server is not running")?;
+            controls.advance_leases(&node, by).await.map_err(|error| error.to_string())
+        });
+        expired?.map_err(Error::Control)
     }
 
     /// Ends every watch, keepalive and other stream with `Unavailable`. Returns their number.
@@ -43,7 +47,58 @@ impl Server {
         Ok(self.controls()?.clear_faults())
     }
 
+    /// Closes every connection, forgets simple tokens, and serves the same data on the same port.
+    ///
+    /// If `away` is not zero, the port refuses connections for that long. This method then returns
+    /// as soon as the server has stopped. Another restart or a reset replaces the remaining time.
+    ///
+    /// # Errors
+    /// The controls are disabled, or the server has failed.
+    pub fn restart(&self, away: Duration) -> Result<(), Error> {
+        self.controls()?;
+        self.restart_with(Restart::SameData { away })
+    }
+
+    /// Restarts the server with its seed or backup, or else empty, and removes the pending faults.
+    ///
+    /// Revisions start over. The generated password and certificates stay valid.
+    ///
+    /// ```
+    /// use etcdkit::pb::etcdserverpb::PutRequest;
+    /// use etcdkit::server::embedded::Server;
+    ///
+    /// # #[tokio::main(flavor = "current_thread")]
+    /// # async fn main() -> Result<(), Box<dyn std::error::Error>> {
+    /// let server = Server::builder().test_controls(true).start()?;
+    /// for _ in 0..2 {
+    ///     let put = PutRequest { key: "color".into(), ..Default::default() };
+    ///     assert_eq!(server.client().put(put).await?.header.unwrap().revision, 2);
+    ///     server.reset()?;
+    /// }
+    /// # Ok(())
+    /// # }
+    /// ```
+    ///
+    /// # Errors
+    /// The controls are disabled, or the server has failed.
+    pub fn reset(&self) -> Result<(), Error> {
+        self.controls()?.clear_faults();
+        self.restart_with(Restart::InitialData)
+    }
+
+    fn restart_with(&self, restart: Restart) -> Result<(), Error> {
+        // As in `stop`, a client on the blocked thread could not use a grace period.
+        if block_on(self.supervisor().restart(restart, Duration::ZERO))? {
+            return Ok(());
+        }
+        Err(Error::Control("the server has failed; `stop` returns the reason".to_owned()))
+    }
+
+    fn supervisor(&self) -> &Supervisor {
+        self.supervisor.as_ref().expect("stopping consumes the server")
+    }
+
     fn controls(&self) -> Result<&Controls, Error> {
-        self.controls.as_deref().ok_or(Error::ControlsDisabled)
+        self.supervisor().controls().ok_or(Error::ControlsDisabled)
     }
 }

@@ -1,7 +1,6 @@
 //! The handle of a running embedded server.
 
 use std::fmt;
-use std::sync::Arc;
 use std::time::Duration;
 
 use tempfile::TempDir;
@@ -9,16 +8,14 @@ use tempfile::TempDir;
 use super::{Builder, Error};
 use crate::client::{Client, Config};
 use crate::input::Input;
-use crate::server::Serving;
-use crate::server::controls::Controls;
+use crate::server::Supervisor;
 
 /// A running server. Dropping it stops the server, as [`Server::stop`] does.
 #[must_use = "the server stops when it is dropped"]
 pub struct Server {
     pub(super) endpoint: String,
     pub(super) config: Config,
-    pub(super) controls: Option<Arc<Controls>>,
-    pub(super) serving: Option<Serving>,
+    pub(super) supervisor: Option<Supervisor>,
     /// Removed after the server has stopped.
     pub(super) _files: (Option<Input>, Option<TempDir>),
 }
@@ -58,7 +55,7 @@ impl Server {
     /// Closes all connections, commits the acknowledged writes and waits for the server's threads.
     ///
     /// # Errors
-    /// A disk write failed, now or earlier.
+    /// A disk write failed, now or earlier, or the server could not restart.
     pub fn stop(mut self) -> Result<(), Error> {
         self.shut_down()
     }
@@ -66,7 +63,7 @@ impl Server {
     fn shut_down(&mut self) -> Result<(), Error> {
         // Allow no grace period. Clients may run on the thread that this call blocks, and then they
         // could not finish their calls anyway.
-        Ok(self.serving.take().map_or(Ok(()), |serving| serving.stop_within(Duration::ZERO))?)
+        Ok(self.supervisor.take().map_or(Ok(()), |it| it.stop(Duration::ZERO))?)
     }
 }
 

@@ -13,7 +13,7 @@ use super::context::Local;
 use super::socket::Stream;
 use super::tls::Security;
 use super::{access, http};
-use crate::server::controls::{self, Controls};
+use crate::server::controls::{self, Controls, OpenConnection};
 use crate::server::error::Refused;
 use crate::server::gateway::{self, websocket};
 use crate::server::grpc::transport::call::Peer;
@@ -39,7 +39,7 @@ pub(super) struct Frontend {
     pub(super) served: Rc<Served<Local>>,
     /// The gRPC methods that the JSON gateway calls, or `None` if the gateway is disabled.
     pub(super) gateway: Option<Rc<Served<Local>>>,
-    pub(super) controls: Option<Arc<Controls>>,
+    pub(super) controls: Option<Rc<(Arc<Controls>, OpenConnection)>>,
 }
 
 struct Connection {
@@ -51,6 +51,21 @@ struct Connection {
 
 impl Frontend {
     pub(super) async fn serve(self, stream: Stream) -> Result<(), ConnectionError> {
+        let controls = self.controls.clone();
+        let must_close = async {
+            match &controls {
+                Some(controls) => Box::pin(controls.1.must_close()).await,
+                None => std::future::pending().await,
+            }
+        };
+        tokio::select! {
+            biased;
+            () = must_close => Ok(()),
+            closed = self.serve_until_closed(stream) => closed,
+        }
+    }
+
+    async fn serve_until_closed(self, stream: Stream) -> Result<(), ConnectionError> {
         let served = Rc::clone(&self.served);
         let address = stream.peer();
         let (stream, peer) = tokio::select! {
@@ -98,9 +113,8 @@ impl Connection {
             return access::misdirected(request.headers());
         }
         // The controls never send CORS headers, whatever `--cors` allows.
-        if let Some(controls) = &self.frontend.controls
-            && request.uri().path().starts_with(controls::http::PREFIX)
-        {
+        if request.uri().path().starts_with(controls::http::PREFIX) {
+            let controls = self.frontend.controls.as_deref();
             let node = &self.frontend.served.state.node;
             return Box::pin(controls::http::respond(controls, node, request)).await;
         }

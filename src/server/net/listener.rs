@@ -60,16 +60,17 @@ pub fn on_disk(syncs: bool, locks: bool) -> Arc<dyn Storage> {
 
 /// Serves the plaintext sockets of `listen`. Fails if a thread or a runtime cannot be created.
 pub fn serve(listen: Listen, node: Node, running: Running) -> Result<Serving, Error> {
-    ServerBuilder::new(listen).serve(node, running)
+    let mut builder = ServerBuilder::new(listen);
+    let sockets = std::mem::take(&mut builder.sockets);
+    builder.serve(sockets, None, node, running)
 }
 
-/// Extends [`Listen`] with TLS listeners, the gateway switch and test controls.
+/// Extends [`Listen`] with TLS listeners and the gateway switch.
 #[derive(Debug)]
 pub(crate) struct ServerBuilder {
     listen: Listen,
-    sockets: Vec<(ListenerKind, Socket, Security)>,
+    pub(super) sockets: Vec<(ListenerKind, Socket, Security)>,
     gateway: bool,
-    controls: Option<Arc<Controls>>,
 }
 
 impl ServerBuilder {
@@ -77,7 +78,7 @@ impl ServerBuilder {
     pub(crate) fn new(mut listen: Listen) -> Self {
         let plaintext = |(kind, socket)| (kind, socket, Security::Plaintext);
         let sockets = listen.sockets.drain(..).map(plaintext).collect();
-        Self { listen, sockets, gateway: true, controls: None }
+        Self { listen, sockets, gateway: true }
     }
 
     /// Adds an `https` or `unixs` listener.
@@ -107,15 +108,15 @@ impl ServerBuilder {
         self
     }
 
-    /// Enables test controls. The server must be temporary and listen only on loopback.
-    pub(crate) fn controls(mut self, controls: Option<Arc<Controls>>) -> Self {
-        self.controls = controls;
-        self
-    }
-
-    /// Starts the runtime threads.
-    pub(crate) fn serve(self, node: Node, running: Running) -> Result<Serving, Error> {
-        let Self { listen, mut sockets, gateway, controls } = self;
+    /// Starts the runtime threads, which accept from `sockets`.
+    pub(super) fn serve(
+        &self,
+        mut sockets: Vec<(ListenerKind, Socket, Security)>,
+        controls: Option<&Arc<Controls>>,
+        node: Node,
+        running: Running,
+    ) -> Result<Serving, Error> {
+        let listen = &self.listen;
         node.lessor().promote(Instant::now(), listen.rules.election_timeout);
         let (stop, shutdown) = watch::channel(None);
         let (senders, queues): (Vec<_>, Vec<_>) =
@@ -132,8 +133,8 @@ impl ServerBuilder {
                 limits: listen.limits.clone(),
                 rules: listen.rules.clone(),
                 retention: listen.retention,
-                gateway,
-                controls: controls.clone(),
+                gateway: self.gateway,
+                controls: controls.cloned(),
                 balancer: Arc::clone(&balancer),
                 queue,
                 shutdown: shutdown.clone(),

@@ -99,6 +99,7 @@ pub(super) struct Runtime {
 impl Runtime {
     pub(super) async fn run(self) {
         let Self { node, inbox, index, balancer, mut queue, mut shutdown, .. } = self;
+        let accepting = self.controls.as_deref().map(Controls::track);
         let mut listeners = JoinSet::new();
         for (kind, socket, security) in self.sockets {
             listeners.spawn_local(Arc::clone(&balancer).accept(kind, socket, security));
@@ -145,7 +146,8 @@ impl Runtime {
                 Some(Accepted { stream, kind, security, permit }) = queue.recv() => {
                     let served = Rc::clone(&served[kind as usize]);
                     let gateway = gateway.clone();
-                    let controls = self.controls.clone();
+                    let controls = (self.controls.as_ref())
+                        .map(|controls| Rc::new((Arc::clone(controls), controls.track())));
                     let frontend = Frontend { kind, security, served, gateway, controls };
                     let balancer = Arc::clone(&balancer);
                     connections.spawn_local(async move {
@@ -168,8 +170,9 @@ impl Runtime {
                 deadline = shutdown.as_mut() => break deadline,
             }
         };
-        drop(listeners);
         stop.begin(texts::STOPPED);
+        listeners.shutdown().await;
+        drop((queue, accepting));
         // Connections that are still open at the deadline are dropped.
         let drained = async { while connections.join_next().await.is_some() {} };
         let _ = tokio::time::timeout_at(deadline.into(), drained).await;

@@ -66,14 +66,14 @@ pub enum Socket {
 #[derive(Debug)]
 pub struct SocketFile {
     path: PathBuf,
-    /// The file's device and inode numbers.
-    identity: (u64, u64),
+    /// The file's device and inode numbers. `None` in a duplicate, which must leave the file.
+    identity: Option<(u64, u64)>,
 }
 
 impl Drop for SocketFile {
     fn drop(&mut self) {
         // Unlike etcd, keep the file if another process has replaced it.
-        let is_ours = |metadata: &Metadata| (metadata.dev(), metadata.ino()) == self.identity;
+        let is_ours = |metadata: &Metadata| Some((metadata.dev(), metadata.ino())) == self.identity;
         if fs::symlink_metadata(&self.path).is_ok_and(|metadata| is_ours(&metadata))
             && let Err(error) = fs::remove_file(&self.path)
         {
@@ -91,7 +91,7 @@ impl Socket {
                 remove_stale_socket(path)?;
                 let listener = UnixListener::bind(path)?;
                 let metadata = fs::symlink_metadata(path)?;
-                let identity = (metadata.dev(), metadata.ino());
+                let identity = Some((metadata.dev(), metadata.ino()));
                 Self::Unix(listener, SocketFile { path: path.clone(), identity })
             }
         };
@@ -118,6 +118,17 @@ impl Socket {
         })
     }
 
+    /// Returns a second handle to the socket, which listens until both are dropped.
+    pub(super) fn duplicate(&self) -> io::Result<Self> {
+        Ok(match self {
+            Self::Tcp(listener) => Self::Tcp(listener.try_clone()?),
+            Self::Unix(listener, file) => {
+                let file = SocketFile { path: file.path.clone(), identity: None };
+                Self::Unix(listener.try_clone()?, file)
+            }
+        })
+    }
+
     /// Registers the socket with the current runtime.
     pub(crate) fn into_listener(self) -> io::Result<Listener> {
         Ok(match self {
@@ -130,7 +141,7 @@ impl Socket {
 }
 
 /// Binds a TCP socket. As in Go, a wildcard address accepts both IPv4 and IPv6 if possible.
-fn bind_tcp(address: SocketAddr, reuse_port: bool) -> Result<TcpListener, Errno> {
+pub(super) fn bind_tcp(address: SocketAddr, reuse_port: bool) -> Result<TcpListener, Errno> {
     let all = IpAddr::V6(Ipv6Addr::UNSPECIFIED);
     if address.ip().is_unspecified() {
         match bind_exact(SocketAddr::new(all, address.port()), reuse_port) {

@@ -16,7 +16,7 @@ fn start() -> Server {
     Server::builder().test_controls(true).threads(2).start().unwrap()
 }
 
-fn address(endpoint: &str) -> SocketAddr {
+pub(super) fn address(endpoint: &str) -> SocketAddr {
     endpoint.trim_start_matches("http://").parse().unwrap()
 }
 
@@ -30,7 +30,7 @@ fn request(endpoint: &str, method: &str, control: &str, rest: &str) -> (u16, Str
     (response[9..12].parse().unwrap(), body.trim().to_owned())
 }
 
-fn post(endpoint: &str, control: &str) -> (u16, String) {
+pub(super) fn post(endpoint: &str, control: &str) -> (u16, String) {
     request(endpoint, "POST", control, "\r\n")
 }
 
@@ -104,13 +104,21 @@ fn controls_are_absent_without_the_flag() {
     let embedded = Server::start().unwrap();
     let normal = start_ekd(dir.path(), &["--ephemeral"]);
     let enabled = start_ekd(dir.path(), &["--ephemeral", "--test-controls"]);
-    for control in
-        ["advance-leases?seconds=1", "drop-streams", "fail-next?error=timeout", "clear-faults"]
-    {
+    for control in [
+        "advance-leases?seconds=1",
+        "drop-streams",
+        "fail-next?error=timeout",
+        "clear-faults",
+        "restart",
+        "reset",
+    ] {
         let endpoints = [embedded.endpoint(), &normal.endpoint, &enabled.endpoint];
         assert_eq!(endpoints.map(|endpoint| post(endpoint, control).0), [404, 404, 200]);
     }
+    assert!(post(&normal.endpoint, "reset").1.contains("--test-controls"));
     assert!(matches!(embedded.drop_streams(), Err(Error::ControlsDisabled)));
+    assert!(matches!(embedded.restart(Duration::ZERO), Err(Error::ControlsDisabled)));
+    assert!(matches!(embedded.reset(), Err(Error::ControlsDisabled)));
     let persistent = Server::builder().test_controls(true).data_dir(dir.path()).start();
     assert!(matches!(persistent, Err(Error::Conflict(_))));
 }

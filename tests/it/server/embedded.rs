@@ -1,8 +1,13 @@
 //! The embedded server, through its public API.
 
+use std::time::Duration;
+
 use etcdkit::client::{Client, Config, Identity};
-use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest};
+use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest, WatchCreateRequest};
 use etcdkit::server::embedded::{Error, Server};
+
+use super::controls::address;
+use crate::support::wire;
 
 fn put(value: &str) -> PutRequest {
     PutRequest { key: "k".into(), value: value.to_owned().into(), ..Default::default() }
@@ -82,4 +87,34 @@ async fn seed_and_generated_credentials_apply() {
     }
     std::fs::write(&file, "k: 1\nk: 2").unwrap();
     assert!(matches!(builder.start(), Err(Error::Seed(message)) if message.contains(":2: ")));
+}
+
+#[tokio::test]
+async fn request_size_applies_in_both_directions() {
+    let small = Server::builder().max_request_bytes(1024).start().unwrap();
+    let error = small.client().put(put(&"x".repeat(2000))).await.unwrap_err();
+    assert!(error.to_string().contains("request is too large"), "{error}");
+    let large = Server::builder().max_request_bytes(4 << 20).start().unwrap();
+    let sender = wire::connect(address(large.endpoint())).await;
+    wire::unary::<()>(&sender, "KV/Put", &put(&"x".repeat(3 << 20))).await.unwrap();
+}
+
+#[tokio::test]
+async fn progress_interval_applies() {
+    let interval = Duration::from_millis(100);
+    let server = Server::builder().watch_progress_notify_interval(interval).start().unwrap();
+    let create =
+        WatchCreateRequest { key: "k".into(), progress_notify: true, ..Default::default() };
+    let mut watcher = server.client().watch(create).await.unwrap();
+    let progress = tokio::time::timeout(Duration::from_secs(120), watcher.next()).await.unwrap();
+    assert!(progress.unwrap().unwrap().events.is_empty());
+}
+
+#[test]
+fn bcrypt_cost_applies() {
+    let dir = tempfile::tempdir().unwrap();
+    let builder = Server::builder().data_dir(dir.path()).auto_auth(true).bcrypt_cost(5);
+    builder.start().unwrap().stop().unwrap();
+    let database = std::fs::read(dir.path().join("member/snap/db")).unwrap();
+    assert!(database.windows(7).any(|bytes| bytes == b"$2a$05$"));
 }

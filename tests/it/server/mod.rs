@@ -16,5 +16,6 @@ mod maintenance;
 mod node;
 mod overload;
 mod recover;
+mod restart;
 mod watch;
 mod wire;

@@ -125,7 +125,8 @@ flags! {
     "Development and testing" {
         Own Bool "auto-mtls" "false" "Generate a CA, server and client certificates"
         Own Bool "auto-auth" "false" "Enable authentication in a new store, with a generated root password"
-        Own Bool "test-controls" "false" "Serve /ekd/test/ to expire leases, drop streams and inject errors; requires a temporary server on loopback"
+        Own Bool "test-controls" "false" "Serve /ekd/test/ to expire leases, inject errors, restart and reset; requires a temporary server on loopback"
+        Own Bool "exit-with-parent" "false" "Shut down when the process that started ekd exits"
     }
     "Limits" {
         Etcd Int "quota-backend-bytes" "0" "Reject writes once the database exceeds this size; 0 means 2 GiB, negative means no limit"

@@ -18,6 +18,8 @@ pub(crate) struct Values {
     exact_lists: BTreeMap<&'static str, Vec<String>>,
     /// The address that `--port` listens on, instead of 127.0.0.1.
     pub(crate) default_host: Option<IpAddr>,
+    /// Whether the server belongs to `ekd run`.
+    pub(crate) for_command: bool,
     /// The flags whose variable is present but empty. Such a variable does not set its flag.
     pub(crate) empty_variables: Vec<&'static str>,
     pub(crate) warnings: Vec<String>,

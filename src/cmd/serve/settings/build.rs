@@ -11,10 +11,7 @@ use crate::cmd::serve::data_dir;
 use crate::cmd::serve::flags::Values;
 use crate::server::auth::AuthOptions;
 use crate::server::grpc::Limits;
-use crate::server::{self, FEATURES, LocalRules, Options, Retention};
-
-/// What a gRPC message may have beyond `--max-request-bytes`, as in etcd.
-const GRPC_OVERHEAD_BYTES: usize = 512 << 10;
+use crate::server::{self, FEATURES, GRPC_OVERHEAD_BYTES, LocalRules, Options, Retention};
 
 /// Everything that starting the server needs.
 #[derive(Debug)]
@@ -107,7 +104,7 @@ fn options(values: &Values, election_ms: u64) -> Result<Options, String> {
     options.name = values.is_set("name").then(|| options.new.name.clone());
     options.client_urls = values.list("advertise-client-urls");
     options.client_urls.sort();
-    if values.is_set("port") && !values.is_set("advertise-client-urls") {
+    if (values.is_set("port") || values.for_command) && !values.is_set("advertise-client-urls") {
         // Filled in once the port is bound.
         options.client_urls.clear();
     }
@@ -121,9 +118,7 @@ fn options(values: &Values, election_ms: u64) -> Result<Options, String> {
     };
     // As in etcd: 1.5 election timeouts, rounded up to seconds.
     options.least_ttl = (3 * election_ms).div_ceil(2000).cast_signed();
-    // A backup may come from a cluster with several members.
-    options.force_new_cluster =
-        values.boolean("force-new-cluster") || values.path("from").is_some();
+    options.force_new_cluster = values.boolean("force-new-cluster");
     options.features = FEATURES.map(|feature| (feature, values.gate(feature.name))).to_vec();
     options.lease_checkpoint = values.gate("LeaseCheckpoint");
     options.warn_apply = values.duration("warning-apply-duration");

@@ -61,7 +61,7 @@ pub(super) fn listeners(values: &Values) -> Result<Vec<Listener>, String> {
 
 fn client_urls(values: &Values) -> Result<Vec<String>, &'static str> {
     let explicit = values.is_set("listen-client-urls");
-    if explicit && !values.is_set("advertise-client-urls") {
+    if explicit && !values.is_set("advertise-client-urls") && !values.for_command {
         return Err(
             "--advertise-client-urls is required when --listen-client-urls is set explicitly",
         );

@@ -3,6 +3,7 @@
 mod backup;
 mod cluster;
 mod config;
+mod fixtures;
 mod metrics;
 mod seed;
 mod signals;

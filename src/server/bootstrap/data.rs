@@ -1,0 +1,74 @@
+//! The data of a server, which it can open again after a restart or a reset.
+
+use std::fs;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use super::create::DIR_MODE;
+use super::error::Error;
+use super::from_backup::{self, at, copy_except, on_backup};
+use super::start::{Parts, start_with_auth};
+use crate::disk::{OnDisk, Storage};
+use crate::server::auth::AuthOptions;
+use crate::server::options::Options;
+
+/// The copy of a seeded `member` directory, next to the original.
+const INITIAL_DIR: &str = "member.initial";
+
+/// Everything that opening a data directory takes.
+#[derive(Debug)]
+pub(crate) struct Data {
+    pub(crate) storage: Arc<dyn Storage>,
+    pub(crate) options: Options,
+    auth: AuthOptions,
+    /// The unpacked backup that `storage` presents, if any.
+    backup: Option<PathBuf>,
+}
+
+impl Data {
+    /// Uses the data directory of `options`.
+    pub(crate) fn new(storage: Arc<dyn Storage>, options: Options, auth: AuthOptions) -> Self {
+        Self { storage, options, auth, backup: None }
+    }
+
+    /// Presents `backup` as the data directory of `options`, which must be empty.
+    pub(crate) fn from_backup(
+        backup: PathBuf,
+        mut options: Options,
+        auth: AuthOptions,
+    ) -> Result<Self, from_backup::Error> {
+        // A backup may come from a cluster with several members.
+        options.force_new_cluster = true;
+        Ok(Self { storage: on_backup(&backup, &options)?, options, auth, backup: Some(backup) })
+    }
+
+    /// Opens or creates the data directory.
+    pub(crate) fn open(&self) -> Result<Parts, Error> {
+        start_with_auth(&self.storage, &self.options, self.auth.clone())
+    }
+
+    /// Copies a seeded store for [`Data::reset`]. Must run before the first [`Data::open`].
+    ///
+    /// A copy keeps the generated password, and spares each reset the hashing of passwords.
+    pub(crate) fn save_initial(&self) -> Result<(), from_backup::Error> {
+        if self.backup.is_some() { Ok(()) } else { self.copy_if_present("member", INITIAL_DIR) }
+    }
+
+    /// Returns a temporary directory to its state before the first start. No server may use it.
+    pub(crate) fn reset(&mut self) -> Result<(), from_backup::Error> {
+        let (disk, directory) = (OnDisk::default(), &self.options.data_dir);
+        let Some(backup) = &self.backup else {
+            disk.remove_all(&directory.join("member"))?;
+            return self.copy_if_present(INITIAL_DIR, "member");
+        };
+        disk.remove_all(directory)?;
+        disk.create_dir(directory, DIR_MODE)?;
+        *self = Self::from_backup(backup.clone(), self.options.clone(), self.auth.clone())?;
+        Ok(())
+    }
+
+    fn copy_if_present(&self, from: &str, to: &str) -> Result<(), from_backup::Error> {
+        let [from, to] = [from, to].map(|name| self.options.data_dir.join(name));
+        if fs::exists(&from).map_err(at(&from))? { copy_except(&from, &to, None) } else { Ok(()) }
+    }
+}
