@@ -62,6 +62,7 @@ impl Server {
     /// Restarts the server with its seed or backup, or else empty, and removes the pending faults.
     ///
     /// Revisions start over. The generated password and certificates stay valid.
+    /// A backup is read again, so it must stay in place.
     ///
     /// ```
     /// use etcdkit::pb::etcdserverpb::PutRequest;
