@@ -56,6 +56,8 @@ pub(crate) enum Error {
     /// A member ended without being told to. `excerpt` is the part of its log that says why.
     #[error("{name} {how}; from {}:\n{excerpt}", log.display())]
     Exited { name: String, how: String, log: PathBuf, excerpt: String },
+    #[error("{0} exited, because it was removed from the cluster")]
+    Removed(String),
     #[error("timed out after {seconds} s: {reason}")]
     Timeout { seconds: u64, reason: String },
     #[error("no member is named {name:?}; the members are {}", known.join(", "))]
@@ -132,6 +134,10 @@ impl Error {
             }
             Self::UnknownMember { .. } => {
                 "to start a new member, first add it with `ekctl member add`".to_owned()
+            }
+            Self::Exited { excerpt, .. } if excerpt.contains("panic") => {
+                "run `ekutl doctor DATA_DIR --etcd-version VERSION` on the member's data directory"
+                    .to_owned()
             }
             Self::NoData(_) => "choose another --data-dir".to_owned(),
             Self::NoLeader | Self::NoFormerLeader => {

@@ -113,7 +113,7 @@ async fn launch(
         }
         match supervisor.start_process(&mut member, &membership, &[], None).await {
             // The exit is reported below.
-            Err(Error::Exited { .. }) if is_rerun => Ok(None),
+            Err(Error::Exited { .. } | Error::Removed(_)) if is_rerun => Ok(None),
             outcome => outcome.map(|()| None),
         }
     });

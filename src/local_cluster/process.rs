@@ -17,6 +17,7 @@ use super::watchdog::Watchdog;
 
 /// How much of the end of a log is searched for the cause of an exit.
 const TAIL_BYTES: u64 = 256 << 10;
+const REMOVED: &str = "permanently removed from the cluster";
 const EXCERPT_LINES: usize = 5;
 const EXCERPT_LINE_CHARS: usize = 600;
 
@@ -131,7 +132,12 @@ impl Process {
             State::Ended(how) => how,
             State::Running | State::Paused => "is still running".to_owned(),
         };
-        let excerpt = self.read_log().map_or_else(|error| error.to_string(), |log| excerpt(&log));
+        let log = self.read_log();
+        // A removed member exits with 0, and may name the cause only in a line about a lost peer.
+        if how == "exited with status 0" && log.as_ref().is_ok_and(|log| log.contains(REMOVED)) {
+            return Error::Removed(name.to_owned());
+        }
+        let excerpt = log.map_or_else(|error| error.to_string(), |log| excerpt(&log));
         Error::Exited { name: name.to_owned(), how, log: self.log.clone(), excerpt }
     }
 
@@ -180,13 +186,8 @@ pub(crate) fn reset_inherited_state() -> io::Result<()> {
 fn excerpt(log: &str) -> String {
     const STARTS: [&str; 5] =
         ["flag provided but", "flag needs an", "invalid value", "invalid boolean", "panic: "];
-    const PARTS: [&str; 5] = [
-        r#""level":"fatal""#,
-        r#""level":"panic""#,
-        " C | ",
-        "permanently removed from the cluster",
-        "failed to verify flags",
-    ];
+    const PARTS: [&str; 5] =
+        [r#""level":"fatal""#, r#""level":"panic""#, " C | ", REMOVED, "failed to verify flags"];
     let is_cause = |line: &&str| {
         STARTS.iter().any(|start| line.starts_with(start))
             || PARTS.iter().any(|part| line.contains(part))

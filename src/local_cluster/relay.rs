@@ -7,7 +7,8 @@
 //! Held traffic is neither answered nor refused, as in a network partition. The rules are checked
 //! for each request and each piece of a body, so they also apply to open connections.
 //!
-//! A request without that header is dropped after a short hold. Before 3.6, etcd sends its version
+//! A request without that header, such as a forwarded lease renewal, still passes from an isolated
+//! member. One to such a member is dropped after a short hold. Before 3.6, etcd sends its version
 //! checks with only a dial timeout, and would wait for the relay forever instead of shutting down.
 
 use std::collections::HashMap;

@@ -73,9 +73,11 @@ impl Status {
         }
     }
 
-    /// Returns the client URLs of all members.
+    /// Returns the client URLs of all members. Those of members that are down come last.
     pub(crate) fn endpoints(&self) -> Vec<&str> {
-        self.members.iter().map(|member| &*member.endpoint).collect()
+        let mut members: Vec<_> = self.members.iter().collect();
+        members.sort_by_key(|member| member.pid.is_none());
+        members.into_iter().map(|member| &*member.endpoint).collect()
     }
 }
 
