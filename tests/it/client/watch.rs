@@ -5,10 +5,13 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use etcdkit::client::{Error, Identity, KeepAliveError, Observer, Session, WatchError, Watcher};
+use etcdkit::client::{
+    Client, Error, Identity, KeepAliveError, Observer, Session, WatchError, Watcher,
+};
 use etcdkit::pb::etcdserverpb::watch_request::RequestUnion;
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::mvccpb::{Event, KeyValue};
+use tokio::sync::Notify;
 
 use crate::client::retry::{ignore_stalls, skip_time};
 use crate::support::client::client_of;
@@ -261,7 +264,9 @@ async fn watch_moves_away_from_a_member_that_lost_its_leader() {
 #[tokio::test]
 async fn thousand_watches_each_resume_from_their_own_revision() {
     const MANY: i64 = 1000;
-    let fake = scripted(|stream, mut exchange| async move {
+    let delivered = Arc::new(Notify::new());
+    let server_delivered = delivered.clone();
+    let fake = scripted(move |stream, mut exchange| async move {
         let mut starts = HashMap::new();
         for id in 1..=MANY {
             let request = create(&mut exchange).await;
@@ -272,8 +277,7 @@ async fn thousand_watches_each_resume_from_their_own_revision() {
             exchange.send(&events(id, &[start]));
         }
         if stream == 0 {
-            // Let the events arrive first.
-            tokio::time::sleep(Duration::from_millis(200)).await;
+            server_delivered.notified().await;
             exchange.kill_connection();
         }
         std::future::pending::<()>().await;
@@ -285,55 +289,76 @@ async fn thousand_watches_each_resume_from_their_own_revision() {
         watchers.push((start, client.watch(watch_from(start * 10)).await.unwrap()));
     }
     for (start, watcher) in &mut watchers {
-        assert_eq!(revisions(watcher, 2).await, [*start * 10, *start * 10 + 1]);
+        assert_eq!(revisions(watcher, 1).await, [*start * 10]);
+    }
+    delivered.notify_one();
+    for (start, watcher) in &mut watchers {
+        assert_eq!(revisions(watcher, 1).await, [*start * 10 + 1]);
     }
 }
 
 #[tokio::test]
 async fn watch_abandoned_during_creation_is_canceled_on_the_server() {
     ignore_stalls();
-    let cancelled = Arc::new(tokio::sync::Notify::new());
-    let notifier = cancelled.clone();
+    let steps: Arc<[Notify; 3]> = Arc::default();
+    let server_steps = steps.clone();
     let fake = scripted(move |_, mut exchange| async move {
+        let [requested, abandoned, canceled] = &*server_steps;
         // The first watch keeps the stream open.
         create(&mut exchange).await;
         exchange.send(&created(1, 9));
         create(&mut exchange).await;
-        tokio::time::sleep(Duration::from_millis(100)).await;
+        requested.notify_one();
+        abandoned.notified().await;
         exchange.send(&created(2, 9));
         loop {
             let request: WatchRequest = exchange.message().await.unwrap();
             if let Some(RequestUnion::CancelRequest(cancel)) = request.request_union {
                 assert_eq!(cancel.watch_id, 2);
-                notifier.notify_one();
+                canceled.notify_one();
             }
         }
     })
     .await;
     let client = client_of(&[fake.endpoint()], |_| {});
     let _first = client.watch(watch_from(1)).await.unwrap();
-    let abandoned = client.within(Duration::from_millis(30)).watch(watch_from(2)).await;
-    assert!(abandoned.is_err());
-    cancelled.notified().await;
+    let [requested, abandoned, canceled] = &*steps;
+    abandon_watch(&client, requested).await;
+    abandoned.notify_one();
+    canceled.notified().await;
+}
+
+/// Starts a watch, and drops it when the server has received its request.
+async fn abandon_watch(client: &Client, requested: &Notify) {
+    tokio::select! {
+        result = client.watch(watch_from(2)) => panic!("the server has not replied: {result:?}"),
+        () = requested.notified() => {}
+    }
 }
 
 #[tokio::test]
 async fn abandoned_first_watch_does_not_block_the_next() {
     ignore_stalls();
-    let fake = scripted(|stream, mut exchange| async move {
+    let steps: Arc<[Notify; 2]> = Arc::default();
+    let server_steps = steps.clone();
+    let fake = scripted(move |stream, mut exchange| async move {
+        let [requested, closed] = &*server_steps;
         let request = create(&mut exchange).await;
-        if stream > 0 {
-            exchange.send(&created(request.watch_id, 9));
-            exchange.send(&events(request.watch_id, &[request.start_revision]));
+        if stream == 0 {
+            requested.notify_one();
+            assert_eq!(next_create(&mut exchange).await, None);
+            return closed.notify_one();
         }
+        exchange.send(&created(request.watch_id, 9));
+        exchange.send(&events(request.watch_id, &[request.start_revision]));
         std::future::pending::<()>().await;
     })
     .await;
     let client = client_of(&[fake.endpoint()], |_| {});
-    let abandoned = client.within(Duration::from_millis(100)).watch(watch_from(2)).await;
-    assert!(abandoned.is_err());
-    // Let the client close the stream, which has no watches left.
-    tokio::time::sleep(Duration::from_millis(100)).await;
+    let [requested, closed] = &*steps;
+    abandon_watch(&client, requested).await;
+    // The client closes the stream, which has no watches left.
+    closed.notified().await;
     let next = client.within(Duration::from_secs(20)).watch(watch_from(3)).await;
     assert_eq!(revisions(&mut next.unwrap(), 1).await, [3]);
 }
