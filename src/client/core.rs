@@ -25,6 +25,7 @@ use super::layers::member_check::{MemberCheck, Vote};
 use super::layers::read_only::ReadOnly;
 use super::layers::retry::Retry;
 use super::layers::round_robin::RoundRobin;
+use super::layers::version_check::VersionCheck;
 use super::login::{Login, Token};
 use super::rpc::Client;
 use super::tasks::Tasks;
@@ -44,7 +45,7 @@ pub(super) struct Core {
     pub(super) balancer: Arc<Balancer>,
     pub(super) login: Login,
     pub(super) pin: Arc<ClusterPin>,
-    read_only: Option<Arc<str>>,
+    pub(super) read_only: Option<Arc<str>>,
     /// The channels created after startup, by [`Client::at`] or a change of the endpoint list.
     named: Mutex<Vec<Arc<Channel>>>,
     pub(super) hubs: Hubs,
@@ -57,14 +58,15 @@ pub(super) struct Core {
 #[derive(Debug, Clone, Default)]
 pub(super) struct Options {
     /// The deadline for all calls made through this handle.
-    pub(super) by: Option<Instant>,
+    pub(super) deadline: Option<Instant>,
     /// The timeout of each call.
-    pub(super) within: Option<Duration>,
-    pub(super) named: Option<Arc<Channel>>,
+    pub(super) timeout: Option<Duration>,
+    /// The only endpoint to call. `None` balances calls over all endpoints.
+    pub(super) endpoint: Option<Arc<Channel>>,
     /// Selects the stream that this handle's watches use.
     pub(super) watch_stream: u32,
-    pub(super) leader: Option<bool>,
-    pub(super) wait: Option<bool>,
+    pub(super) require_leader: Option<bool>,
+    pub(super) wait_for_ready: Option<bool>,
     pub(super) is_part_of_vote: bool,
 }
 
@@ -100,6 +102,7 @@ impl Core {
             },
             changed: tokio::sync::Notify::new(),
             tasks: Tasks::default(),
+            last_loss: Mutex::default(),
         });
         let channels = endpoints.into_iter().map(|e| Channel::new(e, shared.clone())).collect();
         let balancer = Arc::new(Balancer::new(channels, shared));
@@ -186,12 +189,13 @@ impl Core {
     /// Builds a call from a handle's options and the configuration. The timeout starts now.
     pub(super) fn new_call(&self, options: &Options, method: Method) -> Arc<Call> {
         let started = Instant::now();
-        let timeout = match (options.within, options.by, method.shape) {
+        let timeout = match (options.timeout, options.deadline, method.shape) {
             (None, None, Shape::Unary) => self.config.call_timeout,
-            (within, ..) => within,
+            (timeout, ..) => timeout,
         };
-        let deadline = [timeout.map(|time| started + time), options.by].into_iter().flatten().min();
-        let require_leader = match options.leader {
+        let deadline =
+            [timeout.map(|time| started + time), options.deadline].into_iter().flatten().min();
+        let require_leader = match options.require_leader {
             // `method.leader` is false for a serializable read, which works without a leader. The
             // handle's option still applies to such a read, but `Config::require_leader` does not.
             Some(required) => {
@@ -201,8 +205,8 @@ impl Core {
             }
             None => method.leader && self.config.require_leader,
         };
-        let wait = options.wait.unwrap_or(self.config.wait_for_ready);
-        let route = self.balancer.route(options.named.as_ref(), method.learner, wait);
+        let wait = options.wait_for_ready.unwrap_or(self.config.wait_for_ready);
+        let route = self.balancer.route(options.endpoint.as_ref(), method.learner, wait);
         let mut call = Call::new(method, route, require_leader, started, deadline);
         call.is_part_of_vote = options.is_part_of_vote;
         Arc::new(call)
@@ -239,6 +243,7 @@ impl Core {
             .layer_fn(|inner| Auth { inner, tokens: self.clone() })
             .layer_fn(|inner| RoundRobin { inner, balancer: self.balancer.clone() })
             .layer_fn(|inner| MemberCheck { inner, core: self.clone() })
+            .layer_fn(|inner| VersionCheck { inner, core: self.clone() })
             .service(invoke);
         Box::pin(stack.oneshot(request))
     }
@@ -250,7 +255,7 @@ impl Core {
             let (core, channel) = (Arc::downgrade(self), channel.clone());
             self.balancer.shared.tasks.spawn(async move {
                 let Some(core) = core.upgrade() else { return };
-                let options = Options { named: Some(channel.clone()), ..Options::default() };
+                let options = Options { endpoint: Some(channel.clone()), ..Options::default() };
                 let client = Client { core, options }.within(BACKGROUND_TIMEOUT);
                 if let Ok(status) = client.status().await {
                     channel.set_learner(status.is_learner);
@@ -284,12 +289,12 @@ impl Core {
     /// Records that a learner rejected a stream. Returns whether `options` allow no other member.
     pub(super) fn note_learner(&self, channel: &Channel, options: &Options) -> bool {
         channel.set_learner(true);
-        self.balancer.route(options.named.as_ref(), false, false).has_only_learners()
+        self.balancer.route(options.endpoint.as_ref(), false, false).has_only_learners()
     }
 
     /// Returns the current failure of each endpoint that `options` allow.
     pub(super) fn channel_failures(&self, options: &Options) -> Vec<Failure> {
-        self.balancer.route(options.named.as_ref(), true, true).failures()
+        self.balancer.route(options.endpoint.as_ref(), true, true).failures()
     }
 }
 

@@ -254,6 +254,20 @@ pub enum Error {
     #[error("{by} is read-only, so the {method} request was not sent")]
     #[non_exhaustive]
     ReadOnly { by: String, method: &'static str },
+    /// A member may be too old to apply `method`, as during a rolling upgrade. Nothing was sent.
+    #[error(
+        "the {method} request was not sent, because it can harm a member older than etcd {needed}, and the cluster version is {found}"
+    )]
+    #[non_exhaustive]
+    ClusterTooOld { method: &'static str, needed: String, found: String },
+    /// The operation needs the members themselves, but only `etcd grpc-proxy` responded.
+    #[error("{endpoint} is a gRPC proxy, which hides the members behind it")]
+    #[non_exhaustive]
+    GrpcProxy { endpoint: String },
+    /// The cluster no longer has the history that a watch or a mirror was following.
+    #[error("the cluster was restored or replaced: {evidence}")]
+    #[non_exhaustive]
+    HistoryChanged { evidence: String },
     /// The client was dropped or closed.
     #[error("the client is closed")]
     Closed,
@@ -278,6 +292,9 @@ impl Error {
             | Self::OldCluster { .. }
             | Self::MixedClusters(_)
             | Self::SplitCluster { .. }
+            | Self::ClusterTooOld { .. }
+            | Self::GrpcProxy { .. }
+            | Self::HistoryChanged { .. }
             | Self::ReadOnly { .. }
             | Self::Closed => Outcome::NotApplied,
         }
@@ -321,6 +338,9 @@ impl Error {
             Self::OldCluster { .. }
             | Self::MixedClusters(_)
             | Self::SplitCluster { .. }
+            | Self::ClusterTooOld { .. }
+            | Self::GrpcProxy { .. }
+            | Self::HistoryChanged { .. }
             | Self::ReadOnly { .. } => Code::FailedPrecondition,
             Self::Closed => Code::Canceled,
         }
@@ -343,6 +363,9 @@ impl Error {
             | Self::OldCluster { .. }
             | Self::MixedClusters(_)
             | Self::SplitCluster { .. }
+            | Self::ClusterTooOld { .. }
+            | Self::GrpcProxy { .. }
+            | Self::HistoryChanged { .. }
             | Self::ReadOnly { .. }
             | Self::Closed => Vec::new(),
         }
@@ -370,6 +393,9 @@ impl Error {
             Self::Config(_)
             | Self::MixedClusters(_)
             | Self::SplitCluster { .. }
+            | Self::ClusterTooOld { .. }
+            | Self::GrpcProxy { .. }
+            | Self::HistoryChanged { .. }
             | Self::ReadOnly { .. } => self.to_string(),
             Self::OldCluster { .. } => "etcdclient: old cluster version".to_owned(),
             Self::Closed => {

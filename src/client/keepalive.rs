@@ -16,6 +16,7 @@ use super::core::{Core, Options};
 use super::error::{Cause, Code, Error, Failure, Outcome, listed};
 use super::grpc::duplex::{Duplex, Opening};
 use super::grpc::error::AttemptError;
+use super::layers::round_robin::demote_unfit;
 use super::login::{MAX_LOGIN_ATTEMPTS, Token};
 use super::rpc::Client;
 use super::rpc_errors;
@@ -27,6 +28,10 @@ const FIRST_REPLY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The delay before an unanswered request is sent again, as in clientv3.
 const RESEND_INTERVAL: Duration = Duration::from_millis(500);
+
+/// The wait for a reply before a pinned client reopens the stream. A follower that has forwarded a
+/// renewal to a lost leader blocks the stream for 7 s, although an election takes only 1 to 2 s.
+const STALL_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The maximum number of replies queued for one listener. Further replies are dropped.
 const MAX_QUEUED: usize = 16;
@@ -56,6 +61,7 @@ pub struct KeepAlive {
     listener: u64,
     answers: mpsc::Receiver<LeaseKeepAliveResponse>,
     end: tokio::sync::watch::Receiver<Option<KeepAliveError>>,
+    confirmed: tokio::sync::watch::Receiver<Option<Instant>>,
     keeper: mpsc::UnboundedSender<Command>,
     _core: Arc<Core>,
 }
@@ -87,6 +93,7 @@ enum Command {
     /// The lease ID, a listener, the deadline for the first reply, and `Lease::fails_fast`.
     Add(i64, Listener, Instant, bool),
     Remove(i64, u64),
+    Renew(i64),
 }
 
 #[derive(Debug)]
@@ -94,6 +101,7 @@ struct Listener {
     id: u64,
     answers: mpsc::Sender<LeaseKeepAliveResponse>,
     end: tokio::sync::watch::Sender<Option<KeepAliveError>>,
+    confirmed: tokio::sync::watch::Sender<Option<Instant>>,
 }
 
 impl Client {
@@ -119,8 +127,9 @@ impl Client {
         let deadline = deadline.max(Instant::now() + RESEND_INTERVAL);
         let (answers, receiver) = mpsc::channel(MAX_QUEUED);
         let (end, ended) = tokio::sync::watch::channel(None);
+        let (confirm, confirmed) = tokio::sync::watch::channel(None);
         let listener = fastrand::u64(..);
-        let own = Listener { id: listener, answers, end };
+        let own = Listener { id: listener, answers, end, confirmed: confirm };
         let mut command = Command::Add(lease, own, deadline, fails_fast);
         let keeper = loop {
             let keeper = self.keeper();
@@ -133,7 +142,7 @@ impl Client {
             }
         };
         let _core = self.core.clone();
-        KeepAlive { id: lease, listener, answers: receiver, end: ended, keeper, _core }
+        KeepAlive { id: lease, listener, answers: receiver, end: ended, confirmed, keeper, _core }
     }
 
     /// Renews a lease once.
@@ -201,6 +210,16 @@ impl KeepAlive {
         self.reason()
     }
 
+    /// Returns when the last acknowledged renewal was sent.
+    pub(super) fn confirmed_at(&self) -> Option<Instant> {
+        *self.confirmed.borrow()
+    }
+
+    /// Sends a renewal ahead of its schedule.
+    pub(super) fn renew_now(&self) {
+        let _ = self.keeper.send(Command::Renew(self.id));
+    }
+
     fn reason(&self) -> KeepAliveError {
         self.end.borrow().clone().unwrap_or(KeepAliveError::Failed(Error::Closed))
     }
@@ -241,6 +260,8 @@ struct Task {
     opening: Option<Opening<LeaseKeepAliveRequest>>,
     was_suspect: bool,
     breaks: u32,
+    /// How many streams in a row were closed for a late reply.
+    stalls: u32,
     log_in: bool,
     logins: u32,
     used: Token,
@@ -265,6 +286,7 @@ impl Task {
             opening: None,
             was_suspect: false,
             breaks: 0,
+            stalls: 0,
             log_in: false,
             logins: 0,
             used: Token::default(),
@@ -333,7 +355,11 @@ impl Task {
             }
         };
         // Require a leader. Otherwise a leaderless member renews nothing and reports no error.
-        let options = Options { leader: Some(true), wait: Some(false), ..Options::default() };
+        let options = Options {
+            require_leader: Some(true),
+            wait_for_ready: Some(false),
+            ..Options::default()
+        };
         Some(core.open_duplex(pause, old, options))
     }
 
@@ -354,8 +380,12 @@ impl Task {
                 });
                 lease.listeners.push(listener);
                 // Renew now, so that the new listener gets a reply promptly.
+                self.command(Command::Renew(id));
+            }
+            Command::Renew(id) => {
+                let Some(lease) = self.leases.get_mut(&id) else { return };
                 self.times.remove(&(lease.due.min(lease.deadline), id));
-                lease.due = now;
+                lease.due = Instant::now();
                 self.times.insert((lease.due.min(lease.deadline), id));
             }
             Command::Remove(id, listener) => {
@@ -379,7 +409,7 @@ impl Task {
 
     /// Renews the leases that are due, and ends those that are past their deadline.
     fn on_time(&mut self, now: Instant) {
-        let mut has_unanswered = false;
+        let mut oldest_unanswered = None;
         while let Some((at, id)) = self.times.first().copied()
             && at <= now
         {
@@ -403,14 +433,21 @@ impl Task {
                 continue;
             };
             self.times.remove(&(at, id));
-            has_unanswered |= !lease.asked.is_empty();
+            oldest_unanswered =
+                oldest_unanswered.into_iter().chain(lease.asked.front().copied()).min();
             lease.asked.push_back(now);
             lease.due = now + RESEND_INTERVAL;
             self.times.insert((lease.due.min(lease.deadline), id));
             stream.send(LeaseKeepAliveRequest { id });
         }
-        if has_unanswered && let Some(stream) = &self.stream {
-            stream.stub.conn.probe();
+        let (Some(sent), Some(stream)) = (oldest_unanswered, &self.stream) else { return };
+        stream.stub.conn.probe();
+        // The timeout grows after a few tries, so that a slow link still gets its reply.
+        let timeout = STALL_TIMEOUT * (1 << self.stalls.saturating_sub(2).min(8));
+        if now - sent >= timeout && self.core.upgrade().is_some_and(|core| core.pin.is_enabled()) {
+            demote_unfit(&stream.stub.channel);
+            self.stalls += 1;
+            self.stream = None;
         }
     }
 
@@ -448,6 +485,13 @@ impl Task {
         if let Some(sent) = sent {
             lease.due = (sent + ttl / 3).max(now);
             lease.deadline = sent + ttl;
+            // On a slow link, keep the timeout that let this reply arrive.
+            if now - sent < STALL_TIMEOUT {
+                self.stalls = 0;
+            }
+            for listener in &lease.listeners {
+                listener.confirmed.send_replace(Some(sent));
+            }
         }
         lease.silent_since = now;
         lease.fails_fast = false;
@@ -508,7 +552,9 @@ impl Task {
                 let text = rpc_errors::bare(&status.message);
                 let auth = rpc_errors::is_stale_token(text);
                 let can = core.login.can_log_in();
-                if text == rpc_errors::LEARNER {
+                if text == rpc_errors::NO_LEADER {
+                    demote_unfit(channel);
+                } else if text == rpc_errors::LEARNER {
                     if core.note_learner(channel, &Options::default()) {
                         self.end_those(&stream.error(AttemptError::Status(status)), |_| true);
                     }

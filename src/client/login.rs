@@ -31,6 +31,11 @@ pub(crate) struct Token {
 }
 
 impl Token {
+    /// Returns whether the token is old enough to have expired.
+    pub(crate) fn may_have_expired(&self) -> bool {
+        self.value.is_some() && self.stored_at.is_some_and(|at| at.elapsed() >= YOUNG_TOKEN)
+    }
+
     pub(crate) fn is_jwt(&self) -> bool {
         let value = self.value.as_ref().map(HeaderValue::as_bytes).unwrap_or_default();
         value.starts_with(b"ey") && value.iter().filter(|byte| **byte == b'.').count() == 2
@@ -53,7 +58,8 @@ pub(crate) struct Login {
     credentials: Option<(String, String)>,
     token: Mutex<Token>,
     /// Held during a login. Other callers that need a login wait for this lock and reuse the token.
-    gate: tokio::sync::Mutex<()>,
+    /// It holds the time and the error of the last wrong password, which they reuse too.
+    gate: tokio::sync::Mutex<Option<(Instant, Error)>>,
     timeout: Option<Duration>,
 }
 
@@ -69,7 +75,7 @@ impl Login {
         Ok(Self {
             credentials,
             token: Mutex::new(Token { value, ..Token::default() }),
-            gate: tokio::sync::Mutex::new(()),
+            gate: tokio::sync::Mutex::new(None),
             timeout,
         })
     }
@@ -88,17 +94,36 @@ impl Login {
         &self,
         core: &Arc<Core>,
         used: &Token,
-        by: Option<Instant>,
+        deadline: Option<Instant>,
+    ) -> Result<LoggedIn, Error> {
+        self.renew_within(core, used, deadline, self.timeout).await
+    }
+
+    async fn renew_within(
+        &self,
+        core: &Arc<Core>,
+        used: &Token,
+        deadline: Option<Instant>,
+        timeout: Option<Duration>,
     ) -> Result<LoggedIn, Error> {
         if !self.can_log_in() {
             return Ok(LoggedIn::NoCredentials);
         }
-        let _gate = self.gate.lock().await;
+        let began = Instant::now();
+        let mut rejection = self.gate.lock().await;
         let held = self.held();
         if held.generation > used.generation {
             return Ok(state(&held));
         }
-        let token = self.obtain(core, Options { by, ..Options::default() }).await?;
+        if let Some((_, error)) = rejection.as_ref().filter(|(at, _)| *at > began) {
+            return Err(error.clone());
+        }
+        let options = Options { deadline, ..Options::default() };
+        let (token, _) = self.authenticate(core, options, timeout).await.inspect_err(|error| {
+            if error.is_text(rpc_errors::AUTH_FAILED) {
+                *rejection = Some((Instant::now(), error.clone()));
+            }
+        })?;
         // A follower rejects a simple token until it has applied the login. If that may just have
         // happened, the new token would meet the same fate without a pause.
         if held.stored_at.is_some_and(|at| at.elapsed() < YOUNG_TOKEN) && used.value.is_some() {
@@ -108,22 +133,41 @@ impl Login {
         Ok(state(&token))
     }
 
-    /// Logs in, and returns the token without storing it. Without a password, returns the token
-    /// that the client has.
-    pub(super) async fn obtain(&self, core: &Arc<Core>, options: Options) -> Result<Token, Error> {
-        let held = self.held();
-        let Some((user, password)) = &self.credentials else { return Ok(held) };
+    /// Logs in, and returns the token without storing it, and the endpoint that issued it. Without
+    /// a password, returns the token that the client has.
+    pub(super) async fn obtain(
+        &self,
+        core: &Arc<Core>,
+        options: Options,
+    ) -> Result<(Token, Option<String>), Error> {
+        self.authenticate(core, options, self.timeout).await
+    }
+
+    async fn authenticate(
+        &self,
+        core: &Arc<Core>,
+        options: Options,
+        timeout: Option<Duration>,
+    ) -> Result<(Token, Option<String>), Error> {
+        let Some((user, password)) = &self.credentials else { return Ok((self.held(), None)) };
         let request = AuthenticateRequest { name: user.clone(), password: password.clone() };
-        let own = self.timeout.map(|timeout| Instant::now() + timeout);
-        let options = Options { by: [own, options.by].into_iter().flatten().min(), ..options };
-        let value = match core.unary(&options, request, TokenChoice::Fixed(held)).await {
-            Ok((reply, _)) => Some(header(&reply.token)?),
-            Err(error) if error.is_text(rpc_errors::AUTH_NOT_ENABLED) => None,
+        let own = timeout.map(|timeout| Instant::now() + timeout);
+        let deadline = [own, options.deadline].into_iter().flatten().min();
+        // Before 3.4.28, etcd rejects a login that carries an expired token.
+        let no_token = TokenChoice::Fixed(Token::default());
+        let reply = core.unary(&Options { deadline, ..options }, request, no_token).await;
+        let (value, issuer) = match reply {
+            Ok((reply, channel)) => (Some(header(&reply.token)?), channel.endpoint.text.clone()),
+            Err(ref error @ Error::Status { ref endpoint, .. })
+                if error.is_text(rpc_errors::AUTH_NOT_ENABLED) =>
+            {
+                (None, endpoint.clone())
+            }
             // The vote before this login made a login of its own.
             Err(error @ Error::Login(_)) => return Err(error),
             Err(error) => return Err(Error::Login(Box::new(error))),
         };
-        Ok(Token { value, ..Token::default() })
+        Ok((Token { value, ..Token::default() }, Some(issuer)))
     }
 
     /// Makes `token` the client's token.
@@ -146,7 +190,30 @@ impl TokenSource for Arc<Core> {
             // Boxed to keep the future of the common case small.
             Box::pin(self.login.renew(self, &stale, deadline)).await?;
         }
-        Ok(self.login.held())
+        let held = self.login.held();
+        if !self.may_have_outlived_cluster(&held) {
+            return Ok(held);
+        }
+        // The login stands in for the call, so it has the call's deadline and reports its errors.
+        match Box::pin(self.login.renew_within(self, &held, deadline, None)).await {
+            Err(Error::Login(error)) if error.is_transient() => Err(*error),
+            result => result.map(|_| self.login.held()),
+        }
+    }
+}
+
+impl Core {
+    /// Returns whether the cluster may have been restored since it issued `token`.
+    ///
+    /// A simple token holds a raft index, and a member blocks a request until it has applied that
+    /// index. A restored cluster starts a new log, so it would block instead of rejecting the token.
+    fn may_have_outlived_cluster(&self, token: &Token) -> bool {
+        self.pin.is_enabled()
+            && token.value.is_some()
+            && !token.is_jwt()
+            && token
+                .stored_at
+                .is_some_and(|at| self.balancer.shared.has_lost_a_connection_since(at))
     }
 }
 

@@ -5,11 +5,13 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 
-use super::choice::{Standing, majority};
+use super::choice::{Candidate, Standing, majority};
 use super::transport::endpoint::Endpoint;
 use super::{Client, Error};
 use crate::diagnostic::Diagnostic;
-use crate::pb::etcdserverpb::{Member, MemberListRequest, ResponseHeader, StatusResponse};
+use crate::pb::etcdserverpb::{
+    Member, MemberListRequest, MemberListResponse, ResponseHeader, StatusResponse,
+};
 
 /// The timeout for probing a member's advertised URLs when one of the client's endpoints already
 /// reaches the member. It is short, because that endpoint can serve as a fallback.
@@ -66,7 +68,7 @@ pub(crate) fn display_name(member: &Member) -> String {
 }
 
 /// The members of the cluster that most of a client's endpoints belong to.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct Topology {
     pub(crate) cluster_id: u64,
     /// In name order.
@@ -80,6 +82,10 @@ pub(crate) struct Topology {
     pub(crate) foreign: Vec<String>,
     /// The seeds that belong to another cluster with the same ID.
     pub(crate) split: Vec<String>,
+    /// The seeds that are gRPC proxies.
+    pub(crate) proxies: Vec<String>,
+    /// Whether probes ask only for the IDs, which needs no login. Each status then has only a header.
+    ids_only: bool,
 }
 
 /// The endpoint that was chosen for a member, and the result of probing it.
@@ -102,22 +108,20 @@ impl Topology {
             (candidate.endpoint.clone(), status)
         }))
         .await;
-        let with = |test: fn(&Standing) -> bool| -> Vec<String> {
-            let found = vetted.iter().filter(|each| test(&each.standing));
-            found.map(|each| each.endpoint.clone()).collect()
-        };
-        let mut foreign = with(|standing| matches!(standing, Standing::Foreign(_)));
-        let split = with(|standing| matches!(standing, Standing::Split));
+        let Self { mut foreign, split, proxies, .. } = Self::classify(&vetted);
         let mut own: Vec<_> =
             seeds.iter().filter_map(|(seed, status)| Some((seed, status.as_ref().ok()?))).collect();
-        own.retain(|(seed, _)| !foreign.contains(seed) && !split.contains(seed));
+        own.retain(|(seed, _)| {
+            !foreign.contains(seed) && !split.contains(seed) && !proxies.contains(seed)
+        });
         // An endpoint can answer too late for the vote, or tell its cluster only after a login.
         let cluster = majority(own.iter().map(|(_, status)| header(status).cluster_id), None);
         let cluster_id = cluster.map_or(0, |cluster| cluster.value);
         let late = own.extract_if(.., |(_, status)| header(status).cluster_id != cluster_id);
         foreign.extend(late.map(|(seed, _)| seed.clone()));
         if own.is_empty() {
-            return Err(combined_error(&seeds));
+            let proxy = proxies.first().map(|seed| Error::GrpcProxy { endpoint: seed.clone() });
+            return Err(proxy.unwrap_or_else(|| combined_error(&seeds)));
         }
         // Ask the most up-to-date voter under the most common leader, whose list is the newest.
         // Learners reject MemberList.
@@ -133,7 +137,54 @@ impl Topology {
         };
         members.sort_by(|a, b| (&a.name, a.id).cmp(&(&b.name, b.id)));
         members.dedup_by_key(|member| member.id);
-        Ok(Self { cluster_id, members, list_error, seeds, foreign, split })
+        Ok(Self {
+            cluster_id,
+            members,
+            list_error,
+            seeds,
+            foreign,
+            split,
+            proxies,
+            ids_only: false,
+        })
+    }
+
+    /// Returns a topology without members, in which only the unusable seeds are filled in.
+    fn classify(vetted: &[Candidate]) -> Self {
+        let with = |test: fn(&Candidate) -> bool| -> Vec<String> {
+            vetted.iter().filter(|each| test(each)).map(|each| each.endpoint.clone()).collect()
+        };
+        Self {
+            foreign: with(|each| matches!(each.standing, Standing::Foreign(_))),
+            split: with(|each| matches!(each.standing, Standing::Split)),
+            proxies: with(|each| each.view.is_proxy),
+            ..Self::default()
+        }
+    }
+
+    /// Finds an endpoint for each member of `list`. The user needs no right to call Status.
+    pub(crate) async fn locate_all(
+        client: &Client,
+        list: MemberListResponse,
+    ) -> Result<Vec<(Member, Location)>, Error> {
+        let vetted = client.vet_endpoints().await?;
+        let seeds = join_all(vetted.iter().map(async |each| {
+            let status = match &each.standing {
+                Standing::Unreachable(error) => Err(error.clone()),
+                _ => identify(&client.at(&each.endpoint)).await,
+            };
+            (each.endpoint.clone(), status)
+        }));
+        let topology = Self {
+            cluster_id: list.header.unwrap_or_default().cluster_id,
+            members: list.members,
+            seeds: seeds.await,
+            ids_only: true,
+            ..Self::classify(&vetted)
+        };
+        let locations =
+            join_all(topology.members.iter().map(|it| topology.locate(client, it))).await;
+        Ok(topology.members.into_iter().zip(locations).collect())
     }
 
     /// Finds an endpoint that reaches `member`.
@@ -176,7 +227,7 @@ impl Topology {
     }
 
     pub(crate) fn reaches(&self, (url, status): &Probe, member: &Member) -> bool {
-        if self.split.iter().any(|seed| same_address(seed, url)) {
+        if self.split.iter().chain(&self.proxies).any(|seed| same_address(seed, url)) {
             return false;
         }
         let ids = status.as_ref().map(header).map(|header| (header.cluster_id, header.member_id));
@@ -188,6 +239,7 @@ impl Topology {
             // If this address already timed out as a client endpoint, reuse that error.
             let status = match self.seeds.iter().find(|(seed, _)| same_address(seed, url)) {
                 Some((_, timed_out @ Err(Error::Deadline { .. }))) => timed_out.clone(),
+                _ if self.ids_only => identify(&client.at(url)).await,
                 _ => client.at(url).status().await,
             };
             (url.clone(), status)
@@ -196,7 +248,16 @@ impl Topology {
     }
 }
 
-fn advertises(member: &Member, url: &str) -> bool {
+/// Returns a status that has only the IDs of the member at an endpoint.
+async fn identify(endpoint: &Client) -> Result<StatusResponse, Error> {
+    let view = endpoint.view().await?;
+    // A learner that requires a login reports its IDs only in its status.
+    let Some(cluster_id) = view.cluster_id else { return endpoint.status().await };
+    let header = ResponseHeader { cluster_id, member_id: view.member_id, ..Default::default() };
+    Ok(StatusResponse { header: Some(header), ..StatusResponse::default() })
+}
+
+pub(crate) fn advertises(member: &Member, url: &str) -> bool {
     member.client_ur_ls.iter().any(|own| same_address(own, url))
 }
 

@@ -34,7 +34,7 @@ impl Client {
     /// Like [`Client::metrics`], for any path.
     pub(crate) async fn http_page(&self, path: &str) -> Result<String, Error> {
         self.core.open_for_calls()?;
-        let channel = match &self.options.named {
+        let channel = match &self.options.endpoint {
             Some(channel) => channel.clone(),
             None => self.core.balancer.channels()[0].clone(),
         };

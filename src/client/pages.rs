@@ -80,7 +80,7 @@ impl Client {
         let (reply, channel) =
             self.core.unary(&self.options, request.clone(), TokenChoice::Current).await?;
         let mut member = self.clone();
-        member.options.named = Some(channel);
+        member.options.endpoint = Some(channel);
         Ok((reply, member))
     }
 

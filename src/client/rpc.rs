@@ -61,6 +61,12 @@ impl Client {
         &self.core.config
     }
 
+    /// Fails as a call to `method` would if the client is read-only.
+    pub(crate) fn check_writable(&self, method: &'static str) -> Result<(), Error> {
+        let source = self.core.read_only.as_ref();
+        source.map_or(Ok(()), |source| Err(Error::ReadOnly { by: source.to_string(), method }))
+    }
+
     /// Returns the certificate that `endpoint` presented on its current connection, in DER.
     pub(crate) fn server_certificate(&self, endpoint: &str) -> Option<Vec<u8>> {
         self.core.channel(endpoint).server_certificate()
@@ -79,7 +85,7 @@ impl Client {
     /// Returns a handle whose calls must all finish by `deadline`.
     #[must_use]
     pub fn with_deadline(&self, deadline: Instant) -> Self {
-        self.with(|options| options.by = Some(deadline))
+        self.with(|options| options.deadline = Some(deadline))
     }
 
     #[doc(hidden)]
@@ -91,14 +97,14 @@ impl Client {
     /// Returns a handle whose calls each time out after `time`, including retries.
     #[must_use]
     pub fn within(&self, time: Duration) -> Self {
-        self.with(|options| options.within = Some(time))
+        self.with(|options| options.timeout = Some(time))
     }
 
     /// Returns a handle that calls only `endpoint`, which need not be in the endpoint list.
     #[must_use]
     pub fn at(&self, endpoint: &str) -> Self {
         let channel = self.core.channel(endpoint);
-        self.with(|options| options.named = Some(channel))
+        self.with(|options| options.endpoint = Some(channel))
     }
 
     /// Returns a handle that overrides [`Config::require_leader`].
@@ -107,13 +113,13 @@ impl Client {
     /// keep those reads away from a partitioned member.
     #[must_use]
     pub fn require_leader(&self, require: bool) -> Self {
-        self.with(|options| options.leader = Some(require))
+        self.with(|options| options.require_leader = Some(require))
     }
 
     /// Returns a handle that overrides [`Config::wait_for_ready`].
     #[must_use]
     pub fn wait_for_ready(&self, wait: bool) -> Self {
-        self.with(|options| options.wait = Some(wait))
+        self.with(|options| options.wait_for_ready = Some(wait))
     }
 
     /// Returns a handle whose watches use stream `number`. By default, all watches share stream 0.
@@ -184,8 +190,8 @@ impl Client {
 
     /// Returns the deadline of a call that starts now.
     pub(crate) fn limit(&self) -> Option<Instant> {
-        let within = self.options.within.map(|time| Instant::now() + time);
-        [within, self.options.by].into_iter().flatten().min()
+        let within = self.options.timeout.map(|time| Instant::now() + time);
+        [within, self.options.deadline].into_iter().flatten().min()
     }
 
     /// Closes all connections and streams. Later calls on any clone fail with [`Error::Closed`].
@@ -308,6 +314,9 @@ rpcs! {
     /// Turns authentication off.
     auth_disable() -> AuthDisableResponse = AuthDisableRequest {};
     /// Returns whether authentication is on.
+    ///
+    /// Fails with [`Error::ClusterTooOld`] during an upgrade from etcd 3.4. So do starting or
+    /// canceling a downgrade, and setting a password through an upgraded member.
     auth_status() -> AuthStatusResponse = AuthStatusRequest {};
     /// Creates a user.
     user_add(request: AuthUserAddRequest) -> AuthUserAddResponse;

@@ -47,6 +47,8 @@ impl From<SourceError> for Error {
 
 pub(crate) const NO_LEADER: &str = "the member is cut off, or most members are down; list every member in --endpoints, run `ekctl doctor`, or read possibly stale data with `ekctl get --consistency s`";
 
+pub(crate) const LIST_MEMBERS: &str = "list the members' own client URLs in --endpoints";
+
 /// Names the etcd release that added an unimplemented method.
 fn version_hint(text: &str) -> Option<&'static str> {
     const CALLS: [(&str, &str); 4] = [
@@ -65,6 +67,20 @@ fn hint(error: &client::Error) -> Option<&'static str> {
         }
         client::Error::ReadOnly { .. } => {
             return Some("to make changes, use --context with a context that is not read-only");
+        }
+        client::Error::ClusterTooOld { .. } => {
+            return Some(
+                "start every member and finish the upgrade; the cluster version follows within a few seconds",
+            );
+        }
+        client::Error::GrpcProxy { .. } => return Some(LIST_MEMBERS),
+        client::Error::RequestTooLarge { .. } => {
+            return Some(
+                "this is the client's limit; raise it with --max-request-bytes, and the server's limit too",
+            );
+        }
+        error if error.is_request_too_large() => {
+            return Some("send less data at once, or start etcd with a higher --max-request-bytes");
         }
         _ => {}
     }
@@ -132,6 +148,9 @@ fn hint(error: &client::Error) -> Option<&'static str> {
         }
         Cause::ClientCertificate(_) => Some(
             "--cert must allow clientAuth and be signed by a CA in the server's --trusted-ca-file",
+        ),
+        Cause::NotHttp2(_) => Some(
+            "this may be a peer port, which is 2380 by default; use the member's client port, which is 2379 by default",
         ),
         Cause::BadAddress(_) => Some("endpoints look like 127.0.0.1:2379 or https://host:2379"),
         Cause::Refused => {

@@ -5,10 +5,12 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-use crate::client::{Cause, Client, Code, Error, Syncer, WatchError};
+use crate::client::{Cause, Client, Code, Error, History, Syncer, WatchError};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::request_op::Request;
-use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest, RequestOp, TxnRequest};
+use crate::pb::etcdserverpb::{
+    DeleteRangeRequest, PutRequest, RequestOp, ResponseHeader, TxnRequest,
+};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
 /// The size limit of a batch during the initial copy. Servers accept 1.5 MiB by default.
@@ -28,8 +30,8 @@ pub(crate) struct MirrorOptions<'a> {
     pub(crate) max_txn_ops: usize,
     /// Whether existing keys are copied in transactions, instead of one put per key.
     pub(crate) batch_existing: bool,
-    /// Whether to wait for an unavailable destination, and to split a batch that the destination
-    /// rejects as too large.
+    /// Whether to wait for an unavailable destination, to split a batch that the destination
+    /// rejects as too large, and to stop if the destination was restored.
     pub(crate) retry: bool,
 }
 
@@ -55,6 +57,8 @@ pub(crate) struct Mirror<'a> {
     /// having too many operations.
     max_txn_ops: Cell<usize>,
     copied: Cell<u64>,
+    resume_revision: Cell<Option<i64>>,
+    destination_history: Cell<History>,
 }
 
 impl<'a> Mirror<'a> {
@@ -66,12 +70,26 @@ impl<'a> Mirror<'a> {
         on_outage: &'a dyn Fn(&Error),
     ) -> Self {
         let max_txn_ops = Cell::new(options.max_txn_ops);
-        Self { source, destination, options, on_outage, max_txn_ops, copied: Cell::new(0) }
+        Self {
+            source,
+            destination,
+            options,
+            on_outage,
+            max_txn_ops,
+            copied: Cell::new(0),
+            resume_revision: Cell::new(None),
+            destination_history: Cell::default(),
+        }
     }
 
     /// Returns the number of puts and deletes applied so far.
     pub(crate) fn copied(&self) -> u64 {
         self.copied.get()
+    }
+
+    /// Returns the `start_revision` that continues this mirror. `None` during the initial copy.
+    pub(crate) fn resume_revision(&self) -> Option<i64> {
+        self.resume_revision.get()
     }
 
     /// Mirrors until an error occurs or the source client is closed.
@@ -83,10 +101,14 @@ impl<'a> Mirror<'a> {
         if after == 0 {
             self.copy_existing(&syncer).await?;
         }
+        self.resume_revision.set(Some(syncer.revision() + 1));
         let mut watcher = syncer.updates().await?;
         while let Some(response) = watcher.next().await? {
             for events in batches(&response.events, self.max_txn_ops.get()) {
                 self.apply(events.iter().map(|event| self.operation(event)).collect()).await?;
+            }
+            if let Some(last) = response.events.last().and_then(|event| event.kv.as_ref()) {
+                self.resume_revision.set(Some(last.mod_revision + 1));
             }
         }
         Ok(())
@@ -178,11 +200,22 @@ impl<'a> Mirror<'a> {
     }
 
     async fn send(&self, ops: &[Request]) -> Result<(), Error> {
+        let header = self.write(ops).await?;
+        if self.options.retry {
+            // A restored destination lacks changes that were already sent.
+            let mut history = self.destination_history.get();
+            history.confirm(header)?;
+            self.destination_history.set(history);
+        }
+        Ok(())
+    }
+
+    async fn write(&self, ops: &[Request]) -> Result<Option<ResponseHeader>, Error> {
         if let [Request::RequestPut(put)] = ops {
-            return self.destination.put(put.clone()).await.map(drop);
+            return Ok(self.destination.put(put.clone()).await?.header);
         }
         let success = ops.iter().map(|op| RequestOp { request: Some(op.clone()) }).collect();
-        self.destination.txn(TxnRequest { success, ..Default::default() }).await.map(drop)
+        Ok(self.destination.txn(TxnRequest { success, ..Default::default() }).await?.header)
     }
 }
 
@@ -199,6 +232,7 @@ fn is_outage(error: &Error) -> bool {
                 | Cause::Reset(_)
                 | Cause::Unprocessed(_)
                 | Cause::Unanswered(_)
+                | Cause::Pending(_)
                 | Cause::Resolve { .. }
                 | Cause::Status(_)
         )

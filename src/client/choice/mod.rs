@@ -9,22 +9,28 @@
 //! 3. A linearizable read proves that a member is current. Its status does not: a member that is
 //!    cut off reports its old leader for a while, and forever if it can still hear that leader.
 //!
+//! `etcd grpc-proxy` passes each request to another member, so no answer from it describes the next
+//! one. `grpc_proxy` recognizes it. Balanced calls may use it, but it never counts as a member.
+//!
 //! | caller | steps |
 //! |---|---|
-//! | A balanced call with several endpoints ([`ClusterPin`]) | 1 and 2, once |
+//! | A balanced call with several endpoints ([`ClusterPin`]) | 1 and 2, and again after a member changes its cluster |
 //! | `doctor` and `defrag`, which act on every endpoint ([`Client::vet_endpoints`]) | 1 and 2 |
 //! | A command that needs one member's own data ([`Client::choose_member`]) | all |
 //!
 //! [`Client::vet_endpoints`]: super::Client::vet_endpoints
 //! [`Client::choose_member`]: super::Client::choose_member
 
+mod grpc_proxy;
 mod pin;
 mod poll;
 mod probe;
 mod ranking;
 mod split;
 
+pub(crate) use grpc_proxy::is_proxy_list;
 pub(crate) use pin::ClusterPin;
+pub(super) use pin::Scope;
 pub(crate) use probe::revision_read;
 pub(super) use probe::{ask_leader, ask_view};
 pub(super) use ranking::majority;

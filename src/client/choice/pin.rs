@@ -1,4 +1,7 @@
 //! Keeps a client's balanced calls within one cluster.
+//!
+//! A restore with a new token gives the same addresses a new cluster ID. If an endpoint that was in
+//! the cluster reports another ID, those endpoints therefore vote again.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -7,15 +10,27 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::poll::{Pace, vet};
+use super::poll::{Pace, Purpose, vet};
 use super::ranking::{Candidate, Standing, majority};
 use crate::client::core::{Core, Options};
 use crate::client::{Client, Error};
+use crate::diagnostic::Diagnostic;
 
 /// How long calls use an endpoint that the vote did not confirm only if the others fail.
 const DEMOTION: Duration = Duration::from_secs(3600);
 
-type Warn = Box<dyn Fn(&str) + Send + Sync>;
+/// The least time between two votes that a changed cluster ID causes.
+const REVOTE_INTERVAL: Duration = Duration::from_secs(1);
+
+type Warn = Box<dyn Fn(&Diagnostic) + Send + Sync>;
+
+/// How many endpoints a vote must check for a split.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::client) enum Scope {
+    /// One is enough. With a password, that saves a call to each endpoint.
+    OneEndpoint,
+    AllEndpoints,
+}
 
 #[derive(Default)]
 enum Policy {
@@ -41,11 +56,17 @@ pub(crate) struct ClusterPin {
 #[derive(Debug, Default)]
 struct State {
     cluster_id: Option<u64>,
-    has_voted: bool,
+    /// When the last vote ended. `None` if the next call must hold one.
+    voted_at: Option<Instant>,
+    /// The only endpoint that the vote checked for a split. Using another one takes a full vote.
+    only_checked: Option<String>,
+    /// The endpoints that have been in the client's cluster at any time.
+    members: BTreeSet<String>,
     /// The endpoints that have the cluster's ID, but form a separate cluster.
     split: BTreeSet<String>,
-    /// The warnings that were already given.
+    /// The subjects of the warnings that were already given.
     warnings: BTreeSet<String>,
+    is_muted: bool,
 }
 
 impl fmt::Debug for ClusterPin {
@@ -55,14 +76,20 @@ impl fmt::Debug for ClusterPin {
 }
 
 impl ClusterPin {
-    /// `warn` receives one message for each endpoint that is left out.
-    pub(crate) fn strict(warn: impl Fn(&str) + Send + Sync + 'static) -> Arc<Self> {
+    /// `warn` receives one message for each endpoint that is left out or slow.
+    pub(crate) fn strict(warn: impl Fn(&Diagnostic) + Send + Sync + 'static) -> Arc<Self> {
         Arc::new(Self { policy: Policy::Strict(Box::new(warn)), ..Self::default() })
     }
 
     /// Returns a pin that neither warns nor fails, for a caller that reports on every endpoint.
     pub(crate) fn lenient() -> Arc<Self> {
         Arc::new(Self { policy: Policy::Lenient, ..Self::default() })
+    }
+
+    /// Discards later warnings, for a caller that takes over the terminal.
+    #[cfg(feature = "browse")]
+    pub(crate) fn mute(&self) {
+        self.state().is_muted = true;
     }
 
     pub(in crate::client) fn is_enabled(&self) -> bool {
@@ -85,12 +112,40 @@ impl ClusterPin {
         self.state().cluster_id
     }
 
-    pub(in crate::client) fn has_voted(&self) -> bool {
-        self.state().has_voted
+    pub(super) fn was_member(&self, endpoint: &str) -> bool {
+        self.state().members.contains(endpoint)
     }
 
-    pub(super) fn finish_vote(&self) {
-        self.state().has_voted = true;
+    /// Returns why calls do not use `endpoint`, unless it has ever been in the client's cluster.
+    pub(super) fn stray(&self, endpoint: &str, cluster_id: Option<u64>) -> Option<String> {
+        let state = self.state();
+        state.exclusion(endpoint, cluster_id).filter(|_| !state.members.contains(endpoint))?.doubt()
+    }
+
+    pub(in crate::client) fn needs_vote(&self, scope: Scope) -> bool {
+        let state = self.state();
+        state.voted_at.is_none() || scope == Scope::AllEndpoints && state.only_checked.is_some()
+    }
+
+    pub(super) fn finish_vote(&self, candidates: &[Candidate]) {
+        let mut state = self.state();
+        (state.voted_at, state.only_checked) = (Some(Instant::now()), None);
+        for split in candidates.iter().filter(|each| matches!(each.standing, Standing::Split)) {
+            state.members.remove(&split.endpoint);
+        }
+    }
+
+    /// Ends a vote that checked only `endpoint` for a split.
+    pub(super) fn finish_vote_for_one(&self, core: &Core, endpoint: &str) {
+        for channel in core.balancer.channels().iter() {
+            channel.demote(if channel.endpoint.text == endpoint {
+                Duration::ZERO
+            } else {
+                DEMOTION
+            });
+        }
+        let mut state = self.state();
+        (state.voted_at, state.only_checked) = (Some(Instant::now()), Some(endpoint.to_owned()));
     }
 
     /// Holds the vote, unless that has been done. If no endpoint responds, the call that follows
@@ -99,16 +154,19 @@ impl ClusterPin {
         &self,
         core: &Arc<Core>,
         deadline: Option<Instant>,
+        scope: Scope,
     ) -> Result<(), Error> {
         let _gate = self.lock().await;
-        if self.has_voted() {
+        if !self.needs_vote(scope) {
             return Ok(());
         }
-        let options = Options { by: deadline, ..Options::default() };
+        let options = Options { deadline, ..Options::default() };
         let client = Client { core: core.clone(), options };
-        match vet(&client, Pace::Quick).await {
+        match vet(&client, Purpose::Calls(Pace::Quick, scope)).await {
             // A slow endpoint may settle the tie.
-            Err(Error::SplitCluster { .. }) => vet(&client, Pace::Thorough).await.map(drop),
+            Err(Error::SplitCluster { .. }) => {
+                vet(&client, Purpose::Calls(Pace::Thorough, scope)).await.map(drop)
+            }
             result => result.map(drop),
         }
     }
@@ -116,28 +174,46 @@ impl ClusterPin {
     /// Records what a vote has found so far.
     pub(super) fn record(&self, core: &Core, cluster_id: Option<u64>, candidates: &[Candidate]) {
         // Endpoints that hide their leader count as one group, so that a minority cannot win by
-        // being the only one to tell.
+        // being the only one to report it.
         let has_leader = |each: &&Candidate| each.is_unchecked() && each.view.leader != Some(0);
-        let most = majority(candidates.iter().filter(has_leader).map(Candidate::leader), None);
+        let common = majority(candidates.iter().filter(has_leader).map(Candidate::leader), None);
         for candidate in candidates {
-            let is_confirmed =
-                has_leader(&candidate) && most.is_some_and(|most| most.value == candidate.leader());
+            let is_confirmed = has_leader(&candidate)
+                && common.is_some_and(|common| common.value == candidate.leader());
             core.channel(&candidate.endpoint).demote(if is_confirmed {
                 Duration::ZERO
             } else {
                 DEMOTION
             });
             if !candidate.is_in_cluster() {
-                self.warn_about(candidate);
+                self.warn_about_stray(candidate);
             }
         }
-        let split = candidates.iter().filter(|each| matches!(each.standing, Standing::Split));
         let mut state = self.state();
-        state.cluster_id = cluster_id.or(state.cluster_id);
-        state.split = split.map(|each| each.endpoint.clone()).collect();
+        let previous = state.cluster_id;
+        state.cluster_id = cluster_id.or(previous);
+        // An endpoint that split off stays out while no other endpoint responds to compare it with.
+        let can_compare = candidates.iter().filter(has_leader).count() > 1;
+        if can_compare || previous != state.cluster_id {
+            state.split.clear();
+        }
+        for candidate in candidates {
+            let endpoint = candidate.endpoint.clone();
+            if matches!(candidate.standing, Standing::Split) {
+                state.split.insert(endpoint);
+            } else if candidate.is_unchecked() && candidate.view.cluster_id.is_some() {
+                state.members.insert(endpoint);
+            }
+        }
+        drop(state);
+        if let Some((old, new)) = previous.zip(cluster_id).filter(|(old, new)| old != new) {
+            let text = format!("the endpoints now belong to cluster {new:x} instead of {old:x}");
+            self.warn_once(text.clone(), &text.into());
+        }
     }
 
-    /// Fails with the reason if calls must not use `endpoint`, which reported `cluster_id`.
+    /// Fails with the reason if calls must not use `endpoint`, which reported `cluster_id`. The
+    /// failure can make the next attempt hold a vote.
     ///
     /// If no endpoint reported a cluster in the vote, the first one to do so sets it.
     pub(in crate::client) fn admit(
@@ -146,23 +222,68 @@ impl ClusterPin {
         cluster_id: Option<u64>,
     ) -> Result<(), String> {
         let mut state = self.state();
-        let standing = match cluster_id {
-            _ if state.split.contains(endpoint) => Standing::Split,
-            Some(id) if id != *state.cluster_id.get_or_insert(id) => Standing::Foreign(id),
-            _ => return Ok(()),
+        state.cluster_id = state.cluster_id.or(cluster_id);
+        let Some(stray) = state.exclusion(endpoint, cluster_id) else {
+            if state.only_checked.take_if(|checked| checked != endpoint).is_some() {
+                state.voted_at = None;
+                return Err(format!("{endpoint} has not been compared with the other endpoints"));
+            }
+            if cluster_id.is_some() && !state.members.contains(endpoint) {
+                state.members.insert(endpoint.to_owned());
+            }
+            return Ok(());
         };
-        drop(state);
-        let stray = Candidate { endpoint: endpoint.to_owned(), standing, view: Default::default() };
-        self.warn_about(&stray);
+        if matches!(stray.standing, Standing::Foreign(_)) && state.members.contains(endpoint) {
+            state.voted_at.take_if(|at| at.elapsed() >= REVOTE_INTERVAL);
+        } else {
+            drop(state);
+            self.warn_about_stray(&stray);
+        }
         Err(stray.doubt().unwrap_or_default())
     }
 
-    fn warn_about(&self, stray: &Candidate) {
-        let message = format!("{}, so it is not used", stray.doubt().unwrap_or_default());
-        if let Policy::Strict(warn) = &self.policy
-            && self.state().warnings.insert(message.clone())
-        {
-            warn(&message);
+    fn warn_about_stray(&self, stray: &Candidate) {
+        let text = format!("{}, so it is not used", stray.doubt().unwrap_or_default());
+        self.warn_once(text.clone(), &text.into());
+    }
+
+    pub(super) fn warn_about_delay(&self, slow: &Candidate, waited: Duration) {
+        let problem = match slow.standing {
+            Standing::Silent | Standing::Unreachable(_) => "did not respond",
+            _ => "responded late",
+        };
+        let (endpoint, seconds) = (&slow.endpoint, waited.as_secs_f64());
+        let warning =
+            Diagnostic::new(format!("waited {seconds:.1} s for {endpoint}, which {problem}"))
+                .hint("if that is normal on this machine, leave it out of --endpoints");
+        self.warn_once(endpoint.clone(), &warning);
+    }
+
+    fn warn_once(&self, subject: String, warning: &Diagnostic) {
+        let mut state = self.state();
+        let is_due = !state.is_muted && state.warnings.insert(subject);
+        drop(state);
+        if let (Policy::Strict(warn), true) = (&self.policy, is_due) {
+            warn(warning);
         }
+    }
+}
+
+impl State {
+    /// Returns the endpoint with its standing, if it is outside the client's cluster.
+    fn exclusion(&self, endpoint: &str, cluster_id: Option<u64>) -> Option<Candidate> {
+        let standing = match cluster_id.zip(self.cluster_id) {
+            Some((id, pinned)) if id != pinned => Standing::Foreign(id),
+            _ if self.split.contains(endpoint) => Standing::Split,
+            _ => return None,
+        };
+        Some(Candidate { endpoint: endpoint.to_owned(), standing, view: Default::default() })
+    }
+}
+
+impl Client {
+    /// Returns why balanced calls will not use an endpoint that reported `cluster_id`.
+    pub(crate) fn stray_reason(&self, endpoint: &str, cluster_id: Option<u64>) -> Option<String> {
+        self.core.pin.stray(endpoint, cluster_id).filter(|_| self.endpoints().len() > 1)
     }
 }

@@ -6,9 +6,11 @@ use std::time::Duration;
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use tokio::time::{Instant, timeout};
 
-use super::probe::View;
-use super::ranking::{Candidate, Standing, cluster_majority, mark_foreign, sort};
-use super::split::mark_split;
+use super::pin::Scope;
+use super::probe::{View, ask_view, ask_view_by_watch};
+use super::ranking::{Candidate, Standing, cluster_majority, mark_foreign, mark_foreign_by, sort};
+use super::split::{confirm_one, mark_split};
+use crate::client::login::Token;
 use crate::client::{Client, Error, rpc_errors};
 
 /// The wait for endpoints that cannot change the result. It lets healthy ones take part.
@@ -19,6 +21,8 @@ const TIE_WAIT: Duration = Duration::from_millis(500);
 const OUTVOTE_WAIT: Duration = Duration::from_secs(1);
 /// The wait for any silent endpoint, if the caller is [`Pace::Thorough`].
 const THOROUGH_WAIT: Duration = Duration::from_secs(2);
+/// The user is told about an endpoint that delays a vote for this long.
+const NOTICEABLE_WAIT: Duration = Duration::from_millis(300);
 /// The timeout of the probes that follow a failed read.
 const RECHECK_TIMEOUT: Duration = Duration::from_secs(1);
 
@@ -29,15 +33,24 @@ pub(super) enum Pace {
     Thorough,
 }
 
+/// Why a vote is held.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    /// Balanced calls need a cluster.
+    Calls(Pace, Scope),
+    /// The caller acts on single members, so it must also know which endpoints are proxies.
+    Members,
+}
+
 impl Client {
-    /// Returns all endpoints in their order, with those of other clusters marked.
+    /// Returns all endpoints in their order, with proxies and those of other clusters marked.
     ///
     /// # Errors
     ///
     /// Fails if two clusters have equally many endpoints, or if the login fails.
     pub(crate) async fn vet_endpoints(&self) -> Result<Vec<Candidate>, Error> {
         let _gate = self.core.pin.lock().await;
-        vet(self, Pace::Thorough).await
+        vet(self, Purpose::Members).await
     }
 
     /// Like [`Client::vet_endpoints`], with the best source of the cluster's data first.
@@ -54,7 +67,7 @@ impl Client {
         let mut wait = Duration::MAX;
         while let Ok(Some((at, standing))) = timeout(wait, reads.next()).await {
             candidates[at].standing = standing;
-            if candidates[at].is_current() {
+            if candidates[at].is_current() && !candidates[at].view.is_proxy {
                 wait = GRACE;
             }
         }
@@ -66,7 +79,7 @@ impl Client {
 async fn confirm(member: Client) -> Standing {
     // The read may use up the caller's deadline.
     let mut recheck = member.within(RECHECK_TIMEOUT);
-    recheck.options.by = None;
+    recheck.options.deadline = None;
     match member.confirm_current().await {
         Ok(_) => Standing::Current,
         Err(error) if error.is_text(rpc_errors::LEARNER) => Standing::Learner,
@@ -76,36 +89,60 @@ async fn confirm(member: Client) -> Standing {
 }
 
 /// Finds the cluster, and records it in the client's pin. The caller must hold the pin's lock.
-pub(super) async fn vet(client: &Client, pace: Pace) -> Result<Vec<Candidate>, Error> {
+pub(super) async fn vet(client: &Client, purpose: Purpose) -> Result<Vec<Candidate>, Error> {
     let pin = &client.core.pin;
     let previous = pin.cluster_id();
-    let mut candidates = identify(client, pace, previous).await;
+    let tries_one = purpose == Purpose::Calls(Pace::Quick, Scope::OneEndpoint)
+        && previous.is_none()
+        && client.core.login.can_log_in();
+    let mut candidates = identify(client, purpose, tries_one, previous).await;
     if candidates.iter().all(|each| matches!(each.standing, Standing::Unreachable(_))) {
         return Ok(candidates);
     }
     let first = candidates.iter().find_map(|each| each.view.cluster_id);
-    let cluster = mark_foreign(&mut candidates, previous.or(first.filter(|_| pin.is_lenient())))?;
+    let cluster = match purpose {
+        // A stray endpoint must not win while the client's own cluster is down.
+        Purpose::Calls(..) if previous.is_some() => {
+            mark_foreign_by(&mut candidates, previous, |each| pin.was_member(&each.endpoint))?
+        }
+        _ => mark_foreign(&mut candidates, previous.or(first.filter(|_| pin.is_lenient())))?,
+    };
     // The next step may log in, and must not do that in another cluster.
     pin.record(&client.core, cluster, &candidates);
+    if tries_one && let Some(endpoint) = confirm_one(client, &candidates).await? {
+        pin.finish_vote_for_one(&client.core, &endpoint);
+        return Ok(candidates);
+    }
     match mark_split(client, &mut candidates).await {
         Err(Error::SplitCluster { .. }) if pin.is_lenient() => {}
         result => result?,
     }
     pin.record(&client.core, cluster, &candidates);
-    pin.finish_vote();
+    pin.finish_vote(&candidates);
     Ok(candidates)
 }
 
 /// Returns one candidate per endpoint, in the order of the endpoints.
-async fn identify(client: &Client, pace: Pace, previous: Option<u64>) -> Vec<Candidate> {
+async fn identify(
+    client: &Client,
+    purpose: Purpose,
+    expects_login: bool,
+    previous: Option<u64>,
+) -> Vec<Candidate> {
+    let pace = match purpose {
+        Purpose::Calls(pace, _) => pace,
+        Purpose::Members => Pace::Thorough,
+    };
     let silent =
         |endpoint| Candidate { endpoint, standing: Standing::Silent, view: View::default() };
     let mut candidates: Vec<_> = client.endpoints().into_iter().map(silent).collect();
     let mut views = FuturesUnordered::new();
     for (at, candidate) in candidates.iter().enumerate() {
         let member = client.at(&candidate.endpoint);
-        views.push(async move { (at, member.view().await) });
+        views.push(async move { (at, view_of(member, purpose, expects_login).await) });
     }
+    let mut first_answer = None;
+    let mut slow = Vec::new();
     let mut wait = Duration::MAX;
     while let Ok(Some((at, view))) = timeout(wait, views.next()).await {
         let candidate = &mut candidates[at];
@@ -114,18 +151,40 @@ async fn identify(client: &Client, pace: Pace, previous: Option<u64>) -> Vec<Can
             Err(error) => (Standing::Unreachable(error), View::default()),
         };
         if candidates.iter().any(Candidate::is_unchecked) {
+            if first_answer.get_or_insert_with(Instant::now).elapsed() >= NOTICEABLE_WAIT {
+                slow.push(at);
+            }
             // The command needs most of its time for itself.
-            let share = client.options.by.map_or(Duration::MAX, |by| (by - Instant::now()) / 4);
+            let deadline = client.options.deadline;
+            let share = deadline.map_or(Duration::MAX, |at| (at - Instant::now()) / 4);
             wait = next_wait(&candidates, pace, previous).min(share);
+        }
+    }
+    if let Some(waited) = first_answer.map(|at| at.elapsed()).filter(|it| *it >= NOTICEABLE_WAIT) {
+        for (at, each) in candidates.iter().enumerate() {
+            if slow.contains(&at) || matches!(each.standing, Standing::Silent) {
+                client.core.pin.warn_about_delay(each, waited);
+            }
         }
     }
     candidates
 }
 
+async fn view_of(endpoint: Client, purpose: Purpose, expects_login: bool) -> Result<View, Error> {
+    if expects_login {
+        return endpoint.ask(Token::default(), ask_view_by_watch).await;
+    }
+    let view = endpoint.ask(Token::default(), ask_view).await?;
+    if purpose == Purpose::Members && endpoint.is_grpc_proxy().await {
+        return Ok(View { is_proxy: true, member_id: 0, ..view });
+    }
+    Ok(view)
+}
+
 fn next_wait(candidates: &[Candidate], pace: Pace, previous: Option<u64>) -> Duration {
     let silent = candidates.iter().filter(|each| matches!(each.standing, Standing::Silent)).count();
-    let lead = cluster_majority(candidates, previous).map_or(0, |cluster| cluster.lead);
-    match silent.cmp(&lead) {
+    let margin = cluster_majority(candidates, previous).map_or(0, |cluster| cluster.margin);
+    match silent.cmp(&margin) {
         _ if pace == Pace::Thorough => THOROUGH_WAIT,
         Ordering::Less => GRACE,
         Ordering::Equal => TIE_WAIT,

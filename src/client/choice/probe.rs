@@ -5,6 +5,7 @@
 
 use std::time::Duration;
 
+use super::is_proxy_list;
 use crate::client::core::Options;
 use crate::client::error::{Code, Error};
 use crate::client::grpc::duplex::Duplex;
@@ -37,13 +38,21 @@ pub(crate) struct View {
     /// `Some(0)` means that the member has no leader.
     pub(crate) leader: Option<u64>,
     pub(crate) revision: i64,
+    pub(super) raft_term: u64,
+    /// The member rejected a request without credentials.
+    pub(super) requires_login: bool,
+    /// The endpoint is a gRPC proxy, and `member_id` is 0. The vote before a balanced call does not
+    /// ask this.
+    pub(crate) is_proxy: bool,
 }
 
 impl View {
     fn new(header: Option<ResponseHeader>, leader: Option<u64>) -> Self {
-        let ResponseHeader { cluster_id, member_id, revision, .. } = header.unwrap_or_default();
+        let ResponseHeader { cluster_id, member_id, revision, raft_term } =
+            header.unwrap_or_default();
         // grpc-proxy sends an empty header in a reply of its own.
-        Self { cluster_id: (cluster_id != 0).then_some(cluster_id), member_id, leader, revision }
+        let cluster_id = (cluster_id != 0).then_some(cluster_id);
+        Self { cluster_id, member_id, leader, revision, raft_term, ..Self::default() }
     }
 }
 
@@ -66,12 +75,35 @@ pub(in crate::client) async fn ask_view(stub: Stub) -> Result<View, tonic::Statu
     Ok(view)
 }
 
+/// Like [`ask_view`] for a cluster that probably requires a login. A member that has a leader gets
+/// one call instead of two, and its view lacks the leader's ID.
+pub(super) async fn ask_view_by_watch(stub: Stub) -> Result<View, tonic::Status> {
+    let stub = Stub { token: Token::default(), require_leader: true, ..stub };
+    match watch_header(&stub).await {
+        Ok(view) if view.cluster_id.is_some() => {
+            stub.conn.set_cluster(view.cluster_id);
+            Ok(view)
+        }
+        Err(status) if !matches!(stub.error(&status), AttemptError::Status(_)) => Err(status),
+        rejected => {
+            let is_leaderless = rejected.is_err_and(|status| {
+                stub.error(&status).server_message() == Some(rpc_errors::NO_LEADER)
+            });
+            let view = ask_view(stub).await?;
+            Ok(View { leader: if is_leaderless { Some(0) } else { view.leader }, ..view })
+        }
+    }
+}
+
 async fn watch_header(stub: &Stub) -> Result<View, tonic::Status> {
     let mut stream = Duplex::<WatchRequest>::new(Stub { unary: false, ..stub.clone() });
     let create = WatchCreateRequest { key: "\0".into(), ..WatchCreateRequest::default() };
     stream.send(WatchRequest { request_union: Some(RequestUnion::CreateRequest(create)) });
     match stream.next().await {
-        Ok(reply) => Ok(View::new(reply.and_then(|reply| reply.header), None)),
+        Ok(reply) => {
+            let reply = reply.unwrap_or_default();
+            Ok(View { requires_login: reply.canceled, ..View::new(reply.header, None) })
+        }
         // A learner rejects watches, so its cluster stays unknown.
         Err(error) if is_final(&error) => Ok(View::default()),
         Err(error) => Err(tonic::Status::from_error(Box::new(error))),
@@ -115,10 +147,12 @@ pub(in crate::client) async fn ask_leader(stub: Stub) -> Result<LeaderReply, ton
     Ok(reply)
 }
 
-/// Returns the IDs in the member's own list, or `None` if it rejects the request.
+/// Returns the IDs in the member's own list, or `None` if it rejects the request or is a proxy.
 pub(super) async fn ask_member_ids(stub: Stub) -> Result<Option<Vec<u64>>, tonic::Status> {
     let list = MemberListRequest::invoke(&stub, MemberListRequest { linearizable: false }).await;
-    Ok(list.ok().map(|list| list.get_ref().members.iter().map(|member| member.id).collect()))
+    let members = list.ok().map(|list| list.into_inner().members);
+    let members = members.filter(|members| !is_proxy_list(members));
+    Ok(members.map(|members| members.iter().map(|member| member.id).collect()))
 }
 
 /// The maintenance service of some releases uses this prefix instead of `etcdserver: `.
@@ -171,8 +205,10 @@ impl Client {
     ///
     /// The read waits for an election to end, for at most [`CONFIRM_TIMEOUT`].
     pub(crate) async fn confirm_current(&self) -> Result<Self, Error> {
-        let within = self.options.within.map_or(CONFIRM_TIMEOUT, |time| time.min(CONFIRM_TIMEOUT));
-        let options = Options { within: Some(within), leader: Some(true), ..self.options.clone() };
+        let timeout =
+            self.options.timeout.map_or(CONFIRM_TIMEOUT, |time| time.min(CONFIRM_TIMEOUT));
+        let options =
+            Options { timeout: Some(timeout), require_leader: Some(true), ..self.options.clone() };
         let read = revision_read();
         match self.core.unary(&options, read, TokenChoice::Current).await {
             Ok((_, channel)) => Ok(self.at(&channel.endpoint.text)),

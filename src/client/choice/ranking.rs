@@ -78,7 +78,13 @@ pub(in crate::client) struct Majority<T> {
     /// After a tie, this is the value that comes first.
     pub(in crate::client) value: T,
     /// How many more votes it has than the next value. 0 means a tie.
-    pub(in crate::client) lead: usize,
+    pub(in crate::client) margin: usize,
+}
+
+impl<T> Majority<T> {
+    pub(super) fn is_tie(&self) -> bool {
+        self.margin == 0
+    }
 }
 
 /// Returns the most common value. `preferred` wins a tie, as if it had one more vote.
@@ -95,8 +101,8 @@ pub(in crate::client) fn majority<T: Copy + Eq>(
     }
     votes.sort_by_key(|(value, count)| (Reverse(*count), Some(*value) != preferred));
     let (value, count) = *votes.first()?;
-    let lead = count - votes.get(1).map_or(0, |(_, count)| *count);
-    Some(Majority { value, lead: lead.max(usize::from(Some(value) == preferred)) })
+    let margin = count - votes.get(1).map_or(0, |(_, count)| *count);
+    Some(Majority { value, margin: margin.max(usize::from(Some(value) == preferred)) })
 }
 
 pub(super) fn cluster_majority(
@@ -113,12 +119,23 @@ pub(super) fn mark_foreign(
     candidates: &mut [Candidate],
     previous: Option<u64>,
 ) -> Result<Option<u64>, Error> {
-    let cluster = cluster_majority(candidates, previous);
-    if cluster.is_some_and(|cluster| cluster.lead == 0) {
+    mark_foreign_by(candidates, previous, |_| true)
+}
+
+/// Like [`mark_foreign`], but counts only some endpoints. If none of them reported a cluster,
+/// `previous` stays.
+pub(super) fn mark_foreign_by(
+    candidates: &mut [Candidate],
+    previous: Option<u64>,
+    has_vote: impl Fn(&Candidate) -> bool,
+) -> Result<Option<u64>, Error> {
+    let voters = candidates.iter().filter(|each| has_vote(each));
+    let cluster = majority(voters.filter_map(|each| each.view.cluster_id), previous);
+    if cluster.is_some_and(|cluster| cluster.is_tie()) {
         let ids = candidates.iter().map(|each| (each.endpoint.as_str(), each.view.cluster_id));
         return Err(Error::mixed_clusters(ids));
     }
-    let cluster = cluster.map(|cluster| cluster.value);
+    let cluster = cluster.map(|cluster| cluster.value).or(previous);
     for candidate in candidates.iter_mut() {
         if let Some(id) = candidate.view.cluster_id.filter(|id| Some(*id) != cluster) {
             candidate.standing = Standing::Foreign(id);
@@ -127,10 +144,10 @@ pub(super) fn mark_foreign(
     Ok(cluster)
 }
 
-/// Sorts from most to least trusted. Current members keep the user's order.
+/// Sorts from most to least trusted. Current members keep the user's order, before any proxy.
 pub(super) fn sort(candidates: &mut [Candidate]) {
     candidates.sort_by_key(|each| match each.standing {
-        Standing::Current => (0, Reverse(0)),
+        Standing::Current => (0, Reverse(i64::from(!each.view.is_proxy))),
         // Without proof, the member with the newest data loses the least.
         Standing::Unchecked
         | Standing::Unconfirmed(_)
@@ -185,6 +202,14 @@ pub(super) mod tests {
             ("s x n103 l115", "3201"),
         ] {
             assert_eq!(order(words, None).unwrap(), expected, "{words}");
+        }
+    }
+
+    #[test]
+    fn endpoint_without_a_vote_cannot_move_the_client_to_its_cluster() {
+        for (words, expected) in [("x x u2", 1), ("u3 x u2", 3), ("u3 u1 u3", 1)] {
+            let winner = mark_foreign_by(&mut candidates(words), Some(1), |it| it.endpoint != "2");
+            assert_eq!(winner.unwrap(), Some(expected), "{words}");
         }
     }
 

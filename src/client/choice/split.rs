@@ -13,43 +13,67 @@ use super::probe::{LeaderReply, ask_leader, ask_member_ids};
 use super::ranking::{Candidate, Standing, majority};
 use crate::client::core::Options;
 use crate::client::login::Token;
-use crate::client::{Client, Error, rpc_errors};
+use crate::client::{Client, Error};
 
 /// The timeout of a question to an endpoint that has just responded.
 const QUESTION_TIMEOUT: Duration = Duration::from_secs(1);
 /// A follower rejects a new token until it has applied the login.
 const TOKEN_DELAY: Duration = Duration::from_millis(50);
 
+/// Logs in, and returns the endpoint of that login if it did not split off from the others.
+///
+/// This takes two calls for any number of endpoints, and proves nothing about the others. It returns
+/// `None` if the endpoints disagree in any way, and [`mark_split`] must then compare them all.
+pub(super) async fn confirm_one(
+    client: &Client,
+    candidates: &[Candidate],
+) -> Result<Option<String>, Error> {
+    let responding: Vec<_> = candidates.iter().filter(|each| each.is_unchecked()).collect();
+    let traits = |each: &Candidate| (each.view.raft_term, each.view.requires_login);
+    // With two endpoints, `mark_split` needs only one more call.
+    if responding.len() < 3 || responding.iter().any(|each| traits(each) != traits(responding[0])) {
+        return Ok(None);
+    }
+    let (token, issuer) = log_in(client).await?;
+    let Some(issuer) = issuer else { return Ok(None) };
+    let list = member_ids(client, &issuer, &token).await.unwrap_or_default();
+    if !responding.iter().all(|each| list.contains(&each.view.member_id))
+        || !responding.iter().any(|each| each.endpoint == issuer)
+    {
+        return Ok(None);
+    }
+    client.core.login.store(&token);
+    Ok(Some(issuer))
+}
+
 /// Marks the endpoints that split off from the majority. Fails if the sides are equally large.
 pub(super) async fn mark_split(client: &Client, candidates: &mut [Candidate]) -> Result<(), Error> {
-    let mut own: Vec<_> = candidates.iter_mut().filter(|each| each.is_unchecked()).collect();
-    if own.len() < 2 {
+    let mut responding: Vec<_> = candidates.iter_mut().filter(|each| each.is_unchecked()).collect();
+    if responding.len() < 2 {
         return Ok(());
     }
-    let tokens = learn_hidden_leaders(client, &mut own).await?;
-    let mut led: Vec<_> =
-        own.into_iter().zip(tokens).filter(|(each, _)| each.leader().is_some()).collect();
-    let Some(most) = majority(led.iter().filter_map(|(each, _)| each.leader()), None) else {
-        return Ok(());
-    };
-    let is_in_majority = |each: &Candidate| each.leader() == Some(most.value);
-    if led.iter().all(|(each, _)| is_in_majority(each)) {
+    let tokens = learn_hidden_leaders(client, &mut responding).await?;
+    let mut with_leader: Vec<_> =
+        responding.into_iter().zip(tokens).filter(|(each, _)| each.leader().is_some()).collect();
+    let leaders = with_leader.iter().filter_map(|(each, _)| each.leader());
+    let Some(common_leader) = majority(leaders, None) else { return Ok(()) };
+    let is_in_majority = |each: &Candidate| each.leader() == Some(common_leader.value);
+    if with_leader.iter().all(|(each, _)| is_in_majority(each)) {
         return Ok(());
     }
-    let lists = led.iter().map(async |(each, token)| {
-        let member = client.at(&each.endpoint).within(QUESTION_TIMEOUT);
-        member.ask(token.clone(), ask_member_ids).await.ok().flatten()
-    });
+    let lists = with_leader.iter().map(|(each, token)| member_ids(client, &each.endpoint, token));
     let lists = join_all(lists).await;
-    let ids: Vec<_> = led.iter().map(|(each, _)| each.view.member_id).collect();
-    let lacks = |a: usize, b: usize| lists[a].as_ref().is_some_and(|list| !list.contains(&ids[b]));
-    let Some(reference) = led.iter().position(|(each, _)| is_in_majority(each)) else {
-        return Ok(());
+    let ids: Vec<_> = with_leader.iter().map(|(each, _)| each.view.member_id).collect();
+    // A proxy has the ID 0, which no list holds.
+    let lacks = |a: usize, b: usize| {
+        ids[b] != 0 && lists[a].as_ref().is_some_and(|list| !list.contains(&ids[b]))
     };
-    let kept = led[reference].0.endpoint.clone();
-    let kept_token = led[reference].1.clone();
+    let in_majority = (0..ids.len()).filter(|at| is_in_majority(with_leader[*at].0));
+    let Some(reference) = in_majority.min_by_key(|at| lists[*at].is_none()) else { return Ok(()) };
+    let kept = with_leader[reference].0.endpoint.clone();
+    let kept_token = with_leader[reference].1.clone();
     let mut result = Ok(());
-    for (at, (candidate, _)) in led.iter_mut().enumerate() {
+    for (at, (candidate, _)) in with_leader.iter_mut().enumerate() {
         if is_in_majority(candidate) || !(lacks(at, reference) || lacks(reference, at)) {
             continue;
         }
@@ -58,7 +82,7 @@ pub(super) async fn mark_split(client: &Client, candidates: &mut [Candidate]) ->
         if kept_token.value.is_some() {
             client.core.login.store(&kept_token);
         }
-        if most.lead == 0 {
+        if common_leader.is_tie() {
             result =
                 Err(Error::SplitCluster { one: kept.clone(), other: candidate.endpoint.clone() });
         }
@@ -66,56 +90,59 @@ pub(super) async fn mark_split(client: &Client, candidates: &mut [Candidate]) ->
     result
 }
 
+async fn member_ids(client: &Client, endpoint: &str, token: &Token) -> Option<Vec<u64>> {
+    let member = client.at(endpoint).within(QUESTION_TIMEOUT);
+    member.ask(token.clone(), ask_member_ids).await.ok().flatten()
+}
+
+async fn log_in(client: &Client) -> Result<(Token, Option<String>), Error> {
+    let options = Options { deadline: client.limit(), is_part_of_vote: true, ..Options::default() };
+    client.core.login.obtain(&client.core, options).await
+}
+
 /// Logs in if a member hides its leader. Returns the token that each member accepts.
 async fn learn_hidden_leaders(
     client: &Client,
-    own: &mut [&mut Candidate],
+    responding: &mut [&mut Candidate],
 ) -> Result<Vec<Token>, Error> {
-    let login = &client.core.login;
-    let mut tokens = vec![Token::default(); own.len()];
-    // A server that requires credentials tells its leader only after a login.
+    let mut tokens = vec![Token::default(); responding.len()];
+    // A server that requires credentials reports its leader only after a login.
     let is_hidden =
         |each: &&mut Candidate| each.view.cluster_id.is_some() && each.view.leader.is_none();
-    if !own.iter().any(is_hidden) {
+    if !responding.iter().any(is_hidden) {
         return Ok(tokens);
     }
-    let options = Options { by: client.limit(), is_part_of_vote: true, ..Options::default() };
-    // The two sides of a split can have different passwords, or one can have none.
-    let shared = match login.obtain(&client.core, options).await {
-        Err(error) if !error.is_text(rpc_errors::AUTH_FAILED) => return Err(error),
-        result => result,
-    };
-    let token = shared.clone().unwrap_or_default();
-    let asked = own.iter().map(|each| learn_leader(client.at(&each.endpoint), token.clone()));
+    let (shared, _) = log_in(client).await?;
+    let asked = responding.iter().map(|each| learn_leader(client.at(&each.endpoint), &shared));
     let learned = join_all(asked).await;
-    for ((candidate, slot), (leader, token)) in own.iter_mut().zip(&mut tokens).zip(learned) {
+    for ((candidate, slot), (leader, token)) in responding.iter_mut().zip(&mut tokens).zip(learned)
+    {
         candidate.view.leader = leader.or(candidate.view.leader);
         *slot = token;
     }
-    match tokens.iter().find(|own| token.value.is_none() && own.value.is_some()) {
-        Some(own) => login.store(own),
-        None => login.store(&shared?),
-    }
+    // One side of a split can have authentication disabled.
+    let usable = [&shared].into_iter().chain(&tokens).find(|token| token.value.is_some());
+    client.core.login.store(usable.unwrap_or(&shared));
     Ok(tokens)
 }
 
-/// Returns the member's leader if it tells, and the token that it accepts.
+/// Returns the member's leader, unless the member hides it, and the token that the member accepts.
 ///
 /// A simple token works only in the cluster that issued it. Another cluster rejects it, or blocks
 /// until its own log is as long. Such a member gets a login of its own.
-async fn learn_leader(member: Client, token: Token) -> (Option<u64>, Token) {
+async fn learn_leader(member: Client, token: &Token) -> (Option<u64>, Token) {
     let member = member.within(QUESTION_TIMEOUT);
     let ask = async |token: &Token| member.ask(token.clone(), ask_leader).await;
-    let mut reply = ask(&token).await;
+    let mut reply = ask(token).await;
     if matches!(reply, Ok(LeaderReply::BadToken)) {
         sleep(TOKEN_DELAY).await;
-        reply = ask(&token).await;
+        reply = ask(token).await;
     }
     let lacks_token = token.value.is_none() && matches!(reply, Ok(LeaderReply::Hidden));
     if (lacks_token || matches!(reply, Ok(LeaderReply::BadToken) | Err(Error::Deadline { .. })))
-        && let Ok(own) = member.core.login.obtain(&member.core, member.options.clone()).await
+        && let Ok((local, _)) = member.core.login.obtain(&member.core, member.options.clone()).await
     {
-        return (ask(&own).await.ok().and_then(LeaderReply::leader), own);
+        return (ask(&local).await.ok().and_then(LeaderReply::leader), local);
     }
-    (reply.ok().and_then(LeaderReply::leader), token)
+    (reply.ok().and_then(LeaderReply::leader), token.clone())
 }

@@ -6,7 +6,7 @@ use super::session::{RecipeError, Session, created_at, first_created, queue};
 use crate::client::error::{Error, Outcome};
 use crate::client::keys::range_of_prefix;
 use crate::client::rpc::Client;
-use crate::client::watch::{WatchError, Watcher};
+use crate::client::watch::Watcher;
 use crate::pb::etcdserverpb::request_op::Request as Op;
 use crate::pb::etcdserverpb::{
     DeleteRangeRequest, PutRequest, RangeResponse, RequestOp, ResponseHeader, TxnRequest,
@@ -209,7 +209,8 @@ impl Observer {
                         }
                     }
                 }
-                Ok(None) | Err(WatchError::Compacted { .. }) => self.following = None,
+                Ok(None) => self.following = None,
+                Err(error) if error.needs_new_read() => self.following = None,
                 Err(error) => return Err(error.into()),
             }
         }
@@ -247,7 +248,8 @@ impl Observer {
                             return Ok((ResponseHeader { revision, ..header }, kv));
                         }
                     }
-                    Ok(None) | Err(WatchError::Compacted { .. }) => break,
+                    Ok(None) => break,
+                    Err(error) if error.needs_new_read() => break,
                     Err(error) => return Err(error.into()),
                 }
             }

@@ -108,6 +108,11 @@ impl Mutex {
         Ok((holder.is_none_or(|holder| holder == self.revision), entered.header))
     }
 
+    /// Waits until the key of the acquired lock is deleted.
+    pub(crate) async fn deleted(&self) {
+        self.session.wait_for_deletion(&self.key, self.revision).await;
+    }
+
     /// Releases the lock, or leaves its queue.
     ///
     /// # Errors

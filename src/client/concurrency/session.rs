@@ -24,6 +24,8 @@ use crate::pb::etcdserverpb::{
 };
 use crate::pb::mvccpb::{KeyValue, event::EventType};
 
+const RETRY_DELAY: Duration = Duration::from_millis(200);
+
 /// An error from a lock or an election.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum RecipeError {
@@ -62,6 +64,8 @@ struct Parts {
     client: Client,
     lease: i64,
     ttl: i64,
+    /// When the grant was sent.
+    since: Instant,
     kept: KeepAlive,
 }
 
@@ -77,7 +81,7 @@ impl Session {
     /// or the last renewal was sent.
     pub fn adopt(client: &Client, lease: i64, ttl: i64, since: Instant) -> Self {
         let kept = client.keep_alive_from(lease, since + seconds(ttl));
-        Self(Arc::new(Parts { client: client.clone(), lease, ttl, kept }))
+        Self(Arc::new(Parts { client: client.clone(), lease, ttl, since, kept }))
     }
 
     /// Returns the lease ID.
@@ -94,6 +98,21 @@ impl Session {
     /// before this returns.
     pub async fn gone(&self) -> KeepAliveError {
         self.0.kept.gone().await
+    }
+
+    pub(crate) fn ttl(&self) -> Duration {
+        seconds(self.0.ttl)
+    }
+
+    /// Returns when the last acknowledged grant or renewal was sent. The lease does not expire
+    /// within one TTL of that time.
+    pub(crate) fn confirmed_at(&self) -> Instant {
+        self.0.kept.confirmed_at().unwrap_or(self.0.since)
+    }
+
+    /// Sends a renewal ahead of its schedule.
+    pub(crate) fn renew_now(&self) {
+        self.0.kept.renew_now();
     }
 
     /// Revokes the lease, which releases all its locks. Gives up after one TTL.
@@ -196,6 +215,40 @@ impl Session {
         reply.header.ok_or(RecipeError::Reply("no header"))
     }
 
+    /// Waits until the key created at `revision` no longer exists. Retries after any error.
+    pub(crate) async fn wait_for_deletion(&self, key: &Bytes, revision: i64) {
+        loop {
+            let watched = async {
+                let header = self.is_ours(key, revision).await?;
+                self.watch_for_deletion(key.clone(), header.revision).await
+            };
+            match watched.await {
+                Err(RecipeError::SessionExpired) | Ok(true) => return,
+                Err(_) | Ok(false) => sleep(RETRY_DELAY).await,
+            }
+        }
+    }
+
+    /// Watches a key that existed at `revision`. Returns `true` when it is deleted, or `false` if
+    /// the caller must read it again.
+    async fn watch_for_deletion(&self, key: Bytes, revision: i64) -> Result<bool, RecipeError> {
+        let request =
+            WatchCreateRequest { key, start_revision: revision + 1, ..Default::default() };
+        let mut watcher = self.0.client.watch(request).await?;
+        loop {
+            match watcher.next().await {
+                Ok(Some(reply)) => {
+                    if reply.events.iter().any(|event| event.r#type() == EventType::Delete) {
+                        return Ok(true);
+                    }
+                }
+                // The deletion may have been compacted.
+                Err(WatchError::Compacted { .. }) | Ok(None) => return Ok(false),
+                Err(error) => return Err(error.into()),
+            }
+        }
+    }
+
     /// Waits until all keys under `prefix` that were created before `revision` are deleted.
     ///
     /// Each waiter watches only its predecessor, so a release wakes one waiter.
@@ -216,26 +269,7 @@ impl Session {
             let reply = client.range(last).await?;
             let header = reply.header.ok_or(RecipeError::Reply("no header"))?;
             let Some(before) = reply.kvs.into_iter().next() else { return Ok(header) };
-            let request = WatchCreateRequest {
-                key: before.key,
-                // The read saw the key, so its deletion must come at a later revision.
-                start_revision: header.revision + 1,
-                ..Default::default()
-            };
-            let mut watcher = client.watch(request).await?;
-            loop {
-                match watcher.next().await {
-                    Ok(Some(reply)) => {
-                        let gone = |e: &crate::pb::mvccpb::Event| e.r#type() == EventType::Delete;
-                        if reply.events.iter().any(gone) {
-                            break;
-                        }
-                    }
-                    // The deletion may have been compacted, so read again.
-                    Err(WatchError::Compacted { .. }) | Ok(None) => break,
-                    Err(error) => return Err(error.into()),
-                }
-            }
+            self.watch_for_deletion(before.key, header.revision).await?;
         }
     }
 }

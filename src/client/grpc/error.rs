@@ -17,6 +17,8 @@ pub(crate) enum AttemptError {
     Unresponsive(Cause),
     /// The request was not sent, because the member is not part of the client's cluster.
     Excluded(String),
+    /// The request was not sent, because a member may be unable to apply it.
+    ClusterTooOld { method: &'static str, needed: u64, found: Option<u64> },
     /// The reply was invalid or too large. `outcome` applies if the request was a write.
     Reply { reason: String, outcome: Outcome },
 }
@@ -67,6 +69,7 @@ impl AttemptError {
             Self::Status(status) => Cause::Status(status.clone()),
             Self::Broken(Broken { cause, .. }) | Self::Unresponsive(cause) => cause.clone(),
             Self::Excluded(reason) => Cause::Unprocessed(reason.clone()),
+            Self::ClusterTooOld { .. } => Cause::Unprocessed("the cluster is too old".to_owned()),
             Self::Reply { reason, .. } => Cause::Protocol(reason.clone()),
         }
     }
@@ -77,6 +80,11 @@ impl AttemptError {
         match self {
             Self::Status(status) => Error::Status { endpoint, status, outcome },
             Self::Reply { reason, .. } => Error::Reply { endpoint, reason, outcome },
+            Self::ClusterTooOld { method, needed, found } => Error::ClusterTooOld {
+                method,
+                needed: format!("3.{needed}"),
+                found: found.map_or("not decided yet".to_owned(), |minor| format!("3.{minor}")),
+            },
             Self::Broken(_) | Self::Unresponsive(_) | Self::Excluded(_) => {
                 Error::Lost { failure: Failure { endpoint, cause: self.cause() }, outcome }
             }

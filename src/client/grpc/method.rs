@@ -1,5 +1,5 @@
 //! The table of RPCs. Each entry names the generated client to call, and says whether the RPC is
-//! safe to retry and which members can serve it.
+//! safe to retry, which members can serve it, and which cluster version it needs.
 //!
 //! These properties can depend on the request. For example, a transaction is safe to retry if it
 //! only reads.
@@ -37,9 +37,41 @@ pub(crate) struct Method {
     pub(crate) learner: bool,
     /// A member needs a leader to serve the RPC.
     pub(crate) leader: bool,
+    /// Set if the RPC appends a raft entry that some supported releases cannot apply.
+    pub(crate) min_cluster: Option<MinCluster>,
+}
+
+/// The lowest cluster version at which every member can apply an RPC's raft entry. Each variant
+/// holds the minor version.
+///
+/// To find these RPCs, compare `InternalRaftRequest` and its messages between etcd's releases. The
+/// only entry that 3.6 or 3.7 added is `DowngradeVersionTest`, which no RPC sends.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum MinCluster {
+    /// The release added the RPC. An older member panics on its entry.
+    NewRpc(u64),
+    /// The release changed the entry. An older member serves the RPC correctly, but misreads the
+    /// entry of a newer member.
+    NewEncoding(u64),
+}
+
+impl MinCluster {
+    pub(crate) fn minor(self) -> u64 {
+        let (Self::NewRpc(minor) | Self::NewEncoding(minor)) = self;
+        minor
+    }
 }
 
 impl Method {
+    const fn needs(self, version: MinCluster) -> Self {
+        Self { min_cluster: Some(version), ..self }
+    }
+
+    /// Returns the name without the service, such as `Range`.
+    pub(crate) fn name(self) -> &'static str {
+        self.path.rsplit('/').next().unwrap_or_default()
+    }
+
     /// Returns whether a read-only client must reject the RPC. A renewal is retried like a read,
     /// but it extends a lease.
     pub(crate) fn changes_cluster(self) -> bool {
@@ -89,11 +121,15 @@ const WRITE: Method = Method {
     writes: true,
     learner: false,
     leader: true,
+    min_cluster: None,
 };
 const READ: Method = Method { repeatable: true, writes: false, ..WRITE };
 const IDEMPOTENT: Method = Method { repeatable: true, ..WRITE };
 /// A read that a member serves from its local state, without a leader.
 const LOCAL: Method = Method { leader: false, ..READ };
+
+/// etcd 3.5 moves the password's hash to a new field. A 3.4 member would store an empty password.
+const SETS_PASSWORD: Method = WRITE.needs(MinCluster::NewEncoding(5));
 
 /// Starts one call of a generated client.
 macro_rules! invoke {
@@ -156,18 +192,19 @@ rpcs! {
         // Not repeatable: a retry could fail with "not leader" after the first attempt succeeded.
         "MoveLeader" move_leader(MoveLeaderRequest) -> MoveLeaderResponse, |_| WRITE;
         "Downgrade" downgrade(DowngradeRequest) -> DowngradeResponse,
-            |r| if r.action() == DowngradeAction::Validate { READ } else { WRITE };
+            |r| if r.action() == DowngradeAction::Validate { READ } else { WRITE.needs(MinCluster::NewRpc(5)) };
     service "etcdserverpb.Auth" AuthClient:
         "AuthEnable" auth_enable(AuthEnableRequest) -> AuthEnableResponse, |_| WRITE;
         "AuthDisable" auth_disable(AuthDisableRequest) -> AuthDisableResponse, |_| WRITE;
-        "AuthStatus" auth_status(AuthStatusRequest) -> AuthStatusResponse, |_| READ;
+        "AuthStatus" auth_status(AuthStatusRequest) -> AuthStatusResponse, |_| READ.needs(MinCluster::NewRpc(5));
         // Treated as a read, because a retry only creates an unused token.
         "Authenticate" authenticate(AuthenticateRequest) -> AuthenticateResponse, |_| READ;
-        "UserAdd" user_add(AuthUserAddRequest) -> AuthUserAddResponse, |_| WRITE;
+        "UserAdd" user_add(AuthUserAddRequest) -> AuthUserAddResponse,
+            |r| if r.options.as_ref().is_some_and(|it| it.no_password) { WRITE } else { SETS_PASSWORD };
         "UserGet" user_get(AuthUserGetRequest) -> AuthUserGetResponse, |_| READ;
         "UserList" user_list(AuthUserListRequest) -> AuthUserListResponse, |_| READ;
         "UserDelete" user_delete(AuthUserDeleteRequest) -> AuthUserDeleteResponse, |_| WRITE;
-        "UserChangePassword" user_change_password(AuthUserChangePasswordRequest) -> AuthUserChangePasswordResponse, |_| WRITE;
+        "UserChangePassword" user_change_password(AuthUserChangePasswordRequest) -> AuthUserChangePasswordResponse, |_| SETS_PASSWORD;
         "UserGrantRole" user_grant_role(AuthUserGrantRoleRequest) -> AuthUserGrantRoleResponse, |_| WRITE;
         "UserRevokeRole" user_revoke_role(AuthUserRevokeRoleRequest) -> AuthUserRevokeRoleResponse, |_| WRITE;
         "RoleAdd" role_add(AuthRoleAddRequest) -> AuthRoleAddResponse, |_| WRITE;

@@ -17,7 +17,7 @@ use crate::client::transport::conn::Health;
 
 /// A reply whose type is erased, so that the layers are compiled once instead of once per RPC.
 pub(crate) type AnyReply = Box<dyn Any + Send>;
-type AttemptFuture = BoxFuture<'static, Result<AnyReply, AttemptError>>;
+pub(crate) type AttemptFuture = BoxFuture<'static, Result<AnyReply, AttemptError>>;
 
 /// Makes one call through a generated client, and monitors the connection during the call.
 #[derive(Clone)]

@@ -11,11 +11,11 @@ use tower::{Service, ServiceExt};
 
 use super::call::{Call, LayerError, Request, Routed};
 use super::invoke::Invoke;
-use crate::client::choice::{ClusterPin, ask_leader, ask_view};
+use crate::client::choice::{ClusterPin, Scope, ask_leader, ask_view};
 use crate::client::core::{Core, Options};
 use crate::client::error::{Code, Status};
 use crate::client::grpc::error::AttemptError;
-use crate::client::grpc::method::UnaryRpc;
+use crate::client::grpc::method::{Shape, UnaryRpc};
 use crate::client::grpc::stub::Stub;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::StatusRequest;
@@ -24,7 +24,8 @@ fn pin_for<'c>(core: &'c Core, call: &Call) -> Option<&'c ClusterPin> {
     Some(&*core.pin).filter(|pin| pin.is_enabled() && call.route.len() > 1)
 }
 
-/// Lets the endpoints vote on the cluster before the client's first call.
+/// Lets the endpoints vote on the cluster before the client's first call, and again if the pin
+/// asks for that.
 #[derive(Debug, Clone)]
 pub(crate) struct Vote<S> {
     pub(crate) inner: S,
@@ -47,11 +48,19 @@ where
         let Self { inner, core } = self.clone();
         Box::pin(async move {
             let call = &request.call;
+            // A stream outlives its member, so it needs every endpoint checked.
+            let scope = if call.method.shape == Shape::Duplex {
+                Scope::AllEndpoints
+            } else {
+                Scope::OneEndpoint
+            };
             if let Some(pin) =
-                pin_for(&core, call).filter(|pin| !pin.has_voted() && !call.is_part_of_vote)
+                pin_for(&core, call).filter(|pin| !call.is_part_of_vote && pin.needs_vote(scope))
             {
                 // Boxed to keep the future of the common case small.
-                Box::pin(pin.vote(&core, call.deadline)).await.map_err(LayerError::Aborted)?;
+                Box::pin(pin.vote(&core, call.deadline, scope))
+                    .await
+                    .map_err(LayerError::Aborted)?;
                 call.route.avoid_demoted();
             }
             inner.oneshot(request).await
@@ -125,13 +134,17 @@ async fn leader_lost(core: &Core, request: &Routed) -> AttemptError {
 }
 
 /// Runs `ask` once on the connection of `request`, as a call of its own.
-async fn probe<T, F>(core: &Core, request: &Routed, ask: fn(Stub) -> F) -> Result<T, AttemptError>
+pub(super) async fn probe<T, F>(
+    core: &Core,
+    request: &Routed,
+    ask: impl Fn(Stub) -> F + Send + Sync + 'static,
+) -> Result<T, AttemptError>
 where
     T: Send + 'static,
     F: Future<Output = Result<T, tonic::Status>> + Send + 'static,
 {
-    let named = Some(request.channel.clone());
-    let options = Options { named, by: request.call.deadline, ..Options::default() };
+    let endpoint = Some(request.channel.clone());
+    let options = Options { endpoint, deadline: request.call.deadline, ..Options::default() };
     let call = core.new_call(&options, StatusRequest {}.method());
     let invoke = Invoke::new(core.config.max_reply, ask);
     let reply = invoke.oneshot(Routed { call, ..request.clone() }).await?;

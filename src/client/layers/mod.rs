@@ -9,7 +9,11 @@
 //! | [`auth`] | Attaches the token, and renews it after a server rejects it. |
 //! | [`round_robin`] | Chooses the endpoint, and marks the endpoints that fail. |
 //! | [`member_check::MemberCheck`] | Skips other clusters, and leaves a member that loses its leader. |
+//! | [`version_check`] | Rejects a call whose raft entry an older member cannot apply. |
 //! | [`invoke`] | Runs the generated client once. |
+//!
+//! The client does not use tonic's `Channel`. That type does not balance by round robin, and it can
+//! neither send a ping on demand nor wait for the server's SETTINGS frame before a write.
 //!
 //! The layers wrap the generated clients, because retries do not work at the HTTP level: the gRPC
 //! status arrives only in the trailers, and an encoded request body cannot be replayed.
@@ -25,3 +29,4 @@ mod retry_policy;
 pub(crate) mod round_robin;
 #[cfg(test)]
 mod tests;
+pub(crate) mod version_check;

@@ -30,7 +30,7 @@ impl<S: Service<Request, Error = Error>> Service<Request> for ReadOnly<S> {
         let method = request.call.method;
         match &self.source {
             Some(source) if method.changes_cluster() => {
-                let name = method.path.rsplit('/').next().unwrap_or_default();
+                let name = method.name();
                 Either::Right(ready(Err(Error::ReadOnly { by: source.to_string(), method: name })))
             }
             _ => Either::Left(self.inner.call(request)),

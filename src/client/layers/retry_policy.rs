@@ -57,6 +57,7 @@ pub(crate) fn decide(method: Method, error: &AttemptError, facts: CallFacts) -> 
     match error {
         AttemptError::Broken(broken) if broken.unprocessed => Decision::Resend,
         AttemptError::Excluded(_) => Decision::Resend,
+        AttemptError::ClusterTooOld { .. } => Decision::Return(Outcome::NotApplied),
         AttemptError::Broken(_) | AttemptError::Unresponsive(_) if method.repeatable => {
             Decision::Retry
         }
@@ -74,7 +75,7 @@ pub(crate) fn outcome(method: Method, error: &AttemptError, asked_for_leader: bo
     match error {
         _ if !method.writes => Outcome::NotApplied,
         AttemptError::Broken(broken) if broken.unprocessed => Outcome::NotApplied,
-        AttemptError::Excluded(_) => Outcome::NotApplied,
+        AttemptError::Excluded(_) | AttemptError::ClusterTooOld { .. } => Outcome::NotApplied,
         AttemptError::Broken(_) | AttemptError::Unresponsive(_) => Outcome::Unknown,
         AttemptError::Reply { outcome, .. } => *outcome,
         AttemptError::Status(status) => {
@@ -137,6 +138,7 @@ mod tests {
         writes: true,
         learner: false,
         leader: true,
+        min_cluster: None,
     };
     const READ: Method = Method { repeatable: true, writes: false, ..WRITE };
     const FACTS: CallFacts = CallFacts { can_log_in: true, asked_for_leader: true, endpoints: 3 };

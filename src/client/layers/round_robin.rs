@@ -13,9 +13,17 @@ use crate::client::error::Error;
 use crate::client::grpc::error::AttemptError;
 use crate::client::grpc::method::Shape;
 use crate::client::rpc_errors;
+use crate::client::transport::channel::Channel;
 
 /// How long later calls prefer other endpoints over one that has no leader or is excluded.
 const DEMOTION: Duration = Duration::from_secs(1);
+
+/// Makes calls prefer other endpoints for a short time.
+pub(crate) fn demote_unfit(channel: &Channel) {
+    if !channel.is_demoted() {
+        channel.demote(DEMOTION);
+    }
+}
 
 /// Sends each attempt to the next usable endpoint, and reports the result to the [`Balancer`].
 #[derive(Debug, Clone)]
@@ -70,8 +78,8 @@ where
             }
             let is_unfit = message == Some(rpc_errors::NO_LEADER)
                 || matches!(error, AttemptError::Excluded(_));
-            if is_unfit && !channel.is_demoted() {
-                channel.demote(DEMOTION);
+            if is_unfit {
+                demote_unfit(&channel);
             }
             if !message.is_some_and(rpc_errors::is_stale_token) {
                 call.route.avoid(&channel);

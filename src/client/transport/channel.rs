@@ -63,6 +63,14 @@ pub(crate) struct Dialing {
     /// Notified whenever a channel changes its state.
     pub(crate) changed: Notify,
     pub(crate) tasks: Tasks,
+    /// When a working connection was last lost.
+    pub(crate) last_loss: Mutex<Option<Instant>>,
+}
+
+impl Dialing {
+    pub(crate) fn has_lost_a_connection_since(&self, time: Instant) -> bool {
+        self.last_loss.lock().expect("no panic while it is held").is_some_and(|at| at > time)
+    }
 }
 
 #[derive(Debug)]
@@ -317,7 +325,12 @@ impl Channel {
     }
 
     fn change(&self, to: State) {
-        *self.state() = to;
+        let has_failed = matches!(to, State::Failed { .. });
+        let before = std::mem::replace(&mut *self.state(), to);
+        if has_failed && matches!(&before, State::Ready(conn) if conn.is_established()) {
+            let loss = self.shared.last_loss.lock();
+            *loss.expect("no panic while it is held") = Some(Instant::now());
+        }
         self.shared.changed.notify_waiters();
     }
 }

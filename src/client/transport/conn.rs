@@ -69,6 +69,8 @@ pub(crate) struct Conn {
     cluster: OnceLock<Option<u64>>,
     /// The leader that the server last reported, or 0.
     leader: AtomicU64,
+    /// A minor version that the cluster is known to have reached, or 0.
+    cluster_minor: AtomicU64,
 }
 
 #[derive(Debug)]
@@ -138,6 +140,7 @@ pub(crate) async fn open(stream: Stream, times: Times) -> Result<(Conn, Driver),
         certificate,
         cluster: OnceLock::new(),
         leader: AtomicU64::new(0),
+        cluster_minor: AtomicU64::new(0),
     };
     Ok((conn, Driver { connection, shared, times }))
 }
@@ -174,6 +177,14 @@ impl Conn {
 
     pub(crate) fn set_cluster(&self, id: Option<u64>) {
         let _ = self.cluster.set(id);
+    }
+
+    pub(crate) fn cluster_minor(&self) -> u64 {
+        self.cluster_minor.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn set_cluster_minor(&self, minor: u64) {
+        self.cluster_minor.fetch_max(minor, Ordering::Relaxed);
     }
 
     pub(crate) fn last_leader(&self) -> Option<u64> {

@@ -24,12 +24,14 @@ use prost::Message;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::sleep;
 
+use super::audit::Audit;
 use super::track::Track;
 use super::{Gauge, WatchError};
 use crate::client::core::{Core, Options};
 use crate::client::error::{Code, Error, Status};
 use crate::client::grpc::duplex::{Duplex, Opening};
 use crate::client::grpc::error::AttemptError;
+use crate::client::layers::round_robin::demote_unfit;
 use crate::client::login::{MAX_LOGIN_ATTEMPTS, Token};
 use crate::client::rpc_errors;
 use crate::client::transport::conn::Health;
@@ -102,6 +104,7 @@ pub(super) struct Hub {
     used: Token,
     /// The watches to create, in order.
     waiting: VecDeque<u64>,
+    audit: Audit,
 }
 
 enum Step {
@@ -110,6 +113,7 @@ enum Step {
     Opened(Result<Duplex<WatchRequest>, Error>),
     /// A create request has gone unanswered for `Config::patience`.
     Quiet,
+    HistoryChanged(Error),
 }
 
 impl Hub {
@@ -119,6 +123,7 @@ impl Hub {
         commands: mpsc::UnboundedReceiver<Command>,
     ) -> Self {
         Self {
+            audit: Audit::new(&core, &options),
             core,
             options,
             commands,
@@ -153,6 +158,7 @@ impl Hub {
                 Step::Message(Err(ended)) => self.broke(Some(ended)),
                 Step::Opened(Ok(stream)) => self.opened(stream),
                 Step::Opened(Err(error)) => self.not_opened(error),
+                Step::HistoryChanged(error) => self.history_changed(&error),
                 Step::Quiet => {
                     if let Some(stream) = &self.stream {
                         stream.stub.conn.probe();
@@ -163,15 +169,19 @@ impl Hub {
     }
 
     async fn step(&mut self) -> Step {
-        if self.watches.is_empty() {
+        if self.stream.is_none() || self.watches.is_empty() {
+            self.audit.cancel_read();
+        }
+        let Some(first) = self.watches.values().next() else {
             (self.stream, self.opening) = (None, None);
             return Step::Command(self.commands.recv().await);
-        }
+        };
         if let Some(stream) = &mut self.stream {
             let conn = stream.stub.conn.clone();
             return tokio::select! {
                 biased;
                 command = self.commands.recv() => Step::Command(command),
+                error = self.audit.failure(first.track.key()) => Step::HistoryChanged(error),
                 message = stream.next() => Step::Message(message),
                 cause = conn.unresponsive(self.was_suspect) => Step::Message(Err(AttemptError::Unresponsive(cause))),
                 () = sleep(conn.patience()), if !self.creating.is_empty() => Step::Quiet,
@@ -212,6 +222,9 @@ impl Hub {
     fn command(&mut self, command: Command) {
         match command {
             Command::Add { id, track, queue, gauge, done, wait } => {
+                if self.watches.is_empty() {
+                    self.audit.reset();
+                }
                 let done = Some(done);
                 let watch = Watch {
                     track,
@@ -337,6 +350,8 @@ impl Hub {
                 let text = rpc_errors::bare(&status.message).to_owned();
                 if rpc_errors::is_stale_token(&text) && self.may_log_in() {
                     self.log_in = true;
+                } else if text == rpc_errors::NO_LEADER {
+                    demote_unfit(&stream.stub.channel);
                 } else if text == rpc_errors::LEARNER {
                     let channel = &stream.stub.channel;
                     if self
@@ -364,8 +379,14 @@ impl Hub {
             Some(AttemptError::Broken(broken)) => {
                 stream.stub.channel.retire(&stream.stub.conn, broken.cause);
             }
-            Some(AttemptError::Unresponsive(_) | AttemptError::Excluded(_)) | None => {}
+            _ => {}
         }
+    }
+
+    /// Ends every watch, and closes the stream, whose later replies belong to the new history.
+    fn history_changed(&mut self, error: &Error) {
+        self.fail_all(error);
+        self.stream = None;
     }
 
     fn may_log_in(&mut self) -> bool {
@@ -392,6 +413,9 @@ impl Hub {
     }
 
     fn message(&mut self, reply: WatchResponse) {
+        if let Err(error) = self.audit.observe(&reply) {
+            return self.history_changed(&error);
+        }
         let size = reply.encoded_len();
         if reply.created {
             self.created(reply);
@@ -451,9 +475,10 @@ impl Hub {
         let status = status_of(&reply.cancel_reason);
         let text = rpc_errors::bare(&status.message).to_owned();
         // Before 3.6, etcd reports an unknown token or an outdated JWT as "permission denied".
-        // Retry once with a new token if the token is a JWT, or if the server has accepted this
-        // watch before.
-        let may_be_stale = watch.done.is_none() || self.used.is_jwt();
+        // Retry once with a new token if the token is a JWT or may have expired, or if the server
+        // has accepted this watch before.
+        let may_be_stale =
+            watch.done.is_none() || self.used.is_jwt() || self.used.may_have_expired();
         let stale = text == rpc_errors::DENIED && may_be_stale && !watch.retried_denial;
         watch.retried_denial |= stale;
         if (stale || rpc_errors::is_stale_token(&text)) && self.may_log_in() {

@@ -4,6 +4,7 @@
 //! each must resume. If a watch has no start revision, the client first tries to read the store's
 //! revision. The watch can then resume without a gap even if it has received no event yet.
 
+mod audit;
 mod hub;
 mod pinned;
 mod track;

@@ -27,7 +27,7 @@ impl Client {
     /// Prepares a stream. Nothing is sent before [`PinnedWatch::next`] is called.
     pub(crate) async fn pinned_watch(&self) -> Result<PinnedWatch, Error> {
         let mut options = self.options.clone();
-        (options.by, options.within) = (None, None);
+        (options.deadline, options.timeout) = (None, None);
         self.core.clone().open_duplex(Default::default(), None, options).await.map(PinnedWatch)
     }
 }

@@ -57,6 +57,10 @@ impl Track {
         request
     }
 
+    pub(super) fn key(&self) -> &bytes::Bytes {
+        &self.request.key
+    }
+
     pub(super) fn resume(&self) -> i64 {
         self.resume
     }

@@ -40,6 +40,13 @@ pub enum WatchError {
     Failed(#[from] Error),
 }
 
+impl WatchError {
+    /// Returns whether the caller can continue by reading the keys again.
+    pub(crate) fn needs_new_read(&self) -> bool {
+        matches!(self, Self::Compacted { .. } | Self::Failed(Error::HistoryChanged { .. }))
+    }
+}
+
 /// An active watch, returned by [`Client::watch`]. Dropping it cancels the watch.
 ///
 /// Events arrive once each and in revision order, even across reconnects. The events of one
@@ -104,7 +111,7 @@ impl Client {
     pub async fn watch(&self, request: WatchCreateRequest) -> Result<Watcher, WatchError> {
         let began = Instant::now();
         let by = self.limit();
-        let leader = self.options.leader.unwrap_or(true);
+        let leader = self.options.require_leader.unwrap_or(true);
         let begin = self.begin_watch(request, leader);
         match by {
             None => begin.await,
@@ -132,7 +139,7 @@ impl Client {
         let (queue_sender, queue) = mpsc::unbounded_channel();
         let (done, created) = oneshot::channel();
         let gauge = Arc::new(Gauge::default());
-        let wait = self.options.wait.unwrap_or(self.core.config.wait_for_ready);
+        let wait = self.options.wait_for_ready.unwrap_or(self.core.config.wait_for_ready);
         let id = self.core.hubs.last_id.fetch_add(1, Ordering::Relaxed);
         let mut add = Command::Add {
             id,
@@ -142,7 +149,7 @@ impl Client {
             done,
             wait,
         };
-        let named = self.options.named.as_ref().map(|channel| channel.endpoint.text.clone());
+        let named = self.options.endpoint.as_ref().map(|channel| channel.endpoint.text.clone());
         let kind = Kind { leader, named, number: self.options.watch_stream };
         let hub = loop {
             self.core.open_for_calls()?;
@@ -175,9 +182,9 @@ impl Client {
             return hub.clone();
         }
         let options = Options {
-            named: self.options.named.clone(),
-            leader: Some(kind.leader),
-            wait: Some(false),
+            endpoint: self.options.endpoint.clone(),
+            require_leader: Some(kind.leader),
+            wait_for_ready: Some(false),
             ..Options::default()
         };
         let (sender, commands) = mpsc::unbounded_channel();

@@ -24,6 +24,19 @@ pub(super) fn run(
     variables: &[(&str, OsString)],
     keep_existing: bool,
 ) -> Result<(), Ended> {
+    match command(words, variables, keep_existing).status() {
+        Ok(status) if status.success() => Ok(()),
+        Ok(status) => Err(Ended::Status(status)),
+        Err(error) => Err(Ended::NotStarted { name: words[0].clone(), error }),
+    }
+}
+
+/// Builds the command that [`run`] runs.
+pub(super) fn command(
+    words: &[OsString],
+    variables: &[(&str, OsString)],
+    keep_existing: bool,
+) -> Command {
     let (name, args) = words.split_first().expect("checked by the caller");
     let mut command = Command::new(name);
     command.args(args).stdin(Stdio::null());
@@ -32,11 +45,7 @@ pub(super) fn run(
             command.env(variable, value);
         }
     }
-    match command.status() {
-        Ok(status) if status.success() => Ok(()),
-        Ok(status) => Err(Ended::Status(status)),
-        Err(error) => Err(Ended::NotStarted { name: name.clone(), error }),
-    }
+    command
 }
 
 /// Like [`run`], but on another thread, so that leases are still renewed.

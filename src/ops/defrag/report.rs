@@ -15,6 +15,10 @@ pub(crate) enum Event<'e> {
     Learner {
         endpoint: &'e str,
     },
+    /// The endpoint was skipped, because it is a gRPC proxy.
+    Proxy {
+        endpoint: &'e str,
+    },
     /// The member was skipped, because its database does not meet the `Condition`.
     Skipped {
         endpoint: &'e str,
@@ -59,6 +63,8 @@ pub(crate) enum DefragError {
     /// Holds the description of an endpoint that belongs to another cluster.
     #[error("{0}")]
     Stray(String),
+    #[error("{one} and {other} lead to the same member, so another member was not reached")]
+    SameMember { one: String, other: String },
     #[error("the cluster has no leader")]
     NoLeader,
     #[error("{endpoint} has no leader, although other members have one")]

@@ -8,9 +8,9 @@ use super::condition::Condition;
 use super::disarm::{disarm, quota};
 use super::leadership::{is_leader, step_down, successor};
 use super::report::{DefragError, Event, Report};
-use crate::client::Client;
 use crate::client::choice::{Candidate, revision_read};
 use crate::client::members::header;
+use crate::client::{Client, Error};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{CompactionRequest, StatusResponse};
 
@@ -21,7 +21,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct DefragOptions {
-    /// The endpoints are the client URLs of all members.
+    /// There is one endpoint for each member of the cluster.
     pub(crate) whole_cluster: bool,
     pub(crate) condition: Option<Condition>,
     pub(crate) compact: bool,
@@ -45,7 +45,7 @@ pub(crate) async fn defragment(
     options: DefragOptions,
     report: Report<'_>,
 ) -> Result<(), DefragError> {
-    let endpoints = plan(client, &options).await?;
+    let endpoints = plan(client, &options, report).await?;
     let mut run = Run { client, options, report, revision: None, done: Vec::new() };
     for endpoint in &endpoints {
         let is_defragmented = run.process(endpoint).await?;
@@ -60,7 +60,11 @@ pub(crate) async fn defragment(
 }
 
 /// Checks the members, and returns their endpoints in processing order.
-async fn plan(client: &Client, options: &DefragOptions) -> Result<Vec<String>, DefragError> {
+async fn plan(
+    client: &Client,
+    options: &DefragOptions,
+    report: Report<'_>,
+) -> Result<Vec<String>, DefragError> {
     if options.needs_cluster() {
         let vetted = client.vet_endpoints().await?;
         if let Some(doubt) = vetted.iter().find(|it| !it.is_in_cluster()).and_then(Candidate::doubt)
@@ -68,17 +72,32 @@ async fn plan(client: &Client, options: &DefragOptions) -> Result<Vec<String>, D
             return Err(DefragError::Stray(doubt));
         }
     }
-    let mut members = Vec::new();
+    let (mut members, mut proxies) = (Vec::new(), Vec::new());
     for endpoint in client.endpoints() {
-        members.push((client.at(&endpoint).status().await?, endpoint));
+        let member = client.at(&endpoint);
+        let status = member.status().await?;
+        if member.is_grpc_proxy().await {
+            proxies.push(endpoint);
+        } else {
+            members.push((status, endpoint));
+        }
+    }
+    for endpoint in proxies {
+        if members.is_empty() {
+            return Err(Error::GrpcProxy { endpoint }.into());
+        }
+        report(Event::Proxy { endpoint: &endpoint })?;
     }
     members.sort_by_key(|(status, _)| (is_leader(status), header(status).member_id));
     if options.needs_cluster() {
         check_leader(&members)?;
     }
-    // Separate clusters can have equal IDs, so only a member list shows that two URLs are one member.
-    if options.whole_cluster {
-        members.dedup_by_key(|(status, _)| header(status).member_id);
+    // A load balancer can lead to another member than it did when the endpoints were chosen.
+    // Without a member list, equal IDs prove nothing, because separate clusters can have them.
+    let id = |at: usize| header(&members[at].0).member_id;
+    if let Some(at) = (1..members.len()).find(|at| options.whole_cluster && id(at - 1) == id(*at)) {
+        let (one, other) = (members[at - 1].1.clone(), members[at].1.clone());
+        return Err(DefragError::SameMember { one, other });
     }
     let mut alarms = members.iter().flat_map(|(status, _)| &status.errors);
     if options.compact && alarms.any(|text| text.contains("CORRUPT")) {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::finding::{Finding, Severity};
 use super::survey::{Member, State, Survey, names};
-use super::{integrity, membership, peers, space, upgrade};
+use super::{client_urls, integrity, membership, peers, space, upgrade};
 use crate::text::count;
 
 /// The lag check warns if a member has more than this many committed entries left to apply. At a
@@ -27,7 +27,11 @@ pub(crate) fn diagnose(survey: &Survey, now: i64) -> Vec<Finding> {
     let mut findings = membership::reachability(survey);
     findings.extend([leader(survey), membership::quorum(survey)]);
     findings.extend(peers::reads(survey));
-    findings.extend([peers::member_lists(survey), peers::peer_urls(survey)]);
+    findings.extend([
+        peers::member_lists(survey),
+        peers::peer_urls(survey),
+        client_urls::check(survey),
+    ]);
     findings.extend([lag(survey), versions(survey)].map(qualify));
     findings.extend([space::quota(survey), space::fragmentation(survey)].map(qualify));
     findings.extend(alarms(survey));

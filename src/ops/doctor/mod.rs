@@ -11,6 +11,7 @@
 
 mod agreement;
 mod checks;
+mod client_urls;
 mod compare;
 mod finding;
 mod fix;

@@ -7,6 +7,7 @@ use std::time::Duration;
 use futures_util::future::join_all;
 
 use super::agreement::quorum;
+use super::client_urls::{self, ClientUrls};
 use super::compare::{Comparison, compare};
 use super::membership::without;
 use super::peers::{self, PeerState};
@@ -45,6 +46,7 @@ pub(crate) struct Survey {
     pub(super) unlisted_endpoints: Vec<String>,
     /// The client's own certificates: a description, and the expiry in Unix seconds.
     pub(super) local_certificates: Vec<(&'static str, i64)>,
+    pub(super) client_urls: ClientUrls,
     pub(super) comparison: Comparison,
     /// The release that the cluster is to be upgraded to.
     pub(super) upgrade: Option<&'static Release>,
@@ -217,6 +219,9 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     for (seed, status) in &topology.seeds {
         match status {
             _ if topology.foreign.contains(seed) => {}
+            _ if topology.proxies.contains(seed) => {
+                failed_endpoints.push(format!("{seed}: it is a gRPC proxy, not a member"));
+            }
             _ if topology.split.contains(seed) => unlisted_endpoints.push(seed.clone()),
             Ok(status) if members.iter().all(|member| member.id != header(status).member_id) => {
                 unlisted_endpoints.push(seed.clone());
@@ -236,6 +241,7 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     peers::examine(client, &mut members).await;
     Ok(Survey {
         cluster_id: topology.cluster_id,
+        client_urls: client_urls::examine(client, &topology, &members).await,
         comparison: compare(client, &members, options.compare_hashes).await,
         members,
         member_list_error: topology.list_error.map(|error| error.to_string()),

@@ -343,6 +343,7 @@ async fn concurrent_calls_with_an_expired_token_log_in_once() {
             assert_eq!((&*request.name, &*request.password), ("root", "secret"));
             let n = count.fetch_add(1, Ordering::SeqCst) + 1;
             let token = format!("token.{n}");
+            assert_eq!(exchange.header("token"), None, "etcd 3.4 rejects an expired token here");
             return exchange.answer(&AuthenticateResponse { token, ..Default::default() }).await;
         }
         let want = format!("token.{}", now.load(Ordering::SeqCst));

@@ -5,7 +5,7 @@ use sha2::{Digest, Sha256};
 
 use super::member::EtcdMember;
 use crate::backup::Error;
-use crate::client::LoggedIn;
+use crate::client::{self, Code, LoggedIn};
 use crate::pb::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest};
 
 impl EtcdMember {
@@ -13,8 +13,14 @@ impl EtcdMember {
         !matches!(self.version[..], [3, ..=4, ..])
     }
 
+    /// Falls back to [`EtcdMember::hash_accounts`] while another member still runs etcd 3.4.
     pub(super) async fn auth_revision(&self) -> Result<Vec<u8>, Error> {
-        let status = self.client.auth_status().await?;
+        let status = match self.client.auth_status().await {
+            Err(client::Error::ClusterTooOld { .. }) => return self.hash_accounts().await,
+            // A proxy can lead to members of both versions.
+            Err(error) if error.code() == Code::Unimplemented => return self.hash_accounts().await,
+            result => result?,
+        };
         Ok([&[u8::from(status.enabled)][..], &status.auth_revision.to_be_bytes()].concat())
     }
 

@@ -62,6 +62,7 @@ pub(in crate::cmd::ctl) fn run(args: &BrowseArgs, context: &mut Context) -> Resu
         }
         Err(error) => return Err(session.failed("/etcdserverpb.KV/Txn", &error)),
     }
+    setup.pin.mute();
     let name = client.endpoints().join(",");
     let store = ClusterStore::new(client, &session.runtime, selector);
     match browser.run(&name, &store).map_err(Error::new)? {

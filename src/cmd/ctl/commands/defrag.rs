@@ -11,7 +11,7 @@ use serde_json::json;
 use crate::client::choice::ClusterPin;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::GoDuration;
-use crate::cmd::ctl::session::{Context, Session, Setup, runtime};
+use crate::cmd::ctl::session::{Context, Session, Setup, Target, runtime};
 use crate::cmd::output::{escape_controls, humanize, write_stderr, write_stderr_line};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::diagnostic::Diagnostic;
@@ -93,20 +93,24 @@ pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Error>
     }
     let runtime = runtime()?;
     let mut failed = false;
-    for endpoint in setup.endpoints(args.cluster, &runtime, context)? {
+    for Target { endpoint, .. } in setup.targets(args.cluster, &runtime, context)? {
         let session = setup.anonymous(std::slice::from_ref(&endpoint), &runtime, "etcd-client")?;
         session.log_in()?;
         let client = session.client.within(session.timeout());
         let began = Instant::now();
         let done = session.block_on(session.call("Maintenance/Defragment", client.defragment()));
+        let took = began.elapsed();
+        if done.is_ok() {
+            session.warn_if_proxy(&endpoint);
+        }
         match done {
             Ok(_) if args.json => {
-                print_json(&endpoint, "defragmented", Some(began.elapsed()), &mut context.out)?
+                print_json(&endpoint, "defragmented", Some(took), &mut context.out)?
             }
-            Ok(_) => print_finished(&endpoint, began.elapsed(), &mut context.out)?,
+            Ok(_) => print_finished(&endpoint, took, &mut context.out)?,
             Err(failure) => {
                 failed = true;
-                print_failed(&endpoint, began.elapsed(), &failure, session.mode);
+                print_failed(&endpoint, took, &failure, session.mode);
             }
         }
     }
@@ -143,7 +147,16 @@ fn run_rolling(
     context: &mut Context,
 ) -> Result<(), Error> {
     let runtime = runtime()?;
-    let endpoints = setup.endpoints(args.cluster, &runtime, context)?;
+    let targets = setup.targets(args.cluster, &runtime, context)?;
+    let missing =
+        targets.iter().filter_map(|target| Some(target.check().err()?.diagnostic().to_line()));
+    let missing = missing.collect::<Vec<_>>().join("; ");
+    if !missing.is_empty() {
+        return Err(Error::new(format!("nothing was defragmented: {missing}")).hint(
+            "add a working address for each member to --endpoints; to leave a member out, list the others without --cluster",
+        ));
+    }
+    let endpoints: Vec<_> = targets.into_iter().map(|target| target.endpoint).collect();
     let session = setup.anonymous(&endpoints, &runtime, "etcd-client")?;
     let client = session.client.within(session.timeout());
     let needs_time = args.has_steps() && !setup.inherited.is_given("command-timeout");
@@ -202,6 +215,7 @@ fn explain(error: DefragError, has_begun: bool, session: &Session) -> Error {
         DefragError::NoLeader
         | DefragError::CutOff { .. }
         | DefragError::Corrupt
+        | DefragError::SameMember { .. }
         | DefragError::Stray(_) => hinted(&error, "run `ekctl doctor`"),
         DefragError::MoveLeader { .. } => {
             hinted(&error, "add a second voter to --endpoints, or leave out --move-leader")
@@ -215,6 +229,10 @@ fn print_event(event: &Event<'_>, args: &DefragArgs, out: &mut dyn Write) -> std
     let size = |bytes: i64| humanize(bytes.try_into().unwrap_or(0));
     let verb = |done, planned| if args.dry_run { planned } else { done };
     let (line, mut object) = match *event {
+        Event::Proxy { endpoint } => {
+            write_stderr(&format!("note: {endpoint} is a gRPC proxy, not a member; skipped\n"));
+            return Ok(());
+        }
         Event::Learner { endpoint } | Event::Skipped { endpoint, .. } if args.json => {
             return print_json(endpoint, "skipped", None, out);
         }

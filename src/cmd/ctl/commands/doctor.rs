@@ -80,10 +80,12 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
         metrics_urls: &args.metrics_urls,
         upgrade,
     };
-    let survey = session.call("Maintenance/Status", doctor::survey(&client, options));
+    let survey = session.block_on(doctor::survey(&client, options));
+    let is_proxy = matches!(survey, Err(crate::client::Error::GrpcProxy { .. }));
+    let survey = session.call("Maintenance/Status", async { survey });
     let survey = session.block_on(survey).map_err(|failure| {
         let failure = failure.with_exit(Exit::BadConnection);
-        if failure.is(crate::pb::errors::AUTH_FAILED) {
+        if is_proxy || failure.is(crate::pb::errors::AUTH_FAILED) {
             return failure;
         }
         if setup.globals.user.is_empty() {

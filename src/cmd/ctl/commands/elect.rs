@@ -6,7 +6,7 @@ use std::os::unix::ffi::OsStrExt;
 
 use crate::client::{Election, Observer, Session as Lease};
 use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, report_failed_revoke};
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{Context, Session, monitor_leader};
 use crate::cmd::{Error, formats};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
@@ -52,11 +52,13 @@ pub(crate) fn run(args: &ElectArgs, context: &mut Context) -> Result<(), Error> 
 async fn observe(name: &[u8], session: &Session, context: &mut Context) -> Result<(), Error> {
     let mut stop = Stop::listen()?;
     let mut observer = Observer::new(&session.client, name);
+    let mut monitor = std::pin::pin!(monitor_leader(session, "the observer"));
     loop {
         let leader = tokio::select! {
             biased;
             () = stop.wanted() => return Ok(()),
             leader = observer.next() => leader,
+            never = &mut monitor => match never {},
         };
         let answer = leader.map_err(|error| {
             Error::new(error).with_compat_text("elect: observer lost".to_owned())
@@ -103,6 +105,9 @@ async fn lead(
             // If this fails, the key is deleted when the lease ends.
             let _ = stop.clean_up(election.resign()).await?;
             return Err(Error::new("context canceled"));
+        }
+        gone = lease.gone(), if session.behavior.checks_leader => {
+            return Err(Error::new(format_args!("lost the place in the election: {gone}")));
         }
     }
     let request = RangeRequest { key: election.key().clone(), ..Default::default() };

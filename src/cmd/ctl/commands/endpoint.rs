@@ -9,12 +9,14 @@ use tokio::task::JoinSet;
 use super::alarm;
 use crate::client::{self, Client};
 use crate::cmd::compat::go_flags::GoDuration;
-use crate::cmd::ctl::session::{Context, Session, Setup, runtime};
+use crate::cmd::ctl::session::{Context, Session, Setup, Target, runtime};
 use crate::cmd::output::endpoint::{self as output, Hashes, Health, Healths, Statuses};
 use crate::cmd::output::{Format, write_stderr};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::pb::errors;
-use crate::pb::etcdserverpb::{AlarmResponse, AlarmType, HashKvRequest, RangeRequest};
+use crate::pb::etcdserverpb::{
+    AlarmResponse, AlarmType, HashKvRequest, RangeRequest, ResponseHeader,
+};
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::of(&["fields", "json", "simple", "table", "ndjson", "yaml"]))]
@@ -81,7 +83,7 @@ pub(crate) fn run(args: &Endpoint, context: &mut Context) -> Result<(), Error> {
 struct Checked {
     at: usize,
     took: GoDuration,
-    commit: Result<(), client::Error>,
+    commit: Result<Option<ResponseHeader>, client::Error>,
     alarms: Option<Result<AlarmResponse, client::Error>>,
 }
 
@@ -89,19 +91,16 @@ struct Checked {
 async fn check(at: usize, client: Client) -> Checked {
     let began = Instant::now();
     let key = RangeRequest { key: b"health"[..].into(), ..RangeRequest::default() };
-    let commit = match client.range(key).await {
-        // A permission error also proves that the cluster has a quorum.
-        Err(error) if error.is(errors::PERMISSION_DENIED) => Err(error),
-        result => result.map(|_| ()),
-    };
+    let commit = client.range(key).await.map(|reply| reply.header);
     let took = began.elapsed().into();
     let alarms = if is_healthy(&commit) { Some(client.alarm(alarm::every()).await) } else { None };
     Checked { at, took, commit, alarms }
 }
 
-fn is_healthy(commit: &Result<(), client::Error>) -> bool {
+/// A permission error also proves that the cluster has a quorum.
+fn is_healthy<T>(commit: &Result<T, client::Error>) -> bool {
     match commit {
-        Ok(()) => true,
+        Ok(_) => true,
         Err(error) => error.is(errors::PERMISSION_DENIED),
     }
 }
@@ -109,17 +108,21 @@ fn is_healthy(commit: &Result<(), client::Error>) -> bool {
 fn health(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(), Error> {
     setup.can_show::<Healths>()?;
     let runtime = runtime()?;
-    let endpoints = setup.endpoints(cluster, &runtime, context)?;
+    let targets = setup.targets(cluster, &runtime, context)?;
     let mut sessions = Vec::new();
-    for endpoint in &endpoints {
-        sessions.push(setup.anonymous(std::slice::from_ref(endpoint), &runtime, "client")?);
+    for target in &targets {
+        sessions.push(setup.anonymous(
+            std::slice::from_ref(&target.endpoint),
+            &runtime,
+            "client",
+        )?);
     }
     let mut list = Vec::new();
     let mut checks = JoinSet::new();
     runtime.block_on(async {
         for (at, session) in sessions.iter().enumerate() {
-            if let Err(failure) = session.log_in_async().await {
-                let endpoint = endpoints[at].clone();
+            if let Err(failure) = session.log_in_async().await.and(targets[at].check()) {
+                let endpoint = targets[at].endpoint.clone();
                 list.push(Health {
                     endpoint,
                     healthy: false,
@@ -136,7 +139,7 @@ fn health(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
             if let Err(error) = checked.commit {
                 checked.commit = Err(sessions[checked.at].explained(error).await);
             }
-            list.push(verdict(&sessions[checked.at], &endpoints[checked.at], checked));
+            list.push(verdict(&sessions[checked.at], &targets[checked.at], checked));
         }
     });
     let failure_lines: String =
@@ -152,9 +155,10 @@ fn health(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
     Err(Error::new("unhealthy cluster"))
 }
 
-fn verdict(session: &Session, endpoint: &str, checked: Checked) -> Health {
+fn verdict(session: &Session, target: &Target, checked: Checked) -> Health {
     let healthy = is_healthy(&checked.commit);
-    let mut error = String::new();
+    let sender = target.check_sender(checked.commit.as_ref().ok().copied().flatten());
+    let mut error = sender.err().map(|failure| failure.render(session.mode)).unwrap_or_default();
     if let Err(cause) = &checked.commit {
         let text = session.failed("KV/Range", cause).render(session.mode);
         if !healthy {
@@ -179,11 +183,27 @@ fn verdict(session: &Session, endpoint: &str, checked: Checked) -> Health {
         _ => {}
     }
     Health {
-        endpoint: endpoint.to_owned(),
+        endpoint: target.endpoint.clone(),
         healthy: error.is_empty(),
         took: Some(checked.took),
         error,
     }
+}
+
+/// Runs a call that describes one member, and checks which member answered.
+fn ask<T>(
+    session: &Session,
+    target: &Target,
+    call: impl Future<Output = Result<T, Error>>,
+    header: fn(&T) -> Option<ResponseHeader>,
+) -> Result<T, Error> {
+    target.check()?;
+    let response = session.block_on(call)?;
+    target.check_sender(header(&response))?;
+    if !target.is_member() {
+        session.warn_if_proxy(&target.endpoint);
+    }
+    Ok(response)
 }
 
 fn status(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(), Error> {
@@ -191,11 +211,13 @@ fn status(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
     let runtime = runtime()?;
     let mut list = Vec::new();
     let mut failed = false;
-    for endpoint in setup.endpoints(cluster, &runtime, context)? {
+    for target in setup.targets(cluster, &runtime, context)? {
+        let endpoint = target.endpoint.clone();
         let session = setup.anonymous(std::slice::from_ref(&endpoint), &runtime, "etcd-client")?;
         session.log_in()?;
         let client = session.client.within(session.timeout());
-        match session.block_on(session.call("Maintenance/Status", client.status())) {
+        let call = session.call("Maintenance/Status", client.status());
+        match ask(&session, &target, call, |response| response.header) {
             Ok(response) => list.push(output::Status { endpoint, response }),
             Err(failure) => {
                 failed = true;
@@ -218,12 +240,13 @@ fn hashkv(
     let runtime = runtime()?;
     let mut list = Vec::new();
     let mut last = Ok(());
-    for endpoint in setup.endpoints(cluster, &runtime, context)? {
+    for target in setup.targets(cluster, &runtime, context)? {
+        let endpoint = target.endpoint.clone();
         let session = setup.anonymous(std::slice::from_ref(&endpoint), &runtime, "etcd-client")?;
         session.log_in()?;
         let client = session.client.within(session.timeout());
         let call = session.call("Maintenance/HashKV", client.hash_kv(HashKvRequest { revision }));
-        match session.block_on(call) {
+        match ask(&session, &target, call, |response| response.header) {
             Ok(response) => list.push(output::Hash { endpoint, response }),
             Err(failure) => {
                 let what = format!("Failed to get the hash of endpoint {endpoint}");

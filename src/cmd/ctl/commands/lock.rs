@@ -1,6 +1,8 @@
 //! `lock`: holds a named lock while a command runs, or until a signal arrives.
 
+mod guard;
 pub(crate) mod list;
+mod process_tree;
 
 use std::ffi::{OsStr, OsString};
 use std::io::Write;
@@ -16,8 +18,9 @@ use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, repo
 use crate::cmd::ctl::exec;
 use crate::cmd::ctl::log::Field;
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::write_stderr;
+use crate::cmd::output::{write_stderr, write_stderr_line};
 use crate::cmd::{Error, Exit, Mode, formats};
+use crate::diagnostic::Diagnostic;
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 const DEADLINE_SLACK: Duration = Duration::from_millis(10);
@@ -35,6 +38,7 @@ const CLEANUP_GRACE: Duration = Duration::from_secs(1);
     after_help = "`lock ls [prefix]` lists holders and waiters. `lock -- ls` takes a lock named ls.",
     after_long_help = concat!(
         "  ekctl lock deploy --wait 30s -- ./deploy.sh\n",
+        "  ekctl lock scheduler --on-loss stop -- ./scheduler\n",
         "  ekctl lock ls",
     ),
     arg = formats::list()
@@ -46,8 +50,21 @@ pub struct LockArgs {
     /// Exit 7 if the lock is still taken after this long; 0s tries once
     #[arg(long, value_name = "duration", help_heading = NATIVE_ONLY)]
     pub wait: Option<GoDuration>,
+    /// Whether to warn if the lock is lost, or to stop the command and exit 7
+    ///
+    /// With stop, the command and its children get SIGTERM when no renewal has been confirmed for two
+    /// thirds of the TTL, and SIGKILL before the TTL ends. They get SIGTERM at once if the lock's key
+    /// is deleted.
+    #[arg(long, value_name = "action", default_value = "warn", value_parser = ["warn", "stop"], help_heading = NATIVE_ONLY)]
+    on_loss: String,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
+}
+
+impl LockArgs {
+    fn stops_on_loss(&self) -> bool {
+        self.on_loss == "stop"
+    }
 }
 
 pub(crate) fn run(args: &LockArgs, context: &mut Context) -> Result<(), Error> {
@@ -110,8 +127,10 @@ async fn hold(
             stop = Stop::listen()?;
         }
         let close = stop.clean_up(lease.close());
-        // After `--wait` has elapsed, limit the cleanup too. The lease expires anyway.
-        let closed = match by.filter(|by| *by <= Instant::now()) {
+        // After a loss, or after `--wait` has elapsed, limit the cleanup too. The lease expires anyway.
+        let is_lost = args.stops_on_loss()
+            && result.as_ref().is_err_and(|error| error.exit(session.mode) == Exit::Conflict);
+        let closed = match is_lost.then(Instant::now).or(by).filter(|by| *by <= Instant::now()) {
             Some(by) if result.is_err() => {
                 timeout_at(by + CLEANUP_GRACE, close).await.unwrap_or(Ok(Ok(())))
             }
@@ -154,6 +173,9 @@ async fn with_lease(
             let _ = stop.clean_up(mutex.unlock()).await?;
             return Err(Error::new("context canceled"));
         }
+        gone = lease.gone(), if session.behavior.checks_leader => {
+            return Err(Error::new(format_args!("lost the place in the queue: {gone}")));
+        }
         by = limit(by) => {
             if let Ok(left) = timeout_at(by + CLEANUP_GRACE, stop.clean_up(mutex.unlock())).await {
                 let _ = left?;
@@ -168,7 +190,10 @@ async fn with_lease(
             ("ETCD_LOCK_REV", header.revision.to_string().into()),
         ];
         context.out.flush()?;
-        let ended = run_watching(command, &variables, lease, session).await;
+        let ended = match args.stops_on_loss() {
+            true => guard::run(command, &variables, lease, &mutex).await?,
+            false => run_watching(command, &variables, lease, session).await,
+        };
         // Discard earlier signals, which were meant for the command. Yielding lets the runtime
         // deliver a pending one to the old listener.
         tokio::task::yield_now().await;
@@ -192,6 +217,9 @@ async fn with_lease(
     tokio::select! {
         biased;
         () = stop.wanted() => stop.clean_up(unlock(&mut mutex, session)).await?,
+        cause = guard::loss(lease, &mutex), if args.stops_on_loss() => {
+            Err(Error::with(Exit::Conflict, format!("lost the lock: {cause}")))
+        }
         gone = lease.gone() => {
             let error = Error::new(format_args!("lost the lock: {gone}"));
             Err(error.with_compat_text("session expired".to_owned()))
@@ -211,7 +239,9 @@ async fn run_watching(
         biased;
         ended = &mut running => return ended,
         gone = lease.gone(), if session.behavior.warns => {
-            write_stderr(&format!("warning: lost the lock, but the command is still running: {gone}\n"));
+            let text = format!("warning: lost the lock, but the command is still running: {gone}");
+            let hint = "use --on-loss stop to end the command before another holder can start";
+            write_stderr_line(Diagnostic::new(text).hint(hint));
         }
     }
     running.await

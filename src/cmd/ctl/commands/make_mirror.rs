@@ -9,7 +9,7 @@ use std::time::Duration;
 use crate::client::members::same_address;
 use crate::client::{self, Identity, Tls, WatchError};
 use crate::cmd::compat::go_flags::quoted;
-use crate::cmd::ctl::session::{Context, Session, Setup, runtime};
+use crate::cmd::ctl::session::{Context, Session, Setup, monitor_leader, runtime};
 use crate::cmd::output::write_stderr;
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::ops::mirror::{Mirror, MirrorError, MirrorOptions};
@@ -18,7 +18,8 @@ use crate::pb::errors;
 #[derive(Debug, clap::Args)]
 #[command(
     override_usage = "make-mirror [options] <destination>",
-    after_long_help = "  ekctl make-mirror standby:2379 --prefix /app/",
+    after_help = "The destination is a comma-separated list of the endpoints of one cluster.",
+    after_long_help = "  ekctl make-mirror standby-1:2379,standby-2:2379,standby-3:2379 --prefix /app/",
     arg = formats::text_only()
 )]
 pub struct MirrorArgs {
@@ -63,7 +64,9 @@ const REPORT_INTERVAL: Duration = Duration::from_secs(30);
 
 pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Error> {
     let [destination] = &args.args[..] else {
-        return Err(Error::usage("make-mirror takes one destination argument"));
+        let hint =
+            (args.args.len() > 1).then_some("separate the destination's endpoints with commas");
+        return Err(Error::usage("make-mirror takes one destination argument").hints(hint));
     };
     let identity = identity(args, context)?;
     let file = |path: &OsString| (!path.is_empty()).then(|| PathBuf::from(path));
@@ -74,8 +77,12 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Error>
         required: !args.dest_insecure_transport,
         ..Tls::default()
     };
-    let destination = destination.to_string_lossy().into_owned();
-    let mut destination = context.destination(destination, tls, identity);
+    let destination = destination.to_string_lossy();
+    let endpoints = match context.mode {
+        Mode::Native => destination.split(',').map(|each| each.trim().to_owned()).collect(),
+        Mode::Compat => vec![destination.into_owned()],
+    };
+    let mut destination = context.destination(endpoints, tls, identity);
     // A shared runtime keeps both connections running while either is awaited.
     let runtime = runtime()?;
     // etcdctl connects to the destination before it reads the source's settings.
@@ -115,16 +122,27 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Error>
             tokio::time::Instant::now() + REPORT_INTERVAL,
             REPORT_INTERVAL,
         );
+        let mut monitor = std::pin::pin!(monitor_leader(&source, "the mirror"));
+        let mut noted = None;
         loop {
             tokio::select! {
                 biased;
                 result = &mut work => return Err(match result {
                     Ok(()) => Error::new("the watch on the source ended"),
-                    Err(error) => explain(error, &source, &destination),
+                    Err(error) => {
+                        let hint = restart_hint(&error, mirror.resume_revision());
+                        explain(error, &source, &destination).hints(hint)
+                    }
                 }),
+                never = &mut monitor => match never {},
                 _ = report.tick() => {
                     writeln!(context.out, "{}", mirror.copied())?;
                     context.out.flush()?;
+                    let resume = mirror.resume_revision();
+                    if let Some(revision) = resume.filter(|_| native && resume != noted) {
+                        write_stderr(&format!("note: --rev {revision} resumes the mirror from here\n"));
+                    }
+                    noted = resume;
                 }
             }
         }
@@ -133,15 +151,19 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Error>
 
 /// Compares the addresses, and the cluster IDs if both sides respond.
 async fn is_same_cluster(source: &Setup, destination: &Setup) -> Result<bool, Error> {
-    let address = &destination.globals.endpoints[0];
-    if source.globals.endpoints.iter().any(|own| same_address(own, address)) {
+    let addresses = &destination.globals.endpoints;
+    let is_shared = |own: &String| addresses.iter().any(|address| same_address(own, address));
+    if source.globals.endpoints.iter().any(is_shared) {
         return Ok(true);
     }
     let timeout = source.globals.command_timeout.wait();
-    let view = destination.client(&destination.globals.endpoints)?.within(timeout).view().await;
-    let Some(id) = view.ok().and_then(|view| view.cluster_id) else { return Ok(false) };
-    let own = source.client(&source.globals.endpoints)?.within(timeout).vet_endpoints().await;
-    Ok(own.iter().flatten().any(|each| each.is_in_cluster() && each.view.cluster_id == Some(id)))
+    let cluster_id = async |setup: &Setup| {
+        let vetted = setup.client(&setup.globals.endpoints)?.within(timeout).vet_endpoints().await;
+        let mut own = vetted.iter().flatten().filter(|each| each.is_in_cluster());
+        Ok::<_, Error>(own.find_map(|each| each.view.cluster_id))
+    };
+    let Some(id) = cluster_id(destination).await? else { return Ok(false) };
+    Ok(cluster_id(source).await? == Some(id))
 }
 
 /// Returns the destination's credentials, prompting for a missing password.
@@ -190,7 +212,44 @@ fn explain(error: MirrorError, source: &Session, destination: &Session) -> Error
                 quoted(&key)
             ))
         }
-        MirrorError::Put { source: error, .. } => destination.failed("KV/Put", &error),
-        MirrorError::Txn(error) => destination.failed("KV/Txn", &error),
+        MirrorError::Put { source: error, .. } => {
+            destination_failure("KV/Put", &error, destination)
+        }
+        MirrorError::Txn(error) => destination_failure("KV/Txn", &error, destination),
+    }
+}
+
+/// Converts an error of the destination. Its hints name the `--dest-` flags.
+fn destination_failure(method: &str, error: &client::Error, destination: &Session) -> Error {
+    const FLAGS: [(&str, &str); 5] = [
+        ("--cacert", "--dest-cacert"),
+        ("--cert", "--dest-cert"),
+        ("--key", "--dest-key"),
+        ("--user", "--dest-user"),
+        ("--endpoints", "the destination argument"),
+    ];
+    destination.failed(method, error).map_diagnostic(|mut diagnostic| {
+        for hint in &mut diagnostic.hints {
+            *hint = FLAGS.iter().fold(hint.clone(), |hint, (from, to)| hint.replace(from, to));
+        }
+        diagnostic.map_text(|text| format!("cannot write to the destination: {text}"))
+    })
+}
+
+/// Says how to continue after `error`.
+fn restart_hint(error: &MirrorError, resume_revision: Option<i64>) -> Option<String> {
+    let needs_copy = match error {
+        MirrorError::Watch(error) => error.needs_new_read(),
+        MirrorError::Put { source: error, .. } | MirrorError::Txn(error) => {
+            matches!(error, client::Error::HistoryChanged { .. })
+        }
+        MirrorError::Read(_) => false,
+    };
+    match needs_copy {
+        true => Some(
+            "run the mirror without --rev to copy all keys again; first delete the earlier copies, or keys that the source no longer has will remain"
+                .to_owned(),
+        ),
+        false => resume_revision.map(|revision| format!("to resume, add --rev {revision}")),
     }
 }

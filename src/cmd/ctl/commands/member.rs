@@ -6,12 +6,14 @@ use std::os::unix::ffi::OsStrExt;
 use std::time::Instant;
 
 use super::get::serializable;
+use crate::client::choice::is_proxy_list;
 use crate::client::{self, Client, reconfigure};
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::{GoDuration, quoted};
 use crate::cmd::ctl::session::{Context, MemberRef, Session};
 use crate::cmd::output::Format;
 use crate::cmd::output::member::Changed;
+use crate::cmd::output::write_stderr;
 use crate::cmd::{Error, Mode, formats};
 use crate::maintain::PeerUrl;
 use crate::pb::errors;
@@ -237,14 +239,32 @@ fn list(args: &ListArgs, context: &mut Context) -> Result<(), Error> {
     setup.can_show::<MemberListResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     let client = session.client_with_deadline(context.deadline());
-    let request = MemberListRequest { linearizable };
+    // In native mode, `call_current` finds a current member, or warns. Its own list then suffices,
+    // and needs no quorum.
+    let request =
+        MemberListRequest { linearizable: linearizable && !session.behavior.checks_leader };
     let list = async |member: &Client| member.member_list(request).await;
     let response = match linearizable {
-        // etcd 3.4 ignores the request's `linearizable` field.
         true => session.block_on(session.call_current("Cluster/MemberList", &client, list))?,
         false => session.block_on(session.call("Cluster/MemberList", list(&client)))?,
     };
+    let response = match session.behavior.warns && is_proxy_list(&response.members) {
+        true => list_behind_proxy(&session, linearizable).unwrap_or(response),
+        false => response,
+    };
     context.show(&session.output, &response)
+}
+
+/// Asks an endpoint that is a member. Warns if there is none.
+fn list_behind_proxy(session: &Session, linearizable: bool) -> Option<MemberListResponse> {
+    let client = session.client_with_timeout();
+    let list = session.block_on(client.real_member_list(MemberListRequest { linearizable }));
+    list.inspect_err(|error| {
+        let failure =
+            Error::from(error).map_text(|text| format!("this lists proxies, not members: {text}"));
+        write_stderr(&format!("warning: {}\n", failure.diagnostic()));
+    })
+    .ok()
 }
 
 fn promote(args: &PromoteArgs, context: &mut Context) -> Result<(), Error> {

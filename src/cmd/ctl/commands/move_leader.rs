@@ -87,6 +87,11 @@ async fn find(session: &Session, by: Instant) -> Result<(String, u64), Error> {
     let Some(current) = candidates.first().filter(|best| best.is_current()) else {
         return Err(no_current_member(session, &candidates));
     };
+    if current.view.is_proxy {
+        return Err(
+            (&crate::client::Error::GrpcProxy { endpoint: current.endpoint.clone() }).into()
+        );
+    }
     let client = session.client.within(session.timeout());
     let member = client.at(&current.endpoint);
     let leader = session.call("Maintenance/Status", member.status()).await?.leader;

@@ -271,7 +271,11 @@ async fn choose_sources(client: &Client) -> Result<Vec<(String, Option<String>)>
     }
     // A member that never responded would block the command, and its cluster is unknown.
     candidates.retain(|each| !matches!(each.standing, Standing::Silent | Standing::Unreachable(_)));
-    let source = |each: &Candidate| (each.endpoint.clone(), each.doubt());
+    let source = |each: &Candidate| {
+        let endpoint = each.endpoint.clone();
+        let proxy = format!("{endpoint} is a gRPC proxy, so the data may come from any member");
+        (endpoint, each.doubt().or(each.view.is_proxy.then_some(proxy)))
+    };
     Ok(candidates.iter().map(source).collect())
 }
 

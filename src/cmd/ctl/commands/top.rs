@@ -11,7 +11,7 @@ use crate::analysis::Query;
 use crate::cmd::analysis::{LiveTop, QueryArgs, SummaryFormat, note, tables};
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::args::Stop;
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{Context, Session, monitor_leader};
 use crate::cmd::{Error, Progress, formats};
 use crate::ops::analysis::watch_writes;
 
@@ -67,7 +67,10 @@ fn show_rates(
     let wait = async {
         let start = Instant::now();
         let mut stop = Stop::listen()?;
-        let _ = tokio::time::timeout(duration, stop.wanted()).await;
+        tokio::select! {
+            _ = tokio::time::timeout(duration, stop.wanted()) => {}
+            never = monitor_leader(session, "the count") => match never {},
+        }
         Ok::<_, Error>(start.elapsed().as_secs_f64())
     };
     let watched = session.block_on(watch_writes(&session.client_with_timeout(), query, wait));

@@ -2,25 +2,23 @@
 
 mod task;
 
-use std::convert::Infallible;
 use std::ffi::OsString;
 use std::io::{BufRead, Write};
 use std::os::unix::ffi::{OsStrExt, OsStringExt};
 use std::sync::Arc;
-use std::time::Duration;
 
 use tokio::sync::{Notify, mpsc};
 use tokio::task::JoinSet;
 
 use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source};
-use crate::client::{Client, WatchError};
+use crate::client::{self, Client, WatchError};
 use crate::cmd::analysis::{KubernetesArgs, ObjectArgs, warn_empty};
 use crate::cmd::compat::cobra::{self, NATIVE_ONLY};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::args::warn_ignored;
 use crate::cmd::ctl::parse::split;
 use crate::cmd::ctl::parse::watch_args::{self, Named, Split};
-use crate::cmd::ctl::session::{Behavior, Context, Session, diagnose_no_leader};
+use crate::cmd::ctl::session::{Behavior, Context, Session, monitor_leader};
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::output::{Format, write_stderr};
 use crate::cmd::{Error, config, formats};
@@ -63,7 +61,7 @@ pub struct WatchArgs {
     /// Print the current revision periodically while idle
     #[arg(long)]
     pub progress_notify: bool,
-    /// If missed changes were compacted, print the current keys and continue
+    /// After a restore, or if missed changes were compacted, print the current keys and continue
     #[arg(long, help_heading = NATIVE_ONLY)]
     pub resync: bool,
     /// First print the current keys as PUT events
@@ -79,9 +77,6 @@ pub struct WatchArgs {
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
-
-/// The interval between checks for a reachable leader. The first is after `--command-timeout`.
-const LEADER_PROBE_INTERVAL: Duration = Duration::from_secs(30);
 
 const KEY: &str = "ETCDCTL_WATCH_KEY";
 const RANGE_END: &str = "ETCDCTL_WATCH_RANGE_END";
@@ -115,7 +110,7 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Error> 
     let end = session.block_on(async {
         let mut watches = Watches::new(context.kubernetes.is_some());
         watches.start(&session.client, request, selector, command, args);
-        let mut monitor = std::pin::pin!(monitor_leader(&session));
+        let mut monitor = std::pin::pin!(monitor_leader(&session, "the watch"));
         loop {
             let printed = tokio::select! {
                 printed = watches.print_next(&session, context) => printed?,
@@ -132,7 +127,7 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Error> 
     if end == End::CanceledByServer || session.mode == Mode::Compat {
         return Err(Error::with(Exit::Interrupted, "watch is canceled by the server"));
     }
-    Err(Error::reported(Exit::Error))
+    Err(Error::reported(if end == End::HistoryChanged { Exit::Interrupted } else { Exit::Error }))
 }
 
 fn connect(args: &WatchArgs, context: &mut Context) -> Result<Session, Error> {
@@ -236,6 +231,7 @@ impl WatchArgs {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum End {
     CanceledByServer,
+    HistoryChanged,
     Failed,
     /// `--count` events were printed.
     Counted,
@@ -297,6 +293,7 @@ impl Watches {
             biased;
             Some(Message { response, printed }) = self.messages.recv() => {
                 let over = response.as_ref().err().map(|error| match error {
+                    WatchError::Failed(client::Error::HistoryChanged { .. }) => End::HistoryChanged,
                     WatchError::Failed(_) => End::Failed,
                     _ => End::CanceledByServer,
                 });
@@ -316,33 +313,6 @@ impl Watches {
             },
             else => std::future::pending().await,
         }
-    }
-}
-
-/// In native mode, warns when no reachable endpoint has a leader. Without the warning, a stalled
-/// watch looks like an idle one.
-async fn monitor_leader(session: &Session) -> Infallible {
-    if !session.behavior.checks_leader {
-        return std::future::pending().await;
-    }
-    let mut pause = session.timeout().max(Duration::from_millis(1));
-    let mut has_warned = false;
-    loop {
-        tokio::time::sleep(pause).await;
-        match diagnose_no_leader(&session.client, session.timeout()).await {
-            Some(why) if !has_warned => {
-                write_stderr(&format!(
-                    "note: no reachable member has a leader; the watch keeps retrying ({why})\n"
-                ));
-                has_warned = true;
-            }
-            None if has_warned => {
-                write_stderr("note: a member with a leader is reachable again\n");
-                has_warned = false;
-            }
-            _ => {}
-        }
-        pause = pause.max(LEADER_PROBE_INTERVAL);
     }
 }
 
@@ -406,6 +376,8 @@ fn reason(error: &WatchError) -> Error {
         // The server's text already includes the status code of a rejection.
         WatchError::Canceled { reply, status } => Error::new(&status.message)
             .with_compat_text(Some(reply.cancel_reason.clone()).filter(|text| !text.is_empty())),
+        WatchError::Failed(error @ client::Error::HistoryChanged { .. }) => Error::from(error)
+            .hint("read the keys again; with --resync, the watch does that and continues"),
         WatchError::Failed(error) => error.into(),
     }
 }
@@ -416,7 +388,7 @@ fn interactive(args: &WatchArgs, named: &Named, context: &mut Context) -> Result
     let mut lines = lines()?;
     session.block_on(async {
         let mut watches = Watches::new(context.kubernetes.is_some());
-        let mut monitor = std::pin::pin!(monitor_leader(&session));
+        let mut monitor = std::pin::pin!(monitor_leader(&session, "the watch"));
         loop {
             tokio::select! {
                 line = lines.recv() => {

@@ -3,17 +3,20 @@
 use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, UNIX_EPOCH};
 
 use super::attempt_log::{NEVER_READY, balancer_text, log_attempt, target};
 use super::leader::MIN_PROBE_TIMEOUT;
 use super::{Behavior, CommandRuntime};
-use crate::client::{self, Cause, Client, LoggedIn};
+use crate::client::{self, Cause, Client, Identity, LoggedIn};
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine, client_warns};
-use crate::cmd::output::{OutputOptions, write_stderr};
+use crate::cmd::output::{OutputOptions, write_stderr, write_stderr_line};
+use crate::cmd::rpc_error::LIST_MEMBERS;
 use crate::cmd::{Error, Exit, Mode};
+use crate::diagnostic::Diagnostic;
 use crate::pb::errors;
+use crate::tls::{CertificateInfo, read_certificates};
 
 /// The timeout of a local read after the search for a current member has timed out.
 const LOCAL_READ_TIMEOUT: Duration = Duration::from_secs(1);
@@ -170,9 +173,40 @@ impl Session {
             let (endpoint, text) = self.attempt(error);
             self.log_attempt(method, endpoint.as_ref(), &text);
         }
-        match self.endpoint_origin(error) {
-            Some(note) => Error::from(error).map_diagnostic(|it| it.note(note)),
+        let failure = match self.certificate_hint(error) {
+            Some(hint) => Error::from(error).without_hints().hint(hint),
             None => error.into(),
+        };
+        match self.endpoint_origin(error) {
+            Some(note) => failure.map_diagnostic(|it| it.note(note)),
+            None => failure,
+        }
+    }
+
+    /// Returns a hint for an error that the content of the client certificate explains.
+    fn certificate_hint(&self, error: &client::Error) -> Option<String> {
+        let config = self.client.config();
+        let path = config.tls.cert.as_deref()?;
+        let read = || CertificateInfo::parse(read_certificates(path).ok()?.first()?);
+        if error.is(errors::PERMISSION_DENIED) && matches!(config.identity, Identity::None) {
+            let name = read()?.common_name?;
+            return Some(format!(
+                "the user is {name:?}, the common name of the client certificate; grant it a role, or pass --user"
+            ));
+        }
+        let failures = error.failures();
+        failures.iter().find(|it| matches!(it.cause, Cause::ClientCertificate(_)))?;
+        let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs().cast_signed();
+        (read()?.not_after < now)
+            .then(|| format!("the client certificate {} has expired; renew it", path.display()))
+    }
+
+    /// In native mode, warns if a command that acts on one member went through a gRPC proxy.
+    pub(crate) fn warn_if_proxy(&self, endpoint: &str) {
+        if self.behavior.warns && self.block_on(self.client.at(endpoint).is_grpc_proxy()) {
+            let text =
+                format!("warning: {endpoint} is a gRPC proxy, so any member may have served this");
+            write_stderr_line(Diagnostic::new(text).hint(LIST_MEMBERS));
         }
     }
 

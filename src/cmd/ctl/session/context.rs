@@ -19,6 +19,7 @@ use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::output::{Format, Output, OutputOptions, Show, stderr, write_stderr};
 use crate::cmd::{Error, Exit, Mode, password};
+use crate::diagnostic::Diagnostic;
 
 const PREFIX: &str = "ETCDCTL";
 
@@ -289,23 +290,28 @@ impl Context {
     }
 
     /// Returns the settings for a second cluster. The environment does not apply, as in etcdctl.
-    pub(crate) fn destination(&self, endpoint: String, tls: Tls, identity: Identity) -> Setup {
+    pub(crate) fn destination(
+        &self,
+        endpoints: Vec<String>,
+        tls: Tls,
+        identity: Identity,
+    ) -> Setup {
         Setup {
             mode: self.mode,
             behavior: self.behavior,
-            globals: Globals { endpoints: vec![endpoint], ..self.globals.clone() },
+            globals: Globals { endpoints, context: String::new(), ..self.globals.clone() },
             inherited: self.inherited.clone(),
             output: OutputOptions::of(Format::Simple),
             tls,
             identity,
-            pin: Arc::default(),
+            pin: self.cluster_pin(),
             read_only: None,
         }
     }
 
     /// In native mode, returns the state that keeps a command's calls within one cluster.
     fn cluster_pin(&self) -> Arc<ClusterPin> {
-        let warn = |message: &str| write_stderr(&format!("warning: {message}\n"));
+        let warn = |message: &Diagnostic| write_stderr(&format!("warning: {message}\n"));
         if self.behavior.pins_cluster { ClusterPin::strict(warn) } else { Arc::default() }
     }
 

@@ -46,7 +46,7 @@ impl MemberRef {
         let client = session.client.within(session.timeout());
         session.block_on(async {
             loop {
-                let list = client.member_list(MemberListRequest { linearizable: false });
+                let list = client.real_member_list(MemberListRequest { linearizable: false });
                 let members = match session.call("Cluster/MemberList", list).await {
                     Ok(list) => list.members,
                     Err(failure) => return as_id.ok_or(failure),

@@ -18,12 +18,14 @@ mod password_file;
 mod runtime;
 mod setup;
 mod source;
+mod targets;
 
 pub(crate) use behavior::Behavior;
 pub(crate) use call::Session;
 pub(crate) use context::Context;
-pub(crate) use leader::diagnose_no_leader;
+pub(crate) use leader::{diagnose_no_leader, monitor_leader};
 pub(crate) use member::MemberRef;
 pub(crate) use runtime::{CommandRuntime, runtime};
 pub(crate) use setup::Setup;
 pub(crate) use source::verdict;
+pub(crate) use targets::Target;

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
 
 use super::attempt_log::{DEFAULT_LOGGER, retry_logger, target};
-use super::{Behavior, CommandRuntime, Context, Session, runtime};
+use super::{Behavior, CommandRuntime, Session, runtime};
 use crate::client::choice::ClusterPin;
 use crate::client::{self, Client, Config, Endpoint, Identity, Keepalive, Proxy, Tls};
 use crate::cmd::compat::cobra::Inherited;
@@ -16,7 +16,6 @@ use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::check_client_level;
 use crate::cmd::output::{OutputOptions, Show, write_stderr};
 use crate::cmd::{Error, Exit, Mode, config};
-use crate::pb::etcdserverpb::MemberListRequest;
 use crate::tls::{self, PemFile};
 
 /// Connection and output settings, merged from all sources.
@@ -119,36 +118,6 @@ impl Setup {
         let escape: String = target[at..].chars().take(3).collect();
         let text = format!("parse \"dns:///{target}\": invalid URL escape {escape:?}");
         Err(Error::with(Exit::BadConnection, text))
-    }
-
-    /// Returns the configured endpoints, or with `cluster` the client URLs of every member.
-    pub(crate) fn endpoints(
-        &mut self,
-        cluster: bool,
-        runtime: &Rc<CommandRuntime>,
-        context: &mut Context,
-    ) -> Result<Vec<String>, Error> {
-        if !cluster {
-            return Ok(self.globals.endpoints.clone());
-        }
-        // As in etcdctl, the message size limits do not apply to the member list.
-        let mut lists = self.clone();
-        (lists.globals.max_recv_bytes, lists.globals.max_request_bytes) = (0, 0);
-        let session = lists.anonymous(&self.globals.endpoints, runtime, "etcd-client")?;
-        session.log_in().map_err(|failure| failure.with_exit(Exit::Error))?;
-        let client = session.client.within(session.timeout());
-        let request = MemberListRequest { linearizable: true };
-        let list = session.call("Cluster/MemberList", client.member_list(request));
-        let list = session.block_on(list).map_err(|failure| {
-            failure.map_text(|text| {
-                format!("failed to fetch endpoints from etcd cluster member list: {text}")
-            })
-        })?;
-        if self.mode == Mode::Compat && context.asked_for_password {
-            // etcdctl prompts again for the next client, and scripts supply both answers.
-            self.identity = context.identity(&self.globals)?;
-        }
-        Ok(list.members.into_iter().flat_map(|member| member.client_ur_ls).collect())
     }
 
     /// Validates the settings without creating a client.

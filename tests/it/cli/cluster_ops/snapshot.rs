@@ -171,7 +171,8 @@ async fn waiting_for_one_endpoint_does_not_block_the_next() {
     for first in [refusing_endpoint(), frozen.endpoint()] {
         let flags = format!("--wait-for-ready --endpoints={first},{}", server.address);
         let saved = shell(directory.path(), &format!("ekctl snapshot save - {flags}")).await;
-        assert_eq!((saved.status.code(), stderr(&saved)), (Some(0), ""));
+        let names_it = stderr(&saved).contains(&format!("for {first}, which did not respond"));
+        assert_eq!((saved.status.code(), names_it), (Some(0), true), "{}", stderr(&saved));
         assert!(saved.stdout == snapshot());
     }
 }

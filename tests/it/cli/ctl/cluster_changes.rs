@@ -443,7 +443,8 @@ async fn defrag_covers_busy_voters_and_skips_a_learner() {
                 "/etcdserverpb.Maintenance/Status" => {
                     // Each Status call finds the cluster 80 entries further.
                     let index = applied.fetch_add(80, Ordering::SeqCst) as u64;
-                    let header = Some(ResponseHeader { member_id: id, ..Default::default() });
+                    let header =
+                        Some(ResponseHeader { cluster_id: 1, member_id: id, ..Default::default() });
                     let answer = StatusResponse {
                         header,
                         leader: 1,
@@ -467,7 +468,8 @@ async fn defrag_covers_busy_voters_and_skips_a_learner() {
         header: header(1),
         members: urls
             .iter()
-            .map(|url| Member { client_ur_ls: vec![url.clone()], ..Default::default() })
+            .zip(1..)
+            .map(|(url, id)| Member { id, client_ur_ls: vec![url.clone()], ..Default::default() })
             .collect(),
     };
     let asked =

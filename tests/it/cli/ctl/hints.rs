@@ -1,5 +1,8 @@
 //! Warnings and hints for common mistakes.
 
+use super::harness::call;
+use crate::support::certificates::{Authority, acceptor};
+use crate::support::fake_server::{Exchange, FakeServer};
 use crate::support::shell::bash;
 
 #[test]
@@ -11,6 +14,21 @@ fn common_mistakes_get_advice() {
         ("ekctl put k", "hint: stdin was empty"),
         ("ekctl elect job", "hint: give a value to campaign with"),
         ("echo 'version(\"k\") = 0' | ekctl txn", "hint: quote the key and the value"),
+        ("head -c 3000000 /dev/zero | ekctl put k", "hint: this is the client's limit"),
+        ("head -c 1800000 /dev/zero | ekctl put k", "start etcd with a higher --max-request-bytes"),
+        ("ekctl make-mirror a:1 b:1", "hint: separate the destination's endpoints with commas"),
+        (
+            "ekctl put k v; ekd run --auto-mtls -- sh -c 'unset ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY; ekctl --endpoints $0 make-mirror $ETCD_ENDPOINT' $ETCD_ENDPOINT",
+            "hint: pass the server's CA certificate with --dest-cacert FILE",
+        ),
+        (
+            "ekctl context add ro --read-only --endpoints $ETCD_ENDPOINT; ekctl --context ro bench watch",
+            "is read-only, so the Put request was not sent",
+        ),
+        (
+            "ekctl lock job --ttl 3 -- sh -c 'ekctl lease revoke ${ETCD_LOCK_KEY#*/}; until grep -q hint log; do sleep 0.1; done' 2>log; cat log >&2",
+            "hint: use --on-loss stop",
+        ),
         ("ekctl lock list true", "run `ekctl lock ls`"),
         ("ekctl --endpoints unix:none --user a:b doctor", "a password login needs a quorum"),
     ] {
@@ -18,5 +36,26 @@ fn common_mistakes_get_advice() {
         std::fs::write(home.path().join("script"), command).unwrap();
         let stderr = bash(home.path(), "ekd run -- sh script 2>&1 >/dev/null || true");
         assert!(stderr.contains(advice), "{command}: {stderr}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn hints_describe_the_client_certificate() {
+    let (authority, directory) = (Authority::new(), tempfile::tempdir().unwrap());
+    let tls = acceptor(&authority.issue(&["127.0.0.1"]), Some(&authority));
+    let deny = |exchange: Exchange| exchange.reject(7, "etcdserver: permission denied");
+    let fake = FakeServer::start_with(Some(tls), deny).await;
+    let flag = |name: &str, text: &str| {
+        std::fs::write(directory.path().join(name), text).unwrap();
+        format!("--{name}={}", directory.path().join(name).display())
+    };
+    for (year, advice) in [(4000, r#"hint: the user is "app", the common"#), (2021, "; renew it")] {
+        let pair = authority.issue_with(&[], |params| {
+            params.distinguished_name.push(rcgen::DnType::CommonName, "app");
+            params.not_after = rcgen::date_time_ymd(year, 2, 3);
+        });
+        let files = [("cacert", &authority.pem()), ("cert", &pair.cert), ("key", &pair.key)];
+        let [ca, cert, key] = files.map(|(name, text)| flag(name, text));
+        call("ekctl", &fake, &["get", "k", &ca, &cert, &key], "").await.exits(1).warns(advice);
     }
 }

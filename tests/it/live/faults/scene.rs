@@ -3,7 +3,8 @@
 use std::path::Path;
 
 use crate::support::cluster::Cluster;
-use crate::support::sandbox::Outcome;
+use crate::support::process::{Server, eventually, free_ports, http_get};
+use crate::support::sandbox::{self, Outcome};
 use crate::support::shell::bash_command;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -28,6 +29,32 @@ pub(super) fn run_at(cluster: &Cluster, endpoints: &str, script: &str) -> Outcom
     let mut command = bash_command(cluster.directory(), &format!("set -o pipefail; {script}"));
     command.env("ETCDCTL_ENDPOINTS", endpoints).env("ETCDCTL_COMMAND_TIMEOUT", "60s");
     command.env("ETCDCTL_DIAL_TIMEOUT", "60s").output().unwrap().into()
+}
+
+/// Starts `etcd grpc-proxy` in front of all members, and waits until it serves.
+pub(super) fn grpc_proxy(etcd: &Path, cluster: &Cluster) -> Server {
+    let address = format!("127.0.0.1:{}", free_ports(1)[0]);
+    let mut command = sandbox::command(cluster.directory(), etcd);
+    command.args(["grpc-proxy", "start", "--endpoints", &cluster.endpoints().join(",")]);
+    command.args(["--listen-addr", &address, "--advertise-client-url", &address]);
+    let proxy = Server::spawn(&mut command, address, cluster.directory().join("proxy.log"));
+    eventually("the proxy serves", || run_at(cluster, &proxy.endpoint, "ekctl get k").code == 0);
+    proxy
+}
+
+/// Restarts a member with another program.
+pub(super) fn upgrade(cluster: &Cluster, at: usize, etcd: &Path) {
+    let name = format!("m{at}");
+    cluster.control(&["stop", &name]);
+    cluster.control(&["start", &name, "--etcd", etcd.to_str().unwrap()]);
+}
+
+/// Waits until `m0` reports a cluster version such as `3.5`.
+pub(super) fn wait_for_cluster_version(cluster: &Cluster, version: &str) {
+    let (address, field) = (cluster.endpoint(0).parse().unwrap(), format!("cluster\":\"{version}"));
+    eventually("the cluster has the version", || {
+        http_get(address, "/version").is_ok_and(|page| page.contains(&field))
+    });
 }
 
 impl Scene {

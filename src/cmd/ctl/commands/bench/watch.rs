@@ -260,6 +260,8 @@ async fn put_all(
     (expected, rest): (u64, Bytes),
     keys: Rc<Vec<Bytes>>,
 ) -> Result<Samples, Error> {
+    // Rejected puts cause no events, so the benchmark would wait for them in vain.
+    harness.session.client.check_writable("Put").map_err(|error| Error::from(&error))?;
     let mut receivers = JoinSet::new();
     for watcher in watchers {
         receivers.spawn_local(arrivals.clone().receive(watcher));

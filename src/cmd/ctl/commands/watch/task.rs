@@ -74,6 +74,10 @@ impl Task {
                     ));
                     watcher = self.deliver_current().await?;
                 }
+                Err(error) if self.resync && error.needs_new_read() => {
+                    write_stderr(&format!("note: {error}; printing the current keys\n"));
+                    watcher = self.deliver_current().await?;
+                }
                 Err(error) => return Err(self.fail(error).await),
             }
         }

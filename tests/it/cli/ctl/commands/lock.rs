@@ -8,6 +8,7 @@ use etcdkit::pb::etcdserverpb::*;
 use crate::cli::ctl::harness::{call, outcome, unexpected};
 use crate::support::fake_server::FakeServer;
 use crate::support::responses::header;
+use crate::support::shell::bash;
 
 /// Starts a server that grants every lock, and records the deleted keys.
 async fn lock_server() -> (FakeServer, Arc<Mutex<Vec<String>>>) {
@@ -112,4 +113,49 @@ async fn zero_wait_tries_once() {
         let answer = call("ekctl", &fake, &["lock", wait, "l", "echo", "hi"], "").await;
         assert_eq!(answer, outcome(stdout, stderr, code), "{wait}");
     }
+}
+
+/// Runs a script next to `ekd`, and returns its stdout and stderr.
+fn with_server(script: &str) -> String {
+    let home = tempfile::tempdir().unwrap();
+    std::fs::write(home.path().join("script"), script).unwrap();
+    bash(home.path(), "ekd run -- bash script 2>&1")
+}
+
+#[test]
+fn on_loss_stop_passes_on_the_status_of_the_command() {
+    let output =
+        with_server("ekctl lock job --on-loss stop -- sh -c 'exit 3'; echo $?; ekctl lock ls");
+    assert_eq!(output, "Error: exit status 3\n3\n");
+}
+
+/// The orphan ignores SIGTERM, and the `timeout` child has a process group of its own.
+#[test]
+#[cfg(target_os = "linux")]
+fn on_loss_stop_ends_all_descendants_when_the_key_is_deleted() {
+    let output = with_server(
+        r#"cat >job <<'END'
+trap 'echo terminated; exit' TERM
+(sh -c 'trap "" TERM; echo $$ >orphan; exec sleep 600' &)
+timeout 600 sh -c 'echo $$ >grouped; exec sleep 600' &
+until [ -s orphan ] && [ -s grouped ]; do sleep 0.1; done
+ekctl del $ETCD_LOCK_KEY >/dev/null &
+while :; do wait; done
+END
+ekctl lock job --on-loss stop -- sh job; echo "exit $?"
+grep -hs '^State:.[^Z]' /proc/$(<orphan)/status /proc/$(<grouped)/status || true"#,
+    );
+    let error = "Error: lost the lock, so the command was stopped: its key was deleted";
+    assert_eq!(output, format!("terminated\n{error}\nexit 7\n"));
+}
+
+#[test]
+fn waiter_exits_when_its_lease_is_revoked() {
+    let output = with_server(
+        r#"ekctl put job/holder "" >/dev/null
+ekctl lock job --ttl 3 true & until key=$(ekctl get job/ job/h --keys-only | grep .); do sleep 0.1; done
+ekctl lease revoke ${key#*/} >/dev/null; wait $!; echo "exit $?""#,
+    );
+    assert!(output.starts_with("Error: lost the place in the queue: lease "), "{output}");
+    assert!(output.ends_with("exit 1\n"), "{output}");
 }

@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex};
 
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, outcome};
+use crate::cli::ctl::harness::{call, outcome, unexpected};
 use crate::support::fake_server::FakeServer;
 use crate::support::responses::header;
 
@@ -13,6 +13,9 @@ async fn password_is_confirmed() {
     let added = Arc::new(Mutex::new(Vec::new()));
     let seen = added.clone();
     let fake = FakeServer::start(move |mut exchange| async move {
+        if !exchange.path.ends_with("/UserAdd") {
+            return unexpected(exchange).await;
+        }
         let request: AuthUserAddRequest = exchange.message().await.unwrap();
         seen.lock().unwrap().push((request.name, request.password));
         exchange.answer(&AuthUserAddResponse { header: header(1) }).await;

@@ -1,0 +1,157 @@
+//! A command and all its descendants.
+//!
+//! A process group would not do: programs such as `timeout` leave it, and a new group loses the
+//! terminal. The descendants are therefore found by their parent IDs. On Linux, this process adopts
+//! orphans, so that a background job whose parent has exited is found too.
+
+use std::collections::BTreeSet;
+use std::os::unix::process::ExitStatusExt as _;
+use std::process::{Command, ExitStatus};
+use std::{fs, io};
+
+use rustix::io::Errno;
+use rustix::process::{Pid, Signal, WaitOptions, kill_process};
+
+use crate::client::run_on_thread;
+
+/// A process that is not a zombie.
+#[derive(Debug, Clone, Copy)]
+struct Process {
+    pid: i32,
+    parent: i32,
+}
+
+#[derive(Debug)]
+pub(super) struct ProcessTree {
+    root: Pid,
+    /// The descendants that this process already had, such as those of a shell that ran `exec`.
+    earlier: BTreeSet<i32>,
+    /// The members of the tree at the last listing. They stay members if they lose their parent.
+    known: BTreeSet<i32>,
+}
+
+impl ProcessTree {
+    /// Starts the command. The calling thread must outlive it.
+    pub(super) fn spawn(mut command: Command) -> io::Result<Self> {
+        let earlier = descendants(&list(), BTreeSet::from([own_pid()]), &BTreeSet::new());
+        #[cfg(target_os = "linux")]
+        tie_to_this_process(&mut command)?;
+        let root = Pid::from_child(&command.spawn()?);
+        Ok(Self { root, earlier, known: BTreeSet::from([root.as_raw_nonzero().get()]) })
+    }
+
+    /// Waits for the command itself. Adopted orphans that exit meanwhile are reaped too.
+    pub(super) async fn wait(&self) -> io::Result<ExitStatus> {
+        let root = self.root;
+        let reap = move || loop {
+            match rustix::process::wait(WaitOptions::empty()) {
+                Ok(Some((pid, status))) if pid == root => {
+                    return Ok(ExitStatus::from_raw(status.as_raw()));
+                }
+                Ok(_) | Err(Errno::INTR) => {}
+                Err(error) => return Err(error.into()),
+            }
+        };
+        run_on_thread(reap).await?
+    }
+
+    /// Returns the IDs of the processes that have not exited.
+    pub(super) fn running(&mut self) -> Vec<i32> {
+        let all = list();
+        let mut found = std::mem::take(&mut self.known);
+        // Without a listing, the processes that are already known still get their signals.
+        found.retain(|pid| match all.is_empty() {
+            true => Pid::from_raw(*pid)
+                .is_some_and(|pid| rustix::process::test_kill_process(pid).is_ok()),
+            false => all.iter().any(|process| process.pid == *pid),
+        });
+        found.insert(own_pid());
+        self.known = descendants(&all, found, &self.earlier);
+        self.known.remove(&own_pid());
+        self.known.iter().copied().collect()
+    }
+
+    /// Signals every running process, and returns their IDs.
+    pub(super) fn signal(&mut self, signal: Signal) -> Vec<i32> {
+        let pids = self.running();
+        for pid in pids.iter().copied().filter_map(Pid::from_raw) {
+            // The process may have just exited. If it belongs to another user, it stays listed.
+            let _ = kill_process(pid, signal);
+        }
+        pids
+    }
+}
+
+/// Adopts the command's orphans, and has the command killed if this process dies.
+#[cfg(target_os = "linux")]
+#[expect(unsafe_code, reason = "only pre_exec can set the parent-death signal of a child")]
+fn tie_to_this_process(command: &mut Command) -> io::Result<()> {
+    use std::os::unix::process::CommandExt as _;
+
+    use rustix::process::{getpid, set_child_subreaper, set_parent_process_death_signal};
+
+    set_child_subreaper(Some(getpid()))?;
+    // SAFETY: the closure makes one system call. It does not allocate or take locks.
+    unsafe { command.pre_exec(|| Ok(set_parent_process_death_signal(Some(Signal::KILL))?)) };
+    Ok(())
+}
+
+fn own_pid() -> i32 {
+    std::process::id().cast_signed()
+}
+
+/// Returns `found` with all its descendants, except those in or below `excluded`.
+fn descendants(
+    all: &[Process],
+    mut found: BTreeSet<i32>,
+    excluded: &BTreeSet<i32>,
+) -> BTreeSet<i32> {
+    loop {
+        let before = found.len();
+        for process in all {
+            if found.contains(&process.parent) && !excluded.contains(&process.pid) {
+                found.insert(process.pid);
+            }
+        }
+        if found.len() == before {
+            return found;
+        }
+    }
+}
+
+fn list() -> Vec<Process> {
+    if cfg!(target_os = "linux") { list_from_proc() } else { list_from_ps() }.unwrap_or_default()
+}
+
+fn list_from_proc() -> Option<Vec<Process>> {
+    let read = |entry: fs::DirEntry| {
+        let pid = entry.file_name().to_str()?.parse().ok()?;
+        let stat = fs::read(entry.path().join("stat")).ok()?;
+        // The line is `PID (NAME) STATE PARENT ...`, and the name can hold any bytes.
+        let rest = str::from_utf8(stat.rsplit(|byte| *byte == b')').next()?).ok()?;
+        parse(pid, rest)
+    };
+    Some(fs::read_dir("/proc").ok()?.flatten().filter_map(read).collect())
+}
+
+fn list_from_ps() -> Option<Vec<Process>> {
+    let mut ps = Command::new("/bin/ps");
+    ps.args(["-A", "-o", "pid=", "-o", "state=", "-o", "ppid="])
+        .stdout(std::process::Stdio::piped());
+    let mut ps = ps.spawn().ok()?;
+    let text = io::read_to_string(ps.stdout.take()?).ok()?;
+    // The thread in `wait` may reap it first.
+    let _ = ps.wait();
+    let read = |line: &str| {
+        let (pid, rest) = line.trim().split_once(' ')?;
+        parse(pid.parse().ok().filter(|pid| *pid != ps.id().cast_signed())?, rest)
+    };
+    Some(text.lines().filter_map(read).collect())
+}
+
+/// Parses `STATE PARENT ...`. Returns `None` for a zombie.
+fn parse(pid: i32, fields: &str) -> Option<Process> {
+    let mut fields = fields.split_whitespace();
+    fields.next().filter(|state| !state.starts_with(['Z', 'X']))?;
+    Some(Process { pid, parent: fields.next()?.parse().ok()? })
+}

@@ -1,0 +1,100 @@
+//! Lists the endpoints of a command that acts on each in turn, and resolves `--cluster`.
+
+use std::rc::Rc;
+
+use super::{CommandRuntime, Context, Setup};
+use crate::client::members::{Topology, display_name};
+use crate::cmd::{Error, Exit, Mode};
+use crate::pb::etcdserverpb::{Member, MemberListRequest, ResponseHeader};
+
+/// An endpoint to act on.
+#[derive(Debug)]
+pub(crate) struct Target {
+    /// For a member without any URL, this is its name.
+    pub(crate) endpoint: String,
+    /// The member that must answer there. Only `--cluster` in native mode sets it.
+    member: Option<Member>,
+    /// Why no endpoint answers as `member`.
+    problem: Option<String>,
+}
+
+impl Target {
+    fn at(endpoint: String) -> Self {
+        Self { endpoint, member: None, problem: None }
+    }
+
+    pub(crate) fn is_member(&self) -> bool {
+        self.member.is_some()
+    }
+
+    /// Fails if the member was not reached.
+    pub(crate) fn check(&self) -> Result<(), Error> {
+        self.problem.as_ref().map_or(Ok(()), |problem| Err(self.not_reached(problem)))
+    }
+
+    /// Fails if another member sent the reply, as a load balancer can cause.
+    pub(crate) fn check_sender(&self, header: Option<ResponseHeader>) -> Result<(), Error> {
+        match self.member.as_ref().zip(header) {
+            Some((member, header)) if member.id != header.member_id => {
+                Err(self.not_reached("its endpoint also leads to other members"))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn not_reached(&self, problem: &str) -> Error {
+        let name = self.member.as_ref().map(display_name).unwrap_or_default();
+        Error::new(format!("member {name} was not reached: {problem}"))
+    }
+}
+
+impl Setup {
+    /// Returns the configured endpoints, or with `cluster` one endpoint for each member.
+    ///
+    /// Like etcdctl, compatibility mode returns every client URL of every member instead.
+    pub(crate) fn targets(
+        &mut self,
+        cluster: bool,
+        runtime: &Rc<CommandRuntime>,
+        context: &mut Context,
+    ) -> Result<Vec<Target>, Error> {
+        if !cluster {
+            return Ok(self.globals.endpoints.iter().cloned().map(Target::at).collect());
+        }
+        // As in etcdctl, the message size limits do not apply to the member list.
+        let mut lists = self.clone();
+        (lists.globals.max_recv_bytes, lists.globals.max_request_bytes) = (0, 0);
+        let session = lists.anonymous(&self.globals.endpoints, runtime, "etcd-client")?;
+        session.log_in().map_err(|failure| failure.with_exit(Exit::Error))?;
+        let client = session.client.within(session.timeout());
+        let request = MemberListRequest { linearizable: true };
+        let list = session.call("Cluster/MemberList", async {
+            match self.mode {
+                Mode::Compat => client.member_list(request).await,
+                Mode::Native => client.real_member_list(request).await,
+            }
+        });
+        let list = session.block_on(list).map_err(|failure| {
+            failure.map_text(|text| {
+                format!("failed to fetch endpoints from etcd cluster member list: {text}")
+            })
+        })?;
+        if self.mode == Mode::Compat {
+            if context.asked_for_password {
+                // etcdctl prompts again for the next client, and scripts supply both answers.
+                self.identity = context.identity(&self.globals)?;
+            }
+            let urls = list.members.into_iter().flat_map(|member| member.client_ur_ls);
+            return Ok(urls.map(Target::at).collect());
+        }
+        let located = session.call("Maintenance/Status", Topology::locate_all(&client, list));
+        let targets = session.block_on(located)?.into_iter().map(|(member, location)| Target {
+            endpoint: Some(location.endpoint)
+                .filter(|endpoint| !endpoint.is_empty())
+                .unwrap_or_else(|| display_name(&member)),
+            problem: location.status.err(),
+            member: Some(member),
+        });
+        Ok(targets.collect())
+    }
+}

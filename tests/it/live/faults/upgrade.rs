@@ -1,0 +1,120 @@
+//! No command harms a member of a half-upgraded cluster.
+
+use std::thread;
+
+use super::scene::{grpc_proxy, run_at, upgrade, wait_for_cluster_version};
+use crate::support::cluster::Cluster;
+use crate::support::etcd::{binary, optional};
+
+/// Read-only commands that every release supports.
+const READS: [&str; 26] = [
+    "get /app/ --prefix",
+    "get /app/color --consistency s",
+    "watch /app/color --initial --count 1",
+    "txn <<<$'\\nget /app/color\\n\\n'",
+    "tree",
+    "grep green",
+    "history /app/color",
+    "top",
+    "top --watch 100ms",
+    "export",
+    "lease list",
+    "lease timetolive /app/session",
+    "lock ls",
+    "member list",
+    "alarm list",
+    "endpoint health --cluster",
+    "endpoint status --cluster",
+    "endpoint hashkv --cluster",
+    "user list",
+    "user get alice",
+    "role list",
+    "role get editors",
+    "doctor",
+    "defrag --cluster --compact --move-leader --disarm --dry-run",
+    "snapshot save $$.db",
+    "backup run backup-$$ --once",
+];
+
+/// Upgrades `m0`, and sends the commands to each member.
+fn half_upgraded(old: &str, new: &str) -> Option<Cluster> {
+    let (old_etcd, new_etcd) = (optional(old, "etcd")?, optional(new, "etcd")?);
+    let cluster = Cluster::launch(&old_etcd, 3, &["--unsafe-no-fsync", "--bcrypt-cost=4"]);
+    let setup = "ekctl put /app/color green; ekctl put /app/session 1 --ttl 600
+                 ekctl user add alice:pw; ekctl role add editors";
+    run_at(&cluster, &cluster.url(0), setup).ok();
+    wait_for_cluster_version(&cluster, &old[..3]);
+    upgrade(&cluster, 0, &new_etcd);
+    thread::scope(|scope| {
+        for at in 0..3 {
+            let cluster = &cluster;
+            scope.spawn(move || {
+                let run = |command| run_at(cluster, &cluster.url(at), &format!("ekctl {command}"));
+                for command in READS {
+                    let got = run(command);
+                    assert_eq!(got.code, 0, "{command} at m{at}: {got:#?}");
+                }
+                // These fail on some versions.
+                for command in ["auth status", "downgrade validate 3.4", "get /app/color --stream"]
+                {
+                    run(command);
+                }
+            });
+        }
+    });
+    assert_all_serve(&cluster);
+    Some(cluster)
+}
+
+/// A linearizable read shows that the member has applied every earlier entry.
+fn assert_all_serve(cluster: &Cluster) {
+    for at in 0..3 {
+        assert_eq!(cluster.exit_log(at), None);
+        run_at(cluster, &cluster.url(at), "ekctl get k").ok();
+    }
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn from_3_4_to_3_5() {
+    let cluster = half_upgraded("3.4", "3.5.1").unwrap();
+    let new = binary("3.5.1", "etcd");
+    let proxy = grpc_proxy(&new, &cluster);
+    let passwd = "user passwd alice --interactive=false <<<new";
+    for command in
+        ["auth status", "downgrade enable 3.3", "downgrade cancel", "user add bob:pw", passwd]
+    {
+        for name in ["ekctl", "exec -a etcdctl ekctl"] {
+            let got = run_at(&cluster, &cluster.url(0), &format!("{name} {command}"));
+            assert_ne!(got.warns("can harm a member older than etcd 3.5").code, 0);
+        }
+    }
+    // The proxy has no `/version`, and sends each request to another member.
+    for _ in 0..6 {
+        assert_ne!(run_at(&cluster, &proxy.endpoint, "ekctl auth status").code, 0);
+    }
+    run_at(&cluster, &cluster.url(0), "ekctl user add carol --no-password").ok();
+    run_at(&cluster, &cluster.url(1), "ekctl user add bob:pw").ok();
+    run_at(&cluster, &cluster.url(1), "ekctl auth status").exits(1).warns("needs etcd 3.5");
+    assert_all_serve(&cluster);
+
+    upgrade(&cluster, 1, &new);
+    upgrade(&cluster, 2, &new);
+    wait_for_cluster_version(&cluster, "3.5");
+    for endpoint in [&cluster.url(0), &proxy.endpoint] {
+        let status = run_at(&cluster, endpoint, "ekctl auth status").ok();
+        assert!(status.starts_with("Authentication Status: false"), "{status}");
+    }
+}
+
+#[test]
+#[ignore = "needs etcd 3.6.14 in ETCDKIT_LIVE"]
+fn manual_from_3_5_to_3_6() {
+    half_upgraded("3.5.1", "3.6.14").expect("etcd 3.6.14 is missing");
+}
+
+#[test]
+#[ignore = "needs etcd 3.6.14 and 3.7.1 in ETCDKIT_LIVE"]
+fn manual_from_3_6_to_3_7() {
+    half_upgraded("3.6.14", "3.7.1").expect("etcd 3.6.14 or 3.7.1 is missing");
+}
