@@ -121,7 +121,9 @@ fn full_cluster_behind_a_load_balancer_is_compacted() {
         cluster.lead(0);
         cluster.fill();
         let report = cluster.expect(1, &format!("ekctl doctor --endpoints {shared}"));
-        assert!(!report.contains(&shared), "{report}");
+        // Only the warning names the shared URL. The table and the commands do not use it.
+        assert_has(&report, &format!("warning client-urls {shared} is shared by m0, m1, m2"));
+        assert_eq!(report.matches(&shared).count(), 1, "{report}");
         cluster.follow(&report);
         cluster.assert_recovered();
     });
