@@ -47,7 +47,8 @@ Generated certificates are passed in ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KE
 --auto-auth, root's login is passed in ETCDCTL_USER.
 
 All options of `ekd --help` apply. Variables that describe another server are ignored: its \
-directories, addresses, cluster, keys, log files and config file.";
+directories, addresses, cluster, keys, log files and config file. The TLS variables apply only with \
+--listen-client-urls.";
 
 const RUN_EXAMPLES: &str = "Examples:
   ekd run -- go test ./...

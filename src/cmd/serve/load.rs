@@ -20,8 +20,8 @@ const LOCATION_FLAGS: [&str; 7] = [
 ];
 
 /// `ekd run` also ignores these, with a warning. They describe another member's cluster, keys and
-/// log files, and would stop the server or lock the command out.
-const MEMBER_FLAGS: [&str; 18] = [
+/// log files, and would stop the server.
+const MEMBER_FLAGS: [&str; 14] = [
     "initial-cluster",
     "initial-cluster-state",
     "initial-advertise-peer-urls",
@@ -31,15 +31,22 @@ const MEMBER_FLAGS: [&str; 18] = [
     "discovery-token",
     "discovery-endpoints",
     "discovery-srv",
+    "discovery-fallback",
+    "auth-token",
+    "log-outputs",
+    "log-output",
+    "enable-log-rotation",
+];
+
+/// `ekd run` ignores these too, because they would turn on TLS and lock the command out. They apply
+/// with `--listen-client-urls`, where the scheme of each URL decides on TLS.
+const TLS_FLAGS: [&str; 6] = [
     "cert-file",
     "key-file",
     "trusted-ca-file",
     "client-cert-auth",
     "client-crl-file",
     "client-cert-allowed-hostname",
-    "auth-token",
-    "log-outputs",
-    "log-output",
 ];
 
 /// Completes the values from the command line. `for_command` is set for `ekd run`.
@@ -47,8 +54,12 @@ pub(super) fn load(mut values: Values, for_command: bool) -> Result<Values, Stri
     let mut variables: Vec<_> = config::whole_environment().collect();
     if for_command {
         remove_variables(&mut variables, &LOCATION_FLAGS);
-        let ignored = remove_variables(&mut variables, &MEMBER_FLAGS).join(", ");
+        let mut ignored = remove_variables(&mut variables, &MEMBER_FLAGS);
+        if !values.is_set("listen-client-urls") {
+            ignored.extend(remove_variables(&mut variables, &TLS_FLAGS));
+        }
         if !ignored.is_empty() {
+            let ignored = ignored.join(", ");
             values.warn(format!("ekd run ignores {ignored}; use flags to change these settings"));
         }
     }

@@ -167,6 +167,17 @@ async fn backup_keeps_writes_over_a_restart_and_loses_them_in_a_reset() {
 }
 
 #[test]
+fn reset_fails_if_the_backup_is_gone() {
+    let dir = tempfile::tempdir().unwrap();
+    Server::builder().data_dir(dir.path()).start().unwrap().stop().unwrap();
+    let server = builder().backup(dir.path()).start().unwrap();
+    drop(dir);
+    assert!(matches!(server.reset(), Err(Error::Control(_))));
+    let error = server.stop().unwrap_err().to_string();
+    assert!(error.contains("cannot reset the data"), "{error}");
+}
+
+#[test]
 fn process_restarts_and_resets_and_stops_on_a_signal_while_away() {
     let dir = tempfile::tempdir().unwrap();
     let server = start_ekd(dir.path(), &["--ephemeral", "--test-controls"]);

@@ -50,15 +50,34 @@ fn run_ignores_the_variables_of_another_member() {
         ("ETCD_KEY_FILE", "server.key"),
         ("ETCD_TRUSTED_CA_FILE", ""),
         ("ETCD_LOG_OUTPUTS", "member.log"),
+        ("ETCD_ENABLE_LOG_ROTATION", "true"),
+        ("ETCD_DISCOVERY_FALLBACK", "proxy"),
         ("ETCD_MAX_REQUEST_BYTES", "100"),
     ];
     let script = format!("{EKCTL} put k v; ! {EKCTL} put k {}", "x".repeat(200));
     let (stdout, stderr) = run(dir.path(), &[], &variables, &script);
     assert_eq!(stdout, "OK\n");
     let ignored = "ekd run ignores ETCD_INITIAL_CLUSTER, ETCD_INITIAL_CLUSTER_STATE, \
-                   ETCD_CERT_FILE, ETCD_KEY_FILE, ETCD_LOG_OUTPUTS;";
+                   ETCD_DISCOVERY_FALLBACK, ETCD_LOG_OUTPUTS, ETCD_ENABLE_LOG_ROTATION, \
+                   ETCD_CERT_FILE, ETCD_KEY_FILE;";
     assert!(stderr.contains(ignored) && stderr.contains("request is too large"), "{stderr}");
     assert!(!dir.path().join("member.log").exists());
+}
+
+#[test]
+fn run_applies_tls_variables_to_an_explicit_listener() {
+    let dir = tempfile::tempdir().unwrap();
+    run(dir.path(), &["--auto-mtls"], &[], r#"cp "${ETCDCTL_CACERT%/*}"/*.pem ."#);
+    let variables = [
+        ("ETCD_CERT_FILE", "server.pem"),
+        ("ETCD_KEY_FILE", "server-key.pem"),
+        ("ETCD_TRUSTED_CA_FILE", "ca.pem"),
+        ("ETCD_CLIENT_CERT_AUTH", "true"),
+    ];
+    let script = r#"get() { curl -fsS --cacert ca.pem "$@" "$EKD_ENDPOINT/livez"; }
+        get --cert client.pem --key client-key.pem; ! get"#;
+    let flags = ["--listen-client-urls", "https://127.0.0.1:0"];
+    assert_eq!(run(dir.path(), &flags, &variables, script).0, "ok\n");
 }
 
 #[test]
