@@ -147,7 +147,11 @@ fn run_rolling(
     context: &mut Context,
 ) -> Result<(), Error> {
     let runtime = runtime()?;
-    let targets = setup.targets(args.cluster, &runtime, context)?;
+    let mut targets = setup.targets(args.cluster, &runtime, context)?;
+    // A learner is skipped anyway, and the quorum does not depend on it.
+    for learner in targets.extract_if(.., |it| it.is_learner() && it.check().is_err()) {
+        print_event(&Event::Learner { endpoint: &learner.endpoint }, args, &mut context.out)?;
+    }
     let missing =
         targets.iter().filter_map(|target| Some(target.check().err()?.diagnostic().to_line()));
     let missing = missing.collect::<Vec<_>>().join("; ");

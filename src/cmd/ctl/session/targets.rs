@@ -27,6 +27,10 @@ impl Target {
         self.member.is_some()
     }
 
+    pub(crate) fn is_learner(&self) -> bool {
+        self.member.as_ref().is_some_and(|member| member.is_learner)
+    }
+
     /// Fails if the member was not reached.
     pub(crate) fn check(&self) -> Result<(), Error> {
         self.problem.as_ref().map_or(Ok(()), |problem| Err(self.not_reached(problem)))

@@ -51,6 +51,27 @@ fn cluster_flag_reaches_each_member_once_or_names_it() {
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn unstarted_learner_is_named_but_does_not_prevent_defrag() {
+    let cluster = Cluster::launch(&newest(), 1, &["--unsafe-no-fsync", "--bcrypt-cost=4"]);
+    let setup = format!(
+        "ekctl member add m1 --learner --peer-urls http://127.0.0.1:{} --wait 1m
+         ekctl user add root:pw; ekctl auth enable",
+        free_ports(1)[0]
+    );
+    run_at(&cluster, &cluster.url(0), &setup).ok();
+    let run = |command: &str| {
+        run_at(&cluster, &cluster.url(0), &format!("ekctl {command} --cluster --user root:pw"))
+    };
+    for command in ["endpoint health", "endpoint status", "endpoint hashkv"] {
+        let got = run(command).exits(1).warns("it was added but has not started");
+        assert!(got.stdout.starts_with(&cluster.url(0)), "{got:#?}");
+    }
+    let lines = run("defrag").warns("a learner cannot be defragmented; skipped").ok();
+    assert_eq!(lines.matches("Finished").count(), 1, "{lines}");
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn grpc_proxy_is_not_a_member() {
     let cluster = Cluster::launch(&newest(), 3, &["--unsafe-no-fsync"]);
     let proxy = grpc_proxy(&newest(), &cluster);
