@@ -64,13 +64,22 @@ impl Syncer {
 
     /// Watches the changes after `revision`. Fails as [`Client::watch`] does.
     pub async fn updates_after(&self, revision: i64) -> Result<Watcher, WatchError> {
+        self.client.watch(self.watch_request(revision)).await
+    }
+
+    /// Like [`updates`](Self::updates), but also delivers the server's progress notifications.
+    pub(crate) async fn updates_with_progress(&self) -> Result<Watcher, WatchError> {
+        let request = self.watch_request(self.revision);
+        self.client.watch(WatchCreateRequest { progress_notify: true, ..request }).await
+    }
+
+    fn watch_request(&self, after: i64) -> WatchCreateRequest {
         let range = range_of_prefix(&self.prefix);
-        let request = WatchCreateRequest {
+        WatchCreateRequest {
             key: range.key,
             range_end: range.range_end,
-            start_revision: revision + 1,
+            start_revision: after + 1,
             ..Default::default()
-        };
-        self.client.watch(request).await
+        }
     }
 }

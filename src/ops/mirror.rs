@@ -1,6 +1,7 @@
 //! Copies a prefix to another cluster, and then forwards every later change.
 
 use std::cell::Cell;
+use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -57,7 +58,7 @@ pub(crate) struct Mirror<'a> {
     /// having too many operations.
     max_txn_ops: Cell<usize>,
     copied: Cell<u64>,
-    resume_revision: Cell<Option<i64>>,
+    resume_revision: &'a AtomicI64,
     destination_history: Cell<History>,
 }
 
@@ -68,6 +69,7 @@ impl<'a> Mirror<'a> {
         destination: &'a Client,
         options: MirrorOptions<'a>,
         on_outage: &'a dyn Fn(&Error),
+        resume_revision: &'a AtomicI64,
     ) -> Self {
         let max_txn_ops = Cell::new(options.max_txn_ops);
         Self {
@@ -77,7 +79,7 @@ impl<'a> Mirror<'a> {
             on_outage,
             max_txn_ops,
             copied: Cell::new(0),
-            resume_revision: Cell::new(None),
+            resume_revision,
             destination_history: Cell::default(),
         }
     }
@@ -87,12 +89,9 @@ impl<'a> Mirror<'a> {
         self.copied.get()
     }
 
-    /// Returns the `start_revision` that continues this mirror. `None` during the initial copy.
-    pub(crate) fn resume_revision(&self) -> Option<i64> {
-        self.resume_revision.get()
-    }
-
     /// Mirrors until an error occurs or the source client is closed.
+    ///
+    /// After the initial copy, `resume_revision` holds the `start_revision` that continues the mirror.
     pub(crate) async fn run(&self) -> Result<(), MirrorError> {
         let after = self.options.start_revision.max(1) - 1;
         let syncer = Syncer::new(self.source, self.options.prefix, after)
@@ -101,15 +100,18 @@ impl<'a> Mirror<'a> {
         if after == 0 {
             self.copy_existing(&syncer).await?;
         }
-        self.resume_revision.set(Some(syncer.revision() + 1));
-        let mut watcher = syncer.updates().await?;
+        self.resume_revision.store(syncer.revision() + 1, Ordering::Relaxed);
+        // Without progress notifications, a compaction would overtake an idle prefix.
+        let mut watcher = syncer.updates_with_progress().await?;
         while let Some(response) = watcher.next().await? {
             for events in batches(&response.events, self.max_txn_ops.get()) {
                 self.apply(events.iter().map(|event| self.operation(event)).collect()).await?;
             }
-            if let Some(last) = response.events.last().and_then(|event| event.kv.as_ref()) {
-                self.resume_revision.set(Some(last.mod_revision + 1));
-            }
+            let applied = match response.events.last() {
+                Some(event) => event.kv.as_ref().map_or(0, |kv| kv.mod_revision),
+                None => response.header.map_or(0, |header| header.revision),
+            };
+            self.resume_revision.fetch_max(applied + 1, Ordering::Relaxed);
         }
         Ok(())
     }

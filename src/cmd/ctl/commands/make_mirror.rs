@@ -4,16 +4,21 @@ use std::ffi::OsString;
 use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::Duration;
 
+use crate::client::choice::revision_read;
 use crate::client::members::same_address;
-use crate::client::{self, Identity, Tls, WatchError};
+use crate::client::{self, Identity, Tls, WatchError, range_of_prefix};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::session::{Context, Session, Setup, monitor_leader, runtime};
-use crate::cmd::output::write_stderr;
+use crate::cmd::output::{write_stderr, write_stderr_line};
 use crate::cmd::{Error, Exit, Mode, formats};
+use crate::diagnostic::Diagnostic;
 use crate::ops::mirror::{Mirror, MirrorError, MirrorOptions};
 use crate::pb::errors;
+use crate::pb::etcdserverpb::RangeRequest;
+use crate::signals::TerminationHook;
 
 #[derive(Debug, clap::Args)]
 #[command(
@@ -61,6 +66,11 @@ pub struct MirrorArgs {
 }
 
 const REPORT_INTERVAL: Duration = Duration::from_secs(30);
+
+const COPY_AGAIN: &str = "run the mirror without --rev to copy all keys again; first delete the earlier copies, or keys that the source no longer has will remain";
+
+/// The `--rev` that resumes the mirror, or 0. It is static, because a termination hook reads it.
+static RESUME_REVISION: AtomicI64 = AtomicI64::new(0);
 
 pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Error> {
     let [destination] = &args.args[..] else {
@@ -115,8 +125,13 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Error>
     let on_outage = |error: &client::Error| {
         write_stderr(&format!("note: waiting for the destination: {error}\n"))
     };
-    let mirror = Mirror::new(&source.client, &destination.client, options, &on_outage);
+    let mirror =
+        Mirror::new(&source.client, &destination.client, options, &on_outage, &RESUME_REVISION);
+    let _hook = native.then(|| TerminationHook::install(note_resume_revision));
     source.block_on(async {
+        if native && args.rev > 1 {
+            warn_if_ahead_of_source(args, &source).await;
+        }
         let mut work = std::pin::pin!(mirror.run());
         let mut report = tokio::time::interval_at(
             tokio::time::Instant::now() + REPORT_INTERVAL,
@@ -130,7 +145,7 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Error>
                 result = &mut work => return Err(match result {
                     Ok(()) => Error::new("the watch on the source ended"),
                     Err(error) => {
-                        let hint = restart_hint(&error, mirror.resume_revision());
+                        let hint = restart_hint(&error);
                         explain(error, &source, &destination).hints(hint)
                     }
                 }),
@@ -138,15 +153,41 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Error>
                 _ = report.tick() => {
                     writeln!(context.out, "{}", mirror.copied())?;
                     context.out.flush()?;
-                    let resume = mirror.resume_revision();
-                    if let Some(revision) = resume.filter(|_| native && resume != noted) {
-                        write_stderr(&format!("note: --rev {revision} resumes the mirror from here\n"));
+                    if native && resume_revision() != noted {
+                        noted = resume_revision();
+                        note_resume_revision();
                     }
-                    noted = resume;
                 }
             }
         }
     })
+}
+
+/// Returns `None` until the initial copy is complete.
+fn resume_revision() -> Option<i64> {
+    Some(RESUME_REVISION.load(Ordering::Relaxed)).filter(|revision| *revision != 0)
+}
+
+fn note_resume_revision() {
+    if let Some(revision) = resume_revision() {
+        write_stderr(&format!("note: --rev {revision} resumes the mirror from here\n"));
+    }
+}
+
+/// etcd accepts a watch at a future revision, and sends none of the changes before it.
+async fn warn_if_ahead_of_source(args: &MirrorArgs, source: &Session) {
+    let read = RangeRequest { key: range_of_prefix(args.prefix.as_bytes()).key, ..revision_read() };
+    // The mirror itself reports an unreachable source.
+    let reply = source.client_with_timeout().range(read).await;
+    let Some(current) = reply.ok().and_then(|reply| Some(reply.header?.revision)) else { return };
+    if current < args.rev - 1 {
+        let text = format!(
+            "warning: the source is only at revision {current}, so the mirror skips every change before revision {}",
+            args.rev
+        );
+        let hint = format!("if the source was restored, {COPY_AGAIN}");
+        write_stderr_line(Diagnostic::new(text).hint(hint));
+    }
 }
 
 /// Compares the addresses, and the cluster IDs if both sides respond.
@@ -237,7 +278,7 @@ fn destination_failure(method: &str, error: &client::Error, destination: &Sessio
 }
 
 /// Says how to continue after `error`.
-fn restart_hint(error: &MirrorError, resume_revision: Option<i64>) -> Option<String> {
+fn restart_hint(error: &MirrorError) -> Option<String> {
     let needs_copy = match error {
         MirrorError::Watch(error) => error.needs_new_read(),
         MirrorError::Put { source: error, .. } | MirrorError::Txn(error) => {
@@ -246,10 +287,7 @@ fn restart_hint(error: &MirrorError, resume_revision: Option<i64>) -> Option<Str
         MirrorError::Read(_) => false,
     };
     match needs_copy {
-        true => Some(
-            "run the mirror without --rev to copy all keys again; first delete the earlier copies, or keys that the source no longer has will remain"
-                .to_owned(),
-        ),
-        false => resume_revision.map(|revision| format!("to resume, add --rev {revision}")),
+        true => Some(COPY_AGAIN.to_owned()),
+        false => resume_revision().map(|revision| format!("to resume, add --rev {revision}")),
     }
 }

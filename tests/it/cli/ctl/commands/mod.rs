@@ -6,6 +6,7 @@ mod context;
 mod del;
 mod get;
 mod lock;
+mod make_mirror;
 mod put;
 mod role;
 mod tree;
