@@ -48,7 +48,7 @@ Generated certificates are passed in ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KE
 
 All options of `ekd --help` apply. Variables that describe another server are ignored: its \
 directories, addresses, cluster, keys, log files and config file. The TLS variables apply only with \
---listen-client-urls.";
+--listen-client-urls or --cert-file.";
 
 const RUN_EXAMPLES: &str = "Examples:
   ekd run -- go test ./...

@@ -39,7 +39,7 @@ const MEMBER_FLAGS: [&str; 14] = [
 ];
 
 /// `ekd run` ignores these too, because they would turn on TLS and lock the command out. They apply
-/// with `--listen-client-urls`, where the scheme of each URL decides on TLS.
+/// with `--listen-client-urls` or `--cert-file`, because the command line then decides on TLS.
 const TLS_FLAGS: [&str; 6] = [
     "cert-file",
     "key-file",
@@ -55,7 +55,7 @@ pub(super) fn load(mut values: Values, for_command: bool) -> Result<Values, Stri
     if for_command {
         remove_variables(&mut variables, &LOCATION_FLAGS);
         let mut ignored = remove_variables(&mut variables, &MEMBER_FLAGS);
-        if !values.is_set("listen-client-urls") {
+        if !values.is_set("listen-client-urls") && !values.is_set("cert-file") {
             ignored.extend(remove_variables(&mut variables, &TLS_FLAGS));
         }
         if !ignored.is_empty() {
