@@ -1,18 +1,29 @@
 //! Finds the chains of a backup, and those that should be there but are not.
+//!
+//! | term | meaning |
+//! |---|---|
+//! | finished | The chain has caught up, and its writer has stored a real `head`. |
+//! | unfinished | The chain never got a real `head`. Its writer may still be working on it. |
+//! | pruned | The chain's `head` tells readers to skip it. `prune` writes that first. |
+//! | remnant | The directory has change files, but no snapshot and no `head`. It is unfinished. |
+//! | leftover | An unfinished or pruned chain. Only `prune` looks at it. |
+//! | absent | No finished chain has this number, which lies between two that do. |
+//! | missing | The chain is absent, and `etcdkit-pruned` does not explain that. This is damage. |
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 
-use super::Error;
 use super::chain::{Chain, misplaced, missing};
 use super::error::finding;
 use super::format::{self, Header, LATEST, PRUNED_BEFORE, chain_number, kind};
 use super::storage::{self, Environment, Store};
+use super::{Error, Keyring};
 use crate::diagnostic::Diagnostic;
 use crate::disk::parent_of;
 
 /// The chains at one location.
+#[derive(Default)]
 pub(crate) struct Backup {
     /// Oldest first. A chain that is known to be missing has an entry without a head.
     pub(super) chains: Vec<Chain>,
@@ -20,12 +31,17 @@ pub(crate) struct Backup {
     pub(super) leftovers: Vec<Chain>,
     /// Why there may have been a newer chain.
     pub(super) end_problem: Option<String>,
+    /// `etcdkit-latest` or a loaded chain is encrypted.
+    pub(super) is_encrypted: bool,
 }
 
-/// Returns the name of the chain that was last recorded as the newest.
-pub(super) fn read_latest(store: &dyn Store) -> Result<String, Error> {
+/// Returns the name of the chain that was last recorded as the newest, and whether it is encrypted.
+pub(super) fn read_latest(store: &dyn Store) -> Result<(String, bool), Error> {
     let (header, _) = format::decode(LATEST, &store.read(LATEST)?.ok_or_else(|| missing(LATEST))?)?;
-    if header.kind == kind::LATEST { Ok(header.origin.name) } else { Err(misplaced(LATEST)) }
+    if header.kind != kind::LATEST {
+        return Err(misplaced(LATEST));
+    }
+    Ok((header.origin.name, header.origin.encryption.is_some()))
 }
 
 /// Returns the number below which an absent chain was pruned, and is not missing.
@@ -99,9 +115,12 @@ impl Backup {
     fn load_last(store: &Arc<dyn Store>, count: usize) -> Result<Self, Error> {
         // A writer updates this file last, so reading it first cannot show a chain as missing.
         let latest = finding(read_latest(&**store))?;
-        let end_problem = latest.clone().err();
-        let mut backup = Self { chains: Vec::new(), leftovers: Vec::new(), end_problem };
-        let latest = latest.as_deref().ok();
+        let mut backup = Self {
+            end_problem: latest.clone().err(),
+            is_encrypted: matches!(latest, Ok((_, true))),
+            ..Self::default()
+        };
+        let latest = latest.as_ref().ok().map(|(name, _)| &**name);
         for (number, names) in chain_names(&**store, latest)?.into_iter().rev() {
             if backup.chains.len() >= count {
                 break;
@@ -117,13 +136,13 @@ impl Backup {
     fn load_one(store: &Arc<dyn Store>, root: &Path, wanted: &[&str]) -> Result<Self, Error> {
         let latest = match read_latest(&**store) {
             Err(error @ Error::Io { .. }) if !error.is_permanent() => return Err(error),
-            result => result.ok(),
+            result => result.ok().map(|(name, _)| name),
         };
         let mut names = chain_names(&**store, latest.as_deref())?;
         if names.is_empty() {
             return Err(no_backup(root));
         }
-        let mut backup = Self { chains: Vec::new(), leftovers: Vec::new(), end_problem: None };
+        let mut backup = Self::default();
         if let Some(number) = chain_number(wanted[0]).or(wanted[0].parse().ok()) {
             let names = names.remove(&number).unwrap_or_default();
             backup.prepend(store, number, names, latest.as_deref())?;
@@ -158,6 +177,7 @@ impl Backup {
         let found = names.into_iter().map(load).collect::<Result<Vec<_>, _>>()?;
         for chain in found.iter().rev() {
             let is_leftover = chain.is_pruned() || is_unfinished(chain, &found, latest);
+            self.is_encrypted |= !is_leftover && chain.is_encrypted();
             let list = if is_leftover { &mut self.leftovers } else { &mut self.chains };
             list.insert(0, chain.clone());
         }
@@ -205,7 +225,8 @@ impl Backup {
 
     /// Returns the index of the chain with the latest data.
     ///
-    /// A chain records while the next snapshot is stored, and stays ahead until that one catches up.
+    /// That is usually the newest chain. But a recorder keeps extending the previous chain while
+    /// it uploads a snapshot, so the previous chain can end at a later revision.
     pub(super) fn furthest(&self) -> usize {
         if let [.., Chain { head: Some(previous), .. }, Chain { head: Some(newest), .. }] =
             &self.chains[..]
@@ -230,6 +251,11 @@ impl Backup {
 
     /// Adds the last restorable revision to an error about damage in the chain at `index`.
     pub(super) fn explain(&self, error: Error, index: usize) -> Error {
+        self.explain_with(error, index, &Keyring::default())
+    }
+
+    /// Like [`Backup::explain`], but decrypts the chains for which `keyring` has an identity.
+    pub(super) fn explain_with(&self, error: Error, index: usize, keyring: &Keyring) -> Error {
         let Error::Damaged(problem) = error else { return error };
         let problem = problem.to_string();
         let mut best: Option<(&Chain, Header)> = None;
@@ -244,7 +270,12 @@ impl Backup {
             if best.as_ref().is_some_and(|(_, found)| !is_ahead(found)) {
                 break;
             }
-            let intact = match chain.scan(&|_, _| {}) {
+            let scanned = match chain.unlock(keyring) {
+                Ok(unlocked) => unlocked.scan(&|_, _| {}),
+                Err(Error::Damaged(_)) => continue,
+                Err(_) => chain.scan(&|_, _| {}),
+            };
+            let intact = match scanned {
                 Ok(extent) => extent.intact,
                 Err(error) => return Error::damaged(format!("{problem}; {error}")),
             };
@@ -295,7 +326,7 @@ fn is_unfinished(chain: &Chain, all: &[Chain], latest: Option<&str>) -> bool {
     if chain.end_problem.is_none() || latest == Some(&chain.name) {
         return false;
     }
-    // Such a chain counts as absent. If it was lost, it leaves a hole in the numbers.
+    // If a remnant was once a finished chain, its number is absent, so the loss is still reported.
     if chain.is_remnant {
         return true;
     }

@@ -1,12 +1,16 @@
 //! Reads and checks the files of one chain.
 
+use std::cell::Cell;
 use std::io::{self, Read, Write};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::sync::mpsc::sync_channel;
 
+use sha2::{Digest, Sha256};
+
 use super::error::finding;
-use super::format::{self, HEAD, Header, SNAPSHOT, changes_name, changes_number, kind};
+use super::format::{self, HEAD, Header, changes_name, changes_number, corrupt, is_snapshot, kind};
+use super::keyring::{ChainKey, Keyring};
 use super::rows::Rows;
 use super::storage::Store;
 use super::{Error, OnProgress};
@@ -22,6 +26,10 @@ pub(super) struct Chain {
     pub(super) number: u64,
     /// Describes the last known file. `None` if no file is readable.
     pub(super) head: Option<Header>,
+    /// The name and content of the encrypted file that `head` came from.
+    head_file: Option<Arc<(String, Vec<u8>)>>,
+    /// An encrypted chain is locked until [`Chain::unlock`] sets this.
+    key: Option<Arc<ChainKey>>,
     /// Why the chain may have been longer than `head` says.
     pub(super) end_problem: Option<String>,
     /// The storage refused to serve a file that shows where the chain ends. The file may be intact.
@@ -42,15 +50,21 @@ pub(super) struct ChangeFile {
 }
 
 impl ChangeFile {
-    pub(super) fn decode(name: &str, content: &[u8]) -> Result<Self, Error> {
-        let (header, rows) = format::decode(name, content)?;
+    pub(super) fn decode(
+        name: &str,
+        content: &[u8],
+        key: Option<&ChainKey>,
+    ) -> Result<Self, Error> {
+        let (header, rows) = match key {
+            Some(key) => key.decode(name, content)?,
+            None => format::decode(name, content)?,
+        };
         Ok(Self { head: header.to_head(content), header, rows })
     }
 
     /// Returns the error for rows that cannot be read.
     pub(super) fn corrupt(&self) -> Error {
-        let name = changes_name(&self.header.origin.name, self.header.sequence);
-        Error::damaged(format!("{name} is truncated or corrupt"))
+        corrupt(&changes_name(&self.header.origin.name, self.header.sequence))
     }
 }
 
@@ -77,11 +91,25 @@ impl Chain {
             name,
             number,
             head: None,
+            head_file: None,
+            key: None,
             end_problem: None,
             is_unreadable: false,
             is_remnant: false,
             follows_pruned: false,
         }
+    }
+
+    /// Returns the chain that ends with `head`, which this process has written or decrypted.
+    pub(super) fn ending_with(
+        store: Arc<dyn Store>,
+        head: &Header,
+        keyring: &Keyring,
+    ) -> Result<Self, Error> {
+        let name = head.origin.name.clone();
+        let number = format::chain_number(&name).expect("the catalog checked the name");
+        let key = keyring.key(&head.origin)?;
+        Ok(Self { head: Some(head.clone()), key, ..Self::new(store, name, number) })
     }
 
     /// Finds the end of a chain. An intact chain takes two requests, whatever its length.
@@ -96,17 +124,15 @@ impl Chain {
 
     fn find_end(&mut self) -> Result<(), Error> {
         match finding(self.read_head())? {
-            Ok(head) => {
-                self.head = Some(head);
+            Ok(()) => {
                 self.end_problem = finding(self.advance_head())?.err();
             }
             Err(problem) => {
                 self.end_problem = Some(problem);
                 let files = self.store.list(&self.name)?;
-                self.is_remnant = !files.contains_key(SNAPSHOT) && !files.contains_key(HEAD);
+                self.is_remnant = !files.keys().any(|name| is_snapshot(name) || name == HEAD);
                 for sequence in files.keys().rev().filter_map(|name| changes_number(name)) {
-                    if let Ok(Some(file)) = finding(self.find_file(sequence))? {
-                        self.head = Some(file.head);
+                    if finding(self.end_at(sequence))? == Ok(true) {
                         break;
                     }
                 }
@@ -131,22 +157,54 @@ impl Chain {
         }
     }
 
-    fn read_head(&self) -> Result<Header, Error> {
+    fn read_head(&mut self) -> Result<(), Error> {
         let name = format!("{}/{HEAD}", self.name);
         let content = self.store.read(&name)?.ok_or_else(|| missing(&name))?;
         let (head, _) = format::decode(&name, &content)?;
         let fits = matches!(head.kind, kind::HEAD | kind::PRUNED) && head.origin.name == self.name;
-        if fits { Ok(head) } else { Err(misplaced(&name)) }
+        if !fits {
+            return Err(misplaced(&name));
+        }
+        self.set_head(head, name, content);
+        Ok(())
+    }
+
+    fn set_head(&mut self, head: Header, name: String, content: Vec<u8>) {
+        self.head_file = head.origin.encryption.is_some().then(|| Arc::new((name, content)));
+        self.head = Some(head);
+    }
+
+    /// Makes a change file the end of the chain. Returns `false` if the file does not exist.
+    fn end_at(&mut self, sequence: u64) -> Result<bool, Error> {
+        let name = changes_name(&self.name, sequence);
+        let Some(content) = self.store.read(&name)? else { return Ok(false) };
+        let file = self.decode_file(sequence, &content)?;
+        self.set_head(file.head, name, content);
+        Ok(true)
     }
 
     /// Includes the files that were written after the stored head.
     fn advance_head(&mut self) -> Result<(), Error> {
-        while !self.is_pruned()
-            && let Some(file) = self.find_file(self.head()?.sequence.saturating_add(1))?
-        {
-            self.head = Some(file.head);
-        }
+        while !self.is_pruned() && self.end_at(self.head()?.sequence.saturating_add(1))? {}
         Ok(())
+    }
+
+    pub(super) fn is_encrypted(&self) -> bool {
+        self.head.as_ref().is_some_and(|head| head.origin.encryption.is_some())
+    }
+
+    fn is_locked(&self) -> bool {
+        self.is_encrypted() && self.key.is_none()
+    }
+
+    /// Returns this chain with readable rows, a readable snapshot and a complete head.
+    pub(super) fn unlock(&self, keyring: &Keyring) -> Result<Self, Error> {
+        let mut chain = self.clone();
+        let Some((name, content)) = self.head_file.as_deref() else { return Ok(chain) };
+        chain.key = keyring.key(&self.head()?.origin)?;
+        let file = ChangeFile::decode(name, content, chain.key.as_deref())?;
+        chain.head = Some(if file.header.kind == kind::CHANGES { file.head } else { file.header });
+        Ok(chain)
     }
 
     pub(super) fn is_pruned(&self) -> bool {
@@ -164,21 +222,21 @@ impl Chain {
     }
 
     pub(super) fn file(&self, sequence: u64) -> Result<ChangeFile, Error> {
-        let file = self.find_file(sequence).map_err(|error| self.confine(error))?;
-        file.ok_or_else(|| missing(&changes_name(&self.name, sequence)))
+        let name = changes_name(&self.name, sequence);
+        let content = self.store.read(&name).map_err(|error| self.confine(error))?;
+        self.decode_file(sequence, &content.ok_or_else(|| missing(&name))?)
     }
 
-    fn find_file(&self, sequence: u64) -> Result<Option<ChangeFile>, Error> {
+    fn decode_file(&self, sequence: u64, content: &[u8]) -> Result<ChangeFile, Error> {
         let name = changes_name(&self.name, sequence);
-        let Some(content) = self.store.read(&name)? else { return Ok(None) };
-        let file = ChangeFile::decode(&name, &content)?;
+        let file = ChangeFile::decode(&name, content, self.key.as_deref())?;
         let header = &file.header;
         if (header.kind, &header.origin.name, header.sequence)
             != (kind::CHANGES, &self.name, sequence)
         {
             return Err(misplaced(&name));
         }
-        Ok(Some(file))
+        Ok(file)
     }
 
     /// Returns the stored size.
@@ -223,45 +281,78 @@ impl Chain {
         })
     }
 
-    /// Decompresses the snapshot into `out`, and checks that it is the one that began this chain.
+    /// Unpacks the snapshot into `out`, and checks that it is the one that began this chain.
     pub(super) fn copy_snapshot(
         &self,
         out: &mut dyn Write,
         progress: OnProgress<'_>,
     ) -> Result<(), Error> {
         let origin = &self.head()?.origin;
-        let name = format!("{}/{SNAPSHOT}", self.name);
-        let stored = self.store.open(&name).map_err(|error| self.confine(error))?;
-        let (stored, _) = stored.ok_or_else(|| missing(&name))?;
-        let damaged = || Error::damaged(format!("{name} is truncated or corrupt"));
-        let source = Source { stored, bytes: 0, failed: false };
-        let mut decoder = zstd::Decoder::new(source).map_err(Error::io(&name))?;
+        assert!(!self.is_locked(), "the caller unlocks the chain");
         let mut verifier = Verifier::default();
-        let mut buffer = vec![0; 256 << 10];
-        loop {
-            let chunk = match decoder.read(&mut buffer) {
-                Ok(0) => break,
-                Ok(count) => &buffer[..count],
-                Err(error) if decoder.get_ref().get_ref().failed => {
-                    return Err(self.confine(Error::io(name)(error)));
-                }
-                Err(_) => return Err(damaged()),
-            };
+        self.read_snapshot(true, progress, &mut |chunk| {
             verifier.update(chunk);
-            out.write_all(chunk).map_err(Error::io("cannot unpack the snapshot"))?;
-            progress(decoder.get_ref().get_ref().bytes, self.bytes());
-        }
+            out.write_all(chunk).map_err(Error::io("cannot unpack the snapshot"))
+        })?;
         let is_expected = verifier.trailer() == origin.snapshot_digest;
-        verifier.finish().map_err(|_| damaged())?;
-        if is_expected { Ok(()) } else { Err(misplaced(&name)) }
+        verifier.finish().map_err(|_| corrupt(&origin.snapshot_name()))?;
+        if is_expected { Ok(()) } else { Err(misplaced(&origin.snapshot_name())) }
     }
 
-    /// Reads every file, up to the first damaged one.
+    /// Checks the snapshot. Without the key, it compares the digest of the encrypted file.
+    fn check_snapshot(&self, progress: OnProgress<'_>) -> Result<(), Error> {
+        let origin = &self.head()?.origin;
+        let Some(encryption) = origin.encryption.as_ref().filter(|_| self.is_locked()) else {
+            return self.copy_snapshot(&mut io::sink(), progress);
+        };
+        let mut digest = Sha256::new();
+        self.read_snapshot(false, progress, &mut |chunk| {
+            digest.update(chunk);
+            Ok(())
+        })?;
+        let is_expected = digest.finalize()[..] == encryption.snapshot_file_digest[..];
+        if is_expected { Ok(()) } else { Err(corrupt(&origin.snapshot_name())) }
+    }
+
+    /// Passes the stored snapshot to `visit`. With `unpack`, it is decrypted and decompressed.
+    fn read_snapshot(
+        &self,
+        unpack: bool,
+        progress: OnProgress<'_>,
+        visit: &mut dyn FnMut(&[u8]) -> Result<(), Error>,
+    ) -> Result<(), Error> {
+        let name = self.head()?.origin.snapshot_name();
+        let stored = self.store.open(&name).map_err(|error| self.confine(error))?;
+        let (stored, _) = stored.ok_or_else(|| missing(&name))?;
+        let (bytes, failure) = (Cell::new(0), Cell::new(None));
+        let explain = |_| match failure.take() {
+            Some(error) => self.confine(Error::io(&name)(error)),
+            None => corrupt(&name),
+        };
+        let mut reader: Box<dyn Read + '_> =
+            Box::new(Source { stored, bytes: &bytes, failure: &failure });
+        if unpack {
+            if let Some(key) = &self.key {
+                reader = key.decrypt_snapshot(reader).map_err(explain)?;
+            }
+            reader = Box::new(zstd::Decoder::new(reader).map_err(Error::io(&name))?);
+        }
+        let mut buffer = vec![0; 256 << 10];
+        while let count @ 1.. = reader.read(&mut buffer).map_err(explain)? {
+            visit(&buffer[..count])?;
+            progress(bytes.get(), self.bytes());
+        }
+        Ok(())
+    }
+
+    /// Reads every file, up to the first damaged one. In a locked chain, it checks only digests.
     pub(super) fn scan(&self, progress: OnProgress<'_>) -> Result<Extent, Error> {
         let mut intact = None;
-        let read = self.copy_snapshot(&mut io::sink(), progress).and_then(|()| {
+        let read = self.check_snapshot(progress).and_then(|()| {
             self.each_file(progress, &mut |file| {
-                file.rows.check().map_err(|_| file.corrupt())?;
+                if !self.is_locked() {
+                    file.rows.check().map_err(|_| file.corrupt())?;
+                }
                 intact = Some(file.head.clone());
                 Ok(ControlFlow::Continue(()))
             })
@@ -281,7 +372,7 @@ impl Chain {
             Err(problem) => return Ok(Extent { intact: None, problem: Some(problem) }),
         };
         files.retain(|name, _| {
-            name == SNAPSHOT || changes_number(name).is_some_and(|number| number <= head.sequence)
+            is_snapshot(name) || changes_number(name).is_some_and(|number| number <= head.sequence)
         });
         let is_whole = files.len() as u64 == head.sequence.saturating_add(2)
             && files.values().sum::<u64>() == self.bytes();
@@ -293,17 +384,20 @@ impl Chain {
     }
 }
 
-/// Counts bytes, and records whether an error came from the storage or from the decoder.
-struct Source {
+/// Counts bytes, and keeps an error of the storage apart from those of the decoders.
+struct Source<'a> {
     stored: Box<dyn Read>,
-    bytes: u64,
-    failed: bool,
+    bytes: &'a Cell<u64>,
+    failure: &'a Cell<Option<io::Error>>,
 }
 
-impl Read for Source {
+impl Read for Source<'_> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        let count = self.stored.read(buffer).inspect_err(|_| self.failed = true)?;
-        self.bytes += count as u64;
+        let count = self.stored.read(buffer).map_err(|error| {
+            self.failure.set(Some(error));
+            io::ErrorKind::Other
+        })?;
+        self.bytes.set(self.bytes.get() + count as u64);
         Ok(count)
     }
 }

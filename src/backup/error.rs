@@ -14,13 +14,19 @@ pub(crate) enum Error {
     /// A revision or a time can mean different data in two chains.
     #[error("{0}")]
     Ambiguous(Diagnostic),
+    /// No identity decrypts a chain. The chain may be intact.
+    #[error("{0}")]
+    Identity(Diagnostic),
+    /// The cluster does not continue the backup, and the user has chosen not to follow it.
+    #[error("{0}")]
+    HistoryChanged(Diagnostic),
     /// A stored file is missing or has the wrong content.
     #[error("{0}")]
     Damaged(Diagnostic),
     /// A store expresses the class of the failure as the source's kind. See [`Error::is_permanent`].
     #[error("{name}: {source}")]
     Io { name: String, source: io::Error },
-    #[error("cannot buffer the snapshot in {} (TMPDIR): {source}", directory.display())]
+    #[error("cannot buffer data in {} (TMPDIR): {source}", directory.display())]
     Buffer { directory: PathBuf, source: io::Error },
     #[error(transparent)]
     Cluster(Box<client::Error>),
@@ -64,7 +70,9 @@ impl Error {
     /// Errors of the cluster are not classed here, and count as temporary.
     pub(crate) fn is_permanent(&self) -> bool {
         match self {
-            Self::Invalid(_) | Self::Ambiguous(_) => true,
+            Self::Invalid(_) | Self::Ambiguous(_) | Self::Identity(_) | Self::HistoryChanged(_) => {
+                true
+            }
             Self::Io { source, .. } => is_permanent(source.kind()),
             _ => false,
         }
@@ -73,15 +81,22 @@ impl Error {
     /// Returns the message, with its hints apart from the text.
     pub(crate) fn diagnostic(&self) -> Diagnostic {
         match self {
-            Self::Invalid(diagnostic) | Self::Ambiguous(diagnostic) | Self::Damaged(diagnostic) => {
-                diagnostic.clone()
-            }
+            Self::Invalid(diagnostic)
+            | Self::Ambiguous(diagnostic)
+            | Self::Identity(diagnostic)
+            | Self::HistoryChanged(diagnostic)
+            | Self::Damaged(diagnostic) => diagnostic.clone(),
             #[cfg(feature = "s3")]
             Self::Io { name, source } => super::storage::diagnostic_of(source)
                 .unwrap_or_else(|| Diagnostic::new(source))
                 .map_text(|text| format!("{name}: {text}")),
             other => Diagnostic::new(other),
         }
+    }
+
+    /// Returns whether a write failed for lack of space.
+    pub(super) fn is_out_of_space(&self) -> bool {
+        matches!(self.io_kind(), Some(ErrorKind::StorageFull | ErrorKind::QuotaExceeded))
     }
 
     /// Returns the kind of an I/O error.

@@ -1,8 +1,10 @@
 //! The names and bytes of stored files. docs/formats/backup.md explains each field.
 //!
 //! ```text
-//!  | "EKBACKUP" | version: u32 | header length: u32 | Header | zstd(rows) | SHA-256 |
+//!  | "EKBACKUP" | version: u32 | header length: u32 | Header | body | SHA-256 |
 //! ```
+//!
+//! In version 1, the body is `zstd(rows)`. In version 2, it is an age file, which `keyring` reads.
 
 use prost::Message;
 use sha2::{Digest, Sha256};
@@ -12,14 +14,16 @@ use super::rows::Rows;
 use crate::diagnostic::Diagnostic;
 
 const MAGIC: &[u8] = b"EKBACKUP";
-const VERSION: u32 = 1;
+const PLAIN_VERSION: u32 = 1;
+const ENCRYPTED_VERSION: u32 = 2;
 pub(super) const DIGEST_LENGTH: usize = 32;
 
 pub(super) const LATEST: &str = "etcdkit-latest";
 pub(super) const PRUNED_BEFORE: &str = "etcdkit-pruned";
 pub(super) const DISPLACED: &str = "etcdkit-displaced";
 pub(super) const HEAD: &str = "head";
-pub(super) const SNAPSHOT: &str = "snapshot.db.zst";
+const SNAPSHOT: &str = "snapshot.db.zst";
+const ENCRYPTED_SNAPSHOT: &str = "snapshot.db.zst.age";
 
 /// The values of [`Header::kind`].
 pub(super) mod kind {
@@ -37,6 +41,7 @@ pub(super) mod reason {
     pub(crate) const SCHEDULED: &str = "scheduled";
     pub(crate) const REQUESTED: &str = "requested";
     pub(crate) const AUTH_CHANGED: &str = "auth-changed";
+    pub(crate) const ENCRYPTION_CHANGED: &str = "encryption-changed";
     pub(crate) const COMPACTED: &str = "compacted";
     pub(crate) const HISTORY_CHANGED: &str = "history-changed";
     pub(crate) const CLOCK_STEPPED: &str = "clock-stepped";
@@ -93,15 +98,40 @@ pub(super) struct Origin {
     pub(super) snapshot_bytes: u64,
     #[prost(bytes, tag = "9")]
     pub(super) auth: Vec<u8>,
+    /// 0 if the writer did not record it.
+    #[prost(int64, tag = "10")]
+    pub(super) oldest_revision: i64,
+    #[prost(message, optional, tag = "11")]
+    pub(super) encryption: Option<Encryption>,
+}
+
+/// The public facts about an encrypted chain.
+#[derive(Clone, PartialEq, Message)]
+pub(super) struct Encryption {
+    #[prost(bytes, tag = "1")]
+    pub(super) recipients_digest: Vec<u8>,
+    #[prost(bytes, tag = "2")]
+    pub(super) passphrase_file: Vec<u8>,
+    #[prost(bytes, tag = "3")]
+    pub(super) snapshot_file_digest: Vec<u8>,
 }
 
 impl Origin {
+    /// Returns the oldest revision that the snapshot is known to have.
+    pub(super) fn oldest(&self) -> i64 {
+        if self.oldest_revision > 0 { self.oldest_revision } else { self.revision }
+    }
+
+    pub(super) fn snapshot_name(&self) -> String {
+        snapshot_name(&self.name, self.encryption.is_some())
+    }
+
     /// Returns the first and last revision that are missing between `last` and this chain.
     pub(super) fn gap_after(&self, last: i64) -> Option<[i64; 2]> {
         let next = last.saturating_add(1);
         // After a change of history, the revision numbers of earlier chains are unrelated.
-        let is_gap = self.reason != reason::HISTORY_CHANGED && next < self.revision;
-        is_gap.then(|| [next, self.revision - 1])
+        let is_gap = self.reason != reason::HISTORY_CHANGED && next < self.oldest();
+        is_gap.then(|| [next, self.oldest() - 1])
     }
 }
 
@@ -230,13 +260,22 @@ impl Header {
         Self { kind, origin, ..Self::default() }
     }
 
+    fn version(&self) -> u32 {
+        if self.origin.encryption.is_some() { ENCRYPTED_VERSION } else { PLAIN_VERSION }
+    }
+
+    /// Returns a file in which nothing is encrypted.
     pub(super) fn to_file(&self, rows: &[u8]) -> Vec<u8> {
+        assert!(rows.is_empty() || self.origin.encryption.is_none(), "the rows need encryption");
+        self.to_file_with(|_| compress(rows))
+    }
+
+    /// Returns a file with the body that `body` makes from the encoded header.
+    pub(super) fn to_file_with(&self, body: impl FnOnce(&[u8]) -> Vec<u8>) -> Vec<u8> {
         let header = self.encode_to_vec();
         let length = u32::try_from(header.len()).expect("a header is smaller than 4 GiB");
-        let mut file = [MAGIC, &VERSION.to_be_bytes(), &length.to_be_bytes(), &header].concat();
-        if !rows.is_empty() {
-            zstd::stream::copy_encode(rows, &mut file, 1).expect("a Vec accepts every write");
-        }
+        let numbers = [self.version().to_be_bytes(), length.to_be_bytes()].concat();
+        let mut file = [MAGIC, &numbers, &header, &body(&header)].concat();
         let digest = Sha256::digest(&file);
         file.extend_from_slice(&digest);
         file
@@ -256,34 +295,79 @@ impl Header {
     }
 }
 
-/// Checks the file `name`, and returns its header and its rows, which are still compressed.
-pub(super) fn decode(name: &str, file: &[u8]) -> Result<(Header, Rows), Error> {
-    let damaged = || Error::damaged(format!("{name} is truncated or corrupt"));
+pub(super) fn compress(rows: &[u8]) -> Vec<u8> {
+    if rows.is_empty() {
+        return Vec::new();
+    }
+    zstd::encode_all(rows, 1).expect("a Vec accepts every write")
+}
+
+/// The parts of a file that has a correct digest.
+pub(super) struct Frame<'a> {
+    pub(super) header: Header,
+    pub(super) encoded_header: &'a [u8],
+    pub(super) body: &'a [u8],
+}
+
+pub(super) fn corrupt(name: &str) -> Error {
+    Error::damaged(format!("{name} is truncated or corrupt"))
+}
+
+/// Checks the digest and the version of the file `name`.
+pub(super) fn split<'a>(name: &str, file: &'a [u8]) -> Result<Frame<'a>, Error> {
+    let damaged = || corrupt(name);
     let (content, digest) = file.split_last_chunk::<DIGEST_LENGTH>().ok_or_else(damaged)?;
     let rest = content.strip_prefix(MAGIC).filter(|_| Sha256::digest(content)[..] == digest[..]);
     let (version, rest) = rest.and_then(<[u8]>::split_first_chunk).ok_or_else(damaged)?;
     let version = u32::from_be_bytes(*version);
-    if version != VERSION {
-        return Err(Error::invalid(
+    match split_content(rest) {
+        Some(frame) if frame.header.version() == version => Ok(frame),
+        _ if version == PLAIN_VERSION => Err(damaged()),
+        _ => Err(Error::invalid(
             Diagnostic::new(format!(
-                "{name} has format version {version}, and this release reads version {VERSION}"
+                "{name} has format version {version}, and this release reads version \
+                 {PLAIN_VERSION} and the encrypted chains of version {ENCRYPTED_VERSION}"
             ))
             .hint("upgrade etcdkit"),
-        ));
+        )),
     }
-    decode_content(rest).ok_or_else(damaged)
 }
 
-fn decode_content(content: &[u8]) -> Option<(Header, Rows)> {
+fn split_content(content: &[u8]) -> Option<Frame<'_>> {
     let (length, rest) = content.split_first_chunk()?;
-    let (header, compressed) = rest.split_at_checked(u32::from_be_bytes(*length) as usize)?;
-    let header = Header::decode(header).ok()?;
+    let (encoded_header, body) = rest.split_at_checked(u32::from_be_bytes(*length) as usize)?;
+    Some(Frame { header: Header::decode(encoded_header).ok()?, encoded_header, body })
+}
+
+/// Checks the file `name`, and returns its header and its rows, which are still compressed.
+///
+/// For an encrypted file, the header lacks its secret fields, and reading the rows fails.
+pub(super) fn decode(name: &str, file: &[u8]) -> Result<(Header, Rows), Error> {
+    let Frame { header, body, .. } = split(name, file)?;
+    if header.origin.encryption.is_some() {
+        let rows = Rows::new(Vec::new(), header.rows_length);
+        return Ok((header, rows));
+    }
+    with_rows(header, body.to_vec()).ok_or_else(|| corrupt(name))
+}
+
+/// Returns `None` if the header does not declare such rows.
+pub(super) fn with_rows(header: Header, compressed: Vec<u8>) -> Option<(Header, Rows)> {
     let has_rows = !compressed.is_empty();
     if has_rows != (header.rows_length > 0) || has_rows && header.kind != kind::CHANGES {
         return None;
     }
-    let rows = Rows::new(compressed.to_vec(), header.rows_length);
+    let rows = Rows::new(compressed, header.rows_length);
     Some((header, rows))
+}
+
+pub(super) fn snapshot_name(chain: &str, is_encrypted: bool) -> String {
+    format!("{chain}/{}", if is_encrypted { ENCRYPTED_SNAPSHOT } else { SNAPSHOT })
+}
+
+/// Returns whether an entry of a chain's directory has the name of a snapshot.
+pub(super) fn is_snapshot(name: &str) -> bool {
+    name == SNAPSHOT || name == ENCRYPTED_SNAPSHOT
 }
 
 pub(super) fn new_chain_name(number: u64) -> String {

@@ -9,7 +9,10 @@ use std::time::Duration;
 
 use super::catalog::chain_in;
 use super::format::{LATEST, chain_number};
-use super::{Backup, Environment, Error, OnProgress, RemoteFile, Target, Time, is_url};
+use super::{
+    Backup, Environment, Error, Keyring, OnProgress, RemoteFile, RestoreOptions, Target, Time,
+    is_url,
+};
 use crate::diagnostic::Diagnostic;
 use crate::disk::AtomicFile;
 use crate::input::{self, Input, Options};
@@ -44,7 +47,10 @@ pub(crate) fn open_input(
         };
         let target = suffix.map_or(Ok(Target::Latest), parse_target)?;
         let file = directory.join("snapshot.db");
-        let restored = backup.restore(target, &file, Duration::ZERO, &progress)?;
+        let keyring = Keyring::for_reading(options.identities.clone());
+        let restore =
+            RestoreOptions { keyring, min_lease_ttl: Duration::ZERO, history: options.history };
+        let restored = backup.restore(target, &file, &restore, &progress)?;
         choice = Some(format!("reading revision {} of {}", restored.revision, restored.chain));
         Ok((file, restored.warnings))
     };

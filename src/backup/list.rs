@@ -26,6 +26,12 @@ pub(crate) struct ChainSummary {
     #[serde(skip)]
     follows_pruned: bool,
     pub(crate) size_bytes: u64,
+    pub(crate) encrypted: bool,
+    /// `verify` had no identity for this chain.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) checksums_only: bool,
+    /// The snapshot has the revisions from this one on. They have no times before `restorable`.
+    pub(crate) oldest_revision: Option<i64>,
     pub(crate) restorable: Option<Range>,
     pub(crate) imprecise: Vec<Range>,
     /// The first and last revision that are missing between the earlier chains and this one.
@@ -87,10 +93,16 @@ impl Listing {
         }
     }
 
-    pub(super) fn add(&mut self, chain: &Chain, extent: Extent, hashes: Option<Hashes>) {
+    pub(super) fn add(
+        &mut self,
+        chain: &Chain,
+        extent: Extent,
+        hashes: Option<Hashes>,
+    ) -> &mut ChainSummary {
         let (name, size_bytes) = (chain.name.clone(), chain.bytes());
         let mut summary = ChainSummary { name, size_bytes, hashes, ..ChainSummary::default() };
         summary.follows_pruned = chain.follows_pruned;
+        summary.encrypted = chain.is_encrypted();
         if let Some(head) = &chain.head {
             self.add_incidents(head, chain.follows_pruned);
             summary.reason.clone_from(&head.origin.reason);
@@ -100,6 +112,7 @@ impl Listing {
         if let Some(head) = &extent.intact {
             let last = self.last_revision().filter(|_| !chain.follows_pruned);
             summary.gap_before = last.and_then(|last| head.origin.gap_after(last));
+            summary.oldest_revision = Some(head.origin.oldest());
             summary.restorable = Some(Range {
                 first_revision: head.origin.revision,
                 last_revision: head.state.revision,
@@ -117,6 +130,7 @@ impl Listing {
         }
         self.problems.extend(extent.problem);
         self.chains.push(summary);
+        self.chains.last_mut().expect("a chain was just added")
     }
 
     /// Returns the highest restorable revision since the last change of history.

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::chain::{Chain, Extent};
 use super::error::finding;
-use super::format::{self, DISPLACED, SNAPSHOT, changes_name};
+use super::format::{self, DISPLACED, changes_name};
 use super::incident::kind;
 use super::{Backup, Error, Listing, Time};
 
@@ -46,8 +46,7 @@ impl Backup {
 /// Checks only that the snapshot, the first change file and the last one are present.
 fn survey_ends(chain: &Chain) -> Result<Extent, Error> {
     let head = chain.head()?;
-    let snapshot = format!("{}/{SNAPSHOT}", chain.name);
-    let size = chain.store.open(&snapshot)?.map(|(_, size)| size);
+    let size = chain.store.open(&head.origin.snapshot_name())?.map(|(_, size)| size);
     let mut is_whole = size == Some(head.origin.snapshot_bytes);
     for sequence in [0, head.sequence] {
         is_whole &= chain.store.open(&changes_name(&chain.name, sequence))?.is_some();

@@ -1,12 +1,11 @@
 //! Removes old chains.
 
 use std::collections::BTreeMap;
-use std::io::ErrorKind::{QuotaExceeded, StorageFull};
 
 use super::catalog::read_pruned_before;
 use super::chain::Chain;
 use super::error::finding;
-use super::format::{HEAD, Header, PRUNED_BEFORE, SNAPSHOT, chain_number, changes_number, kind};
+use super::format::{HEAD, Header, PRUNED_BEFORE, chain_number, changes_number, is_snapshot, kind};
 use super::{Backup, Error, OnProgress, Retention};
 
 /// A name that no chain has. Removing it shows whether the storage allows removals.
@@ -103,7 +102,7 @@ fn record_hole(first: &Chain, newest: u64) -> Result<(), Error> {
 /// Returns `false` if a write failed for lack of space. Removal goes on, because it makes room.
 fn unless_full<T>(written: Result<T, Error>) -> Result<bool, Error> {
     match written {
-        Err(error) if matches!(error.io_kind(), Some(StorageFull | QuotaExceeded)) => Ok(false),
+        Err(error) if error.is_out_of_space() => Ok(false),
         other => other.map(|_| true),
     }
 }
@@ -115,7 +114,9 @@ fn own_files(chain: &Chain) -> Result<BTreeMap<String, u64>, Error> {
         let is_own = match (changes_number(&name), &chain.head) {
             (Some(sequence), Some(head)) if sequence <= head.sequence => true,
             (Some(sequence), _) => finding(chain.file(sequence))?.is_ok(),
-            (None, head) => name == SNAPSHOT || name == HEAD && head.is_some() || is_partial(&name),
+            (None, head) => {
+                is_snapshot(&name) || name == HEAD && head.is_some() || is_partial(&name)
+            }
         };
         if is_own {
             files.insert(name, size);
@@ -139,18 +140,20 @@ fn remove(chain: &Chain, mut files: BTreeMap<String, u64>) -> Result<(), Error> 
     let names = Vec::from_iter(files.into_keys());
     let Some(head) = &chain.head else { return store.remove(name, &names) };
     store.remove(name, &[PROBE.to_owned()])?;
-    let write_head =
-        |head: &Header| store.write(&format!("{name}/{HEAD}"), &mut &head.to_file(&[])[..]);
-    unless_full(write_head(&Header {
-        sequence: head.sequence,
-        ..Header::naming(kind::PRUNED, name)
-    }))?;
+    let head_name = format!("{name}/{HEAD}");
+    // An encrypted head cannot be written again without the key.
+    let original = match chain.is_encrypted() {
+        true => store.read(&head_name)?.unwrap_or_default(),
+        false => head.to_file(&[]),
+    };
+    let marker = Header { sequence: head.sequence, ..Header::naming(kind::PRUNED, name) };
+    unless_full(store.write(&head_name, &mut &marker.to_file(&[])[..]))?;
     if let Err(error) = store.remove(name, &names) {
         // The probe does not reveal a lock on the files themselves.
         if error.is_permanent() {
             let left = store.list(name)?;
             if names.iter().all(|name| left.contains_key(name)) {
-                write_head(head)?;
+                store.write(&head_name, &mut &original[..])?;
             }
         }
         return Err(error);
@@ -160,13 +163,14 @@ fn remove(chain: &Chain, mut files: BTreeMap<String, u64>) -> Result<(), Error> 
 
 #[cfg(test)]
 mod tests {
+    use std::io::ErrorKind::StorageFull;
     use std::io::Read;
     use std::path::Path;
     use std::sync::Arc;
 
     use super::*;
-    use crate::backup::Environment;
     use crate::backup::storage::{Download, Store};
+    use crate::backup::{Environment, Keyring};
 
     struct FullDisk(Arc<dyn Store>);
 
@@ -226,7 +230,9 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let backup = two_chains(directory.path());
         remove_first(&backup);
-        for listing in [backup.list(), backup.verify(directory.path(), &|_, _| {})] {
+        for listing in
+            [backup.list(), backup.verify(&Keyring::default(), directory.path(), &|_, _| {})]
+        {
             let listing = listing.unwrap();
             assert_eq!((listing.chains.len(), listing.problems), (1, Vec::new()));
         }

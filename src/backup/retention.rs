@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::chain::Chain;
-use super::format::{Header, SNAPSHOT};
+use super::format::{Header, is_snapshot};
 use super::{Backup, Error, OnProgress, Time};
 use crate::diagnostic::Diagnostic;
 
@@ -157,7 +157,7 @@ impl Plan<'_> {
 }
 
 fn has_snapshot(chain: &Chain) -> Result<bool, Error> {
-    Ok(chain.store.list(&chain.name)?.contains_key(SNAPSHOT))
+    Ok(chain.store.list(&chain.name)?.keys().any(|name| is_snapshot(name)))
 }
 
 /// Returns the index of the first chain that a restore to `since` or a later time needs.

@@ -68,31 +68,22 @@ impl Backup {
     }
 
     fn select_revision(&self, revision: i64) -> Result<Selection, Error> {
-        let begun = || self.heads().filter(|(_, head)| head.origin.revision <= revision);
-        let Some((index, head)) = begun().find(|(_, head)| revision <= head.state.revision) else {
-            let nearest = match begun().next() {
-                Some((index, _)) => {
-                    let end = self.end_of(index)?.state.revision;
-                    // An earlier chain can end later.
-                    let intact = begun().filter_map(|(index, _)| self.chains[index].end().ok());
-                    let last = intact.map(|head| head.state.revision).fold(end, i64::max);
-                    format!("the last restorable revision before it is {last}")
-                }
-                None => {
-                    self.chains[0].head().map_err(|error| self.explain(error, 0))?;
-                    "it is older than every snapshot".to_owned()
-                }
-            };
-            return Err(Error::invalid(
-                Diagnostic::new(format!("revision {revision} is not in the backup; {nearest}"))
-                    .hint(LIST_HINT),
-            ));
+        let is_recorded =
+            |head: &Header| (head.origin.revision..=head.state.revision).contains(&revision);
+        // If the writer did not record the snapshot's oldest revision, the restore finds it out.
+        let is_in_snapshot = |head: &Header| {
+            (head.origin.oldest_revision.max(1)..head.origin.revision).contains(&revision)
         };
+        let recorded = self.heads().find(|(_, head)| is_recorded(head));
+        let found = recorded.or_else(|| self.heads().filter(|(_, it)| is_in_snapshot(it)).last());
+        let Some((index, head)) = found else { return self.reject_revision(revision) };
         let may_differ = |chain: &&Chain| match &chain.head {
-            Some(other) => {
-                other.origin.history != head.origin.history
-                    && other.origin.revision <= revision
-                    && (revision <= other.state.revision || chain.end_problem.is_some())
+            Some(Header { origin, state, .. }) => {
+                // A recorded revision wins over the same number in another history's snapshot.
+                let first = if recorded.is_some() { origin.revision } else { origin.oldest() };
+                origin.history != head.origin.history
+                    && first <= revision
+                    && (revision <= state.revision || chain.end_problem.is_some())
             }
             None => self.implied_history(chain.number) != Some(&head.origin.history),
         };
@@ -100,6 +91,28 @@ impl Backup {
             return Err(ambiguous(&format!("revision {revision}"), other, "", &self.chains[index]));
         }
         Ok(Selection { index, point: Point { revision, sequence: 0 }, imprecision: None })
+    }
+
+    /// Returns the error for a revision that no chain has.
+    pub(super) fn reject_revision<T>(&self, revision: i64) -> Result<T, Error> {
+        let begun = || self.heads().filter(|(_, head)| head.origin.revision <= revision);
+        let nearest = match begun().next() {
+            Some((index, _)) => {
+                let end = self.end_of(index)?.state.revision;
+                // An earlier chain can end later.
+                let intact = begun().filter_map(|(index, _)| self.chains[index].end().ok());
+                let last = intact.map(|head| head.state.revision).fold(end, i64::max);
+                format!("the last restorable revision before it is {last}")
+            }
+            None => {
+                self.chains[0].head().map_err(|error| self.explain(error, 0))?;
+                "it is older than every snapshot".to_owned()
+            }
+        };
+        Err(Error::invalid(
+            Diagnostic::new(format!("revision {revision} is not in the backup; {nearest}"))
+                .hint(LIST_HINT),
+        ))
     }
 
     fn select_time(&self, time: Time) -> Result<Selection, Error> {

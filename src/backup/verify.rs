@@ -3,50 +3,59 @@
 use std::path::Path;
 
 use super::chain::{Chain, Extent};
-use super::error::finding;
 use super::list::Hashes;
 use super::restore::with_replay;
-use super::{Backup, Error, Listing, OnProgress};
+use super::{Backup, Error, Keyring, Listing, OnProgress};
 use crate::inspect::hashkv_after_compaction;
 
 impl Backup {
+    /// Checks only the digests of a chain that `keyring` cannot decrypt.
+    ///
+    /// Fails if there is an identity, but not for the newest encrypted chain. An older chain may
+    /// need a retired key.
     pub(crate) fn verify(
         &self,
+        keyring: &Keyring,
         temporary: &Path,
         progress: OnProgress<'_>,
     ) -> Result<Listing, Error> {
+        if keyring.has_identity()
+            && let Some(newest) = self.chains.iter().rfind(|chain| chain.is_encrypted())
+            && let Err(error @ Error::Identity(_)) = newest.unlock(keyring)
+        {
+            return Err(error);
+        }
         let mut listing = Listing::new(self);
         let mut before = 0;
         let total = self.chains.iter().map(Chain::bytes).sum();
         for (index, chain) in self.chains.iter().enumerate() {
             let progress = |done, _| progress(before + done, total);
-            let compared = match compare(chain, temporary, &progress) {
-                // Such content has a correct checksum, but cannot be replayed.
-                Err(Error::Invalid(problem)) => {
-                    listing.add(
-                        chain,
-                        Extent { intact: None, problem: Some(problem.to_string()) },
-                        None,
-                    );
-                    before += chain.bytes();
-                    continue;
+            let unusable = |problem: String| Extent { intact: None, problem: Some(problem) };
+            match chain.unlock(keyring) {
+                Ok(chain) => match compare(&chain, temporary, &progress) {
+                    Ok((hashes, mismatch)) => {
+                        listing.add(&chain, chain.whole(), Some(hashes));
+                        listing.problems.extend(mismatch);
+                    }
+                    // Such content has a correct checksum, but cannot be replayed.
+                    Err(Error::Invalid(problem)) => {
+                        listing.add(&chain, unusable(problem.to_string()), None);
+                    }
+                    Err(Error::Damaged(_)) if self.is_pruned_since(index)? => {}
+                    Err(Error::Damaged(problem)) => {
+                        let problem = Some(problem.to_string());
+                        listing.add(&chain, Extent { problem, ..chain.scan(&progress)? }, None);
+                    }
+                    Err(error) => return Err(error),
+                },
+                Err(Error::Identity(_)) => {
+                    let extent = chain.scan(&progress)?;
+                    if extent.problem.is_none() || !self.is_pruned_since(index)? {
+                        listing.add(chain, extent, None).checksums_only = true;
+                    }
                 }
-                compared => finding(compared)?,
-            };
-            match compared {
-                Ok((hashes, mismatch)) => {
-                    let problem = chain.end_problem.clone();
-                    listing.add(
-                        chain,
-                        Extent { intact: chain.head.clone(), problem },
-                        Some(hashes),
-                    );
-                    listing.problems.extend(mismatch);
-                }
-                Err(_) if self.is_pruned_since(index)? => {}
-                Err(problem) => {
-                    let extent = Extent { problem: Some(problem), ..chain.scan(&progress)? };
-                    listing.add(chain, extent, None);
+                Err(error) => {
+                    listing.add(chain, unusable(error.to_string()), None);
                 }
             }
             before += chain.bytes();

@@ -10,6 +10,7 @@ use super::output::escape_controls;
 use super::{Mode, Progress};
 use crate::backup::{self, Environment};
 use crate::cmd::output::stderr;
+use crate::input::encryption::Identities;
 use crate::input::{self, Input, Options};
 use crate::inspect;
 use crate::shell::quote_path;
@@ -27,6 +28,23 @@ pub(crate) struct InputArgs {
     /// Most archive entries to accept (default 100000)
     #[arg(long, global = true, value_name = "uint", help_heading = NATIVE_ONLY)]
     pub(crate) max_archive_entries: Option<u64>,
+    /// age key file for an encrypted backup; repeatable (default $ETCDKIT_IDENTITY_FILE)
+    #[arg(long, global = true, value_name = "file", help_heading = NATIVE_ONLY)]
+    pub(crate) identity: Vec<PathBuf>,
+}
+
+// `--identity` for a command that has no other flag of `InputArgs`.
+#[derive(Debug, clap::Args)]
+pub(crate) struct IdentityArgs {
+    /// age key file for an encrypted backup; repeatable (default $ETCDKIT_IDENTITY_FILE)
+    #[arg(long, value_name = "file")]
+    pub(crate) identity: Vec<PathBuf>,
+}
+
+/// Returns the identities in `files`, or those that the environment names if there is no file.
+pub(crate) fn identities(files: &[PathBuf]) -> Identities {
+    let default = || super::config::variable("ETCDKIT_IDENTITY_FILE").map(PathBuf::from);
+    Identities::new(if files.is_empty() { Vec::from_iter(default()) } else { files.to_vec() })
 }
 
 impl InputArgs {
@@ -36,6 +54,7 @@ impl InputArgs {
             select: self.archive_path.clone(),
             max_bytes: self.max_unpacked_size.unwrap_or(default.max_bytes),
             max_entries: self.max_archive_entries.unwrap_or(default.max_entries),
+            identities: identities(&self.identity),
             ..default
         }
     }

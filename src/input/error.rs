@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 use std::{fmt, io};
 
+use super::encryption::DecryptError;
 use super::format::Foreign;
 use crate::diagnostic::Diagnostic;
 
@@ -31,6 +32,9 @@ impl fmt::Display for Error {
 pub(super) enum ErrorKind {
     #[error("is {}", .0.description)]
     Foreign(&'static Foreign),
+    /// A missing or wrong identity. The input may be intact.
+    #[error("{}", .0.text)]
+    Identity(Diagnostic),
     #[error("is empty")]
     Empty,
     #[error("is a terminal")]
@@ -75,13 +79,14 @@ impl Error {
     pub(crate) fn diagnostic(&self) -> Diagnostic {
         match &self.kind {
             ErrorKind::Fetch(diagnostic) => diagnostic.clone(),
+            ErrorKind::Identity(cause) => Diagnostic::new(self).hints(&cause.hints),
             _ => Diagnostic::new(self).hints(self.hint()),
         }
     }
 
-    /// Returns whether the input could not be downloaded or rebuilt, so its content is unknown.
+    /// Returns whether the input could not be fetched or decrypted, so its content is unknown.
     pub(crate) fn is_fetch(&self) -> bool {
-        matches!(self.kind, ErrorKind::Fetch(_))
+        matches!(self.kind, ErrorKind::Fetch(_) | ErrorKind::Identity(_))
     }
 
     fn hint(&self) -> Option<&'static str> {
@@ -111,7 +116,10 @@ impl Error {
             ErrorKind::NoSuchEntry(_) => "omit --archive-path to search the whole archive",
             ErrorKind::Ambiguous(_) => "choose one with --archive-path",
             ErrorKind::SeveralSnapshots(_) => "name one of them instead of the directory",
-            ErrorKind::Read(_) | ErrorKind::Fetch(_) | ErrorKind::Cancelled => return None,
+            ErrorKind::Read(_)
+            | ErrorKind::Fetch(_)
+            | ErrorKind::Identity(_)
+            | ErrorKind::Cancelled => return None,
         };
         Some(hint)
     }
@@ -125,6 +133,15 @@ impl From<io::Error> for ErrorKind {
             Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => Self::Truncated,
             Err(error) if error.raw_os_error().is_some() => Self::Read(error),
             Err(error) => Self::Corrupt(error.to_string()),
+        }
+    }
+}
+
+impl From<DecryptError> for ErrorKind {
+    fn from(error: DecryptError) -> Self {
+        match error {
+            DecryptError::Identity(cause) => Self::Identity(cause),
+            DecryptError::Io(error) => error.into(),
         }
     }
 }

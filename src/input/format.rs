@@ -7,10 +7,13 @@ use crate::bolt::Meta;
 /// The offset of the second meta page at the usual page size.
 const SECOND_META: usize = 4096;
 pub(super) const TAR_BLOCK: usize = 512;
+/// The starts of a binary and of an armored age file.
+const AGE_PREFIXES: [&[u8]; 2] = [b"age-encryption.org/", b"-----BEGIN AGE"];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Format {
     Database,
+    Age,
     Gzip,
     Zstd,
     Xz,
@@ -73,7 +76,7 @@ static FOREIGN: [Foreign; 10] = [
         may_be_backup: false,
     },
     Foreign {
-        prefixes: &[b"age-encryption.org/", b"-----BEGIN AGE", b"-----BEGIN PGP", b"Salted__"],
+        prefixes: &[b"-----BEGIN PGP", b"Salted__"],
         description: "encrypted",
         hint: "decrypt it into a pipe, and pass `-` as the file name",
         may_be_backup: true,
@@ -120,6 +123,7 @@ impl Format {
             return Self::Database;
         }
         match head {
+            _ if AGE_PREFIXES.iter().any(|prefix| head.starts_with(prefix)) => Self::Age,
             [0x1f, 0x8b, 0x08, ..] => Self::Gzip,
             // The second pattern is a skippable frame, which pzstd writes first.
             [0x28, 0xb5, 0x2f, 0xfd, ..] | [0x50..=0x5f, 0x2a, 0x4d, 0x18, ..] => Self::Zstd,

@@ -1,7 +1,7 @@
 //! Turns a backup, in whatever form it is stored, into a path that the readers can open.
 //!
 //! ```text
-//!  file, stdin or pipe -> gzip | zstd | xz -> tar | zip -> snapshot, data directory, .wal or .snap
+//!  file or pipe -> age -> gzip | zstd | xz -> tar | zip -> snapshot, data directory, .wal or .snap
 //! ```
 //!
 //! Each step is optional and is detected by content. Plain files and directories are used in
@@ -12,6 +12,7 @@
 
 mod archive;
 mod compression;
+pub(crate) mod encryption;
 mod error;
 mod extract;
 mod format;
@@ -23,5 +24,5 @@ mod select;
 pub(crate) use crate::text::{decode_text, to_utf8};
 pub(crate) use compression::decompress;
 pub(crate) use error::Error;
-pub(crate) use open::{Input, Options, open, open_fetched};
+pub(crate) use open::{History, Input, Options, open, open_fetched};
 pub(crate) use scratch::{Scratch, remove_all_before_exit};

@@ -8,6 +8,7 @@ use std::os::unix::fs::FileTypeExt;
 use std::path::{Path, PathBuf};
 
 use super::archive::{extract_tar, extract_zip};
+use super::encryption::Identities;
 use super::error::{Error, ErrorKind};
 use super::extract::{Extractor, relative_path};
 use super::format::{Format, peek};
@@ -35,6 +36,17 @@ pub(crate) struct Options {
     pub(crate) max_entries: u64,
     /// Whether the caller also reads JSON, which is otherwise rejected as not being a backup.
     pub(crate) accepts_json: bool,
+    pub(crate) identities: Identities,
+    pub(crate) history: History,
+}
+
+/// What a snapshot that is built from a continuous backup has of the earlier revisions.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum History {
+    Keep,
+    /// Keep them, and warn if they make the snapshot much larger.
+    KeepAndWarn,
+    Drop,
 }
 
 impl Default for Options {
@@ -46,6 +58,8 @@ impl Default for Options {
             max_bytes: 128 << 30,
             max_entries: 100_000,
             accepts_json: false,
+            identities: Identities::default(),
+            history: History::Keep,
         }
     }
 }
@@ -222,7 +236,7 @@ impl Source {
             _ if options.accepts_json && format.is_json() => Ok(None),
             Format::Foreign(foreign) => Err(ErrorKind::Foreign(foreign)),
             Format::Zip => Ok(Some(Self::Zip(File::open(path)?))),
-            Format::Gzip | Format::Zstd | Format::Xz | Format::Tar => {
+            Format::Age | Format::Gzip | Format::Zstd | Format::Xz | Format::Tar => {
                 Ok(Some(Self::Stream { file: File::open(path)?, name: unpacked_name(path) }))
             }
         }
@@ -238,8 +252,11 @@ impl Source {
             Self::Zip(file) => return extract_zip(file, extractor).map(|()| None),
             Self::Stream { file, name } => (file, name),
         };
-        let (format, mut stream) =
-            peek(decompress(ProgressReader::new(file, extractor.progress))?)?;
+        let stream = match peek(ProgressReader::new(file, extractor.progress))? {
+            (Format::Age, stream) => decompress(options.identities.decrypt(stream)?)?,
+            (_, stream) => decompress(stream)?,
+        };
+        let (format, mut stream) = peek(stream)?;
         match format {
             Format::Foreign(foreign) if !(options.accepts_json && format.is_json()) => {
                 Err(ErrorKind::Foreign(foreign))
@@ -263,8 +280,10 @@ fn is_inherited_pipe(path: &Path) -> bool {
         && path.metadata().is_ok_and(|metadata| metadata.file_type().is_fifo())
 }
 
-/// Drops the compression suffix. The rest matters, because `db` and segment names carry meaning.
+/// Drops the packaging suffixes. The rest matters, because `db` and segment names carry meaning.
 fn unpacked_name(path: &Path) -> PathBuf {
+    let stem = path.file_stem().filter(|_| path.extension().is_some_and(|suffix| suffix == "age"));
+    let path = stem.map_or(path, Path::new);
     let name = match path.extension().and_then(|suffix| suffix.to_str()) {
         Some("gz" | "gzip" | "zst" | "zstd" | "xz") => path.file_stem(),
         _ => path.file_name(),

@@ -67,7 +67,7 @@ pub use crate::disk::{clean, outlive_signals, tell_of_lost_bytes};
 pub use crate::mvcc::OutOfRange;
 pub use keyspace::get::{Between, Found, GetRequest, Keys, Order, SortBy, get};
 pub use keyspace::hashkv::{HashKvReport, hashkv};
-pub(crate) use keyspace::hashkv::{current_revision, hashkv_after_compaction};
+pub(crate) use keyspace::hashkv::{current_revision, hashkv_after_compaction, oldest_revision};
 pub use keyspace::history::{BadRow, HistoryError, RowFault};
 pub use keyspace::status::{Status, StatusError, status};
 pub use members::{MemberFacts, MembersReport, Membership, members};

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use prost::Message;
 
-use crate::backup::Time;
 use crate::backup::format::{Hash, Header, Mark, Period, State, kind};
+use crate::backup::{Error, Keyring, Time};
 use crate::pb::mvccpb::KeyValue;
 
 /// After a longer time between two probes, arrival times are not trusted.
@@ -16,7 +16,7 @@ const MAX_WAITING_PROBES: usize = 100_000;
 const MAX_LISTED_PERIODS: usize = 32;
 
 pub(super) struct Batch {
-    /// The chain without this batch.
+    /// The chain up to the last part that was sealed.
     pub(super) head: Header,
     /// The last revision received.
     pub(super) revision: i64,
@@ -30,6 +30,14 @@ pub(super) struct Batch {
     pub(super) crc_since_hash_request: u32,
 }
 
+/// What a batch held besides its rows, when they were cut off for one file.
+pub(super) struct Part {
+    pub(super) revision: i64,
+    marks: Vec<Mark>,
+    /// Has the lease fields of the file.
+    leases: Header,
+}
+
 /// What to store: a change file, unless only time has passed, and the new head.
 pub(super) struct Sealed {
     pub(super) file: Option<Vec<u8>>,
@@ -37,9 +45,9 @@ pub(super) struct Sealed {
 }
 
 impl Sealed {
-    pub(super) fn new(header: &Header, rows: &[u8]) -> Self {
-        let file = header.to_file(rows);
-        Self { head: header.to_head(&file), file: Some(file) }
+    pub(super) fn new(header: &Header, rows: &[u8], keyring: &Keyring) -> Result<Self, Error> {
+        let file = keyring.encode(header, rows)?;
+        Ok(Self { head: header.to_head(&file), file: Some(file) })
     }
 }
 
@@ -91,38 +99,49 @@ impl Batch {
         self.waiting.len()
     }
 
-    /// Ends the file, without any suspect revisions. `leases` has its lease fields.
-    pub(super) fn seal(&mut self, leases: Header, hash: Option<Hash>) -> Sealed {
+    /// Takes the content of one file, without any suspect revisions. `leases` has its lease fields.
+    pub(super) fn cut(&mut self, leases: Header) -> (Part, Vec<u8>) {
         if let Some((revision, offset)) = self.suspect.take() {
             self.revision = revision - 1;
             self.rows.truncate(offset);
             self.marks.retain(|mark| mark.revision < revision);
         }
-        let (head, rows) = (&mut self.head, std::mem::take(&mut self.rows));
-        for mark in self.marks.drain(..) {
+        let marks = std::mem::take(&mut self.marks);
+        (Part { revision: self.revision, marks, leases }, std::mem::take(&mut self.rows))
+    }
+
+    /// Adds the oldest part that was cut off to the chain.
+    pub(super) fn seal(
+        &mut self,
+        (Part { revision, marks, leases }, rows): (Part, Vec<u8>),
+        hash: Option<Hash>,
+        keyring: &Keyring,
+    ) -> Result<Sealed, Error> {
+        let head = &mut self.head;
+        for mark in marks {
             add_mark(&mut head.state, &mut head.marks, mark);
         }
         let has_leases =
             leases.leases_complete || !leases.leases.is_empty() || !leases.ended_leases.is_empty();
         if rows.is_empty() && !has_leases && hash.is_none() {
-            return Sealed { file: None, head: head.clone() };
+            return Ok(Sealed { file: None, head: head.clone() });
         }
         let Header { origin, sequence, link, mut state, marks, .. } = std::mem::take(head);
         let rows_length = rows.len() as u64;
-        state.revision = self.revision;
+        state.revision = revision;
         state.row_bytes += rows_length;
         self.crc_since_hash_request = crc32c::crc32c_append(self.crc_since_hash_request, &rows);
         state.rows_crc = match hash {
-            Some(hash) if hash.revision == self.revision => 0,
+            Some(hash) if hash.revision == revision => 0,
             Some(_) => self.crc_since_hash_request,
             None => crc32c::crc32c_append(state.rows_crc, &rows),
         };
         state.hash = hash.or(state.hash);
         let (kind, sequence) = (kind::CHANGES, sequence + 1);
         let header = Header { kind, origin, sequence, link, state, marks, rows_length, ..leases };
-        let sealed = Sealed::new(&header, &rows);
+        let sealed = Sealed::new(&header, &rows, keyring)?;
         head.clone_from(&sealed.head);
-        sealed
+        Ok(sealed)
     }
 }
 
@@ -166,12 +185,17 @@ mod tests {
         batch.add_arrival(Time(seconds * 1_000_000));
     }
 
+    fn seal(batch: &mut Batch) -> Sealed {
+        let part = batch.cut(Header::default());
+        batch.seal(part, None, &Keyring::default()).unwrap()
+    }
+
     #[test]
     fn idle_time_needs_no_file_and_two_marks() {
         let mut batch = Batch::new(Header::default());
         for second in 1..=50 {
             batch.add_probe(probe(second, 0));
-            assert!(batch.seal(Header::default(), None).file.is_none());
+            assert!(seal(&mut batch).file.is_none());
         }
         assert_eq!(batch.head.marks, [probe(1, 0), probe(50, 0)]);
     }
@@ -185,7 +209,7 @@ mod tests {
         batch.add_probe(probe(9, 3));
         receive(&mut batch, 9, 3);
         receive(&mut batch, 5, 4);
-        let (header, _) = decode("", &batch.seal(Header::default(), None).file.unwrap()).unwrap();
+        let (header, _) = decode("", &seal(&mut batch).file.unwrap()).unwrap();
         let stalled = Mark { catch_up: true, ..probe(9, 3) };
         assert_eq!(header.marks, [probe(1, 2), stalled, Mark { confirmed: false, ..probe(9, 4) }]);
     }
@@ -196,8 +220,7 @@ mod tests {
         receive(&mut batch, 1, 1);
         batch.suspect = Some((2, batch.rows.len()));
         receive(&mut batch, 2, 2);
-        let (header, rows) =
-            decode("", &batch.seal(Header::default(), None).file.unwrap()).unwrap();
+        let (header, rows) = decode("", &seal(&mut batch).file.unwrap()).unwrap();
         let mut rows = rows.reader().unwrap();
         assert_eq!(KeyValue::decode(rows.next_row().unwrap().unwrap()).unwrap().mod_revision, 1);
         assert_eq!(rows.next_row().unwrap(), None);

@@ -69,7 +69,12 @@ impl<'a> Comparison<'a> {
         if let Some(server) = member.checksums(revision, revision).await? {
             return Ok(verdict(server == stored));
         }
-        let unchanged = member.checksums(member.revision().await?, revision).await?;
+        // If only the chain's last revision is compacted, no gap will be reported. The next
+        // revision then has almost all keys to compare.
+        let unchanged = match member.checksums(current.min(revision + 1), revision).await? {
+            None => member.checksums(member.revision().await?, revision).await?,
+            found => found,
+        };
         let mut stored = stored.iter();
         Ok(match unchanged.filter(|unchanged| !unchanged.is_empty()) {
             Some(rows) if rows.iter().all(|row| stored.any(|each| each == row)) => Match::Plausible,

@@ -1,16 +1,17 @@
 //! Stores what one watch delivers. The watch stays open from one chain to the next.
 //!
 //! Uploads, hashes and snapshots run as tasks, so that events keep their arrival times meanwhile.
-//! This file has the event loop. `watch` fills the batch, `flush` stores it, and `rotation` starts
-//! the next chain.
+//! This file has the event loop. `watch` fills the batch, `flush` stores it, `backlog` holds
+//! it during an outage, and `rotation` starts the next chain.
 
 use std::pin::pin;
 use std::rc::Rc;
 use std::time::Duration;
 
 use tokio::task::{JoinError, JoinSet};
-use tokio::time::{Instant, sleep_until, timeout};
+use tokio::time::{Instant, sleep, sleep_until, timeout};
 
+use self::backlog::Backlog;
 use self::flush::Uploaded;
 use super::Recorder;
 use super::batch::Batch;
@@ -21,15 +22,17 @@ use super::spool::Spool;
 use super::status::{Failure, Role};
 use super::successor::{Log, Successor};
 use crate::backup::chain::Chain;
-use crate::backup::format::{Hash, Header, chain_number};
+use crate::backup::format::{Hash, Header};
 use crate::backup::{Error, Time};
 
+mod backlog;
 mod flush;
 mod rotation;
 mod watch;
 
 /// How long a final hash may delay a stop.
 const LAST_HASH_TIMEOUT: Duration = Duration::from_secs(5);
+
 pub(super) struct Follower<'a, C: Cluster> {
     recorder: &'a Rc<Recorder>,
     cluster: &'a C,
@@ -37,6 +40,7 @@ pub(super) struct Follower<'a, C: Cluster> {
     log: Log,
     /// The last file of the log that is known to be stored.
     logged: u64,
+    backlog: Backlog,
     batch: Batch,
     leases: LeaseTracker,
     /// At most one task each. Dropping a set cancels its task.
@@ -71,10 +75,10 @@ impl<'a, C: Cluster> Follower<'a, C> {
         cluster: &'a C,
         member: &'a C::Member,
         head: Header,
-    ) -> Self {
-        let mut follower = Self::new(recorder, cluster, member, log_of(recorder, &head), head);
+    ) -> Result<Self, Error> {
+        let mut follower = Self::new(recorder, cluster, member, log_of(recorder, &head)?, head);
         follower.announce();
-        follower
+        Ok(follower)
     }
 
     /// Starts the snapshot of `plan`. Changes go to a spool until its chain can take them.
@@ -112,6 +116,7 @@ impl<'a, C: Cluster> Follower<'a, C> {
             log,
             logged: head.sequence,
             clock: Time(head.state.time),
+            backlog: Backlog::default(),
             batch: Batch::new(head),
             leases: LeaseTracker::default(),
             upload: JoinSet::new(),
@@ -147,10 +152,24 @@ impl<'a, C: Cluster> Follower<'a, C> {
     /// Returns the stored head after a stop, or when `--once` has caught up.
     pub(super) async fn run(mut self) -> Result<Header, Error> {
         let result = self.follow().await;
-        self.finish_upload().await?;
-        if result.as_ref().is_err_and(|error| Failure::of(error) == Failure::Cluster) {
+        let is_cut_off = result.as_ref().is_err_and(|error| Failure::of(error) == Failure::Cluster);
+        let (recorder, buffered) = (self.recorder, self.buffered_revision());
+        let store = async {
+            self.finish_upload().await?;
             // If the cluster is gone for good, this is the only copy of its last writes.
-            self.store_remainder().await?;
+            if is_cut_off { self.store_remainder().await } else { Ok(()) }
+        };
+        let stay_alive = async {
+            while let Some(revision) = buffered {
+                recorder.status.buffered(revision);
+                sleep(Duration::from_secs(1)).await;
+            }
+            std::future::pending().await
+        };
+        tokio::select! {
+            biased;
+            stored = store => stored?,
+            () = stay_alive => {}
         }
         result?;
         self.failure.map_or(Ok(self.batch.head), Err)
@@ -176,7 +195,7 @@ impl<'a, C: Cluster> Follower<'a, C> {
             }
             tokio::select! {
                 biased;
-                Some(done) = self.upload.join_next() => self.upload_ended(joined(done)?),
+                Some(done) = self.upload.join_next() => self.upload_ended(joined(done)?)?,
                 Some(done) = self.building.join_next() => self.building_ended(joined(done))?,
                 Some(done) = self.hashing.join_next() => self.hash = joined(done)?,
                 Some(done) = self.voting.join_next() => if joined(done) {
@@ -184,13 +203,18 @@ impl<'a, C: Cluster> Follower<'a, C> {
                 },
                 () = recorder.wake.notified() => self.consider_snapshot().await?,
                 () = &mut timer => self.tick().await?,
-                first = events.next(), if !self.is_full() => self.receive(first, &mut events)?,
+                first = events.next(), if !self.is_paused() => self.receive(first, &mut events)?,
             }
             self.advance_successor();
-            let is_due = self.is_full() || self.stored.elapsed() >= recorder.settings.interval;
+            let is_due = self.is_full()
+                || !self.backlog.is_empty()
+                || self.stored.elapsed() >= recorder.settings.interval;
             if self.upload.is_empty() && (is_due || self.can_switch()) {
                 self.consider_snapshot().await?;
                 self.store().await?;
+            }
+            if self.is_full() {
+                self.spill().await?;
             }
         }
         drop(events);
@@ -208,6 +232,7 @@ impl<'a, C: Cluster> Follower<'a, C> {
 
     async fn finish(&mut self) -> Result<(), Error> {
         self.finish_upload().await?;
+        self.store_backlog().await?;
         self.clear_suspect().await?;
         let limit = if self.recorder.settings.once { SCAN_TIMEOUT } else { LAST_HASH_TIMEOUT };
         if self.has_unhashed_rows()
@@ -224,10 +249,8 @@ impl<'a, C: Cluster> Follower<'a, C> {
 }
 
 /// Returns the log of the chain that has `head`.
-fn log_of(recorder: &Recorder, head: &Header) -> Log {
-    let name = &head.origin.name;
-    let number = chain_number(name).expect("the catalog checked the name");
-    Log::Chain(Chain::new(recorder.store.clone(), name.clone(), number).into())
+fn log_of(recorder: &Recorder, head: &Header) -> Result<Log, Error> {
+    Ok(Log::Chain(Chain::ending_with(recorder.store.clone(), head, &recorder.keyring)?.into()))
 }
 
 fn joined<T>(result: Result<T, JoinError>) -> T {

@@ -4,6 +4,9 @@ use std::fs::File;
 use std::io::{self, Read, Seek};
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::time::sleep;
 
 use super::Recorder;
 use super::batch::Sealed;
@@ -11,10 +14,13 @@ use super::peers::compare_hashes;
 use super::source::{Cluster, Member};
 use super::status::Status;
 use crate::backup::Error;
-use crate::backup::format::{Hash, Header, Incident, Mark, Origin, SNAPSHOT, State, kind};
+use crate::backup::format::{Hash, Header, Incident, Mark, Origin, State, kind};
 use crate::backup::format::{new_chain_name, reason};
 use crate::disk;
-use crate::inspect::{Database, current_revision};
+use crate::inspect::{Database, current_revision, oldest_revision};
+
+/// The delay before an upload is repeated grows by a second each time, up to this.
+const MAX_UPLOAD_DELAY: Duration = Duration::from_secs(60);
 
 /// A chain to start.
 #[derive(Clone)]
@@ -69,7 +75,8 @@ impl Recorder {
         let auth = member.auth_fingerprint().await?;
         let before = member.revision().await?;
         let (file, time) = self.download(member).await?;
-        let (revision, snapshot_digest) = describe(&file)?;
+        let found = describe(&file)?;
+        let revision = found.revision;
         if !(before..=member.revision().await?).contains(&revision) {
             return Err(
                 member.error(format!("the snapshot has the unexpected revision {revision}"))
@@ -79,25 +86,37 @@ impl Recorder {
         for warning in compare_hashes(cluster, member, hash).await? {
             self.status.note(&format!("warning: {warning}"));
         }
-        let path = format!("{name}/{SNAPSHOT}");
-        let source = Reporting::new(file, self.status.clone()).map_err(Error::io(&path))?;
-        let upload = self.blocking(move |store| {
-            let encoder = zstd::stream::read::Encoder::new(source, zstd::DEFAULT_COMPRESSION_LEVEL);
-            store.write(&path, &mut encoder.map_err(Error::io(&path))?)
-        });
+        let mut delay = Duration::ZERO;
+        let mut upload = async || {
+            // Each attempt can send the whole snapshot.
+            if !delay.is_zero() {
+                sleep(delay).await;
+            }
+            delay = (delay + Duration::from_secs(1)).min(MAX_UPLOAD_DELAY);
+            self.check_writable().await?;
+            let source = Reporting::new(&file, self.status.clone());
+            let source = source.map_err(Error::buffer(&self.settings.temporary))?;
+            let (keyring, name) = (self.keyring.clone(), name.clone());
+            self.blocking(move |store| keyring.write_snapshot(&**store, &name, source)).await
+        };
+        let (snapshot_bytes, encryption) = match plan.predecessor {
+            // Giving up would discard the spooled changes, which no chain has.
+            Predecessor::Ended(_) => self.retry(upload).await?,
+            Predecessor::Own | Predecessor::Shared(_) => upload().await?,
+        };
         let origin = Origin {
             history: plan.history.clone().unwrap_or_else(|| name.clone()),
             name,
             reason: plan.reason.to_owned(),
             cluster_id: member.cluster_id(),
-            revision,
             time,
-            snapshot_digest,
-            snapshot_bytes: upload.await?,
+            snapshot_bytes,
             auth,
+            encryption,
+            ..found
         };
         let header = first_header(origin, hash, &plan.predecessor);
-        let sealed = Arc::new(Sealed::new(&header, &[]));
+        let sealed = Arc::new(Sealed::new(&header, &[], &self.keyring)?);
         self.retry(async || {
             self.write_head(Header::naming(kind::PRUNED, &header.origin.name)).await?;
             self.create_file(sealed.clone()).await
@@ -135,11 +154,16 @@ fn first_header(origin: Origin, hash: Option<Hash>, predecessor: &Predecessor) -
     Header { kind: kind::CHANGES, origin, state, marks: vec![confirmed], ..Header::default() }
 }
 
-/// Returns the revision and the SHA-256 of a snapshot.
-fn describe(file: &File) -> Result<(i64, Vec<u8>), Error> {
+/// Returns an origin with the revisions and the SHA-256 of a snapshot.
+fn describe(file: &File) -> Result<Origin, Error> {
     let image = disk::image(Path::new("the snapshot"), file, true)?;
     let database = Database::of(&*image)?;
-    Ok((current_revision(database.tx())?, database.trailer.unwrap_or_default().to_vec()))
+    Ok(Origin {
+        revision: current_revision(database.tx())?,
+        oldest_revision: oldest_revision(database.tx())?,
+        snapshot_digest: database.trailer.unwrap_or_default().to_vec(),
+        ..Origin::default()
+    })
 }
 
 /// Reads a file from its start, and reports the progress.
@@ -151,7 +175,8 @@ struct Reporting {
 }
 
 impl Reporting {
-    fn new(mut file: File, status: Arc<Status>) -> io::Result<Self> {
+    fn new(file: &File, status: Arc<Status>) -> io::Result<Self> {
+        let mut file = file.try_clone()?;
         file.rewind()?;
         Ok(Self { total: file.metadata()?.len(), file, done: 0, status })
     }

@@ -15,7 +15,7 @@ pub(super) struct LeaseTracker {
     /// The leases to look up.
     due: Vec<Lease>,
     records: Vec<Lease>,
-    /// The result of a listing since the last file.
+    /// The result of the listings since the last file.
     ended: Option<Vec<i64>>,
     has_drained: bool,
 }
@@ -62,7 +62,10 @@ impl LeaseTracker {
         self.due.extend(new.map(|&id| Lease { id, ttl: 0, revision }));
         self.look_up(member).await?;
         let ended = self.known.extract_if(|id, _| !listed.contains(id));
-        self.ended = Some(ended.map(|(id, _)| id).collect());
+        let all = self.ended.get_or_insert_default();
+        // An earlier listing for the same file may have seen an ID end that is in use again.
+        all.retain(|id| !listed.contains(id));
+        all.extend(ended.map(|(id, _)| id));
         Ok(())
     }
 

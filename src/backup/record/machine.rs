@@ -86,7 +86,8 @@ impl<C: Cluster> Machine<C> {
                 }
                 State::Extend(member, head) => {
                     let follower = Follower::extend(&self.recorder, &self.cluster, &member, *head);
-                    follower.run().await.map_or_else(State::Wait, |head| State::Done(head.into()))
+                    let result = async { follower?.run().await }.await;
+                    result.map_or_else(State::Wait, |head| State::Done(head.into()))
                 }
                 State::Wait(error) => self.wait(error).await?,
                 State::Done(head) => {
@@ -116,6 +117,9 @@ impl<C: Cluster> Machine<C> {
                 );
             }
             self.has_checked_auth = true;
+        }
+        if !matches!(state, State::Survey) {
+            self.recorder.status.set_ready();
         }
         Ok(state)
     }
@@ -151,6 +155,7 @@ impl<C: Cluster> Machine<C> {
             _ => {}
         }
         recorder.report_retry(Failure::of(&error), &error, &mut self.failures);
+        recorder.make_room(&error).await;
         let mut delay = (Duration::from_millis(100) * self.failures).min(MAX_RETRY_DELAY);
         // The next attempt may transfer or hash a whole database again.
         if !once && !was_recording && matches!(error, Error::Io { .. } | Error::Member(_)) {

@@ -13,6 +13,7 @@ mod host;
 mod leases;
 mod machine;
 mod peers;
+mod pruning;
 mod recorder;
 mod schedule;
 #[cfg(test)]
@@ -26,5 +27,5 @@ mod survey;
 mod tip;
 mod upload;
 
-pub(crate) use recorder::{Observer, OnHistoryChange, Recorded, Recorder, Settings};
+pub(crate) use recorder::{FILE_SIZE, Observer, OnHistoryChange, Recorded, Recorder, Settings};
 pub(crate) use status::{Failure, Report, Role};

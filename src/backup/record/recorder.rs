@@ -14,17 +14,20 @@ use tokio::time::timeout;
 use super::etcd::EtcdCluster;
 use super::host::{Host, System};
 use super::machine::Machine;
+use super::pruning::Pruning;
 use super::schedule::Schedule;
 use super::source::{Cluster, Member};
 use super::status::{Failure, Report, Role, Status};
 use crate::backup::catalog::chain_in;
 use crate::backup::format::{Mark, Writer};
 use crate::backup::storage::{self, Store};
-use crate::backup::{Backup, Environment, Error, Retention, Time};
+use crate::backup::{Environment, Error, Keyring, Time};
 use crate::client::Client;
 
 /// How long a stop waits for the last upload.
 const STOP_TIMEOUT: Duration = Duration::from_secs(20);
+/// The usual [`Settings::file_size`].
+pub(crate) const FILE_SIZE: usize = 4 << 20;
 
 #[derive(Clone)]
 pub(crate) struct Settings {
@@ -33,7 +36,10 @@ pub(crate) struct Settings {
     pub(crate) hash_interval: Duration,
     /// The age, and the bytes of changes, at which a chain ends.
     pub(crate) full_interval: Duration,
+    /// This also limits the changes that wait in the temporary directory.
     pub(crate) full_size: u64,
+    /// The row bytes that end a change file early.
+    pub(crate) file_size: usize,
     /// The shortest time between two snapshots that auth changes start.
     pub(crate) auth_interval: Duration,
     /// Begin with a snapshot.
@@ -72,7 +78,9 @@ pub(crate) struct Recorded {
 
 pub(crate) struct Recorder {
     pub(super) store: Arc<dyn Store>,
+    pub(super) keyring: Arc<Keyring>,
     pub(super) settings: Settings,
+    pub(super) pruning: Pruning,
     pub(super) status: Arc<Status>,
     pub(super) schedule: RefCell<Schedule>,
     /// Identifies this process in the heads that it writes.
@@ -81,13 +89,13 @@ pub(crate) struct Recorder {
     pub(super) wake: Notify,
     host: Box<dyn Host>,
     is_stopping: Cell<bool>,
-    is_pruning: Cell<bool>,
 }
 
 impl Recorder {
     pub(crate) fn new(
         location: &Path,
         environment: &Environment,
+        keyring: Keyring,
         settings: Settings,
         observer: Box<dyn Observer>,
     ) -> Result<Rc<Self>, Error> {
@@ -96,17 +104,25 @@ impl Recorder {
                 "{chain} is one chain of a backup; give its parent"
             )));
         }
-        Ok(Self::on(Box::new(System), storage::open(location, environment)?, settings, observer))
+        Ok(Self::on(
+            Box::new(System),
+            storage::open(location, environment)?,
+            keyring,
+            settings,
+            observer,
+        ))
     }
 
     pub(super) fn on(
         host: Box<dyn Host>,
         store: Arc<dyn Store>,
+        keyring: Keyring,
         settings: Settings,
         observer: Box<dyn Observer>,
     ) -> Rc<Self> {
         Rc::new(Self {
             store,
+            keyring: keyring.into(),
             schedule: RefCell::new(Schedule::new(&settings)),
             settings,
             status: Arc::new(Status::new(observer)),
@@ -114,7 +130,7 @@ impl Recorder {
             wake: Notify::new(),
             host,
             is_stopping: Cell::new(false),
-            is_pruning: Cell::new(false),
+            pruning: Pruning::default(),
         })
     }
 
@@ -213,40 +229,5 @@ impl Recorder {
         if failures.is_power_of_two() || failures.is_multiple_of(64) {
             self.status.note(&format!("warning: {error}; retrying"));
         }
-    }
-
-    /// Applies the retention, if there is one.
-    pub(super) async fn prune(&self) -> Result<(), Error> {
-        let Settings { keep, keep_for, .. } = self.settings;
-        if keep.is_none() && keep_for.is_none() {
-            return Ok(());
-        }
-        let now = self.now();
-        let since = keep_for.map(|age| now.minus(age));
-        let retention =
-            Retention { chains: keep.unwrap_or(1), since, now, earlier_histories: true };
-        let prune = move |store: &_| Backup::load(store)?.prune(retention, false, &|_, _| {});
-        let pruned = self.blocking(prune).await?;
-        pruned.warnings.iter().for_each(|text| self.status.note(&format!("warning: {text}")));
-        pruned.removed.iter().for_each(|chain| self.status.note(&format!("removed {chain}")));
-        Ok(())
-    }
-
-    /// A failure to prune does not end the recording, because the backup itself is intact.
-    pub(super) fn prune_in_background(self: &Rc<Self>) {
-        if self.settings.once || self.is_pruning.replace(true) {
-            return;
-        }
-        let recorder = self.clone();
-        tokio::task::spawn_local(async move {
-            match recorder.prune().await {
-                Ok(()) => recorder.status.pruned(),
-                Err(error) => {
-                    recorder.status.failed(Failure::Prune, &error);
-                    recorder.status.note(&format!("warning: pruning failed: {error}"));
-                }
-            }
-            recorder.is_pruning.set(false);
-        });
     }
 }

@@ -59,7 +59,10 @@ impl Recorder {
         let started = Instant::now();
         let mut changed = started;
         loop {
+            let asked = Instant::now();
             let tip = self.retry(async || self.read_tip().await).await?;
+            // The writer is silent during an outage too, and has changes to store after it.
+            changed += asked.elapsed();
             let Some(Tip { furthest: Some(chain), end: Some(end), .. }) = tip else {
                 return Ok(None);
             };

@@ -57,6 +57,15 @@ pub(crate) struct Report {
     /// The recorder has stored changes lately, seen another process do so, or moved a snapshot.
     #[serde(skip)]
     pub(crate) is_alive: bool,
+    /// The recorder has checked the cluster and the location, and has found what to do.
+    #[serde(skip)]
+    pub(crate) is_ready: bool,
+    /// The longest time between two uploads, by this recorder or the active one.
+    #[serde(skip)]
+    pub(crate) interval: Duration,
+    /// `None` until a prune has ended, and while the recorder stands by.
+    #[serde(skip)]
+    pub(crate) is_prune_failing: Option<bool>,
     /// Indexed by [`Failure`].
     #[serde(skip)]
     pub(crate) failures: [u64; 4],
@@ -91,7 +100,8 @@ struct Facts {
     worked: Option<Instant>,
     failures: [u64; 4],
     last_failure: Option<String>,
-    prune_failure: Option<String>,
+    last_prune: Option<Result<(), String>>,
+    is_ready: bool,
 }
 
 /// Keeps the facts for a [`Report`], and passes the log on. Storage threads share it.
@@ -125,8 +135,16 @@ impl Status {
 
     pub(super) fn set_role(&self, role: Role, endpoint: Option<&str>) {
         let mut facts = self.facts();
+        // The active recorder prunes, so a result from before or during a standby is outdated.
+        if [role, facts.role].contains(&Role::Standby) {
+            facts.last_prune = None;
+        }
         facts.role = role;
         facts.endpoint = endpoint.map(str::to_owned);
+    }
+
+    pub(super) fn set_ready(&self) {
+        self.facts().is_ready = true;
     }
 
     /// Returns the newest chain that this process has read or written.
@@ -151,9 +169,8 @@ impl Status {
     /// Counts the receipt of unstored revisions as work, because a restart would discard them.
     pub(super) fn buffered(&self, revision: i64) {
         let mut facts = self.facts();
-        if facts.head.as_ref().is_some_and(|head| head.state.revision < revision)
-            && facts.role == Role::Active
-        {
+        // A cluster with a new history can have a lower revision than the backup.
+        if facts.head.as_ref().is_none_or(|head| head.state.revision != revision) {
             facts.worked = Some(Instant::now());
         }
     }
@@ -162,13 +179,13 @@ impl Status {
         let mut facts = self.facts();
         facts.failures[part as usize] += 1;
         match part {
-            Failure::Prune => facts.prune_failure = Some(error.to_string()),
+            Failure::Prune => facts.last_prune = Some(Err(error.to_string())),
             _ => facts.last_failure = Some(error.to_string()),
         }
     }
 
     pub(super) fn pruned(&self) {
-        self.facts().prune_failure = None;
+        self.facts().last_prune = Some(Ok(()));
     }
 
     pub(super) fn report(&self, settings: &Settings, now: Time) -> Report {
@@ -193,7 +210,10 @@ impl Status {
             _ => incident.is_since(now.minus(settings.incident_period)),
         });
         problems.extend(recent.map(ToString::to_string));
-        problems.extend(facts.prune_failure.iter().map(|cause| format!("pruning failed: {cause}")));
+        let last_prune = facts.last_prune.as_ref().filter(|_| facts.role != Role::Standby);
+        if let Some(Err(cause)) = last_prune {
+            problems.push(format!("pruning failed: {cause}"));
+        }
         Report {
             time: now,
             role: facts.role,
@@ -201,6 +221,9 @@ impl Status {
             stored,
             problems,
             is_alive: facts.worked.is_some_and(|worked| worked.elapsed() <= limit),
+            is_ready: facts.is_ready,
+            interval,
+            is_prune_failing: last_prune.map(Result::is_err),
             failures: facts.failures,
         }
     }

@@ -11,9 +11,9 @@ use super::Recorder;
 use super::batch::{Sealed, add_mark};
 use super::full::{Plan, Predecessor};
 use super::spool::Spool;
-use crate::backup::Error;
 use crate::backup::chain::{Chain, ChangeFile};
 use crate::backup::format::{Header, Mark, kind, reason};
+use crate::backup::{Error, Keyring};
 use crate::mvcc::KeyValue;
 
 /// Where the follower puts its change files.
@@ -31,6 +31,8 @@ pub(super) struct Successor {
     pub(super) head: Header,
     /// The last file of the log that this chain has copied or does not need.
     pub(super) copied: u64,
+    /// The copy whose upload failed. It may be stored, and encrypting it again gives other bytes.
+    pub(super) pending: Option<Arc<Sealed>>,
 }
 
 impl Successor {
@@ -41,14 +43,23 @@ impl Successor {
         log: &Log,
         last: u64,
     ) -> Result<(), Error> {
+        if let Log::Spool(_) = log {
+            recorder.check_writable().await?;
+        }
         while self.copied < last {
             let sequence = self.copied + 1;
             let file = match log.clone() {
                 Log::Chain(chain) => recorder.request(move |_| chain.file(sequence)).await?,
-                Log::Spool(spool) => spool.read(sequence)?,
+                Log::Spool(spool) => {
+                    ChangeFile::decode("a buffered change file", &spool.read(sequence)?, None)?
+                }
             };
-            let sealed = Arc::new(extend(self.head.clone(), &file)?);
-            recorder.create_file(sealed.clone()).await?;
+            let sealed = match self.pending.take() {
+                Some(sealed) => sealed,
+                None => Arc::new(extend(self.head.clone(), &file, &recorder.keyring)?),
+            };
+            let created = recorder.create_file(sealed.clone()).await;
+            created.inspect_err(|_| self.pending = Some(sealed.clone()))?;
             self.head.clone_from(&sealed.head);
             self.copied = sequence;
         }
@@ -77,9 +88,7 @@ impl Successor {
 }
 
 /// Adds to a chain what `file` has after the chain's last revision.
-///
-/// The result depends only on the arguments, so a repeated upload has the same content.
-fn extend(mut head: Header, file: &ChangeFile) -> Result<Sealed, Error> {
+fn extend(mut head: Header, file: &ChangeFile, keyring: &Keyring) -> Result<Sealed, Error> {
     let source = &file.header;
     let (first, rows) = rows_after(file, head.state.revision)?;
     if first.is_some_and(|first| first != head.state.revision + 1) {
@@ -106,7 +115,7 @@ fn extend(mut head: Header, file: &ChangeFile) -> Result<Sealed, Error> {
         rows_length: rows.len() as u64,
         ..source.clone()
     };
-    Ok(Sealed::new(&header, &rows))
+    Sealed::new(&header, &rows, keyring)
 }
 
 /// Returns the first revision after `revision` that `file` has, and the rows from there on.

@@ -180,13 +180,24 @@ impl<C: Cluster> Survey<'_, C> {
         if verdict != Match::Same {
             return Err(member.error("cannot confirm that the other recorder follows this cluster"));
         }
-        if !(recorder.settings.once && recorder.schedule.borrow().is_forced) {
+        let once = recorder.settings.once;
+        let reason = if recorder.keyring.has_recipients_of(&end.origin) {
+            if !(once && recorder.schedule.borrow().is_forced) {
+                return Ok(State::StandBy(member));
+            }
+            reason::SCHEDULED
+        } else if once || end.origin.encryption.is_none() {
+            reason::ENCRYPTION_CHANGED
+        } else {
+            // Two services with different recipients would take the location from each other.
+            let warning = "the active recorder has other recipients; those of this recorder apply \
+                           after it stops";
+            recorder.status.note(&Diagnostic::warning(warning).to_line());
             return Ok(State::StandBy(member));
-        }
+        };
         let history = Some(end.origin.history.clone());
         let predecessor = Predecessor::Shared(end);
-        let plan =
-            Plan { number: newest.number + 1, reason: reason::SCHEDULED, history, predecessor };
+        let plan = Plan { number: newest.number + 1, reason, history, predecessor };
         Ok(State::Begin(member, plan.into()))
     }
 
@@ -197,10 +208,12 @@ impl<C: Cluster> Survey<'_, C> {
             return Ok(true);
         }
         let chains = self.recorder.blocking(Backup::load).await?.chains;
-        let mut heads = chains.iter().rev().filter_map(|chain| Some((chain, chain.head.as_ref()?)));
-        let earlier = heads.find(|(_, head)| head.origin.history != end.origin.history);
-        let Some((chain, head)) = earlier else { return Ok(false) };
-        Ok(Comparison::new(self.recorder, chain, head).compare(member).await? <= Match::Plausible)
+        let is_earlier = |head: &Header| head.origin.history != end.origin.history;
+        let earlier = chains.iter().rfind(|chain| chain.head.as_ref().is_some_and(is_earlier));
+        let unlocked = earlier.and_then(|chain| chain.unlock(&self.recorder.keyring).ok());
+        let Some(chain) = unlocked else { return Ok(false) };
+        let mut comparison = Comparison::new(self.recorder, &chain, chain.head()?);
+        Ok(comparison.compare(member).await? <= Match::Plausible)
     }
 
     fn accept_new_history(
@@ -217,7 +230,7 @@ impl<C: Cluster> Survey<'_, C> {
             format!("cannot confirm that {endpoint} continues {chain}")
         };
         if self.recorder.settings.on_history_change == OnHistoryChange::Stop {
-            return Err(Error::invalid(Diagnostic::new(problem).hint(
+            return Err(Error::HistoryChanged(Diagnostic::new(problem).hint(
                 "if this is the right cluster, run the command once with --once \
                  --on-history-change=follow",
             )));
@@ -236,6 +249,9 @@ impl<C: Cluster> Survey<'_, C> {
         let surveyed = chain.clone();
         if let Some(problem) = recorder.blocking(move |_| surveyed.survey()).await?.problem {
             return Ok(Some(self.report_damage(Some(&problem))));
+        }
+        if !recorder.keyring.has_recipients_of(&chain.head()?.origin) {
+            return Ok(Some(reason::ENCRYPTION_CHANGED));
         }
         let name = chain.name.clone();
         if state.writer.is_none_or(|writer| writer.id != recorder.id)

@@ -37,13 +37,20 @@ pub(super) enum Patience {
 }
 
 impl Recorder {
+    /// Fails if this process has no identity for the end of the backup, or would not encrypt it.
     pub(super) async fn read_tip(&self) -> Result<Option<Tip>, Error> {
-        let backup = self.request(Backup::load_newest).await?;
-        let Some(newest) = backup.chains.last().cloned() else { return Ok(None) };
-        let readable = || backup.chains.iter().filter(|chain| chain.head.is_some());
-        let furthest = Some(&backup.chains[backup.furthest()]).filter(|it| it.head.is_some());
-        let furthest = furthest.or(readable().next_back()).cloned();
-        let mut end = readable().next_back().and_then(|chain| chain.head.clone());
+        let mut backup = self.request(Backup::load_newest).await?;
+        self.keyring.check_writable(backup.is_encrypted)?;
+        let Some(last) = backup.chains.iter().rposition(|chain| chain.head.is_some()) else {
+            return Ok(backup.chains.pop().map(|newest| Tip { newest, furthest: None, end: None }));
+        };
+        let furthest = backup.furthest().min(last);
+        for chain in &mut backup.chains[furthest..=last] {
+            *chain = chain.unlock(&self.keyring).map_err(explain_identity)?;
+        }
+        let newest = backup.chains[backup.chains.len() - 1].clone();
+        let furthest = Some(backup.chains[furthest].clone());
+        let mut end = backup.chains[last].head.clone();
         if let (Some(end), Some(Chain { head: Some(head), .. })) = (&mut end, &furthest) {
             end.state.revision = head.state.revision;
             end.state.time = head.state.time;
@@ -94,5 +101,15 @@ impl Recorder {
             }
         }
         Ok(false)
+    }
+}
+
+fn explain_identity(error: Error) -> Error {
+    match error {
+        Error::Identity(cause) => Error::Identity(cause.hint(
+            "to change the key, keep the old identity until the next chain is stored; if it is \
+             lost, use another location",
+        )),
+        other => other,
     }
 }

@@ -13,7 +13,9 @@ use super::batch::Sealed;
 use super::status::Failure;
 use crate::backup::catalog::read_latest;
 use crate::backup::error::finding;
-use crate::backup::format::{HEAD, Header, LATEST, chain_number, changes_name, decode, kind};
+use crate::backup::format::{
+    Encryption, HEAD, Header, LATEST, chain_number, changes_name, decode, kind,
+};
 use crate::backup::storage::Store;
 use crate::backup::{Error, Time};
 
@@ -32,6 +34,7 @@ impl Recorder {
             match attempt().await {
                 Err(error @ Error::Io { .. }) if !error.is_permanent() && !self.settings.once => {
                     self.report_retry(Failure::Storage, &error, &mut failures);
+                    self.make_room(&error).await;
                     sleep(RETRY_DELAY).await;
                 }
                 result => {
@@ -73,7 +76,7 @@ impl Recorder {
         let next = file.is_none().then(|| changes_name(&chain, head.sequence + 1));
         let is_superseded = move |store: &Arc<dyn Store>| {
             Ok(has_rival(&**store, &chain, false)?
-                || finding(read_latest(&**store))? != Ok(chain)
+                || finding(read_latest(&**store))?.map(|(name, _)| name) != Ok(chain)
                 || next.map(|next| store.open(&next)).transpose()?.flatten().is_some())
         };
         if self.request(is_superseded).await? {
@@ -103,11 +106,27 @@ impl Recorder {
     }
 
     pub(super) async fn write_latest(&self, chain: &str) -> Result<(), Error> {
-        self.write_header(LATEST.to_owned(), Header::naming(kind::LATEST, chain)).await
+        let mut latest = Header::naming(kind::LATEST, chain);
+        // This gives the file a version at which releases without encryption stop.
+        latest.origin.encryption = self.keyring.encrypts().then(Encryption::default);
+        self.write_file(LATEST.to_owned(), latest.to_file(&[])).await
+    }
+
+    /// Fails if the location has been encrypted since the survey, and this process does not encrypt.
+    pub(super) async fn check_writable(&self) -> Result<(), Error> {
+        if self.keyring.encrypts() {
+            return Ok(());
+        }
+        let latest = self.request(|store| finding(read_latest(&**store))).await?;
+        self.keyring.check_writable(matches!(latest, Ok((_, true))))
     }
 
     pub(super) async fn write_header(&self, name: String, header: Header) -> Result<(), Error> {
-        self.request(move |store| store.write(&name, &mut &header.to_file(&[])[..]).map(drop)).await
+        self.write_file(name, self.keyring.encode(&header, &[])?).await
+    }
+
+    async fn write_file(&self, name: String, content: Vec<u8>) -> Result<(), Error> {
+        self.request(move |store| store.write(&name, &mut &content[..]).map(drop)).await
     }
 
     /// Makes a new chain the newest one. Its files must already be stored.

@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use prost::Message;
 
+use super::compact::Estimate;
 use super::leases::{FALLBACK_TTL, Leases};
 use crate::backup::chain::{Chain, ChangeFile};
 use crate::backup::error::finding;
@@ -17,6 +18,7 @@ use crate::backup::{Error, OnProgress};
 use crate::bolt::{self, Bulk, Reader, Tx};
 use crate::disk::{self, Handle, OnDisk, Open, Storage, Unsynced, parent_of};
 use crate::input::Scratch;
+use crate::inspect::oldest_revision;
 use crate::mvcc::{KeyValue, Revision};
 use crate::pb::etcdserverpb::{AlarmMember, AlarmType};
 use crate::pb::leasepb::Lease;
@@ -33,7 +35,18 @@ pub(super) struct Replayed {
     pub(super) estimated_leases: Vec<i64>,
     /// The alarms in the chain's snapshot.
     pub(super) alarms: BTreeSet<&'static str>,
+    pub(super) estimate: Option<Estimate>,
     hashes: Vec<Hash>,
+}
+
+/// What to replay.
+pub(super) struct Request<'a> {
+    /// An encrypted chain must be unlocked.
+    pub(super) chain: &'a Chain,
+    pub(super) point: Point,
+    pub(super) min_lease_ttl: i64,
+    /// Whether to fill [`Replayed::estimate`].
+    pub(super) estimates_size: bool,
 }
 
 /// Replays a whole chain into a temporary database, and passes it on with the recorded hashes.
@@ -43,25 +56,40 @@ pub(in crate::backup) fn with_replay<T>(
     progress: OnProgress<'_>,
     read: impl FnOnce(Tx<'_>, &[Hash]) -> Result<T, Error>,
 ) -> Result<T, Error> {
+    let point = Point::end(chain.head()?);
+    let request = Request { chain, point, min_lease_ttl: 0, estimates_size: false };
+    with_database(&request, temporary, progress, |reader, replayed| {
+        read(reader.tx(), &replayed.hashes)
+    })
+}
+
+/// Like [`write`], for a temporary database in the directory `temporary`.
+pub(super) fn with_database<T>(
+    request: &Request<'_>,
+    temporary: &Path,
+    progress: OnProgress<'_>,
+    read: impl FnOnce(&Reader<'_>, Replayed) -> Result<T, Error>,
+) -> Result<T, Error> {
     let scratch = Scratch::new(temporary).map_err(Error::io(temporary.display()))?;
     let path = scratch.path().join("db");
     let file = File::create_new(&path).map_err(Error::io(path.display()))?;
     let out = Unsynced(OnDisk::default()).open(&path, Open::Write)?;
     // The open file outlives its name, so a killed process leaves nothing behind.
     drop(scratch);
-    let replayed = write(chain, Point::end(chain.head()?), 0, &out, progress)?;
+    let replayed = write(request, &out, progress)?;
     let image = disk::image(&path, &file, true)?;
-    read(Reader::open(&*image)?.tx(), &replayed.hashes)
+    read(&Reader::open(&*image)?, replayed)
 }
 
-/// Writes the database at `point` to `out`, an empty file that was created in a [`Scratch`].
+/// Writes the database to `out`, an empty file that was created in a [`Scratch`].
+///
+/// Returns [`Error::Compacted`] if the revision is older than those in the chain's snapshot.
 pub(super) fn write(
-    chain: &Chain,
-    point: Point,
-    min_lease_ttl: i64,
+    request: &Request<'_>,
     out: &Arc<dyn Handle>,
     progress: OnProgress<'_>,
 ) -> Result<Replayed, Error> {
+    let Request { chain, point, min_lease_ttl, estimates_size } = *request;
     let directory = parent_of(parent_of(out.path()));
     let mut snapshot = tempfile::tempfile_in(directory).map_err(Error::io(directory.display()))?;
     chain.copy_snapshot(&mut snapshot, progress)?;
@@ -74,12 +102,19 @@ pub(super) fn write(
         found.map(|(_, bucket)| bucket).ok_or_else(|| Error::invalid(lacks()))
     };
     find(Bucket::Key)?;
+    let revision = chain.head()?.origin.revision;
+    if point.revision < revision && point.revision < oldest_revision(base.tx())? {
+        return Err(Error::Compacted(point.revision));
+    }
     let mut writer = Writer {
         bulk: Bulk::new(out.clone(), base.page_size()),
         point,
-        revision: chain.head()?.origin.revision,
+        revision,
         leases: Leases::default(),
-        replayed: Replayed::default(),
+        replayed: Replayed {
+            estimate: estimates_size.then(Estimate::default),
+            ..Replayed::default()
+        },
     };
     each_entry(find(Bucket::Lease)?, &mut |_, value| {
         writer.leases.add_from_snapshot(Lease::decode(value)?);
@@ -102,7 +137,7 @@ pub(super) fn write(
 
 type Visitor<'a> = &'a mut dyn FnMut(&[u8], &[u8]) -> Result<(), Error>;
 
-fn each_entry(bucket: &bolt::Bucket<'_>, visit: Visitor<'_>) -> Result<(), Error> {
+pub(super) fn each_entry(bucket: &bolt::Bucket<'_>, visit: Visitor<'_>) -> Result<(), Error> {
     let mut cursor = bucket.cursor();
     cursor.first()?;
     while let Some(entry) = cursor.entry()? {
@@ -128,11 +163,19 @@ impl Writer {
         chain: &Chain,
         progress: OnProgress<'_>,
     ) -> Result<(), Error> {
-        each_entry(base, &mut |key, value| {
-            self.leases.apply_row(&KeyValue::decode(value)?, true);
-            Ok(self.bulk.put(key, value)?)
-        })?;
         let target = self.point.revision;
+        let end = Revision::new(target.saturating_add(1), 0).encode();
+        each_entry(base, &mut |key, value| {
+            if key < &end[..] {
+                self.note_row(&KeyValue::decode(value)?, value.len(), true);
+                self.bulk.put(key, value)?;
+            }
+            Ok(())
+        })?;
+        if target < self.revision {
+            self.leases.add_ended();
+            return Ok(());
+        }
         let mut sequence = 0;
         chain.each_file(progress, &mut |file| {
             let header = &file.header;
@@ -181,11 +224,18 @@ impl Writer {
             } else {
                 self.bulk.put(&key, encoded)?;
             }
-            self.leases.apply_row(&row, header.leases_listed);
+            self.note_row(&row, encoded.len(), header.leases_listed);
             self.replayed.changes += 1;
             sub += 1;
         }
         if self.revision == header.state.revision { Ok(()) } else { Err(invalid(self.revision)) }
+    }
+
+    fn note_row(&mut self, row: &KeyValue<'_>, encoded_length: usize, are_leases_listed: bool) {
+        self.leases.apply_row(row, are_leases_listed);
+        if let Some(estimate) = &mut self.replayed.estimate {
+            estimate.add(row, encoded_length);
+        }
     }
 
     fn write_alarms(&mut self, base: &bolt::Bucket<'_>) -> Result<(), Error> {

@@ -39,6 +39,13 @@ impl Leases {
         }
     }
 
+    /// Gives an unknown TTL to each lease in use that ended before the snapshot.
+    pub(super) fn add_ended(&mut self) {
+        for &id in self.attached.values() {
+            self.known.entry(id).or_insert(Lease { id, ttl: 0, remaining_ttl: 0 });
+        }
+    }
+
     pub(super) fn apply_file(&mut self, header: &Header, target: i64) {
         if header.leases_complete {
             let found = header.leases.iter().filter(|lease| lease.ttl > 0);

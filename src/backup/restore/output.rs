@@ -3,17 +3,27 @@
 use std::path::Path;
 use std::time::Duration;
 
-use super::database;
+use super::compact;
+use super::database::{self, Request};
 use super::leases::FALLBACK_TTL;
 use crate::backup::format::reason;
-use crate::backup::{Backup, Error, OnProgress, Target, Time};
+use crate::backup::{Backup, Error, Keyring, OnProgress, Target, Time};
 use crate::bolt::trailer;
 use crate::diagnostic::Diagnostic;
 use crate::disk::{self, AtomicFile, OnDisk, Open, Storage, Unsynced, parent_of};
-use crate::input::Scratch;
+use crate::input::{History, Scratch};
 
 /// The longest lease that etcd grants, in seconds.
 const MAX_TTL: u64 = 9_000_000_000;
+/// History gets a warning if it adds half of the size and at least the first of these, or the second.
+const MIN_NOTABLE_HISTORY: u64 = 1 << 20;
+const LARGE_HISTORY: u64 = 256 << 20;
+
+pub(crate) struct RestoreOptions {
+    pub(crate) keyring: Keyring,
+    pub(crate) min_lease_ttl: Duration,
+    pub(crate) history: History,
+}
 
 #[derive(Debug, serde::Serialize)]
 pub(crate) struct Restored {
@@ -37,7 +47,7 @@ impl Backup {
         &self,
         target: Target,
         out: &Path,
-        min_lease_ttl: Duration,
+        options: &RestoreOptions,
         progress: OnProgress<'_>,
     ) -> Result<Restored, Error> {
         let failed = || Error::io(out.display());
@@ -48,14 +58,27 @@ impl Backup {
             ));
         }
         let selection = self.select(target)?;
-        let chain = &self.chains[selection.index];
+        let explain = |error| self.explain_with(error, selection.index, &options.keyring);
+        let chain = &self.chains[selection.index].unlock(&options.keyring).map_err(explain)?;
         let scratch = Scratch::new(parent_of(out)).map_err(failed())?;
         let temporary = scratch.path().join("db");
         let output = AtomicFile::create_at(out, &temporary).map_err(failed())?;
         let file = Unsynced(OnDisk::default()).open(&temporary, Open::Write)?;
-        let min_ttl = min_lease_ttl.as_secs().min(MAX_TTL).cast_signed();
-        let replayed = database::write(chain, selection.point, min_ttl, &file, progress)
-            .map_err(|error| self.explain(error, selection.index))?;
+        let min_ttl = options.min_lease_ttl.as_secs().min(MAX_TTL).cast_signed();
+        let point = selection.point;
+        let estimates_size = options.history == History::KeepAndWarn;
+        let request = Request { chain, point, min_lease_ttl: min_ttl, estimates_size };
+        let replayed = if options.history == History::Drop {
+            database::with_database(&request, parent_of(out), progress, |source, replayed| {
+                compact::write(source, point.revision, &file).map(|()| replayed)
+            })
+        } else {
+            database::write(&request, &file, progress)
+        };
+        let replayed = match replayed {
+            Err(Error::Compacted(revision)) => return self.reject_revision(revision),
+            replayed => replayed.map_err(explain)?,
+        };
         let written = std::fs::File::open(&temporary).map_err(failed())?;
         let length = file.length()?;
         let image = disk::image(out, &written, true)?;
@@ -64,6 +87,18 @@ impl Backup {
 
         let imprecise = selection.imprecision.is_some();
         let mut warnings = Vec::from_iter(selection.imprecision);
+        let origin = &chain.head()?.origin;
+        if point.revision < origin.revision {
+            warnings.push(format!(
+                "revision {} comes from the snapshot of revision {}, so the result has the users, \
+                 roles and leases of {}",
+                point.revision,
+                origin.revision,
+                Time(origin.time)
+            ));
+        }
+        let compacted = replayed.estimate.as_ref().map(|estimate| estimate.compacted(length));
+        warnings.extend(compacted.and_then(|compacted| size_warning(length, compacted)));
         if !replayed.estimated_leases.is_empty() {
             warnings.push(format!(
                 "the backup could not look up the TTL of {} of the leases, which get {} seconds",
@@ -155,4 +190,18 @@ impl Backup {
             Target::Time(_) => None,
         }
     }
+}
+
+/// Warns if a cluster that was within its quota may exceed it after the restore.
+fn size_warning(bytes: u64, compacted: u64) -> Option<String> {
+    let history = bytes.saturating_sub(compacted);
+    let megabytes = |bytes: u64| bytes as f64 / 1e6;
+    (history >= (compacted / 2).clamp(MIN_NOTABLE_HISTORY, LARGE_HISTORY)).then(|| {
+        format!(
+            "history makes the snapshot larger: {:.1} MB instead of about {:.1} MB. It counts \
+             toward the quota, and `ekutl backup restore --compact` leaves it out",
+            megabytes(bytes),
+            megabytes(compacted)
+        )
+    })
 }

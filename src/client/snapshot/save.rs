@@ -7,6 +7,7 @@ use super::compress::{Compression, Encoder};
 use super::verify::Verifier;
 use crate::client::{Client, Error};
 use crate::disk::{AtomicFile, parent_of};
+use crate::input::encryption::Recipients;
 
 /// A progress report from [`Client::save_snapshot`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -86,14 +87,15 @@ impl Client {
         path: &Path,
         progress: impl FnMut(Saving<'_>),
     ) -> Result<Saved, SaveError> {
-        self.save_compressed_snapshot(path, None, progress).await
+        self.save_compressed_snapshot(path, None, &Recipients::default(), progress).await
     }
 
-    /// Like [`Client::save_snapshot`], with optional compression.
+    /// Like [`Client::save_snapshot`], with optional compression and encryption.
     pub(crate) async fn save_compressed_snapshot(
         &self,
         path: &Path,
         compression: Option<Compression>,
+        recipients: &Recipients,
         mut progress: impl FnMut(Saving<'_>),
     ) -> Result<Saved, SaveError> {
         let mut part = path.to_owned();
@@ -101,7 +103,9 @@ impl Client {
         let mut file = AtomicFile::create_at(path, &part)
             .map_err(|source| SaveError::Create { part: part.clone(), source })?;
         progress(Saving::Created(&part));
-        let mut saved = self.stream_snapshot(&mut file, &part, compression, &mut progress).await?;
+        let mut saved = self
+            .stream_encrypted_snapshot(&mut file, &part, compression, recipients, &mut progress)
+            .await?;
         file.file().sync_all().map_err(|source| SaveError::Sync { part: part.clone(), source })?;
         progress(Saving::Synced { bytes: saved.bytes, version: &saved.version });
         file.rename().map_err(|source| SaveError::Rename {
@@ -113,6 +117,21 @@ impl Client {
         saved.unsynced = file.sync_directory().err().map(|error| format!("{directory}: {error}"));
         progress(Saving::Saved);
         Ok(saved)
+    }
+
+    /// Like [`Client::stream_snapshot`], and encrypts the output if there are recipients.
+    pub(crate) async fn stream_encrypted_snapshot(
+        &self,
+        out: &mut impl Write,
+        name: &Path,
+        compression: Option<Compression>,
+        recipients: &Recipients,
+        progress: impl FnMut(Saving<'_>),
+    ) -> Result<Saved, SaveError> {
+        let write_error = |source| SaveError::Write { part: name.to_owned(), source };
+        let mut out = recipients.encrypt(out).map_err(write_error)?;
+        let saved = self.stream_snapshot(&mut out, name, compression, progress).await?;
+        out.finish().map(|_| saved).map_err(write_error)
     }
 
     /// Writes a snapshot to `out` and verifies its hash. Error messages refer to `out` as `name`.

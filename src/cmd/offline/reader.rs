@@ -9,13 +9,13 @@ use crate::cmd::analysis::note;
 use crate::cmd::compat::go_error;
 use crate::cmd::input::{self, Opened, damage_hint};
 use crate::cmd::{Error, ErrorKind, Mode};
-use crate::input::Options;
+use crate::input::{History, Options};
 use crate::inspect::{self, Opening};
 
 pub(crate) struct Reader {
     pub(super) mode: Mode,
     pub(crate) opening: Opening,
-    pub(super) options: Options,
+    pub(crate) options: Options,
     /// Keeps unpacked files alive until the command ends.
     inputs: RefCell<Vec<Opened>>,
 }
@@ -47,11 +47,15 @@ impl Reader {
     ///
     /// Compatibility mode unpacks nothing, because scripts use etcdutl to validate a file.
     pub(crate) fn input(&self, argument: impl AsRef<OsStr>) -> Result<PathBuf, Error> {
-        let argument = Path::new(&argument);
+        self.input_with(Path::new(&argument), History::Keep)
+    }
+
+    /// Like [`Reader::input`], and chooses what a continuous backup gives of its history.
+    pub(crate) fn input_with(&self, argument: &Path, history: History) -> Result<PathBuf, Error> {
         if self.mode == Mode::Compat {
             return Ok(argument.to_owned());
         }
-        Ok(self.open(argument, &self.options)?.0)
+        Ok(self.open(argument, &Options { history, ..self.options.clone() })?.0)
     }
 
     /// Like [`Reader::input`], but requires a database, snapshot or data directory.

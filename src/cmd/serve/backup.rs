@@ -6,7 +6,7 @@ use super::data_dir::is_named_like_seed;
 use super::error::Error;
 use super::flags::Values;
 use crate::backup::open_input;
-use crate::cmd::input::{environment, parse_size};
+use crate::cmd::input::{environment, identities, parse_size};
 use crate::cmd::{Mode, Progress};
 use crate::input::{self, Input};
 use crate::server;
@@ -24,12 +24,14 @@ impl Backup {
     pub(super) fn new(values: &Values) -> Result<Option<Self>, String> {
         let Some(path) = values.path("from") else {
             let mut flags =
-                ["archive-path", "max-unpacked-size", "max-archive-entries"].into_iter();
+                ["archive-path", "max-unpacked-size", "max-archive-entries", "identity"]
+                    .into_iter();
             let stray = flags.find(|flag| values.is_set(flag));
             return stray.map_or(Ok(None), |flag| Err(format!("--{flag} requires --from")));
         };
         let select = values.path("archive-path");
-        let mut unpacking = input::Options { select, ..input::Options::default() };
+        let identities = identities(values.path("identity").as_slice());
+        let mut unpacking = input::Options { select, identities, ..input::Options::default() };
         if values.is_set("max-unpacked-size") {
             unpacking.max_bytes = parse_size(values.text("max-unpacked-size"))
                 .map_err(|error| format!("--max-unpacked-size: {error}"))?;

@@ -56,6 +56,7 @@ pub(super) const GLOBAL_VALUE_FLAGS: &[&str] = &[
     "--archive-path",
     "--max-unpacked-size",
     "--max-archive-entries",
+    "--identity",
 ];
 
 // A doc comment on a variant would replace the description on its argument type.

@@ -202,7 +202,7 @@ fn restore_members(
     for plan in &plans {
         options.check_target(&*storage, plan).map_err(name_contents)?;
     }
-    let source = Source::open(input, args.source_wal_dir.as_deref(), context)?;
+    let source = Source::open(input, args, context)?;
     if let Some(replayed) = &source.replayed {
         options.image = Some(replayed.image.clone());
     }

@@ -37,6 +37,11 @@ pub(crate) fn current_revision(tx: Tx<'_>) -> Result<i64, HistoryError> {
     Ok(History::open(tx)?.bounds()?.current)
 }
 
+/// Returns the oldest revision that a server could read from this database.
+pub(crate) fn oldest_revision(tx: Tx<'_>) -> Result<i64, HistoryError> {
+    Ok(History::open(tx)?.bounds()?.compact.max(1))
+}
+
 /// Computes the hash that a server would return at `revision` after compacting to `compact`.
 ///
 /// Returns `None` if this database is already compacted past `compact`. Also returns `None` if

@@ -2,6 +2,8 @@
 
 mod commands;
 mod damage;
+#[cfg(feature = "encryption")]
+mod encryption;
 mod harness;
 mod identity;
 mod live_cluster;

@@ -30,7 +30,9 @@ fn an_unreadable_chain_affects_only_itself() {
         setup.run("ekctl put b 1; once");
         setup.assert_equals_server("$B", 0);
         setup.assert_equals_server("$B@3", 3);
-        setup.expect(1, "ekutl get a $B@2", refusal.1);
+        setup.expect(1, "ekutl backup restore $B --chain 1 --out x", refusal.1);
+        // The next chain's snapshot has this revision too.
+        setup.assert_equals_server("$B@2", 2);
         setup.expect(1, "ekutl backup list $B", "cannot be read");
         setup.expect(1, "ekutl backup verify $B", refusal.1);
         setup.expect(0, "ekutl backup verify $B --chain 2", "No problems found");
@@ -128,8 +130,9 @@ fn uploads_get_a_checksum_if_object_lock_needs_one() {
 fn a_rejected_condition_falls_back_to_plain_writes() {
     let (setup, s3) = with_chains(0);
     s3.set_rule(|request| request.headers.get("if-none-match").map(|_| (501, "NotImplemented")));
-    setup.expect(0, "once; ekctl put a 2; once", "no-conditional-writes");
-    setup.assert_equals_server("$B", 2);
+    setup.expect(0, "once; ekctl put a 2; ekctl put a 3; once", "no-conditional-writes");
+    setup.run("ekutl backup list $B --strict");
+    setup.assert_equals_server("$B@2", 2);
 }
 
 #[test]

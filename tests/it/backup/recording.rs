@@ -104,21 +104,12 @@ fn compactions(setup: &mut Setup) {
     // Old servers would deliver this revision without its deletion.
     assert_eq!(setup.write(vec![delete("b", ""), put("d", "7", 0)]), 7);
     setup.run("ekctl compact 7 --physical; ekctl put e 8");
-    let between = now();
     setup.run("once");
     assert_eq!(setup.reasons(), ["first", "compacted"]);
-    setup.expect(0, "ekutl backup list b", "gap: revisions 7 to 7 cannot be restored");
+    // The new snapshot has that revision, so nothing is lost.
+    setup.run("ekutl backup list b --strict");
+    setup.assert_equals_server("b@7", 7);
     setup.assert_equals_server("b", 8);
-    setup.expect(
-        1,
-        "ekutl backup restore b --to-rev 7 --out x",
-        "restorable revision before it is 6",
-    );
-    setup.expect(
-        1,
-        &format!("ekutl backup restore b --to-time {between} --out x"),
-        "lacks revisions 7 to 7; the last restorable revision is 6",
-    );
 
     // Without keys, the revision is only in the compaction mark.
     setup.run("ekctl del '' --from-key; ekctl compact 9 --physical; once; ekctl put f 10; once");

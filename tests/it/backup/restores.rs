@@ -3,7 +3,7 @@
 use etcdkit::pb::etcdserverpb::alarm_request::AlarmAction;
 use etcdkit::pb::etcdserverpb::{AlarmRequest, AlarmType};
 
-use super::harness::{Setup, now};
+use super::harness::{Setup, now, put};
 
 /// Returns the state after a kill just after chain 2 began at revision 1. Chain 1 has revision 3.
 fn with_overlap() -> Setup {
@@ -56,4 +56,59 @@ fn a_revision_from_before_a_restore_with_a_bumped_revision_gets_a_warning() {
     );
     setup.run("once");
     setup.expect(0, "ekutl backup restore b --out x --to-rev 3", "restored or replaced");
+}
+
+#[test]
+fn a_gap_ends_at_the_compaction() {
+    let setup = Setup::new();
+    setup.run(
+        "ekctl put kept 2; once; ekctl put a 3; ekctl put a 4; ekctl put a 5
+         lease=$(ekctl lease grant 900 | cut -d' ' -f2); ekctl put leased 6 --lease $lease
+         ekctl lease revoke $lease; ekctl put a 8; ekctl compact 5 --physical",
+    );
+    let between = now();
+    setup.run("once");
+    setup.expect(0, "ekutl backup list b", "gap: revisions 3 to 4 cannot be restored");
+    let by_time = format!("ekutl backup restore b --to-time {between} --out x");
+    setup.expect(1, &by_time, "lacks revisions 3 to 4; the last restorable revision is 2");
+    setup.expect(1, "ekutl backup list b --strict", "revisions 3 to 4 were not recorded");
+    setup.expect(1, "ekutl get a b@4", "the last restorable revision before it is 2");
+    for revision in 5..=8 {
+        setup.assert_equals_server(&format!("b@{revision}"), revision);
+    }
+    let restored = setup.restore("--to-rev 6 --compact");
+    assert_eq!(restored["estimated_leases"].as_array().unwrap().len(), 1);
+    assert_eq!(setup.json("ekutl snapshot status out.db")["revision"], 6);
+    setup.assert_equals_server("out.db", 6);
+
+    setup.run("ekctl put a 9; ekctl put a 10; ekctl compact 9 --physical; once");
+    setup.assert_equals_server("b@9", 9);
+    assert_eq!(setup.json("ekutl backup list b")["incidents"].as_array().unwrap().len(), 1);
+}
+
+#[test]
+fn a_compact_restore_has_only_the_current_keys() {
+    let setup = Setup::new();
+    setup.run("ekctl put leased 2 --lease $(ekctl lease grant 900 | cut -d' ' -f2); ekctl put gone 3; once");
+    for _ in 0..8 {
+        setup.write(vec![put("large", &"x".repeat(200_000), 0), put("small", "y", 0)]);
+    }
+    setup.run("ekctl del gone; once");
+    let warning = "history makes the snapshot larger";
+    setup.expect(0, "ekutl backup restore b --out whole.db", warning);
+    setup.expect(0, "ekutl snapshot restore b --data-dir whole", warning);
+    assert!(!setup.run("ekutl get small b 2>&1").contains(warning));
+
+    let restored = setup.restore("--compact");
+    assert_eq!((&restored["leases"], &restored["warnings"]), (&1.into(), &serde_json::json!([])));
+    assert!(restored["size_bytes"].as_u64() < Some(300_000), "{restored}");
+    setup.assert_equals_server("out.db", 12);
+    setup.expect(1, "ekutl get small out.db --rev 11", "compacted");
+    setup.run("ekutl verify out.db; ekctl compact 12 --physical");
+    let hash = &setup.json("ekctl endpoint hashkv")[0]["HashKV"]["hash"];
+    assert_eq!(setup.json("ekutl hashkv out.db")["hash"].as_u64().unwrap(), hash.as_u64().unwrap());
+
+    let bump = "ekutl snapshot restore b --data-dir bumped --bump-revision 100 --mark-compacted";
+    setup.expect(0, bump, "restored revision 112");
+    assert!(std::fs::metadata(setup.path("bumped/member/snap/db")).unwrap().len() < 1_000_000);
 }

@@ -161,12 +161,33 @@ fn the_watchdog_is_fed_while_the_recorder_works() {
 }
 
 #[test]
+fn a_changed_history_ends_the_service_before_it_is_ready() {
+    let mut setup = Setup::new();
+    setup.run("ekctl put a 2; once");
+    setup.restart("rm -r data");
+    let socket = UnixDatagram::bind(setup.path("notify")).unwrap();
+    socket.set_nonblocking(true).unwrap();
+    let run = "NOTIFY_SOCKET=notify ekctl backup run b --on-history-change stop";
+    setup.expect(7, &format!("{run} --history-change-exit-code 7"), "restored or replaced");
+    assert!(socket.recv(&mut [0; 64]).is_err());
+}
+
+#[test]
+fn a_service_outlives_sighup() {
+    let setup = Setup::new();
+    let recorder = setup.record("");
+    recorder.signal(Signal::HUP);
+    setup.wait();
+    recorder.stop();
+}
+
+#[test]
 fn the_shipped_alerts_and_manifest_use_existing_metrics_and_flags() {
     let setup = Setup::new();
     let monitor = Monitor::new();
     let manifest = include_str!("../../../packaging/backup-kubernetes.yaml");
     let flags = manifest.lines().filter_map(|line| line.trim().strip_prefix("- "));
-    let flags = flags.filter(|flag| flag.starts_with("--") && !flag.contains("0.0.0.0"));
+    let flags = flags.filter(|flag| flag.starts_with("--") && !flag.contains("[::]"));
     let _recorder =
         setup.record(&format!("{} {}", monitor.flag(), Vec::from_iter(flags).join(" ")));
     let metrics = monitor.get("/metrics").1;

@@ -6,7 +6,7 @@ use tokio::time::Instant;
 
 use super::{Follower, joined};
 use crate::backup::Error;
-use crate::backup::format::Header;
+use crate::backup::format::{Header, State};
 use crate::backup::record::source::{Cluster, Member};
 use crate::backup::record::status::Failure;
 use crate::backup::record::successor::{Log, Successor};
@@ -21,12 +21,12 @@ pub(super) enum Uploaded {
 }
 
 impl<C: Cluster> Follower<'_, C> {
-    /// Starts the upload of the batch. No other upload may be running.
+    /// Starts the upload of the oldest changes. No other upload may be running.
     pub(super) async fn store(&mut self) -> Result<(), Error> {
         self.stored = Instant::now();
-        self.clear_suspect().await?;
-        self.leases.list(self.member).await?;
-        self.probe(false).await?;
+        if self.backlog.is_empty() {
+            self.complete_batch().await?;
+        }
         let is_last = self.can_switch();
         // One more hash lets `verify` check the old chain up to the new snapshot.
         let needs_hash = is_last && take(&mut self.needs_last_hash) && self.has_unhashed_rows();
@@ -43,11 +43,19 @@ impl<C: Cluster> Follower<'_, C> {
         Ok(())
     }
 
-    /// Seals the batch and stores it. A `successor` then copies it and replaces the log.
+    /// Asks the member for what a file needs besides its rows.
+    pub(super) async fn complete_batch(&mut self) -> Result<(), Error> {
+        self.clear_suspect().await?;
+        self.leases.list(self.member).await?;
+        self.probe(false).await.map(drop)
+    }
+
+    /// Seals the oldest changes and stores them. A `successor` then copies them and replaces the log.
     fn start_upload(&mut self, successor: Option<Successor>) -> Result<(), Error> {
-        let sealed = self.batch.seal(self.leases.drain(), self.hash.take());
-        if let Log::Spool(spool) = &self.log {
-            spool.append(&sealed)?;
+        let part = self.backlog.pop()?.unwrap_or_else(|| self.batch.cut(self.leases.drain()));
+        let sealed = self.batch.seal(part, self.hash.take(), &self.recorder.keyring)?;
+        if let (Log::Spool(spool), Some(file)) = (&self.log, &sealed.file) {
+            spool.append(file)?;
         }
         let recorder = self.recorder.clone();
         let log = self.log.clone();
@@ -66,21 +74,22 @@ impl<C: Cluster> Follower<'_, C> {
         Ok(())
     }
 
-    pub(super) fn upload_ended(&mut self, uploaded: Uploaded) {
+    pub(super) fn upload_ended(&mut self, uploaded: Uploaded) -> Result<(), Error> {
         self.logged = self.batch.head.sequence;
         match uploaded {
             Uploaded::Appended => {}
-            Uploaded::Switched(head) => self.switch_to(*head),
+            Uploaded::Switched(head) => self.switch_to(*head)?,
             Uploaded::Postponed(successor, error) => {
                 self.recorder.report_retry(Failure::Storage, &error, &mut 0);
                 self.start_copy(*successor);
             }
         }
+        Ok(())
     }
 
     pub(super) async fn finish_upload(&mut self) -> Result<(), Error> {
         if let Some(done) = self.upload.join_next().await {
-            self.upload_ended(joined(done)?);
+            self.upload_ended(joined(done)?)?;
         }
         Ok(())
     }
@@ -91,17 +100,26 @@ impl<C: Cluster> Follower<'_, C> {
 
     /// Requests the hash of what was just sealed.
     fn request_hash(&mut self) {
-        if self.hashing.is_empty() && self.has_unhashed_rows() {
+        let State { revision, hash, .. } = self.batch.head.state;
+        if self.hashing.is_empty() && hash.is_none_or(|hash| hash.revision < revision) {
             let member = self.member.clone();
-            let revision = self.batch.revision;
             self.hashing.spawn_local(async move { member.hash(revision).await });
             self.hashed = Instant::now();
             self.batch.crc_since_hash_request = 0;
         }
     }
 
+    pub(super) async fn store_backlog(&mut self) -> Result<(), Error> {
+        while !self.backlog.is_empty() {
+            self.start_upload(None)?;
+            self.finish_upload().await?;
+        }
+        Ok(())
+    }
+
     /// Stores what the watch has delivered, without asking the member for anything more.
     pub(super) async fn store_remainder(&mut self) -> Result<(), Error> {
+        self.store_backlog().await?;
         self.start_upload(None)?;
         self.finish_upload().await?;
         // A chain can go on with another member, but a spool ends here. Its snapshot may be the

@@ -72,7 +72,7 @@ impl<C: Cluster> Follower<'_, C> {
             if let Predecessor::Shared(other) = &plan.predecessor {
                 recorder.wait_for_writer(&member, other, head.origin.revision).await?;
             }
-            Ok(Successor { plan, head, copied })
+            Ok(Successor { plan, head, copied, pending: None })
         });
     }
 
@@ -98,6 +98,9 @@ impl<C: Cluster> Follower<'_, C> {
             return Err(error);
         }
         self.recorder.schedule.borrow_mut().failed();
+        if error.is_out_of_space() {
+            self.recorder.prune_in_background();
+        }
         if error.is_permanent() || self.recorder.settings.once {
             // The changes are still worth storing.
             self.failure = Some(error);
@@ -126,18 +129,20 @@ impl<C: Cluster> Follower<'_, C> {
             && self.batch.suspect.is_none()
             && self.successor.as_ref().is_some_and(|successor| {
                 successor.copied + 1 >= self.logged
-                    && self.batch.revision >= successor.head.origin.revision
+                    && self.backlog.next_revision().unwrap_or(self.batch.revision)
+                        >= successor.head.origin.revision
             })
     }
 
-    pub(super) fn switch_to(&mut self, head: Header) {
+    pub(super) fn switch_to(&mut self, head: Header) -> Result<(), Error> {
         self.recorder.schedule.borrow_mut().completed();
-        self.log = log_of(self.recorder, &head);
+        self.log = log_of(self.recorder, &head)?;
         self.logged = head.sequence;
         self.clock = Time(head.state.time);
         self.batch.head = head;
         self.leases.restart();
         self.hashed = Instant::now();
         self.announce();
+        Ok(())
     }
 }

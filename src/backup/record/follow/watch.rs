@@ -18,15 +18,13 @@ const PROBE_INTERVAL: Duration = Duration::from_secs(1);
 const VOTE_INTERVAL: Duration = Duration::from_secs(30);
 /// A smaller backward step of the clock only holds the recorded time still.
 const MAX_CLOCK_STEP: Duration = Duration::from_secs(2);
-/// The row bytes that end a file early. The watch pauses until that file can be uploaded.
-const FILE_SIZE: usize = 4 << 20;
 /// Beyond this many responses in a tick, they are read in groups, [`COALESCE`] apart.
 const BUSY_RESPONSES: usize = 20;
 const COALESCE: Duration = Duration::from_millis(5);
 
 impl<C: Cluster> Follower<'_, C> {
     pub(super) fn is_full(&self) -> bool {
-        self.batch.rows.len() >= FILE_SIZE
+        self.batch.rows.len() >= self.recorder.settings.file_size
     }
 
     /// Takes all responses that have already arrived.
@@ -77,7 +75,7 @@ impl<C: Cluster> Follower<'_, C> {
         self.responses = 0;
         self.clear_suspect().await?;
         self.leases.look_up(self.member).await?;
-        if self.batch.lag() == 0 || self.is_full() {
+        if self.batch.lag() == 0 || self.is_paused() {
             self.received = Instant::now();
         } else if self.received.elapsed() > STALL_TIMEOUT {
             return Err(self.member.error("the watch stalled"));
@@ -95,6 +93,7 @@ impl<C: Cluster> Follower<'_, C> {
             });
             self.voted = Instant::now();
         }
+        self.recorder.prune_again_if_due();
         self.ticked = Instant::now();
         Ok(())
     }
@@ -111,8 +110,8 @@ impl<C: Cluster> Follower<'_, C> {
         }
         self.clock = self.clock.max(Time(mark.time));
         self.probed = Instant::now();
-        if !self.is_full() {
-            self.recorder.status.buffered(self.batch.revision);
+        if let Some(revision) = self.buffered_revision() {
+            self.recorder.status.buffered(revision);
         }
         self.batch.add_probe(Mark { catch_up, ..mark });
         Ok(mark.revision)

@@ -3,6 +3,7 @@
 //! A run depends only on its seed. A failure prints the seed and the log.
 
 mod cluster;
+mod keys;
 mod oracle;
 mod scenario;
 mod scripts;
@@ -32,7 +33,7 @@ fn manual_many_seeds() {
 
 #[test]
 fn a_losing_recorder_writes_to_its_pruned_chain() {
-    simulate(3164, Faults::of(3164));
+    simulate(3164, Faults::basic(3164));
 }
 
 #[test]

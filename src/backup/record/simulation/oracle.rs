@@ -27,7 +27,11 @@ macro_rules! ensure {
 }
 
 pub(super) fn load(run: &Run) -> Backup {
-    Backup::load(&(run.host.store.clone() as Arc<dyn Store>)).unwrap()
+    let mut backup = Backup::load(&(run.host.store.clone() as Arc<dyn Store>)).unwrap();
+    for chain in &mut backup.chains {
+        *chain = chain.unlock(&run.reader).unwrap();
+    }
+    backup
 }
 
 /// Returns the result of `list --max-age`.
@@ -63,6 +67,8 @@ pub(super) fn check(run: &Run) -> Result<(), String> {
     strict.check_incidents(None);
     let has_changed = strict.incidents.iter().any(|each| each.kind == kind::HISTORY_CHANGED);
     ensure!(!has_changed || run.faults.can_change_history(), "a stray replaced the history");
+    let is_encrypted = backup.chains.iter().map(Chain::is_encrypted);
+    ensure!(is_encrypted.is_sorted(), "an unencrypted chain follows an encrypted one");
     let mut matches = BTreeMap::new();
     for chain in &backup.chains {
         matches.insert(&chain.name, matching_revisions(run, chain, &production)?);
@@ -101,6 +107,11 @@ pub(super) fn check(run: &Run) -> Result<(), String> {
         if is_ambiguous && matches.values().any(|revisions| revisions.contains(&revision)) {
             continue;
         }
+        // A compaction up to the first missed revision leaves no gap. A rollback can pass as one.
+        if run.faults.can_change_history() && is_unconfirmed_without_gap(&backup, &strict, revision)
+        {
+            continue;
+        }
         let is_in_gap = strict
             .incidents
             .iter()
@@ -126,6 +137,16 @@ pub(super) fn check(run: &Run) -> Result<(), String> {
     check_auth_spacing(&backup)
 }
 
+/// Returns whether a chain after `revision` began with a compaction, but without an incident.
+fn is_unconfirmed_without_gap(backup: &Backup, listing: &Listing, revision: i64) -> bool {
+    backup.chains.iter().flat_map(|chain| &chain.head).map(|head| &head.origin).any(|origin| {
+        origin.reason == reason::COMPACTED
+            && origin.history == origin.name
+            && revision < origin.oldest()
+            && listing.incidents.iter().all(|incident| incident.chain != origin.name)
+    })
+}
+
 fn check_auth_spacing(backup: &Backup) -> Result<(), String> {
     let origins = backup.chains.iter().flat_map(|chain| &chain.head).map(|head| &head.origin);
     let origins: Vec<_> = origins.collect();
@@ -149,7 +170,7 @@ fn matching_revisions(run: &Run, chain: &Chain, history: &History) -> Result<Vec
         }
         let database = Database::of(tx.reader().image())?;
         let mut matching = Vec::new();
-        for revision in head.origin.revision..=head.state.revision.min(history.revision()) {
+        for revision in head.origin.oldest()..=head.state.revision.min(history.revision()) {
             if keys_at(&database, revision)? == history.keys(revision) {
                 matching.push(revision);
             }

@@ -13,11 +13,11 @@ use tokio::task::{JoinHandle, LocalSet, spawn_local};
 use tokio::time::{Instant, sleep};
 
 use super::cluster::{Endpoint, FakeCluster, History, World};
-use super::oracle;
 use super::store::{FakeHost, MemoryStore};
-use crate::backup::Time;
+use super::{keys, oracle};
 use crate::backup::record::host::Host;
-use crate::backup::record::{Observer, OnHistoryChange, Recorder, Settings};
+use crate::backup::record::{FILE_SIZE, Observer, OnHistoryChange, Recorder, Settings};
+use crate::backup::{Keyring, Time};
 
 pub(super) const AUTH_INTERVAL: Duration = Duration::from_secs(20);
 /// The seconds in which faults happen, and the most that the recorders then get to recover.
@@ -43,10 +43,32 @@ pub(super) struct Faults {
     copied_member: bool,
     rollbacks: bool,
     drill: bool,
+    /// The storage is down for minutes.
+    long_outages: bool,
+    /// A few rows fill a change file, so that they wait in the spool.
+    small_files: bool,
+    encrypted_from_start: bool,
+    /// A recorder restarts with a new recipient. That can turn encryption on.
+    key_changes: bool,
 }
 
 impl Faults {
     pub(super) fn of(seed: u64) -> Self {
+        let basic = Self::basic(seed);
+        let mut random = fastrand::Rng::with_seed(!seed);
+        let uses_keys = random.u8(..4) == 0 && cfg!(feature = "encryption");
+        let encrypted_from_start = random.bool() && uses_keys;
+        Self {
+            long_outages: random.u8(..3) == 0 && basic.storage_errors,
+            small_files: random.bool(),
+            encrypted_from_start,
+            key_changes: (random.bool() || !encrypted_from_start) && uses_keys,
+            ..basic
+        }
+    }
+
+    /// Like [`Faults::of`], without encryption and without the faults that fill the spool.
+    pub(super) fn basic(seed: u64) -> Self {
         let mut random = fastrand::Rng::with_seed(seed);
         let (pruning, storage_errors) = (random.bool(), random.bool());
         let rate = [0, 2, 3, 6][random.usize(..4)];
@@ -63,6 +85,7 @@ impl Faults {
             copied_member: sometimes() && !damaged_member,
             rollbacks: sometimes() && !damaged_member,
             drill: sometimes(),
+            ..Self::default()
         }
     }
 
@@ -78,6 +101,10 @@ impl Faults {
             copied_member: true,
             rollbacks: true,
             drill: true,
+            long_outages: true,
+            small_files: true,
+            encrypted_from_start: false,
+            key_changes: cfg!(feature = "encryption"),
         }
     }
 
@@ -95,6 +122,7 @@ impl Faults {
     fn can_break_watch_alone(self) -> bool {
         self.partitions
             || self.kills
+            || self.key_changes
             || self.second_recorder
             || self.wiped_member
             || self.damaged_member
@@ -130,6 +158,10 @@ pub(super) struct Run {
     pub(super) faults: Faults,
     pub(super) host: FakeHost,
     pub(super) settings: Settings,
+    /// The number of keys that a recorder gets when it starts. It encrypts to the last one.
+    pub(super) keys: usize,
+    /// Has every identity.
+    pub(super) reader: Keyring,
     /// Production's recorders come first.
     pub(super) services: Vec<Service>,
     /// When each of production's revisions was acknowledged, from revision 2 on.
@@ -189,6 +221,7 @@ impl Run {
             hash_interval: seconds(random.u64(5..=40)),
             full_interval: seconds(random.u64(15..=50)),
             full_size: u64::MAX,
+            file_size: if faults.small_files { 150 } else { FILE_SIZE },
             auth_interval: AUTH_INTERVAL,
             full: false,
             once: false,
@@ -204,7 +237,9 @@ impl Run {
             faults,
             acknowledged: vec![host.now()],
             host,
+            reader: Keyring::for_reading(keys::identities(&settings.temporary, keys::COUNT)),
             settings,
+            keys: faults.encrypted_from_start.into(),
             services: Vec::new(),
             first_revision: 0,
             world: world.into(),
@@ -234,6 +269,9 @@ impl Run {
         for _ in 0..FAULTY_SECONDS {
             self.inject();
             self.pass_second().await;
+            if self.faults.long_outages && self.random.u8(..60) == 0 {
+                self.pass_long_outage().await;
+            }
         }
         self.heal();
         let healed = self.host.now();
@@ -245,6 +283,15 @@ impl Run {
         }
         // The last writes need time to be stored.
         sleep(2 * self.settings.interval + Duration::from_secs(1)).await;
+    }
+
+    async fn pass_long_outage(&mut self) {
+        self.log.note("the storage is down for a long time");
+        self.host.store.bucket().is_down = true;
+        for _ in 0..self.random.u32(60..180) {
+            self.pass_second().await;
+        }
+        self.host.store.bucket().is_down = false;
     }
 
     /// Writes to every cluster, and restarts the recorders that have exited.
@@ -288,7 +335,9 @@ impl Run {
         let log = Log { source: name, ..self.log.clone() };
         let host = Box::new(self.host.clone());
         let store = self.host.store.clone();
-        let recorder = Recorder::on(host, store, self.settings.clone(), Box::new(log.clone()));
+        let keyring = keys::keyring(&self.settings.temporary, self.keys);
+        let recorder =
+            Recorder::on(host, store, keyring, self.settings.clone(), Box::new(log.clone()));
         let cluster = FakeCluster { world: self.world.clone(), endpoints: endpoints.clone() };
         let running = recorder.clone();
         let process = spawn_local(async move {
@@ -383,6 +432,11 @@ impl Run {
                 "a drill begins"
             }
             25..=29 => return self.heal(),
+            30 | 31 if faults.key_changes && self.keys < keys::COUNT => {
+                self.keys += 1;
+                self.services[service].process.abort();
+                "a recorder gets a new key"
+            }
             _ => return,
         };
         self.log.note(&format!("{event} (member {member}, recorder {service})"));

@@ -7,16 +7,22 @@ use tokio::time::sleep;
 use super::oracle::load;
 use super::scenario::{Faults, Run, with_run};
 use crate::backup::record::host::Host;
-use crate::backup::record::{Failure, Report, Role};
+use crate::backup::record::{Failure, Report, Role, Settings};
 use crate::backup::restore::with_replay;
 use crate::schema::Bucket;
 
 /// Runs `script` after a recorder for endpoint 0 has stored its first chain.
 fn with_recorder(script: impl AsyncFnOnce(&mut Run)) {
+    with_settings(|_| {}, script);
+}
+
+/// Like [`with_recorder`], and lets `configure` change the settings first.
+fn with_settings(configure: fn(&mut Settings), script: impl AsyncFnOnce(&mut Run)) {
     with_run(0, Faults::default(), async |run| {
         run.settings.interval = Duration::from_secs(2);
         run.settings.full_interval = Duration::from_secs(3600);
         run.settings.incident_period = Duration::from_secs(60);
+        configure(&mut run.settings);
         run.add_service("first", vec![0]);
         until(run, 0, |report| report.role == Role::Active).await;
         script(run).await;
@@ -202,5 +208,165 @@ fn a_location_that_is_emptied_under_the_recorder_is_reported() {
             assert_eq!(problems.len(), 1, "{problems:?}");
             assert!(problems[0].contains("replaced a damaged chain"), "{problems:?}");
         }
+    });
+}
+
+/// Writes for `seconds`, and compacts each revision a second after the watch has delivered it.
+async fn write_under_compaction(run: &Run, seconds: u64) {
+    for _ in 0..seconds {
+        write(run, 5);
+        pass(1).await;
+        let history = &mut run.world.histories.borrow_mut()[0];
+        history.compacted = history.revision();
+    }
+}
+
+fn assert_complete(run: &Run, service: usize) {
+    assert_eq!(report(run, service).stored.unwrap().revision, run.production().revision());
+    let listing = load(run).list().unwrap();
+    assert_eq!((listing.problems, listing.incidents), (Vec::new(), Vec::new()));
+}
+
+#[test]
+fn buffered_changes_outlast_an_outage_and_the_member() {
+    with_settings(
+        |settings| settings.file_size = 100,
+        async |run| {
+            run.host.store.bucket().is_down = true;
+            write_under_compaction(run, 60).await;
+            assert!(report(run, 0).is_alive);
+            run.world.serve(0, None);
+            pass(60).await;
+            assert!(report(run, 0).is_alive);
+            run.host.store.bucket().is_down = false;
+            pass(60).await;
+            assert_complete(run, 0);
+            assert!(!report(run, 0).is_alive);
+        },
+    );
+}
+
+#[test]
+fn a_full_buffer_pauses_the_watch() {
+    with_settings(
+        |settings| (settings.file_size, settings.full_size) = (100, 1000),
+        async |run| {
+            run.host.store.bucket().is_down = true;
+            for _ in 0..60 {
+                write(run, 5);
+                pass(1).await;
+            }
+            assert!(!report(run, 0).is_alive);
+            run.host.store.bucket().is_down = false;
+            pass(60).await;
+            assert_complete(run, 0);
+        },
+    );
+}
+
+#[test]
+fn a_restart_without_conditional_writes_leaves_no_gap_despite_an_outage() {
+    with_recorder(async |run| {
+        run.services[0].process.abort();
+        write(run, 3);
+        run.host.store.bucket().ignores_conditions = true;
+        run.host.store.bucket().rejects_snapshots = true;
+        run.add_service("second", vec![0]);
+        until(run, 1, |report| report.failures[Failure::Storage as usize] > 0).await;
+        write_under_compaction(run, 60).await;
+        run.host.store.bucket().rejects_snapshots = false;
+        pass(30).await;
+        assert_eq!(reasons(run), ["first", "no-conditional-writes"]);
+        assert_complete(run, 1);
+    });
+}
+
+#[test]
+fn a_recorder_prunes_a_full_disk_before_its_first_write() {
+    with_recorder(async |run| {
+        run.services[0].recorder.request_snapshot();
+        pass(10).await;
+        run.services[0].process.abort();
+        write(run, 3);
+        run.host.store.bucket().is_full = true;
+        run.settings.keep = Some(1);
+        run.add_service("second", vec![0]);
+        pass(30).await;
+        assert_eq!(reasons(run), ["requested"]);
+        assert_complete(run, 1);
+    });
+}
+
+#[test]
+fn a_running_recorder_prunes_when_the_disk_fills_up() {
+    with_settings(
+        |settings| settings.keep_for = Some(Duration::from_secs(60)),
+        async |run| {
+            run.services[0].recorder.request_snapshot();
+            pass(10).await;
+            run.host.store.bucket().is_full = true;
+            write_under_compaction(run, 120).await;
+            pass(5).await;
+            assert_eq!(reasons(run), ["requested"]);
+            assert_complete(run, 0);
+        },
+    );
+}
+
+#[test]
+fn a_prune_is_repeated_after_a_temporary_failure() {
+    with_settings(
+        |settings| settings.keep = Some(1),
+        async |run| {
+            run.host.store.bucket().rejects_removals = true;
+            run.services[0].recorder.request_snapshot();
+            until(run, 0, |report| report.is_prune_failing == Some(true)).await;
+            run.host.store.bucket().rejects_removals = false;
+            until(run, 0, |report| report.problems.is_empty()).await;
+            assert_eq!(reasons(run), ["requested"]);
+        },
+    );
+}
+
+#[test]
+fn a_standby_forgets_its_failed_prune() {
+    with_settings(
+        |settings| settings.keep = Some(1),
+        async |run| {
+            run.add_service("second", vec![1]);
+            run.host.store.bucket().rejects_removals = true;
+            run.services[0].recorder.request_snapshot();
+            until(run, 0, |report| report.is_prune_failing == Some(true)).await;
+            run.world.serve(0, None);
+            until(run, 1, |report| report.role == Role::Active).await;
+            run.world.serve(0, Some(0));
+            until(run, 0, |report| report.role == Role::Standby && report.problems.is_empty())
+                .await;
+        },
+    );
+}
+
+#[test]
+#[cfg(feature = "encryption")]
+fn an_encrypting_recorder_takes_over_and_the_others_exit() {
+    with_recorder(async |run| {
+        run.add_service("standby", vec![1]);
+        until(run, 1, |report| report.role == Role::Standby).await;
+        run.keys = 1;
+        run.add_service("encrypting", vec![2]);
+        write_under_compaction(run, 30).await;
+        pass(10).await;
+        assert!(run.services[..2].iter().all(|service| service.process.is_finished()));
+        assert_eq!(reasons(run), ["first", "encryption-changed"]);
+        assert_complete(run, 2);
+
+        run.keys = 2;
+        run.add_service("rekeyed", vec![0]);
+        until(run, 3, |report| report.role == Role::Standby).await;
+        run.services[2].process.abort();
+        write(run, 3);
+        pass(30).await;
+        assert_eq!(reasons(run), ["first", "encryption-changed", "encryption-changed"]);
+        assert_complete(run, 3);
     });
 }

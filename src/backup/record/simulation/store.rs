@@ -9,7 +9,7 @@ use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
 use tokio::time::{Instant, sleep};
 
-use crate::backup::format::SNAPSHOT;
+use crate::backup::format::is_snapshot;
 use crate::backup::record::host::{Host, Work};
 use crate::backup::storage::{Download, Store};
 use crate::backup::{Error, Time};
@@ -20,6 +20,10 @@ pub(super) struct Bucket {
     random: fastrand::Rng,
     pub(super) is_down: bool,
     pub(super) rejects_snapshots: bool,
+    pub(super) rejects_removals: bool,
+    /// Writes fail until a snapshot is removed.
+    pub(super) is_full: bool,
+    pub(super) ignores_conditions: bool,
     /// The percentage of writes that fail. Half of those take effect anyway.
     pub(super) failure_rate: u8,
     pub(super) snapshot_time: Duration,
@@ -36,6 +40,9 @@ impl MemoryStore {
             random,
             is_down: false,
             rejects_snapshots: false,
+            rejects_removals: false,
+            is_full: false,
+            ignores_conditions: false,
             failure_rate: 0,
             snapshot_time: Duration::ZERO,
             owed: Duration::ZERO,
@@ -49,6 +56,11 @@ impl MemoryStore {
     fn available(&self, name: &str) -> Result<MutexGuard<'_, Bucket>, Error> {
         let bucket = self.bucket();
         if bucket.is_down { Err(outage(name)) } else { Ok(bucket) }
+    }
+
+    fn check_space(&self, name: &str) -> Result<(), Error> {
+        let is_full = self.bucket().is_full;
+        if is_full { Err(Error::io(name)(ErrorKind::StorageFull.into())) } else { Ok(()) }
     }
 
     fn change<T>(&self, name: &str, work: impl FnOnce(&mut Bucket) -> T) -> Result<T, Error> {
@@ -91,7 +103,11 @@ impl Store for MemoryStore {
     }
 
     fn create(&self, name: &str, content: &[u8]) -> Result<bool, Error> {
+        self.check_space(name)?;
         self.change(name, |bucket| {
+            if bucket.ignores_conditions {
+                bucket.files.remove(name);
+            }
             let is_free = !bucket.files.contains_key(name);
             bucket.files.entry(name.to_owned()).or_insert_with(|| content.to_vec());
             is_free
@@ -99,7 +115,8 @@ impl Store for MemoryStore {
     }
 
     fn write(&self, name: &str, content: &mut dyn Read) -> Result<u64, Error> {
-        if name.ends_with(SNAPSHOT) {
+        self.check_space(name)?;
+        if name.rsplit('/').next().is_some_and(is_snapshot) {
             let mut bucket = self.available(name)?;
             if bucket.rejects_snapshots {
                 return Err(outage(name));
@@ -112,8 +129,12 @@ impl Store for MemoryStore {
     }
 
     fn remove(&self, directory: &str, names: &[String]) -> Result<(), Error> {
+        if self.bucket().rejects_removals {
+            return Err(outage(directory));
+        }
         self.change(directory, |bucket| {
             for name in names {
+                bucket.is_full &= !is_snapshot(name);
                 bucket.files.remove(&format!("{directory}/{name}"));
             }
         })

@@ -1,7 +1,7 @@
 //! `backup run`: stores a snapshot and then every change.
 
 use std::ffi::OsString;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
@@ -9,21 +9,25 @@ use std::time::Duration;
 use futures_util::future::try_join_all;
 use tokio::signal::unix::{SignalKind, signal};
 
-use crate::backup::record::{Observer, OnHistoryChange, Recorded, Recorder, Settings};
+use crate::backup::record::{FILE_SIZE, Observer, OnHistoryChange, Recorded, Recorder, Settings};
+use crate::backup::{self, Keyring};
 use crate::client::Client;
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::ctl::session::Context;
-use crate::cmd::input::{environment, parse_size};
-use crate::cmd::output::{escape_controls, write_stderr};
+use crate::cmd::input::{IdentityArgs, environment, identities, parse_size};
+use crate::cmd::output::{escape_controls, write_stderr, write_stderr_line};
 use crate::cmd::period::parse_period;
 use crate::cmd::{Error, Exit, Mode, Progress, formats};
+use crate::diagnostic::Diagnostic;
+use crate::input::encryption::Recipients;
 
 mod metrics;
 mod monitoring;
 
 const EXAMPLES: &str = "  ekctl backup run /var/backups/etcd
   ekctl backup run s3://backups/etcd --keep-for 7d --listen-metrics-urls http://127.0.0.1:9479
+  ekctl backup run s3://backups/etcd --encrypt-to recipients.txt --identity key.txt
   ekctl backup run s3://backups/etcd --once";
 
 #[derive(Debug, clap::Args)]
@@ -68,7 +72,7 @@ struct RunArgs {
     /// Take a new snapshot this often
     #[arg(long, value_name = "period", default_value = "6h", value_parser = parse_interval)]
     full_interval: Duration,
-    /// Take a new snapshot after this much changed data
+    /// Take a new snapshot after this much changed data, and buffer this much during an outage
     #[arg(long, value_name = "size", default_value = "512MiB", value_parser = parse_size)]
     full_size: u64,
     /// Record the server's hash this often, for `ekutl backup verify`
@@ -80,6 +84,14 @@ struct RunArgs {
     /// Whether to follow a cluster that was restored or replaced, or to exit
     #[arg(long, value_name = "action", default_value = "follow", value_parser = ["follow", "stop"])]
     on_history_change: String,
+    /// Exit with this code when --on-history-change=stop applies
+    #[arg(long, value_name = "uint", default_value = "1", value_parser = clap::value_parser!(u8).range(1..))]
+    history_change_exit_code: u8,
+    /// Encrypt to this age recipient, or to those in this file; repeatable; needs --identity
+    #[arg(long, value_name = "recipient")]
+    encrypt_to: Vec<PathBuf>,
+    #[command(flatten)]
+    keys: IdentityArgs,
     /// Prune after each snapshot, and keep this many of the newest chains
     #[arg(long, value_name = "uint")]
     keep: Option<usize>,
@@ -110,6 +122,7 @@ pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut Context) -> Resu
     if args.full_size == 0 {
         return Err(Error::usage("--full-size must be greater than 0"));
     }
+    let keyring = keyring(args)?;
     let session = context.connect()?;
     let format = SummaryFormat::of(session.output.format)?;
     let settings = Settings {
@@ -117,6 +130,7 @@ pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut Context) -> Resu
         hash_interval: args.hash_interval,
         full_interval: args.full_interval,
         full_size: args.full_size,
+        file_size: FILE_SIZE,
         auth_interval: args.auth_interval,
         on_history_change: match &*args.on_history_change {
             "stop" => OnHistoryChange::Stop,
@@ -130,7 +144,8 @@ pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut Context) -> Resu
         timeout: session.timeout(),
         temporary: std::env::temp_dir(),
     };
-    let recorder = Recorder::new(location, &environment(), settings, Box::<Log>::default())?;
+    let recorder =
+        Recorder::new(location, &environment(), keyring, settings, Box::<Log>::default())?;
     let recorded = session.block_on(record(&recorder, &session.client, args))?;
     match recorded {
         Some(recorded) => Ok(format.write(&recorded, &mut context.out, |recorded, out| {
@@ -139,6 +154,14 @@ pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut Context) -> Resu
         None if args.once => Err(Error::with(Exit::Interrupted, "the backup was interrupted")),
         None => Ok(()),
     }
+}
+
+fn keyring(RunArgs { encrypt_to, keys, .. }: &RunArgs) -> Result<Keyring, Error> {
+    if encrypt_to.is_empty() && !keys.identity.is_empty() {
+        write_stderr_line(Diagnostic::warning("--identity has no effect without --encrypt-to"));
+    }
+    let recipients = Recipients::parse(encrypt_to).map_err(Error::usage)?;
+    Ok(Keyring::for_writing(identities(&keys.identity), recipients)?)
 }
 
 /// Runs the recorder with its signals and its monitoring.
@@ -152,6 +175,8 @@ async fn record(
     let mut interrupt = listen(SignalKind::interrupt())?;
     let mut terminate = listen(SignalKind::terminate())?;
     let mut request = listen(SignalKind::user_defined1())?;
+    // A supervisor or a log rotation may send SIGHUP, and an exit would discard buffered changes.
+    let _ignored = (!args.once).then(|| listen(SignalKind::hangup())).transpose()?;
     let stop = async {
         loop {
             tokio::select! {
@@ -164,7 +189,12 @@ async fn record(
     let addresses = args.listen_metrics_urls.iter();
     let listeners = try_join_all(addresses.map(|address| monitoring::bind(address))).await?;
     tokio::select! {
-        recorded = recorder.run(client, Box::pin(stop)) => Ok(recorded?),
+        recorded = recorder.run(client, Box::pin(stop)) => recorded.map_err(|error| match error {
+            backup::Error::HistoryChanged(_) => {
+                Error::from(error).with_exit(Exit::Status(args.history_change_exit_code))
+            }
+            other => other.into(),
+        }),
         never = monitoring::run(recorder, listeners) => match never {},
     }
 }

@@ -5,6 +5,7 @@ use std::ffi::OsString;
 use crate::analysis::Source;
 use crate::cmd::analysis::{DiffFlags, SummaryFormat};
 use crate::cmd::ctl::session::{Context, verdict};
+use crate::cmd::input::IdentityArgs;
 use crate::cmd::offline::read_backup;
 use crate::cmd::{Error, Exit, Progress, formats};
 
@@ -23,6 +24,8 @@ use crate::cmd::{Error, Exit, Progress, formats};
 pub struct DiffArgs {
     #[command(flatten)]
     flags: DiffFlags,
+    #[command(flatten)]
+    identity: IdentityArgs,
     #[arg(hide = true)]
     args: Vec<OsString>,
 }
@@ -31,7 +34,10 @@ pub(in crate::cmd::ctl) fn run(args: &DiffArgs, context: &mut Context) -> Result
     verdict(compare(args, context))
 }
 
-fn compare(DiffArgs { flags, args }: &DiffArgs, context: &mut Context) -> Result<Exit, Error> {
+fn compare(
+    DiffArgs { flags, identity, args }: &DiffArgs,
+    context: &mut Context,
+) -> Result<Exit, Error> {
     let (selector, files) =
         flags.keys.with_optional_input(args, 1, flags.has_revision()).map_err(Error::usage)?;
     if files.is_empty() && !flags.has_revision() {
@@ -48,7 +54,9 @@ fn compare(DiffArgs { flags, args }: &DiffArgs, context: &mut Context) -> Result
         Ok(printer.compare([a, &b], &selector, &update, format, &mut context.out)?)
     };
     match files.first() {
-        Some(file) => read_backup(file, rev_a, flags.verify(), |keys| show(keys.source())),
+        Some(file) => {
+            read_backup(file, rev_a, flags.verify(), identity, |keys| show(keys.source()))
+        }
         None => show(&session.source(&selector, rev_a)?),
     }
 }

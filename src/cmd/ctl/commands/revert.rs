@@ -9,6 +9,7 @@ use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{ChecksumArgs, Positional, SelectorArgs, SummaryFormat, count, escape};
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, explain, is_compacted, name_permission};
 use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::input::IdentityArgs;
 use crate::cmd::offline::{StoredKeys, read_backup};
 use crate::cmd::output::write_stderr;
 use crate::cmd::{Error, Progress, formats};
@@ -42,6 +43,8 @@ pub struct RevertArgs {
     restore_expired: bool,
     #[command(flatten)]
     checksum: ChecksumArgs,
+    #[command(flatten)]
+    identity: IdentityArgs,
     /// Accept another cluster's backup, a doubtful key file, or a state without any selected key
     #[arg(long)]
     force: bool,
@@ -95,8 +98,9 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
         plan_revert(&cluster, past, selector, args.restore_expired, bulk.review(), &update)
             .map_err(|error| bulk.explain(error))
     };
+    let verify = args.checksum.verify(Verify::Always);
     let Revert { plan, newest, missing, .. } = match &args.from {
-        Some(path) => read_backup(path, revision, args.checksum.verify(Verify::Always), |keys| {
+        Some(path) => read_backup(path, revision, verify, &args.identity, |keys| {
             let file = match keys {
                 StoredKeys::Database(file) => file,
                 StoredKeys::File(file) => {

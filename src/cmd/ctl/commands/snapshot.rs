@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 use std::io::{Seek, Write};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use crate::backup::{RemoteFile, is_url};
@@ -19,10 +19,12 @@ use crate::cmd::input::environment;
 use crate::cmd::output::{humanize, write_stderr, write_stderr_line};
 use crate::cmd::{Error, Exit, Mode, Progress, formats};
 use crate::diagnostic::Diagnostic;
+use crate::input::encryption::Recipients;
 
 const EXAMPLES: &str = "  ekctl snapshot save backup.db
   ekctl snapshot save backup.db.zst --compress zstd
   ekctl snapshot save s3://backups/etcd.db.gz --compress auto
+  ekctl snapshot save backup.db.zst.age --compress auto --encrypt-to recipients.txt
   # Stream to another program without a local file
   ekctl snapshot save - --compress gzip | ssh backups 'cat > etcd.db.gz'";
 
@@ -84,6 +86,9 @@ pub struct SaveArgs {
     /// Compress the snapshot with gzip or zstd; auto follows the file extension
     #[arg(long, value_name = "string", help_heading = NATIVE_ONLY)]
     pub compress: Option<String>,
+    /// Encrypt to this age recipient, or to those in this file; repeatable
+    #[arg(long, value_name = "recipient", help_heading = NATIVE_ONLY)]
+    pub(crate) encrypt_to: Vec<PathBuf>,
     /// Print the result as JSON, as -w ndjson does
     #[arg(long, help_heading = NATIVE_ONLY)]
     pub json: bool,
@@ -103,8 +108,18 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Error> {
     let [path] = &args.args[..] else {
         return Err(Error::usage("snapshot save expects one argument <filename>"));
     };
+    let recipients = &Recipients::parse(&args.encrypt_to).map_err(Error::usage)?;
+    let mut inner_name = PathBuf::from(path);
+    if inner_name.extension().is_some_and(|extension| extension == "age") {
+        if !recipients.is_empty() {
+            inner_name.set_extension("");
+        } else if context.mode == Mode::Native {
+            let warning = Diagnostic::warning("this .age file is not encrypted");
+            write_stderr_line(warning.hint("add --encrypt-to"));
+        }
+    }
     let compression =
-        choose_compression(args.compress.as_deref(), Path::new(path), context.mode == Mode::Native)
+        choose_compression(args.compress.as_deref(), &inner_name, context.mode == Mode::Native)
             .map_err(Error::usage)?;
     // etcdctl creates a file named "-".
     let to_stdout = path == "-" && context.mode == Mode::Native;
@@ -133,7 +148,8 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Error> {
     let timed = setup.inherited.is_given("command-timeout");
     if to_stdout {
         let stream = async |client: &Client, _: &Log<'_>| {
-            client.stream_snapshot(&mut context.out, Path::new("stdout"), compression, |_| {}).await
+            let (out, name) = (&mut context.out, Path::new("stdout"));
+            client.stream_encrypted_snapshot(out, name, compression, recipients, |_| {}).await
         };
         return download(&session, path, timed, stream).map(drop);
     }
@@ -143,10 +159,12 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Error> {
             .hint("give a file name, or - to write to stdout"));
     }
     let Download { saved, warning } = if is_url(path) {
-        save_to_url(&session, path, timed, compression)?
+        save_to_url(&session, path, timed, compression, recipients)?
     } else {
         download(&session, path, timed, async |client, log| {
-            client.save_compressed_snapshot(path, compression, |step| log.step(step)).await
+            client
+                .save_compressed_snapshot(path, compression, recipients, |step| log.step(step))
+                .await
         })?
     };
     if args.json || context.asks_for_ndjson() {
@@ -177,6 +195,7 @@ fn save_to_url(
     url: &Path,
     timed: bool,
     compression: Option<Compression>,
+    recipients: &Recipients,
 ) -> Result<Download, Error> {
     let remote = RemoteFile::new(url, &environment())?
         .ok_or_else(|| Error::usage("the URL must name a file, as in s3://BUCKET/backup.db"))?;
@@ -184,7 +203,8 @@ fn save_to_url(
     let failed = |error| Error::new(format!("cannot buffer the snapshot in TMPDIR: {error}"));
     let mut file = tempfile::tempfile_in(&directory).map_err(failed)?;
     let saved = download(session, url, timed, async |client, log| {
-        client.stream_snapshot(&mut file, &directory, compression, |step| log.step(step)).await
+        let step = |step: Saving<'_>| log.step(step);
+        client.stream_encrypted_snapshot(&mut file, &directory, compression, recipients, step).await
     })?;
     file.rewind().map_err(failed)?;
     let _progress = Progress::start(session.mode, "uploading");

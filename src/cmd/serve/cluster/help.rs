@@ -6,13 +6,14 @@ use crate::cmd::serve::flags::flag;
 use crate::cmd::serve::help::{argument, described};
 
 /// The flags that `ekd cluster` shares with `ekd`, with their help if it differs.
-pub(super) const SHARED_FLAGS: [(&str, Option<&str>); 9] = [
+pub(super) const SHARED_FLAGS: [(&str, Option<&str>); 10] = [
     ("data-dir", Some("Keep the members' data and logs here [default: a temporary directory]")),
     ("seed", Some("Load a YAML, JSON or export file into a new cluster")),
     ("from", Some("Start a new cluster with a copy of a backup or a data directory")),
     ("archive-path", None),
     ("max-unpacked-size", None),
     ("max-archive-entries", None),
+    ("identity", None),
     ("auto-auth", None),
     ("auto-mtls", None),
     ("ready-file", Some("Write the endpoints to this file when the cluster is ready")),

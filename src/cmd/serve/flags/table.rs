@@ -87,6 +87,7 @@ flags! {
         Own Text "archive-path" "" "With --from: the entry to serve if an archive holds several backups"
         Own Text "max-unpacked-size" "" "With --from: stop unpacking beyond this size, such as 200GiB"
         Own Text "max-archive-entries" "" "With --from: reject an archive with more entries than this"
+        Own Text "identity" "" "With --from: age key file for an encrypted backup [default: $ETCDKIT_IDENTITY_FILE]"
         Etcd Bool "unsafe-no-fsync" "false" "Skip fsync; a power failure can lose acknowledged writes"
         Etcd Bool "memory-mlock" "false" "Lock the database in RAM; fail if locking fails"
     }

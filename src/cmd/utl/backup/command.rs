@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::path::Path;
 
 use super::{list, prune, restore};
-use crate::backup::{self, Backup};
+use crate::backup::{self, Backup, Keyring};
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::input::environment;
@@ -46,6 +46,8 @@ enum Command {
     )]
     Restore(restore::RestoreArgs),
     /// Replay the backup, and compare it with hashes from the server
+    ///
+    /// Without --identity, only the checksums of an encrypted chain are checked.
     #[command(
         override_usage = "verify [options] <location>",
         next_help_heading = NATIVE_ONLY,
@@ -121,6 +123,10 @@ fn location(args: &[OsString]) -> Result<&Path, Error> {
         [location] if !location.is_empty() => Ok(Path::new(location)),
         _ => Err(Error::usage("expected one backup directory or s3:// URL")),
     }
+}
+
+pub(super) fn keyring(context: &Context) -> Keyring {
+    Keyring::for_reading(context.reader.options.identities.clone())
 }
 
 /// Runs `work` with a progress bar. A signal removes its temporary files.

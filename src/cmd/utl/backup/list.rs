@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 use std::time::Duration;
 
-use super::command::{SourceArgs, VerifyArgs, with_progress};
+use super::command::{SourceArgs, VerifyArgs, keyring, with_progress};
 use crate::backup::{Listing, Time};
 use crate::cmd::analysis::{SummaryFormat, count};
 use crate::cmd::output::{escape_controls, humanize};
@@ -55,8 +55,9 @@ pub(super) fn verify(
 ) -> Result<Exit, Error> {
     let backup = args.open()?;
     let temporary = &context.reader.opening.temporary;
-    let listing =
-        with_progress(context, "verifying", |progress| backup.verify(temporary, progress))?;
+    let listing = with_progress(context, "verifying", |progress| {
+        backup.verify(&keyring(context), temporary, progress)
+    })?;
     report(&listing, format, context)
 }
 
@@ -83,6 +84,14 @@ fn write_text(listing: &Listing, out: &mut dyn Write) -> io::Result<()> {
         )?;
         writeln!(out, "  revisions  {} to {}", range.first_revision, range.last_revision)?;
         writeln!(out, "  times      {} to {}", range.first_time, range.last_time)?;
+        if let Some(oldest) = chain.oldest_revision.filter(|it| *it < range.first_revision) {
+            let last = range.first_revision - 1;
+            writeln!(out, "  earlier    revisions {oldest} to {last}, without times")?;
+        }
+        writeln!(out, "  data       {}encrypted", if chain.encrypted { "" } else { "not " })?;
+        if chain.checksums_only {
+            writeln!(out, "  hashes     not checked: no identity decrypts this chain")?;
+        }
         for period in &chain.imprecise {
             let first = period.first_revision;
             let last = period.last_revision;
@@ -122,7 +131,13 @@ fn write_text(listing: &Listing, out: &mut dyn Write) -> io::Result<()> {
 /// Says what was checked, for a listing without problems.
 fn verdict(listing: &Listing) -> String {
     let verified = Vec::from_iter(listing.chains.iter().flat_map(|chain| &chain.hashes));
+    let locked = listing.chains.iter().filter(|chain| chain.checksums_only).count();
     match verified.iter().filter(|hashes| hashes.matched == 0).count() {
+        _ if locked > 0 => format!(
+            "The checksums are correct, but {} could not be decrypted, replayed or compared with \
+             the server's hashes; that needs --identity",
+            count(locked as u64, "chain")
+        ),
         _ if verified.is_empty() => "No file is missing".to_owned(),
         0 => "No problems found".to_owned(),
         unproven => format!(

@@ -3,13 +3,14 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use super::command::{SourceArgs, with_progress};
-use crate::backup::{Target, is_url};
+use super::command::{SourceArgs, keyring, with_progress};
+use crate::backup::{RestoreOptions, Target, is_url};
 use crate::cmd::analysis::{SummaryFormat, count};
 use crate::cmd::output::{escape_controls, humanize};
 use crate::cmd::period::{parse_period, parse_time};
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit};
+use crate::input::History;
 use crate::shell::quote_path;
 
 const DEFAULT_QUOTA: u64 = 2 << 30;
@@ -28,6 +29,9 @@ pub(super) struct RestoreArgs {
     /// Raise shorter lease TTLs to this, so that their keys do not expire soon after the start
     #[arg(long, value_name = "period", value_parser = parse_period)]
     min_lease_ttl: Option<Duration>,
+    /// Write only the keys that exist at the revision, without their history
+    #[arg(long)]
+    compact: bool,
     #[command(flatten)]
     source: SourceArgs,
 }
@@ -56,9 +60,13 @@ pub(super) fn run(
         .filter(|path| path.file_name().is_some() && path.as_os_str() != "-" && !is_url(path))
         .ok_or_else(|| Error::usage("--out must name the local snapshot file to create"))?;
     let backup = args.source.open()?;
-    let min_ttl = args.min_lease_ttl.unwrap_or_default();
+    let options = RestoreOptions {
+        keyring: keyring(context),
+        min_lease_ttl: args.min_lease_ttl.unwrap_or_default(),
+        history: if args.compact { History::Drop } else { History::KeepAndWarn },
+    };
     let mut restored = with_progress(context, "restoring", |progress| {
-        backup.restore(target, path, min_ttl, progress)
+        backup.restore(target, path, &options, progress)
     })?;
     if restored.size_bytes >= DEFAULT_QUOTA {
         restored.warnings.push("the snapshot exceeds etcd's default --quota-backend-bytes".into());

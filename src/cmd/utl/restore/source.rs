@@ -2,11 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use super::{Context, Mode};
+use super::{Context, Mode, RestoreArgs};
 use crate::cmd::Error;
 use crate::cmd::input::describe_truncation;
 use crate::cmd::offline::{self, Purpose, describe_unapplied};
 use crate::diagnostic::Diagnostic;
+use crate::input::History;
 use crate::inspect::{self, OpenError, Opening};
 use crate::maintain::RestoreError;
 use crate::shell::quote_path;
@@ -19,12 +20,11 @@ pub(super) struct Source {
 }
 
 impl Source {
-    pub(super) fn open(
-        input: &Path,
-        wal_dir: Option<&Path>,
-        context: &Context,
-    ) -> Result<Self, Error> {
-        let path = context.reader.input(input)?;
+    pub(super) fn open(input: &Path, args: &RestoreArgs, context: &Context) -> Result<Self, Error> {
+        let wal_dir = args.source_wal_dir.as_deref();
+        // No client can read the history after --mark-compacted, but it counts toward the quota.
+        let history = if args.mark_compacted { History::Drop } else { History::KeepAndWarn };
+        let path = context.reader.input_with(input, history)?;
         // The restore itself reports these cases with etcdutl's messages.
         if context.mode == Mode::Compat || !path.exists() {
             return Ok(Self { path, replayed: None });

@@ -14,6 +14,8 @@ pub(super) fn render(report: &Report) -> String {
     gauge("healthy", "Whether /health succeeds.", &flag(report.problems.is_empty()));
     gauge("active", "Whether this recorder writes.", &flag(report.role == Role::Active));
     gauge("standby", "Whether another recorder writes.", &flag(report.role == Role::Standby));
+    let interval = report.interval.as_secs_f64();
+    gauge("interval_seconds", "The longest time between two uploads.", &interval);
     if let Some(stored) = &report.stored {
         gauge("last_stored_revision", "The last revision in the backup.", &stored.revision);
         gauge(
@@ -42,6 +44,11 @@ pub(super) fn render(report: &Report) -> String {
         }
         let name = format!("{PREFIX}cluster_info");
         text.named(&name, "The cluster in the backup.", "cluster_id", &stored.cluster_id);
+    }
+    let name = format!("{PREFIX}prune_failing");
+    text.head(&name, "gauge", "Whether the last prune failed.");
+    if let Some(is_failing) = report.is_prune_failing {
+        text.sample(&name, &[], flag(is_failing));
     }
     let name = format!("{PREFIX}failures_total");
     text.head(&name, "counter", "The failed attempts since this process started.");

@@ -22,6 +22,7 @@ const MAX_CONNECTIONS: usize = 64;
 /// A connection serves one request, and gets this long for it.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
+const READY_POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Returns the `HOST:PORT` of a URL.
 pub(super) fn parse_url(text: &str) -> Result<String, &'static str> {
@@ -48,6 +49,13 @@ pub(super) async fn run(recorder: &Recorder, listeners: Vec<TcpListener>) -> Inf
 
 async fn feed_watchdog(recorder: &Recorder) {
     // A lost notification ends in a restart, which the supervisor logs.
+    while let Report { is_ready: false, is_alive, .. } = recorder.report() {
+        // The replay of a long chain can outlast the start timeout.
+        if is_alive {
+            let _ = systemd::notify("EXTEND_TIMEOUT_USEC=60000000");
+        }
+        sleep(READY_POLL_INTERVAL).await;
+    }
     let _ = systemd::notify("READY=1");
     let Some(limit) = systemd::watchdog_timeout() else { return };
     loop {
