@@ -1,15 +1,19 @@
 # Prometheus alert rules for `ekctl backup run --listen-metrics-urls`.
 # They expect one job per backup location, with a name that starts with etcdkit-backup.
+# A recorder that has restarted during an outage lacks most series, so the rules use earlier samples.
 groups:
   - name: etcdkit-backup
     rules:
       - alert: EtcdBackupRecorderAbsent
-        expr: absent(up{job=~"etcdkit-backup.*"})
+        expr: >
+          max by (job) (last_over_time(up{job=~"etcdkit-backup.*"}[7d]))
+          unless on (job) up{job=~"etcdkit-backup.*"}
+          or absent(up{job=~"etcdkit-backup.*"})
         for: 10m
         labels:
           severity: critical
         annotations:
-          summary: Prometheus has no backup recorder to scrape.
+          summary: Prometheus has no recorder to scrape for {{ or $labels.job "any backup" }}.
 
       - alert: EtcdBackupNotRecording
         # A recorder that exits and restarts has no active series for most of the time.
@@ -24,7 +28,13 @@ groups:
           description: The recorder's log has the cause.
 
       - alert: EtcdBackupBehind
-        expr: time() - max by (job) (etcdkit_backup_last_stored_timestamp_seconds) > 300
+        # The limit is five minutes plus --interval. The last operand stands in for a missing interval.
+        expr: >
+          time() - max by (job) (max_over_time(etcdkit_backup_last_stored_timestamp_seconds[1d]))
+          > 300 + (
+            max by (job) (last_over_time(etcdkit_backup_interval_seconds[1d]))
+            or 0 * max by (job) (last_over_time(etcdkit_backup_last_stored_timestamp_seconds[1d]))
+          )
         for: 1m
         labels:
           severity: critical
@@ -33,7 +43,11 @@ groups:
           description: The recorder's /health route has the cause.
 
       - alert: EtcdBackupSnapshotOverdue
-        expr: max by (job) (etcdkit_backup_snapshot_overdue) == 1
+        expr: >
+          (
+            max by (job) (etcdkit_backup_snapshot_overdue)
+            or max by (job) (last_over_time(etcdkit_backup_snapshot_overdue[1h]))
+          ) == 1
         labels:
           severity: warning
         annotations:
@@ -43,7 +57,7 @@ groups:
       - alert: EtcdBackupLostRevisions
         expr: >
           time() - max by (job, kind) (
-            etcdkit_backup_last_incident_timestamp_seconds{kind=~"gap|damaged"}
+            max_over_time(etcdkit_backup_last_incident_timestamp_seconds{kind=~"gap|damaged"}[1d])
           ) < 86400
         labels:
           severity: warning
@@ -54,7 +68,7 @@ groups:
       - alert: EtcdBackupHistoryChanged
         expr: >
           time() - max by (job) (
-            etcdkit_backup_last_incident_timestamp_seconds{kind="history-changed"}
+            max_over_time(etcdkit_backup_last_incident_timestamp_seconds{kind="history-changed"}[1d])
           ) < 86400
         labels:
           severity: critical
@@ -63,7 +77,12 @@ groups:
           description: Check that the recorder follows the right cluster.
 
       - alert: EtcdBackupPruneFailing
-        expr: sum by (job) (increase(etcdkit_backup_failures_total{part="prune"}[1d])) > 0
+        expr: >
+          (
+            max by (job) (etcdkit_backup_prune_failing)
+            or max by (job) (last_over_time(etcdkit_backup_prune_failing[1h]))
+          ) == 1
+        for: 10m
         labels:
           severity: warning
         annotations:

@@ -40,7 +40,9 @@ spec:
             # This protects the backup from a clock that jumps forward.
             - --keep=4
             - --on-history-change=stop
-            - --listen-metrics-urls=http://0.0.0.0:9479
+            # This accepts IPv4 and IPv6. Use 0.0.0.0 if the kernel has no IPv6.
+            - --listen-metrics-urls=http://[::]:9479
+            - "--encrypt-to=/etc/age/recipients.txt"
           env:
             - name: ETCDCTL_ENDPOINTS
               value: https://etcd-0.etcd:2379,https://etcd-1.etcd:2379,https://etcd-2.etcd:2379
@@ -50,6 +52,8 @@ spec:
               value: /etc/etcd/tls.crt
             - name: ETCDCTL_KEY
               value: /etc/etcd/tls.key
+            - name: ETCDKIT_IDENTITY_FILE
+              value: /etc/age/key.txt
             - name: TMPDIR
               value: /scratch
           envFrom:
@@ -79,12 +83,19 @@ spec:
             - name: etcd-client
               mountPath: /etc/etcd
               readOnly: true
+            - name: age
+              mountPath: /etc/age
+              readOnly: true
             - name: scratch
               mountPath: /scratch
       volumes:
         - name: etcd-client
           secret:
             secretName: etcdkit-backup-etcd-client
+            defaultMode: 0440
+        - name: age
+          secret:
+            secretName: etcdkit-backup-age
             defaultMode: 0440
         - name: scratch
           emptyDir: {}
