@@ -16,6 +16,7 @@ from processes import ENVIRONMENT, Server, output, serve
 TARGET = Path(__file__).resolve().parents[2] / "target"
 RATE = 5000
 PUTS_PER_TXN = 100
+SMALL_FILES = 4000
 SHAPE = ["--conns=8", "--key-size=32", "--val-size=256", "--key-space-size=100000"]
 
 
@@ -23,6 +24,13 @@ SHAPE = ["--conns=8", "--key-size=32", "--val-size=256", "--key-space-size=10000
 class Bench:
     etcd: Path
     etcdkit: Path
+    key: Path | None = None
+
+    def key_flags(self, records: bool = False) -> list[str]:
+        """Returns the flags that decrypt, or that also encrypt."""
+        if self.key is None:
+            return []
+        return [f"--identity={self.key}", *([f"--encrypt-to={self.key}.pub"] if records else [])]
 
     def load(self, server: Server, *flags: str) -> float:
         """Runs etcd's load generator, and returns the seconds that it took."""
@@ -33,9 +41,10 @@ class Bench:
         return time.perf_counter() - start
 
     @contextmanager
-    def record(self, server: Server, backup: Path) -> Iterator[Server]:
+    def record(self, server: Server, backup: Path, *flags: str) -> Iterator[Server]:
         """Records all changes in one chain. Yields the recorder's process."""
         command = [str(self.etcdkit / "ekctl"), *server.client_flags, "backup", "run", str(backup), "--full-size=1TiB"]
+        command += [*self.key_flags(records=True), *flags]
         output(*command, "--once")
         with subprocess.Popen(command, stdout=subprocess.DEVNULL, env=ENVIRONMENT) as process:
             try:
@@ -47,6 +56,7 @@ class Bench:
     def restore(self, backup: Path, changes: int, *flags: str) -> float:
         """Returns the median time of three restores."""
         out, times = backup.with_suffix(".db"), []
+        flags = (*flags, *self.key_flags())
         for _ in range(3):
             start = time.perf_counter()
             report = output(self.etcdkit / "ekutl", "backup", "restore", backup, "--out", out, "-wjson", *flags)
@@ -86,9 +96,37 @@ class Bench:
             took = self.restore(scratch / "b", count, f"--to-rev={factor * revisions + 1}")
             print(f"Restoring {count} changes from transactions: {took:.2f} s, {took / count * 1e6:.2f} s per million")
 
+    def encryption(self, scratch: Path, changes: int) -> None:
+        """Repeats `follow` with encryption, and compares the restores of one load with and without it."""
+        key = scratch / "key"
+        output("age-keygen", "-o", key)
+        key.with_suffix(".pub").write_text(output("age-keygen", "-y", key))
+        encrypted = replace(self, key=key)
+        encrypted.follow(scratch, changes)
+        for name, interval in (("large", "5s"), ("small", "10ms")):
+            plain, secret = scratch / f"{name}-plain", scratch / f"{name}-secret"
+            with (
+                serve(self.etcdkit / "ekd", scratch / name) as server,
+                self.record(server, plain, f"--interval={interval}"),
+                encrypted.record(server, secret, f"--interval={interval}"),
+            ):
+                count = changes if name == "large" else 0
+                if count:
+                    self.load(server, "put", "--clients=512", f"--total={count}")
+                while name == "small" and count_files(secret) < SMALL_FILES:
+                    self.load(server, "put", "--clients=1", "--rate=200", "--total=1000")
+                    count += 1000
+            theirs, ours = self.restore(plain, count), encrypted.restore(secret, count)
+            print(f"Restoring {count} puts from {count_files(secret)} encrypted files: {ours:.3f} s")
+            print(f"  from {count_files(plain)} unencrypted files {theirs:.3f} s, ratio {ours / theirs:.2f}")
+
+
+def count_files(backup: Path) -> int:
+    return sum(1 for _ in backup.glob("*/*.changes"))
+
 
 def main() -> None:
-    parts = {"follow": Bench.follow, "replay": Bench.replay, "growth": Bench.growth}
+    parts = {"follow": Bench.follow, "replay": Bench.replay, "growth": Bench.growth, "encryption": Bench.encryption}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("etcd", type=Path, help="directory with etcd and benchmark")
     parser.add_argument("--etcdkit", type=Path, default=TARGET / "release", help="default: target/release")
