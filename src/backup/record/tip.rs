@@ -107,8 +107,8 @@ impl Recorder {
 fn explain_identity(error: Error) -> Error {
     match error {
         Error::Identity(cause) => Error::Identity(cause.hint(
-            "to change the key, keep the old identity until the next chain is stored; if it is \
-             lost, use another location",
+            "to change the key, give the old and the new identity until the next chain is stored; \
+             if the old one is lost, use another location",
         )),
         other => other,
     }

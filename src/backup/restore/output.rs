@@ -58,7 +58,10 @@ impl Backup {
             ));
         }
         let selection = self.select(target)?;
-        let explain = |error| self.explain_with(error, selection.index, &options.keyring);
+        let explain = |error| {
+            let error = self.explain_with(error, selection.index, &options.keyring);
+            self.suggest_later_snapshot(error, selection.index, selection.point.revision)
+        };
         let chain = &self.chains[selection.index].unlock(&options.keyring).map_err(explain)?;
         let scratch = Scratch::new(parent_of(out)).map_err(failed())?;
         let temporary = scratch.path().join("db");
@@ -146,6 +149,26 @@ impl Backup {
             size_bytes: length + trailer::LENGTH,
             warnings,
         })
+    }
+
+    /// Names another source for `revision` if the chain at `index` is damaged or lacks its key.
+    fn suggest_later_snapshot(&self, mut error: Error, index: usize, revision: i64) -> Error {
+        let history = self.chains[index].head.as_ref().map(|head| &head.origin.history);
+        let later = self.chains[index + 1..].iter().flat_map(|chain| &chain.head);
+        let found = later.map(|head| &head.origin).rfind(|origin| {
+            Some(&origin.history) == history
+                && (origin.oldest()..=origin.revision).contains(&revision)
+        });
+        if let (Error::Damaged(cause) | Error::Identity(cause), Some(origin)) = (&mut error, found)
+        {
+            let hint = format!(
+                "a later snapshot also has revision {revision}; to restore it, use --chain {} \
+                 --to-rev {revision}",
+                origin.name
+            );
+            cause.hints.insert(0, hint);
+        }
+        error
     }
 
     /// Warns if the user may have meant the other side of a change of history.

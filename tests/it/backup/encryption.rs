@@ -106,7 +106,7 @@ fn mistakes_with_keys_get_their_own_errors() {
         (1, "once --full --keep 1 --identity a.key", "needs --encrypt-to"),
         (1, "once --encrypt-to a.pub", "no identity was given"),
         (1, "once --encrypt-to a.pub --identity b.key", "matches a recipient"),
-        (1, "once --encrypt-to b.pub --identity b.key --keep 1", "keep the old identity"),
+        (1, "once --encrypt-to b.pub --identity b.key --keep 1", "the old and the new identity"),
         (
             128,
             "ekctl snapshot save x --encrypt-to a.key",
@@ -155,6 +155,28 @@ fn a_change_of_recipients_starts_a_chain_without_a_gap() {
 }
 
 #[test]
+fn a_lost_key_or_file_leads_to_a_later_snapshot() {
+    let setup = with_keys();
+    setup.run(
+        "once $A; ekctl put a 2; ekctl put a 3; ekctl put a 4; once $A; ekctl compact 3 --physical
+         once --encrypt-to b.pub --identity a.key --identity b.key",
+    );
+    let restore = |key: &str, revision: i64| {
+        let command =
+            format!("ekutl backup restore b --out x --identity {key} --to-rev {revision}");
+        setup.expect(1, &command, "chain-00000001")
+    };
+    let chain = setup.run("basename b/chain-00000002-*");
+    let advice = format!("--chain {} --to-rev 3", chain.trim());
+    assert_has(&restore("b.key", 3), &advice);
+    setup.run("truncate -s -1 b/chain-00000001-*/snapshot.db.zst.age");
+    assert_has(&restore("a.key", 3), &advice);
+    assert!(!restore("a.key", 2).contains("later snapshot"));
+    setup.run(&format!("ekutl backup restore b --out x --identity b.key {advice}"));
+    setup.assert_equals_server("x", 3);
+}
+
+#[test]
 fn a_changed_or_truncated_file_is_never_restored() {
     let setup = with_keys();
     setup.run(
@@ -171,7 +193,7 @@ fn a_changed_or_truncated_file_is_never_restored() {
         fs::write(setup.path("s.age"), content).unwrap();
         let restore =
             "ekutl snapshot restore s.age --identity a.key --data-dir x --skip-hash-check";
-        setup.expect(1, restore, "s.age is");
+        assert_has(&setup.expect(1, restore, "s.age is"), "`age -d`");
     }
     let restore = "ekutl backup restore b --identity a.key --out x";
     for file in ["b/*/snapshot.db.zst.age", "b/*/*1.changes"] {

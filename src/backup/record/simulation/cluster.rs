@@ -1,6 +1,6 @@
 //! A model of etcd's key space, and endpoints that serve it.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::Write;
@@ -146,6 +146,8 @@ pub(super) struct World {
     pub(super) histories: RefCell<Vec<History>>,
     pub(super) endpoints: RefCell<Vec<Endpoint>>,
     pub(super) changed: Notify,
+    /// The members report a release whose compaction can remove deletions from a watch's backlog.
+    pub(super) drops_tombstones: Cell<bool>,
 }
 
 impl World {
@@ -261,7 +263,7 @@ impl Member for FakeMember {
     }
 
     fn drops_tombstones(&self) -> bool {
-        false
+        self.world.drops_tombstones.get()
     }
 
     async fn revision(&self) -> Result<i64, Error> {

@@ -247,6 +247,22 @@ fn buffered_changes_outlast_an_outage_and_the_member() {
 }
 
 #[test]
+fn an_outage_leaves_no_gap_on_a_server_that_drops_tombstones() {
+    with_settings(
+        |settings| settings.file_size = 100,
+        async |run| {
+            run.world.drops_tombstones.set(true);
+            run.host.store.bucket().is_down = true;
+            write_under_compaction(run, 60).await;
+            run.host.store.bucket().is_down = false;
+            pass(60).await;
+            assert_eq!(reasons(run), ["first"]);
+            assert_complete(run, 0);
+        },
+    );
+}
+
+#[test]
 fn a_full_buffer_pauses_the_watch() {
     with_settings(
         |settings| (settings.file_size, settings.full_size) = (100, 1000),
