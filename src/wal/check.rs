@@ -76,24 +76,11 @@ pub struct Report {
 
 /// Walks all segments of a log and lists every finding.
 pub fn check(wal: &Wal) -> Report {
-    check_with(wal, &mut |_| {})
-}
-
-/// Like [`check`], and passes each entry with a valid checksum to `visit`, in the order written.
-pub(crate) fn check_with(wal: &Wal, visit: &mut dyn FnMut(&Entry<'_>)) -> Report {
     let mut walk = Walk::new(wal);
     let mut cursor = Cursor::looking_ahead(wal);
     while let Some(event) = cursor.next() {
         match event {
-            Ok(located) => {
-                walk.record(&located);
-                if located.checked
-                    && located.record.kind == RecordKind::Entry
-                    && let Ok(entry) = Entry::decode(located.record.data())
-                {
-                    visit(&entry);
-                }
-            }
+            Ok(located) => walk.record(&located),
             Err(stop) => walk.stop(&stop),
         }
     }

@@ -40,7 +40,6 @@ mod prepare;
 mod repair;
 mod writer;
 
-pub(crate) use check::check_with;
 pub use check::{Change, Fault, Finding, Report, Severity, UnsupportedRequest, check};
 pub use cursor::{Break, BreakKind, Cursor, Event, Located, Position};
 pub use frame::{Record, RecordKind};

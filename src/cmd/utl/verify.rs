@@ -81,7 +81,7 @@ pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Erro
     let progress = Progress::start(context.mode, "verifying");
     let input =
         Input { path: &path, wal_dir: args.wal_dir.as_deref(), opening: &context.reader.opening };
-    let assessment = assess(input, taken_for, Depth::AsNeeded)?;
+    let assessment = assess(input, taken_for, Depth::Full)?;
     drop(progress);
     let unread = assessment.unread_files();
     let mut report = assessment.report;

@@ -20,7 +20,7 @@ use crate::data_dir::DataDir;
 use crate::disk;
 use crate::schema::Bucket;
 use crate::snap::{self, FileKind, Snap};
-use crate::wal::{self, Access, Entry, Fault, Listing, Report, SnapshotRecord, Wal};
+use crate::wal::{self, Access, Fault, Listing, Report, SnapshotRecord, Wal};
 
 /// Facts about the files that a server reads at startup.
 #[derive(Debug)]
@@ -55,18 +55,13 @@ pub(super) struct RaftFiles {
 impl RaftFiles {
     /// Returns `None` if the WAL cannot be opened. An unreadable file is reported, and the checks
     /// that depend on it are skipped.
-    pub(super) fn read(
-        directory: &DataDir,
-        live: bool,
-        findings: &mut Findings,
-        visit: &mut dyn FnMut(&Entry<'_>),
-    ) -> Option<Self> {
+    pub(super) fn read(directory: &DataDir, live: bool, findings: &mut Findings) -> Option<Self> {
         let database_file = directory.database();
         let mut walk =
             DirectoryCheck { findings, database: None, database_file, segments: Vec::new() };
         let snaps = walk.snap_directory(&directory.snap(), live);
         let wal = walk.open(directory.wal())?;
-        let (report, facts) = walk.log(&wal, live, visit);
+        let (report, facts) = walk.log(&wal, live);
         Some(Self { snaps, wal, report, facts })
     }
 
@@ -300,13 +295,8 @@ impl DirectoryCheck<'_> {
     }
 
     /// Checks the WAL without comparing it with other files.
-    fn log(
-        &mut self,
-        wal: &Wal,
-        live: bool,
-        visit: &mut dyn FnMut(&Entry<'_>),
-    ) -> (Report, LogFacts) {
-        let mut report = wal::check_with(wal, visit);
+    fn log(&mut self, wal: &Wal, live: bool) -> (Report, LogFacts) {
+        let mut report = wal::check(wal);
         drop_after_io_error(&mut report);
         self.segments = wal.segments().iter().map(|segment| segment.path().to_owned()).collect();
         let last = self.segments.last().cloned();

@@ -46,7 +46,7 @@ mod zeros;
 pub(crate) use cross_check::StartFiles;
 pub(crate) use findings::Cause;
 pub use report::{As, DatabaseFacts, Finding, Kind, LogFacts, Place, Report, Severity};
-pub(crate) use run::{Examination, Witness, examine};
+pub(crate) use run::{Examination, examine};
 pub use run::{VerifyError, verify};
 pub(crate) use wal_end::LostEnd;
 pub(crate) use zeros::{ZeroScan, Zeros};

@@ -8,7 +8,6 @@ use super::{As, DatabaseFacts, Finding, Kind, Report, Severity, database, single
 use crate::data_dir::{self, DataDir};
 use crate::disk::Image;
 use crate::inspect::{OpenError, Opening, with_steady_image};
-use crate::wal::Entry;
 
 /// An error that prevents verification. Damage is a finding, not an error.
 #[derive(Debug, thiserror::Error)]
@@ -83,16 +82,8 @@ impl Examination {
     }
 }
 
-/// Sees the files while they are verified, so that a further check need not read them again.
-pub(crate) trait Witness: Send {
-    /// Takes each valid WAL entry in the order written, including those that were overwritten.
-    fn entry(&mut self, _entry: &Entry<'_>) {}
-
-    /// Takes the database, after the last entry.
-    fn database(&mut self, _image: &dyn Image, _facts: &DatabaseFacts) {}
-}
-
-impl Witness for () {}
+/// Takes the database after it is verified, so that a further check sees the same commit.
+type OnDatabase<'a> = &'a mut dyn FnMut(&dyn Image, &DatabaseFacts);
 
 /// Verifies a data directory, database, snapshot, WAL segment or `.snap` file.
 ///
@@ -108,7 +99,7 @@ pub fn verify(
     wal: Option<&Path>,
     opening: &Opening,
 ) -> Result<Report, VerifyError> {
-    Ok(examine(path, taken_for, wal, opening, &mut ())?.report)
+    Ok(examine(path, taken_for, wal, opening, &mut |_, _| {})?.report)
 }
 
 /// Runs the same checks as [`verify`], and keeps the details.
@@ -117,7 +108,7 @@ pub(crate) fn examine(
     taken_for: Option<As>,
     wal: Option<&Path>,
     opening: &Opening,
-    witness: &mut dyn Witness,
+    on_database: OnDatabase<'_>,
 ) -> Result<Examination, VerifyError> {
     let found = data_dir::Kind::of(path)?;
     let kind = match (&found, taken_for) {
@@ -142,7 +133,8 @@ pub(crate) fn examine(
         (Kind::Snap, _) => single_file::snap(path, &mut findings)?,
         (_, data_dir::Kind::DataDir(directory)) => {
             let directory = directory.with_wal_in(wal);
-            let raft = read_directory(&directory, opening, &mut report, &mut findings, witness)?;
+            let raft =
+                read_directory(&directory, opening, &mut report, &mut findings, on_database)?;
             let facts = report.database.as_ref();
             (report.log, start_files) = raft
                 .map(|raft| raft.compare(&directory, facts, report.live, &mut findings))
@@ -151,7 +143,7 @@ pub(crate) fn examine(
         _ => {
             with_steady_image(path, opening, |image, live| {
                 let facts = database::check(image, kind, &mut findings)?;
-                witness.database(image, &facts);
+                on_database(image, &facts);
                 report.database = Some(facts);
                 report.live = live;
                 Ok::<_, VerifyError>(())
@@ -173,11 +165,11 @@ fn read_directory(
     opening: &Opening,
     report: &mut Report,
     findings: &mut Findings,
-    witness: &mut dyn Witness,
+    on_database: OnDatabase<'_>,
 ) -> Result<Option<RaftFiles>, VerifyError> {
-    let read_raft = |live, witness: &mut dyn Witness| {
+    let read_raft = |live| {
         let mut found = Findings::default();
-        let files = RaftFiles::read(directory, live, &mut found, &mut |entry| witness.entry(entry));
+        let files = RaftFiles::read(directory, live, &mut found);
         (files, found)
     };
     let file = directory.database();
@@ -190,15 +182,15 @@ fn read_directory(
             report.live = live;
             let facts = std::thread::scope(|scope| {
                 let builder = std::thread::Builder::new();
-                let thread = builder.spawn_scoped(scope, || read_raft(live, witness));
+                let thread = builder.spawn_scoped(scope, || read_raft(live));
                 let facts = database::check(image, Kind::DataDir, findings);
                 raft = thread.ok().map(|thread| {
                     thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
                 });
                 facts
             })?;
-            raft.get_or_insert_with(|| read_raft(live, witness));
-            witness.database(image, &facts);
+            raft.get_or_insert_with(|| read_raft(live));
+            on_database(image, &facts);
             Ok::<_, VerifyError>(facts)
         });
         match checked.as_ref().err().and_then(VerifyError::io_error) {
@@ -207,7 +199,7 @@ fn read_directory(
             None => report.database = Some(checked?),
         }
     }
-    let (files, mut found) = raft.unwrap_or_else(|| read_raft(report.live, witness));
+    let (files, mut found) = raft.unwrap_or_else(|| read_raft(report.live));
     findings.0.append(&mut found.0);
     Ok(files)
 }

@@ -3,29 +3,23 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use super::screen::LoggedWrites;
 use crate::disk::Image;
 use crate::inspect::verify::{
-    As, Cause, DatabaseFacts, Examination, Finding, Kind, Place, Severity, VerifyError, Witness,
-    examine,
+    As, Cause, DatabaseFacts, Examination, Finding, Kind, Place, Severity, VerifyError, examine,
 };
 use crate::recovery::database::{Distrust, Reach, examine_last_commit};
 use crate::recovery::sources::Sources;
 use crate::recovery::timeline::{Journal, solve};
 use crate::recovery::{Error, Input};
-use crate::wal::Entry;
 
 /// The number of differences from the WAL that are listed. The rest are only counted.
 const MAX_LISTED: usize = 20;
 
-/// When an assessment replays the WAL.
+/// Whether an assessment replays the WAL.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Depth {
-    /// Never, because the caller replays it or does not need the rows.
-    Never,
-    /// Only if the rows cannot be confirmed without that.
-    AsNeeded,
-    /// Always. This also compares the leases, the users and the compacted keys.
+    /// The caller replays it, or does not need the rows.
+    WithoutReplay,
     Full,
 }
 
@@ -35,12 +29,15 @@ pub(crate) fn assess(
     taken_for: Option<As>,
     depth: Depth,
 ) -> Result<Examination, VerifyError> {
-    let mut seen = Observations::default();
-    let mut result = examine(input.path, taken_for, input.wal_dir, input.opening, &mut seen)?;
+    let mut faults = Vec::new();
+    let mut result =
+        examine(input.path, taken_for, input.wal_dir, input.opening, &mut |image, facts| {
+            faults = check_last_commit(image, facts);
+        })?;
     if result.causes.contains(&Cause::UnknownVersion) {
         return Ok(result);
     }
-    for (finding, cause) in seen.findings {
+    for (finding, cause) in faults {
         // A row that does not decode has a more precise finding.
         if cause == Cause::StaleRoot || result.report.verdict() < Severity::Damaged {
             result.add(finding, cause);
@@ -50,16 +47,12 @@ pub(crate) fn assess(
     let is_settled = result.findings().any(|(finding, cause)| {
         finding.severity >= Severity::Unread && !is_zeroed(cause) && !cause.is_doubt()
     });
-    if is_settled || result.report.kind != Kind::DataDir || depth == Depth::Never {
+    if is_settled || result.report.kind != Kind::DataDir || depth == Depth::WithoutReplay {
         return Ok(result);
     }
-    let is_needed = !seen.rows_are_confirmed || result.causes.iter().any(is_zeroed);
-    if (is_needed || depth == Depth::Full)
-        && let Err(error) = replay(input, &mut result)
-    {
-        let severity = if is_needed { Severity::Unread } else { Severity::Note };
+    if let Err(error) = replay(input, &mut result) {
         let what = format!("the WAL could not be replayed for a comparison: {error}");
-        result.add(finding(severity, input.path, None, what), Cause::DiffersFromWal);
+        result.add(finding(Severity::Unread, input.path, None, what), Cause::DiffersFromWal);
     }
     Ok(result)
 }
@@ -68,32 +61,19 @@ fn finding(severity: Severity, file: &Path, byte: Option<u64>, what: String) -> 
     Finding { severity, file: file.to_owned(), place: Place::from(byte), what }
 }
 
-#[derive(Default)]
-struct Observations {
-    writes: LoggedWrites,
-    rows_are_confirmed: bool,
-    findings: Vec<(Finding, Cause)>,
-}
-
-impl Witness for Observations {
-    fn entry(&mut self, entry: &Entry<'_>) {
-        self.writes.add(entry);
+fn check_last_commit(image: &dyn Image, facts: &DatabaseFacts) -> Vec<(Finding, Cause)> {
+    if !facts.exact {
+        return Vec::new();
     }
-
-    fn database(&mut self, image: &dyn Image, facts: &DatabaseFacts) {
-        if !facts.exact {
-            return;
-        }
-        let reach = Reach {
-            revision: facts.last_revision.unwrap_or(1),
-            rows: facts.revisions,
-            pages: facts.pages_in_use,
-        };
-        for (cause, byte, what) in examine_last_commit(image, reach) {
-            self.findings.push((finding(Severity::Damaged, image.path(), byte, what), cause));
-        }
-        self.rows_are_confirmed = self.writes.confirm(image, facts).unwrap_or(false);
-    }
+    let reach = Reach {
+        revision: facts.last_revision.unwrap_or(1),
+        rows: facts.revisions,
+        pages: facts.pages_in_use,
+    };
+    examine_last_commit(image, reach)
+        .into_iter()
+        .map(|(cause, byte, what)| (finding(Severity::Damaged, image.path(), byte, what), cause))
+        .collect()
 }
 
 /// Reads the input as salvage does, and adds every difference between the database and the WAL.

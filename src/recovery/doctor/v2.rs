@@ -23,7 +23,7 @@ impl V2Content {
         if input.directory()?.is_none() {
             return Err(Error::NoWal(input.path.to_owned()));
         }
-        let evidence = Evidence::gather(input, Depth::Never)?;
+        let evidence = Evidence::gather(input, Depth::WithoutReplay)?;
         let database = evidence.directory.as_ref().map(|directory| directory.database());
         let mut faults = evidence.findings().filter(|(finding, cause)| {
             finding.severity >= Severity::Unread

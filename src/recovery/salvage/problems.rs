@@ -152,7 +152,7 @@ pub(super) fn of_unconfirmed(
     if !report.is_complete() {
         return Ok(());
     }
-    let findings = assess(input, None, Depth::Never)?.report.findings;
+    let findings = assess(input, None, Depth::WithoutReplay)?.report.findings;
     if let Some(finding) = findings.iter().find(|finding| finding.severity >= Severity::Unread) {
         let file = finding.file.display();
         let state = if finding.severity == Severity::Damaged { "damaged" } else { "in doubt" };

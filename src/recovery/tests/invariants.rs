@@ -234,7 +234,7 @@ fn stale_pages_never_pass_unnoticed(case: &mut Case<'_>, random: &mut Rng) {
     case.revert_pages(random);
     assert_no_silent_loss(case);
     if read(&std::fs::read(case.path(DB)).unwrap()).0.damaged {
-        assert_ne!(case.assess(Depth::Never), [""; 0], "only salvage sees the damage");
+        assert_ne!(case.assess(Depth::WithoutReplay), [""; 0], "only salvage sees the damage");
     }
     let model = case.model;
     let commit = model.commits.iter().find(|commit| case.reaches(commit.index)).unwrap();
@@ -264,7 +264,7 @@ fn changed_value_far_into_the_wal_is_found(case: &mut Case<'_>, random: &mut Rng
         return;
     };
     assert!(case.flip_bit(pair, random));
-    assert_ne!(case.assess(Depth::AsNeeded), [""; 0], "{:?}", pair.key);
+    assert_ne!(case.assess(Depth::Full), [""; 0], "{:?}", pair.key);
     let result = case.salvage("data", &SalvageOptions::default()).unwrap();
     let is_right = result.keys.get(&pair.key) == model.keys_at(i64::MAX).get(&pair.key);
     assert!(is_right || result.names(&pair.key), "{:?}: {:?}", pair.key, result.report.problems);

@@ -45,7 +45,7 @@ pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Erro
     let progress = Progress::start(context.mode, "verifying and scanning");
     let files =
         Input { path: &path, wal_dir: args.wal_dir.as_deref(), opening: &context.reader.opening };
-    let verified = assess(files, None, Depth::AsNeeded)?.report;
+    let verified = assess(files, None, Depth::Full)?.report;
     let overview =
         with_steady_database::<_, HistoryError>(&path, &context.reader.opening, |database| {
             Ok(overview(&Rows::open(database)?, delimiter, &|done, total| {
