@@ -1,10 +1,12 @@
-//! Counts writes by key and by group.
+//! Counts writes by key, and by group or user.
 
 use std::ops::AddAssign;
 
 use serde::Serialize;
 
 use super::{Group, KeyMap, Query, json};
+
+const NO_USER: &str = "(no user)";
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub(crate) struct Writes {
@@ -51,11 +53,24 @@ pub(crate) struct Churn {
 pub(crate) struct ChurnCounter<'q> {
     query: &'q Query,
     keys: KeyMap<Writes>,
+    /// The writes of each user, if they replace the query's groups.
+    users: Option<KeyMap<Writes>>,
+    user: String,
 }
 
 impl<'q> ChurnCounter<'q> {
     pub(crate) fn new(query: &'q Query) -> Self {
-        Self { query, keys: KeyMap::default() }
+        Self { query, keys: KeyMap::default(), users: None, user: String::new() }
+    }
+
+    /// Groups the writes by their user, and not by their key.
+    pub(crate) fn by_user(query: &'q Query) -> Self {
+        Self { users: Some(KeyMap::default()), ..Self::new(query) }
+    }
+
+    /// Sets the user of the following writes. The name is empty if they have none.
+    pub(crate) fn set_user(&mut self, name: &str) {
+        self.user.replace_range(.., if name.is_empty() { NO_USER } else { name });
     }
 
     pub(crate) fn put(&mut self, key: &[u8], value: &[u8]) {
@@ -69,6 +84,9 @@ impl<'q> ChurnCounter<'q> {
     fn add(&mut self, key: &[u8], writes: Writes) {
         if self.query.selector.contains(key) {
             *self.keys.entry(key) += writes;
+            if let Some(users) = &mut self.users {
+                *users.entry(self.user.as_bytes()) += writes;
+            }
         }
     }
 
@@ -80,12 +98,13 @@ impl<'q> ChurnCounter<'q> {
             total += *writes;
             *groups.entry(&grouping.group_of(key, &self.query.selector)) += *writes;
         }
-        let groups = groups.into_list();
+        let by = if self.users.is_some() { "user" } else { grouping.name() };
+        let groups = self.users.unwrap_or(groups).into_list();
         let group_count = groups.iter().len();
         let keys = Group::rank(&keys, limit, Writes::count).into_iter();
         Churn {
             total,
-            by: grouping.name(),
+            by,
             group_count,
             groups: Group::rank(&groups, limit, Writes::count),
             keys: keys.map(|key| KeyWrites { key: key.name, writes: key.totals }).collect(),

@@ -15,6 +15,8 @@ mod grouping;
 mod hash_index;
 pub(crate) mod json;
 mod key_map;
+pub(crate) mod kubernetes_client;
+mod lease_space;
 pub(crate) mod manifests;
 mod ranking;
 mod search_budget;
@@ -34,6 +36,7 @@ pub(crate) use grep::{Found, MatchOptions, Matcher};
 pub(crate) use grouping::{Group, Grouping};
 pub(crate) use hash_index::HashIndex;
 pub(crate) use key_map::{KeyList, KeyMap};
+pub(crate) use lease_space::LeaseSpace;
 pub(crate) use ranking::Ranking;
 pub(crate) use selection::{ObjectFilter, Query, Scope, Selector};
 pub(crate) use source::{

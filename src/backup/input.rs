@@ -1,6 +1,7 @@
 //! Opens an input that may be a URL, or a continuous backup with an optional `@TIME` or `@REVISION`.
 
 use std::ffi::OsStr;
+use std::fmt;
 use std::io::{self, Read};
 use std::ops::ControlFlow;
 use std::os::unix::ffi::OsStrExt;
@@ -11,11 +12,37 @@ use super::catalog::chain_in;
 use super::format::{LATEST, chain_number};
 use super::{
     Backup, Environment, Error, Keyring, OnProgress, RemoteFile, RestoreOptions, Target, Time,
-    is_url,
+    WriteTimes, is_url,
 };
 use crate::diagnostic::Diagnostic;
 use crate::disk::AtomicFile;
 use crate::input::{self, Input, Options};
+
+/// The part of a continuous backup that an input holds.
+#[derive(Debug)]
+pub(crate) struct Choice {
+    location: PathBuf,
+    chain: String,
+    revision: i64,
+}
+
+impl Choice {
+    /// Reads when the revisions of this history were written.
+    pub(crate) fn write_times(
+        &self,
+        options: &Options,
+        environment: &Environment,
+    ) -> Result<WriteTimes, Error> {
+        let keyring = Keyring::for_reading(options.identities.clone());
+        Ok(Backup::open(&self.location, None, environment)?.write_times(&self.chain, &keyring))
+    }
+}
+
+impl fmt::Display for Choice {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "reading revision {} of {}", self.revision, self.chain)
+    }
+}
 
 /// Like [`input::open`]. For a continuous backup, it also describes the revision that it chose.
 pub(crate) fn open_input(
@@ -23,7 +50,7 @@ pub(crate) fn open_input(
     options: &Options,
     environment: &Environment,
     progress: &dyn Fn(u64, Option<u64>),
-) -> Result<(Input, Option<String>), input::Error> {
+) -> Result<(Input, Option<Choice>), input::Error> {
     let unpacking = |done, total| {
         progress(done, total);
         ControlFlow::Continue(())
@@ -51,7 +78,11 @@ pub(crate) fn open_input(
         let restore =
             RestoreOptions { keyring, min_lease_ttl: Duration::ZERO, history: options.history };
         let restored = backup.restore(target, &file, &restore, &progress)?;
-        choice = Some(format!("reading revision {} of {}", restored.revision, restored.chain));
+        choice = Some(Choice {
+            location: location.to_owned(),
+            chain: restored.chain,
+            revision: restored.revision,
+        });
         Ok((file, restored.warnings))
     };
     let input = input::open_fetched(path, options, &unpacking, &mut |directory| {

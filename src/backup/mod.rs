@@ -25,11 +25,12 @@ mod select;
 mod storage;
 mod time;
 mod verify;
+mod write_times;
 
 pub(crate) use catalog::Backup;
 pub(crate) use error::Error;
 pub(crate) use incident::IncidentSummary;
-pub(crate) use input::{is_backup, open_input, split_location};
+pub(crate) use input::{Choice, is_backup, open_input, split_location};
 pub(crate) use keyring::Keyring;
 pub(crate) use list::Listing;
 pub(crate) use restore::RestoreOptions;
@@ -37,6 +38,7 @@ pub(crate) use retention::Retention;
 pub(crate) use select::Target;
 pub(crate) use storage::{Environment, RemoteFile, is_url};
 pub(crate) use time::Time;
+pub(crate) use write_times::{WritePeriod, WriteTimes};
 
 /// Receives the finished and the total number of bytes.
 type OnProgress<'a> = &'a dyn Fn(u64, u64);

@@ -69,6 +69,8 @@ pub(crate) fn parse_size(text: &str) -> Result<u64, String> {
 #[derive(Debug)]
 pub(crate) struct Opened {
     input: Input,
+    /// Present if the input is a continuous backup.
+    pub(crate) backup: Option<backup::Choice>,
     _cleanup: Option<TerminationHook>,
 }
 
@@ -104,7 +106,7 @@ pub(crate) fn open(path: &Path, options: &Options, mode: Mode) -> Result<Opened,
     })?;
     let cleanup = unpacking.into_inner().map(|(cleanup, _)| cleanup);
     let name = escape_controls(input.name()).to_string();
-    if let Some(choice) = choice {
+    if let Some(choice) = &choice {
         let _ = writeln!(stderr(), "{name}: {choice}");
     } else if path.is_dir() && input.path() != path {
         // The user may have taken the directory for a member's current data.
@@ -113,7 +115,7 @@ pub(crate) fn open(path: &Path, options: &Options, mode: Mode) -> Result<Opened,
     for warning in input.warnings() {
         let _ = writeln!(stderr(), "warning: {name}: {warning}");
     }
-    Ok(Opened { input, _cleanup: cleanup })
+    Ok(Opened { input, backup: choice, _cleanup: cleanup })
 }
 
 /// Describes `file` if it is a truncated database.

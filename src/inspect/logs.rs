@@ -293,6 +293,11 @@ pub struct Wanted {
 }
 
 impl Wanted {
+    /// Extends the key filter to the revocations in `log` that can have deleted a matching key.
+    pub(crate) fn with_revocations_in(self, log: &Log) -> Self {
+        Self { keys: self.keys.map(|keys| keys.with_revocations_in(log)), ..self }
+    }
+
     pub fn has(&self, entry: &Entry<'_>) -> bool {
         self.indexes.as_ref().is_none_or(|range| range.contains(&entry.index))
             && self.keys.as_ref().is_none_or(|keys| keys.touched_by(entry))

@@ -140,6 +140,11 @@ impl Log {
         self.summary.snapshot().map_or(0, |snapshot| snapshot.index)
     }
 
+    /// Returns the v2 store as of [`Self::snapshot_index`], if its `.snap` file is readable.
+    pub(super) fn v2_store(&self) -> Option<snap::Store> {
+        self.snap.as_ref()?.store().ok()
+    }
+
     /// Returns why entries may be missing from the end of the WAL.
     pub(super) fn end_problem(
         &self,

@@ -3,13 +3,15 @@
 //! - [`assess()`] decides whether a database and its WAL are sound.
 //! - [`diagnose`] predicts whether etcd starts, and recommends what to do.
 //! - [`salvage()`] writes everything that is recoverable to a new snapshot.
-//! - [`with_wal_history`] finds the writes that compaction removed from the database.
+//! - [`with_wal_history`] finds the writes that compaction removed from the database, and the
+//!   request behind each change.
 //! - [`auth`] lists users and roles, and replaces a lost root password.
 //!
 //! The `database` and `log` readers continue past damage and record what they skipped. Nothing
 //! here modifies its input.
 
 mod assess;
+mod attribution;
 pub(crate) mod auth;
 mod buckets;
 mod database;
@@ -27,9 +29,11 @@ mod span;
 #[cfg(test)]
 mod tests;
 mod timeline;
+mod v2_keys;
 mod wal_history;
 
 pub(crate) use assess::{Depth, assess};
+pub(crate) use attribution::{Attribution, Receiver, Unattributed};
 pub(crate) use doctor::{
     ClusterDiagnosis, Diagnosis, EtcdVersion, REVISION_BUMP, Start, Step, V2Content,
     compare_members, diagnose,
@@ -39,4 +43,5 @@ pub(crate) use input::Input;
 pub(crate) use salvage::{
     KeyList, ListedKey, Revisions, SalvageOptions, SalvageReport, UncommittedWrite, salvage,
 };
-pub(crate) use wal_history::{WalHistory, with_wal_history};
+pub(crate) use timeline::RequestKind;
+pub(crate) use wal_history::{Change, WalHistory, WalUse, with_wal_history};

@@ -1,14 +1,15 @@
-//! Finds the writes that compaction removed from the database, but that the WAL still holds.
+//! Joins a database with its WAL: the writes that compaction removed, and the request behind each.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
 
+use super::attribution::Receivers;
 use super::database::Distrust;
 use super::sources::Sources;
-use super::timeline::{Journal, KeyId, Origin, Outcome, Replay, ValueCache, solve};
-use super::{Error, Input};
+use super::timeline::{Journal, KeyId, Origin, Outcome, Replay, ValueCache, solve, solve_strictly};
+use super::{Attribution, Error, Input, Unattributed};
 use crate::analysis::{Deletion, Deletions, PastValue, Selector, SourceError};
 use crate::inspect::analysis::{DeletedKey, DeletedKeys};
 use crate::pb::mvccpb::KeyValue;
@@ -32,13 +33,24 @@ pub(crate) struct Change {
 pub(crate) struct WalHistory<'j> {
     replay: Replay<'j>,
     cache: RefCell<ValueCache>,
+    /// Present if the replay is strict enough to name the request behind a change.
+    receivers: Option<Receivers>,
     /// Damage that may have hidden changes.
     pub(crate) warnings: Vec<String>,
+}
+
+/// What the history is read for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum WalUse {
+    Changes,
+    /// Also [`WalHistory::attribute`]. Near the start of a purged WAL, fewer revisions are known.
+    Attribution,
 }
 
 /// Calls `read` with the history of a data directory.
 pub(crate) fn with_wal_history<T>(
     input: Input<'_>,
+    usage: WalUse,
     read: impl FnOnce(&WalHistory<'_>) -> T,
 ) -> Result<T, Error> {
     if input.directory()?.is_none() {
@@ -46,7 +58,9 @@ pub(crate) fn with_wal_history<T>(
     }
     Sources::open(input, &[], Distrust::None, |sources| {
         let journal = Journal::read(&sources, &input.opening.temporary, None)?;
-        let timeline = solve(&journal)?;
+        let strict = if usage == WalUse::Attribution { solve_strictly(&journal)? } else { None };
+        let receivers = strict.is_some().then(|| Receivers::of(&sources));
+        let timeline = strict.map_or_else(|| solve(&journal), Ok)?;
         let disagrees = !timeline.differences()?.is_empty();
         let mut warnings = sources.problems.clone();
         warnings.extend(sources.end_problem.clone());
@@ -58,7 +72,8 @@ pub(crate) fn with_wal_history<T>(
         ] {
             warnings.extend(applies.then(|| format!("{warning}, so changes may be missing")));
         }
-        Ok(read(&WalHistory { replay: timeline.replay, cache: RefCell::default(), warnings }))
+        let cache = RefCell::default();
+        Ok(read(&WalHistory { replay: timeline.replay, cache, receivers, warnings }))
     })
 }
 
@@ -79,6 +94,27 @@ impl WalHistory<'_> {
     pub(crate) fn changes(&self, selector: &Selector) -> Result<Vec<Change>, Error> {
         let found = self.collect(|key| !key.is_empty() && selector.contains(key))?;
         Ok(found.into_values().flat_map(|(_, changes)| changes).collect())
+    }
+
+    /// Finds the request behind a change. `change` is its entry in [`Self::changes`], if it has one.
+    pub(crate) fn attribute(
+        &self,
+        pair: &KeyValue,
+        is_delete: bool,
+        change: Option<&Change>,
+    ) -> Result<Result<Attribution, Unattributed>, Error> {
+        let Some(receivers) = &self.receivers else { return Ok(Err(Unattributed::Contradiction)) };
+        let writer = match change {
+            Some(Change { is_proven: false, .. }) => Err(Unattributed::MayHaveFailed),
+            Some(Change { origin: Origin::Write(write), .. }) => {
+                self.replay.writer_of_proven(&self.replay.writes[*write])
+            }
+            _ => self.replay.writer_of(pair, is_delete),
+        };
+        match writer {
+            Ok(writer) => receivers.attribute(self.replay.journal.sources, writer).map(Ok),
+            Err(reason) => Ok(Err(reason)),
+        }
     }
 
     /// Returns the wanted keys that once existed or may have, and that are gone, in key order.
@@ -233,7 +269,7 @@ impl WalHistory<'_> {
                 if row.length > 0 && wanted(kv.key) && !replay.findings.overruled.contains(&number)
                 {
                     let entry =
-                        found.entry(kv.key.into()).or_insert((keys.of_row(number), Vec::new()));
+                        found.entry(kv.key.into()).or_insert((keys.key_of_row(number), Vec::new()));
                     let (origin, revision) = (Origin::Row(number), Some(row.main));
                     entry.1.push(Change {
                         origin,

@@ -9,6 +9,8 @@ use crate::analysis::{Grouping, Query};
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::{Decoder, Keyring};
 
+const PREFIX_ONLY: &str = "--depth and --delimiter apply only to --by prefix";
+
 #[derive(Debug, clap::Args)]
 pub(crate) struct QueryArgs {
     /// Group keys by prefix, or by Kubernetes resource or namespace
@@ -34,18 +36,50 @@ impl QueryArgs {
         args: &[OsString],
         inputs: usize,
     ) -> Result<(Query, Vec<OsString>), Diagnostic> {
-        let (selector, files) =
-            self.keys.needing_root(self.by != "prefix").with_inputs(args, inputs)?;
-        let grouping = match self.by.as_str() {
+        self.query_by(&self.by, args, inputs)
+    }
+
+    /// Like [`Self::query`], and accepts `--by user`. The query then has the default groups.
+    pub(crate) fn query_of_wal(
+        &self,
+        args: &[OsString],
+    ) -> Result<(Query, Vec<OsString>), Diagnostic> {
+        match self.by.as_str() {
+            "user" if self.depth.is_some() || self.delimiter != "/" => Err(PREFIX_ONLY.into()),
+            "user" => self.query_by("prefix", args, 1),
+            "prefix" | "resource" | "namespace" => self.query(args, 1),
+            other => {
+                Err(format!("--by must be prefix, resource, namespace or user, found {other:?}")
+                    .into())
+            }
+        }
+    }
+
+    pub(crate) fn is_by_user(&self) -> bool {
+        self.by == "user"
+    }
+
+    fn query_by(
+        &self,
+        by: &str,
+        args: &[OsString],
+        inputs: usize,
+    ) -> Result<(Query, Vec<OsString>), Diagnostic> {
+        let (selector, files) = self.keys.needing_root(by != "prefix").with_inputs(args, inputs)?;
+        let grouping = match by {
             "prefix" => Grouping::Prefix {
                 depth: self.depth.unwrap_or(if selector.is_all() { 2 } else { 1 }),
                 delimiter: parse_delimiter(&self.delimiter)?,
             },
             "resource" | "namespace" if self.depth.is_some() || self.delimiter != "/" => {
-                return Err("--depth and --delimiter apply only to --by prefix".into());
+                return Err(PREFIX_ONLY.into());
             }
             "resource" => Grouping::Resource,
             "namespace" => Grouping::Namespace,
+            "user" => {
+                return Err(Diagnostic::new("only the WAL records users")
+                    .hint("run `ekutl churn --by user` on a member's data directory"));
+            }
             other => {
                 return Err(
                     format!("--by must be prefix, resource or namespace, found {other:?}").into()

@@ -4,11 +4,13 @@ use std::ffi::OsString;
 use std::io::{self, IsTerminal, Write};
 
 use super::{
-    KubernetesArgs, KubernetesFormat, KubernetesPrinter, Positional, SelectorArgs, escape,
+    KubernetesArgs, KubernetesFormat, KubernetesPrinter, Positional, SelectorArgs, Who, escape,
+    load_decoder,
 };
 use crate::analysis::{KeyHistory, Scope, Selector, SourceError};
 use crate::cmd::output::{Format, OutputOptions, Show, diff, json, kv};
 use crate::diagnostic::Diagnostic;
+use crate::kubernetes::Decoder;
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
 #[derive(Debug, clap::Args)]
@@ -48,6 +50,30 @@ impl HistoryFlags {
         if self.kubernetes.is_set() && output.format != Format::Simple {
             return Err(KubernetesArgs::UNUSED.into());
         }
+        self.choose_style(selector, write_out, output, decodes)
+    }
+
+    /// Like [`Self::style`] for `--who`, which decodes objects in every format.
+    pub(crate) fn style_with_decoder(
+        &self,
+        selector: &Selector,
+        write_out: &str,
+        output: &OutputOptions,
+    ) -> Result<(HistoryStyle, Decoder), String> {
+        if KubernetesFormat::named(write_out).is_some() {
+            return Err("--who needs the default format or -w json".into());
+        }
+        let decoder = load_decoder(self.kubernetes.encryption_config.as_deref())?;
+        Ok((self.choose_style(selector, write_out, output, true)?, decoder))
+    }
+
+    fn choose_style(
+        &self,
+        selector: &Selector,
+        write_out: &str,
+        output: &OutputOptions,
+        decodes: bool,
+    ) -> Result<HistoryStyle, String> {
         if self.decode && output.format != Format::Simple {
             return Err(
                 "--decode applies to the default format; use -w k8s-json for decoded JSON".into()
@@ -87,11 +113,15 @@ pub(crate) struct Logged {
     pub(crate) outcome_unknown: bool,
 }
 
+/// Takes the index of an event, its pair and whether it is a delete. Events come in order.
+pub(crate) type FindWho<'a> = &'a dyn Fn(usize, &KeyValue, bool) -> io::Result<Who>;
+
 /// Each event is loaded as it is printed, so the values need not fit in memory.
 pub(crate) struct HistoryView<'a> {
     pub(crate) history: KeyHistory<'a>,
     /// Looks up an event by its index. `None` if the WAL was not searched.
     pub(crate) logged: Option<&'a dyn Fn(usize) -> Option<Logged>>,
+    pub(crate) who: Option<FindWho<'a>>,
     pub(crate) style: &'a HistoryStyle,
 }
 
@@ -182,6 +212,9 @@ impl Show for HistoryView<'_> {
                 write!(out, " (WAL entry {index}{mark})")?;
             }
             writeln!(out)?;
+            if let Some(find) = self.who {
+                find(item, &pair, kind == EventType::Delete)?.write_text(out)?;
+            }
             match (
                 previous.filter(|old| self.style.diff && old.key == pair.key),
                 self.style.printer.as_ref(),
@@ -203,6 +236,7 @@ impl Show for HistoryView<'_> {
             object.int("compactRevision", self.history.compact_revision)?;
             object.list("events", &Vec::from_iter(0..self.history.len), |out, &item| {
                 let event = self.load(item)?;
+                let is_delete = event.r#type() == EventType::Delete;
                 let pair = event.kv.unwrap_or_default();
                 json::object(out, |object| {
                     object.always_int("revision", pair.mod_revision)?;
@@ -210,6 +244,10 @@ impl Show for HistoryView<'_> {
                     if let Some(logged) = self.logged.and_then(|find| find(item)) {
                         object.uint("walIndex", logged.index)?;
                         object.flag("outcomeUnknown", logged.outcome_unknown)?;
+                    }
+                    if let Some(find) = self.who {
+                        let who = find(item, &pair, is_delete)?;
+                        object.object("who", |object| who.write_json(object))?;
                     }
                     kv::json_pair(&pair, object.member("kv")?)
                 })

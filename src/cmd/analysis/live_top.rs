@@ -7,7 +7,9 @@ use serde_json::{Value, json};
 use super::tables::{self, Cell, Table};
 use super::{SummaryFormat, count, warn_empty};
 use crate::analysis::json::member;
-use crate::analysis::{Group, LargeKey, Query, Source, SourceError, UsageSummary, live_usage};
+use crate::analysis::{
+    Group, LargeKey, LeaseSpace, Query, Source, SourceError, UsageSummary, live_usage,
+};
 use crate::cmd::output::humanize;
 use crate::cmd::{Mode, Progress};
 use crate::pb::etcdserverpb::StatusResponse;
@@ -17,6 +19,8 @@ pub(crate) struct LiveTop {
     revision: i64,
     /// `None` for a file, or if the member does not give its status.
     pub(crate) status: Option<StatusResponse>,
+    /// `None` for a file, or if the member does not list its leases.
+    pub(crate) leases: Option<LeaseSpace>,
     /// Has no history, which range requests cannot see.
     usage: UsageSummary,
     most_rewritten: Vec<LargeKey>,
@@ -31,7 +35,7 @@ impl LiveTop {
         if usage.total.keys == 0 {
             warn_empty(&query.selector);
         }
-        Ok(Self { revision: source.revision(), status: None, usage, most_rewritten })
+        Ok(Self { revision: source.revision(), status: None, leases: None, usage, most_rewritten })
     }
 
     pub(crate) fn write(&self, format: SummaryFormat, out: &mut dyn Write) -> io::Result<()> {
@@ -40,7 +44,7 @@ impl LiveTop {
 }
 
 /// Uses the names of `ekutl top`, and leaves out the history figures, which are unknown.
-fn to_json(LiveTop { revision, status, usage, most_rewritten }: &LiveTop) -> Value {
+fn to_json(LiveTop { revision, status, leases, usage, most_rewritten }: &LiveTop) -> Value {
     let groups = usage.groups.iter().map(|Group { name, totals }| {
         let (field, name) = member("name", name);
         json!({field: name, "keys": totals.keys, "live_bytes": totals.live_bytes})
@@ -49,6 +53,7 @@ fn to_json(LiveTop { revision, status, usage, most_rewritten }: &LiveTop) -> Val
         "revision": revision,
         "db_size": status.as_ref().map(|status| status.db_size),
         "db_size_in_use": status.as_ref().map(|status| status.db_size_in_use),
+        "leases": leases,
         "total": {"keys": usage.total.keys, "live_bytes": usage.total.live_bytes},
         "by": usage.by,
         "group_count": usage.group_count,
@@ -70,6 +75,11 @@ fn write_text(top: &LiveTop, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "Database:  {size} ({used} in use)")?;
     }
     writeln!(out, "Live:      {} in {}", humanize(total.live_bytes), count(total.keys, "key"))?;
+    let used = top.status.as_ref().map_or(0, |status| status.db_size_in_use.unsigned_abs());
+    if let Some(leases) = top.leases.filter(|leases| leases.is_notable_in(used)) {
+        let size = humanize(leases.estimated_bytes);
+        writeln!(out, "Leases:    {size} in {}", count(leases.count, "lease"))?;
+    }
     let rows = usage.groups.iter().map(|Group { name, totals }| {
         [Cell::name(name), Cell::Count(totals.keys), Cell::Bytes(totals.live_bytes)]
     });

@@ -56,7 +56,7 @@ pub(super) fn dump(
         superseded: Superseded::find(&log),
         types,
         options,
-        wanted: options.wanted(),
+        wanted: options.wanted().with_revocations_in(&log),
         start: options.start_index,
         only_entries: options.entry_type.is_some()
             || options.start_index.is_some()

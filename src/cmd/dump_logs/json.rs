@@ -65,7 +65,7 @@ pub(super) fn dump(
         summary.torn.is_some()
     )?;
     let types = entry_types(options, mode, errors)?;
-    let wanted = options.wanted();
+    let wanted = options.wanted().with_revocations_in(log);
     let commit = state.commit();
     let superseded = Superseded::find(log);
     let line = |entry: &Entry<'_>, at: crate::inspect::logs::Position, out: &mut Vec<u8>| {

@@ -397,7 +397,7 @@ pub(super) fn dump(
     }
     writeln!(out)?;
     let types = entry_types(options, mode, errors)?;
-    let wanted = options.wanted();
+    let wanted = options.wanted().with_revocations_in(log);
     let escape = options.terminal;
     let shape = |entry: &Entry<'_>| {
         let shape = Shape::of(entry)?;

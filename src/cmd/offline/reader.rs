@@ -5,6 +5,7 @@ use std::ffi::OsStr;
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
+use crate::backup::{self, WriteTimes};
 use crate::cmd::analysis::note;
 use crate::cmd::compat::go_error;
 use crate::cmd::input::{self, Opened, damage_hint};
@@ -74,6 +75,14 @@ impl Reader {
             }
         }
         Ok(path)
+    }
+
+    /// Reads when the revisions were written, if `path` is the copy of a continuous backup.
+    pub(crate) fn write_times(&self, path: &Path) -> Result<Option<WriteTimes>, backup::Error> {
+        let inputs = self.inputs.borrow();
+        let choice =
+            inputs.iter().find(|input| input.path() == path).and_then(|it| it.backup.as_ref());
+        choice.map(|choice| choice.write_times(&self.options, &input::environment())).transpose()
     }
 
     /// Returns whether `path` is in the temporary copy of an input.

@@ -7,7 +7,7 @@ use crate::cmd::{Error, ErrorKind, Progress};
 use crate::diagnostic::Diagnostic;
 use crate::inspect::{self, Database, DiskError, Unapplied, UnappliedCount};
 use crate::maintain::RestoreError;
-use crate::recovery::{self, WalHistory, with_wal_history};
+use crate::recovery::{self, WalHistory, WalUse, with_wal_history};
 use crate::store::{self, ReplayError, Replayed};
 use crate::text::count;
 
@@ -56,10 +56,20 @@ impl Source<'_> {
         context: &mut C,
         read: impl FnOnce(&WalHistory<'_>, &mut C) -> Result<T, Error>,
     ) -> Result<T, Error> {
+        self.read_wal_for(WalUse::Changes, context, read)
+    }
+
+    /// Like [`Self::read_wal_history`], and chooses what the history is for.
+    pub(crate) fn read_wal_for<C: AsRef<Reader>, T>(
+        self,
+        usage: WalUse,
+        context: &mut C,
+        read: impl FnOnce(&WalHistory<'_>, &mut C) -> Result<T, Error>,
+    ) -> Result<T, Error> {
         let opening = context.as_ref().opening.clone();
         let input = recovery::Input { path: self.path, wal_dir: self.wal_dir, opening: &opening };
         let progress = Progress::start(context.as_ref().mode, "reading the WAL");
-        with_wal_history(input, |history| {
+        with_wal_history(input, usage, |history| {
             drop(progress);
             for warning in &history.warnings {
                 context.as_ref().note(format_args!("warning: {}: {warning}", self.path.display()));

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use serde::Serialize;
 
-use crate::analysis::{Churn, ChurnCounter, OnProgress, Query};
+use crate::analysis::{Churn, ChurnCounter, OnProgress};
 use crate::data_dir::{self, DataDir, Kind};
 use crate::inspect::logs::{Content, Fault, Log, Severity};
 use crate::pb::etcdserverpb::{InternalRaftRequest, RequestOp, TxnRequest, request_op::Request};
@@ -47,9 +47,12 @@ pub(crate) fn open_wal(path: &Path, no_mmap: bool) -> Result<Log, OpenWalError> 
 }
 
 /// Counts the writes in every intact entry, except entries that a later leader replaced.
-pub(crate) fn churn(log: &Log, query: &Query, progress: OnProgress<'_>) -> WalChurn {
+pub(crate) fn churn(
+    log: &Log,
+    mut counter: ChurnCounter<'_>,
+    progress: OnProgress<'_>,
+) -> WalChurn {
     let survey = log.survey();
-    let mut counter = ChurnCounter::new(query);
     let (mut first_index, mut last_index, mut entries, mut records) = (None, 0, 0, 0);
     let Ok(()) = log.each_seen::<Infallible>(|event| {
         records += 1;
@@ -86,6 +89,7 @@ pub(crate) fn churn(log: &Log, query: &Query, progress: OnProgress<'_>) -> WalCh
 }
 
 fn count_request(request: &InternalRaftRequest, counter: &mut ChurnCounter<'_>) {
+    counter.set_user(request.header.as_ref().map_or("", |header| &header.username));
     if let Some(put) = &request.put {
         counter.put(&put.key, &put.value);
     } else if let Some(delete) = &request.delete_range {

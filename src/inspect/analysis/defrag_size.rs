@@ -76,22 +76,25 @@ pub(super) fn stored_size(row: &Row<'_>) -> u64 {
     let field = |number: u64| if number == 0 { 0 } else { 1 + encoded_len_varint(number) };
     let ints = [kv.create, kv.modified, kv.version, kv.lease].map(|int| field(int.cast_unsigned()));
     let bytes = [kv.key, kv.value].map(|bytes| field(bytes.len() as u64) + bytes.len());
-    let revision = Revision::LENGTH + usize::from(row.row.tombstone);
+    let revision = Revision::LENGTH + usize::from(row.bucket_key.tombstone);
     (revision + ints.iter().sum::<usize>() + bytes.iter().sum::<usize>()) as u64
 }
 
-/// Returns the defragmented size of everything except the `key` bucket.
-pub(super) fn size_without_keys(tx: &Tx<'_>) -> Result<u64, bolt::Error> {
+/// Returns the defragmented size of everything except the `key` bucket, and the number of leases.
+pub(super) fn measure_other_buckets(tx: &Tx<'_>) -> Result<(u64, u64), bolt::Error> {
+    let mut leases = 0;
     let mut size = FIXED_PAGES * u64::from(tx.reader().page_size());
     for (name, bucket) in tx.buckets()? {
         if Bucket::named(&name) != Some(Bucket::Key) {
             let (parts, mut packer) = (bucket.parts()?, Packer::new(tx));
+            let is_lease = Bucket::named(&name) == Some(Bucket::Lease);
             parts.each::<bolt::Error>(0..parts.len(), |entry| {
+                leases += u64::from(is_lease);
                 packer.add((entry.key.len() + entry.value.len()) as u64);
                 Ok(())
             })?;
             size += packer.finish();
         }
     }
-    Ok(size)
+    Ok((size, leases))
 }

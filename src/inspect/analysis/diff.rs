@@ -72,7 +72,7 @@ pub(super) fn scan_changes(
     mut visit: impl FnMut(&[u8], Change) -> Result<(), HistoryError>,
 ) -> Result<(), HistoryError> {
     let selected = |row: &Row<'_>, side: Side<'_>| {
-        row.row.revision.main <= side.revision && selector.contains(row.kv.key)
+        row.bucket_key.revision.main <= side.revision && selector.contains(row.kv.key)
     };
     let mut in_a = KeyTable::<Presence>::new(a.rows);
     let first_half = |done, total| progress(done, 2 * total);

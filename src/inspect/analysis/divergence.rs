@@ -68,22 +68,26 @@ fn first_unequal_row(
     selector: &Selector,
     revisions: RangeInclusive<i64>,
 ) -> Result<Difference, HistoryError> {
-    let in_range = |row: &Row<'_>| row.row.revision.main <= *revisions.end();
+    let in_range = |row: &Row<'_>| row.bucket_key.revision.main <= *revisions.end();
     let skipped = |row: &Row<'_>| {
         let key = row.kv.key;
-        row.row.revision.main < *revisions.start() || key.is_empty() || !selector.contains(key)
+        row.bucket_key.revision.main < *revisions.start()
+            || key.is_empty()
+            || !selector.contains(key)
     };
     loop {
         match [a.peek()?.filter(in_range), b.peek()?.filter(in_range)] {
             [Some(row), _] if skipped(&row) => a.element += 1,
             [_, Some(row)] if skipped(&row) => b.element += 1,
-            [Some(one), Some(other)] if (one.row, one.kv) == (other.row, other.kv) => {
+            [Some(one), Some(other)]
+                if (one.bucket_key, one.kv) == (other.bucket_key, other.kv) =>
+            {
                 a.element += 1;
                 b.element += 1;
             }
             rows => {
-                let first = rows.into_iter().flatten().min_by_key(|row| row.row);
-                return Ok(first.map(|row| (row.row.revision.main, row.kv.key.to_vec())));
+                let first = rows.into_iter().flatten().min_by_key(|row| row.bucket_key);
+                return Ok(first.map(|row| (row.bucket_key.revision.main, row.kv.key.to_vec())));
             }
         }
     }
@@ -96,7 +100,7 @@ fn first_unequal_key(
     revision: i64,
 ) -> Result<Difference, HistoryError> {
     let sides = sides.map(|side| Side { revision, ..side });
-    let written = |side: usize, id| sides[side].rows.read(id, |row| row.row.revision.main);
+    let written = |side: usize, id| sides[side].rows.read(id, |row| row.bucket_key.revision.main);
     let mut first: Difference = None;
     scan_changes(sides, selector, true, &|_, _| {}, |key, change| {
         let differs_at = match change {

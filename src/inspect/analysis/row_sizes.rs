@@ -67,14 +67,14 @@ pub(super) fn read_sizes(rows: &Rows<'_>, selector: &Selector) -> Result<SizeTab
         let mut last = None;
         for element in 0..page.count() {
             let row = history.row(page, element)?;
-            if last.replace(row.row) >= Some(row.row) {
+            if last.replace(row.bucket_key) >= Some(row.bucket_key) {
                 check_order()?;
             }
             sizes.push(RowSize {
                 key: Fingerprint::new(&seed, row.kv.key),
                 bytes: size(&row) as u32,
                 overhead: (stored_size(&row) - size(&row)) as u8,
-                kind: match row.row.tombstone {
+                kind: match row.bucket_key.tombstone {
                     true => RowKind::Tombstone,
                     false if is_put(&row) => RowKind::Put,
                     false => RowKind::EmptyKey,

@@ -65,7 +65,7 @@ impl<'i> Rows<'i> {
     /// Returns a row as the event that a watch would deliver.
     pub(crate) fn event(&self, id: RowId) -> Result<Event, HistoryError> {
         self.read(id, |row| {
-            let kind = if row.row.tombstone { EventType::Delete } else { EventType::Put };
+            let kind = if row.bucket_key.tombstone { EventType::Delete } else { EventType::Put };
             Event { r#type: kind.into(), kv: Some(to_pair(row)), prev_kv: None }
         })
     }
@@ -101,7 +101,7 @@ impl<'i> Rows<'i> {
             let mut rows = Vec::with_capacity(page.count());
             for element in (0..page.count()).rev() {
                 let row = self.history.row(page, element)?;
-                if newer.replace(row.row).is_some_and(|newer| newer <= row.row) {
+                if newer.replace(row.bucket_key).is_some_and(|newer| newer <= row.bucket_key) {
                     // The rows are out of order. Walk forward to get an error with the location.
                     self.history.each(|_| Ok(()))?;
                 }
@@ -151,7 +151,7 @@ impl<'i> Rows<'i> {
 /// Returns whether a row is a put. `snapshot restore --bump-revision` adds a row with an empty key,
 /// which does not count.
 pub(super) fn is_put(row: &Row<'_>) -> bool {
-    !row.row.tombstone && !row.kv.key.is_empty()
+    !row.bucket_key.tombstone && !row.kv.key.is_empty()
 }
 
 fn to_pair(row: &Row<'_>) -> KeyValue {
@@ -159,7 +159,7 @@ fn to_pair(row: &Row<'_>) -> KeyValue {
         key: Bytes::copy_from_slice(row.kv.key),
         create_revision: row.kv.create,
         // Use the row's revision, because a tombstone's `KeyValue` holds only the key.
-        mod_revision: row.row.revision.main,
+        mod_revision: row.bucket_key.revision.main,
         version: row.kv.version,
         value: Bytes::copy_from_slice(row.kv.value),
         lease: row.kv.lease,

@@ -17,7 +17,7 @@ pub(super) fn scan_live<'r>(
     progress: OnProgress<'_>,
     mut visit: impl FnMut(&Row<'_>) -> Result<(), HistoryError>,
 ) -> Result<(), HistoryError> {
-    let selected = |row: &Row<'_>| row.row.revision.main <= revision && wanted(row.kv.key);
+    let selected = |row: &Row<'_>| row.bucket_key.revision.main <= revision && wanted(row.kv.key);
     KeyTable::<()>::new(rows).scan(rows, selected, progress, |seen, row, hash| {
         if seen.hashed_entry(row, hash)?.1 && is_put(row) { visit(row) } else { Ok(()) }
     })
@@ -67,13 +67,13 @@ pub(super) fn find_deleted(
 ) -> Result<DeletedKeys, HistoryError> {
     let (mut found, mut tombstones) = (KeyList::default(), 0);
     let selected = |row: &Row<'_>| {
-        row.row.revision.main <= revision && !row.kv.key.is_empty() && wanted(row.kv.key)
+        row.bucket_key.revision.main <= revision && !row.kv.key.is_empty() && wanted(row.kv.key)
     };
     KeyTable::<Trail>::new(rows).scan(rows, selected, progress, |table, row, hash| {
         let (trail, newest) = table.hashed_entry(row, hash)?;
-        match (*trail, row.row.tombstone) {
+        match (*trail, row.bucket_key.tombstone) {
             (_, true) if newest => {
-                *trail = Trail::DeletedAt(row.row.revision.main);
+                *trail = Trail::DeletedAt(row.bucket_key.revision.main);
                 tombstones += 1;
             }
             (Trail::DeletedAt(revision), false) => {

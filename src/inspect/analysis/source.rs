@@ -47,7 +47,9 @@ impl<'r> FileSource<'r> {
     ) -> Result<(), HistoryError> {
         let verdicts = parallel::in_ranges(batch.len(), |range| {
             let test = |id: &RowId| {
-                self.rows.read(*id, |row| accepts(row.kv.key, row.kv.value, row.row.revision.main))
+                self.rows.read(*id, |row| {
+                    accepts(row.kv.key, row.kv.value, row.bucket_key.revision.main)
+                })
             };
             batch[range].iter().map(test).collect::<Result<Vec<_>, _>>()
         })?;
@@ -109,7 +111,10 @@ impl Source for FileSource<'_> {
         let mut found = KeyList::default();
         self.rows.scan(progress, |row| {
             let key = row.kv.key;
-            if row.row.revision.main <= self.revision && !key.is_empty() && selector.contains(key) {
+            if row.bucket_key.revision.main <= self.revision
+                && !key.is_empty()
+                && selector.contains(key)
+            {
                 found.push(key, RowId::of(row));
             }
             Ok(())

@@ -7,11 +7,13 @@ use std::collections::HashMap;
 
 use serde::Serialize;
 
-use super::defrag_size::{Packer, size_without_keys};
+use super::defrag_size::{Packer, measure_other_buckets};
 use super::row_sizes::{RowKind, RowSize, SizeTable, read_sizes, size};
 use super::rows::is_put;
 use super::{RowId, Rows};
-use crate::analysis::{OnProgress, Query, Ranking, Usage, UsageCounter, UsageSummary, json};
+use crate::analysis::{
+    LeaseSpace, OnProgress, Query, Ranking, Usage, UsageCounter, UsageSummary, json,
+};
 use crate::inspect::HistoryError;
 use crate::inspect::keyspace::history::Place;
 
@@ -24,6 +26,7 @@ pub(crate) struct Top {
     pub(crate) db_size: u64,
     pub(crate) size_after_defrag: u64,
     pub(crate) size_after_compact_and_defrag: u64,
+    pub(crate) leases: LeaseSpace,
     #[serde(flatten)]
     pub(crate) usage: UsageSummary,
     /// The keys with the most stored revisions.
@@ -94,13 +97,14 @@ pub(crate) fn top(
     let [most_rewritten, heaviest] = rank(&table, &older, query.limit);
     drop(older);
     let (usage, keys_by_lease) = count_groups(rows, &table, query, progress)?;
-    let base = size_without_keys(tx)?;
+    let (base, leases) = measure_other_buckets(tx)?;
     Ok(Top {
         revision: rows.revision(),
         compact_revision: rows.compact_revision(),
         db_size: tx.reader().offset(tx.meta().hwm),
         size_after_defrag: base + all_rows.finish(),
         size_after_compact_and_defrag: base + live_rows.finish(),
+        leases: LeaseSpace::of(leases),
         usage,
         most_rewritten: describe(rows, most_rewritten)?,
         heaviest: describe(rows, heaviest)?,
@@ -128,7 +132,7 @@ fn count_groups(
             }
             let row = rows.history.row(&page, element)?;
             if !known.is_live() {
-                counter.add_history(row.kv.key, size(&row), row.row.tombstone);
+                counter.add_history(row.kv.key, size(&row), row.bucket_key.tombstone);
                 continue;
             }
             counter.add_live(row.kv.key, size(&row), row.kv.version);

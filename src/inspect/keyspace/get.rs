@@ -193,7 +193,7 @@ fn collect(
 ) -> Result<(), HistoryError> {
     // Skip rows below revision 1, as etcd's key index does.
     let wanted = |row: &Row<'_>| {
-        (1..=at).contains(&row.row.revision.main) && request.keys.contain(row.kv.key)
+        (1..=at).contains(&row.bucket_key.revision.main) && request.keys.contain(row.kv.key)
     };
     let hit = |row: &Row<'_>| {
         let kv = &row.kv;
@@ -209,12 +209,12 @@ fn collect(
         shown.then(|| Hit { key: kv.key.into(), place: row.place.packed(), number })
     };
     if let Keys::One(_) = request.keys {
-        let last = history.last_of(wanted, |row| (!row.row.tombstone).then(|| hit(row)))?;
+        let last = history.last_of(wanted, |row| (!row.bucket_key.tombstone).then(|| hit(row)))?;
         last.flatten().into_iter().for_each(found);
         return Ok(());
     }
     history.newest(wanted, |row| {
-        if !row.row.tombstone {
+        if !row.bucket_key.tombstone {
             found(hit(row));
         }
     })

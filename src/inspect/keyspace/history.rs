@@ -58,7 +58,8 @@ pub enum RowFault {
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Row<'p> {
-    pub(crate) row: RowKey,
+    /// The key of the row in bucket `key`. The user's key is in `kv`.
+    pub(crate) bucket_key: RowKey,
     pub(crate) kv: KeyValue<'p>,
     pub(crate) place: Place,
 }
@@ -199,10 +200,10 @@ impl<'i> History<'i> {
             self.pages(part, |page| {
                 (0..page.count()).try_for_each(|element| {
                     let row = self.row(page, element)?;
-                    if before >= Some(row.row) {
+                    if before >= Some(row.bucket_key) {
                         return Err(self.out_of_order(page, element, "above", before));
                     }
-                    before = Some(row.row);
+                    before = Some(row.bucket_key);
                     visit(row)
                 })
             })?;
@@ -239,12 +240,12 @@ impl<'i> History<'i> {
         row: &Row<'_>,
         behind: &mut Option<RowKey>,
     ) -> Result<(), HistoryError> {
-        if behind.is_some_and(|behind| row.row >= behind) {
+        if behind.is_some_and(|behind| row.bucket_key >= behind) {
             // This error names `row`. For the same two rows, a forward walk such as `first_fault`
             // names `behind`.
             return Err(self.out_of_order(page, row.place.element, "below", *behind));
         }
-        *behind = Some(row.row);
+        *behind = Some(row.bucket_key);
         Ok(())
     }
 
@@ -308,7 +309,7 @@ pub(super) fn read_row<'p>(
     }
     let row = RowKey::decode(leaf.key).map_err(|error| bad(RowFault::Key(error)))?;
     let kv = KeyValue::decode(leaf.value).map_err(|error| bad(RowFault::Value(error)))?;
-    Ok(Row { row, kv, place })
+    Ok(Row { bucket_key: row, kv, place })
 }
 
 #[cold]
@@ -404,15 +405,15 @@ impl History<'_> {
         let mut needs_index = false;
         let mut next = self.leaf_count();
         self.each_back(
-            |row| row.row.revision.main <= at,
+            |row| row.bucket_key.revision.main <= at,
             |part, row, first| {
                 while next > part {
                     kept.starts[next] = kept.length;
                     next -= 1;
                 }
-                let main = row.row.revision.main;
+                let main = row.bucket_key.revision.main;
                 // Skip rows below revision 1, as etcd's key index does.
-                kept.push(first && main >= 1 && !row.row.tombstone);
+                kept.push(first && main >= 1 && !row.bucket_key.tombstone);
                 // A transaction can write two rows for one key if it has a put and a delete with an
                 // open-ended range. If that happened at revision `at`, which is rare, only etcd's
                 // key index can decide which row is kept.
@@ -432,15 +433,15 @@ impl History<'_> {
     fn keep_by_index(&self, at: i64, kept: &mut KeepSet) -> Result<(), HistoryError> {
         let mut index = KeyIndex::default();
         self.each(|row| {
-            if row.row.revision.main >= 1 {
+            if row.bucket_key.revision.main >= 1 {
                 // Ignore a row that the index rejects. etcd would panic on it.
-                let _ = index.apply(row.row, &row.kv);
+                let _ = index.apply(row.bucket_key, &row.kv);
             }
             Ok(())
         })?;
         let keep = index.keep(at);
         let mut bits = KeepSet::default();
-        self.each_back(|_| false, |_, row, _| bits.push(keep.contains(&row.row.revision)))?;
+        self.each_back(|_| false, |_, row, _| bits.push(keep.contains(&row.bucket_key.revision)))?;
         (kept.bits, kept.any) = (bits.bits, bits.any);
         Ok(())
     }
@@ -462,7 +463,7 @@ impl History<'_> {
             self.pages(part, |page| {
                 let mut run = Run::default();
                 for element in 0..page.count() {
-                    let found = self.row(page, element)?.row;
+                    let found = self.row(page, element)?.bucket_key;
                     if before >= Some(found) {
                         return Err(self.out_of_order(page, element, "above", before));
                     }

@@ -35,7 +35,7 @@ pub(super) fn add_leaf(chunk: &mut KeyChunk, tx: &Tx<'_>, page: &Page<'_>, seed:
         let mut checksum = Checksum::default();
         sum_page(tx, page, &mut checksum, |_| false)?;
         for element in 0..page.count() {
-            let Row { row, kv, .. } = read_row(tx, page, element)?;
+            let Row { bucket_key: row, kv, .. } = read_row(tx, page, element)?;
             rows.push(RowFacts {
                 key: Fingerprint::new(seed, kv.key),
                 is_tombstone: row.tombstone,

@@ -1,30 +1,74 @@
 //! Filters WAL entries by the keys that they read or write.
 
+use std::collections::HashMap;
+use std::convert::Infallible;
+
+use super::{Content, Log};
 use crate::inspect::Keys;
 use crate::mvcc::KeyRange;
+use crate::pb::etcdserverpb::request_op::Request;
+use crate::pb::etcdserverpb::{PutRequest, TxnRequest};
 use crate::pb::fields::{self, Kind, Message};
 use crate::pb::wire::{MAX_DEPTH, Wire};
-use crate::wal::{Entry, EntryKind};
+use crate::wal::{Entry, EntryKind, Payload};
 
 /// Matches the entries that refer to a key or a prefix.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct KeyFilter(Keys);
+pub struct KeyFilter {
+    keys: Keys,
+    /// The leases that puts of these keys use, each with the index of the first such put.
+    leases: HashMap<i64, u64>,
+}
 
 impl KeyFilter {
     /// Matches one key.
     pub fn key(key: &[u8]) -> Self {
-        Self(Keys::One(key.to_vec()))
+        Self { keys: Keys::One(key.to_vec()), leases: HashMap::new() }
     }
 
     /// Matches all keys that start with `prefix`.
     pub fn prefix(prefix: &[u8]) -> Self {
-        Self(Keys::prefix(prefix))
+        Self { keys: Keys::prefix(prefix), leases: HashMap::new() }
+    }
+
+    /// Also matches the revocation of each lease that an earlier put of a matching key uses.
+    pub(crate) fn with_revocations_in(mut self, log: &Log) -> Self {
+        let mut leases = HashMap::new();
+        let Ok(()) = log.each::<Infallible>(|event| {
+            if let Ok(located) = event
+                && let Ok(Content::Entry(entry)) = Content::of(&located.record)
+                && self.touched_by(&entry)
+                && let Ok(Payload::V3(request)) = Payload::decode(&entry)
+            {
+                let mut add = |put: &PutRequest| {
+                    if put.lease != 0 && self.overlaps(&put.key, &[]) {
+                        let first = leases.entry(put.lease).or_insert(entry.index);
+                        *first = entry.index.min(*first);
+                    }
+                };
+                request.put.iter().for_each(&mut add);
+                request.txn.iter().for_each(|txn| each_put(txn, &mut add));
+            }
+            Ok(())
+        });
+        self.leases = leases;
+        self
     }
 
     /// Returns whether a request, comparison or permission in the entry covers a matching key.
     pub fn touched_by(&self, entry: &Entry<'_>) -> bool {
         entry.kind == EntryKind::Normal
             && self.in_message(&fields::ETCDSERVERPB_INTERNALRAFTREQUEST, entry.data(), MAX_DEPTH)
+            || self.revokes_lease(entry)
+    }
+
+    fn revokes_lease(&self, entry: &Entry<'_>) -> bool {
+        if self.leases.is_empty() {
+            return false;
+        }
+        let Ok(Payload::V3(request)) = Payload::decode(entry) else { return false };
+        let first_put = request.lease_revoke.and_then(|revoke| self.leases.get(&revoke.id));
+        first_put.is_some_and(|index| *index < entry.index)
     }
 
     fn in_message(&self, message: &'static Message, bytes: &[u8], depth: usize) -> bool {
@@ -52,7 +96,18 @@ impl KeyFilter {
     }
 
     fn overlaps(&self, key: &[u8], range_end: &[u8]) -> bool {
-        self.0.range().overlaps(KeyRange::new(key, range_end))
+        self.keys.range().overlaps(KeyRange::new(key, range_end))
+    }
+}
+
+/// Visits the puts of both branches. The decoder's nesting limit bounds the recursion.
+fn each_put(txn: &TxnRequest, visit: &mut impl FnMut(&PutRequest)) {
+    for op in txn.success.iter().chain(&txn.failure) {
+        match &op.request {
+            Some(Request::RequestPut(put)) => visit(put),
+            Some(Request::RequestTxn(nested)) => each_put(nested, visit),
+            _ => {}
+        }
     }
 }
 
@@ -81,10 +136,10 @@ mod tests {
             KeyFilter::key(b"b").overlaps(b"b", b"") && !KeyFilter::key(b"b").overlaps(b"ba", b"")
         );
         assert_eq!(
-            KeyFilter::prefix(b"a\xff\xff").0,
+            KeyFilter::prefix(b"a\xff\xff").keys,
             Keys::Range(b"a\xff\xff".into(), b"b".into())
         );
-        assert_eq!(KeyFilter::prefix(b"\xff").0, Keys::From(b"\xff".into()));
+        assert_eq!(KeyFilter::prefix(b"\xff").keys, Keys::From(b"\xff".into()));
         assert!(KeyFilter::prefix(b"").overlaps(b"any", b""));
     }
 

@@ -651,7 +651,7 @@ mod tests {
                 Memory { name: "1.wal".into(), content: content[..frame(frame(0))].to_vec() };
             let next = Segment::new(SegmentName { sequence: 1, index: 719 }, Box::new(file));
             let wal = Wal::new(vec![segment, next]);
-            let (report, facts) = walk.log(&wal, false, &mut |_| {});
+            let (report, facts) = walk.log(&wal, false);
             let raft = RaftFiles { snaps: Snaps::default(), wal, report, facts };
             let (facts, _) = walk.all(&directory, raft, false);
             let findings: Vec<_> = findings.0.into_iter().map(|(finding, _)| finding).collect();

@@ -13,6 +13,8 @@ const BLOCK: usize = 4096;
 const MIN_ZEROS: usize = 4;
 /// Fewer printable bytes than this may be a binary number.
 const MIN_TEXT: usize = 16;
+/// How a Kubernetes value starts if it is protobuf, encrypted or CBOR.
+const KUBERNETES_PREFIXES: [&[u8]; 3] = [b"k8s\0", b"k8s:enc:", b"\xd9\xd9\xf7"];
 
 /// What the zeros in one value suggest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -78,10 +80,29 @@ fn is_text(bytes: &[u8]) -> bool {
     bytes.iter().all(|byte| *byte >= b'\t')
 }
 
+/// Returns whether a Kubernetes value has a run of zeros that fills whole sectors or ends the value.
+///
+/// Protobuf and ciphertext have single zeros, so the run may begin or end one byte off a sector.
+fn has_zeroed_sectors(value: &[u8], first_sector: usize) -> bool {
+    (first_sector..value.len()).step_by(SECTOR).any(|start| {
+        let (before, rest) = value.split_at(start);
+        if before.ends_with(&[0, 0]) {
+            return false;
+        }
+        match rest.iter().take_while(|byte| **byte == 0).count() {
+            zeros if zeros == rest.len() => zeros >= MIN_ZEROS,
+            zeros => zeros >= SECTOR && zeros % SECTOR <= 1,
+        }
+    })
+}
+
 /// `offset` is the position of the value within its first block.
 #[inline]
 fn classify(value: &[u8], offset: usize) -> Zeros {
     let mut start = SECTOR - offset % SECTOR;
+    if KUBERNETES_PREFIXES.iter().any(|prefix| value.starts_with(prefix)) {
+        return if has_zeroed_sectors(value, start) { Zeros::Damage } else { Zeros::Harmless };
+    }
     while let Some((before, rest)) = value.split_at_checked(start) {
         if let ([.., 1..=u8::MAX], [0, ..]) = (before, rest) {
             let zeros = rest.iter().take_while(|byte| **byte == 0).count();
@@ -106,7 +127,6 @@ fn classify(value: &[u8], offset: usize) -> Zeros {
 
 /// Examines a value that has only zeros after `before`, which ends at a sector.
 fn classify_tail(before: &[u8], zeros: usize) -> Zeros {
-    let is_kubernetes = before.starts_with(b"k8s\0") || before.starts_with(b"k8s:enc:");
     let json = matches!(before, [b'{' | b'[', ..])
         .then(|| serde_json::from_slice::<serde::de::IgnoredAny>(before));
     match json {
@@ -115,7 +135,6 @@ fn classify_tail(before: &[u8], zeros: usize) -> Zeros {
         _ if zeros < MIN_ZEROS => Zeros::Harmless,
         // The little-endian numbers 91 and 123 start like JSON.
         Some(Err(error)) if error.is_eof() && zeros >= MIN_TEXT => Zeros::CutText,
-        _ if is_kubernetes => Zeros::Damage,
         _ if before.len() >= MIN_TEXT && is_text(before) => Zeros::CutText,
         _ => Zeros::Harmless,
     }
@@ -139,6 +158,18 @@ mod tests {
         assert_eq!(zeros_of(b"", b'x', 416..928), Zeros::Damage);
         assert_eq!(zeros_of(b"", 1, 416..928), Zeros::Harmless);
         assert_eq!(zeros_of(b"", b'x', 3999..8096), Zeros::Harmless);
+    }
+
+    #[test]
+    fn one_sector_counts_in_a_kubernetes_value() {
+        for head in KUBERNETES_PREFIXES {
+            for zeros in [416..928, 415..928, 416..929, 928..2464] {
+                assert_eq!(zeros_of(head, 1, zeros), Zeros::Damage);
+            }
+            for zeros in [414..928, 416..930, 416..927, 100..3000] {
+                assert_eq!(zeros_of(head, 1, zeros), Zeros::Harmless);
+            }
+        }
     }
 
     #[test]

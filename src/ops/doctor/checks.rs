@@ -1,4 +1,4 @@
-//! The checks that turn a survey into findings. Each check reports at least one finding.
+//! The checks that turn a survey into findings. Each check except `leases` reports at least one.
 
 use std::collections::BTreeSet;
 
@@ -34,6 +34,7 @@ pub(crate) fn diagnose(survey: &Survey, now: i64) -> Vec<Finding> {
     ]);
     findings.extend([lag(survey), versions(survey)].map(qualify));
     findings.extend([space::quota(survey), space::fragmentation(survey)].map(qualify));
+    findings.extend(space::leases(survey));
     findings.extend(alarms(survey));
     findings.push(note_unchecked(integrity::hashes(survey), &unhashed));
     findings.extend(certificates(survey, now).into_iter().map(qualify));

@@ -29,7 +29,7 @@ pub(crate) use agreement::{Agreement, Progress, Relation, quorum};
 pub(crate) use checks::diagnose;
 pub(crate) use finding::{Command, Finding, Severity};
 pub(crate) use fix::{Fix, unique_name};
-pub(crate) use space::fits;
+pub(crate) use space::{fits, lease_space};
 pub(super) use survey::quota_of;
 pub(crate) use survey::{Member, Survey, SurveyOptions, survey};
 pub(crate) use upgrade::Release;

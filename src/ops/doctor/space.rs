@@ -4,6 +4,8 @@ use super::checks::{METRICS_HINT, describe};
 use super::finding::{Command, Finding, Severity};
 use super::fix::Fix;
 use super::survey::{State, Survey};
+use crate::analysis::LeaseSpace;
+use crate::client::Client;
 
 const QUOTA_WARNING_PERCENT: i64 = 80;
 const QUOTA_ERROR_PERCENT: i64 = 95;
@@ -84,6 +86,18 @@ pub(super) fn fragmentation(survey: &Survey) -> Finding {
     finding
         .hint("each member pauses while it is defragmented")
         .commands([Command::new(reclaim(survey, false, false), &voters)])
+}
+
+/// Counts the leases. Returns `None` if the member does not list them, as for a user without root.
+pub(crate) async fn lease_space(client: &Client) -> Option<LeaseSpace> {
+    Some(LeaseSpace::of(client.lease_leases().await.ok()?.leases.len() as u64))
+}
+
+/// Names the leases if they take a notable share of the database.
+pub(super) fn leases(survey: &Survey) -> Option<Finding> {
+    let used = survey.reachable().map(|(_, state)| state.status.db_size_in_use).max()?;
+    let leases = survey.leases.filter(|leases| leases.is_notable_in(used.unsigned_abs()))?;
+    Some(Finding::new("leases", Severity::Warning, leases.to_string()).hint(LeaseSpace::ADVICE))
 }
 
 /// `--move-leader` fails unless this machine can reach a second current voter.

@@ -12,7 +12,9 @@ use super::compare::{Comparison, compare};
 use super::membership::without;
 use super::peers::{self, PeerState};
 use super::prometheus;
+use super::space::lease_space;
 use super::upgrade::{Flags, Release, fetch_flags};
+use crate::analysis::LeaseSpace;
 use crate::client::members::{Topology, display_name, header, reason, same_address};
 use crate::client::{Client, Error};
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
@@ -48,6 +50,8 @@ pub(crate) struct Survey {
     pub(super) local_certificates: Vec<(&'static str, i64)>,
     pub(super) client_urls: ClientUrls,
     pub(super) comparison: Comparison,
+    /// `None` if there is no leader, or if it does not list its leases.
+    pub(super) leases: Option<LeaseSpace>,
     /// The release that the cluster is to be upgraded to.
     pub(super) upgrade: Option<&'static Release>,
 }
@@ -239,7 +243,12 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     }
     examine(client, &mut members, &pages, options.upgrade).await;
     peers::examine(client, &mut members).await;
+    let leases = match members.iter().find(|member| member.is_leader()) {
+        Some(leader) => lease_space(&client.at(&leader.endpoint)).await,
+        None => None,
+    };
     Ok(Survey {
+        leases,
         cluster_id: topology.cluster_id,
         client_urls: client_urls::examine(client, &topology, &members).await,
         comparison: compare(client, &members, options.compare_hashes).await,

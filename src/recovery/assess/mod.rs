@@ -26,8 +26,12 @@
 //! - The replay of the WAL finds writes that the tree lacks.
 //!
 //! A mass deletion followed by a compaction matches none of them. Later rows alone do not count if
-//! the file has the root page of an interrupted commit. The first and the third rule do not apply
-//! if the consistent index is below the compacted revision, as after a restore.
+//! the file has the root page of an interrupted commit. The put in the first rule and the third rule
+//! do not count if the consistent index is below the compacted revision, as after a restore.
+//!
+//! A snapshot that was saved during writes keeps later rows in its free pages. After a restore and
+//! a compaction, they match a rule if the consistent index has passed those revisions while the
+//! cluster's own revision has not.
 //!
 //! # A lost end of the WAL
 //!

@@ -32,7 +32,9 @@ pub(super) struct Orphans {
 }
 
 impl Orphans {
-    pub(super) fn scan(pages: &Pages<'_>, used: &[bool]) -> Self {
+    /// Skips the leaves that start with one of the sorted `doubted` rows. They are copies from a tree
+    /// that has lost rows, so the rows that they lack would pass for compacted.
+    pub(super) fn scan(pages: &Pages<'_>, used: &[bool], doubted: &[Row]) -> Self {
         let metas = Metas::read(pages.tx.reader().image()).into_iter().flat_map(|all| all.pages);
         let is_truncated = metas.flatten().any(|meta| meta.hwm.0 > pages.count());
         let has_known_size = pages.high_water_mark > 0;
@@ -62,20 +64,30 @@ impl Orphans {
                 && leaf_rows(&page, Source::OrphanPage, START, &mut leaf).is_some()
             {
                 count = 1 + u64::from(page.header().overflow);
+                let is_doubted = |row: &Row| {
+                    doubted.binary_search_by_key(&row.revision(), Row::revision).is_ok()
+                };
+                if leaf.first().is_some_and(is_doubted) {
+                    leaf.clear();
+                }
                 firsts.extend(leaf.first().map(Row::revision));
                 lasts.extend(leaf.last().map(Row::revision));
                 rows.extend_from_slice(&leaf);
             } else {
                 let ((offset, bytes), before) = (pages.raw(id, count), rows.len());
                 carve::rows(&bytes, offset, |row| rows.push(row));
+                // A carved row shows only that its own pages are readable.
+                let page_size = u64::from(pages.tx.reader().page_size());
+                let mut next = id.0 + u64::from(pages.has_header(id));
+                for row in rows.iter().skip(before) {
+                    empty += (row.offset / page_size).min(total).saturating_sub(next);
+                    next = next.max((row.offset + u64::from(row.length)).div_ceil(page_size));
+                }
+                empty += (id.0 + count).min(total).saturating_sub(next);
                 // A file normally ends in preallocated zeros.
                 found.has_large_damage |= count >= LARGE_DAMAGE_PAGES
                     && rows.len() == before
                     && pages.has_header(Pgid(id.0 + count));
-                if rows.len() == before {
-                    let first = id.0 + u64::from(pages.has_header(id));
-                    empty += (id.0 + count).min(total).saturating_sub(first);
-                }
             }
             end = id.0 + count;
         }

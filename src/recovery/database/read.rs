@@ -16,13 +16,17 @@ use crate::schema::Bucket;
 /// The most trees that one file contributes.
 pub(in crate::recovery) const MAX_TREES: usize = 3;
 
-/// Which trees may lead to pages from other commits. Their leaves count only as free pages.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+/// What is not trusted in a database. The leaves of a distrusted tree count only as free pages.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in crate::recovery) enum Distrust {
     None,
-    /// Those that are damaged, or that are not from the last commit.
+    /// The trees that are damaged, or that are not from the last commit.
     Damaged,
     All,
+    /// The trees keep their rows, but a row that they lack need not have been compacted.
+    Compaction,
+    /// No row in the file is used. The other buckets are.
+    Rows,
 }
 
 /// Everything that is readable in one database file.
@@ -57,8 +61,11 @@ impl Database {
         let pages = Pages::open(image);
         let (mut walks, buckets) = walk_commits(&pages);
         for walk in &mut walks {
-            if distrust >= if walk.tree.is_intact { Distrust::All } else { Distrust::Damaged } {
-                walk.discard();
+            match distrust {
+                Distrust::Damaged if !walk.tree.is_intact => walk.discard(),
+                Distrust::All | Distrust::Rows => walk.discard(),
+                Distrust::Compaction => walk.doubt_compacted_revisions(),
+                _ => {}
             }
         }
         let mut found = Self { buckets, ..Self::lost() };
@@ -91,8 +98,9 @@ impl Database {
             used.iter_mut().zip(walk.used).for_each(|(used, now)| *used |= now);
             found.trees.push(walk.tree);
         }
-        if !holes.0.is_empty() {
-            found.add_orphans(Orphans::scan(&pages, &used), &holes);
+        if !holes.0.is_empty() && distrust != Distrust::Rows {
+            let doubted = if distrust == Distrust::Compaction { &found.rows[..] } else { &[] };
+            found.add_orphans(Orphans::scan(&pages, &used, doubted), &holes);
         }
         found
     }

@@ -152,15 +152,14 @@ fn lacks_newest_rows(
 ) -> Option<String> {
     let last = reach.revision;
     let compacted = buckets.compacted();
-    // A restore lowers the index, and keeps the later pages of the history that it abandons. A
-    // compaction can then remove their earlier rows from a healthy tree.
+    // A restore lowers the index, and keeps the later pages of the history that it abandons. Such a
+    // page can have a put of the compacted revision, or rows that a healthy tree has compacted.
+    let index = buckets.meta().consistent_index;
+    let may_be_restored = index.is_some_and(|index| compacted.cast_unsigned() > index);
     let missing_row = || {
-        let may_be_restored = compacted.cast_unsigned() > buckets.meta().consistent_index?;
         let deletion = RowKey { revision: Revision::new(compacted, 0), tombstone: true };
         let starts_at_deletion = RowKey::decode(root.key(0)?).is_ok_and(|first| first == deletion);
-        if may_be_restored || starts_at_deletion {
-            return None;
-        }
+        index.filter(|_| !may_be_restored && !starts_at_deletion)?;
         missing_row_in_later_page(pages, root, last, compacted)
     };
     if last < compacted {
@@ -168,9 +167,10 @@ fn lacks_newest_rows(
         // below it. They keep a put of that revision.
         let is_covered = |newest: &i64| {
             let covers = |index| newest.cast_unsigned() <= index && !has_later_commit(pages, index);
-            *newest > compacted && (!is_last || buckets.meta().consistent_index.is_some_and(covers))
+            *newest > compacted && (!is_last || index.is_some_and(covers))
         };
         let kept = newest_row(pages, compacted, |main, tombstone| main == compacted && !tombstone)
+            .filter(|_| !(may_be_restored && is_last))
             .or_else(|| newest_revision(pages).filter(is_covered))
             .or_else(missing_row)?;
         return Some(format!(
@@ -178,7 +178,7 @@ fn lacks_newest_rows(
              unreachable page has revision {kept}"
         ));
     }
-    let index = buckets.meta().consistent_index?;
+    let index = index?;
     if reach.pages * 2 >= pages.high_water_mark {
         return None;
     }

@@ -169,6 +169,17 @@ impl Walk {
         self.tree.lost = vec![Span::at_least(0)];
         self.tree.is_intact = false;
     }
+
+    /// Treats the compacted revisions as lost, so that orphaned leaves and bases can supply them.
+    pub(super) fn doubt_compacted_revisions(&mut self) {
+        let rows = START..Revision::new(self.tree.compacted + 1, 0);
+        self.tree.lost = union(self.tree.lost.iter().copied().chain([Span::overlapping(&rows)]));
+        self.holes.add([rows.clone()]);
+        self.losses.retain(|loss| loss.rows.start >= rows.end);
+        self.losses.insert(0, Loss { rows, ..Loss::ALL });
+        self.damaged = true;
+        self.tree.is_intact = false;
+    }
 }
 
 /// Returns the rows of the intact leaves, the ranges of the other pages, and whether one of those

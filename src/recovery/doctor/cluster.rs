@@ -1,4 +1,9 @@
 //! Compares the data directories of one cluster, and says which to keep.
+//!
+//! A database's index has no checksum. If a damaged member's index is ahead of the intact ones, it is
+//! ignored only if all its rows are readable, none of them is ahead, and neither its WAL nor an
+//! intact `.snap` file confirms the index. A warning then names the index, and the advice does not
+//! say "without loss".
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;

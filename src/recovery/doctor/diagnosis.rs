@@ -9,11 +9,12 @@ use super::advice;
 use super::evidence::{Evidence, Removal};
 use super::start::{Boot, EtcdVersion, Start};
 use super::steps::{Step, Subject};
+use crate::analysis::LeaseSpace;
 use crate::bolt::check::Problem;
 use crate::inspect::verify::{Cause, Finding, Severity};
 use crate::ops::doctor::quorum;
 use crate::pb::etcdserverpb::AlarmType;
-use crate::recovery::{Error, Input};
+use crate::recovery::{Error, Input, v2_keys};
 use crate::schema::{Bucket, Row};
 
 /// Fragmentation is reported if half of the file is free, and at least this many bytes.
@@ -61,7 +62,11 @@ pub(crate) fn diagnose(
 pub(super) fn assess(subject: &Subject<'_>, version: Option<EtcdVersion>) -> Diagnosis {
     let Subject { evidence, input, .. } = subject;
     let is_unknown = evidence.has(&Cause::UnknownVersion);
-    let is_assumed = version.is_none() && evidence.required_version().is_none() && !is_unknown;
+    let etcd_2 = evidence.etcd_2_version();
+    let is_assumed = version.is_none()
+        && evidence.required_version().is_none()
+        && !is_unknown
+        && etcd_2.is_none();
     let version = version.unwrap_or_else(|| evidence.written_by());
     let boot = Boot::new(evidence, version);
     let mut causes = Vec::new();
@@ -87,6 +92,10 @@ pub(super) fn assess(subject: &Subject<'_>, version: Option<EtcdVersion>) -> Dia
     let alarms = alarms(evidence);
     let (size_bytes, free_bytes) = sizes(evidence);
     let mut warnings = warnings(evidence, &alarms);
+    let leases = LeaseSpace::of(evidence.buckets.get(Bucket::Lease).len() as u64);
+    if leases.is_notable_in(size_bytes - free_bytes) {
+        warnings.push(format!("{leases}; {}", LeaseSpace::ADVICE));
+    }
     if is_assumed {
         warnings.push(format!(
             "the input records no readable etcd version, so {version} is assumed; set yours with \
@@ -103,6 +112,13 @@ pub(super) fn assess(subject: &Subject<'_>, version: Option<EtcdVersion>) -> Dia
     let removal = evidence.removal().filter(|_| !evidence.other_voters().is_empty());
     if is_unknown {
         steps.push(Step::new("Keep the files unchanged, and check them with a newer etcdkit.", []));
+    } else if let Some(old) = etcd_2 {
+        warnings
+            .push(format!("etcd {old} wrote this directory, and doctor covers only 3.4 and later"));
+        let advice = format!(
+            "Start etcd {old}. To upgrade, go to 3.0 and then one minor version at a time."
+        );
+        steps = vec![Step::new(advice, [])];
     } else if let Some(removal) = removal {
         steps = vec![advice::add_again(subject, removal)];
         if damaged && removal != Removal::Committed {
@@ -327,5 +343,13 @@ fn risk(evidence: &Evidence) -> String {
             "Any writes after revision {revision}. The database is readable up to that revision."
         ),
     };
-    text.to_owned()
+    let needs_salvage =
+        evidence.report.verdict() == Severity::Damaged && !evidence.only_snap_files_damaged();
+    match evidence.wal.v2_keys {
+        count @ 1.. if needs_salvage => {
+            let text = text.replace("Probably none.", "Probably no v3 keys.");
+            format!("{text} {}", v2_keys::describe(count))
+        }
+        _ => text.to_owned(),
+    }
 }

@@ -110,7 +110,29 @@ impl Evidence {
         let mut records = records.chain([&self.wal.own_facts]);
         self.own_facts = records.next().cloned().unwrap_or_default();
         records.for_each(|other| fill_in(&mut self.own_facts, other));
+        if let Ok(database) = &report.database
+            && self.has(&Cause::OtherCluster)
+            && self.report.verdict() == Severity::Damaged
+        {
+            self.take_former_id(&database.members);
+        }
         self.disagreements = report.disagreements;
+    }
+
+    /// Finds this member among the `stored` ones, if etcd has written a new WAL under another ID.
+    ///
+    /// The cluster knows the member by its former ID, so that ID is not a peer.
+    fn take_former_id(&mut self, stored: &BTreeMap<u64, MemberFacts>) {
+        let Some(writer) = self.own_id else { return };
+        let is_alone = stored.len() == 1
+            && self.members.keys().all(|id| *id == writer || stored.contains_key(id));
+        let urls = &self.own_facts.peer_urls;
+        let is_own = |member: &MemberFacts| is_alone || urls.is_some() && member.peer_urls == *urls;
+        let Some((id, former)) = stored.iter().find(|(_, member)| is_own(member)) else { return };
+        fill_in(&mut self.own_facts, former);
+        self.members.clone_from(stored);
+        self.members.insert(*id, self.own_facts.clone());
+        self.own_id = Some(*id);
     }
 
     pub(super) fn findings(&self) -> impl Iterator<Item = (&Finding, &Cause)> {
@@ -133,6 +155,13 @@ impl Evidence {
             .filter(|one| one.support() == Support::Unknown)
             .map(|one| EtcdVersion::new(one.major, one.minor))
             .max()
+    }
+
+    /// Returns the cluster version, if it is 2.x.
+    pub(super) fn etcd_2_version(&self) -> Option<EtcdVersion> {
+        let version =
+            self.buckets.cluster_version().or_else(|| self.wal.cluster_version.clone())?;
+        (version.major == 2).then(|| EtcdVersion::new(version.major, version.minor))
     }
 
     /// Returns whether there is damage, and all of it is in `.snap` files.

@@ -2,9 +2,9 @@
 
 use crate::inspect::MemberFacts;
 use crate::pb::etcdserverpb::AlarmRequest;
-use crate::recovery::Error;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::log::Log;
+use crate::recovery::{Error, v2_keys};
 use crate::schema::{self, Version};
 use crate::snap::Attributes;
 use crate::wal::{ConfChange, ConfChangeType, Entry, EntryKind, Metadata, Payload};
@@ -39,6 +39,8 @@ pub(super) struct WalContent {
     pub(super) last_v2: u64,
     /// The same without the two kinds that etcd 3.6 converts: member attributes and the version.
     pub(super) last_unconvertible_v2: u64,
+    /// The most v2 keys that the member can have.
+    pub(super) v2_keys: u64,
     pub(super) cluster_version: Option<Version>,
     /// The index of the entry that removes the writer from the cluster.
     pub(super) own_removal: Option<u64>,
@@ -66,6 +68,9 @@ impl WalContent {
             committed_term: buckets.meta().term.filter(|_| applied > Some(last)).unwrap_or(0),
             ..Self::default()
         };
+        // etcd 2 has no database, so only its v2 store keeps the version after a purge of the WAL.
+        let stored = log.v2_store().and_then(|store| Version::parse(&store.version?));
+        content.cluster_version = stored.filter(|version| version.major == 2);
         let settled = log.summary.commit.min(applied.unwrap_or(0));
         let late = log.changes().iter().filter(|change| change.index > settled);
         content.late_changes = late.map(|change| change.node).collect();
@@ -80,6 +85,7 @@ impl WalContent {
             }
             Ok(())
         })?;
+        content.v2_keys = v2_keys::count(log)?;
         Ok(content)
     }
 

@@ -21,6 +21,9 @@ pub(super) fn lost_keys(
     next: &[u32],
     report: &SalvageReport,
 ) -> Option<u64> {
+    if report.lacks_rows {
+        return None;
+    }
     let spans = report.unverified_revisions.iter();
     let unverified: Vec<_> = spans
         .map(|range| Span::new(range.from, range.to.unwrap_or(UNBOUNDED).min(report.revision)))
@@ -49,5 +52,8 @@ pub(super) fn lost_keys(
         let expected = loss.estimate? as f64 * share * open / width(span);
         total += (expected - refilled.count() as f64).max(0.0);
     }
-    Some(total.round() as u64)
+    // Stale pages look readable, so a result of 0 is no evidence that the revisions held no keys.
+    let estimate = total.round() as u64;
+    (estimate > 0 || unverified.is_empty() && report.missing_revisions.is_empty())
+        .then_some(estimate)
 }

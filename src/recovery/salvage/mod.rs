@@ -14,6 +14,7 @@
 
 mod assemble;
 mod estimate;
+mod hidden_keys;
 mod history;
 mod output;
 mod problems;

@@ -24,6 +24,10 @@ pub(crate) struct SalvageReport {
     pub(crate) keys: u64,
     /// About how many keys the snapshot lacks, up to its revision. `None` if that is unknown.
     pub(crate) estimated_lost_keys: Option<u64>,
+    /// The keys beyond `uncertain_keys` that a lost revision may have changed or deleted.
+    pub(crate) possibly_outdated_keys: u64,
+    /// The most v2 keys that the input can have. No snapshot holds them.
+    pub(crate) omitted_v2_keys: u64,
     pub(crate) leases: usize,
     pub(crate) users: usize,
     pub(crate) roles: usize,
@@ -50,6 +54,9 @@ pub(crate) struct SalvageReport {
     /// Writes after the snapshot's revision may be missing.
     #[serde(skip)]
     pub(crate) may_end_early: bool,
+    /// The WAL shows that rows are lost, and no lost page suggests how many.
+    #[serde(skip)]
+    pub(super) lacks_rows: bool,
     /// Clients may have seen revisions that the snapshot lacks or numbers differently.
     #[serde(skip)]
     pub(crate) needs_bump: bool,
@@ -161,6 +168,10 @@ pub(crate) struct ListedKey {
 }
 
 impl KeyList {
+    pub(super) fn contains(&self, key: &[u8]) -> bool {
+        self.hashes.contains(&self.hashes.hasher().hash_one(key))
+    }
+
     /// Adds a key unless the list has it.
     pub(super) fn add(&mut self, key: &[u8], revision: i64) {
         self.add_marked(key, revision, false);

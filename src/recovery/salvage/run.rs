@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::assemble::Assembly;
+use super::hidden_keys::{self, ShortTree};
 use super::report::Weight;
 use super::{Revisions, SalvageReport, history, output, problems, repair, uncommitted, verdict};
 use crate::disk::parent_of;
@@ -12,7 +13,7 @@ use crate::recovery::rows::gaps;
 use crate::recovery::sources::Sources;
 use crate::recovery::span::{Span, UNBOUNDED, union};
 use crate::recovery::timeline::{Journal, Replay, Timeline, solve};
-use crate::recovery::{Error, Input};
+use crate::recovery::{Error, Input, v2_keys};
 use crate::schema::{Bucket, Support, Version};
 
 #[derive(Debug, Default)]
@@ -36,7 +37,12 @@ impl SalvageOptions {
 }
 
 /// Decides whether a reading of the sources is good enough to be written.
-type Accept = fn(&Timeline<'_>) -> bool;
+#[derive(Clone, Copy)]
+enum Accept<'a> {
+    If(&'a dyn Fn(&Timeline<'_>) -> bool),
+    /// The reading must find the keys that the input's tree hides.
+    Over(&'a ShortTree, Distrust),
+}
 
 /// Writes everything that is recoverable from `input` to a new snapshot at `out`.
 pub(crate) fn salvage(
@@ -58,33 +64,52 @@ pub(in crate::recovery) fn salvage_with(
     for source in [input].into_iter().chain(bases) {
         output::check_destination(out, source.directory()?.as_ref())?;
     }
-    let attempt = |distrust, accept: Accept| {
+    let attempt = |distrust, accept: Accept<'_>| {
         Sources::open(input, &options.bases, distrust, |sources| {
             salvage_sources(input, sources, out, options, accept, &edit)
         })
     };
     let is_settled =
         |found: &Timeline<'_>| !found.doubts_damaged_trees && !found.may_waste_a_backup();
-    if let Some(report) = attempt(Distrust::None, is_settled)? {
+    let first =
+        attempt(Distrust::None, Accept::If(&|found| is_settled(found) && !found.finds_lost_rows()));
+    match first {
+        Ok(None) | Err(Error::OtherHistory { .. }) => {}
+        result => return result.map(|report| report.expect("the timeline was accepted")),
+    }
+    if let Some(tree) = ShortTree::find(input, parent_of(out))? {
+        for reading in hidden_keys::READINGS {
+            if let Some(report) = unless_unusable(attempt(reading, Accept::Over(&tree, reading)))? {
+                return Ok(report);
+            }
+        }
+    }
+    if let Some(report) = attempt(Distrust::None, Accept::If(&is_settled))? {
         return Ok(report);
     }
     // A tree can mix pages from several commits. If the WAL contradicts it, its rows may still agree
     // without it. If they do not, the tree was not the reason. Only an exact replay replaces a tree
     // that shows no damage.
-    let retries: [(Distrust, Accept); 2] = [
+    let retries: [(Distrust, fn(&Timeline<'_>) -> bool); 2] = [
         (Distrust::Damaged, |found| {
             found.disputed_entries.is_none() && !found.may_waste_a_backup()
         }),
         (Distrust::All, |found| found.disputed_entries.is_none() && found.replay.checksummed),
     ];
     for (distrust, accept) in retries {
-        match attempt(distrust, accept) {
-            Ok(Some(report)) => return Ok(report),
-            Ok(None) | Err(Error::OtherHistory { .. } | Error::NothingRecovered(_)) => {}
-            Err(error) => return Err(error),
+        if let Some(report) = unless_unusable(attempt(distrust, Accept::If(&accept)))? {
+            return Ok(report);
         }
     }
-    Ok(attempt(Distrust::None, |_| true)?.expect("every timeline is accepted"))
+    Ok(attempt(Distrust::None, Accept::If(&|_| true))?.expect("every timeline is accepted"))
+}
+
+/// Treats a reading that finds no keys, or that rejects a base, as one that was not accepted.
+fn unless_unusable<T>(attempt: Result<Option<T>, Error>) -> Result<Option<T>, Error> {
+    match attempt {
+        Err(Error::OtherHistory { .. } | Error::NothingRecovered(_)) => Ok(None),
+        other => other,
+    }
 }
 
 /// Writes the snapshot, or returns `None` if `accept` rejects the timeline.
@@ -93,7 +118,7 @@ fn salvage_sources(
     mut sources: Sources<'_>,
     out: &Path,
     options: &SalvageOptions,
-    accept: Accept,
+    accept: Accept<'_>,
     edit: &impl Fn(&mut Buckets, &SalvageReport) -> Result<(), Error>,
 ) -> Result<Option<SalvageReport>, Error> {
     let mut report = start_report(input, &mut sources, options)?;
@@ -101,9 +126,17 @@ fn salvage_sources(
         let scratch = parent_of(out);
         let journal = Journal::read(&sources, scratch, options.etcd_version.clone())?;
         let timeline = solve(&journal)?;
-        if !accept(&timeline) {
-            return Ok(None);
+        match accept {
+            Accept::If(accepts) if accepts(&timeline) => check_bases(&timeline, &options.bases)?,
+            // The WAL contradicts the input itself, so a contradiction says nothing about a base.
+            Accept::Over(tree, reading) if tree.yields_to(reading, &timeline)? => {
+                report.add_problem(Weight::Loss, hidden_keys::describe(reading));
+                tree.name_differences(&timeline, &mut report)?;
+                report.needs_bump = true;
+            }
+            _ => return Ok(None),
         }
+        report.lacks_rows = sources.omits_database || timeline.finds_lost_rows();
         recover(timeline, options, scratch, &mut report)?
     };
     let inexact_through = assembly.inexact_through;
@@ -154,6 +187,12 @@ fn start_report(
     for text in &sources.problems {
         report.add_problem(Weight::Conflict, text);
     }
+    if let Some(log) = sources.logs.all.first() {
+        report.omitted_v2_keys = v2_keys::count(log)?;
+    }
+    if report.omitted_v2_keys > 0 {
+        report.notes.push(v2_keys::describe(report.omitted_v2_keys));
+    }
     if input.path.ends_with("snap/db") {
         report.notes.push(
             "the WAL was not read; pass the data directory to include the writes in it".into(),
@@ -194,7 +233,6 @@ fn recover(
     report: &mut SalvageReport,
 ) -> Result<Recovered, Error> {
     let sources = timeline.replay.journal.sources;
-    check_bases(&timeline, &options.bases)?;
     let (buckets, checksummed) = (timeline.replay.buckets(), timeline.replay.checksummed);
     let left_out = report.uncommitted_writes.count > 0 && !options.include_uncommitted;
     if options.to_revision.is_some()
@@ -231,6 +269,7 @@ fn recover(
     problems::of_timeline(&timeline, report);
     let verdicts = verdict::decide(replay)?;
     verdict::name_keys(&timeline, &verdicts, report)?;
+    report.possibly_outdated_keys = verdict::count_unproven(replay, &verdicts, report)?;
     let assembly = Assembly::new(replay, &verdicts, report.compacted, scratch)?;
     Ok(Recovered { assembly, buckets, checksummed })
 }

@@ -42,7 +42,7 @@ pub(super) fn decide(replay: &Replay<'_>) -> Result<Vec<Verdict>, Error> {
         let is_put =
             !row.tombstone && row.length > 0 && !replay.findings.overruled.contains(&number);
         is_put
-            && keys.of_row(number).is_none()
+            && keys.key_of_row(number).is_none()
             && (row.trees & newest == 0
                 || replay.journal.coverage.superseded_by(row) <= replay.now.low)
     };
@@ -191,6 +191,45 @@ pub(super) fn name_keys(
         }
     }
     name_differing_rows(replay, report)
+}
+
+/// Counts the recovered keys that an unverified revision may have changed or deleted, apart from
+/// those that the report names as uncertain.
+pub(super) fn count_unproven(
+    replay: &Replay<'_>,
+    verdicts: &[Verdict],
+    report: &SalvageReport,
+) -> Result<u64, Error> {
+    if report.unverified_revisions.iter().all(|range| range.from > report.revision) {
+        return Ok(0);
+    }
+    let keys = &replay.journal.keys;
+    let table = &replay.journal.sources.table;
+    let is_unproven = |state: KeyState| state.exists && !state.is_proven;
+    let mut count = 0;
+    let mut left_out = HashSet::new();
+    for Verdict { key, state, .. } in verdicts {
+        match (key, state.origin) {
+            (Some(key), _) if is_unproven(*state) => {
+                count += u64::from(!report.uncertain_keys.contains(keys.name(*key)));
+            }
+            (None, Origin::Row(row)) if !state.exists => drop(left_out.insert(row)),
+            _ => {}
+        }
+    }
+    let rows = &table.rows[..table.count_through(replay.now.low)];
+    for (number, next) in link(table, rows)?.next.into_iter().enumerate() {
+        let is_last_unlogged_row = next == NEVER && keys.key_of_row(number).is_none();
+        if is_last_unlogged_row
+            && rows[number].length > 0
+            && !left_out.contains(&number)
+            && is_unproven(replay.state_of_row(number))
+        {
+            count +=
+                u64::from(!table.read(&rows[number], |kv| report.uncertain_keys.contains(kv.key))?);
+        }
+    }
+    Ok(count)
 }
 
 /// Names the keys of the rows on which two sources disagree.

@@ -30,7 +30,11 @@ impl<'i> Sources<'i> {
         distrust: Distrust,
     ) -> Result<(), Error> {
         let reject = |reason: String| Error::OtherHistory { base: path.to_owned(), reason };
-        let mut base = Database::read(image, distrust.min(Distrust::Damaged));
+        let distrust = match distrust {
+            Distrust::Damaged | Distrust::All => Distrust::Damaged,
+            Distrust::None | Distrust::Compaction | Distrust::Rows => Distrust::None,
+        };
+        let mut base = Database::read(image, distrust);
         let log = log.filter(|log| log.last_index() > 0);
         if base.trees.is_empty() && base.rows.is_empty() && log.is_none() {
             return Err(Error::EmptyBase(path.to_owned()));

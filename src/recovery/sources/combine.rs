@@ -45,12 +45,14 @@ pub(in crate::recovery) struct Sources<'i> {
     pub(in crate::recovery) losses: Vec<Loss>,
     pub(in crate::recovery) free_rows: Vec<Row>,
     pub(in crate::recovery) spanned: Vec<Span>,
+    /// The input's database was left out, because it belongs to another cluster than the WAL.
+    pub(in crate::recovery) omits_database: bool,
     pub(in crate::recovery) problems: Vec<String>,
     pub(in crate::recovery) notes: Vec<String>,
     /// A message for each base that nothing links to the input.
     pub(in crate::recovery) unconfirmed_bases: Vec<String>,
     /// The ID of every member that a source mentions.
-    pub(super) members: BTreeSet<u64>,
+    pub(in crate::recovery) members: BTreeSet<u64>,
     /// The members whose WAL shows no sign of a lost end.
     pub(super) whole_logs: BTreeSet<u64>,
 }
@@ -106,12 +108,14 @@ impl<'i> Sources<'i> {
     fn new(image: &'i dyn Image, mut log: Option<Log>, distrust: Distrust) -> Result<Self, Error> {
         let mut database = Database::read(image, distrust);
         let mut problems = Vec::new();
+        let mut omits_database = false;
         if let Some(other) = log.take_if(|log| is_other_cluster(&database, log)) {
             let mismatch = "the database and the WAL come from different clusters";
             let mut has_keys = false;
             other.each_request(1..=other.initial_run_end().unwrap_or(0), |_, request| {
                 has_keys |= request.put.is_some() || request.txn.is_some();
             })?;
+            omits_database = has_keys;
             problems.push(if has_keys {
                 (database, log) = (Database::lost(), Some(other));
                 format!(
@@ -144,6 +148,7 @@ impl<'i> Sources<'i> {
             losses,
             free_rows,
             spanned,
+            omits_database,
             problems,
             notes: Vec::new(),
             unconfirmed_bases: Vec::new(),

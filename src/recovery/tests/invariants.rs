@@ -12,7 +12,7 @@ use super::model::{Keys, Model, keys_of};
 use crate::analysis::Selector;
 use crate::pb::mvccpb::KeyValue;
 use crate::recovery::buckets::AUTH;
-use crate::recovery::{Depth, Error, SalvageOptions, WalHistory, with_wal_history};
+use crate::recovery::{Depth, Error, SalvageOptions, WalHistory, WalUse, with_wal_history};
 use crate::schema::Bucket;
 
 /// Declares a quick and a long test for each check.
@@ -44,6 +44,7 @@ invariants! {
     changed_value_far_into_the_wal_is_found,
     backup_of_another_history_never_gives_a_complete_wrong_result,
     wal_history_has_every_logged_put_and_proves_only_real_changes,
+    attribution_names_only_the_real_entry,
 }
 
 #[test]
@@ -336,5 +337,20 @@ fn wal_history_has_every_logged_put_and_proves_only_real_changes(case: &mut Case
             assert!(deleted.deleted_revision.is_none_or(|main| main == delete.mod_revision));
         }
     };
-    case.with_input("data", |input| with_wal_history(input, check)).unwrap();
+    case.with_input("data", |input| with_wal_history(input, WalUse::Changes, check)).unwrap();
+}
+
+fn attribution_names_only_the_real_entry(case: &mut Case<'_>, random: &mut Rng) {
+    if random.bool() {
+        case.lose_pages(random);
+    }
+    let check = |history: &WalHistory<'_>| {
+        for event in &case.model.events {
+            let found = history.attribute(&event.pair, event.pair.version == 0, None).unwrap();
+            if let Ok(attribution) = found {
+                assert_eq!(attribution.index, event.index, "{:?}", event.pair);
+            }
+        }
+    };
+    case.with_input("data", |input| with_wal_history(input, WalUse::Attribution, check)).unwrap();
 }

@@ -43,6 +43,8 @@ pub(super) enum Anchors {
     Any,
     /// Only requests that a client does not repeat after they succeeded.
     Strong,
+    /// Like `Strong`, and the streak must have [`MIN_MATCHES`] of them.
+    Strict,
 }
 
 pub(super) struct Aligner<'j, 's> {
@@ -79,7 +81,8 @@ impl<'j, 's> Aligner<'j, 's> {
         bounds: &Bounds,
     ) -> Option<(usize, usize)> {
         let keys = &self.journal.keys;
-        let patterns = match (keys.of_row(row), self.journal.sources.table.rows[row].tombstone) {
+        let patterns = match (keys.key_of_row(row), self.journal.sources.table.rows[row].tombstone)
+        {
             (key, true) => [key.map(Pattern::Delete), Some(Pattern::AnyDelete)],
             (key, false) => {
                 [key.map(|key| Pattern::Put(key, keys.digest(row))), key.map(Pattern::AnyPut)]
@@ -151,6 +154,7 @@ impl<'j, 's> Aligner<'j, 's> {
     /// returns its start and the oldest revision that follows such a streak.
     fn raise(&self, bounds: &mut Bounds, anchors: Anchors) -> Vec<(usize, i64)> {
         let (mut starts, mut streak) = (Vec::<(usize, i64)>::new(), Vec::new());
+        let min_streak = if anchors == Anchors::Strict { MIN_MATCHES } else { MIN_STREAK };
         // The steps from `end` on start at or above the current revision.
         let (mut end, mut run) = (bounds.adds.len(), 0);
         for (row, revision) in self.samples(bounds).rev() {
@@ -178,7 +182,7 @@ impl<'j, 's> Aligner<'j, 's> {
             if self.is_anchor(row, last, anchors) {
                 streak.push(revision);
             }
-            if let Some(oldest) = streak.len().checked_sub(MIN_STREAK) {
+            if let Some(oldest) = streak.len().checked_sub(min_streak) {
                 starts.pop_if(|(position, _)| *position == start);
                 starts.push((start, streak[oldest]));
             }

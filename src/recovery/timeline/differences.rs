@@ -33,7 +33,7 @@ impl Timeline<'_> {
                 row.main, row.sub
             );
             found.push((Some(row.offset), what));
-            differing.extend(keys.of_row(number));
+            differing.extend(keys.key_of_row(number));
         }
         differing.sort_unstable();
         let omitted = findings.omitted.iter().map(|write| replay.writes[*write].key);

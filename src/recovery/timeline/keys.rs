@@ -29,7 +29,7 @@ impl KeyId {
 pub(super) struct OwnedRange(pub(super) Box<[u8]>, pub(super) Box<[u8]>);
 
 impl OwnedRange {
-    fn borrowed(&self) -> KeyRange<'_> {
+    pub(super) fn borrowed(&self) -> KeyRange<'_> {
         KeyRange::new(&self.0, &self.1)
     }
 }
@@ -45,7 +45,7 @@ pub(in crate::recovery) struct Keys {
     sorted: Vec<KeyId>,
     ranks: Vec<Option<u32>>,
     /// The key and the value digest of each row of the table.
-    of_row: Vec<KeyId>,
+    row_keys: Vec<KeyId>,
     digests: Vec<u64>,
     /// The rows of key `n` are `rows[starts[n]..starts[n + 1]]`.
     rows: Vec<u32>,
@@ -62,8 +62,8 @@ impl Keys {
         &self.bytes[start..self.ends[key.index()]]
     }
 
-    pub(in crate::recovery) fn of_row(&self, row: usize) -> Option<KeyId> {
-        self.of_row.get(row).copied().filter(|key| *key != KeyId::NONE)
+    pub(in crate::recovery) fn key_of_row(&self, row: usize) -> Option<KeyId> {
+        self.row_keys.get(row).copied().filter(|key| *key != KeyId::NONE)
     }
 
     /// Returns the positions of a key's rows in the table, oldest first.
@@ -81,6 +81,10 @@ impl Keys {
 
     pub(super) fn with_rank(&self, rank: u32) -> KeyId {
         self.sorted[rank as usize]
+    }
+
+    pub(super) fn range(&self, range: u32) -> &OwnedRange {
+        &self.ranges[range as usize]
     }
 
     /// Returns the ranks of the keys in a range.
@@ -146,7 +150,7 @@ impl Keys {
             };
             table.rows[part].iter().map(describe).collect::<Result<Vec<_>, _>>()
         })?;
-        (self.of_row, self.digests) = parts.into_iter().flatten().unzip();
+        (self.row_keys, self.digests) = parts.into_iter().flatten().unzip();
         self.index = HashIndex::default();
         self.group_rows();
         Ok(())
@@ -154,7 +158,7 @@ impl Keys {
 
     /// Sorts the rows by key with a counting sort.
     fn group_rows(&mut self) {
-        let keyed = || self.of_row.iter().enumerate().filter(|(_, key)| **key != KeyId::NONE);
+        let keyed = || self.row_keys.iter().enumerate().filter(|(_, key)| **key != KeyId::NONE);
         self.starts = vec![0; self.ends.len() + 1];
         keyed().for_each(|(_, key)| self.starts[key.index()] += 1);
         let mut total = 0;

@@ -11,6 +11,7 @@
 //!  deduce     narrows them by what later requests and the final state imply
 //!  replay     evaluates the steps in order, which narrows the bounds again
 //!  solve      repeats the last two until nothing changes, and handles contradictions
+//!  writer     the entry that wrote a revision, if the bounds leave only one
 //! ```
 //! A replay from an intact database is the special case in which everything is proven.
 //!
@@ -73,9 +74,11 @@ mod request;
 mod solve;
 mod state;
 mod txn;
+mod writer;
 
 pub(super) use journal::Journal;
 pub(super) use keys::KeyId;
 pub(super) use replay::{Outcome, Replay, Write};
-pub(super) use solve::{Timeline, solve};
+pub(super) use solve::{Timeline, solve, solve_strictly};
 pub(super) use state::{KeyState, Origin, ValueCache};
+pub(crate) use writer::RequestKind;

@@ -97,7 +97,7 @@ impl Replay<'_> {
         let (table, keys) = (&self.journal.sources.table, &self.journal.keys);
         let (stored, write) = (&table.rows[row], self.writes[number]);
         let (lease, counters) = table.read(stored, |kv| (kv.lease, (kv.create, kv.version)))?;
-        let same_content = keys.of_row(row) == Some(write.key)
+        let same_content = keys.key_of_row(row) == Some(write.key)
             && write.record.map(|record| (record.digest, record.lease))
                 == (!stored.tombstone).then(|| (keys.digest(row), lease));
         let same_counters = write.record.is_none_or(|record| {

@@ -327,7 +327,8 @@ impl<'j> Replay<'j> {
         let table = &self.journal.sources.table;
         while let Some(row) = table.rows.get(self.rows_seen).filter(|row| row.main <= self.now.high)
         {
-            if let Some(key) = self.journal.keys.of_row(self.rows_seen).filter(|_| !row.tombstone)
+            if let Some(key) =
+                self.journal.keys.key_of_row(self.rows_seen).filter(|_| !row.tombstone)
                 && !self.findings.confirmed[self.rows_seen]
             {
                 self.admit(key, table.read(row, |kv| kv.lease)?);

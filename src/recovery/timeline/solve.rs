@@ -11,7 +11,7 @@ use super::deduce::use_final_states;
 use super::journal::Checkpoint;
 use super::replay::Settings;
 use super::request::{Action, Op, digest};
-use super::{Journal, KeyId, Replay};
+use super::{Journal, KeyId, Origin, Replay};
 use crate::recovery::Error;
 use crate::recovery::span::Span;
 
@@ -45,6 +45,13 @@ impl<'j> Timeline<'j> {
             && trees.iter().any(|tree| tree.checksummed)
     }
 
+    /// Returns whether the WAL has writes that the rows do not reflect, and no exact replay makes
+    /// up for them.
+    pub(in crate::recovery) fn finds_lost_rows(&self) -> bool {
+        let replay = &self.replay;
+        self.disputed_entries.is_some() || !replay.checksummed && has_disputed_key(replay)
+    }
+
     /// Replays again, up to `revision`.
     pub(in crate::recovery) fn rewind(self, revision: i64) -> Result<Self, Error> {
         let Replay { journal, bounds, settings, findings, .. } = { self.replay };
@@ -70,6 +77,22 @@ pub(in crate::recovery) fn solve<'j>(journal: &'j Journal<'j>) -> Result<Timelin
     timeline.doubts_damaged_trees = journal.sources.trees.iter().any(|tree| !tree.is_intact)
         && (timeline.disputed_entries.is_some() || !timeline.replay.checksummed && is_misplaced());
     Ok(timeline)
+}
+
+/// Like [`solve`], but needs more evidence that the WAL has begun, and resolves no contradiction.
+///
+/// Naming the request behind a row must not mistake a failed repetition for the original.
+pub(in crate::recovery) fn solve_strictly<'j>(
+    journal: &'j Journal<'j>,
+) -> Result<Option<Timeline<'j>>, Error> {
+    let solver = Solver { journal, aligner: Aligner::new(journal) };
+    let (bounds, misplaced) = solver.initial_bounds(&|_| false, Open::default());
+    if !misplaced.is_empty() {
+        return Ok(None);
+    }
+    let replay = solver.converge(bounds, Settings::default(), Anchors::Strict)?;
+    let is_consistent = agrees(&replay) && replay.findings.rewritten == 0;
+    Ok(is_consistent.then(|| solver.finish(replay, misplaced, [])))
 }
 
 struct Solver<'j> {
@@ -341,7 +364,6 @@ impl<'j> Solver<'j> {
 /// Returns whether a replay contradicts no stored row, apart from the corrupt ones that it repaired.
 fn agrees(replay: &Replay<'_>) -> bool {
     let findings = &replay.findings;
-    let is_repaired = |key| matches!(replay.state(key).origin, super::Origin::Write(write) if findings.replaced.contains_key(&write));
     let rows = &replay.journal.sources.table.rows;
     let overruled = findings.overruled.iter().filter(|row| rows[**row].is_evidence()).count();
     // Damage is local. Many differences mean that the WAL describes another history.
@@ -349,10 +371,16 @@ fn agrees(replay: &Replay<'_>) -> bool {
         && overruled <= 1 + findings.confirmed.iter().filter(|is| **is).count()
         && findings.disputed_steps.is_empty()
         && findings.disputed_rows.is_empty()
-        && (replay.checksummed
-            || replay
-                .journal
-                .keys
-                .all()
-                .all(|key| !replay.state(key).is_disputed || is_repaired(key)))
+        && (replay.checksummed || !has_disputed_key(replay))
+}
+
+/// Returns whether a tree disagrees with the final state of a key, other than by a corrupt row.
+fn has_disputed_key(replay: &Replay<'_>) -> bool {
+    replay.journal.keys.all().map(|key| replay.state(key)).any(|state| {
+        let is_repaired = matches!(
+            state.origin,
+            Origin::Write(write) if replay.findings.replaced.contains_key(&write)
+        );
+        state.is_disputed && !is_repaired
+    })
 }

@@ -1,7 +1,7 @@
 //! Pruning, backups as inputs, and mistakes on the command line.
 
 use super::damage::forge;
-use super::harness::Setup;
+use super::harness::{Setup, now};
 use crate::support::shell::bash;
 
 /// etcd 3.7.1 was the source, and etcdctl printed the expected keys. Never regenerate this fixture.
@@ -147,4 +147,24 @@ fn a_broken_symlink_does_not_block_the_backup() {
     let setup = Setup::new();
     setup.run("once; ln -s loop b/loop; ekctl put a 2; once");
     setup.assert_equals_server("b", 2);
+}
+
+#[test]
+fn history_says_when_each_revision_was_written() {
+    let setup = Setup::new();
+    setup.run("ekctl put a before");
+    let recorder = setup.record("");
+    let earliest = now();
+    setup.run("ekctl put a during");
+    let latest = now();
+    recorder.stop();
+    setup.run("ekctl put a between; once");
+    let history = setup.json("ekutl history a b --who");
+    let who = |at: usize| &history["events"][at]["who"];
+    assert_eq!(who(0)["unknown"]["time"], "the backup did not see this write");
+    let time = |text: &str| text.parse::<chrono::DateTime<chrono::Utc>>().unwrap();
+    let period = |at| ["after", "by"].map(|end| time(who(at)["time"][end].as_str().unwrap()));
+    assert!(period(1)[0] < time(&latest) && time(&earliest) < period(1)[1], "{history}");
+    assert!(time(&latest) < period(2)[1], "{history}");
+    setup.expect(0, "ekutl history a b --who", "time: between ");
 }

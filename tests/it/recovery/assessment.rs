@@ -28,7 +28,7 @@ fn number(bytes: &[u8], at: usize) -> usize {
 }
 
 /// Overwrites the root of bucket `key` with the page that `path` leads to. True is the last child.
-fn replace_root(work: &Workspace, path: &[bool]) {
+pub(super) fn replace_root(work: &Workspace, path: &[bool]) {
     work.edit(DB, |db| {
         let meta = [0, PAGE].into_iter().max_by_key(|at| number(db, at + 64)).unwrap();
         let top = number(db, meta + 32) * PAGE;
@@ -156,22 +156,26 @@ fn rows_of_an_interrupted_commit_are_not_damage() {
     assert_eq!(work.json(0, "ekutl salvage interrupted/db --out out.db")["keys"], 30);
 }
 
-#[test]
-fn rows_beyond_the_index_are_not_damage() {
-    let requests = puts("keep", 30, "x").into_iter();
-    let work = Workspace::serving(requests.chain([put("k", "x"), delete("k", ""), compact(33)]));
-    // Older releases remove the tombstone of the compacted revision.
-    set(&work.path(DB), "key", &[&Revision::new(33, 0).encode()[..], b"t"].concat(), None);
+/// Appends a leaf that no tree uses, with a put that creates the key `k` at `revision`.
+fn add_unreachable_row(work: &Workspace, revision: u8) {
     let before = fs::read(work.path(DB)).unwrap();
-    // This row creates the key `k` at revision 75.
-    let row = b"\x0a\x01k\x10\x4b\x18\x4b\x20\x01";
-    set(&work.path(DB), "key", &Revision::new(75, 0).encode(), Some(row));
+    let row = &[0x0a, 1, b'k', 0x10, revision, 0x18, revision, 0x20, 1];
+    set(&work.path(DB), "key", &Revision::new(revision.into(), 0).encode(), Some(row));
     // The leaf goes to the end, because the pages that a commit reuses depend on the server's timing.
     work.edit(DB, |db| {
         let start = db.windows(row.len()).position(|bytes| bytes == row).unwrap() / PAGE * PAGE;
         let id = (before.len() / PAGE) as u64;
         *db = [&before[..], &id.to_le_bytes(), &db[start + 8..start + PAGE]].concat();
     });
+}
+
+#[test]
+fn rows_beyond_the_index_are_not_damage() {
+    let requests = puts("keep", 30, "x").into_iter();
+    let work = Workspace::serving(requests.chain([put("k", "x"), delete("k", ""), compact(33)]));
+    // Older releases remove the tombstone of the compacted revision.
+    set(&work.path(DB), "key", &[&Revision::new(33, 0).encode()[..], b"t"].concat(), None);
+    add_unreachable_row(&work, 75);
     work.expect(0, &format!("ekutl verify {DB}"));
     assert_eq!(work.salvage(0, DB)["keys"], 30);
 }
@@ -239,7 +243,6 @@ fn one_lost_conditional_write_is_damage() {
 #[test]
 #[cfg(target_os = "linux")]
 fn replay_needs_no_temporary_directory() {
-    // Only a replay evaluates the delete of a range.
     let work = Workspace::serving([put("k", "x"), delete("a", "b")]);
     for command in ["verify", "doctor"] {
         work.expect(0, &format!("TMPDIR=missing ekutl {command} data"));
@@ -329,6 +332,36 @@ fn zeroed_sectors_in_a_value_are_damage_for_every_command() {
             ["big"]
         );
     }
+}
+
+#[test]
+fn one_zeroed_sector_in_a_kubernetes_value_is_damage() {
+    for head in ["k8s\0\n\x02v1", "k8s:enc:aescbc:v1:key1:\x01"] {
+        let value = format!("{head}{0}marker{0}", "\x12\0\x03ab".repeat(400));
+        let full = Workspace::serving([put("/registry/secrets/a/b", &value)]);
+        let work = full.purged(full.serve([]));
+        work.expect(0, &format!("ekutl verify {DB}"));
+        work.edit_at(DB, b"marker", |db, at| db[at / 512 * 512..][..512].fill(0));
+        for command in ["verify", "doctor"] {
+            assert!(
+                work.expect(1, &format!("ekutl {command} data")).stdout.contains("secrets/a/b")
+            );
+        }
+        let report = work.json(1, "ekutl salvage data --out out.db");
+        assert_eq!(listed(&report["uncertainKeys"]), ["/registry/secrets/a/b"]);
+    }
+}
+
+#[test]
+fn put_that_a_restore_abandoned_at_the_compacted_revision_is_not_damage() {
+    let requests = puts("keep", 30, "x").into_iter();
+    let work = Workspace::serving(requests.chain([put("k", "x"), delete("k", ""), compact(33)]));
+    // Older releases remove the tombstone of the compacted revision. A restore lowers the index.
+    set(&work.path(DB), "key", &[&Revision::new(33, 0).encode()[..], b"t"].concat(), None);
+    set(&work.path(DB), "meta", b"consistent_index", Some(&5_u64.to_be_bytes()));
+    add_unreachable_row(&work, 33);
+    work.expect(0, &format!("ekutl verify {DB}"));
+    assert_eq!(work.salvage(0, DB)["keys"], 30);
 }
 
 #[test]

@@ -2,11 +2,11 @@
 
 use std::fs;
 
-use etcdkit::pb::etcdserverpb::AlarmRequest;
+use etcdkit::pb::etcdserverpb::{AlarmRequest, LeaseGrantRequest};
 use etcdkit::server::WriteRequest;
 use serde_json::{Value, json};
 
-use super::workspace::{DB, PAGE, WAL, Workspace};
+use super::workspace::{DB, PAGE, WAL, Workspace, pairs};
 use crate::support::database::set;
 use crate::support::node::put;
 
@@ -174,4 +174,55 @@ fn commands_work_for_an_owner_who_cannot_write_to_the_parent() {
     work.expect(0, "chmod 755 lib");
     assert_eq!(codes, [0, 0], "{diagnosis}");
     work.expect(0, "ekutl verify lib/etcd/etcd.restored");
+}
+
+#[test]
+fn only_member_with_a_new_wal_is_salvaged_under_its_own_name() {
+    let work = Workspace::serving([]);
+    let old = Workspace::fixture("data-3.6");
+    fs::copy(old.path(DB), work.path(DB)).unwrap();
+    let diagnosis = work.json(1, "ekutl doctor data");
+    let [salvage, restore] = commands(&diagnosis, 0)[..] else { panic!("{diagnosis}") };
+    assert!(restore.contains(" --name default --initial-cluster default="), "{restore}");
+    assert_eq!(diagnosis["warnings"], json!([]));
+    work.expect(1, salvage);
+    work.expect(0, restore);
+    assert_eq!(pairs(&work.keys("data.restored")), pairs(&old.keys("data")));
+}
+
+#[test]
+fn directory_of_etcd_2_is_sent_to_its_own_version() {
+    let work = Workspace::fixture("data-3.4").rewritten(|records| {
+        for data in records.iter_mut().map(|record| &mut record.data) {
+            if let Some(at) = data.windows(5).position(|bytes| bytes == b"3.4.0") {
+                data[at..at + 5].copy_from_slice(b"2.3.0");
+            }
+        }
+    });
+    work.expect(0, &format!("rm -f {DB} data/member/snap/*.snap"));
+    let diagnosis = work.json(1, "ekutl doctor data");
+    let step = diagnosis["steps"][0]["description"].as_str().unwrap();
+    assert!(step.starts_with("Start etcd 2.3."), "{diagnosis}");
+    assert!(!diagnosis["warnings"].to_string().contains("assumed"), "{diagnosis}");
+}
+
+#[test]
+fn leases_are_named_only_if_they_take_a_notable_share() {
+    let grants = (1..=2000).map(|id| WriteRequest::LeaseGrant(LeaseGrantRequest { id, ttl: 9000 }));
+    let work = Workspace::serving(grants);
+    let online = "ekd run --data-dir data -- ekctl";
+    let commands = [
+        "ekutl top data",
+        "ekutl doctor data",
+        &format!("{online} top"),
+        &format!("{online} doctor"),
+    ];
+    for command in commands {
+        assert!(work.expect(0, command).stdout.contains("2000 leases"), "{command}");
+    }
+    work.serve([put("large", &"x".repeat(1 << 20))]);
+    for command in commands {
+        assert!(!work.expect(0, command).stdout.contains("leases"), "{command}");
+    }
+    assert_eq!(work.json(0, "ekutl top data")["leases"]["count"], 2000);
 }

@@ -2,16 +2,20 @@
 
 use std::fs;
 
+use etcdkit::pb::etcdserverpb::Request;
+use prost::Message;
 use serde_json::Value;
 
 use super::aged::puts;
 use super::workspace::{DB, PAGE, Workspace, compact, delete, guarded, listed};
 use crate::support::node::put;
+use crate::support::wal_records::{decoded, entry, state};
 
 /// Returns a defragmented member with 100 keys that are older than its WAL.
 fn aged() -> Workspace {
     let full = Workspace::serving(puts("pods", 100, "x").into_iter().chain([compact(101)]));
-    let work = full.purged(full.serve([]));
+    let last_index = full.serve([]);
+    let work = full.purged(last_index);
     work.expect(0, "ekutl defrag --data-dir data");
     work
 }
@@ -101,4 +105,66 @@ fn patch_release_settles_a_permission() {
     work.expect(0, "ekutl salvage data --etcd-version 3.6.10 --out old.db");
     assert_eq!(work.expect(0, "ekutl get /app/denied old.db").stdout, "/app/denied\nx\n");
     work.expect(128, "ekutl salvage data --etcd-version 3.6 --out none.db");
+}
+
+#[test]
+fn zeroed_end_gets_an_estimate_of_the_right_order() {
+    let sizes = [200, 800, 6000, 800, 200, 6000, 800];
+    let writes = (0..300).map(|n| put(&format!("config/{n}"), &"x".repeat(sizes[n % sizes.len()])));
+    let work = Workspace::serving(writes);
+    work.expect(0, "ekutl salvage data --out backup.db");
+    let backup = fs::read(work.path("backup.db")).unwrap();
+    let pages = backup.len() / PAGE;
+    for first in pages / 2..pages / 2 + 8 {
+        let mut damaged = backup[..first * PAGE].to_vec();
+        damaged.resize(pages * PAGE, 0);
+        fs::write(work.path("db"), damaged).unwrap();
+        let report = work.json(1, &format!("ekutl salvage db --out {first}.db"));
+        let lost = 300 - report["keys"].as_u64().unwrap();
+        let estimate = report["estimatedLostKeys"].as_u64().unwrap();
+        assert!((lost / 2..lost * 2).contains(&estimate), "{estimate} for {lost} lost keys");
+    }
+}
+
+#[test]
+fn first_line_counts_the_keys_that_a_lost_revision_may_have_changed() {
+    let changes = puts("pods", 10, "new").into_iter().chain(puts("later", 20, "y"));
+    let full = Workspace::serving(puts("pods", 40, "x").into_iter().chain(changes));
+    let work = full.purged(full.serve([]));
+    work.expect(0, "ekutl defrag --data-dir data");
+    work.zero_pages_with(b"new-5-");
+    let report = work.salvage(1, "data");
+    let [right, found] = [full.keys("data"), work.keys("out.db")];
+    let is_outdated = |kv: &&Value| !right.as_array().unwrap().contains(kv);
+    assert_ne!(found.as_array().unwrap().iter().filter(is_outdated).count(), 0);
+    // These are all `pods` keys that were not written again after the lost leaf.
+    let count = report["possiblyOutdatedKeys"].as_u64().unwrap();
+    assert!((30..40).contains(&count), "{report}");
+    let text = work.expect(1, "ekutl salvage data --out text.db").stdout;
+    assert!(text.lines().next().unwrap().ends_with(&format!("{count} may be outdated or deleted")));
+}
+
+#[test]
+fn v2_keys_are_counted_as_not_carried_over() {
+    let work = Workspace::fixture("data-3.5");
+    let keys = work.keys("data");
+    let work = work.rewritten(|records| {
+        let last = records.iter().rev().find_map(decoded).map(|entry| (entry.term, entry.index));
+        let (term, mut index) = last.unwrap();
+        for (method, path) in
+            [("PUT", "/1/a"), ("PUT", "/1/b"), ("PUT", "/1/c"), ("DELETE", "/1/b")]
+        {
+            let (method, path) = (Some(method.into()), Some(path.into()));
+            let request = Request { id: Some(index), method, path, ..Request::default() };
+            index += 1;
+            records.push(entry(0, term, index, &request.encode_to_vec()));
+        }
+        records.push(state(term, 0, index));
+    });
+    work.edit(DB, |db| db[..2 * PAGE].fill(0));
+    let risk = work.json(1, "ekutl doctor data")["risk"].to_string();
+    assert!(risk.contains("up to 2 v2 keys") && !risk.contains("none"), "{risk}");
+    let text = work.run("ekutl salvage data --out out.db").stdout;
+    assert!(text.lines().next().unwrap().ends_with("; up to 2 v2 keys not carried over"), "{text}");
+    assert_eq!(work.keys("out.db"), keys);
 }

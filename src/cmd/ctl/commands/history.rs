@@ -26,5 +26,5 @@ pub(in crate::cmd::ctl) fn run(args: &HistoryArgs, context: &mut Context) -> Res
     let style = &style.map_err(Error::usage)?;
     let source = session.source(&selector, 0)?;
     let history = source.changes(&selector, NO_PROGRESS).map_err(|error| session.explain(error))?;
-    context.show(&session.output, &HistoryView { history, logged: None, style })
+    context.show(&session.output, &HistoryView { history, logged: None, who: None, style })
 }

@@ -14,6 +14,7 @@ use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::session::{Context, Session, monitor_leader};
 use crate::cmd::{Error, Progress, formats};
 use crate::ops::analysis::watch_writes;
+use crate::ops::doctor::lease_space;
 
 #[derive(Debug, clap::Args)]
 #[command(
@@ -47,6 +48,7 @@ pub(in crate::cmd::ctl) fn run(args: &TopArgs, context: &mut Context) -> Result<
     let mut found = LiveTop::read(&source, &query)
         .map_err(|error| session.explain_read(error, &query.selector))?;
     found.status = session.block_on(async { session.client_with_timeout().status().await.ok() });
+    found.leases = session.block_on(lease_space(&session.client_with_timeout()));
     Ok(found.write(format, &mut context.out)?)
 }
 

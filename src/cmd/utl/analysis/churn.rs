@@ -4,12 +4,16 @@ use std::ffi::OsString;
 use std::io::Write;
 
 use super::source::native_output;
+use crate::analysis::ChurnCounter;
 use crate::cmd::analysis::{QueryArgs, SummaryFormat, tables, warn_empty};
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit, Progress};
 use crate::inspect::analysis::{churn, open_wal};
 
 #[derive(Debug, clap::Args)]
+#[command(mut_arg("by", |by| {
+    by.help("Group writes by prefix, by user, or by Kubernetes resource or namespace")
+}))]
 pub(in crate::cmd::utl) struct ChurnArgs {
     #[command(flatten)]
     query: QueryArgs,
@@ -19,14 +23,18 @@ pub(in crate::cmd::utl) struct ChurnArgs {
 
 pub(super) fn run(args: &ChurnArgs, context: &mut Context) -> Result<Exit, Error> {
     const USAGE: &str = "churn takes one data directory, WAL directory or WAL segment";
-    let (query, files) = args.query.query(&args.args, 1).map_err(Error::usage)?;
+    let (query, files) = args.query.query_of_wal(&args.args).map_err(Error::usage)?;
     let [input] = &files[..] else { return Err(Error::usage(USAGE)) };
     let format = SummaryFormat::of(native_output(context)?.format)?;
     let log = open_wal(&context.reader.input(input)?, context.reader.opening.no_mmap).map_err(
         |error| Error::new(error).hint(format_args!("{USAGE}; for a snapshot, use `ekutl top`")),
     )?;
     let progress = Progress::start(context.mode, "reading the WAL");
-    let mut found = churn(&log, &query, &|done, total| progress.update(done, total));
+    let counter = match args.query.is_by_user() {
+        true => ChurnCounter::by_user(&query),
+        false => ChurnCounter::new(&query),
+    };
+    let mut found = churn(&log, counter, &|done, total| progress.update(done, total));
     drop(progress);
     if found.churn.total.count() == 0 {
         warn_empty(&query.selector);
@@ -36,6 +44,9 @@ pub(super) fn run(args: &ChurnArgs, context: &mut Context) -> Result<Exit, Error
         let first = found.first_index;
         let last = found.last_index;
         writeln!(out, "Entries:  {} (index {first} to {last})", found.entries)?;
+        if args.query.is_by_user() {
+            writeln!(out, "The counts include requests that failed or were denied.")?;
+        }
         tables::write_churn(&found.churn, None, out)
     })?;
     context.out.flush()?;

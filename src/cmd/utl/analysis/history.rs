@@ -1,14 +1,25 @@
-//! `history`: shows every stored revision of the selected keys.
+//! `history`: shows every stored revision of the selected keys, and who wrote it.
+
+use std::cell::RefCell;
+use std::io;
+use std::path::Path;
 
 use super::deleted::FROM_WAL_HINT;
 use super::source::{SourceArgs, native_output, one_input};
-use crate::analysis::{KeyHistory, Source};
-use crate::cmd::analysis::{HistoryFlags, HistoryView, KubernetesFormat, Logged};
+use crate::analysis::kubernetes_client::{ClientTracker, UnknownClient};
+use crate::analysis::{KeyHistory, Selector, Source};
+use crate::backup::WriteTimes;
+use crate::cmd::analysis::{
+    FindWho, HistoryFlags, HistoryStyle, HistoryView, KubernetesFormat, Logged, Who,
+};
 use crate::cmd::offline::{KeyInput, Purpose, file_source};
 use crate::cmd::output::{Format, OutputOptions};
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit, Progress};
-use crate::pb::mvccpb::Event;
+use crate::diagnostic::Diagnostic;
+use crate::kubernetes::Decoder;
+use crate::pb::mvccpb::{Event, KeyValue};
+use crate::recovery::{Change, RequestKind, Unattributed, WalHistory, WalUse};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct HistoryArgs {
@@ -17,6 +28,9 @@ pub(in crate::cmd::utl) struct HistoryArgs {
     /// Also search the WAL for changes that were compacted
     #[arg(long)]
     from_wal: bool,
+    /// Show the user, request, member, time and Kubernetes client of each change, where proven
+    #[arg(long)]
+    who: bool,
     #[command(flatten)]
     source: SourceArgs,
 }
@@ -27,20 +41,29 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
     let output =
         if as_events { OutputOptions::of(Format::Simple) } else { native_output(context)? };
     output.allows::<HistoryView<'_>>()?;
-    let style =
-        &args.flags.style(&selector, &context.write_out, &output, true).map_err(Error::usage)?;
+    let (style, decoder) = if args.who {
+        let found = args.flags.style_with_decoder(&selector, &context.write_out, &output);
+        found.map(|(style, decoder)| (style, Some(decoder)))
+    } else {
+        args.flags.style(&selector, &context.write_out, &output, true).map(|style| (style, None))
+    }
+    .map_err(Error::usage)?;
     let KeyInput::Database(path) = args.source.input(one_input("history", &files)?, context)?
     else {
         return Err(
             Error::new("a key file has no history").hint("use a snapshot or a data directory")
         );
     };
+    let times = if args.who { read_times(&path, context)? } else { None };
+    let printer = Printer { selector: &selector, output, style, decoder, times };
+    let usage = if args.who { WalUse::Attribution } else { WalUse::Changes };
     if args.from_wal {
-        return args.source.at(&path).read_wal_history(context, |wal, context| {
+        return args.source.at(&path).read_wal_for(usage, context, |wal, context| {
             let changes = wal.changes(&selector)?;
             for (change, number) in changes.iter().zip(1..) {
                 if as_events && !change.is_proven {
-                    context.note(format_args!("warning: the outcome of event {number} is unknown"));
+                    let text = format_args!("the outcome of event {number} is unknown");
+                    context.note(Diagnostic::warning(text));
                 }
             }
             let history = KeyHistory {
@@ -51,12 +74,7 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
                     Ok(Event { r#type: changes[at].is_delete.into(), kv, prev_kv: None })
                 }),
             };
-            let logged = |at: usize| {
-                Some(Logged { index: changes[at].index?, outcome_unknown: !changes[at].is_proven })
-            };
-            output
-                .show(&HistoryView { history, logged: Some(&logged), style }, &mut context.out)?;
-            Ok(Exit::Success)
+            printer.show(history, Some(wal), Some(&changes), context)
         });
     }
     args.source.open(&path, Purpose::Inspect, context, |rows, context| {
@@ -68,7 +86,84 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
         if history.compact_revision > 0 && first.is_none_or(|pair| pair.version != 1) {
             context.note(FROM_WAL_HINT);
         }
-        output.show(&HistoryView { history, logged: None, style }, &mut context.out)?;
-        Ok(Exit::Success)
+        if !args.who || !path.is_dir() || history.len == 0 {
+            return printer.show(history, None, None, context);
+        }
+        // The WAL is read second, so it has these revisions even if the member is running.
+        args.source.at(&path).read_wal_for(usage, context, |wal, context| {
+            printer.show(history, Some(wal), None, context)
+        })
     })
+}
+
+fn read_times(path: &Path, context: &Context) -> Result<Option<WriteTimes>, Error> {
+    let times = context.reader.write_times(path)?;
+    for warning in times.iter().flat_map(|times| &times.warnings) {
+        context.note(Diagnostic::warning(format_args!("times may be missing: {warning}")));
+    }
+    Ok(times)
+}
+
+struct Printer<'a> {
+    selector: &'a Selector,
+    output: OutputOptions,
+    style: HistoryStyle,
+    /// Present with `--who`.
+    decoder: Option<Decoder>,
+    times: Option<WriteTimes>,
+}
+
+impl Printer<'_> {
+    /// `changes` has an item for each event, if the events come from the WAL.
+    fn show(
+        &self,
+        history: KeyHistory<'_>,
+        wal: Option<&WalHistory<'_>>,
+        changes: Option<&[Change]>,
+        context: &mut Context,
+    ) -> Result<Exit, Error> {
+        let logged = |at: usize| {
+            let change = changes?[at];
+            Some(Logged { index: change.index?, outcome_unknown: !change.is_proven })
+        };
+        let who = self.decoder.as_ref().map(|decoder| {
+            let clients = RefCell::new(ClientTracker::new(self.selector.root(), decoder));
+            move |at: usize, pair: &KeyValue, is_delete: bool| {
+                let change = changes.map(|changes| &changes[at]);
+                self.who(wal, &mut clients.borrow_mut(), (pair, is_delete), change)
+            }
+        });
+        let view = HistoryView {
+            history,
+            logged: changes.is_some().then_some(&logged),
+            who: who.as_ref().map(|who| who as FindWho<'_>),
+            style: &self.style,
+        };
+        self.output.show(&view, &mut context.out)?;
+        Ok(Exit::Success)
+    }
+
+    fn who(
+        &self,
+        wal: Option<&WalHistory<'_>>,
+        clients: &mut ClientTracker<'_>,
+        (pair, is_delete): (&KeyValue, bool),
+        change: Option<&Change>,
+    ) -> io::Result<Who> {
+        let entry = match wal {
+            Some(wal) => wal.attribute(pair, is_delete, change).map_err(io::Error::other)?,
+            None => Err(Unattributed::NoWal),
+        };
+        let time = match &self.times {
+            Some(times) => times.of(pair.mod_revision).ok_or("the backup did not see this write"),
+            None => Err("only a continuous backup records times"),
+        };
+        let has_happened = change.is_none_or(|change| change.is_proven);
+        let mut client = has_happened.then(|| clients.next(pair, is_delete)).flatten();
+        // The API server writes every object in a transaction.
+        if entry.as_ref().is_ok_and(|entry| entry.request == RequestKind::Put) {
+            client = client.and(Some(Err(UnknownClient::Direct)));
+        }
+        Ok(Who { entry, time, client })
+    }
 }

@@ -43,7 +43,7 @@ pub(super) fn run(args: &TopArgs, context: &mut Context) -> Result<Exit, Error> 
 }
 
 /// Returns the headline figures as label, value and detail.
-pub(super) fn figures(top: &Top) -> [(&'static str, String, String); 6] {
+pub(super) fn figures(top: &Top) -> Vec<(&'static str, String, String)> {
     let total = top.usage.total;
     let compacted = match top.compact_revision {
         0 => "never compacted".into(),
@@ -61,14 +61,20 @@ pub(super) fn figures(top: &Top) -> [(&'static str, String, String); 6] {
             format!("frees about {}", humanize(top.db_size.saturating_sub(size))),
         )
     };
-    [
+    let leases = top.leases.is_notable_in(top.size_after_defrag).then(|| {
+        ("Leases", humanize(top.leases.estimated_bytes), count(top.leases.count, "lease"))
+    });
+    let keys = [
         ("Revision", top.revision.to_string(), compacted),
         ("Live", humanize(total.live_bytes), count(total.keys, "key")),
         ("History", humanize(total.history_bytes), history),
+    ];
+    let sizes = [
         ("Database", humanize(top.db_size), "counts toward the quota".into()),
         estimate("After defrag", top.size_after_defrag),
         estimate("After compact and defrag", top.size_after_compact_and_defrag),
-    ]
+    ];
+    keys.into_iter().chain(leases).chain(sizes).collect()
 }
 
 fn write_text(top: &Top, out: &mut dyn Write) -> io::Result<()> {

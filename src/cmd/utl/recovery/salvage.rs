@@ -94,10 +94,8 @@ impl Written {
     fn headline(&self) -> String {
         let report = &self.report;
         let recovered = format!("{} recovered", text::count(report.keys, "key"));
-        if self.complete {
-            return format!("complete: {recovered}, none lost");
-        }
         let (status, lost) = match report.estimated_lost_keys {
+            _ if self.complete => ("complete", "none lost".to_owned()),
             None => ("partial", "an unknown number lost".to_owned()),
             Some(0) => ("unverified", "none known to be lost".to_owned()),
             Some(lost) => {
@@ -110,8 +108,14 @@ impl Written {
         if let doubtful @ 1.. = report.uncertain_keys.count + missing {
             line += &format!(", {doubtful} in doubt");
         }
+        if let outdated @ 1.. = report.possibly_outdated_keys {
+            line += &format!(", {outdated} may be outdated or deleted");
+        }
         if report.may_end_early {
             line += "; later writes may be missing";
+        }
+        if let count @ 1.. = report.omitted_v2_keys {
+            line += &format!("; up to {} not carried over", text::count(count, "v2 key"));
         }
         line
     }
@@ -122,8 +126,8 @@ impl Written {
             (true, _) => "Restore the snapshot",
             (false, false) => "Review the problems, and restore the snapshot",
             (false, true) => {
-                "If you have a newer backup or another member's data, salvage again with --base. \
-                 Otherwise review the problems, and restore the snapshot"
+                "If you have a backup that you have not tried, or another member's data, salvage \
+                 again with --base. Otherwise review the problems, and restore the snapshot"
             }
         };
         writeln!(out, "\nNext:")?;

@@ -1,0 +1,146 @@
+//! Prints what `history --who` adds to a revision.
+
+use std::fmt::Display;
+use std::io::{self, Write};
+
+use super::escape;
+use crate::analysis::kubernetes_client::{KubernetesClient, UnknownClient};
+use crate::backup::WritePeriod;
+use crate::cmd::output::json::Object;
+use crate::recovery::{Attribution, Receiver, RequestKind, Unattributed};
+
+/// Each fact about a change, or the reason why it is unknown.
+pub(crate) struct Who {
+    pub(crate) entry: Result<Attribution, Unattributed>,
+    pub(crate) time: Result<WritePeriod, &'static str>,
+    /// `None` if the key does not hold a Kubernetes object.
+    pub(crate) client: Option<Result<KubernetesClient, UnknownClient>>,
+}
+
+impl Who {
+    fn user(&self) -> Result<&String, &Unattributed> {
+        self.entry.as_ref()?.user.as_ref()
+    }
+
+    fn member(&self) -> Result<&Receiver, &Unattributed> {
+        self.entry.as_ref()?.member.as_ref()
+    }
+
+    pub(super) fn write_text(&self, out: &mut dyn Write) -> io::Result<()> {
+        write_line(out, "user", self.user().map(|user| escape(user.as_bytes())))?;
+        // Without an entry, these lines would only repeat the reason.
+        if let Ok(Attribution { index, request, .. }) = &self.entry {
+            writeln!(out, "  {:<9}{}, at raft index {index}", "request:", describe(request))?;
+            let member = self.member().map(|Receiver { id, name }| match name.as_str() {
+                "" => format!("{id:x}"),
+                name => format!("{} ({id:x})", escape(name.as_bytes())),
+            });
+            write_line(out, "member", member)?;
+        }
+        let time = self.time.map(|WritePeriod { after, by }| format!("between {after} and {by}"));
+        write_line(out, "time", time)?;
+        let Some(client) = &self.client else { return Ok(()) };
+        let client = client.as_ref().map(|client| {
+            let mut text = format!("{} ({}", client.manager, client.operation);
+            if !client.subresource.is_empty() {
+                text += &format!(" of {}", client.subresource);
+            }
+            if !client.time.is_empty() {
+                text += &format!(" at {}", client.time);
+            }
+            escape(text.as_bytes()) + ")"
+        });
+        write_line(out, "client", client)
+    }
+
+    pub(super) fn write_json(&self, object: &mut Object<'_>) -> io::Result<()> {
+        if let Ok(user) = self.user() {
+            object.text("user", user)?;
+        }
+        if let Ok(Attribution { index, request, .. }) = &self.entry {
+            object.uint("raftIndex", *index)?;
+            object.object("request", |object| write_request(request, object))?;
+        }
+        if let Ok(Receiver { id, name }) = self.member() {
+            object.object("member", |object| {
+                object.text("id", &format!("{id:x}"))?;
+                object.text("name", name)
+            })?;
+        }
+        if let Ok(WritePeriod { after, by }) = self.time {
+            object.object("time", |object| {
+                object.text("after", &after.to_string())?;
+                object.text("by", &by.to_string())
+            })?;
+        }
+        if let Some(Ok(client)) = &self.client {
+            object.object("client", |object| {
+                object.always_text("manager", &client.manager)?;
+                object.text("operation", &client.operation)?;
+                object.text("subresource", &client.subresource)?;
+                object.text("time", &client.time)
+            })?;
+        }
+        let client = self.client.as_ref().and_then(|client| client.as_ref().err());
+        let reasons = [
+            ("user", self.user().err().map(ToString::to_string)),
+            ("request", self.entry.as_ref().err().map(ToString::to_string)),
+            ("member", self.member().err().map(ToString::to_string)),
+            ("time", self.time.err().map(str::to_owned)),
+            ("client", client.map(ToString::to_string)),
+        ];
+        object.object("unknown", |object| {
+            reasons
+                .into_iter()
+                .try_for_each(|(name, why)| object.text(name, &why.unwrap_or_default()))
+        })
+    }
+}
+
+fn write_line(
+    out: &mut dyn Write,
+    label: &str,
+    fact: Result<String, impl Display>,
+) -> io::Result<()> {
+    let text = fact.unwrap_or_else(|reason| format!("unknown ({reason})"));
+    writeln!(out, "  {:<9}{text}", format!("{label}:"))
+}
+
+fn describe(request: &RequestKind) -> String {
+    let range = |key: &[u8], end: &[u8]| match end {
+        [0] => format!("from {} on", escape(key)),
+        _ => format!("from {} up to {}", escape(key), escape(end)),
+    };
+    match request {
+        RequestKind::Put => "put".into(),
+        RequestKind::Delete => "delete".into(),
+        RequestKind::RangeDelete { key, range_end } => {
+            format!("range delete {}", range(key, range_end))
+        }
+        RequestKind::Transaction => "transaction".into(),
+        RequestKind::TransactionWithRange { key, range_end } => {
+            format!("transaction with a range delete {}", range(key, range_end))
+        }
+        RequestKind::LeaseEnd { lease } => format!("end of lease {lease:x}"),
+    }
+}
+
+fn write_request(request: &RequestKind, object: &mut Object<'_>) -> io::Result<()> {
+    let kind = match request {
+        RequestKind::Put => "put",
+        RequestKind::Delete => "delete",
+        RequestKind::RangeDelete { .. } => "rangeDelete",
+        RequestKind::Transaction | RequestKind::TransactionWithRange { .. } => "transaction",
+        RequestKind::LeaseEnd { .. } => "leaseEnd",
+    };
+    object.text("type", kind)?;
+    match request {
+        RequestKind::RangeDelete { key, range_end }
+        | RequestKind::TransactionWithRange { key, range_end } => {
+            object.bytes("key", key)?;
+            object.bytes("rangeEnd", range_end)
+        }
+        RequestKind::LeaseEnd { lease } => object.int("lease", *lease),
+        RequestKind::Put | RequestKind::Delete | RequestKind::Transaction => Ok(()),
+    }
+}

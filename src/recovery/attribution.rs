@@ -1,0 +1,95 @@
+//! Reads who sent the request in a WAL entry, and which member received it.
+
+use std::collections::BTreeMap;
+
+use prost::Message;
+
+use super::sources::Sources;
+use super::{Error, RequestKind};
+use crate::pb::etcdserverpb::RequestHeader;
+use crate::store::auth::ROOT;
+
+/// What the WAL proves about the request behind a change.
+#[derive(Debug)]
+pub(crate) struct Attribution {
+    pub(crate) index: u64,
+    pub(crate) request: RequestKind,
+    pub(crate) user: Result<String, Unattributed>,
+    pub(crate) member: Result<Receiver, Unattributed>,
+}
+
+/// The member that received a request from its client.
+#[derive(Debug, Clone)]
+pub(crate) struct Receiver {
+    pub(crate) id: u64,
+    /// Empty if the database does not have it, as for a removed member.
+    pub(crate) name: String,
+}
+
+/// Why a fact about a change is unknown.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum Unattributed {
+    #[error("the input has no WAL")]
+    NoWal,
+    #[error("this member's WAL does not have the revision")]
+    NotInWal,
+    #[error("the revision may be from a part of the WAL that this member does not have")]
+    MayNotBeInWal,
+    #[error("several requests in the WAL can have made this change")]
+    SeveralRequests,
+    #[error("the request may have failed")]
+    MayHaveFailed,
+    #[error("the database disagrees with the WAL")]
+    Contradiction,
+    #[error("the request has no user, as when auth is off")]
+    NoUser,
+    #[error("the lease may have expired, which etcd logs like a revocation by root")]
+    MayBeExpiry,
+    #[error("the request ID does not match exactly one known member")]
+    NoSingleMember,
+}
+
+/// The part of an `InternalRaftRequest` that is needed here. Decoding it skips the values.
+#[derive(Message)]
+struct HeaderOnly {
+    #[prost(message, optional, tag = "100")]
+    header: Option<RequestHeader>,
+}
+
+/// The current and former members by the low 16 bits of their ID. `None` if several share them.
+pub(super) struct Receivers(BTreeMap<u16, Option<Receiver>>);
+
+impl Receivers {
+    pub(super) fn of(sources: &Sources<'_>) -> Self {
+        let name_of = |id| Some(sources.buckets.members().find(|member| member.id == id)?.name);
+        let mut receivers = BTreeMap::new();
+        for &id in &sources.members {
+            let receiver = Receiver { id, name: name_of(id).unwrap_or_default() };
+            receivers.entry(id as u16).and_modify(|known| *known = None).or_insert(Some(receiver));
+        }
+        Self(receivers)
+    }
+
+    /// Reads the header of the entry at `index`.
+    pub(super) fn attribute(
+        &self,
+        sources: &Sources<'_>,
+        (index, request): (u64, RequestKind),
+    ) -> Result<Attribution, Error> {
+        let mut header = None;
+        sources.logs.each_entry(index..=index, |entry| {
+            header = HeaderOnly::decode(entry.data()).ok().and_then(|request| request.header);
+            Ok(())
+        })?;
+        // etcd puts the low 16 bits of the member's ID at the top of each request ID.
+        let member = header.as_ref().and_then(|header| self.0.get(&((header.id >> 48) as u16)));
+        let member = member.cloned().flatten().ok_or(Unattributed::NoSingleMember);
+        let name = header.unwrap_or_default().username;
+        let user = match (&request, name.as_str()) {
+            (RequestKind::LeaseEnd { .. }, "" | ROOT) => Err(Unattributed::MayBeExpiry),
+            (_, "") => Err(Unattributed::NoUser),
+            _ => Ok(name),
+        };
+        Ok(Attribution { index, request, user, member })
+    }
+}
