@@ -1,4 +1,4 @@
-"""Compares `ekutl verify` with an earlier build, on a snapshot and on data directories with a WAL."""
+"""Measures `ekutl verify`, next to `etcdutl snapshot status`, on a snapshot and on data directories."""
 
 import argparse
 import json
@@ -11,10 +11,10 @@ from pathlib import Path
 from statistics import median
 from typing import Any
 
-from processes import output, serve, times
+from processes import measure, output, serve
 
 TARGET = Path(__file__).resolve().parents[2] / "target"
-INPUTS = ("snapshot.db", "puts", "swaps", "replay")
+INPUTS = ("snapshot.db", "puts", "swaps")
 
 
 def call(connection: HTTPConnection, method: str, **request: object) -> Any:
@@ -53,37 +53,38 @@ def write_inputs(etcd: Path, work: Path, keys: int) -> None:
         output(etcd / "etcdctl", *server.client_flags, "snapshot", "save", work / "snapshot.db")
     with serve(etcd / "etcd", shutil.copytree(work / "puts", work / "swaps")) as server:
         swap(HTTPConnection("127.0.0.1", server.port), keys // 25)
-    with serve(etcd / "etcd", shutil.copytree(work / "swaps", work / "replay")) as server:
-        # Only a replay evaluates a comparison of values.
-        compare = {"key": "YQ==", "target": "VALUE", "value": "YQ=="}
-        put = {"request_put": {"key": "YQ=="}}
-        call(HTTPConnection("127.0.0.1", server.port), "txn", compare=[compare], success=[put])
 
 
-def compare_builds(programs: list[Path], work: Path, rounds: int) -> None:
-    print("| Input | Before | Now | Ratio | CPU before | CPU now | Ratio |\n|---|--:|--:|--:|--:|--:|--:|")
-    for name in INPUTS:
-        # The first round warms the page cache.
-        runs = [[times(program, "verify", work / name) for program in programs] for _ in range(rounds + 1)][1:]
-        cells = [name]
-        for kind in range(2):
-            before, now = (median(run[build][kind] for run in runs) for build in range(2))
-            cells += [f"{before:.2f} s", f"{now:.2f} s", f"{now / before:.2f}"]
-        print("|", " | ".join(cells), "|", flush=True)
+def medians(commands: list[list[object]], work: Path, rounds: int) -> list[tuple[float, float]]:
+    """Runs the commands in turn. Returns the median seconds and MiB of each."""
+    # The first round warms the page cache.
+    runs = [[measure(*command, cwd=work) for command in commands] for _ in range(rounds + 1)][1:]
+    return [(median(run[at][0] for run in runs), median(run[at][1] for run in runs)) for at in range(len(commands))]
+
+
+def parse_arguments(description: str | None) -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=description)
+    parser.add_argument("etcd", type=Path, help="directory with etcd, etcdctl, etcdutl and benchmark")
+    parser.add_argument("--etcdkit", type=Path, default=TARGET / "release", help="default: target/release")
+    parser.add_argument("--keys", type=int, default=1_000_000, help="default: 1000000")
+    parser.add_argument("--rounds", type=int, default=3, help="default: 3")
+    return parser.parse_args()
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("etcd", type=Path, help="directory with etcd, etcdctl and benchmark")
-    parser.add_argument("--before", type=Path, metavar="EKUTL", required=True, help="the earlier build")
-    parser.add_argument("--etcdkit", type=Path, default=TARGET / "release", help="default: target/release")
-    parser.add_argument("--keys", type=int, default=1_000_000, help="default: 1000000")
-    parser.add_argument("--rounds", type=int, default=7, help="default: 7")
-    args = parser.parse_args()
+    args = parse_arguments(__doc__)
+    etcd, ekutl = args.etcd.resolve(), args.etcdkit.resolve() / "ekutl"
     TARGET.mkdir(exist_ok=True)
     with tempfile.TemporaryDirectory(dir=TARGET) as scratch:
-        write_inputs(args.etcd.resolve(), Path(scratch), args.keys)
-        compare_builds([args.before.resolve(), args.etcdkit.resolve() / "ekutl"], Path(scratch), args.rounds)
+        write_inputs(etcd, Path(scratch), args.keys)
+        print("| Input | `ekutl verify` | `etcdutl snapshot status` on its database |\n|---|--:|--:|")
+        for name in INPUTS:
+            database = name if name.endswith(".db") else f"{name}/member/snap/db"
+            commands: list[list[object]] = [[ekutl, "verify", name], [etcd / "etcdutl", "snapshot", "status", database]]
+            cells = [
+                f"{seconds:.2f} s, {mib:.0f} MiB" for seconds, mib in medians(commands, Path(scratch), args.rounds)
+            ]
+            print("|", " | ".join([name, *cells]), "|", flush=True)
 
 
 if __name__ == "__main__":
