@@ -106,7 +106,8 @@ fn classify(
         if let Err(defect) = validate(&key, object) {
             return (State::Damaged, Some(defect.to_string()));
         }
-        if !decoder.is_configured_for(&key, object, [&pair.key, &pair.value]) {
+        let api_version = object["apiVersion"].as_str().unwrap_or_default();
+        if !decoder.is_configured_for(&key, api_version, [&pair.key, &pair.value]) {
             let problem = match decoder.encryption_key(&pair.value) {
                 Some(name) => format!("the configuration has {name} only for other resources"),
                 None => NO_IDENTITY.to_owned(),

@@ -5,6 +5,7 @@ use std::sync::LazyLock;
 
 use serde_json::Value;
 
+use super::encoder::put_bytes;
 use super::resource::is_built_in;
 use super::schema::SCHEMA;
 use super::{KeyName, Keyring, ObjectKey, cbor, encryption, mask_secret, protobuf};
@@ -94,6 +95,11 @@ impl Decoder {
         Self { keyring }
     }
 
+    /// Returns whether the decoder has an encryption configuration.
+    pub(crate) fn is_configured(&self) -> bool {
+        !self.keyring.is_empty()
+    }
+
     /// Returns the key that a value is encrypted with, whether or not the keyring has it.
     pub(crate) fn encryption_key(&self, value: &[u8]) -> Option<KeyName> {
         Some(self.keyring.key_name(value.strip_prefix(encryption::MAGIC)?))
@@ -105,13 +111,14 @@ impl Decoder {
     pub(crate) fn is_configured_for(
         &self,
         key: &ObjectKey<'_>,
-        object: &Value,
+        api_version: &str,
         [etcd_key, value]: [&[u8]; 2],
     ) -> bool {
-        let api_version = object["apiVersion"].as_str().unwrap_or_default();
         let group = api_version.split_once('/').map_or("", |(group, _)| group);
         let resource = String::from_utf8_lossy(key.resource);
-        let is_object = |plain: &[u8]| matches!(parse(plain), Ok(Some(_)));
+        // The value is known to decode, so its first bytes identify the output of the right key.
+        let starts = [protobuf::MAGIC, cbor::MAGIC, b"{\""];
+        let is_object = |plain: &[u8]| starts.iter().any(|start| plain.starts_with(start));
         !key.is_api_object() || self.keyring.reads([&resource, group], etcd_key, value, is_object)
     }
 
@@ -228,7 +235,7 @@ fn envelope(api_version: &str, kind: &str, body: &[u8]) -> Vec<u8> {
 
 fn field(number: u32, bytes: &[u8]) -> Vec<u8> {
     let mut out = Vec::new();
-    prost::encoding::bytes::encode(number, &bytes.to_vec(), &mut out);
+    put_bytes(number, bytes, &mut out);
     out
 }
 

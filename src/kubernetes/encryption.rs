@@ -48,6 +48,13 @@ pub(crate) struct KeyName {
     key_id: Option<String>,
 }
 
+impl KeyName {
+    /// Returns whether only the cluster's key service has the key.
+    pub(crate) fn is_kms(&self) -> bool {
+        self.provider == "kms"
+    }
+}
+
 impl fmt::Display for KeyName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}", self.provider, self.name)?;
@@ -194,6 +201,10 @@ impl Keyring {
         }
         let resources = documents.into_iter().flatten().flat_map(|config| config.resources);
         resources.map(Entry::new).collect::<Result<_, _>>().map(Self)
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
     }
 
     fn keys(&self) -> impl Iterator<Item = &Key> {

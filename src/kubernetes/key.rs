@@ -144,6 +144,11 @@ impl<'k> ObjectKey<'k> {
         self.resource == b"secrets" && self.group.is_none()
     }
 
+    /// Returns whether the objects of this resource only hold data, and rarely have finalizers.
+    pub(crate) fn is_plain_data(&self) -> bool {
+        self.group.is_none() && matches!(self.resource, b"secrets" | b"configmaps" | b"events")
+    }
+
     /// Returns whether the object is itself a Namespace.
     pub(crate) fn is_namespace(&self) -> bool {
         self.resource == b"namespaces" && self.group.is_none()

@@ -2,7 +2,8 @@
 
 use serde_json::Value;
 
-use super::{Decoder, ObjectKey, Root, json_identity, opaque_format};
+use super::storage::is_erased_on_release;
+use super::{Decoder, ObjectKey, Root, Storage, json_identity, opaque_format};
 
 /// What a stored value reveals about its object.
 #[derive(Debug)]
@@ -16,6 +17,7 @@ pub(crate) enum Inspection {
 
 #[derive(Debug)]
 pub(crate) struct Lifecycle {
+    pub(crate) api_version: String,
     pub(crate) uid: String,
     pub(crate) namespace: Option<String>,
     /// The UIDs of the owners.
@@ -29,6 +31,7 @@ pub(crate) struct Lifecycle {
     pub(crate) claim: Option<String>,
     /// The object is a volume whose data is erased when its claim is gone.
     pub(crate) is_erased_on_release: bool,
+    pub(crate) storage: Storage,
 }
 
 impl Inspection {
@@ -66,8 +69,8 @@ impl Lifecycle {
         let is_claim = is_kind("PersistentVolumeClaim");
         let is_volume = is_kind("PersistentVolume");
         let claim = text(&spec["claimRef"]["uid"]).filter(|_| is_volume);
-        let policy = spec["persistentVolumeReclaimPolicy"].as_str();
         Self {
+            api_version: text(&object["apiVersion"]).unwrap_or_default(),
             uid: text(&metadata["uid"]).unwrap_or_default(),
             namespace: text(&metadata["namespace"]),
             owners: owners.filter_map(|owner| text(&owner["uid"])).collect(),
@@ -80,7 +83,8 @@ impl Lifecycle {
                 || (is_claim || is_volume) && object["status"]["phase"] == "Bound",
             is_claim,
             claim,
-            is_erased_on_release: is_volume && matches!(policy, Some("Delete" | "Recycle")),
+            is_erased_on_release: is_volume && is_erased_on_release(spec),
+            storage: Storage::of(object),
         }
     }
 
@@ -114,6 +118,15 @@ impl<'k> Location<'k> {
         (is_default && self.key.namespace == Some(namespace.as_bytes())).then_some(namespace)
     }
 
+    /// Returns the name that the object's CRD has, if it is a custom resource.
+    pub(crate) fn definition(&self) -> Option<Vec<u8>> {
+        Some([self.key.resource, b".", self.key.group?].concat())
+    }
+
+    pub(crate) fn is_definition(&self) -> bool {
+        self.key.resource == b"customresourcedefinitions"
+    }
+
     pub(crate) fn is_event(&self) -> bool {
         self.key.resource == b"events"
     }
@@ -126,8 +139,7 @@ impl<'k> Location<'k> {
         )
     }
 
-    /// Returns whether the objects of this resource only hold data, and rarely have finalizers.
     pub(crate) fn is_plain_data(&self) -> bool {
-        matches!(self.key.resource, b"secrets" | b"configmaps" | b"events")
+        self.key.is_plain_data()
     }
 }

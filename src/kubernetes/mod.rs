@@ -1,11 +1,16 @@
-//! Decodes the objects that Kubernetes stores in etcd.
+//! Decodes and encodes the objects that Kubernetes stores in etcd.
 //!
 //! [`Decoder`] converts a stored value to the JSON that the API server returns for the object's
-//! storage version. [`ObjectKey`] extracts the resource and namespace from a key.
+//! storage version, and [`encode`] is its inverse. [`ObjectKey`] extracts the resource and
+//! namespace from a key.
 
 #[warn(clippy::indexing_slicing, clippy::unwrap_used)]
 mod cbor;
 mod decoder;
+mod document;
+#[warn(clippy::indexing_slicing, clippy::unwrap_used)]
+mod editable;
+mod encoder;
 #[warn(clippy::indexing_slicing, clippy::unwrap_used)]
 mod encryption;
 mod identity;
@@ -25,9 +30,13 @@ mod resource;
 mod restore_order;
 mod schema;
 mod secret;
+mod storage;
 mod validate;
 
 pub(crate) use decoder::{DecodeError, Decoded, Decoder, Warning, contains_binary_object, fuzz};
+pub(crate) use document::parse_object;
+pub(crate) use editable::Editable;
+pub(crate) use encoder::{EncodeError, StoredAs, encode};
 pub(crate) use encryption::{ConfigError, KeyName, Keyring};
 pub(crate) use identity::{json_identity, opaque_format};
 pub(crate) use key::{ObjectKey, Root};
@@ -37,4 +46,5 @@ pub(crate) use prefilter::Prefilter;
 pub(crate) use resource::ResourceName;
 pub(crate) use restore_order::in_restore_order;
 pub(crate) use secret::mask_secret;
+pub(crate) use storage::{Binding, Replicas, Storage};
 pub(crate) use validate::validate;

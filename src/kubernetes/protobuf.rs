@@ -222,13 +222,18 @@ fn leaf(element: Element, raw: Raw<'_>) -> Result<Value, DecodeError> {
             let fields = RawFields::parse(bytes)?;
             if fields.int(1)? == 0 { fields.int(2)?.into() } else { fields.text(3)?.into() }
         }
-        (Element::Json, Raw::Bytes(bytes)) => match RawFields::parse(bytes)?.bytes(1)? {
-            [] => Value::Null,
-            document if document.starts_with(cbor::MAGIC) => cbor::decode(document)?,
-            document => serde_json::from_slice(document)?,
-        },
+        (Element::Json, Raw::Bytes(bytes)) => decode_document(RawFields::parse(bytes)?.bytes(1)?)?,
         _ => return Err(DecodeError::WireType),
     })
+}
+
+/// Decodes the JSON or CBOR that a field embeds.
+pub(super) fn decode_document(document: &[u8]) -> Result<Value, DecodeError> {
+    match document {
+        [] => Ok(Value::Null),
+        _ if document.starts_with(cbor::MAGIC) => cbor::decode(document),
+        _ => Ok(serde_json::from_slice(document)?),
+    }
 }
 
 fn time(fields: &RawFields<'_>, with_microseconds: bool) -> Result<Value, DecodeError> {

@@ -15,7 +15,7 @@ pub(super) fn is_numbered(name: &str) -> bool {
 }
 
 /// A field's value as it appears on the wire.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Raw<'a> {
     Varint(u64),
     Fixed64([u8; 8]),

@@ -95,6 +95,11 @@ impl Schema {
         self.kinds.get(&(api_version, kind)).copied()
     }
 
+    /// Returns whether the table has a kind in this named API group.
+    pub(super) fn has_group(&self, group: &str) -> bool {
+        self.kinds.keys().any(|known| known.0.split_once('/').is_some_and(|it| it.0 == group))
+    }
+
     /// Returns whether any version of an API group has the kind.
     pub(super) fn group_has_kind(&self, api_version: &str, kind: &str) -> bool {
         fn group(api_version: &str) -> Option<&str> {

@@ -13,6 +13,9 @@ const COPIES: [&str; 4] = [
     "openshift.io/token-secret.value",
 ];
 
+const MASKED: &str = "<masked>";
+const MASKED_AND_CHANGED: &str = "<masked, changed>";
+
 /// Replaces each confidential value of a Secret with a placeholder. Other kinds are unchanged.
 ///
 /// A value that differs from the one in the unmasked object `previous` gets another placeholder,
@@ -29,10 +32,21 @@ pub(crate) fn mask_secret(object: &mut Value, previous: Option<&Value>) {
             if all || COPIES.iter().any(|part| name.contains(part)) {
                 let old = previous.and_then(|previous| previous.pointer(path)?.get(name));
                 let changed = old.is_some_and(|old| old != value);
-                *value = if changed { "<masked, changed>" } else { "<masked>" }.into();
+                *value = if changed { MASKED_AND_CHANGED } else { MASKED }.into();
             }
         }
     }
+}
+
+/// Returns the path of a map in a Secret and the name of its first entry that is a placeholder.
+pub(super) fn find_masked(object: &Value) -> Option<(&'static str, &str)> {
+    let maps = ["data", "stringData", "metadata.annotations"];
+    maps.into_iter().filter(|_| may_be_secret(object)).find_map(|path| {
+        let entries = path.split('.').fold(object, |parent, name| &parent[name]).as_object()?;
+        let (name, _) =
+            entries.iter().find(|(_, it)| *it == MASKED || *it == MASKED_AND_CHANGED)?;
+        Some((path, name.as_str()))
+    })
 }
 
 /// Also accepts a Secret whose kind or version is damaged, which is decoded by field number.
@@ -53,7 +67,7 @@ fn mask_numbered(value: &mut Value) {
         Value::Object(members) => {
             for (name, member) in members {
                 if is_numbered(name) {
-                    *member = "<masked>".into();
+                    *member = MASKED.into();
                 } else {
                     mask_numbered(member);
                 }

@@ -15,7 +15,7 @@ use super::{ObjectKey, ResourceName};
 static VERSION: LazyLock<Regex> =
     LazyLock::new(|| Regex::new(r"(^|/)v[1-9][0-9]*((alpha|beta)[0-9]+)?$").expect("it is valid"));
 
-static QUANTITY: LazyLock<Regex> = LazyLock::new(|| {
+pub(super) static QUANTITY: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(r"^ *[+-]?[0-9]*\.?[0-9]*([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)? *$")
         .expect("it is valid")
 });

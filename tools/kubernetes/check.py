@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
-"""Compares the decoder with the compatibility data that k8s.io/api publishes.
+"""Compares the decoder and the encoder with the compatibility data that k8s.io/api publishes.
 
 That module has each built-in kind as protobuf and as JSON, with every field set. This script
 stores the protobuf in a temporary ekd and compares `ekctl get -w k8s-json` with the JSON.
+It also checks that `k8s encode` and `k8s decode` turn the JSON into itself.
 
 usage: check.py BIN_DIR MODULE_VERSION...    (v0.24.0 or later)
 """
@@ -22,9 +23,20 @@ def differences(want: object, got: object, path: str = "") -> Iterator[str]:
     elif isinstance(want, list) and isinstance(got, list) and len(want) == len(got):
         for one, other in zip(want, got, strict=True):
             yield from differences(one, other, f"{path}[]")
-    # The decoder takes resourceVersion from etcd.
-    elif want != got and path != ".metadata.resourceVersion":
+    elif want != got:
         yield f"{path}: expected {want!r:.60}, found {got!r:.60}"
+
+
+def round_trip(binaries: Path, document: object) -> object:
+    data = json.dumps(document).encode()
+    for command in (["encode"], ["decode", "-w", "json", "--show-secrets"]):
+        run = subprocess.run(
+            [binaries / "ekutl", "k8s", *command], input=data, capture_output=True, check=False
+        )
+        if run.returncode != 0:
+            return run.stderr.decode()
+        data = run.stdout
+    return json.loads(data)
 
 
 def check(binaries: Path, version: str) -> int:
@@ -49,7 +61,12 @@ def check(binaries: Path, version: str) -> int:
     )
     failed = 0
     for name, line in zip(sorted(expected), output.splitlines(), strict=True):
-        if found := list(differences(expected[name], json.loads(line))):
+        want, decoded = expected[name], json.loads(line)
+        # `get` takes resourceVersion from etcd.
+        decoded["metadata"]["resourceVersion"] = want["metadata"]["resourceVersion"]
+        found = list(differences(want, decoded))
+        found += differences(want, round_trip(binaries, want), "after encoding: ")
+        if found:
             print(f"FAIL {name}: {found[0]} ({len(found)} differences)")
             failed += 1
     print(f"{version}: {len(expected) - failed} passed, {failed} failed")

@@ -146,7 +146,7 @@ commands! {
         /// Return keys to their state at a revision or in a backup
         "revert" Revert(revert::RevertArgs)
             .next_help_heading(NATIVE_ONLY);
-        /// Recover, audit and decode Kubernetes objects
+        /// Recover, audit, decode and encode Kubernetes objects
         "k8s" K8s(k8s::K8sArgs)
             .next_help_heading(NATIVE_ONLY);
         /// Save connection settings and switch between clusters

@@ -75,7 +75,7 @@ impl DecodeArgs {
     }
 }
 
-fn read(file: &OsStr) -> Result<Vec<u8>, TaskError> {
+pub(super) fn read(file: &OsStr) -> Result<Vec<u8>, TaskError> {
     let mut bytes = Vec::new();
     let read = if file == "-" {
         if io::stdin().is_terminal() {

@@ -2,10 +2,12 @@
 
 mod audit;
 mod decode;
+mod encode;
 mod manifests;
 mod task;
 
 pub(crate) use audit::AuditFlags;
 pub(crate) use decode::DecodeArgs;
+pub(crate) use encode::{EncodeArgs, bypass_warning, explain_encoding};
 pub(crate) use manifests::ManifestFlags;
 pub(crate) use task::{Selected, Task, TaskError};

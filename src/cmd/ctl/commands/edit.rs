@@ -1,6 +1,7 @@
 //! `edit`: changes a value in the user's editor.
 
 mod draft;
+mod object;
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -10,12 +11,14 @@ use bytes::Bytes;
 use serde::de::IgnoredAny;
 use serde_json::json;
 
-use self::draft::{Draft, editor};
+use self::draft::{Draft, editor, extension};
+use self::object::YamlObject;
 use crate::cmd::analysis::SummaryFormat;
+use crate::cmd::analysis::k8s::bypass_warning;
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::write_stderr;
+use crate::cmd::output::{write_stderr, write_stderr_line};
 use crate::cmd::{Error, Exit, formats};
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::{json_identity, opaque_format};
@@ -29,7 +32,9 @@ use crate::shell::quote_path;
     override_usage = "edit [options] <key>",
     after_help = "The editor is $VISUAL, $EDITOR or vi. The key keeps its lease. If another client \
                   changes the key first, nothing is written and the exit code is 7. After any \
-                  failure, your text stays in a temporary file.",
+                  failure, your text stays in a temporary file.\n\n\
+                  A Kubernetes object in protobuf is edited as YAML. The write bypasses \
+                  validation and admission.",
     after_long_help = "  ekctl edit /app/config\n  EDITOR='code --wait' ekctl edit /app/config",
     arg = formats::report()
 )]
@@ -55,24 +60,33 @@ pub(crate) fn run(args: &EditArgs, context: &mut Context) -> Result<(), Error> {
     let client = session.client_with_timeout();
     let range = RangeRequest { key: key.clone(), ..Default::default() };
     let current = session.block_on(session.call("KV/Range", client.range(range)))?.kvs.pop();
-    let old = match &current {
-        Some(pair) => text_of(pair)?,
-        None if args.create => &[],
-        None => {
+    let object = current.as_ref().map(YamlObject::open).transpose()?.flatten();
+    let old = match (&object, &current) {
+        (Some(object), _) => object.text.as_bytes(),
+        (None, Some(pair)) => text_of(pair)?,
+        (None, None) if args.create => &[],
+        (None, None) => {
             return Err(Error::new(format!("key {} does not exist", quoted(&key)))
                 .hint("pass --create to create it"));
         }
     };
     let editor = editor()?;
-    let draft = Draft::new(&key, old)?;
+    let draft = Draft::new(if object.is_some() { "yaml" } else { extension(&key, old) }, old)?;
     let saved = draft.edit(&editor).and_then(|text| {
-        let new = if args.keep_newline { &text } else { without_added_newline(old, &text) };
-        if new == old {
-            return Ok(false);
+        let new = match &object {
+            Some(object) => object.encode(&text).map_err(rejected)?,
+            None => {
+                let new = if args.keep_newline { &text } else { without_added_newline(old, &text) };
+                let checked = (new != old).then(|| check(&key, old, new, args.force));
+                checked.transpose().map_err(rejected)?.map(|()| new.to_vec())
+            }
+        };
+        let Some(new) = new else { return Ok(false) };
+        if object.is_some() || json_identity(&key, old).is_some() {
+            write_stderr_line(bypass_warning());
         }
-        check(&key, old, new, args.force)?;
         let lease = current.as_ref().map_or(0, |pair| pair.lease);
-        let change = Change::put(key, Bytes::copy_from_slice(new), lease, current.as_ref());
+        let change = Change::put(key, new.into(), lease, current.as_ref());
         save(change, &session).map(|()| true)
     });
     if saved.is_err() && draft.has_work(old) {
@@ -106,7 +120,7 @@ fn without_added_newline<'a>(old: &[u8], new: &'a [u8]) -> &'a [u8] {
     }
 }
 
-fn check(key: &[u8], old: &[u8], new: &[u8], force: bool) -> Result<(), Error> {
+fn check(key: &[u8], old: &[u8], new: &[u8], force: bool) -> Result<(), Diagnostic> {
     let parse = serde_json::from_slice::<IgnoredAny>;
     // A number or a quoted string is valid JSON too, but is more likely plain text.
     let was_json = matches!(old.trim_ascii_start(), [b'{' | b'[', ..]) && parse(old).is_ok();
@@ -123,8 +137,11 @@ fn check(key: &[u8], old: &[u8], new: &[u8], force: bool) -> Result<(), Error> {
     } else {
         return Ok(());
     };
-    Err(Error::with(Exit::InvalidInput, problem)
-        .map_text(|text| format!("nothing was written: {text}")))
+    Err(problem)
+}
+
+fn rejected(problem: Diagnostic) -> Error {
+    Error::with(Exit::InvalidInput, problem).map_text(|text| format!("nothing was written: {text}"))
 }
 
 fn save(change: Change, session: &Session) -> Result<(), Error> {

@@ -1,9 +1,11 @@
-//! `k8s`: recovers, audits and decodes the Kubernetes objects of a cluster.
+//! `k8s`: recovers, audits, decodes and encodes the Kubernetes objects of a cluster.
 
 use std::io::Write;
 
 use crate::cmd::analysis::check_revision;
-use crate::cmd::analysis::k8s::{AuditFlags, DecodeArgs, ManifestFlags, Selected, Task, TaskError};
+use crate::cmd::analysis::k8s::{
+    AuditFlags, DecodeArgs, EncodeArgs, ManifestFlags, Selected, Task, TaskError,
+};
 use crate::cmd::ctl::session::Context;
 use crate::cmd::{Error, Exit, formats};
 
@@ -39,6 +41,14 @@ enum Command {
         arg = formats::objects()
     )]
     Decode(DecodeArgs),
+    /// Encode one object from stdin or a file in its stored form
+    #[command(
+        override_usage = "encode [options] [file]",
+        after_help = EncodeArgs::HELP,
+        after_long_help = "  ekctl k8s encode web.yaml | ekctl put /registry/pods/shop/web",
+        arg = formats::no_effect()
+    )]
+    Encode(EncodeArgs),
 }
 
 pub(in crate::cmd::ctl) fn run(args: &K8sArgs, context: &mut Context) -> Result<(), Error> {
@@ -46,6 +56,7 @@ pub(in crate::cmd::ctl) fn run(args: &K8sArgs, context: &mut Context) -> Result<
         Command::Manifests(flags) => read(flags, context)?,
         Command::Audit(flags) => read(flags, context)?,
         Command::Decode(args) => args.run(&context.globals.write_out, &mut context.out)?,
+        Command::Encode(args) => args.run(&mut context.out)?,
     };
     context.out.flush()?;
     if exit == Exit::Success { Ok(()) } else { Err(Error::reported(exit)) }

@@ -118,7 +118,7 @@ pub(in crate::cmd::utl) enum Command {
         arg = formats::json_report()
     )]
     Report(report::ReportArgs),
-    /// Recover, audit and decode Kubernetes objects
+    /// Recover, audit, decode and encode Kubernetes objects
     #[command(
         name = "k8s",
         override_usage = "k8s <subcommand>",

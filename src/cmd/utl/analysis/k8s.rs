@@ -1,8 +1,10 @@
-//! `k8s`: recovers, audits and decodes the Kubernetes objects of a database.
+//! `k8s`: recovers, audits, decodes and encodes the Kubernetes objects of a database.
 
 use super::source::{SourceArgs, one_input, warn_if_damaged};
 use crate::cmd::analysis::check_revision;
-use crate::cmd::analysis::k8s::{AuditFlags, DecodeArgs, ManifestFlags, Selected, Task};
+use crate::cmd::analysis::k8s::{
+    AuditFlags, DecodeArgs, EncodeArgs, ManifestFlags, Selected, Task,
+};
 use crate::cmd::offline::{KeyInput, Purpose, file_source};
 use crate::cmd::utl::Context;
 use crate::cmd::utl::cli::{reader_timeout, unused_timeout};
@@ -53,6 +55,15 @@ enum Command {
         arg = formats::objects()
     )]
     Decode(DecodeArgs),
+    /// Encode one object from stdin or a file in its stored form
+    #[command(
+        override_usage = "encode [options] [file]",
+        after_help = EncodeArgs::HELP,
+        after_long_help = "  ekutl k8s encode web.yaml > value.bin",
+        arg = unused_timeout(),
+        arg = formats::no_effect()
+    )]
+    Encode(EncodeArgs),
 }
 
 pub(super) fn run(args: &K8sArgs, context: &mut Context) -> Result<Exit, Error> {
@@ -60,6 +71,7 @@ pub(super) fn run(args: &K8sArgs, context: &mut Context) -> Result<Exit, Error> 
         Command::Manifests { flags, source } => read("k8s manifests", flags, source, context),
         Command::Audit { flags, source } => read("k8s audit", flags, source, context),
         Command::Decode(args) => Ok(args.run(&context.write_out, &mut context.out)?),
+        Command::Encode(args) => Ok(args.run(&mut context.out)?),
     }
 }
 

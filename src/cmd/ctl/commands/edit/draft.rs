@@ -28,12 +28,12 @@ pub(super) struct Draft {
 }
 
 impl Draft {
-    pub(super) fn new(key: &[u8], value: &[u8]) -> Result<Self, Error> {
+    pub(super) fn new(extension: &str, value: &[u8]) -> Result<Self, Error> {
         let create = || -> io::Result<Self> {
             let mode = Permissions::from_mode(0o700);
             let directory =
                 tempfile::Builder::new().prefix("ekctl-edit-").permissions(mode).tempdir()?;
-            let path = directory.path().join("value").with_extension(extension(key, value));
+            let path = directory.path().join("value").with_extension(extension);
             File::options()
                 .write(true)
                 .create_new(true)
@@ -82,7 +82,7 @@ impl Draft {
 }
 
 /// Chooses an extension for syntax highlighting. Others, such as `gz`, make editors convert a file.
-fn extension(key: &[u8], value: &[u8]) -> &'static str {
+pub(super) fn extension(key: &[u8], value: &[u8]) -> &'static str {
     let suffix = key.rsplit(|byte| *byte == b'.').next();
     let known = ["json", "yaml", "yml", "toml", "xml", "ini", "conf", "properties"];
     let named = known.into_iter().find(|extension| suffix == Some(extension.as_bytes()));
