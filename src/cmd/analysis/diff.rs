@@ -40,6 +40,9 @@ pub(crate) struct DiffFlags {
     /// Print the totals without listing the keys
     #[arg(long)]
     pub(crate) summary: bool,
+    /// Leave out the keys that have a lease on either side
+    #[arg(long)]
+    pub(crate) skip_leased: bool,
     #[command(flatten)]
     checksum: ChecksumArgs,
     #[command(flatten)]
@@ -185,6 +188,9 @@ impl DiffPrinter<'_> {
         let mut totals = DiffTotals::default();
         for sides in &mut found.changes {
             let sides = sides?;
+            if self.flags.skip_leased && sides.iter().flatten().any(|pair| pair.lease != 0) {
+                continue;
+            }
             totals.count(&sides);
             if !self.flags.summary {
                 write(&sides)?;

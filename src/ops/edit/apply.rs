@@ -38,19 +38,19 @@ impl Applier<'_> {
                 summary.count(&change?);
             }
         }
-        let mut changes = batches(|| plan.changes().map(|all| all.filter(is_write_or_error)))?;
+        let mut changes = batches(|| plan.changes().map(|all| all.filter(is_batched)))?;
         let mut writer = Writer::new(self.client).on_split(self.on_split);
         let mut granted = HashSet::new();
         let mut done = 0;
-        let mut pending = Vec::new();
+        let mut pending = plan.rescues.clone();
         let mut unwritten = HashSet::new();
         while done < plan.writes {
             if pending.is_empty() {
                 pending = changes.next().await?;
             }
             let mut batch = take_independent(&mut pending);
-            for volume in batch.iter_mut().filter(|it| unwritten.contains(&it.claim_key)) {
-                volume.set_action(Action::Modified);
+            for dependent in batch.iter_mut().filter(|it| unwritten.contains(&it.prerequisite)) {
+                dependent.set_action(Action::Modified);
             }
             done += batch.len() as u64;
             if done < plan.writes {
@@ -65,7 +65,7 @@ impl Applier<'_> {
                     change.action(),
                     Action::Modified | Action::Expired | Action::TooLarge
                 );
-                if has_failed && plan.claim_keys.contains(&change.key) {
+                if has_failed && plan.prerequisites.contains(&change.key) {
                     unwritten.insert(change.key.clone());
                 }
                 if has_failed && rejected.is_some() {
@@ -93,12 +93,12 @@ impl Applier<'_> {
     }
 }
 
-/// Takes the changes before the first volume whose claim is among them. That volume must wait for the
-/// claim's result.
+/// Takes the changes before the first one whose prerequisite is among them. That change must wait for
+/// the prerequisite's result.
 fn take_independent(changes: &mut Vec<Change>) -> Vec<Change> {
     let waits = |index: &usize| {
-        let claim = &changes[*index].claim_key;
-        !claim.is_empty() && changes[..*index].iter().any(|earlier| earlier.key == claim)
+        let key = &changes[*index].prerequisite;
+        !key.is_empty() && changes[..*index].iter().any(|earlier| earlier.key == key)
     };
     let length = (0..changes.len()).find(waits).unwrap_or(changes.len());
     changes.drain(..length).collect()
@@ -108,6 +108,7 @@ fn is_write(change: &io::Result<Change>) -> bool {
     change.as_ref().is_ok_and(Change::writes)
 }
 
-fn is_write_or_error(change: &io::Result<Change>) -> bool {
-    change.is_err() || is_write(change)
+/// Keeps the errors, and the writes that follow the rescues.
+fn is_batched(change: &io::Result<Change>) -> bool {
+    change.as_ref().map_or(true, |change| change.writes() && !change.is_rescue)
 }

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::Risk;
+use super::{Risk, Unreadable};
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{Compare, DeleteRangeRequest, PutRequest, RequestOp, TxnRequest};
@@ -26,7 +26,7 @@ pub(crate) enum Action {
     TooLarge = 7,
     /// Skipped: the change has a blocking risk.
     Protected = 8,
-    /// Skipped on request: the key is on a live lease.
+    /// Skipped on request: the old or the new value has a lease.
     Leased = 9,
 }
 
@@ -51,16 +51,23 @@ pub(crate) struct Change {
     /// The most serious comes first. A protected change has only the reason for skipping it.
     #[prost(enumeration = "Risk", repeated, tag = "7")]
     pub(crate) risks: Vec<i32>,
-    /// The key that [`Risk::EncryptionKey`] refers to.
-    #[prost(string, tag = "8")]
-    pub(crate) encryption_key: String,
+    /// The evidence for [`Risk::EncryptionKey`].
+    #[prost(message, optional, tag = "8")]
+    pub(crate) unreadable: Option<Unreadable>,
     /// The value that is replaced. It is set only for a dry run that shows values.
     #[prost(bytes = "bytes", tag = "9")]
     pub(crate) previous: Bytes,
-    /// For a volume, the key of the claim that the same plan restores. The volume is written only
-    /// after that claim, because Kubernetes releases a volume whose claim is missing.
+    /// The key of an object that the same plan restores, and that must be written first. Kubernetes
+    /// releases a volume whose claim is missing, and deletes an object whose owner is missing.
     #[prost(bytes = "bytes", tag = "10")]
-    pub(crate) claim_key: Bytes,
+    pub(crate) prerequisite: Bytes,
+    /// The change ends the deletion of a claim. It precedes all others, which can stop the Pods that
+    /// delay that deletion.
+    #[prost(bool, tag = "11")]
+    pub(crate) is_rescue: bool,
+    /// The change deletes or replaces a Kubernetes object.
+    #[prost(bool, tag = "12")]
+    pub(crate) replaces_object: bool,
 }
 
 impl Change {

@@ -3,25 +3,43 @@
 //! A write to etcd bypasses finalizers, but the controllers still react to it. They erase a volume
 //! whose claim is gone, and they delete an object whose owner is gone. Both compare UIDs, so an
 //! object that gets another UID counts as deleted.
+//!
+//! - An encrypted value that cannot be read counts as the same object if it has the same create
+//!   revision.
+//! - The review reads the dependents of an object from its namespace, or from the whole root. It
+//!   does not see one that is created after the plan.
+//! - A terminating claim lasts only while a Pod uses it. Its last Pod and the owners of its Pods are
+//!   skipped even if the plan rescues the claim, because that write can fail.
+//! - A volume is written after its restored claim, and is skipped if another client has created that
+//!   claim in the meantime.
+//! - No controller watches a root without objects, so a restore into it skips no volume.
+//!
+//! There is no rule for a particular operator. `volumes.rs` covers what these rules cannot predict.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashMap;
 
 use bytes::Bytes;
 
-use super::Risk;
-use super::orphans::{Orphans, Replacement};
-use super::survey::Survey;
+use super::encryption::find_unreadable;
+use super::orphans::{Orphans, Ownership, Replacement};
+use super::survey::{Survey, claim_path};
+use super::{Risk, Unreadable};
 use crate::analysis::SourceError;
-use crate::kubernetes::{Decoder, Inspection, Lifecycle, Location, Root};
+use crate::kubernetes::{
+    Binding, Decoder, Inspection, Lifecycle, Location, Replicas, Root, Storage,
+};
 use crate::pb::mvccpb::KeyValue;
 
 #[derive(Debug, Default)]
 pub(super) struct Findings {
     pub(super) risks: Vec<Risk>,
-    /// The key that [`Risk::EncryptionKey`] refers to.
-    pub(super) encryption_key: String,
+    pub(super) unreadable: Option<Unreadable>,
     /// The key of the restored claim that the new value is bound to.
     pub(super) claim_key: Bytes,
+    pub(super) is_rescue: bool,
+    pub(super) replaces_object: bool,
+    /// The claim of the new value, if that is a volume that can be erased.
+    pub(super) erasable: Option<Binding>,
     pub(super) effect: Effect,
 }
 
@@ -78,12 +96,9 @@ impl<'a> ObjectReview<'a> {
         }
     }
 
-    /// Returns the keys of the restored claims that would have no owner.
-    pub(super) fn orphaned_claims(
-        &self,
-        survey: &mut Survey<'_>,
-    ) -> Result<HashSet<Bytes>, SourceError> {
-        if self.has_unread_owner { Ok(HashSet::new()) } else { self.orphans.find(survey) }
+    /// Finds the owners of the protected objects, once the plan is complete.
+    pub(super) fn ownership(&self, survey: &mut Survey<'_>) -> Result<Ownership, SourceError> {
+        self.orphans.find(survey, self.has_unread_owner)
     }
 
     /// Finds the risks of replacing `old` with `new`. `None` means that the key is absent.
@@ -108,32 +123,46 @@ impl<'a> ObjectReview<'a> {
         // The API server never changes the UID under an existing key.
         let is_same_key =
             old.zip(new).is_some_and(|(old, new)| old.create_revision == new.create_revision);
-        found.risks.extend(match (&before, &after) {
+        found.replaces_object = !matches!(before, Inspection::Foreign);
+        let risk = match (&before, &after) {
             (Inspection::Foreign, _) => None,
             (Inspection::Object(old), Inspection::Object(new)) if old.uid == new.uid => {
-                update_risk(survey, location, old, new)?
+                self.assess_update(survey, location, [old, new], &mut found)?
             }
             (Inspection::Object(old), Inspection::Object(_) | Inspection::Foreign) => {
-                removal_risk(survey, location, old)?
+                self.removal_risk(survey, location, old)?
             }
             (_, Inspection::Object(_) | Inspection::Encrypted) if is_same_key => {
                 // An older value of a volume can name another claim.
                 let is_volume = location.is_some_and(|it| it.key.resource == b"persistentvolumes");
                 is_volume.then_some(Risk::Unchecked)
             }
-            (Inspection::Object(old), _) => removal_risk(survey, location, old)?,
+            (Inspection::Object(old), _) => self.removal_risk(survey, location, old)?,
             (Inspection::Encrypted, _) if location.is_some_and(|it| !it.is_plain_data()) => {
                 Some(Risk::Undecodable)
             }
             _ if location.is_some_and(|it| it.usually_has_finalizers()) => Some(Risk::Undecodable),
             _ => Some(Risk::Unchecked),
-        });
+        };
+        found.risks.extend(risk);
+        if let Some((new, location)) = new.zip(location) {
+            found.unreadable = find_unreadable(survey, location, old, new, &after)?;
+            found.risks.extend(found.unreadable.as_ref().map(|_| Risk::EncryptionKey));
+        }
         let [old_uid, new_uid] = [&before, &after].map(|it| it.object().map(|it| &it.uid));
         let changes_uid = old_uid != new_uid;
         found.effect.replacement.removed = old_uid.filter(|_| changes_uid).cloned();
         if let Inspection::Object(new) = after {
             if self.releases_volume(survey, location, before.object(), &new)? {
                 found.risks.push(Risk::Release);
+            }
+            match (&new.storage, location) {
+                (Storage::Erasable(binding), _) => found.erasable = Some(binding.clone()),
+                (Storage::StatefulSet(replicas), Some(location)) => {
+                    let risk = scale_down_risk(survey, location, before.object(), &new, replicas);
+                    found.risks.extend(risk?);
+                }
+                _ => {}
             }
             if new.is_terminating && !before.object().is_some_and(|old| old.is_terminating) {
                 found.risks.push(Risk::Terminating);
@@ -146,13 +175,6 @@ impl<'a> ObjectReview<'a> {
             found.effect.claim = new.is_claim.then(|| new.uid.clone());
             found.effect.replacement.added =
                 location.filter(|_| changes_uid).map(|location| (new, location.root.to_vec()));
-        }
-        if let Some(name) = new.and_then(|pair| self.decoder.encryption_key(&pair.value))
-            && let Some(location) = location
-            && survey.is_retired_key(location, &name)?
-        {
-            found.risks.push(Risk::EncryptionKey);
-            found.encryption_key = name.to_string();
         }
         Ok(found)
     }
@@ -184,49 +206,110 @@ impl<'a> ObjectReview<'a> {
         };
         Ok(is_at_risk && !survey.objects(location.root, None)?.uids.contains(claim))
     }
-}
 
-/// Returns the risk of deleting an object, or of giving it another UID.
-fn removal_risk(
-    survey: &mut Survey<'_>,
-    location: Option<Location<'_>>,
-    object: &Lifecycle,
-) -> Result<Option<Risk>, SourceError> {
-    if object.needs_protection() {
-        return Ok(Some(if object.is_bound { Risk::BoundVolume } else { Risk::Finalizers }));
+    /// Returns the risk of deleting an object, or of giving it another UID.
+    fn removal_risk(
+        &self,
+        survey: &mut Survey<'_>,
+        location: Option<Location<'_>>,
+        object: &Lifecycle,
+    ) -> Result<Option<Risk>, SourceError> {
+        if object.needs_protection() {
+            return Ok(Some(if object.is_bound { Risk::BoundVolume } else { Risk::Finalizers }));
+        }
+        let Some(location) = location.filter(|it| !it.is_event() && !object.uid.is_empty()) else {
+            return Ok(None);
+        };
+        // The dependents of a namespaced object are in its namespace.
+        let objects = survey.objects(location.root, location.namespace(object))?;
+        if objects.protected_owners.contains(&object.uid) {
+            return Ok(Some(Risk::Dependents));
+        }
+        if location.is_definition() && objects.protected_definitions.contains(location.key.name) {
+            return Ok(Some(Risk::Definition));
+        }
+        if let Storage::Pod { claims, .. } = &object.storage {
+            let stays = |(uid, is_active): &(String, bool)| {
+                *is_active && *uid != object.uid && !self.orphans.removed.contains(uid)
+            };
+            let paths = claims.iter().map(|name| claim_path(location, name.as_bytes()));
+            let mut claims = paths.filter_map(|path| objects.claims.get(&path));
+            if claims.any(|claim| claim.is_terminating && !claim.pods.iter().any(stays)) {
+                return Ok(Some(Risk::TerminatingClaim));
+            }
+        }
+        Ok((!objects.is_complete).then_some(Risk::Unchecked))
     }
-    let Some(location) = location.filter(|it| !it.is_event() && !object.uid.is_empty()) else {
-        return Ok(None);
-    };
-    // The dependents of a namespaced object are in its namespace.
-    let objects = survey.objects(location.root, location.namespace(object))?;
-    if objects.protected_owners.contains(&object.uid) {
-        return Ok(Some(Risk::Dependents));
-    }
-    Ok((!objects.is_complete).then_some(Risk::Unchecked))
-}
 
-/// Returns the risk of writing another value of the same object. The value itself can make
-/// Kubernetes delete the object.
-fn update_risk(
-    survey: &mut Survey<'_>,
-    location: Option<Location<'_>>,
-    old: &Lifecycle,
-    new: &Lifecycle,
-) -> Result<Option<Risk>, SourceError> {
-    let starts_deletion = new.is_terminating && !old.is_terminating;
-    let changes_owners = !new.owners.is_empty() && new.owners != old.owners;
-    if !starts_deletion && !changes_owners
-        || !removal_risk(survey, location, old)?.is_some_and(Risk::is_blocking)
-    {
-        return Ok(None);
-    }
-    if !starts_deletion && let Some(location) = location {
+    /// Returns the risk of writing another value of the same object. The value itself can make
+    /// Kubernetes delete the object.
+    fn assess_update(
+        &self,
+        survey: &mut Survey<'_>,
+        location: Option<Location<'_>>,
+        [old, new]: [&Lifecycle; 2],
+        found: &mut Findings,
+    ) -> Result<Option<Risk>, SourceError> {
         // The garbage collector keeps an object as long as one of its owners exists.
-        let live = &survey.objects(location.root, None)?.uids;
-        if new.owners.iter().any(|owner| live.contains(owner)) {
+        let has_live_owner = |survey: &mut Survey<'_>| -> Result<bool, SourceError> {
+            let Some(location) = location else { return Ok(false) };
+            let live = &survey.objects(location.root, None)?.uids;
+            Ok(new.owners.iter().any(|owner| live.contains(owner)))
+        };
+        // A claim that the plan gives an owner must wait for that owner.
+        found.is_rescue = new.is_claim
+            && old.is_terminating
+            && !new.is_terminating
+            && (new.owners.is_empty() || has_live_owner(survey)?);
+        let starts_deletion = new.is_terminating && !old.is_terminating;
+        let changes_owners = !new.owners.is_empty() && new.owners != old.owners;
+        if !starts_deletion && !changes_owners
+            || !self.removal_risk(survey, location, old)?.is_some_and(Risk::is_blocking)
+        {
             return Ok(None);
         }
+        let Some(location) = location.filter(|_| !starts_deletion) else {
+            return Ok(Some(Risk::Collection));
+        };
+        if !has_live_owner(survey)? {
+            let owners = (new.owners.clone(), location.root.to_vec());
+            found.effect.replacement.absent_owners = Some(owners);
+        }
+        Ok(None)
     }
-    Ok(Some(Risk::Collection))
+}
+
+/// Returns the risk of writing the StatefulSet `new`, which has `replicas`.
+///
+/// The controller deletes the claims of each Pod outside the ordinals. Such a Pod can also be left
+/// from a StatefulSet that no longer exists.
+fn scale_down_risk(
+    survey: &mut Survey<'_>,
+    location: Location<'_>,
+    old: Option<&Lifecycle>,
+    new: &Lifecycle,
+    replicas: &Replicas,
+) -> Result<Option<Risk>, SourceError> {
+    if replicas.deleted_templates.is_empty() {
+        return Ok(None);
+    }
+    let before = match old.map(|old| &old.storage) {
+        Some(Storage::StatefulSet(old)) => old.ordinals.clone(),
+        _ => 0..0,
+    };
+    let objects = survey.objects(location.root, location.namespace(new))?;
+    for template in &replicas.deleted_templates {
+        let name = [template.as_bytes(), b"-", location.key.name, b"-"].concat();
+        let prefix = claim_path(location, &name);
+        for (path, claim) in objects.claims.range(prefix.clone()..) {
+            let Some(suffix) = path.strip_prefix(&prefix[..]) else { break };
+            if let Some(ordinal) = str::from_utf8(suffix).ok().and_then(|it| it.parse().ok())
+                && !replicas.ordinals.contains(&ordinal)
+                && (before.contains(&ordinal) || !claim.pods.is_empty())
+            {
+                return Ok(Some(Risk::ScaleDown));
+            }
+        }
+    }
+    Ok((!objects.is_complete && before != replicas.ordinals).then_some(Risk::Unchecked))
 }

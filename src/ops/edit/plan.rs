@@ -10,7 +10,7 @@ use std::io::{self, BufReader, Read, Seek, Write};
 use bytes::Bytes;
 use prost::Message;
 
-use super::{Action, Change, Risk, Summary};
+use super::{Action, Change, Risk, Summary, VolumesAtRisk};
 
 /// The size of the in-memory buffer. A larger plan moves to an unnamed temporary file.
 const MEMORY_BYTES: usize = 1 << 20;
@@ -28,8 +28,11 @@ pub(crate) struct Plan {
     /// The risks of those changes.
     pub(crate) risks: BTreeSet<Risk>,
     pub(crate) summary: Summary,
-    /// The keys that [`Change::claim_key`] names in those changes.
-    pub(super) claim_keys: BTreeSet<Bytes>,
+    /// The keys that [`Change::prerequisite`] names in those changes.
+    pub(super) prerequisites: BTreeSet<Bytes>,
+    /// The writing changes with [`Change::is_rescue`].
+    pub(super) rescues: Vec<Change>,
+    pub(crate) volumes: VolumesAtRisk,
 }
 
 impl Plan {
@@ -43,8 +46,11 @@ impl Plan {
         if change.writes() {
             self.writes += 1;
             self.risks.extend(change.risks());
-            if !change.claim_key.is_empty() {
-                self.claim_keys.insert(change.claim_key.clone());
+            if change.is_rescue {
+                self.rescues.push(change.clone());
+            }
+            if !change.prerequisite.is_empty() {
+                self.prerequisites.insert(change.prerequisite.clone());
             }
         }
         self.tail.extend(change.encoded_len().to_le_bytes());

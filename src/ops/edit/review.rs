@@ -1,14 +1,16 @@
 //! Finds the changes that cannot be undone or that act on a running system.
 
 use std::collections::HashMap;
+use std::mem;
 use std::ops::ControlFlow;
 
 use tokio::runtime::Runtime;
 
 use super::object_review::ObjectReview;
+use super::orphans::Ownership;
 use super::survey::Survey;
-use super::{Action, Change, Cutoff, EditError, Plan, Risk};
-use crate::analysis::{Selector, SourceError};
+use super::{Action, Change, Cutoff, EditError, Exposure, Plan, Risk};
+use crate::analysis::{Fetch, Selector, SourceError};
 use crate::client::Client;
 use crate::kubernetes::{Decoder, Location, Root};
 use crate::pb::mvccpb::KeyValue;
@@ -20,7 +22,7 @@ const MIN_DISTINCT_LEASE: u64 = 0x100;
 pub(crate) struct ReviewOptions<'a> {
     /// Writes a change despite a blocking risk.
     pub(crate) allow_unsafe: bool,
-    /// Skips each change whose old or new value is on a live lease.
+    /// Skips each change whose old or new value has a lease.
     pub(crate) skip_leased: bool,
     /// Stores the replaced values in the plan.
     pub(crate) keep_previous: bool,
@@ -36,6 +38,7 @@ pub(crate) struct Review<'a> {
     objects: ObjectReview<'a>,
     /// Whether a lock is held, by the prefix of its keys.
     held_locks: HashMap<Vec<u8>, bool>,
+    exposure: Exposure,
     plan: Plan,
 }
 
@@ -50,6 +53,7 @@ impl<'a> Review<'a> {
             survey: Survey::new(client, runtime, options.decoder),
             objects: ObjectReview::new(options.root, options.decoder),
             held_locks: HashMap::new(),
+            exposure: Exposure::default(),
             plan: Plan::default(),
         }
     }
@@ -67,6 +71,11 @@ impl<'a> Review<'a> {
         if self.options.cutoff.is_some_and(|cutoff| cutoff.forbids(&change)) {
             change.set_action(Action::Modified);
         }
+        let has_lease = [current, wanted].into_iter().flatten().any(|pair| pair.lease != 0);
+        let is_unchanged = change.action() == Action::Keep && !change.writes();
+        if self.options.skip_leased && has_lease && !is_unchanged {
+            change.set_action(Action::Leased);
+        }
         if self.options.keep_previous {
             change.previous = current.map(|pair| pair.value.clone()).unwrap_or_default();
         }
@@ -75,29 +84,40 @@ impl<'a> Review<'a> {
         } else {
             change.risks.clear();
         }
+        expose(&mut self.exposure, self.options.root, &change);
         Ok(self.plan.push(&change)?)
     }
 
     /// Applies the rules that need the whole plan, and returns the plan.
     pub(super) fn finish(mut self) -> Result<Plan, EditError> {
-        let orphans = self.objects.orphaned_claims(&mut self.survey)?;
-        if orphans.is_empty() {
-            return Ok(self.plan);
+        let Ownership { orphans, restored_owners } = self.objects.ownership(&mut self.survey)?;
+        if !orphans.is_empty() || !restored_owners.is_empty() {
+            let mut planned = mem::take(&mut self.exposure).planned;
+            self.plan = self.plan.rewrite(|change| {
+                if let Some(owner) = restored_owners.get(&change.key) {
+                    change.prerequisite = owner.clone();
+                }
+                let risk = match change.writes() {
+                    true if orphans.contains(&change.key) => Some(Risk::Collection),
+                    true if orphans.contains(&change.prerequisite) => Some(Risk::Release),
+                    _ => None,
+                };
+                if let Some(risk) = risk {
+                    if !self.options.allow_unsafe {
+                        change.set_action(Action::Protected);
+                        change.risks.clear();
+                        planned.remove(&change.key);
+                    }
+                    change.push_risks(risk);
+                    change.risks.sort_unstable();
+                    change.risks.dedup();
+                }
+                expose(&mut self.exposure, self.options.root, change);
+            })?;
+            self.exposure.planned = planned;
         }
-        Ok(self.plan.rewrite(|change| {
-            let risk = match change.writes() {
-                true if orphans.contains(&change.key) => Risk::Collection,
-                true if orphans.contains(&change.claim_key) => Risk::Release,
-                _ => return,
-            };
-            if !self.options.allow_unsafe {
-                change.set_action(Action::Protected);
-                change.risks.clear();
-            }
-            change.push_risks(risk);
-            change.risks.sort_unstable();
-            change.risks.dedup();
-        })?)
+        self.plan.volumes = self.exposure.volumes(&self.survey)?;
+        Ok(self.plan)
     }
 
     fn assess(
@@ -115,11 +135,6 @@ impl<'a> Review<'a> {
         let mut risks: Vec<_> = change.risks().collect();
         let is_leased = [replaced, source.as_ref()].into_iter().flatten().any(|it| it.lease != 0)
             || change.lease != 0 && self.survey.has_lease(change.lease)?;
-        if is_leased && self.options.skip_leased {
-            change.set_action(Action::Leased);
-            change.risks.clear();
-            return Ok(());
-        }
         let has_lock = [replaced, written, source.as_ref()].into_iter().flatten().any(is_lock);
         // A lock key that nobody holds or waits for is restored with a new grant of its lease. It
         // expires unless its client returns.
@@ -137,7 +152,9 @@ impl<'a> Review<'a> {
             risks.push(Risk::LiveLease);
         }
         if let Some(source) = &source {
-            risks.extend(self.objects.assess(&mut self.survey, Some(source), None)?.risks);
+            let found = self.objects.assess(&mut self.survey, Some(source), None)?;
+            risks.extend(found.risks);
+            change.replaces_object = found.replaces_object;
         }
         let found = self.objects.assess(&mut self.survey, replaced, written)?;
         risks.extend(&found.risks);
@@ -151,8 +168,13 @@ impl<'a> Review<'a> {
             risks.sort();
         }
         change.risks = risks.into_iter().map(Into::into).collect();
-        change.encryption_key = found.encryption_key;
-        change.claim_key = found.claim_key;
+        change.unreadable = found.unreadable;
+        change.prerequisite = found.claim_key;
+        change.is_rescue = found.is_rescue;
+        change.replaces_object |= found.replaces_object;
+        if let Some(binding) = found.erasable.filter(|_| change.writes()) {
+            self.exposure.planned.insert(change.key.to_vec().into(), binding);
+        }
         self.objects.record(&change.key, found.effect, change.writes());
         Ok(())
     }
@@ -164,11 +186,20 @@ impl<'a> Review<'a> {
             return Ok(*is_held);
         }
         let mut is_held = false;
-        let is_readable = self.survey.scan(&Selector::prefix(name), &mut |pair| {
-            is_held = is_lock(&pair);
-            if is_held { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-        })?;
+        let is_readable =
+            self.survey.scan(&Selector::prefix(name), Fetch::Values, &mut |pair| {
+                is_held = is_lock(&pair);
+                if is_held { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+            })?;
         Ok(*self.held_locks.entry(name.to_vec()).or_insert(is_held || !is_readable))
+    }
+}
+
+/// Records the objects that a change deletes or replaces.
+fn expose(exposure: &mut Exposure, root: &Root, change: &Change) {
+    if change.replaces_object && change.writes() {
+        let existing = change.guards().filter(|(_, revision)| *revision != 0);
+        existing.for_each(|(key, _)| exposure.add(root, key));
     }
 }
 

@@ -13,20 +13,26 @@ pub(crate) enum Risk {
     Release = 3,
     /// An object that needs protection gets a `deletionTimestamp` or a missing owner.
     Collection = 4,
+    /// The last Pod that delays the deletion of a bound claim is deleted or gets another UID.
+    TerminatingClaim = 5,
+    /// A StatefulSet that deletes the claims of removed replicas loses a replica with a bound claim.
+    ScaleDown = 6,
+    /// The CRD of an object that needs protection is deleted or gets another UID.
+    Definition = 7,
     /// An object that may need protection cannot be decoded.
-    Undecodable = 5,
+    Undecodable = 8,
     /// The key is part of a lock or an election.
-    Lock = 6,
-    /// No live object uses the key that the value is encrypted with.
-    EncryptionKey = 7,
+    Lock = 9,
+    /// The API server may lack the key of the value, or may require encryption.
+    EncryptionKey = 10,
     /// The value has a `deletionTimestamp`.
-    Terminating = 8,
+    Terminating = 11,
     /// An object that rarely needs protection cannot be decoded, or its dependents cannot be read.
-    Unchecked = 9,
+    Unchecked = 12,
     /// The old or the new value is attached to a lease that exists.
-    LiveLease = 10,
+    LiveLease = 13,
     /// A copy gets the lease of its source.
-    SharedLease = 11,
+    SharedLease = 14,
 }
 
 impl Risk {

@@ -22,7 +22,7 @@ pub(crate) struct Summary {
     pub(crate) too_large: u64,
     /// Keys that were skipped because the change is unsafe.
     pub(crate) protected: u64,
-    /// Keys on live leases that were skipped on request.
+    /// Keys with leases that were skipped on request.
     pub(crate) leased: u64,
     /// The first `LISTED_KEYS` changes of each count of skipped keys, without their values.
     #[serde(skip)]

@@ -9,7 +9,7 @@ use tokio::runtime::Runtime;
 
 use crate::analysis::{Fetch, NO_PROGRESS, ObjectFilter, Selector, Source, SourceError};
 use crate::client::{Client, Code, Error};
-use crate::kubernetes::{Decoder, Inspection, KeyName, Location, Root};
+use crate::kubernetes::{Decoder, Inspection, KeyName, Lifecycle, Location, Root, Storage};
 use crate::ops::analysis::{AnalysisError, ClusterSource};
 use crate::pb::etcdserverpb::LeaseTimeToLiveRequest;
 use crate::pb::mvccpb::KeyValue;
@@ -23,10 +23,42 @@ pub(super) struct Objects {
     pub(super) uids: HashSet<String>,
     /// The UIDs of the direct and indirect owners of the objects that need protection.
     pub(super) protected_owners: HashSet<String>,
+    /// The names of the CRDs of those objects and owners, and of the objects that cannot be decoded.
+    pub(super) protected_definitions: HashSet<Vec<u8>>,
+    /// The claims that are bound or cannot be decoded, by [`claim_path`].
+    pub(super) claims: BTreeMap<Vec<u8>, BoundClaim>,
     /// False if the user may not read the objects, or if a claim cannot be decoded.
     pub(super) is_complete: bool,
     /// An object that can own a claim cannot be decoded, so `uids` may lack an owner.
     pub(super) has_unread_owner: bool,
+}
+
+impl Objects {
+    /// Records the claims that a Pod mounts, and returns whether one of them is terminating. In key
+    /// order, claims precede Pods.
+    fn add_mounts(&mut self, location: Location<'_>, object: &Lifecycle) -> bool {
+        let Storage::Pod { claims, is_active } = &object.storage else { return false };
+        let mut is_terminating = false;
+        for name in claims {
+            if let Some(claim) = self.claims.get_mut(&claim_path(location, name.as_bytes())) {
+                claim.pods.push((object.uid.clone(), *is_active));
+                is_terminating |= claim.is_terminating;
+            }
+        }
+        is_terminating
+    }
+}
+
+#[derive(Debug, Default)]
+pub(super) struct BoundClaim {
+    pub(super) is_terminating: bool,
+    /// The UID of each Pod that mounts the claim, and whether that Pod is active.
+    pub(super) pods: Vec<(String, bool)>,
+}
+
+/// Returns `NAMESPACE/NAME` for a claim in the namespace of `neighbor`.
+pub(super) fn claim_path(neighbor: Location<'_>, name: &[u8]) -> Vec<u8> {
+    [neighbor.key.namespace.unwrap_or_default(), b"/", name].concat()
 }
 
 /// A root, and optionally one of its namespaces.
@@ -35,11 +67,11 @@ type Area = (Vec<u8>, Option<String>);
 pub(super) struct Survey<'a> {
     pub(super) client: &'a Client,
     pub(super) runtime: &'a Runtime,
-    decoder: &'a Decoder,
+    pub(super) decoder: &'a Decoder,
     leases: HashMap<i64, bool>,
     objects: HashMap<Area, Objects>,
-    /// Whether an encryption key is retired, by the prefix of a resource.
-    encryption_keys: BTreeMap<(Vec<u8>, KeyName), bool>,
+    /// The answers of [`Survey::is_unused`], by the prefix of a resource.
+    encryption_keys: BTreeMap<(Vec<u8>, Option<KeyName>), bool>,
 }
 
 impl<'a> Survey<'a> {
@@ -64,33 +96,38 @@ impl<'a> Survey<'a> {
         Ok(*self.leases.entry(id).or_insert(reply.granted_ttl > 0))
     }
 
-    /// Returns whether no live object of the same resource is encrypted with `name`.
+    /// Returns whether no live object of the same resource is encrypted with `name`. `None` stands
+    /// for no encryption.
     ///
     /// Key names are unique only within a resource. The other resources count only if this one has
-    /// no objects. An empty root has no API server, so none of its keys is retired.
-    pub(super) fn is_retired_key(
+    /// no objects. An empty root has no API server, so none of its keys is unused. Most resources are
+    /// not encrypted, so only the resource's own objects can show that it must be.
+    pub(super) fn is_unused(
         &mut self,
         location: Location<'_>,
-        name: &KeyName,
+        name: &Option<KeyName>,
     ) -> Result<bool, SourceError> {
         let entry = (location.key.collection.to_vec(), name.clone());
-        if let Some(is_retired) = self.encryption_keys.get(&entry) {
-            return Ok(*is_retired);
+        if let Some(is_unused) = self.encryption_keys.get(&entry) {
+            return Ok(*is_unused);
         }
         let mut has_objects = false;
         let mut is_used = false;
         let mut is_readable = true;
-        for prefix in [location.key.collection, location.root] {
+        for prefix in
+            [location.key.collection].into_iter().chain(name.as_ref().map(|_| location.root))
+        {
             if !has_objects {
-                is_readable &= self.scan(&Selector::prefix(prefix), &mut |pair| {
-                    has_objects = true;
-                    is_used = self.decoder.encryption_key(&pair.value).as_ref() == Some(name);
-                    if is_used { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-                })?;
+                is_readable &=
+                    self.scan(&Selector::prefix(prefix), Fetch::Values, &mut |pair| {
+                        has_objects = true;
+                        is_used = self.decoder.encryption_key(&pair.value) == *name;
+                        if is_used { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+                    })?;
             }
         }
-        let is_retired = !is_used && (has_objects || !is_readable);
-        Ok(*self.encryption_keys.entry(entry).or_insert(is_retired))
+        let is_unused = !is_used && (has_objects || !is_readable && name.is_some());
+        Ok(*self.encryption_keys.entry(entry).or_insert(is_unused))
     }
 
     /// Returns the objects under `root`. With a `namespace`, the result may omit all others.
@@ -121,26 +158,41 @@ impl<'a> Survey<'a> {
         let mut owners = HashMap::new();
         let mut pending = Vec::new();
         let mut has_unread_claim = false;
-        let is_readable = self.scan(&selector, &mut |KeyValue { key, value, lease, .. }| {
+        let mut custom_resources = HashMap::<_, Vec<String>>::new();
+        let is_readable = self.scan(&selector, Fetch::Values, &mut |pair| {
             // Only Events and the API server's own records have leases.
-            if lease != 0 {
+            if pair.lease != 0 {
                 return ControlFlow::Continue(());
             }
-            match Inspection::of(self.decoder, &key, &value) {
+            let location = selector.root().parse(&pair.key).map(|key| Location { root, key });
+            let definition = location.and_then(|it| it.definition());
+            let claim = location.filter(|it| it.key.resource == b"persistentvolumeclaims");
+            let claim = claim.map(|it| claim_path(it, it.key.name));
+            match Inspection::of(self.decoder, &pair.key, &pair.value) {
                 Inspection::Object(object) => {
                     objects.uids.insert(object.uid.clone());
-                    if object.needs_protection() {
+                    if let Some(claim) = claim.filter(|_| object.is_bound) {
+                        objects.claims.entry(claim).or_default().is_terminating =
+                            object.is_terminating;
+                    }
+                    let holds_claim = location.is_some_and(|it| objects.add_mounts(it, &object));
+                    if object.needs_protection() || holds_claim {
+                        objects.protected_definitions.extend(definition);
                         pending.extend(object.owners);
-                    } else if !object.owners.is_empty() {
+                        return ControlFlow::Continue(());
+                    }
+                    if let Some(definition) = definition {
+                        custom_resources.entry(definition).or_default().push(object.uid.clone());
+                    }
+                    if !object.owners.is_empty() {
                         owners.insert(object.uid, object.owners);
                     }
                 }
                 Inspection::Encrypted | Inspection::Damaged => {
-                    let object = selector.root().parse(&key);
-                    has_unread_claim |=
-                        object.is_some_and(|it| it.resource == b"persistentvolumeclaims");
-                    objects.has_unread_owner |=
-                        Location::of(selector.root(), &key).is_some_and(|it| !it.is_plain_data());
+                    has_unread_claim |= claim.is_some();
+                    objects.claims.extend(claim.map(|claim| (claim, BoundClaim::default())));
+                    objects.protected_definitions.extend(definition);
+                    objects.has_unread_owner |= location.is_some_and(|it| !it.is_plain_data());
                 }
                 Inspection::Foreign => {}
             }
@@ -150,6 +202,9 @@ impl<'a> Survey<'a> {
             pending.extend(owners.remove(&uid).unwrap_or_default());
             objects.protected_owners.insert(uid);
         }
+        custom_resources
+            .retain(|_, uids| uids.iter().any(|it| objects.protected_owners.contains(it)));
+        objects.protected_definitions.extend(custom_resources.into_keys());
         Ok(Objects { is_complete: is_readable && !has_unread_claim, ..objects })
     }
 
@@ -157,11 +212,12 @@ impl<'a> Survey<'a> {
     pub(super) fn scan(
         &self,
         selector: &Selector,
+        fetch: Fetch<'_>,
         visit: &mut dyn FnMut(KeyValue) -> ControlFlow<()>,
     ) -> Result<bool, SourceError> {
         let mut scan = || {
             let cluster = ClusterSource::open(self.client.clone(), self.runtime, selector, 0)?;
-            for pair in cluster.scan(selector, Fetch::Values, NO_PROGRESS)? {
+            for pair in cluster.scan(selector, fetch, NO_PROGRESS)? {
                 if visit(pair?).is_break() {
                     break;
                 }

@@ -23,7 +23,7 @@ pub(crate) struct BulkArgs {
     /// Also change held locks, and Kubernetes objects with finalizers or a bound volume
     #[arg(long)]
     pub(super) allow_unsafe: bool,
-    /// Leave keys on live leases as they are
+    /// Leave out the keys that have a lease, in the cluster or in the source
     #[arg(long)]
     pub(super) skip_leased: bool,
     /// Do not undo any write or deletion made after this revision

@@ -1,7 +1,7 @@
 //! The names and explanations of actions and risks.
 
 use crate::cmd::analysis::escape;
-use crate::ops::edit::{Action, Change, Risk, Summary};
+use crate::ops::edit::{Action, Change, Risk, Summary, Unreadable};
 
 /// Returns the marker, the JSON name and the explanation of an action. `diff` uses the same markers.
 pub(super) fn action_labels(action: Action) -> (char, &'static str, &'static str) {
@@ -15,7 +15,7 @@ pub(super) fn action_labels(action: Action) -> (char, &'static str, &'static str
         Action::Expired => ('!', "expired", "its lease has ended"),
         Action::TooLarge => ('!', "too_large", "exceeds the request size limit"),
         Action::Protected => ('!', "protected", ""),
-        Action::Leased => ('!', "leased", "on a live lease"),
+        Action::Leased => ('!', "leased", "has a lease"),
     }
 }
 
@@ -37,6 +37,15 @@ pub(super) fn risk_labels(risk: Risk) -> (&'static str, &'static str) {
             "collection",
             "Kubernetes would delete the object, because the value is terminating or its owner is missing",
         ),
+        Risk::TerminatingClaim => (
+            "terminating_claim",
+            "without this Pod, Kubernetes would finish deleting a claim and could erase its volume",
+        ),
+        Risk::ScaleDown => (
+            "scale_down",
+            "the StatefulSet would delete the claim of a removed replica, and could erase its volume",
+        ),
+        Risk::Definition => ("definition", "an object of this CRD is protected, and needs the CRD"),
         Risk::Undecodable => (
             "undecodable",
             "the object cannot be decoded, and may have finalizers or a bound volume",
@@ -61,13 +70,33 @@ pub(super) fn risk_labels(risk: Risk) -> (&'static str, &'static str) {
     }
 }
 
+/// Returns the explanation and the next step for a value that the API server may be unable to read.
+pub(super) fn explain_unreadable(unreadable: &Unreadable) -> (String, &'static str) {
+    let Some(key) = &unreadable.key else {
+        let cause = match unreadable.by_configuration {
+            true => "--encryption-config has no identity provider for its resource",
+            false => "every live object of its resource is encrypted",
+        };
+        return (
+            format!("the API server may be unable to read an unencrypted value, because {cause}"),
+            "keep the identity provider in the API server's EncryptionConfiguration, or re-create \
+             the objects with `ekutl k8s manifests`",
+        );
+    };
+    let cause = match unreadable.by_configuration {
+        true => format!("--encryption-config cannot decrypt it with key {key}"),
+        false => format!("no live object of its resource uses key {key}"),
+    };
+    (
+        format!("{}, because {cause}", risk_labels(Risk::EncryptionKey).1),
+        "keep that key in the API server's EncryptionConfiguration, or re-create the objects \
+         with `ekutl k8s manifests`",
+    )
+}
+
 /// Returns the next step for a risk that is only a warning.
 pub(super) fn risk_hint(risk: Risk) -> Option<&'static str> {
     match risk {
-        Risk::EncryptionKey => Some(
-            "keep that key in the API server's EncryptionConfiguration, or re-create the objects \
-             with `ekutl k8s manifests`",
-        ),
         Risk::Unchecked => Some("--encryption-config lets the check read encrypted objects"),
         Risk::LiveLease => Some("--skip-leased leaves such keys as they are"),
         Risk::SharedLease => Some("--ignore-leases makes copies without a lease"),

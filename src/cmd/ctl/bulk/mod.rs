@@ -6,8 +6,10 @@ mod overview;
 mod report;
 mod run;
 mod skipped;
+mod volumes;
 
 pub(super) use args::{BulkArgs, is_compacted};
 pub(super) use report::{Report, explain, name_permission};
 pub(super) use run::{Ask, Bulk};
 pub(super) use skipped::{list_protected, list_skipped};
+pub(super) use volumes::warn_about_volumes;

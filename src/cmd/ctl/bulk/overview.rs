@@ -4,39 +4,48 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::io;
 
-use super::describe::{describe, risk_hint, risk_labels};
+use super::describe::{describe, explain_unreadable, risk_hint, risk_labels};
 use crate::cmd::analysis::{count, escape};
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, preview};
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::Root;
-use crate::ops::edit::{Action, Change, Plan, Risk};
+use crate::ops::edit::{Action, Change, Plan, Risk, Unreadable};
 
 /// The number of keys that a warning names, except in a dry run.
 const WARNED_KEYS: usize = 10;
 /// The number of resources that a heading names.
 const NAMED_RESOURCES: usize = 12;
 
+/// Whether a key is an Event, its position within its resource, and whether it is more than plain
+/// data. A short list thus covers several resources, and starts with what no controller re-creates.
+type Rank = (bool, u64, bool);
+
 #[derive(Default)]
 struct Group {
     total: u64,
-    lines: Vec<String>,
+    /// In key order. The line with the highest rank is the first to give way to another.
+    lines: Vec<(Rank, String)>,
     resources: BTreeMap<String, u64>,
 }
 
 impl Group {
     fn add(&mut self, change: &Change, root: &Root, limit: usize) {
         self.total += 1;
-        if self.lines.len() < limit {
-            self.lines.push(describe(change));
-        }
         let key = change.source.as_ref().map_or(&change.key, |source| &source.key);
-        if let Some(object) = root.parse(key) {
+        let rank = root.parse(key).map_or((false, self.total, true), |object| {
             let group = object.group.map(|group| format!(".{}", escape(group)));
-            *self
-                .resources
-                .entry(escape(object.resource) + &group.unwrap_or_default())
-                .or_default() += 1;
+            let name = escape(object.resource) + &group.unwrap_or_default();
+            let position = self.resources.entry(name).or_default();
+            *position += 1;
+            (object.resource == b"events", *position, !object.is_plain_data())
+        });
+        if self.lines.len() == limit {
+            match (0..limit).max_by_key(|index| self.lines[*index].0) {
+                Some(last) if rank < self.lines[last].0 => self.lines.remove(last),
+                _ => return,
+            };
         }
+        self.lines.push((rank, describe(change)));
     }
 
     /// Returns the number of keys with their resources, as in `3 keys (pods: 2, secrets: 1)`.
@@ -56,7 +65,7 @@ impl Group {
     }
 
     fn list(self) -> String {
-        preview(self.lines.into_iter(), self.total)
+        preview(self.lines.into_iter().map(|(_, line)| line), self.total)
     }
 }
 
@@ -70,23 +79,23 @@ pub(super) fn warnings(plan: &Plan, root: &Root, names_all_keys: bool) -> io::Re
     for change in plan.changes()? {
         let change = change?;
         for risk in change.risks().filter(|_| change.writes()) {
-            let name = (risk == Risk::EncryptionKey).then(|| change.encryption_key.clone());
-            groups.entry((risk, name)).or_default().add(&change, root, limit);
+            let unreadable = change.unreadable.clone().filter(|_| risk == Risk::EncryptionKey);
+            groups.entry((risk, unreadable)).or_default().add(&change, root, limit);
         }
     }
-    let warning = |((risk, name), group): ((Risk, Option<String>), Group)| {
+    let warning = |((risk, unreadable), group): ((Risk, Option<Unreadable>), Group)| {
+        let (reason, hint) = match unreadable.as_ref().map(explain_unreadable) {
+            Some((reason, hint)) => (reason, Some(hint)),
+            None => (risk_labels(risk).1.to_owned(), risk_hint(risk)),
+        };
         let level = if risk == Risk::SharedLease { "note" } else { "warning" };
-        let reason = risk_labels(risk).1;
-        let cause =
-            name.map(|name| format!(", because no live object of its resource uses key {name}"));
-
-        let heading = format!("{level}: {}: {reason}{}", group.size(), cause.unwrap_or_default());
-        format!("{}\n", Diagnostic::new(heading + &group.list()).hints(risk_hint(risk)))
+        let heading = format!("{level}: {}: {reason}", group.size());
+        format!("{}\n", Diagnostic::new(heading + &group.list()).hints(hint))
     };
     Ok(groups.into_iter().map(warning).collect())
 }
 
-/// Lists the first keys of each kind of change, with deletions first. Each line follows a newline.
+/// Lists a few keys of each kind of change, with deletions first. Each line follows a newline.
 pub(super) fn sections(plan: &Plan, root: &Root) -> io::Result<String> {
     const UNSAFE: u8 = 1;
     let mut groups = BTreeMap::<_, Group>::new();

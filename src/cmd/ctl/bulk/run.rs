@@ -8,6 +8,7 @@ use super::describe::totals;
 use super::overview::{sections, warnings};
 use super::report::{Report, explain};
 use super::skipped::{Hints, report_skipped};
+use super::warn_about_volumes;
 use crate::analysis::Selector;
 use crate::analysis::seed::KeyFile;
 use crate::client::Client;
@@ -25,8 +26,8 @@ use crate::pb::errors;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Ask {
     Always,
-    /// Only if the cluster may be unable to decrypt a value.
-    IfUnreadable,
+    /// Only if the API server may be unable to read a value, or a volume is at risk.
+    IfRisky,
 }
 
 /// One run of a bulk command.
@@ -86,7 +87,8 @@ impl<'a> Bulk<'a> {
     /// as `Copy A to B`.
     pub(crate) fn confirm(&self, action: &str, plan: &Plan, ask: Ask) -> Result<(), Error> {
         self.warn(plan)?;
-        let must_ask = ask == Ask::Always || plan.risks.contains(&Risk::EncryptionKey);
+        let is_risky = plan.risks.contains(&Risk::EncryptionKey) || !plan.volumes.is_empty();
+        let must_ask = ask == Ask::Always || is_risky;
         let writes = !self.args.dry_run && plan.summary.written() > 0;
         if !must_ask || !writes || self.args.yes || !can_ask(self.reads_stdin) {
             return Ok(());
@@ -103,6 +105,7 @@ impl<'a> Bulk<'a> {
     pub(crate) fn warn(&self, plan: &Plan) -> Result<(), Error> {
         let warnings = warnings(plan, self.root, self.args.dry_run);
         write_stderr(&warnings.map_err(|error| self.explain(error.into()))?);
+        warn_about_volumes(&plan.volumes);
         Ok(())
     }
 

@@ -38,6 +38,9 @@ pub(crate) fn list_protected(summary: &Summary) -> Option<Diagnostic> {
                 has_encrypted
                     .then_some("--encryption-config lets the check read encrypted objects"),
             )
+            .hints(risks.contains(&Risk::TerminatingClaim).then_some(
+                "once the claim is restored without its deletionTimestamp, run the command again",
+            ))
             .hints(has_objects.then_some("change or delete the unsafe objects with kubectl"))
             .hint(
                 "--allow-unsafe includes the unsafe keys, with effects that a revert cannot undo",

@@ -144,7 +144,7 @@ fn copy(
     }
     let (verb, title) =
         if operation == Operation::Move { ("Move", "Moved") } else { ("Copy", "Copied") };
-    let ask = if args.prefix { Ask::Always } else { Ask::IfUnreadable };
+    let ask = if args.prefix { Ask::Always } else { Ask::IfRisky };
     bulk.confirm(&format!("{verb} {from} to {to}"), &plan, ask)?;
     bulk.run(title, &plan, cluster.revision(), &mut context.out)?;
     // The source of a skipped key also remains.

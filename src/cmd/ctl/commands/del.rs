@@ -12,11 +12,13 @@ use crate::client::Client;
 use crate::cmd::analysis::{ObjectArgs, escape};
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::quoted;
+use crate::cmd::ctl::bulk::warn_about_volumes;
 use crate::cmd::ctl::conditional::{self, Condition};
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive, preview};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{Format, write_stderr};
 use crate::cmd::{Error, Exit, Mode, formats};
+use crate::ops::edit::VolumesAtRisk;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{
@@ -114,7 +116,7 @@ pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     context.show(&session.output, &response)
 }
 
-/// On a terminal, asks before it deletes more than one key.
+/// On a terminal, asks before it deletes more than one key, or if a volume is at risk.
 fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     const NOT_A_KEY: &str = "--if-rev applies to a single key, not a range";
     let selector = args.objects.selector(&args.args, args.prefix, args.from_key);
@@ -131,17 +133,24 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     }
     let session = connect(args, context)?;
     let client = session.client.within(session.timeout());
+    let volumes =
+        VolumesAtRisk::of_range(&client, &session.runtime, [&request.key, &request.range_end]);
+    let volumes = volumes.map_err(|error| session.explain(error))?;
     if args.dry_run {
-        return session.block_on(dry_run(&request, &client, &session, context));
+        session.block_on(dry_run(&request, &client, &session, context))?;
+        warn_about_volumes(&volumes);
+        return Ok(());
     }
-    if !request.range_end.is_empty() && !args.yes && is_interactive() {
+    warn_about_volumes(&volumes);
+    let is_risky = !volumes.is_empty();
+    if (is_risky || !request.range_end.is_empty()) && !args.yes && is_interactive() {
         let first = RangeRequest {
             keys_only: true,
             limit: PREVIEW_KEYS as i64,
             ..range_to_delete(&request)
         };
         let first = session.block_on(session.call("KV/Range", client.range(first)))?;
-        if first.count > 1 && !confirm(&question(args, &first, &session))? {
+        if (is_risky || first.count > 1) && !confirm(&question(args, &first, &session))? {
             return Err(Error::with(Exit::Interrupted, "nothing was deleted"));
         }
     }
@@ -210,9 +219,11 @@ fn question(args: &DelArgs, first: &RangeResponse, session: &Session) -> String 
     let range = match args.args.get(1) {
         Some(end) => format!("from {key} up to {}", quoted(end.as_bytes())),
         None if args.prefix => format!("with prefix {key}"),
-        None => format!("from {key} to the end"),
+        None if args.from_key => format!("from {key} to the end"),
+        None => return format!("Delete key {key} on {}?", cluster_name(session)),
     };
     let count = first.count.unsigned_abs();
     let keys = preview(first.kvs.iter().map(|pair| escape(&pair.key)), count);
-    format!("Keys {range} on {}:{keys}\nDelete {count} keys?", cluster_name(session))
+    let total = text::count(count, "key");
+    format!("Keys {range} on {}:{keys}\nDelete {total}?", cluster_name(session))
 }

@@ -169,7 +169,7 @@ fn merge(
     let plan = plan.map_err(|error| bulk.explain(error))?;
     let selected = plan.summary.written() + plan.summary.skipped() + plan.summary.unchanged;
     warn_about_unselected(import.file.key_count().saturating_sub(selected), import.selector);
-    bulk.confirm(&format!("Import {}", name(path)), &plan, Ask::IfUnreadable)?;
+    bulk.confirm(&format!("Import {}", name(path)), &plan, Ask::IfRisky)?;
     let mut summary = Summary::default();
     if !args.bulk.dry_run {
         write(import, plan, &bulk, session, &mut summary).inspect_err(|_| {

@@ -112,7 +112,7 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
             };
             // Scripts pipe a backup to `revert` without `--yes`.
             if bulk.reads_stdin {
-                ask = Ask::IfUnreadable;
+                ask = Ask::IfRisky;
             }
             check_hash(file, &escape(path.as_bytes()))?;
             let revert = compare(file)?;

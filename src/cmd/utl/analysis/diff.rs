@@ -43,7 +43,9 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Error> {
             [Side { rows: a, revision: revisions[0] }, Side { rows: b, revision: revisions[1] }];
         let progress = Progress::start(context.mode, "comparing");
         let update = |done, total| progress.update(done, total);
-        let diff = diff(sides, &selector, flags.strict, !flags.summary, &update)?;
+        // The printer leaves out the leased keys, so it needs the list to count the others.
+        let lists = !flags.summary || flags.skip_leased;
+        let diff = diff(sides, &selector, flags.strict, lists, &update)?;
         let mut unmatched = Unmatched::new(&selector);
         diff.changes.iter().for_each(|(key, _)| unmatched.observe(key));
         for Side { rows, revision } in sides {
@@ -64,7 +66,7 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Error> {
         let found = Comparison {
             revisions,
             changes,
-            totals: Some(diff.totals),
+            totals: (!flags.skip_leased).then_some(diff.totals),
             divergence: diff.divergence,
         };
         let exit = printer.write(found, format, &mut context.out)?;

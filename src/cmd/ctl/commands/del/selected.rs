@@ -7,9 +7,11 @@ use super::DelArgs;
 use crate::analysis::{Fetch, NO_PROGRESS, ObjectFilter, Scope, Selector, Source, SourceError};
 use crate::client::prefix_end;
 use crate::cmd::analysis::{Coverage, count, escape, note};
+use crate::cmd::ctl::bulk::warn_about_volumes;
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive, preview};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::{Error, Exit};
+use crate::ops::edit::Exposure;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{DeleteRangeRequest, DeleteRangeResponse, RequestOp, TxnRequest};
@@ -31,9 +33,11 @@ pub(super) fn run(
     let mut samples = Vec::new();
     let mut first = Vec::new();
     let mut keys = 0;
+    let mut exposure = Exposure::default();
     for pair in source.scan(selector, Fetch::Keys, NO_PROGRESS).map_err(explain)? {
         let key = pair.map_err(explain)?.key;
         coverage.add(&key);
+        exposure.add(selector.root(), &key);
         keys += 1;
         if !scopes.last().is_some_and(|scope| scope.contains(&key)) {
             scopes.push(selector.exact_scope_of(&key));
@@ -56,17 +60,21 @@ pub(super) fn run(
             format!("the Kubernetes root of {} is ambiguous, so nothing was deleted", escape(&key));
         return Err(Error::new(text).hint("set the root with --k8s-root"));
     }
+    let volumes = exposure.read(&session.client_with_timeout(), &session.runtime);
+    let volumes = volumes.map_err(|error| session.explain(error))?;
+    warn_about_volumes(&volumes);
     if args.dry_run {
         note(format_args!("{} would be deleted", count(keys, "key")));
         return Ok(());
     }
-    if keys > 1 && !args.yes && is_interactive() {
+    if (keys > 1 || !volumes.is_empty()) && !args.yes && is_interactive() {
         let question = format!(
             "Keys of the {selector} on {}:{}\n\
              This skips finalizers. Deleting a claim can make Kubernetes erase its volume.\n\
-             Delete {keys} keys?",
+             Delete {}?",
             cluster_name(session),
-            preview(first.into_iter(), keys)
+            preview(first.into_iter(), keys),
+            count(keys, "key")
         );
         if !confirm(&question)? {
             return Err(Error::with(Exit::Interrupted, "nothing was deleted"));

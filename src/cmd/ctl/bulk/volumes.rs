@@ -1,0 +1,48 @@
+//! The warning about the volumes that a write puts at risk.
+
+use crate::cmd::analysis::{count, escape};
+use crate::cmd::output::write_stderr_line;
+use crate::diagnostic::Diagnostic;
+use crate::kubernetes::Binding;
+use crate::ops::edit::VolumesAtRisk;
+use crate::shell::quote;
+
+const RETAIN: &str = r#"-p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'"#;
+
+/// Names every volume, because the suggested command must cover them all.
+pub(crate) fn warn_about_volumes(VolumesAtRisk { live, planned, has_unread }: &VolumesAtRisk) {
+    let line = |(name, Binding { namespace, claim }): (&String, &Binding)| {
+        let [name, namespace, claim] = [name, namespace, claim].map(|it| escape(it.as_bytes()));
+        let cause = if live.contains_key(&name) { "" } else { ", gets that policy from this plan" };
+        format!("\n  {name} (claim {namespace}/{claim}{cause})")
+    };
+    if let total @ 1.. = live.len() + planned.len() {
+        let volumes = count(total as u64, "volume");
+        let lines: String = live.iter().chain(planned).map(line).collect();
+        let names: Vec<_> = live.keys().map(|name| quote(&escape(name.as_bytes()))).collect();
+        let patch =
+            format!("to keep the data, first run: kubectl patch pv {} {RETAIN}", names.join(" "));
+        write_stderr_line(
+            Diagnostic::warning(format_args!(
+                "controllers can react to this change by deleting claims, and the reclaim policy \
+                 would then erase {volumes}:{lines}"
+            ))
+            .hints((!live.is_empty()).then_some(patch))
+            .hints((!planned.is_empty()).then_some(
+                "to keep the current policies, leave PersistentVolumes out of the selection",
+            )),
+        );
+    }
+    if *has_unread {
+        write_stderr_line(
+            Diagnostic::warning(
+                "controllers can react to this change by deleting claims, and the reclaim policy \
+                 of some volumes cannot be read",
+            )
+            .hint(format_args!(
+                "check them with `kubectl get pv`; to keep the data of one, run: \
+                 kubectl patch pv NAME {RETAIN}"
+            )),
+        );
+    }
+}

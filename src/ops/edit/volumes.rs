@@ -1,0 +1,163 @@
+//! Names the volumes that a write could make Kubernetes erase.
+//!
+//! Any controller can react to a change by deleting a claim, and a review cannot predict them all.
+//! A volume is therefore at risk if its reclaim policy erases it, and a write deletes or replaces an
+//! object other than plain data in the namespace of its claim.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
+
+use bytes::Bytes;
+use tokio::runtime::Runtime;
+
+use super::survey::Survey;
+use crate::analysis::{Fetch, Selector, SourceError};
+use crate::client::{Client, prefix_end};
+use crate::kubernetes::{Binding, Decoder, Inspection, Location, ObjectKey, Root, Storage};
+
+#[derive(Debug, Default)]
+pub(crate) struct VolumesAtRisk {
+    /// The volumes that already have such a policy, by name.
+    pub(crate) live: BTreeMap<String, Binding>,
+    /// The volumes that get it from the plan.
+    pub(crate) planned: BTreeMap<String, Binding>,
+    /// A volume is encrypted or damaged, or the user may not read the volumes.
+    pub(crate) has_unread: bool,
+}
+
+impl VolumesAtRisk {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.live.is_empty() && self.planned.is_empty() && !self.has_unread
+    }
+
+    /// Finds the volumes at risk from deleting the keys from `start` up to `end`. `end` has the
+    /// meaning of etcd's `range_end`.
+    ///
+    /// It sends no request unless the range can hold Kubernetes objects, and lists the keys of the
+    /// range only if a volume can be erased.
+    pub(crate) fn of_range(
+        client: &Client,
+        runtime: &Runtime,
+        [start, end]: [&[u8]; 2],
+    ) -> Result<Self, SourceError> {
+        let (known, decoder) = (Root::default(), Decoder::default());
+        let survey = Survey::new(client, runtime, &decoder);
+        let is_key = end.is_empty();
+        let shared = start.iter().zip(end).take_while(|(a, b)| a == b).count();
+        let enclosing =
+            if is_key || end == &prefix_end(start)[..] { start } else { &start[..shared] };
+        let location = Location::of(&known, enclosing);
+        if location.is_some_and(|it| it.is_plain_data()) {
+            return Ok(Self::default());
+        }
+        let is_before_end = |key: &[u8]| is_key || end == b"\0" || key < end;
+        let overlaps = |root: &&[u8]| start < &prefix_end(root)[..] && is_before_end(root);
+        let roots: Vec<_> = match location {
+            Some(location) => vec![location.root],
+            None if is_key => Vec::new(),
+            None => known.prefixes().filter(overlaps).collect(),
+        };
+        let mut exposure = Exposure::default();
+        for root in roots {
+            if read_volumes(&survey, &volume_prefix(root))?.is_empty() {
+                continue;
+            }
+            let selector = match is_key {
+                true => Selector::key(start),
+                false if enclosing.starts_with(root) => Selector::prefix(enclosing),
+                false => Selector::prefix(root),
+            };
+            survey.scan(&selector, Fetch::Keys, &mut |pair| {
+                if !is_before_end(&pair.key) {
+                    return ControlFlow::Break(());
+                }
+                if pair.key >= start {
+                    exposure.add(&known, &pair.key);
+                }
+                ControlFlow::Continue(())
+            })?;
+        }
+        exposure.volumes(&survey)
+    }
+}
+
+/// The namespaces in which a write deletes or replaces more than plain data.
+#[derive(Debug, Default)]
+pub(crate) struct Exposure {
+    /// By root.
+    namespaces: BTreeMap<Vec<u8>, BTreeSet<Vec<u8>>>,
+    /// The erasable volumes that the write stores, by key.
+    pub(super) planned: BTreeMap<Bytes, Binding>,
+}
+
+impl Exposure {
+    /// Records that the object under `key` is deleted or replaced.
+    pub(crate) fn add(&mut self, known: &Root, key: &[u8]) {
+        let Some(location) = Location::of(known, key).filter(|it| !it.is_plain_data()) else {
+            return;
+        };
+        let Location { root, key } = location;
+        let Some(namespace) = key.namespace.or(key.is_namespace().then_some(key.name)) else {
+            return;
+        };
+        if !self.namespaces.get(root).is_some_and(|all| all.contains(namespace)) {
+            self.namespaces.entry(root.to_vec()).or_default().insert(namespace.to_vec());
+        }
+    }
+
+    /// Reads the volumes of the recorded namespaces. Encrypted volumes count as unread.
+    pub(crate) fn read(
+        &self,
+        client: &Client,
+        runtime: &Runtime,
+    ) -> Result<VolumesAtRisk, SourceError> {
+        self.volumes(&Survey::new(client, runtime, &Decoder::default()))
+    }
+
+    pub(super) fn volumes(&self, survey: &Survey<'_>) -> Result<VolumesAtRisk, SourceError> {
+        let mut found = VolumesAtRisk::default();
+        for (root, namespaces) in &self.namespaces {
+            let is_exposed = |binding: &Binding| namespaces.contains(binding.namespace.as_bytes());
+            let prefix = volume_prefix(root);
+            let all = read_volumes(survey, &prefix)?;
+            found.has_unread |= all.has_unread;
+            found.live.extend(all.live.into_iter().filter(|(_, binding)| is_exposed(binding)));
+            for (key, binding) in self.planned.iter().filter(|(_, binding)| is_exposed(binding)) {
+                let name = name_under(&prefix, key).filter(|name| !found.live.contains_key(name));
+                found.planned.extend(name.map(|name| (name, binding.clone())));
+            }
+        }
+        Ok(found)
+    }
+}
+
+/// Returns the prefix of the volumes that the objects under `root` can use.
+fn volume_prefix(root: &[u8]) -> Vec<u8> {
+    // OpenShift keeps its own kinds and those of Kubernetes under different roots.
+    let root = if root == b"/openshift.io/" { b"/kubernetes.io/" } else { root };
+    [root.strip_suffix(b"/").unwrap_or(root), b"/persistentvolumes/"].concat()
+}
+
+fn name_under(prefix: &[u8], key: &[u8]) -> Option<String> {
+    Some(String::from_utf8_lossy(key.strip_prefix(prefix)?).into_owned())
+}
+
+/// Reads the erasable volumes of all namespaces.
+fn read_volumes(survey: &Survey<'_>, prefix: &[u8]) -> Result<VolumesAtRisk, SourceError> {
+    let mut found = VolumesAtRisk::default();
+    let is_readable = survey.scan(&Selector::prefix(prefix), Fetch::Values, &mut |pair| {
+        match Inspection::of(survey.decoder, &pair.key, &pair.value) {
+            Inspection::Object(object) => {
+                if let Storage::Erasable(binding) = object.storage {
+                    found.live.extend(name_under(prefix, &pair.key).map(|name| (name, binding)));
+                }
+            }
+            Inspection::Encrypted | Inspection::Damaged => found.has_unread = true,
+            Inspection::Foreign => {}
+        }
+        ControlFlow::Continue(())
+    })?;
+    // A root other than the default ones may be a guess, and not belong to Kubernetes at all.
+    found.has_unread |= !is_readable && ObjectKey::parse(prefix).is_some();
+    Ok(found)
+}
