@@ -75,6 +75,21 @@ ekctl revert --namespace db --from night.db || code=$?
 bind later later
 for volume in again newer owned same; do has_phase "pv/$volume" Bound; done
 
+# The API server rejects a change of the volume's source. It reads the repair.
+patch='{"spec": {"csi": {"volumeHandle": "moved"}}}'
+kubectl patch pv later -p "$patch" && exit 1
+kubectl patch pv later -p '{"metadata": {"finalizers": ["example.com/stuck"]}}'
+EDITOR="sed -i -e '/- example.com.stuck$/d' -e 's/volumeHandle: later/volumeHandle: moved/'" \
+    ekctl edit /registry/persistentvolumes/later
+[ "$(kubectl get pv later -o 'jsonpath={.spec.csi.volumeHandle} {.metadata.finalizers}')" = \
+    'moved ["kubernetes.io/pv-protection"]' ]
+
+# The suggested command keeps the data of every volume that the warning names.
+kubectl patch pv later same -p '{"spec": {"persistentVolumeReclaimPolicy": "Delete"}}'
+ekctl del --namespace db --resource pvc --dry-run 2> warnings
+eval "$(sed -n 's/^hint: .*first run: //p' warnings | grep 'pv later same')"
+ekctl del --namespace db --resource pvc --dry-run 2>&1 | grep 'reclaim policy' && exit 1
+
 # Without the review, the same revert releases the volumes.
 ekctl revert --namespace db --from night.db --allow-unsafe
 for volume in again newer owned; do wait_for has_phase "pv/$volume" Released; done

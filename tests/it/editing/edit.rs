@@ -3,7 +3,7 @@
 use super::harness::EmbeddedServer;
 
 /// Returns a command that edits with `script`, which gets the file as `$1`.
-fn edit(cluster: &EmbeddedServer, script: &str, arguments: &str) -> String {
+pub(super) fn edit(cluster: &EmbeddedServer, script: &str, arguments: &str) -> String {
     std::fs::write(cluster.path("editor"), script).unwrap();
     format!("umask 0; EDITOR='sh -e editor' ekctl edit {arguments}")
 }
@@ -58,8 +58,9 @@ fn values_that_an_editor_would_damage_are_refused() {
     let cluster = EmbeddedServer::with_kubernetes();
     let first = |prefix| format!("$(ekctl get /registry/{prefix} --prefix --keys-only --limit 1)");
     cluster.ok(r"printf 'a\377' | ekctl put binary; ekctl put secret k8s:enc:aescbc:v1:key:text");
+    cluster.ok(r"printf '\331\331\367\240' | ekctl put cbor");
     for (key, code, message) in [
-        (first("pods"), 1, "a Kubernetes object in protobuf"),
+        ("cbor".into(), 1, "a Kubernetes object in CBOR"),
         ("secret".into(), 1, "an encrypted Kubernetes object"),
         ("binary".into(), 1, "binary data"),
         (first("apiextensions"), 3, "must remain valid JSON"),

@@ -74,6 +74,34 @@ fn leader_key_is_named_and_can_be_left_alone() {
 }
 
 #[test]
+fn skip_leased_leaves_out_the_leased_keys_of_the_source() {
+    let cluster = EmbeddedServer::with("/app/timeout=1s");
+    cluster.ok("ekctl put /app/production up --ttl 1h; ekd run -- sh -ec '{
+        ekctl put /app/timeout 5s; ekctl put /app/staging up --ttl 1h; ekctl snapshot save staging.db
+        } >&2; ekctl export' > staging; ekctl snapshot save production.db");
+    for diff in [
+        "ekctl diff staging",
+        "ekutl diff staging.db production.db",
+        "ekutl diff staging production.db",
+    ] {
+        assert!(cluster.exits(diff, 1, "").contains("1 added, 1 removed, 1 changed"));
+        let listed = cluster.exits(&format!("{diff} --skip-leased"), 1, "");
+        assert!(listed.starts_with("~ /app/timeout\n0 added, 0 removed, 1 changed"), "{listed}");
+        let totals = cluster.exits(&format!("{diff} --skip-leased --summary"), 1, "");
+        assert!(totals.starts_with("0 added, 0 removed, 1 changed"), "{totals}");
+    }
+    for flags in ["--prune --prefix /app/", "", "--ignore-leases"] {
+        let warnings =
+            cluster.ok(&format!("ekctl import staging --skip-leased {flags} 2>&1 >/dev/null"));
+        assert_eq!(
+            (warnings.as_str(), cluster.state().as_str()),
+            ("", "/app/production=up* /app/timeout=5s")
+        );
+    }
+    cluster.ok("ekctl diff staging --skip-leased");
+}
+
+#[test]
 fn copy_mentions_the_shared_lease() {
     let cluster = EmbeddedServer::with("");
     cluster.exits(

@@ -3,6 +3,7 @@
 mod control_plane;
 mod copy;
 mod edit;
+mod encode;
 mod harness;
 mod import;
 mod key_files;
@@ -13,3 +14,4 @@ mod objects;
 mod prompts;
 mod prune;
 mod revert;
+mod volumes;

@@ -3,12 +3,13 @@
 use serde_json::{Value, json};
 
 use super::harness::EmbeddedServer;
+use super::prompts::converse;
 
 pub(super) const CLAIM: &str = "persistentvolumeclaims/shop/data";
 const VOLUME: &str = "persistentvolumes/disk";
 
 /// Returns each change of a dry run as `CHANGE KEY RISK...`, with the last segment of the key.
-fn plan(cluster: &EmbeddedServer, command: &str) -> Vec<String> {
+pub(super) fn plan(cluster: &EmbeddedServer, command: &str) -> Vec<String> {
     let report = cluster.json(&format!("{command} --dry-run -w json || [ $? = 7 ]"));
     let describe = |change: &Value| {
         let risks = change["risks"].as_array().into_iter().flatten();
@@ -19,7 +20,7 @@ fn plan(cluster: &EmbeddedServer, command: &str) -> Vec<String> {
     report["changes"].as_array().unwrap().iter().map(describe).collect()
 }
 
-fn revert(revision: i64) -> String {
+pub(super) fn revert(revision: i64) -> String {
     format!("ekctl revert --prefix /registry/ --rev {revision}")
 }
 
@@ -283,6 +284,42 @@ fn value_under_a_retired_key_is_named() {
         assert_eq!(warnings.matches("  ~ /registry/secrets/shop/").count(), 12);
     }
     cluster.exits("ekctl import old --overwrite", 0, warning);
+}
+
+#[test]
+fn unencrypted_value_among_encrypted_ones_is_named() {
+    let cluster = EmbeddedServer::with("");
+    for path in ["configmaps/shop/settings", "secrets/shop/db"] {
+        cluster.put_object(path, "Any", json!({"metadata": {"uid": path}}));
+    }
+    cluster.ok("ekctl export > old; ekctl del /registry/ --prefix
+        ekctl put /registry/secrets/shop/api k8s:enc:aescbc:v1:key1:x");
+    assert_eq!(plan(&cluster, "ekctl import old"), ["added settings", "added db encryption_key"]);
+    let (screen, code) = converse(&cluster, "ekctl import old", "[y/N] ", &|| "n\n");
+    assert!(
+        screen.contains("every live object of its resource is encrypted") && code == 5,
+        "{screen}"
+    );
+    cluster.put_object("secrets/blog/db", "Secret", json!({}));
+    assert_eq!(plan(&cluster, "ekctl import old"), ["added settings", "added db"]);
+}
+
+#[test]
+fn value_that_the_given_configuration_cannot_read_is_named() {
+    let cluster = EmbeddedServer::with_kubernetes();
+    let key = "/registry/secrets/shop-gudido/rotated";
+    cluster.ok(&format!(
+        "ekctl export --exact-key {key} > encrypted; ekctl put {key} $(ekctl get {key} -w raw | head -c 23)
+        cp $FIXTURES/kubernetes/encryption.yaml right; sed s/lH2U/AAAA/ right > wrong
+        echo 'resources: [{{resources: [configmaps], providers: [kms: {{}}]}}]' > strict"
+    ));
+    let import = "ekctl import encrypted --overwrite --dry-run --encryption-config";
+    assert!(!cluster.ok(&format!("{import} right 2>&1")).contains("unable to"));
+    cluster.exits(&format!("{import} wrong"), 0, "cannot decrypt it with key aescbc:key2");
+    cluster.put_object("configmaps/shop/a", "ConfigMap", json!({}));
+    let import =
+        "ekctl export --namespace shop | ekd run -- ekctl import --encryption-config strict";
+    cluster.exits(import, 0, "has no identity provider for its resource");
 }
 
 #[test]

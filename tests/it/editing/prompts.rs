@@ -11,7 +11,7 @@ use super::objects::{CLAIM, put_claim, put_volume};
 use crate::support::terminal::terminal;
 
 /// Waits for `prompt`, and types the result of `answer`. Returns the screen and the exit code.
-fn converse(
+pub(super) fn converse(
     cluster: &EmbeddedServer,
     script: &str,
     prompt: &str,
@@ -129,6 +129,17 @@ fn prompt_starts_with_risks_and_deletions() {
         assert!(positions.is_sorted(), "{screen}");
         assert_eq!(code, 5);
     }
+}
+
+#[test]
+fn prompt_names_other_resources_before_events() {
+    let events = (0..6).map(|index| format!("/registry/events/n/{index}=x "));
+    let pods = (0..6).map(|index| format!("/registry/pods/n/{index}=x "));
+    let cluster =
+        EmbeddedServer::with(&(events.chain(pods).collect::<String>() + "/registry/secrets/n/a=x"));
+    let (screen, _) =
+        converse(&cluster, "ekctl revert --namespace n --rev 1 --force", "[y/N] ", &|| "\n");
+    assert!(screen.contains("pods/n/3\n  - /registry/secrets/n/a\n  and 8 more"), "{screen}");
 }
 
 #[test]

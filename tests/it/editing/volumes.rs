@@ -1,0 +1,250 @@
+//! Tests of the warning about volumes, and of the changes that are known to erase one.
+
+use serde_json::{Value, json};
+
+use super::harness::EmbeddedServer;
+use super::objects::{CLAIM, plan, put_claim, revert};
+use super::prompts::converse;
+
+const WARNING: &str = "warning: controllers can react to this change by deleting claims, and the \
+    reclaim policy would then erase 1 volume:\n  disk (claim shop/data)\n\
+    hint: to keep the data, first run: kubectl patch pv disk \
+    -p '{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Retain\"}}'\n";
+const NOW: &str = "2030-01-01T00:00:00Z";
+
+fn put_volume(cluster: &EmbeddedServer, [name, namespace, policy, phase]: [&str; 4]) {
+    let claim = json!({"namespace": namespace, "name": "data", "uid": "claim"});
+    let spec = json!({"claimRef": claim, "persistentVolumeReclaimPolicy": policy});
+    let fields = json!({"metadata": {"uid": name}, "spec": spec, "status": {"phase": phase}});
+    cluster.put_object(&format!("persistentvolumes/{name}"), "PersistentVolume", fields);
+}
+
+/// Returns a cluster whose namespace `shop` has one volume that can be erased.
+fn shop() -> EmbeddedServer {
+    let cluster = EmbeddedServer::with("");
+    put_claim(&cluster, json!({"uid": "claim"}));
+    put_volume(&cluster, ["disk", "shop", "Delete", "Bound"]);
+    put_volume(&cluster, ["kept", "shop", "Retain", "Bound"]);
+    put_volume(&cluster, ["released", "shop", "Delete", "Released"]);
+    put_volume(&cluster, ["other", "blog", "Delete", "Bound"]);
+    cluster
+}
+
+fn put_version(cluster: &EmbeddedServer, path: &str, version: u32) {
+    cluster.put_object(path, "Any", json!({"metadata": {"uid": path}, "spec": version}));
+}
+
+fn stderr(cluster: &EmbeddedServer, command: &str) -> String {
+    cluster.ok(&format!("{command} 2>&1 >/dev/null"))
+}
+
+#[test]
+fn every_command_names_the_volumes_of_the_namespace() {
+    let cluster = shop();
+    let key = "/registry/example.com/databases/shop/db";
+    put_version(&cluster, &key["/registry/".len()..], 1);
+    cluster.ok("ekctl export > old");
+    for command in [
+        "revert --namespace shop --from old".to_owned(),
+        "import old --overwrite".into(),
+        "import old --prune --prefix /".into(),
+        format!("mv {key} /elsewhere --force --overwrite"),
+        format!("del {key}"),
+        format!("del {key} /registry/f"),
+        "del /registry/example.com/ --prefix".into(),
+        "del --namespace shop --resource databases".into(),
+    ] {
+        put_version(&cluster, &key["/registry/".len()..], 2);
+        let before = cluster.revision();
+        cluster.exits(&format!("ekctl {command} --dry-run"), 0, WARNING);
+        let (screen, code) = converse(&cluster, &format!("ekctl {command}"), "[y/N] ", &|| "n\n");
+        assert!(screen.contains(WARNING), "{command}: {screen}");
+        assert_eq!((code, cluster.revision()), (5, before), "{command}");
+        assert_eq!(stderr(&cluster, &format!("ekctl {command}")), WARNING, "{command}");
+        assert!(cluster.revision() > before, "{command}");
+    }
+    cluster.exits("ekctl del --namespace shop --resource pvc --dry-run", 0, WARNING);
+    put_version(&cluster, "pods/blog/a", 1);
+    cluster.exits("ekctl del '' --prefix --dry-run", 0, "erase 2 volumes");
+    put_version(&cluster, "namespaces/shop", 1);
+    cluster.exits("ekctl del /registry/namespaces/shop", 0, WARNING);
+}
+
+#[test]
+fn plain_data_creations_and_other_namespaces_name_no_volume() {
+    let cluster = shop();
+    let paths =
+        ["configmaps/shop/a", "secrets/shop/a", "events/shop/a", "pods/wiki/a", "minions/a"];
+    paths.iter().for_each(|path| put_version(&cluster, path, 1));
+    put_version(&cluster, "pods/shop/deleted", 1);
+    cluster.ok("ekctl export > old; ekctl del /registry/pods/shop/deleted");
+    paths.iter().for_each(|path| put_version(&cluster, path, 2));
+    assert_eq!(stderr(&cluster, "ekctl revert --prefix / --from old"), "");
+    for command in [
+        "/registry/configmaps/ --prefix",
+        "--resource secrets",
+        "/registry/pods/wiki/a",
+        "/registry/pods/shop/absent",
+    ] {
+        assert_eq!(stderr(&cluster, &format!("ekctl del {command}")), "", "{command}");
+    }
+}
+
+#[test]
+fn volume_is_named_if_the_plan_restores_its_policy_or_it_cannot_be_read() {
+    let cluster = shop();
+    put_version(&cluster, "pods/shop/a", 1);
+    let revision = cluster.revision();
+    put_version(&cluster, "pods/shop/a", 2);
+    put_volume(&cluster, ["disk", "shop", "Retain", "Bound"]);
+    let dry_run = format!("ekctl revert --namespace shop --rev {revision} --dry-run");
+    assert_eq!(stderr(&cluster, &dry_run), "");
+    let named =
+        "disk (claim shop/data, gets that policy from this plan)\nhint: to keep the current";
+    cluster.exits(&format!("{} --dry-run", revert(revision)), 0, named);
+    cluster.ok("ekctl put /registry/persistentvolumes/disk k8s:enc:kms:v1:vault:x");
+    for command in [&dry_run, "ekctl del /registry/pods/shop/a"] {
+        cluster.exits(command, 0, "the reclaim policy of some volumes cannot be read");
+    }
+}
+
+#[test]
+fn volumes_are_found_under_a_custom_root() {
+    let cluster = shop();
+    put_version(&cluster, "pods/shop/a", 1);
+    cluster.ok("ekctl cp /registry/ /tenant/ --prefix --force
+        ekctl del /registry/ --prefix");
+    for command in [
+        "del /tenant/pods/shop/a",
+        "del /tenant/pods/ --prefix",
+        "del --k8s-root /tenant --resource pods",
+        "revert /tenant/pods/shop/a --rev 1 --force",
+    ] {
+        cluster.exits(&format!("ekctl {command} --dry-run"), 0, WARNING);
+    }
+}
+
+fn put_pod(cluster: &EmbeddedServer, name: &str, claim: &str, owners: Value) {
+    let volumes = json!([{"persistentVolumeClaim": {"claimName": claim}}]);
+    let fields = json!({
+        "metadata": {"uid": name, "ownerReferences": owners},
+        "spec": {"nodeName": "node", "volumes": volumes},
+    });
+    cluster.put_object(&format!("pods/shop/{name}"), "Pod", fields);
+}
+
+#[test]
+fn terminating_claim_is_rescued_first_and_keeps_its_last_pod() {
+    let cluster = shop();
+    put_version(&cluster, "deployments/shop/app", 1);
+    let before = cluster.revision();
+    put_version(&cluster, "deployments/shop/app", 2);
+    put_version(&cluster, "replicasets/shop/set", 1);
+    put_pod(&cluster, "a", "data", json!([]));
+    put_pod(&cluster, "b", "data", json!([{"uid": "replicasets/shop/set"}]));
+    put_pod(&cluster, "c", "unrelated", json!([]));
+    put_claim(&cluster, json!({"uid": "claim", "deletionTimestamp": NOW}));
+    assert_eq!(
+        plan(&cluster, &revert(before)),
+        [
+            "changed app",
+            "changed data",
+            "removed a",
+            "protected b terminating_claim",
+            "removed c",
+            "protected set dependents"
+        ]
+    );
+    let start = cluster.revision();
+    cluster.exits(&revert(before), 7, "run the command again");
+    let claim = cluster.json(&format!("ekctl get /registry/{CLAIM} -w json"));
+    assert_eq!(claim["kvs"][0]["mod_revision"], start + 1);
+    assert_eq!(plan(&cluster, &revert(before)), ["removed b", "removed set"]);
+}
+
+#[test]
+fn stateful_set_that_deletes_claims_is_not_scaled_down() {
+    let cluster = EmbeddedServer::with("");
+    let put_set = |policy: &str, start: u32, replicas: u32| {
+        let spec = json!({
+            "replicas": replicas,
+            "ordinals": {"start": start},
+            "persistentVolumeClaimRetentionPolicy": {"whenScaled": policy},
+            "volumeClaimTemplates": [{"metadata": {"name": "data"}}],
+        });
+        let fields = json!({"apiVersion": "apps/v1", "metadata": {"uid": "db"}, "spec": spec});
+        cluster.put_object("statefulsets/shop/db", "StatefulSet", fields);
+        format!("ekctl revert --resource sts --rev {}", cluster.revision())
+    };
+    // Replica 2 has no claim yet. The last two claims belong to no replica.
+    for name in ["data-db-0", "data-db-1", "data-db-7", "data-db-old-1"] {
+        let fields = json!({"metadata": {"uid": name}, "spec": {"volumeName": name}});
+        let path = format!("persistentvolumeclaims/shop/{name}");
+        cluster.put_object(&path, "PersistentVolumeClaim", fields);
+    }
+    let cases = [
+        (put_set("Delete", 0, 1), "protected db scale_down"),
+        (put_set("Delete", 1, 3), "protected db scale_down"),
+        (put_set("Delete", 0, 2), "changed db"),
+        (put_set("Delete", 0, 4), "changed db"),
+        (put_set("Retain", 0, 1), "changed db"),
+    ];
+    put_set("Retain", 0, 3);
+    for (command, expected) in &cases {
+        assert_eq!(plan(&cluster, command), [*expected], "{command}");
+    }
+    // A restored StatefulSet adopts the Pods that were orphaned.
+    cluster.ok("ekctl del /registry/statefulsets/shop/db");
+    assert_eq!(plan(&cluster, &cases[0].0), ["added db"]);
+    put_pod(&cluster, "db-1", "data-db-1", json!([]));
+    assert_eq!(plan(&cluster, &cases[0].0), ["protected db scale_down"]);
+}
+
+#[test]
+fn crd_stays_while_one_of_its_objects_is_protected() {
+    let cluster = EmbeddedServer::with("");
+    put_claim(&cluster, json!({"uid": "claim", "ownerReferences": [{"uid": "owners"}]}));
+    for (plural, finalizers) in
+        [("finals", json!(["f"])), ("owners", json!([])), ("plains", json!([]))]
+    {
+        let crd = format!("apiextensions.k8s.io/customresourcedefinitions/{plural}.a.test");
+        put_version(&cluster, &crd, 1);
+        let fields = json!({"metadata": {"uid": plural, "finalizers": finalizers}});
+        cluster.put_object(&format!("a.test/{plural}/shop/{plural}"), "Any", fields);
+    }
+    assert_eq!(
+        plan(&cluster, &revert(2)),
+        [
+            "protected finals finalizers",
+            "protected owners dependents",
+            "removed plains",
+            "protected finals.a.test definition",
+            "protected owners.a.test definition",
+            "removed plains.a.test",
+        ]
+    );
+}
+
+#[test]
+fn orphaned_claim_gets_the_owner_that_the_plan_restores() {
+    let cluster = shop();
+    put_version(&cluster, "statefulsets/shop/db", 1);
+    put_claim(
+        &cluster,
+        json!({"uid": "claim", "ownerReferences": [{"uid": "statefulsets/shop/db"}]}),
+    );
+    let before = cluster.revision();
+    put_claim(&cluster, json!({"uid": "claim"}));
+    cluster.ok("ekctl del /registry/statefulsets/shop/db");
+    assert_eq!(plan(&cluster, &revert(before)), ["changed data", "added db"]);
+    let only_claim = format!("ekctl revert --resource pvc --rev {before}");
+    assert_eq!(plan(&cluster, &only_claim), ["protected data collection"]);
+    assert!(!stderr(&cluster, &format!("! {only_claim}")).contains("reclaim policy"));
+    // The claim waits for its owner, which another client creates first.
+    let interfere = || {
+        cluster.put_object("statefulsets/shop/db", "Any", json!({"metadata": {"uid": "new"}}));
+        "y\n"
+    };
+    assert_eq!(converse(&cluster, &revert(before), "[y/N] ", &interfere).1, 7);
+    assert!(!cluster.state().contains("ownerReferences"));
+}
