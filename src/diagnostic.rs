@@ -21,6 +21,11 @@ impl Diagnostic {
         format!("warning: {text}").into()
     }
 
+    /// A hint that follows a command's output instead of a message.
+    pub(crate) fn lone_hint(hint: impl Display) -> Self {
+        format!("hint: {hint}").into()
+    }
+
     pub(crate) fn hint(self, hint: impl Display) -> Self {
         self.hints([hint])
     }

@@ -13,9 +13,12 @@
 //!  "unknown":[{"field":2000,"wire":2,"data":"Cgdu.."},{"field":77,"wire":0,"number":5}]
 //! ```
 
+use std::io::Write;
+
 use serde::{Deserialize, Deserializer};
 
 use super::fields::{ETCDSERVERPB_AUTHUSERCHANGEPASSWORDREQUEST as PASSWORD, Field, Kind, Message};
+use super::json_escape::{Escaped, Escapes};
 use super::text::{decimal, enum_number};
 use super::wire::{BYTES, FIXED32, FIXED64, MAX_DEPTH, VARINT, Wire};
 
@@ -193,19 +196,7 @@ fn value(out: &mut Vec<u8>, field: &'static Field, value: Value<'_>, depth: usiz
 
 /// Appends a JSON string.
 pub fn string(out: &mut Vec<u8>, text: &str) {
-    out.push(b'"');
-    for character in text.chars() {
-        match character {
-            '"' => out.extend_from_slice(b"\\\""),
-            '\\' => out.extend_from_slice(b"\\\\"),
-            '\n' => out.extend_from_slice(b"\\n"),
-            '\0'..='\x1f' => {
-                out.extend_from_slice(format!("\\u{:04x}", u32::from(character)).as_bytes());
-            }
-            _ => out.extend_from_slice(character.encode_utf8(&mut [0; 4]).as_bytes()),
-        }
-    }
-    out.push(b'"');
+    let _ = write!(out, "\"{}\"", Escaped(text, Escapes::Minimal));
 }
 
 /// Appends base64 with padding.

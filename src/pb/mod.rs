@@ -14,6 +14,7 @@ pub(crate) mod errors;
 pub mod fields;
 #[doc(hidden)]
 pub mod json;
+pub(crate) mod json_escape;
 #[doc(hidden)]
 pub mod nested;
 #[doc(hidden)]

@@ -12,6 +12,7 @@
 
 use std::fmt::Write as _;
 
+use super::json_escape::{Escaped, Escapes};
 use super::raftpb::ConfState;
 
 /// The etcd release whose encoding to use.
@@ -108,23 +109,7 @@ pub fn conf_state(state: &ConfState, release: Release) -> Vec<u8> {
 /// Appends a quoted string as Go's JSON encoder does, which also escapes `<`, `>`, `&`, U+2028 and
 /// U+2029.
 pub fn json_string(out: &mut String, text: &str) {
-    out.push('"');
-    for character in text.chars() {
-        match character {
-            '"' => out.push_str("\\\""),
-            '\\' => out.push_str("\\\\"),
-            '\n' => out.push_str("\\n"),
-            '\r' => out.push_str("\\r"),
-            '\t' => out.push_str("\\t"),
-            '\u{8}' => out.push_str("\\b"),
-            '\u{c}' => out.push_str("\\f"),
-            '\0'..='\u{1f}' | '<' | '>' | '&' | '\u{2028}' | '\u{2029}' => {
-                let _ = write!(out, "\\u{:04x}", u32::from(character));
-            }
-            _ => out.push(character),
-        }
-    }
-    out.push('"');
+    let _ = write!(out, "\"{}\"", Escaped(text, Escapes::Go));
 }
 
 #[cfg(test)]

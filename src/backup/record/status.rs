@@ -123,6 +123,10 @@ impl Status {
         self.observer.note(message);
     }
 
+    pub(super) fn warn(&self, text: impl Display) {
+        self.note(&Diagnostic::warning(text).to_string());
+    }
+
     /// Reports the progress of a snapshot or a replay.
     pub(super) fn progress(&self, done_bytes: u64, total_bytes: u64) {
         self.facts().worked = Some(Instant::now());

@@ -6,8 +6,9 @@ use std::path::Path;
 
 use super::escape;
 use crate::cmd::Output;
-use crate::cmd::output::stderr;
+use crate::cmd::output::{stderr, write_stderr_line};
 use crate::diagnostic::Diagnostic;
+use crate::inspect::{GetRequest, SortBy};
 
 /// Warns if a range end names a file or a data directory. Other directories, such as `/etc`, are
 /// plausible keys.
@@ -16,14 +17,18 @@ pub(crate) fn file_as_range_end(end: &OsStr, hint: &str) {
     let is_data_dir = || ["member", "snap/db"].iter().any(|name| path.join(name).exists());
     if path.is_file() || (path.is_dir() && is_data_dir()) {
         let end = escape(end.as_encoded_bytes());
-        let _ = writeln!(
-            stderr(),
-            "{}",
-            Diagnostic::new(format!(
-                "warning: {end} is used as the end of a key range, not as a file"
-            ))
-            .hint(hint)
-        );
+        let text = format_args!("{end} is used as the end of a key range, not as a file");
+        write_stderr_line(Diagnostic::warning(text).hint(hint));
+    }
+}
+
+/// Warns if etcd applies the limit before the sort.
+pub(crate) fn partial_sort(request: &GetRequest) {
+    let keys = request.sorted_keys();
+    if request.sort_by != SortBy::Key && keys != u64::MAX {
+        let text =
+            format_args!("without --order, etcd sorts only the first {keys} keys of the range");
+        write_stderr_line(Diagnostic::warning(text).hint("add --order ASCEND to sort all keys"));
     }
 }
 

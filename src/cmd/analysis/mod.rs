@@ -17,6 +17,7 @@ mod key_file;
 mod kubernetes;
 mod live_top;
 mod out_file;
+mod range_args;
 mod selector;
 pub(crate) mod tables;
 mod tally;
@@ -38,6 +39,7 @@ pub(crate) use key_file::{ChecksumArgs, key_file_hint, may_be_error_message, mis
 pub(crate) use kubernetes::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
 pub(crate) use live_top::LiveTop;
 pub(crate) use out_file::OutFile;
+pub(crate) use range_args::{RangeArgs, exclude, range_of};
 pub(crate) use selector::{ObjectArgs, Positional, SelectorArgs};
 pub(crate) use tally::note;
 pub(crate) use tree::{Tree, TreeFlags};

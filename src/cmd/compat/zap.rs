@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use crate::calendar::date_time;
+use crate::pb::json_escape::{Escaped, Escapes};
 
 /// Formats a time such as `2026-01-02T15:04:05.000000Z`. Using UTC avoids loading time zone data.
 pub(crate) fn stamp(at: SystemTime) -> String {
@@ -13,24 +14,9 @@ pub(crate) fn stamp(at: SystemTime) -> String {
     format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}.{micros:06}Z")
 }
 
-/// Appends a JSON string. Zap escapes less than `encoding/json`: quotes, backslashes and control
-/// characters.
+/// Appends a JSON string.
 pub(crate) fn string(out: &mut String, text: &str) {
-    out.push('"');
-    for character in text.chars() {
-        match character {
-            '"' => out.push_str("\\\""),
-            '\\' => out.push_str("\\\\"),
-            '\n' => out.push_str("\\n"),
-            '\r' => out.push_str("\\r"),
-            '\t' => out.push_str("\\t"),
-            '\0'..='\u{1f}' => {
-                let _ = write!(out, "\\u{:04x}", u32::from(character));
-            }
-            _ => out.push(character),
-        }
-    }
-    out.push('"');
+    let _ = write!(out, "\"{}\"", Escaped(text, Escapes::Zap));
 }
 
 #[cfg(test)]

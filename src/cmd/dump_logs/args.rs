@@ -216,7 +216,7 @@ fn parse_native(args: &[OsString]) -> Parsed {
         Ok(cli) => cli,
         Err(message) => {
             if message.use_stderr() {
-                return write_stderr(&describe_problem(&message));
+                return usage_error(&describe_problem(&message));
             }
             let stdout = message.render().to_string();
             return Parsed::Message { stdout, stderr: String::new(), exit: Exit::Success };
@@ -224,10 +224,10 @@ fn parse_native(args: &[OsString]) -> Parsed {
     };
     let kubernetes = match cli.kubernetes.printer() {
         Ok(Some(_)) if cli.raw || cli.stream_decoder.is_some() => {
-            return write_stderr("--k8s cannot be used with --raw or --stream-decoder");
+            return usage_error("--k8s cannot be used with --raw or --stream-decoder");
         }
         Ok(printer) => printer,
-        Err(error) => return write_stderr(&error),
+        Err(error) => return usage_error(&error),
     };
     let options = Options {
         kubernetes,
@@ -252,13 +252,13 @@ fn parse_native(args: &[OsString]) -> Parsed {
     if let (Some(from), Some(to)) = (options.from, options.to)
         && from > to
     {
-        return write_stderr(&format!("--from {from} is greater than --to {to}"));
+        return usage_error(&format!("--from {from} is greater than --to {to}"));
     }
     if options.start_snap.is_some() && options.start_index.is_some() {
-        return write_stderr("--start-snap and --start-index cannot be used together");
+        return usage_error("--start-snap and --start-index cannot be used together");
     }
     if options.raw && conflicts_with_raw(&options) {
-        return write_stderr(
+        return usage_error(
             "--raw cannot be used with --start-snap, --entry-type or --stream-decoder",
         );
     }
@@ -266,7 +266,7 @@ fn parse_native(args: &[OsString]) -> Parsed {
 }
 
 /// Formats a usage error as the other tools do.
-fn write_stderr(what: &str) -> Parsed {
+fn usage_error(what: &str) -> Parsed {
     let stderr =
         format!("Error: {what}\n\nUsage: {NATIVE_USAGE}\n\nFor more, try 'ek-dump-logs --help'.\n");
     Parsed::Message { stdout: String::new(), stderr, exit: Exit::Error }

@@ -113,6 +113,10 @@ impl Reader {
         note(self.display(&message.to_string()));
     }
 
+    pub(crate) fn warn(&self, text: impl Display) {
+        self.note(Diagnostic::warning(text));
+    }
+
     /// Completes an error with what is known about the inputs: their names, and how to recover one.
     pub(crate) fn explain(&self, error: Error) -> Error {
         let needs_hint = *error.kind() == ErrorKind::Damage && error.diagnostic().hints.is_empty();

@@ -5,6 +5,7 @@ use std::io::{self, Write};
 
 use crate::pb::base64;
 use crate::pb::etcdserverpb::ResponseHeader;
+use crate::pb::json_escape::{Escaped, Escapes};
 
 /// A JSON object that is being written. Its methods omit zero and empty values, as `omitempty`
 /// does, except for the `always_` methods.
@@ -117,7 +118,7 @@ pub fn object(
     object.close()
 }
 
-/// `[..]`.
+/// Writes an array. `each` writes one item.
 pub fn list<T>(
     out: &mut dyn Write,
     items: &[T],
@@ -145,29 +146,7 @@ pub fn bytes(out: &mut dyn Write, value: &[u8]) -> io::Result<()> {
 pub fn text(out: &mut dyn Write, value: &[u8]) -> io::Result<()> {
     out.write_all(b"\"")?;
     for chunk in value.utf8_chunks() {
-        let valid = chunk.valid();
-        let mut written = 0;
-        for (at, character) in valid.char_indices() {
-            let escape = match character {
-                '"' => "\\\"",
-                '\\' => "\\\\",
-                '\u{8}' => "\\b",
-                '\u{c}' => "\\f",
-                '\n' => "\\n",
-                '\r' => "\\r",
-                '\t' => "\\t",
-                '\0'..='\u{1f}' | '<' | '>' | '&' | '\u{2028}' | '\u{2029}' => "",
-                _ => continue,
-            };
-            out.write_all(&valid.as_bytes()[written..at])?;
-            if escape.is_empty() {
-                write!(out, "\\u{:04x}", u32::from(character))?;
-            } else {
-                out.write_all(escape.as_bytes())?;
-            }
-            written = at + character.len_utf8();
-        }
-        out.write_all(&valid.as_bytes()[written..])?;
+        write!(out, "{}", Escaped(chunk.valid(), Escapes::Go))?;
         // Go writes one replacement character per invalid byte.
         for _ in chunk.invalid() {
             out.write_all(b"\\ufffd")?;

@@ -20,7 +20,7 @@ pub struct RangeWriter {
 }
 
 impl RangeWriter {
-    /// Starts the output. `look` must have a format that ranges support.
+    /// Starts the output. `output` must have a format that ranges support.
     pub fn begin(
         output: OutputOptions,
         header: Option<&ResponseHeader>,

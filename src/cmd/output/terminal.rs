@@ -139,6 +139,16 @@ pub(crate) fn write_stderr_line(message: impl Display) {
     write_stderr(&format!("{message}\n"));
 }
 
+/// Prints a warning on stderr.
+pub(crate) fn warn(text: impl Display) {
+    write_stderr_line(escape_controls(&Diagnostic::warning(text).to_string()));
+}
+
+/// Prints a hint on stderr.
+pub(crate) fn write_hint(hint: impl Display) {
+    write_stderr_line(escape_controls(&Diagnostic::lone_hint(hint).to_string()));
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -60,6 +60,10 @@ impl Context {
         self.reader.note(message);
     }
 
+    pub(super) fn warn(&self, text: impl Display) {
+        self.reader.warn(text);
+    }
+
     /// In native mode, warns if a data directory's WAL continues after the entry `applied`.
     pub(super) fn warn_unapplied(&self, path: &Path, applied: u64) {
         if self.mode == Mode::Native

@@ -4,24 +4,24 @@ mod print;
 
 use std::ffi::OsString;
 use std::io::Write;
-use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
 use super::Context;
 use super::analysis::SourceArgs;
 use crate::analysis::Selector;
 use crate::analysis::seed::Verify;
-use crate::cmd::analysis::{ChecksumArgs, KubernetesArgs, NO_KEY, ObjectArgs, get_hints};
+use crate::cmd::analysis::{
+    ChecksumArgs, KubernetesArgs, NO_KEY, ObjectArgs, RangeArgs, get_hints,
+};
 use crate::cmd::compat::cobra;
+use crate::cmd::offline::{KeyInput, Purpose, Source};
+use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, ErrorKind, Exit, formats};
-use crate::inspect::{self, Between, Database, GetRequest, Keys, Order, SortBy};
+use crate::inspect::{self, Database, GetRequest, Keys};
+use crate::pb::errors;
 use crate::pb::etcdserverpb::ResponseHeader;
 use crate::store;
 use print::{Origin, Printer};
-
-use crate::cmd::offline::{KeyInput, Purpose, Source};
-use crate::cmd::utl::cli::reader_timeout;
-use crate::pb::errors;
 
 /// Read keys from a snapshot, a data directory or an export
 ///
@@ -40,45 +40,8 @@ use crate::pb::errors;
     ])
 )]
 pub(super) struct GetArgs {
-    /// Sort direction: ASCEND or DESCEND
-    #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]
-    order: String,
-    /// Field to sort by: CREATE, KEY, MODIFY, VALUE or VERSION
-    #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]
-    sort_by: String,
-    /// Print at most this many keys
-    #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
-    limit: i64,
-    /// Match every key that starts with the given key
-    #[arg(long)]
-    prefix: bool,
-    /// Match the given key and every key after it
-    #[arg(long)]
-    from_key: bool,
-    /// Read at this revision instead of the latest
-    #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
-    rev: i64,
-    /// Omit the values
-    #[arg(long)]
-    keys_only: bool,
-    /// Print the number of matching keys
-    #[arg(long)]
-    count_only: bool,
-    /// Print each value and a newline; -w raw prints the exact bytes
-    #[arg(long)]
-    print_value_only: bool,
-    /// Skip keys created before this revision
-    #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
-    min_create_rev: i64,
-    /// Skip keys created after this revision
-    #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
-    max_create_rev: i64,
-    /// Skip keys last changed before this revision
-    #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
-    min_mod_rev: i64,
-    /// Skip keys last changed after this revision
-    #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
-    max_mod_rev: i64,
+    #[command(flatten)]
+    range: RangeArgs,
     /// Show keys and values in hexadecimal
     #[arg(long)]
     hex: bool,
@@ -119,7 +82,7 @@ pub(super) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Error> {
 
 fn selector(args: &GetArgs) -> Result<Option<Selector>, Error> {
     let keys = args.args.split_last().map_or(&[][..], |(_, keys)| keys);
-    args.objects.selector(keys, args.prefix, args.from_key).map_err(Error::usage)
+    args.objects.selector(keys, args.range.prefix, args.range.from_key).map_err(Error::usage)
 }
 
 /// Prints the keys, and returns whether any was found.
@@ -143,7 +106,7 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
             let source = SourceArgs::new(false);
             return source.read(
                 &file,
-                args.rev.max(0),
+                args.range.rev.max(0),
                 Purpose::Inspect,
                 context,
                 |keys, context| {
@@ -156,7 +119,7 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
     };
     let source = Source { path: &path, wal_dir: args.wal_dir.as_deref() };
     if args.from_wal {
-        super::analysis::check_from_wal(args.deleted, args.rev)?;
+        super::analysis::check_from_wal(args.deleted, args.range.rev)?;
         return source.read_wal_history(context, |history, context| {
             printer.print_from_wal(history, &request, &mut context.out)
         });
@@ -193,7 +156,7 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
     Ok(found)
 }
 
-/// Builds the request and returns the file argument. The checks follow etcdctl's order.
+/// Builds the request and returns the file argument.
 fn request(args: &GetArgs) -> Result<(GetRequest, &OsString), Error> {
     let bad = |text: &str| Err(Error::usage(text));
     let Some((file, keys)) =
@@ -201,80 +164,13 @@ fn request(args: &GetArgs) -> Result<(GetRequest, &OsString), Error> {
     else {
         return bad("get command needs a key, an optional range_end, and a file or data directory");
     };
-    if args.prefix && args.from_key {
-        return bad("`--prefix` and `--from-key` cannot be set at the same time, choose one");
+    let request = args.range.request(keys)?;
+    if keys.len() > 2 {
+        return bad("get command takes at most a key, a range_end and a file");
     }
-    if args.keys_only && args.count_only {
-        return bad("`--keys-only` and `--count-only` cannot be set at the same time, choose one");
-    }
-    let key = keys.first().map_or(&[][..], |key| key.as_bytes());
-    let no_key =
-        key.is_empty() && !keys.is_empty() && !args.prefix && !args.from_key && keys.len() <= 2;
-    let keys = match keys.get(1..).unwrap_or_default() {
-        [] => keys_of(args, key),
-        [_, ..] if args.prefix || args.from_key => {
-            return bad(
-                "too many arguments, only accept one argument when `--prefix` or `--from-key` is set",
-            );
-        }
-        [end] => Keys::of_request(key, end.as_bytes()),
-        [_, ..] => return bad("get command takes at most a key, a range_end and a file"),
-    };
-    let unknown =
-        |what: &str, text: &str| Error::with(Exit::Unsupported, format!("bad sort {what} {text}"));
-    let order = match &args.order.to_uppercase()[..] {
-        "" => Order::Unsaid,
-        "ASCEND" => Order::Ascending,
-        "DESCEND" => Order::Descending,
-        _ => return Err(unknown("order", &args.order)),
-    };
-    let sort_by = match &args.sort_by.to_uppercase()[..] {
-        "" | "KEY" => SortBy::Key,
-        "CREATE" => SortBy::Create,
-        "MODIFY" => SortBy::Modified,
-        "VALUE" => SortBy::Value,
-        "VERSION" => SortBy::Version,
-        _ => return Err(unknown("target", &args.sort_by)),
-    };
-    let created = between("CreateRev", args.min_create_rev, args.max_create_rev)?;
-    let modified = between("ModRev", args.min_mod_rev, args.max_mod_rev)?;
-    if no_key {
+    if request.key.is_empty() {
         // Use the error and exit code that a server would cause.
         return Err(Error::new(errors::EMPTY_KEY));
     }
-    let request = GetRequest {
-        keys,
-        revision: args.rev,
-        limit: args.limit,
-        sort_by,
-        order,
-        keys_only: args.keys_only,
-        count_only: args.count_only,
-        created,
-        modified,
-    };
-    Ok((request, file))
-}
-
-fn keys_of(args: &GetArgs, key: &[u8]) -> Keys {
-    // As in etcdctl, an empty key starts at `\0`. This also hides the row with an empty key that a
-    // restore with `--bump-revision` leaves.
-    if key.is_empty() {
-        Keys::From(vec![0])
-    } else if args.prefix {
-        Keys::prefix(key)
-    } else if args.from_key {
-        Keys::From(key.to_vec())
-    } else {
-        Keys::One(key.to_vec())
-    }
-}
-
-/// Builds a revision filter. As in etcdctl, a bound applies only if it is positive.
-fn between(name: &str, least: i64, most: i64) -> Result<Between, Error> {
-    if most > 0 && least > most {
-        let text = format!("getMin{name}(={least}) > getMax{name}(={most})");
-        return Err(Error::with(Exit::Unsupported, text));
-    }
-    Ok(Between { least: least.max(0), most: most.max(0) })
+    Ok((GetRequest::of(&request), file))
 }

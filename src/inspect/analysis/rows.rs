@@ -44,6 +44,11 @@ impl<'i> Rows<'i> {
         self.bounds.current
     }
 
+    /// Returns the Raft term of the last applied entry, or 0 before etcd 3.5.
+    pub(crate) fn term(&self) -> u64 {
+        self.history.meta.term.unwrap_or(0)
+    }
+
     /// Returns the compact revision, or 0 if the database was never compacted.
     pub(crate) fn compact_revision(&self) -> i64 {
         self.bounds.compact.max(0)

@@ -10,6 +10,8 @@
 use super::history::{History, HistoryError, Place, Row};
 use crate::inspect::Database;
 use crate::mvcc::{End, KeyRange, range_order};
+use crate::pb::etcdserverpb::RangeRequest;
+use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::mvccpb;
 
 /// The keys to read.
@@ -121,6 +123,36 @@ impl GetRequest {
             modified: Between::default(),
         }
     }
+
+    pub(crate) fn of(range: &RangeRequest) -> Self {
+        Self {
+            keys: Keys::of_request(&range.key, &range.range_end),
+            revision: range.revision,
+            limit: range.limit,
+            sort_by: match range.sort_target() {
+                SortTarget::Key => SortBy::Key,
+                SortTarget::Version => SortBy::Version,
+                SortTarget::Create => SortBy::Create,
+                SortTarget::Mod => SortBy::Modified,
+                SortTarget::Value => SortBy::Value,
+            },
+            order: match range.sort_order() {
+                SortOrder::None => Order::Unsaid,
+                SortOrder::Ascend => Order::Ascending,
+                SortOrder::Descend => Order::Descending,
+            },
+            keys_only: range.keys_only,
+            count_only: range.count_only,
+            created: Between { least: range.min_create_revision, most: range.max_create_revision },
+            modified: Between { least: range.min_mod_revision, most: range.max_mod_revision },
+        }
+    }
+
+    /// Returns how many keys etcd sorts. It takes them in key order.
+    pub(crate) fn sorted_keys(&self) -> u64 {
+        let filtered = self.created.filters() || self.modified.filters();
+        range_order::scan_limit(self.limit, filtered || self.order != Order::Unsaid)
+    }
 }
 
 /// The result of [`get`]. Values stay in the file until [`Found::each`] visits them.
@@ -166,10 +198,7 @@ pub fn get<'i>(database: &Database<'i>, request: &GetRequest) -> Result<Found<'i
     });
     found.map_err(|error| history.first_fault(error))?;
     hits.sort_unstable_by(|a, b| a.key.cmp(&b.key));
-    let filtered = request.created.filters() || request.modified.filters();
-    let examined =
-        range_order::scan_limit(request.limit, filtered || request.order != Order::Unsaid);
-    hits.truncate(usize::try_from(examined).unwrap_or(usize::MAX));
+    hits.truncate(usize::try_from(request.sorted_keys()).unwrap_or(usize::MAX));
     let more = sort_and_limit(&history, request, &mut hits)?;
     Ok(Found {
         places: hits.iter().map(|hit| hit.place).collect(),

@@ -33,6 +33,30 @@ fn a_terminal_gets_escaped_values_and_hints() {
 }
 
 #[test]
+fn limit_without_order_sorts_like_etcd_and_warns_on_a_terminal() {
+    let sandbox = KubernetesSandbox::with_ekd("");
+    sandbox.script("put ka 4; put kb 3; put kc 2; put kd 1; snapshot save now.db");
+    for (tool, file) in [("ekctl", ""), ("ekutl", "now.db")] {
+        let get =
+            format!("{tool} get k --prefix {file} --print-value-only --sort-by VALUE --limit 1");
+        assert_eq!(sandbox.on_terminal(&get).warns("sorts only the first 2 keys").ok(), "3\r\n");
+        let ordered = sandbox.on_terminal(&format!("{get} --order ASCEND"));
+        assert_eq!((ordered.stderr.as_str(), ordered.stdout.as_str()), ("", "1\r\n"));
+    }
+}
+
+#[test]
+fn a_kubernetes_selection_keeps_the_header() {
+    let sandbox = KubernetesSandbox::with_ekd("");
+    let header = |keys: &str| {
+        let json = sandbox.utl(&format!("get {keys} k8s.db -w json")).ok();
+        serde_json::from_str::<serde_json::Value>(&json).unwrap()["header"].clone()
+    };
+    assert!(header("/a")["raft_term"].as_u64() > Some(0));
+    assert_eq!(header("--namespace shop"), header("/a"));
+}
+
+#[test]
 fn both_tools_show_deleted_keys() {
     let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script("put ka 1; put kb 2; put kc 3; put kd 4; del ka kd; snapshot save now.db");

@@ -7,9 +7,9 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 use std::time::Duration;
 
-use super::get::{exclude, range_of};
 use crate::client::Client;
 use crate::cmd::analysis::{ObjectArgs, escape};
+use crate::cmd::analysis::{exclude, range_of};
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::bulk::warn_about_volumes;

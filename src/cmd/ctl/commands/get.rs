@@ -5,18 +5,15 @@ mod selected;
 
 use std::ffi::OsString;
 use std::io::Write;
-use std::os::unix::ffi::OsStringExt;
-
-use crate::cmd::analysis::{KubernetesArgs, NO_KEY, ObjectArgs, get_hints};
-use crate::cmd::compat::cobra::NATIVE_ONLY;
-use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::permission::prefix_end;
-use crate::cmd::output::{Format, OutputOptions, write_count, write_stderr};
-use crate::cmd::{Error, Exit, Mode, formats};
 
 use crate::analysis::Selector;
 use crate::client::{self, Client, Code, RangeReader};
-use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
+use crate::cmd::analysis::{KubernetesArgs, NO_KEY, ObjectArgs, RangeArgs, get_hints};
+use crate::cmd::compat::cobra::NATIVE_ONLY;
+use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::output::{Format, OutputOptions, write_count, write_stderr};
+use crate::cmd::{Error, Exit, Mode, formats};
+use crate::inspect::GetRequest;
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 #[derive(Debug, clap::Args)]
@@ -36,45 +33,8 @@ pub struct GetArgs {
     /// Read mode: l is linearizable; s is local and may be stale
     #[arg(long, value_name = "string", default_value = "l")]
     pub consistency: String,
-    /// Sort direction: ASCEND (default) or DESCEND
-    #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]
-    pub order: String,
-    /// Field to sort on: KEY, VALUE, VERSION, CREATE or MODIFY
-    #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]
-    pub sort_by: String,
-    /// Return at most this many keys
-    #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
-    pub limit: i64,
-    /// Read every key that starts with the given key
-    #[arg(long)]
-    pub prefix: bool,
-    /// Read from the given key to the end of the key space
-    #[arg(long)]
-    pub from_key: bool,
-    /// Read as of this revision
-    #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
-    pub rev: i64,
-    /// Omit the values
-    #[arg(long)]
-    pub keys_only: bool,
-    /// Print the number of matching keys
-    #[arg(long)]
-    pub count_only: bool,
-    /// Omit the keys (simple format only)
-    #[arg(long)]
-    pub print_value_only: bool,
-    /// Skip keys created before this revision
-    #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
-    pub min_create_rev: i64,
-    /// Skip keys created after this revision
-    #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
-    pub max_create_rev: i64,
-    /// Skip keys last modified before this revision
-    #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
-    pub min_mod_rev: i64,
-    /// Skip keys last modified after this revision
-    #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
-    pub max_mod_rev: i64,
+    #[command(flatten)]
+    range: RangeArgs,
     /// Receive the range as one stream (etcd 3.7 or later)
     #[arg(long)]
     pub stream: bool,
@@ -98,42 +58,6 @@ pub struct GetArgs {
     pub args: Vec<OsString>,
 }
 
-/// Returns the key and range end that the arguments, `--prefix` and `--from-key` select.
-pub(crate) fn range_of(
-    args: &[OsString],
-    prefix: bool,
-    from_key: bool,
-) -> Result<(Vec<u8>, Vec<u8>), Error> {
-    let key = args[0].clone().into_vec();
-    if args.len() > 1 {
-        if prefix || from_key {
-            return Err(Error::usage(
-                "too many arguments, only accept one argument when `--prefix` or `--from-key` is set",
-            ));
-        }
-        return Ok((key, args[1].clone().into_vec()));
-    }
-    Ok(match (prefix, from_key) {
-        (false, false) => (key, Vec::new()),
-        _ if key.is_empty() => (vec![0], vec![0]),
-        (true, _) => {
-            let end = prefix_end(&key);
-            (key, end)
-        }
-        (false, true) => (key, vec![0]),
-    })
-}
-
-/// `--prefix` and `--from-key` cannot be used together.
-pub(crate) fn exclude(prefix: bool, from_key: bool) -> Result<(), Error> {
-    if prefix && from_key {
-        return Err(Error::usage(
-            "`--prefix` and `--from-key` cannot be set at the same time, choose one",
-        ));
-    }
-    Ok(())
-}
-
 /// Returns whether `--consistency` requests a serializable read. The error quotes `shown`, because
 /// etcdctl always quotes the value of `get`'s flag, even in other commands.
 pub(crate) fn serializable(consistency: &str, shown: &str) -> Result<bool, Error> {
@@ -151,87 +75,29 @@ pub(crate) fn serializable(consistency: &str, shown: &str) -> Result<bool, Error
 }
 
 impl GetArgs {
-    /// Builds the request. Arguments are validated in the same order as in etcdctl.
     pub(crate) fn request(&self) -> Result<RangeRequest, Error> {
         if self.args.is_empty() && !self.objects.is_set() {
             return Err(Error::usage(
                 "get command needs one argument as key and an optional argument as range_end",
             ));
         }
-        exclude(self.prefix, self.from_key)?;
-        if self.keys_only && self.count_only {
-            return Err(Error::usage(
-                "`--keys-only` and `--count-only` cannot be set at the same time, choose one",
-            ));
-        }
+        let request = self.range.request(&self.args)?;
         let serializable = serializable(&self.consistency, &self.consistency)?;
-        let (key, range_end) = match self.args.is_empty() {
-            true => (vec![0], vec![0]),
-            false => range_of(&self.args, self.prefix, self.from_key)?,
-        };
-        let bad = |what: &str, text: &str| {
-            Error::with(Exit::Unsupported, format!("bad sort {what} {text}"))
-        };
-        let order = match self.order.to_uppercase().as_str() {
-            "ASCEND" => SortOrder::Ascend,
-            "DESCEND" => SortOrder::Descend,
-            "" => SortOrder::None,
-            _ => return Err(bad("order", &self.order)),
-        };
-        let target = match self.sort_by.to_uppercase().as_str() {
-            "CREATE" => SortTarget::Create,
-            "KEY" | "" => SortTarget::Key,
-            "MODIFY" => SortTarget::Mod,
-            "VALUE" => SortTarget::Value,
-            "VERSION" => SortTarget::Version,
-            _ => return Err(bad("target", &self.sort_by)),
-        };
-        // Keys are already in ascending order. An explicit sort makes the server read the whole
-        // range first.
-        let order = match (target, order) {
-            (SortTarget::Key, SortOrder::Ascend) => SortOrder::None,
-            (_, order) => order,
-        };
-        let bounds = |name: &str, min: i64, max: i64| {
-            if max > 0 && min > max {
-                let text = format!("getMin{name}Rev(={min}) > getMax{name}Rev(={max})");
-                return Err(Error::with(Exit::Unsupported, text));
-            }
-            Ok((min.max(0), max.max(0)))
-        };
-        let (min_create_revision, max_create_revision) =
-            bounds("Create", self.min_create_rev, self.max_create_rev)?;
-        let (min_mod_revision, max_mod_revision) =
-            bounds("Mod", self.min_mod_rev, self.max_mod_rev)?;
-        Ok(RangeRequest {
-            key: key.into(),
-            range_end: range_end.into(),
-            limit: self.limit,
-            revision: self.rev.max(0),
-            sort_order: order as i32,
-            sort_target: target as i32,
-            serializable,
-            keys_only: self.keys_only,
-            count_only: self.count_only,
-            min_mod_revision,
-            max_mod_revision,
-            min_create_revision,
-            max_create_revision,
-        })
+        Ok(RangeRequest { serializable, ..request })
     }
 
     fn check_format(&self, output: OutputOptions) -> Result<(), Error> {
         let OutputOptions { format, hex, .. } = output;
-        if self.count_only && matches!(format, Format::Table | Format::Grid | Format::Raw) {
+        if self.range.count_only && matches!(format, Format::Table | Format::Grid | Format::Raw) {
             return Err(Error::usage("--count-only cannot be used with -w table or raw"));
         }
         if hex && matches!(format, Format::Grid | Format::Ndjson | Format::Yaml | Format::Raw) {
             return Err(Error::usage("--hex requires -w simple, fields or json"));
         }
-        if self.print_value_only && format != Format::Simple {
+        if self.range.print_value_only && format != Format::Simple {
             return Err(Error::usage("print-value-only is only for `--write-out=simple`"));
         }
-        if self.keys_only && format == Format::Raw {
+        if self.range.keys_only && format == Format::Raw {
             return Err(Error::usage(
                 "--keys-only cannot be used with -w raw, which prints only values",
             ));
@@ -240,7 +106,11 @@ impl GetArgs {
     }
 
     fn output(&self, output: OutputOptions) -> OutputOptions {
-        OutputOptions { value_only: self.print_value_only, keys_only: self.keys_only, ..output }
+        OutputOptions {
+            value_only: self.range.print_value_only,
+            keys_only: self.range.keys_only,
+            ..output
+        }
     }
 
     /// Prints the response. Returns whether it has a key, or a count above 0.
@@ -250,7 +120,7 @@ impl GetArgs {
         session: &Session,
         context: &mut Context,
     ) -> Result<bool, Error> {
-        if self.count_only {
+        if self.range.count_only {
             let header = response.header.as_ref();
             write_count(response.count, header, &session.output, &mut context.out)?;
             return Ok(response.count > 0);
@@ -271,7 +141,7 @@ impl GetArgs {
     /// Explains an empty result to a person. A script gets no message, as with etcdctl.
     fn note_empty(&self, context: &Context) {
         if context.behavior.warns && context.out.is_terminal() {
-            let is_single = self.args.len() == 1 && !self.prefix && !self.from_key;
+            let is_single = self.args.len() == 1 && !self.range.prefix && !self.range.from_key;
             get_hints::not_found(is_single.then(|| self.args[0].as_encoded_bytes()));
         }
     }
@@ -294,8 +164,10 @@ pub(crate) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Error> {
 
 /// Prints the keys, and returns whether any was found.
 fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
-    let selector =
-        args.objects.selector(&args.args, args.prefix, args.from_key).map_err(Error::usage)?;
+    let selector = args
+        .objects
+        .selector(&args.args, args.range.prefix, args.range.from_key)
+        .map_err(Error::usage)?;
     let request = args.request()?;
     context.allow_kubernetes_formats();
     let setup = context.configure()?;
@@ -303,7 +175,7 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
     if let Some(selector) = &selector {
         context.kubernetes = context.kubernetes.take().map(|it| it.under(selector.root()));
     }
-    if context.kubernetes.is_some() && (args.keys_only || args.count_only) {
+    if context.kubernetes.is_some() && (args.range.keys_only || args.range.count_only) {
         return Err(Error::usage(
             "--keys-only and --count-only cannot be used with -w k8s-json or k8s-yaml",
         ));
@@ -328,7 +200,7 @@ fn read_compat(
         true => session.block_on(stream(&client, &request)).map_err(|error| Error::from(&error))?,
         false => session.block_on(session.call("KV/Range", client.range(request)))?,
     };
-    if args.count_only && session.output.format != Format::Fields {
+    if args.range.count_only && session.output.format != Format::Fields {
         return Err(Error::usage("--count-only is only for `--write-out=fields`"));
     }
     args.check_format(session.output)?;
@@ -347,6 +219,9 @@ fn read_native(
     let output = args.output(session.output);
     if args.deleted || selector.is_some() {
         return selected::show(&request, selector, args.deleted, output, session, context);
+    }
+    if context.out.is_terminal() {
+        get_hints::partial_sort(&GetRequest::of(&request));
     }
     let client = session.client_with_deadline(context.deadline());
     // Use one stream, as etcdctl does. Fall back to `Range` if the server lacks it.

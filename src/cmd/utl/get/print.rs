@@ -49,10 +49,10 @@ impl Printer {
             None => Format::named_in_native_mode(name).ok_or_else(Error::unknown_format)?,
         };
         let invalid = |text: &str| Err(Error::usage(text));
-        if args.print_value_only && format != Format::Simple {
+        if args.range.print_value_only && format != Format::Simple {
             return invalid("print-value-only is only for `--write-out=simple`");
         }
-        if args.keys_only && (format == Format::Raw || kubernetes.is_some()) {
+        if args.range.keys_only && (format == Format::Raw || kubernetes.is_some()) {
             return invalid(&format!(
                 "--keys-only cannot be used with -w {name}, which prints values"
             ));
@@ -75,8 +75,8 @@ impl Printer {
             None => printer,
         });
         let hex = args.hex;
-        let value_only = args.print_value_only;
-        let keys_only = args.keys_only;
+        let value_only = args.range.print_value_only;
+        let keys_only = args.range.keys_only;
         Ok(Self {
             output: OutputOptions {
                 format: if kubernetes.is_some() { Format::Simple } else { format },
@@ -134,13 +134,16 @@ impl Printer {
                 cluster_id: origin.cluster_id,
                 member_id: origin.member_id,
                 revision: rows.revision(),
-                raft_term: origin.term.unwrap_or_default(),
+                raft_term: origin.term.unwrap_or(rows.term()),
             };
             let source = file_source(&rows, request.revision.max(0))?;
             return self.print_source(&source, request, header, out);
         }
         if self.deleted {
             return show_deleted(database, request, &self.output, self.kubernetes.as_ref(), out);
+        }
+        if self.terminal {
+            get_hints::partial_sort(request);
         }
         let found = inspect::get(database, request).map_err(|error| match error {
             HistoryError::OutOfRange(error) => {

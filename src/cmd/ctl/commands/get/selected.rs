@@ -7,10 +7,9 @@ use crate::cmd::analysis::Get;
 use crate::cmd::analysis::deleted::DeletedView;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::OutputOptions;
-use crate::inspect::{Between, GetRequest, Keys, Order, SortBy};
+use crate::inspect::GetRequest;
 use crate::ops::analysis::ClusterSource;
 use crate::pb::etcdserverpb::RangeRequest;
-use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::store::{End, KeyRange};
 
 /// Prints the keys of `selector`, or else of `range`. Returns whether any was found.
@@ -37,7 +36,8 @@ pub(super) fn show(
     )
     .map_err(explain)?;
     let printer = context.kubernetes.as_ref();
-    let get = Get { selector, request: &request(range), header: source.header(), output, printer };
+    let get =
+        Get { selector, request: &GetRequest::of(range), header: source.header(), output, printer };
     let write = if deleted { Get::write_deleted } else { Get::write_live };
     write(&get, &source, &mut context.out).map_err(explain)
 }
@@ -54,27 +54,4 @@ fn enclosing(RangeRequest { key, range_end, .. }: &RangeRequest) -> Selector {
     };
     let mut prefixes = (1..=key.len()).rev().map(|length| &key[..length]);
     Selector::prefix(prefixes.find(covers).unwrap_or_default())
-}
-
-fn request(range: &RangeRequest) -> GetRequest {
-    GetRequest {
-        keys: Keys::of_request(&range.key, &range.range_end),
-        revision: range.revision,
-        limit: range.limit,
-        sort_by: match range.sort_target() {
-            SortTarget::Key => SortBy::Key,
-            SortTarget::Version => SortBy::Version,
-            SortTarget::Create => SortBy::Create,
-            SortTarget::Mod => SortBy::Modified,
-            SortTarget::Value => SortBy::Value,
-        },
-        order: match range.sort_order() {
-            SortOrder::Descend => Order::Descending,
-            SortOrder::None | SortOrder::Ascend => Order::Ascending,
-        },
-        keys_only: range.keys_only,
-        count_only: range.count_only,
-        created: Between { least: range.min_create_revision, most: range.max_create_revision },
-        modified: Between { least: range.min_mod_revision, most: range.max_mod_revision },
-    }
 }
