@@ -9,7 +9,7 @@ use super::compat::cobra::NATIVE_ONLY;
 use super::output::escape_controls;
 use super::{Mode, Progress};
 use crate::backup::{self, Environment};
-use crate::cmd::output::stderr;
+use crate::cmd::output::{stderr, warn};
 use crate::input::encryption::Identities;
 use crate::input::{self, Input, Options};
 use crate::inspect;
@@ -113,7 +113,7 @@ pub(crate) fn open(path: &Path, options: &Options, mode: Mode) -> Result<Opened,
         let _ = writeln!(stderr(), "reading the snapshot {name}");
     }
     for warning in input.warnings() {
-        let _ = writeln!(stderr(), "warning: {name}: {warning}");
+        warn(format_args!("{name}: {warning}"));
     }
     Ok(Opened { input, backup: choice, _cleanup: cleanup })
 }

@@ -1,10 +1,9 @@
 //! Parses periods and ages. Timeouts and waits use Go's syntax, as etcdctl's do.
 
-use std::io::{self, Write};
 use std::path::Path;
 use std::time::Duration;
 
-use super::output::escape_controls;
+use super::output::warn;
 use crate::backup::{Time, split_location};
 use crate::duration;
 
@@ -29,10 +28,8 @@ pub(crate) fn check_input_age(path: &Path) {
 fn warn_about_months(text: &str) {
     // Released versions read `M` as months, so scripts may depend on that.
     if duration::has_capital_m(text.trim().trim_end_matches("ago")) {
-        let _ = writeln!(
-            io::stderr(),
-            "warning: M in \"{}\" means months; write m for minutes, or \"months\" to hide this warning",
-            escape_controls(text)
-        );
+        warn(format_args!(
+            "M in \"{text}\" means months; write m for minutes, or \"months\" to hide this warning"
+        ));
     }
 }

@@ -123,7 +123,7 @@ impl<'a> Comparison<'a> {
             Err(error) if is_outage(&error) => Err(error),
             Err(error) => {
                 let chain = &self.chain.name;
-                self.recorder.status.note(&format!("warning: cannot replay {chain}: {error}"));
+                self.recorder.status.warn(format_args!("cannot replay {chain}: {error}"));
                 self.obstacle = Some(error);
                 Ok(None)
             }

@@ -84,7 +84,7 @@ impl Recorder {
         }
         let hash = member.hash(revision).await?;
         for warning in compare_hashes(cluster, member, hash).await? {
-            self.status.note(&format!("warning: {warning}"));
+            self.status.warn(warning);
         }
         let mut delay = Duration::ZERO;
         let mut upload = async || {

@@ -111,8 +111,8 @@ impl<C: Cluster> Machine<C> {
             && !self.has_checked_auth
         {
             if member.hides_password_changes().await? {
-                self.recorder.status.note(
-                    "warning: etcd 3.4 does not report password changes; only the next snapshot \
+                self.recorder.status.warn(
+                    "etcd 3.4 does not report password changes; only the next snapshot \
                      has them",
                 );
             }

@@ -227,7 +227,7 @@ impl Recorder {
         self.status.failed(part, error);
         *failures += 1;
         if failures.is_power_of_two() || failures.is_multiple_of(64) {
-            self.status.note(&format!("warning: {error}; retrying"));
+            self.status.warn(format_args!("{error}; retrying"));
         }
     }
 }

@@ -1,5 +1,6 @@
 //! What the recorder tells its monitoring.
 
+use std::fmt::Display;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -9,6 +10,7 @@ use super::recorder::{Observer, Settings};
 use crate::backup::format::Header;
 use crate::backup::incident::kind;
 use crate::backup::{Error, IncidentSummary, Time};
+use crate::diagnostic::Diagnostic;
 
 /// The backup may be this far behind, plus three intervals, before the recorder is unhealthy.
 const LAG_ALLOWANCE: Duration = Duration::from_secs(15);

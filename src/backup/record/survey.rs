@@ -128,7 +128,7 @@ impl<C: Cluster> Survey<'_, C> {
                         let error = odd
                             .error(format!("its data differs from the backup and from {endpoint}"));
                         self.recorder.status.failed(Failure::Cluster, &error);
-                        self.recorder.status.note(&format!("warning: {error}, so it is not used"));
+                        self.recorder.status.warn(format_args!("{error}, so it is not used"));
                     }
                     return Ok(found);
                 }
@@ -235,7 +235,7 @@ impl<C: Cluster> Survey<'_, C> {
                  --on-history-change=follow",
             )));
         }
-        self.recorder.status.note(&format!("warning: {problem}"));
+        self.recorder.status.warn(problem);
         Ok(())
     }
 
@@ -264,7 +264,7 @@ impl<C: Cluster> Survey<'_, C> {
 
     fn report_damage(&self, problem: Option<&str>) -> &'static str {
         if let Some(problem) = problem {
-            self.recorder.status.note(&format!("warning: {problem}"));
+            self.recorder.status.warn(problem);
         }
         reason::DAMAGED
     }

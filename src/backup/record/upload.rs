@@ -57,7 +57,7 @@ impl Recorder {
             return result;
         }
         let seconds = SLOW_REQUEST.as_secs();
-        self.status.note(&format!("warning: a storage request has taken {seconds} seconds so far"));
+        self.status.warn(format_args!("a storage request has taken {seconds} seconds so far"));
         request.await
     }
 

@@ -3,8 +3,8 @@
 use std::io::{self, Write};
 use std::path::Path;
 
-use super::note;
 use crate::client::snapshot::{Compression, Encoder};
+use crate::cmd::output::warn;
 
 /// Parses `--compress`. If `warns` is set, a misleading extension of `path` gets a warning.
 pub(crate) fn choose_compression(
@@ -17,14 +17,12 @@ pub(crate) fn choose_compression(
         .find(|(extension, _)| path.extension() == Some(extension.as_ref()));
     let format = match (flag, named) {
         (Some("auto"), None) if path.extension().is_some_and(|it| it == "zstd" || it == "gzip") => {
-            note("warning: this file is not compressed; --compress auto knows only .gz and .zst");
+            warn("this file is not compressed; --compress auto knows only .gz and .zst");
             None
         }
         (Some("auto"), _) => named.map(|(_, format)| format),
         (None, Some((extension, format))) if warns => {
-            note(format_args!(
-                "warning: this .{extension} file is not compressed; add --compress {format}"
-            ));
+            warn(format_args!("this .{extension} file is not compressed; add --compress {format}"));
             None
         }
         (given, _) => given,

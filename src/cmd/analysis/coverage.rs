@@ -3,8 +3,8 @@
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
 
-use super::note;
 use crate::analysis::{Selector, Unmatched};
+use crate::cmd::output::{warn, write_hint};
 
 /// Collects the keys of a selection from any number of threads.
 #[derive(Debug)]
@@ -37,7 +37,7 @@ impl<'a> Coverage<'a> {
             return warn_empty(self.selector);
         }
         for term in self.unmatched.lock().unwrap_or_else(PoisonError::into_inner).terms() {
-            note(format_args!("warning: no selected key matches the {term}"));
+            warn(format_args!("no selected key matches the {term}"));
         }
     }
 }
@@ -47,13 +47,13 @@ pub(crate) fn warn_empty(selector: &Selector) {
     if selector.is_all() {
         return;
     }
-    note(format_args!("warning: no keys match the {selector}"));
+    warn(format_args!("no keys match the {selector}"));
     if !selector.objects().resources.is_empty() {
-        note("hint: --resource does not know `all`, or the short names of custom resources");
+        write_hint("--resource does not know `all`, or the short names of custom resources");
     }
     if selector.objects().is_set() {
-        note(
-            "hint: `top --by resource` or `--by namespace` lists the names; a custom --etcd-prefix needs --k8s-root",
+        write_hint(
+            "`top --by resource` or `--by namespace` lists the names; a custom --etcd-prefix needs --k8s-root",
         );
     }
 }

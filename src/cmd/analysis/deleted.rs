@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use bytes::Bytes;
 
 use super::{KubernetesPrinter, count};
-use crate::cmd::output::{Format, OutputOptions, Show, json, kv, stderr, table};
+use crate::cmd::output::{Format, OutputOptions, Show, json, kv, stderr, table, warn};
 use crate::inspect::GetRequest;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys};
 use crate::pb::mvccpb::KeyValue;
@@ -13,7 +13,7 @@ use crate::pb::mvccpb::KeyValue;
 pub(crate) fn warn_compacted<R>(found: &DeletedKeys<R>, compacted: i64) {
     if found.compacted > 0 {
         let keys = count(found.compacted, "deleted key");
-        let _ = writeln!(stderr(), "warning: left out {keys} whose last value was compacted");
+        warn(format_args!("left out {keys} whose last value was compacted"));
     } else if found.count == 0 && compacted > 0 {
         let _ = writeln!(
             stderr(),

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::{
     ChecksumArgs, KubernetesArgs, KubernetesFormat, KubernetesPrinter, SelectorArgs, SummaryFormat,
-    escape, note,
+    escape,
 };
 use crate::analysis::json::member;
 use crate::analysis::seed::Verify;
@@ -16,7 +16,7 @@ use crate::analysis::{
     differences,
 };
 use crate::cmd::Exit;
-use crate::cmd::output::yaml;
+use crate::cmd::output::{warn, yaml};
 use crate::inspect::analysis::Divergence;
 use crate::kubernetes::Root;
 use crate::pb::mvccpb::KeyValue;
@@ -119,7 +119,7 @@ fn label(sides: &Sides) -> (char, &'static str, &[u8]) {
 /// Warns that a selection matches no key, because the totals then look as if nothing had changed.
 pub(crate) fn warn_if_unmatched(unmatched: &Unmatched<'_>) {
     for term in unmatched.terms() {
-        note(format_args!("warning: no key on either side matches the {term}"));
+        warn(format_args!("no key on either side matches the {term}"));
     }
 }
 

@@ -16,6 +16,7 @@ use crate::analysis::{
     Choice, Deletions, Fetch, NO_PROGRESS, ObjectFilter, Selector, Source, SourceError, undelete,
 };
 use crate::client::snapshot::Compression;
+use crate::cmd::output::{warn, write_hint};
 use crate::cmd::{Mode, Progress};
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::Decoder;
@@ -98,8 +99,8 @@ struct Findings {
     rewound: Tally,
     terminating: Tally,
     unchecked: Tally,
-    unproven: Vec<String>,
-    hints: Vec<String>,
+    unproven: Vec<Diagnostic>,
+    hints: Vec<Diagnostic>,
 }
 
 impl Findings {
@@ -182,9 +183,7 @@ impl Export<'_> {
         };
         let Some(path) = self.flags.path() else {
             if format == SummaryFormat::Yaml {
-                note(
-                    "warning: an export is always NDJSON; -w yaml applies to the summary of --out",
-                );
+                warn("an export is always NDJSON; -w yaml applies to the summary of --out");
             }
             return write_to(stdout);
         };
@@ -196,7 +195,7 @@ impl Export<'_> {
         })?;
         file.commit().map_err(SourceError::other)?;
         if path.extension() == Some("xz".as_ref()) {
-            note("warning: this .xz file is not compressed with xz; omit --out and pipe to xz");
+            warn("this .xz file is not compressed with xz; omit --out and pipe to xz");
         }
         format.write(&summary, stdout, |summary, out| {
             let keys = count(summary.keys, "key");
@@ -239,14 +238,15 @@ impl Export<'_> {
         &self,
         source: &dyn Source,
         missing: &BTreeSet<Vec<u8>>,
-    ) -> Result<Vec<String>, SourceError> {
+    ) -> Result<Vec<Diagnostic>, SourceError> {
         if missing.is_empty() {
             return Ok(Vec::new());
         }
         let keys = missing.iter().take(MAX_HINTED_KEYS).cloned().collect();
         let selector = Selector::new(Vec::new(), keys, ObjectFilter::default());
-        let hint =
-            |key: &[u8], advice| format!("hint: {} {advice} --deleted to export it", escape(key));
+        let hint = |key: &[u8], advice| {
+            Diagnostic::lone_hint(format_args!("{} {advice} --deleted to export it", escape(key)))
+        };
         if self.flags.deleted {
             let live = source.scan(&selector, Fetch::Keys, NO_PROGRESS)?;
             return live.map(|pair| Ok(hint(&pair?.key, "exists; omit"))).collect();
@@ -257,28 +257,30 @@ impl Export<'_> {
 
     fn report(&self, findings: &Findings) -> Result<(), SourceError> {
         findings.rewound.print("note: exported an earlier revision of");
-        findings.terminating.print("warning: after an import, Kubernetes will again delete");
         findings
-            .unchecked
-            .print("warning: cannot check for a deletionTimestamp, so Kubernetes may again delete");
+            .terminating
+            .print(Diagnostic::warning("after an import, Kubernetes will again delete"));
+        findings.unchecked.print(Diagnostic::warning(
+            "cannot check for a deletionTimestamp, so Kubernetes may again delete",
+        ));
         findings.unproven.iter().for_each(note);
         match (findings.compacted, findings.keys, self.flags.deleted) {
-            (0, 0, true) => note(
-                "warning: no deleted keys match; if they were compacted, use an older snapshot",
-            ),
-            (0, 0, false) => note("warning: no keys match"),
+            (0, 0, true) => {
+                warn("no deleted keys match; if they were compacted, use an older snapshot")
+            }
+            (0, 0, false) => warn("no keys match"),
             (0, ..) => {}
-            (keys, ..) => note(format_args!(
-                "warning: left out {} whose last value was compacted",
+            (keys, ..) => warn(format_args!(
+                "left out {} whose last value was compacted",
                 count(keys, "deleted key")
             )),
         }
         let kind = if self.flags.deleted { "deleted key" } else { "key" };
         for key in &findings.missing {
-            note(format_args!("warning: {kind} not found: {}", escape(key)));
+            warn(format_args!("{kind} not found: {}", escape(key)));
         }
         for term in findings.unmatched.iter().filter(|_| findings.keys > 0) {
-            note(format_args!("warning: no exported key matches the {term}"));
+            warn(format_args!("no exported key matches the {term}"));
         }
         findings.hints.iter().for_each(note);
         let is_complete = findings.missing.is_empty() && findings.unmatched.is_empty();
@@ -286,16 +288,16 @@ impl Export<'_> {
             return Err(SourceError::other("the export is incomplete: selected keys are missing"));
         }
         if !findings.missing.is_empty() {
-            note("hint: --strict makes a missing key an error");
+            write_hint("--strict makes a missing key an error");
         }
         Ok(())
     }
 }
 
 /// Returns the warning for a value that comes from the WAL and is not proven.
-pub(crate) fn unknown_outcome(key: &[u8]) -> String {
-    format!(
-        "warning: the outcome of a request on {} is unknown, so it may never have had this value",
+pub(crate) fn unknown_outcome(key: &[u8]) -> Diagnostic {
+    Diagnostic::warning(format_args!(
+        "the outcome of a request on {} is unknown, so it may never have had this value",
         key.escape_ascii()
-    )
+    ))
 }

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use super::escape;
 use crate::cmd::Output;
-use crate::cmd::output::{stderr, write_stderr_line};
+use crate::cmd::output::{stderr, write_hint, write_stderr_line};
 use crate::diagnostic::Diagnostic;
 use crate::inspect::{GetRequest, SortBy};
 
@@ -45,7 +45,7 @@ pub(crate) fn not_found(key: Option<&[u8]>) {
 pub(crate) fn suggest_decoding(out: &mut Output) -> io::Result<()> {
     if out.escaped_object() {
         out.flush()?;
-        let _ = writeln!(stderr(), "hint: add -w k8s-yaml to decode Kubernetes objects");
+        write_hint("add -w k8s-yaml to decode Kubernetes objects");
     }
     Ok(())
 }

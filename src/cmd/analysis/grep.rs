@@ -202,9 +202,9 @@ impl Grep<'_> {
         }
         out.flush()?;
         let unsearched = unsearched.into_inner().unwrap_or_else(PoisonError::into_inner);
-        unsearched.print("warning: could not search the value of");
+        unsearched.print(Diagnostic::warning("could not search the value of"));
         let unfinished = unfinished.into_inner().unwrap_or_else(PoisonError::into_inner);
-        unfinished.print("warning: did not fully search the value of");
+        unfinished.print(Diagnostic::warning("did not fully search the value of"));
         if keys < limit as u64 {
             coverage.warn();
         }

@@ -12,7 +12,7 @@ use super::escape;
 use crate::analysis::decode_under;
 use crate::analysis::json::member;
 use crate::cmd::compat::cobra;
-use crate::cmd::output::{diff, escape_controls, stderr, yaml};
+use crate::cmd::output::{diff, escape_controls, warn, yaml};
 use crate::kubernetes::{
     ConfigError, DecodeError, Decoder, Keyring, Root, hide_managed_fields, mask_secret,
 };
@@ -255,8 +255,7 @@ impl KubernetesPrinter {
         } else {
             line
         };
-        // A closed stderr must not stop the output.
-        let _ = writeln!(stderr(), "warning: {}", escape_controls(&text));
+        warn(text);
     }
 }
 

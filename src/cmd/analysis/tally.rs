@@ -36,7 +36,7 @@ impl Tally {
     }
 
     /// Prints `INTRO N keys: MESSAGE` for each message, followed by its keys.
-    pub(super) fn print(&self, intro: &str) {
+    pub(super) fn print(&self, intro: impl Display) {
         for (message, (total, keys)) in &self.0 {
             note(format_args!("{intro} {}: {message}", count(*total, "key")));
             keys.iter().for_each(|key| note(format_args!("  {}", escape(key))));

@@ -9,7 +9,7 @@ use tokio::time::Instant;
 use super::session::{Behavior, Session};
 use crate::client::{self, RecipeError, Session as Lease};
 use crate::cmd::compat::go_flags::quoted;
-use crate::cmd::output::write_stderr;
+use crate::cmd::output::{warn, write_stderr};
 use crate::cmd::{Error, Exit};
 use crate::diagnostic::Diagnostic;
 use crate::pb::errors;
@@ -26,7 +26,7 @@ pub(crate) fn text(arg: &OsStr) -> Result<String, Error> {
 /// In native mode, warns about arguments that etcdctl would ignore silently.
 pub(crate) fn warn_ignored(arguments: &[OsString], behavior: Behavior) {
     if behavior.warns && !arguments.is_empty() {
-        write_stderr(&format!("warning: {}\n", ignored_message(arguments)));
+        warn(ignored_message(arguments));
     }
 }
 

@@ -65,7 +65,7 @@ impl KeyInput {
                 .note(format_args!("note: {name} is not a snapshot; reading it as a map of keys"));
         }
         if let Some(doubts) = file.doubts() {
-            reader.note(format_args!("warning: {name}: {doubts}"));
+            reader.warn(format_args!("{name}: {doubts}"));
         }
         Ok(Self::File(Box::new(file)))
     }

@@ -10,6 +10,7 @@ use crate::cmd::analysis::note;
 use crate::cmd::compat::go_error;
 use crate::cmd::input::{self, Opened, damage_hint};
 use crate::cmd::{Error, ErrorKind, Mode};
+use crate::diagnostic::Diagnostic;
 use crate::input::{History, Options};
 use crate::inspect::{self, Opening};
 

@@ -72,7 +72,7 @@ impl Source<'_> {
         with_wal_history(input, usage, |history| {
             drop(progress);
             for warning in &history.warnings {
-                context.as_ref().note(format_args!("warning: {}: {warning}", self.path.display()));
+                context.as_ref().warn(format_args!("{}: {warning}", self.path.display()));
             }
             read(history, context)
         })?
@@ -100,18 +100,18 @@ impl Source<'_> {
         }
         let path = self.path.display();
         for warning in &replayed.warnings {
-            reader.note(format_args!("warning: {path}: {warning}"));
+            reader.warn(format_args!("{path}: {warning}"));
         }
         if replayed.to < replayed.last {
             let text = format!(
-                "warning: {path}: WAL entries after {} are omitted, because this member did not \
-                 record them as committed",
+                "{path}: WAL entries after {} are omitted, because this member did not record \
+                 them as committed",
                 replayed.to
             );
             let hint = "compare the members with `ekutl verify`, and use the one with the highest \
                  commit index. If every member omits them, `ekutl salvage --include-uncommitted` \
                  keeps them";
-            reader.note(Diagnostic::new(text).hint(hint));
+            reader.note(Diagnostic::warning(text).hint(hint));
         }
         Ok(replayed)
     }

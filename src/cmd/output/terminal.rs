@@ -8,6 +8,9 @@ use std::fmt::{Display, Write as _};
 use std::io::{self, IsTerminal, Write};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
+use super::escape_controls;
+use crate::diagnostic::Diagnostic;
+
 /// Whether [`stderr`] escapes. It is global because messages come from any thread and callback.
 static ESCAPES_STDERR: AtomicBool = AtomicBool::new(false);
 

@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use super::{Context, Exit, Mode};
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
+use crate::diagnostic::Diagnostic;
 use crate::recovery::{Input, V2Content};
 use crate::shell::quote_path;
 
@@ -65,9 +66,9 @@ pub(super) fn run(args: &CheckArgs, context: &mut Context) -> Result<Exit, Error
     context.note(format_args!("Error: {found}"));
     if context.mode == Mode::Native {
         let directory = quote_path(&args.data_dir);
-        context.note(format_args!(
-            "hint: `ekutl doctor {directory} --etcd-version 3.6` says how to remove it"
-        ));
+        context.note(Diagnostic::lone_hint(format_args!(
+            "`ekutl doctor {directory} --etcd-version 3.6` says how to remove it"
+        )));
     }
     Ok(Exit::Error)
 }

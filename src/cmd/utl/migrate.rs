@@ -15,6 +15,7 @@ use super::{Context, Mode};
 use crate::cmd::compat::cobra;
 use crate::cmd::compat::go_flags::{int, quoted};
 use crate::cmd::{Error, formats};
+use crate::diagnostic::Diagnostic;
 use crate::maintain::{self, MigrateError, OLDEST_TARGET_VERSION, OnDisk, Plan, Storage, Version};
 
 /// Change the storage version of a stopped member
@@ -71,7 +72,7 @@ pub(super) fn run(args: &MigrateArgs, context: &mut Context) -> Result<(), Error
             context.note(format_args!("{}: {warning}", directory.display()));
         }
         for obstacle in &done.plan.obstacles {
-            context.note(format_args!("warning: ignored because of --force: {obstacle}"));
+            context.warn(format_args!("ignored because of --force: {obstacle}"));
         }
         let Plan { current, target, .. } = &done.plan;
         let text = if done.changed {
@@ -120,7 +121,7 @@ fn show(plan: &Plan, args: &MigrateArgs, context: &mut Context) -> Result<(), Er
         writeln!(out, "blocked: {obstacle}{forced}")?;
     }
     for warning in &plan.warnings {
-        writeln!(out, "warning: {warning}")?;
+        writeln!(out, "{}", Diagnostic::warning(warning))?;
     }
     Ok(())
 }

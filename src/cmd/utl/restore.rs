@@ -274,12 +274,10 @@ fn warn_about_owner(data_dir: &Path, context: &Context) {
         && let Some((user, group)) =
             [".", ".."].into_iter().filter_map(owner).find(|ids| ids.0 != 0)
     {
-        context.note(Diagnostic::new("warning: only root can read the restored files").hint(
-            format!(
-                "if the server runs as user {user}, run `chown -R {user}:{group} {}`",
-                quote_path(data_dir)
-            ),
-        ));
+        context.note(Diagnostic::warning("only root can read the restored files").hint(format!(
+            "if the server runs as user {user}, run `chown -R {user}:{group} {}`",
+            quote_path(data_dir)
+        )));
     }
 }
 

@@ -61,7 +61,7 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
     // The other commands check their own arguments.
     if mode == Mode::Native && matches!(command, Command::Defrag(_) | Command::Migrate(_)) {
         for argument in surplus {
-            context.note(format_args!("warning: ignoring the extra argument {argument:?}"));
+            context.warn(format_args!("ignoring the extra argument {argument:?}"));
         }
     }
     let inherited = line.inherited;

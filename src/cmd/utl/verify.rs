@@ -10,6 +10,7 @@ use crate::cmd::compat::cobra;
 use crate::cmd::offline::PRINTED;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, Exit, Progress, formats};
+use crate::diagnostic::Diagnostic;
 use crate::inspect::verify::{As, DatabaseFacts, Kind, LogFacts, Place, Report, Severity};
 use crate::recovery::{Depth, Input, assess};
 use crate::text;
@@ -208,7 +209,8 @@ impl Show for Answer {
         if report.verdict() == Severity::Damaged {
             let single = matches!(report.kind, Kind::Segment | Kind::Snap);
             let input = if single { "the data directory" } else { "the same input" };
-            writeln!(out, "hint: run `ekutl doctor` on {input} for the steps to recover")?;
+            let hint = format_args!("run `ekutl doctor` on {input} for the steps to recover");
+            writeln!(out, "{}", Diagnostic::lone_hint(hint))?;
         }
         writeln!(out, "{}: {}", escape_controls(&path), self.verdict())
     }

@@ -175,14 +175,16 @@ fn only_cmd_uses_clap_and_only_config_reads_the_environment() {
 
 /// A hint that is part of a message cannot be replaced, moved or left out without parsing it.
 #[test]
-fn hints_are_not_typed_into_messages() {
+fn warnings_and_hints_are_not_typed_into_messages() {
     for (path, text) in sources("src") {
         // A signal handler cannot format, and tests spell out what they expect.
         if ["diagnostic", "signals"].contains(&module_of(&path).as_str()) {
             continue;
         }
         let code = text.split("#[cfg(test)]\nmod tests").next().unwrap_or_default();
-        let is_typed = |line: &str| line.contains("\\nhint: ");
-        assert!(!code.lines().any(is_typed), "{}: use `Diagnostic::hint`", path.display());
+        let is_typed = |line: &str| {
+            ["\\nhint: ", "\"hint: ", "\"warning: "].iter().any(|label| line.contains(label))
+        };
+        assert!(!code.lines().any(is_typed), "{}: use `Diagnostic`", path.display());
     }
 }

@@ -30,7 +30,7 @@ impl<C: Cluster> Follower<'_, C> {
         let (settings, now) = (&recorder.settings, recorder.now());
         let mut schedule = recorder.schedule.borrow_mut();
         if schedule.update(settings, &mut self.batch.head, has_auth_changed, now) {
-            recorder.status.note("warning: a snapshot is overdue");
+            recorder.status.warn("a snapshot is overdue");
         }
         if self.building.is_empty()
             && self.successor.is_none()

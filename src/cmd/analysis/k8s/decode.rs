@@ -10,6 +10,7 @@ use super::TaskError;
 use super::task::object_format;
 use crate::analysis::audit::NOT_AN_OBJECT;
 use crate::cmd::analysis::{KubernetesArgs, note};
+use crate::cmd::output::warn;
 use crate::cmd::{Error, Exit};
 use crate::kubernetes::{Warning, mask_secret};
 
@@ -65,7 +66,7 @@ impl DecodeArgs {
         if !self.kubernetes.show_secrets {
             mask_secret(&mut decoded.object, None);
         }
-        decoded.warnings.iter().for_each(|warning| note(format_args!("warning: {warning}")));
+        decoded.warnings.iter().for_each(|warning| warn(warning));
         printer.write(&decoded.object, out)?;
         Ok(if decoded.warnings.iter().any(Warning::is_damage) {
             Exit::Error

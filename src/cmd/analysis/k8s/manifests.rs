@@ -8,6 +8,7 @@ use super::{Selected, Task, TaskError};
 use crate::analysis::manifests::{Collector, Manifest, Manifests};
 use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{KubernetesArgs, count, escape, note};
+use crate::cmd::output::{warn, write_hint};
 use crate::cmd::{Error, Exit, Mode, Progress};
 use crate::kubernetes::manifest::Omission;
 
@@ -173,13 +174,13 @@ impl ManifestFlags {
         }
         self.warn_grouped(warnings);
         if has_kind(manifests, "CustomResourceDefinition") && has_kind(manifests, "") {
-            note(
-                "hint: if the cluster lacks the CRDs, apply --only-dependencies first; if it has newer ones, use --no-dependencies",
+            write_hint(
+                "if the cluster lacks the CRDs, apply --only-dependencies first; if it has newer ones, use --no-dependencies",
             );
         }
         if has_kind(manifests, "PersistentVolumeClaim") {
-            note(concat!(
-                "hint: if a claim stays Pending and its volume is Released, run: ",
+            write_hint(concat!(
+                "if a claim stays Pending and its volume is Released, run: ",
                 r#"kubectl patch pv NAME -p '{"spec":{"claimRef":{"uid":null}}}'"#
             ));
         }
@@ -193,7 +194,7 @@ impl ManifestFlags {
         }
         for (message, mut names) in groups {
             names.dedup();
-            note(format_args!("warning: {}: {message}", self.list(&names)));
+            warn(format_args!("{}: {message}", self.list(&names)));
         }
     }
 

@@ -4,6 +4,7 @@ use std::ffi::OsString;
 
 use super::pflag::{self, Flags, Given, Parsed, given};
 use super::suggest::closest;
+use crate::diagnostic::Diagnostic;
 
 /// The flags that a command inherits, and the values set so far.
 #[derive(Debug, Clone, Default)]
@@ -73,7 +74,8 @@ impl Inherited {
             return None;
         }
         let advice = if has("ndjson") { "; for JSON, add --json" } else { "" };
-        Some(format!("warning: -w has no effect on `{}`{advice}", self.command))
+        let text = format_args!("-w has no effect on `{}`{advice}", self.command);
+        Some(Diagnostic::warning(text).to_string())
     }
 
     /// Returns the flag names in sorted order.

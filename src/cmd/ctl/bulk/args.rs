@@ -5,7 +5,7 @@ use crate::analysis::{Scope, Selector};
 use crate::cmd::Error;
 use crate::cmd::analysis::KubernetesArgs;
 use crate::cmd::ctl::session::Session;
-use crate::cmd::output::write_stderr;
+use crate::cmd::output::warn;
 use crate::ops::analysis::deleted_between;
 use crate::ops::edit::{Cutoff, read_at};
 
@@ -81,9 +81,9 @@ impl BulkArgs {
         // This check comes second, because a compaction can also happen during the watch.
         let compacted = is_compacted(session, selector, revision)?;
         if compacted {
-            write_stderr(&format!(
-                "warning: revision {revision} was compacted, so every absent key is skipped in case \
-                 it was deleted later\n"
+            warn(format_args!(
+                "revision {revision} was compacted, so every absent key is skipped in case \
+                 it was deleted later"
             ));
         }
         let deleted = (!compacted).then_some(deleted).transpose();

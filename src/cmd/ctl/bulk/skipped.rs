@@ -3,7 +3,7 @@
 use super::describe::describe;
 use crate::cmd::analysis::count;
 use crate::cmd::ctl::confirm::preview;
-use crate::cmd::output::write_stderr;
+use crate::cmd::output::warn;
 use crate::cmd::{Error, Exit};
 use crate::diagnostic::Diagnostic;
 use crate::ops::edit::{Action, Change, Risk, Summary};
@@ -71,6 +71,6 @@ pub(super) fn report_skipped(summary: &Summary, hints: &Hints) -> Result<(), Err
     if summary.conflicts + summary.protected > 0 {
         return Err(Error::with(Exit::Conflict, text));
     }
-    write_stderr(&format!("warning: {text}\n"));
+    warn(text);
     Ok(())
 }

@@ -7,7 +7,7 @@ use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source};
 use crate::cmd::analysis::{SummaryFormat, escape};
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, name_permission};
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::write_stderr;
+use crate::cmd::output::{warn, write_hint};
 use crate::cmd::{Error, Progress, formats};
 use crate::ops::edit::{CopyOptions, plan_copy};
 use crate::shell::quote;
@@ -105,11 +105,11 @@ fn warn_about_slash(CopyOptions { from, to, prefix, delete_sources, .. }: CopyOp
         true => "/NAME",
     };
     let command = if delete_sources { "mv" } else { "cp" };
-    write_stderr(&format!(
-        "warning: only one of the names ends with a slash, so the key {from}{rest} becomes the key {to}{rest}\n"
+    warn(format_args!(
+        "only one of the names ends with a slash, so the key {from}{rest} becomes the key {to}{rest}"
     ));
     if !from.is_empty() {
-        write_stderr(&format!("hint: you may have meant `ekctl {command} {arguments}`\n"));
+        write_hint(format_args!("you may have meant `ekctl {command} {arguments}`"));
     }
 }
 
@@ -161,9 +161,9 @@ fn warn_if_not_empty(from: &Selector, session: &Session) {
     });
     match has_keys {
         Ok(false) => {}
-        Ok(true) => write_stderr(&format!(
-            "warning: another client wrote to {from} during the move; those keys were not moved\n"
+        Ok(true) => warn(format_args!(
+            "another client wrote to {from} during the move; those keys were not moved"
         )),
-        Err(_) => write_stderr(&format!("warning: cannot check whether {from} got new keys\n")),
+        Err(_) => warn(format_args!("cannot check whether {from} got new keys")),
     }
 }

@@ -12,6 +12,7 @@ use crate::client::choice::ClusterPin;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::session::{Context, Session, Setup, Target, runtime};
+use crate::cmd::output::warn;
 use crate::cmd::output::{escape_controls, humanize, write_stderr, write_stderr_line};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::diagnostic::Diagnostic;
@@ -123,14 +124,14 @@ fn warn_about_directory(args: &DefragArgs, setup: &Setup) {
         return;
     };
     let endpoints = setup.globals.endpoints.join(", ");
-    let text = format!(
-        "warning: this command defragments the running member at {endpoints}, not a directory\n\
-         warning: that member serves no reads or writes until it is done; stopping ekctl does not \
-         cancel it"
-    );
+    warn(format_args!(
+        "this command defragments the running member at {endpoints}, not a directory"
+    ));
+    let text =
+        "that member serves no reads or writes until it is done; stopping ekctl does not cancel it";
     let hint =
         format!("for a stopped member, run `ekutl defrag {}`", crate::shell::quote_path(path));
-    write_stderr_line(Diagnostic::new(text).hint(hint));
+    write_stderr_line(Diagnostic::warning(text).hint(hint));
 }
 
 fn parse_condition(text: &str) -> Result<Condition, Error> {
@@ -259,9 +260,7 @@ fn print_event(event: &Event<'_>, args: &DefragArgs, out: &mut dyn Write) -> std
             return Ok(());
         }
         Event::AlarmMayReturn { member, reason } => {
-            write_stderr(&escape_controls(&format!(
-                "warning: {member} may raise the alarm again: {reason}\n"
-            )));
+            warn(format_args!("{member} may raise the alarm again: {reason}"));
             return Ok(());
         }
         Event::Skipped { endpoint, size: total, in_use } => {

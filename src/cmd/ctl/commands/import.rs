@@ -15,7 +15,7 @@ use crate::cmd::ctl::bulk::{
     Ask, Bulk, BulkArgs, Report, list_protected, list_skipped, name_permission,
 };
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::{stderr, write_stderr, write_stderr_line};
+use crate::cmd::output::{stderr, warn, write_stderr, write_stderr_line};
 use crate::cmd::{Error, Exit, Progress, formats};
 use crate::diagnostic::Diagnostic;
 use crate::input::{decompress, to_utf8};
@@ -111,9 +111,7 @@ fn read(args: &ImportArgs, path: Option<&OsStr>, session: &Session) -> Result<Ke
         if args.prune {
             return Err(rejected(path, reason, hint));
         }
-        write_stderr_line(
-            Diagnostic::new(format_args!("warning: {} {reason}", name(path))).hint(hint),
-        );
+        write_stderr_line(Diagnostic::warning(format_args!("{} {reason}", name(path))).hint(hint));
     }
     if file.has_accounts() {
         let hint = "remove those sections, or load the file with `ekd --seed`";
@@ -191,7 +189,7 @@ fn merge(
         summary = plan.summary;
     }
     if import.file.key_count() == 0 {
-        write_stderr("warning: the input has no keys; check the command that produced it\n");
+        warn("the input has no keys; check the command that produced it");
     }
     report_skipped(&summary, import.file)
 }
@@ -225,7 +223,7 @@ fn write(
 pub(super) fn warn_about_unselected(keys: u64, selector: &Selector) {
     if keys > 0 {
         let keys = count(keys, "key");
-        write_stderr(&format!("warning: ignored {keys} of the file outside {selector}\n"));
+        warn(format_args!("ignored {keys} of the file outside {selector}"));
     }
 }
 
@@ -259,7 +257,7 @@ fn report_skipped(summary: &Summary, file: &KeyFile) -> Result<(), Error> {
             _ => "ended before the export",
         };
         write_stderr_line(
-            Diagnostic::new(format!("warning: skipped {keys} whose lease {reason}:{names}"))
+            Diagnostic::warning(format_args!("skipped {keys} whose lease {reason}:{names}"))
                 .hint("pass --ignore-leases to import keys without leases"),
         );
     }

@@ -239,9 +239,9 @@ async fn run_watching(
         biased;
         ended = &mut running => return ended,
         gone = lease.gone(), if session.behavior.warns => {
-            let text = format!("warning: lost the lock, but the command is still running: {gone}");
+            let text = format!("lost the lock, but the command is still running: {gone}");
             let hint = "use --on-loss stop to end the command before another holder can start";
-            write_stderr_line(Diagnostic::new(text).hint(hint));
+            write_stderr_line(Diagnostic::warning(text).hint(hint));
         }
     }
     running.await

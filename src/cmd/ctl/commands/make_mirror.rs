@@ -182,11 +182,11 @@ async fn warn_if_ahead_of_source(args: &MirrorArgs, source: &Session) {
     let Some(current) = reply.ok().and_then(|reply| Some(reply.header?.revision)) else { return };
     if current < args.rev - 1 {
         let text = format!(
-            "warning: the source is only at revision {current}, so the mirror skips every change before revision {}",
+            "the source is only at revision {current}, so the mirror skips every change before revision {}",
             args.rev
         );
         let hint = format!("if the source was restored, {COPY_AGAIN}");
-        write_stderr_line(Diagnostic::new(text).hint(hint));
+        write_stderr_line(Diagnostic::warning(text).hint(hint));
     }
 }
 

@@ -11,9 +11,8 @@ use crate::client::{self, Client, reconfigure};
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::{GoDuration, quoted};
 use crate::cmd::ctl::session::{Context, MemberRef, Session};
-use crate::cmd::output::Format;
 use crate::cmd::output::member::Changed;
-use crate::cmd::output::write_stderr;
+use crate::cmd::output::{Format, warn};
 use crate::cmd::{Error, Mode, formats};
 use crate::maintain::PeerUrl;
 use crate::pb::errors;
@@ -262,7 +261,7 @@ fn list_behind_proxy(session: &Session, linearizable: bool) -> Option<MemberList
     list.inspect_err(|error| {
         let failure =
             Error::from(error).map_text(|text| format!("this lists proxies, not members: {text}"));
-        write_stderr(&format!("warning: {}\n", failure.diagnostic()));
+        warn(failure.diagnostic());
     })
     .ok()
 }

@@ -11,7 +11,7 @@ use crate::cmd::compat::go_flags;
 use crate::cmd::ctl::args::report_failed_revoke;
 use crate::cmd::ctl::conditional::{self, Condition};
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::write_stderr;
+use crate::cmd::output::{warn, write_stderr};
 use crate::cmd::{Error, ErrorKind, Mode, formats};
 use crate::kubernetes::ObjectKey;
 use crate::pb::etcdserverpb::request_op::Request;
@@ -137,9 +137,7 @@ pub(crate) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Error> {
         Mode::Compat => context.deadline(),
     });
     if session.behavior.warns && is_manifest(&request) {
-        write_stderr(
-            "warning: the Kubernetes API server cannot read YAML from etcd; use kubectl\n",
-        );
+        warn("the Kubernetes API server cannot read YAML from etcd; use kubectl");
     }
     if let Some(ttl) = ttl {
         request.lease = grant(ttl, &client, &session)?;

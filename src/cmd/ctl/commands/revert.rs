@@ -11,7 +11,7 @@ use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, explain, is_compacted, name_per
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::input::IdentityArgs;
 use crate::cmd::offline::{StoredKeys, read_backup};
-use crate::cmd::output::write_stderr;
+use crate::cmd::output::warn;
 use crate::cmd::{Error, Progress, formats};
 use crate::inspect::analysis::FileSource;
 use crate::ops::edit::{Coverage, Mismatch, Revert, find_mismatch, plan_revert};
@@ -146,10 +146,7 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
         });
     }
     for key in missing {
-        write_stderr(&format!(
-            "warning: key {} does not exist, now or in {target}\n",
-            escape(&key)
-        ));
+        warn(format_args!("key {} does not exist, now or in {target}", escape(&key)));
     }
     bulk.confirm(&format!("Revert {selector} to {target}"), &plan, ask)?;
     bulk.run("Reverted", &plan, current, &mut context.out)

@@ -250,9 +250,7 @@ fn download(
                 let warning =
                     doubt.as_ref().map(|doubt| format!("the snapshot may be outdated: {doubt}"));
                 if let Some(warning) = &warning {
-                    write_stderr_line(
-                        Diagnostic::new(format!("warning: {warning}")).hint(OUTDATED_HINT),
-                    );
+                    write_stderr_line(Diagnostic::warning(warning).hint(OUTDATED_HINT));
                 }
                 return Ok(Download { saved, warning });
             }

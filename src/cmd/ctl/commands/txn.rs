@@ -10,7 +10,7 @@ use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::ctl::parse::txn_file;
 use crate::cmd::ctl::parse::txn_lines::TxnReader;
 use crate::cmd::ctl::session::Context;
-use crate::cmd::output::{write_stderr, write_stderr_line};
+use crate::cmd::output::{warn, write_stderr, write_stderr_line};
 use crate::cmd::{Error, Exit, Mode, config, formats};
 use crate::diagnostic::Diagnostic;
 use crate::pb::etcdserverpb::TxnResponse;
@@ -115,7 +115,7 @@ pub(crate) fn run(args: &TxnArgs, context: &mut Context) -> Result<(), Error> {
         reader.expect_end()?;
     }
     for warning in reader.warnings() {
-        write_stderr(&format!("warning: {warning}\n"));
+        warn(warning);
     }
     let client = session.client_with_timeout();
     let response = session.block_on(session.call("KV/Txn", client.txn(request)))?;

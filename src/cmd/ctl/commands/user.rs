@@ -161,7 +161,7 @@ fn read_password(name: &str, interactive: bool, context: &mut Context) -> Result
         let word = first_word(&mut &line[..]).map_err(unreadable)?;
         if word.len() < line.len() {
             write_stderr_line(
-                Diagnostic::new("warning: only the first word of stdin is used as the password")
+                Diagnostic::warning("only the first word of stdin is used as the password")
                     .hint("omit --interactive=false to set a password that contains spaces"),
             );
         }

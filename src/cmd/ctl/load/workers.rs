@@ -62,8 +62,8 @@ pub(in crate::cmd::ctl) fn raise_open_file_limit(connections: usize) {
         || raised < needed
     {
         write_stderr_line(
-            Diagnostic::new(format!(
-                "warning: {connections} connections may exceed the limit on open files"
+            Diagnostic::warning(format_args!(
+                "{connections} connections may exceed the limit on open files"
             ))
             .hint(format!("raise it with `ulimit -n {needed}`")),
         );

@@ -11,7 +11,7 @@ use super::{Behavior, CommandRuntime};
 use crate::client::{self, Cause, Client, Identity, LoggedIn};
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine, client_warns};
-use crate::cmd::output::{OutputOptions, write_stderr, write_stderr_line};
+use crate::cmd::output::{OutputOptions, warn, write_stderr_line};
 use crate::cmd::rpc_error::LIST_MEMBERS;
 use crate::cmd::{Error, Exit, Mode};
 use crate::diagnostic::Diagnostic;
@@ -122,9 +122,7 @@ impl Session {
             };
             let local = self.client.require_leader(false).within(LOCAL_READ_TIMEOUT);
             let Ok(reply) = read(&local).await else { return Err(error) };
-            write_stderr(&format!(
-                "warning: this may be outdated, because no leader confirmed it: {error}\n"
-            ));
+            warn(format_args!("this may be outdated, because no leader confirmed it: {error}"));
             Ok(reply)
         };
         self.call(method, current).await
@@ -204,9 +202,8 @@ impl Session {
     /// In native mode, warns if a command that acts on one member went through a gRPC proxy.
     pub(crate) fn warn_if_proxy(&self, endpoint: &str) {
         if self.behavior.warns && self.block_on(self.client.at(endpoint).is_grpc_proxy()) {
-            let text =
-                format!("warning: {endpoint} is a gRPC proxy, so any member may have served this");
-            write_stderr_line(Diagnostic::new(text).hint(LIST_MEMBERS));
+            let text = format!("{endpoint} is a gRPC proxy, so any member may have served this");
+            write_stderr_line(Diagnostic::warning(text).hint(LIST_MEMBERS));
         }
     }
 

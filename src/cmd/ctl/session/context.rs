@@ -17,9 +17,8 @@ use crate::cmd::config::{self, VariableIssue};
 use crate::cmd::ctl::args::warn_ignored;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine};
-use crate::cmd::output::{Format, Output, OutputOptions, Show, stderr, write_stderr};
+use crate::cmd::output::{Format, Output, OutputOptions, Show, stderr, warn, write_stderr};
 use crate::cmd::{Error, Exit, Mode, password};
-use crate::diagnostic::Diagnostic;
 
 const PREFIX: &str = "ETCDCTL";
 
@@ -284,7 +283,7 @@ impl Context {
             (globals.user.clone(), self.ask("Password: ")?)
         };
         if password.is_empty() && self.behavior.warns {
-            write_stderr("warning: the password is empty, so --user is ignored\n");
+            warn("the password is empty, so --user is ignored");
         }
         Ok(Identity::Password { user, password })
     }
@@ -311,8 +310,11 @@ impl Context {
 
     /// In native mode, returns the state that keeps a command's calls within one cluster.
     fn cluster_pin(&self) -> Arc<ClusterPin> {
-        let warn = |message: &Diagnostic| write_stderr(&format!("warning: {message}\n"));
-        if self.behavior.pins_cluster { ClusterPin::strict(warn) } else { Arc::default() }
+        if self.behavior.pins_cluster {
+            ClusterPin::strict(|message| warn(message))
+        } else {
+            Arc::default()
+        }
     }
 
     /// Asks for a password on the terminal, or takes a line of stdin.

@@ -14,7 +14,7 @@ use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::compat::go_error;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::check_client_level;
-use crate::cmd::output::{OutputOptions, Show, write_stderr};
+use crate::cmd::output::{OutputOptions, Show, warn};
 use crate::cmd::{Error, Exit, Mode, config};
 use crate::tls::{self, PemFile};
 
@@ -70,9 +70,7 @@ impl Setup {
             config.retried = Some(retry_logger(endpoints, &attempts, logger));
         }
         if self.behavior.warns && config.endpoints != endpoints {
-            write_stderr(
-                "warning: the first endpoint uses TLS, so the http:// endpoints use it too\n",
-            );
+            warn("the first endpoint uses TLS, so the http:// endpoints use it too");
         }
         let client = self.new_client(config)?;
         Ok(Session {

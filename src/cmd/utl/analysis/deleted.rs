@@ -5,7 +5,8 @@ use std::io::{self, Write};
 use crate::analysis::Selector;
 use crate::cmd::analysis::deleted::{DeletedView, warn_compacted};
 use crate::cmd::analysis::{KubernetesPrinter, note, unknown_outcome};
-use crate::cmd::output::{OutputOptions, stderr};
+use crate::cmd::output::OutputOptions;
+use crate::cmd::output::write_hint;
 use crate::cmd::{Error, Mode, Progress};
 use crate::inspect::analysis::{DeletedKey, Rows, arrange, deleted};
 use crate::inspect::{Database, GetRequest, Keys};
@@ -13,7 +14,7 @@ use crate::pb::mvccpb::KeyValue;
 use crate::recovery::WalHistory;
 
 pub(super) const FROM_WAL_HINT: &str =
-    "hint: the WAL may still hold compacted values; pass --from-wal with a member's data directory";
+    "the WAL may still hold compacted values; pass --from-wal with a member's data directory";
 
 pub(super) const NO_WAL: &str = "--from-wal needs a data directory, not a key file";
 
@@ -54,7 +55,7 @@ pub(in crate::cmd::utl) fn show_deleted(
     drop(progress);
     warn_compacted(&found, rows.compact_revision());
     if rows.compact_revision() > 0 && (found.count == 0 || !matches!(request.keys, Keys::One(_))) {
-        let _ = writeln!(stderr(), "{FROM_WAL_HINT}");
+        write_hint(FROM_WAL_HINT);
     }
     let load = &|row: &_| rows.pair(*row).map_err(io::Error::other);
     let view = DeletedView { revision: rows.revision(), load, request, found, printer };

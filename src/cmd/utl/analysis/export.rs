@@ -10,6 +10,7 @@ use crate::cmd::analysis::{ExportFlags, SummaryFormat};
 use crate::cmd::offline::{KeyInput, Purpose, file_source};
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit};
+use crate::diagnostic::Diagnostic;
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct ExportArgs {
@@ -45,8 +46,8 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Erro
         check_from_wal(args.flags.deleted, export.revision)?;
         return args.source.at(&path).read_wal_history(context, |history, context| {
             let deletions = history.deletions(&export.selector, &|key| {
-                context.note(format_args!(
-                    "warning: left out {}, whose puts may all have been rejected; use --exact-key \
+                context.warn(format_args!(
+                    "left out {}, whose puts may all have been rejected; use --exact-key \
                      to export it",
                     key.escape_ascii()
                 ));
@@ -62,7 +63,7 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Erro
         let summary = export.run(&file_source(rows, export.revision)?, format, &mut context.out)?;
         let is_incomplete = summary.keys == 0 || summary.compacted_keys > 0;
         if args.flags.deleted && rows.compact_revision() > 0 && is_incomplete {
-            context.note(FROM_WAL_HINT);
+            context.note(Diagnostic::lone_hint(FROM_WAL_HINT));
         }
         Ok(Exit::Success)
     })

@@ -84,7 +84,7 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
         drop(progress);
         let first = if history.len > 0 { (history.event)(0)?.kv } else { None };
         if history.compact_revision > 0 && first.is_none_or(|pair| pair.version != 1) {
-            context.note(FROM_WAL_HINT);
+            context.note(Diagnostic::lone_hint(FROM_WAL_HINT));
         }
         if !args.who || !path.is_dir() || history.len == 0 {
             return printer.show(history, None, None, context);

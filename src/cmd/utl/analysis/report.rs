@@ -57,7 +57,7 @@ pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Erro
     let overview =
         overview.unwrap_or_else(|error| Overview { errors: vec![error], ..Overview::default() });
     for error in &overview.errors {
-        context.note(format_args!("warning: the report is incomplete: {error}"));
+        context.warn(format_args!("the report is incomplete: {error}"));
     }
     let verdict = match verified.verdict() {
         Severity::Note => "sound",

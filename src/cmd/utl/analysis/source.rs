@@ -73,8 +73,8 @@ pub(super) fn warn_if_damaged(
     context: &Context,
 ) -> Result<(), Error> {
     if rows.has_wrong_hash().map_err(Error::new)? {
-        context.note(format_args!(
-            "warning: {} is damaged: its SHA-256 does not match, so a key or value may be wrong",
+        context.warn(format_args!(
+            "{} is damaged: its SHA-256 does not match, so a key or value may be wrong",
             path.display()
         ));
     }

@@ -49,7 +49,7 @@ pub(super) fn run(
         backup.prune(retention, args.dry_run, progress)
     })?;
     for warning in &pruned.warnings {
-        context.note(format_args!("warning: {warning}"));
+        context.warn(warning);
     }
     format.write(&pruned, &mut context.out, |pruned, out| {
         let verb = if args.dry_run { "Would remove" } else { "Removed" };

@@ -72,7 +72,7 @@ pub(super) fn run(
         restored.warnings.push("the snapshot exceeds etcd's default --quota-backend-bytes".into());
     }
     for warning in &restored.warnings {
-        context.note(format_args!("warning: {warning}"));
+        context.warn(warning);
     }
     format.write(&restored, &mut context.out, |restored, out| {
         let seen = restored.time.map(|time| format!(", first seen at {time}")).unwrap_or_default();

@@ -64,7 +64,7 @@ impl Printer {
             _ if !args.hex => {}
             Format::Simple | Format::Fields => {}
             Format::Json | Format::Protobuf => {
-                context.note(format_args!("warning: --hex has no effect with -w {name}"));
+                context.warn(format_args!("--hex has no effect with -w {name}"));
             }
             _ => return invalid(&format!("--hex cannot be used with -w {name}")),
         }

@@ -81,9 +81,7 @@ fn show(source: &SourceArgs, context: &mut Context) -> Result<Exit, Error> {
     drop(progress);
     context.show(&output, &listing)?;
     if listing.partial {
-        context.note(
-            "warning: the input is damaged, so this list may be incomplete; run `ekutl doctor`",
-        );
+        context.warn("the input is damaged, so this list may be incomplete; run `ekutl doctor`");
         return Ok(Exit::Error);
     }
     Ok(Exit::Success)

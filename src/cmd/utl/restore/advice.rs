@@ -17,13 +17,10 @@ pub(super) fn advise(data_dir: &Path, bumped: bool, context: &Context) {
     let (alarms, needs_bump) = match found {
         Ok(found) => found,
         Err(error) => {
-            return context
-                .note(format_args!("warning: cannot check the restored database: {error}"));
+            return context.warn(format_args!("cannot check the restored database: {error}"));
         }
     };
-    let warn = |text: &str, hint: &str| {
-        context.note(Diagnostic::new(format_args!("warning: {text}")).hint(hint))
-    };
+    let warn = |text: &str, hint: &str| context.note(Diagnostic::warning(text).hint(hint));
     if alarms.contains(&AlarmType::Nospace) {
         warn(
             "the backup has an active NOSPACE alarm, so the new cluster rejects puts",

@@ -67,7 +67,7 @@ impl Source {
             && let Some(message) = describe_unapplied(&beyond)
         {
             context.note(
-                Diagnostic::new(format!("warning: acknowledged writes may be missing: {message}"))
+                Diagnostic::warning(format_args!("acknowledged writes may be missing: {message}"))
                     .hint(
                         "to include them, give `ekutl snapshot restore` the data directory instead \
                  of its db file",

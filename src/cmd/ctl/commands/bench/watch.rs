@@ -17,7 +17,7 @@ use super::{Harness, Samples, Shared, Turns, drive, locally};
 use crate::client::{self, Client, WatchError, Watcher};
 use crate::cmd::Error;
 use crate::cmd::ctl::session::Context;
-use crate::cmd::output::write_stderr;
+use crate::cmd::output::warn;
 use crate::pb::etcdserverpb::{PutRequest, RangeRequest, WatchCreateRequest};
 
 /// How long to wait for the next event before giving up on the rest.
@@ -296,9 +296,7 @@ async fn put_all(
     let came = arrivals.came.get();
     if came < expected && !turns.stopped() {
         let silent = EVENT_TIMEOUT.as_secs();
-        write_stderr(&format!(
-            "warning: received {came} of {expected} events, then none for {silent} s\n"
-        ));
+        warn(format_args!("received {came} of {expected} events, then none for {silent} s"));
     }
     Ok(puts.replace(Samples::begin()))
 }

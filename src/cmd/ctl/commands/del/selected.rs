@@ -10,6 +10,7 @@ use crate::cmd::analysis::{Coverage, count, escape, note};
 use crate::cmd::ctl::bulk::warn_about_volumes;
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive, preview};
 use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::output::warn;
 use crate::cmd::{Error, Exit};
 use crate::ops::edit::Exposure;
 use crate::pb::etcdserverpb::request_op::Request;
@@ -108,7 +109,7 @@ fn warn_shared_names(selector: &Selector, keys: &[Vec<u8>]) {
     }
     for shared in names.into_values().filter(|shared| shared.len() > 1) {
         let shared = Vec::from_iter(shared).join(", ");
-        note(format_args!("warning: --resource matches in several API groups: {shared}"));
+        warn(format_args!("--resource matches in several API groups: {shared}"));
     }
 }
 
