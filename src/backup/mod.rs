@@ -6,6 +6,17 @@
 //! ```
 //!
 //! docs/formats/backup.md specifies the stored files.
+//!
+//! # Invariants
+//!
+//! - **Chains are independent.** An unreadable chain affects only itself. `prune` counts only
+//!   restorable chains, keeps the last chain of a longer earlier history, and harms nothing if it
+//!   may not delete.
+//! - **A gap is only what is lost.** A chain restores every revision that its snapshot has.
+//! - **Encryption lies beneath the recorder.** Only `keyring` encodes and decodes encrypted files.
+//!   A missing identity is never damage, and a location never returns to plaintext.
+//! - A change file holds whole, consecutive revisions and the SHA-256 of its predecessor. It is
+//!   never overwritten.
 
 mod catalog;
 mod chain;

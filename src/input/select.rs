@@ -1,4 +1,10 @@
 //! Finds the etcd data among the files of an unpacked archive or a backup directory.
+//!
+//! A directory with one snapshot directly in it means that snapshot, unless another file in it or
+//! below it may be a backup. Archives, data directories, unreadable and zero-filled files count,
+//! and so does a backup directly inside a linked directory. Compressed text, a tar file without
+//! etcd data and OpenShift's `static_kuberesources*` do not. An unfinished `.part` file counts only
+//! inside an archive, and only if it starts like a database.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;

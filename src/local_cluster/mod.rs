@@ -17,6 +17,13 @@
 //! | `member`, `supervisor`, `launch`, `actions` | Start, stop and disturb the members |
 //! | `probe`, `settle`, `status` | Observe the members, and wait until an action is visible |
 //! | `control`, `registry` | The control socket, and how a command finds it |
+//!
+//! # Invariants
+//!
+//! - One thread starts every member and outlives them, because `PR_SET_PDEATHSIG` belongs to a
+//!   thread.
+//! - Each child registers with the watchdog before `exec`, so no SIGKILL can miss one.
+//! - No file in a member's directory is deleted. Initial data is loaded in a staging directory.
 
 mod actions;
 mod binary;

@@ -6,6 +6,10 @@
 //! A heap orders leases by deadline. A keepalive updates only the lease, and the stale heap entry
 //! is corrected when it reaches the top. Deadlines use a monotonic clock that the caller supplies.
 //! After a restart, a lease starts from its full TTL or its last checkpoint.
+//!
+//! A lease does not expire while the server keeps its holder from renewing it. Deadlines start when
+//! the server begins to serve, and expiry stops when shutdown begins. A keepalive that waits for
+//! the apply thread holds its lease, and does not delay the renewals behind it.
 
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, HashMap};

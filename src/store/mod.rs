@@ -27,6 +27,17 @@
 //!   committed) or the active rows (which wait for the next job).
 //! - The consistent index commits in the same transaction as the rows it covers.
 //! - A compaction is recorded in the file before its first row is deleted.
+//! - Apply fills one row buffer while the commit thread writes the other. A view holds the index,
+//!   both buffers and a database snapshot. No read waits for a commit.
+//! - The index is a copy-on-write tree with live counts in its inner nodes, so counting a range
+//!   takes logarithmic time. A start builds it bottom-up from sorted partitions.
+//! - A reply is encoded while its view is held. Data that outlives a request is copied out of the
+//!   network buffer.
+//! - A stream takes a new view per chunk, or pins one under a stall timeout. A slow client cannot
+//!   hold pages indefinitely.
+//! - A defragmentation copies while reads and writes continue, and apply pauses only for the last
+//!   changes. The new file is synced and locked before the rename. No WAL segment is released until
+//!   the new file has a commit.
 
 mod alarm_doubts;
 mod apply;

@@ -10,6 +10,9 @@
 //! | build and validate the chain | AWS-LC, then webpki | `roots`, `path`, `aws_lc` |
 //! | reject what only Go rejects | | `policy`, `name_constraints` |
 //! | verify the handshake signature | webpki | `signature` |
+//!
+//! webpki may overrule AWS-LC only for a missing path or a name constraint. A connection has a peer
+//! certificate only if it was verified.
 
 mod authority;
 mod aws_lc;

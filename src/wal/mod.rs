@@ -17,6 +17,10 @@
 //!
 //! `docs/formats/wal.md` describes the format. The writer (`create`, `open` and `Writer`) is
 //! internal to etcdkit, and is hidden from this documentation.
+//!
+//! The writer allocates the first segment with `fallocate`, for a quick start. Later ones are
+//! zeroed in the background once the current one is half full, which makes their fsyncs faster.
+//! Without fsync, the segments stay sparse.
 
 #![cfg_attr(
     not(test),

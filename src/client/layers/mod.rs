@@ -13,7 +13,8 @@
 //! | [`invoke`] | Runs the generated client once. |
 //!
 //! The client does not use tonic's `Channel`. That type does not balance by round robin, and it can
-//! neither send a ping on demand nor wait for the server's SETTINGS frame before a write.
+//! neither send a ping on demand nor wait for the server's SETTINGS frame before a write. A safe
+//! retry must also know whether a GOAWAY left the request unprocessed.
 //!
 //! The layers wrap the generated clients, because retries do not work at the HTTP level: the gRPC
 //! status arrives only in the trailers, and an encoded request body cannot be replayed.

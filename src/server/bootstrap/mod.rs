@@ -1,4 +1,6 @@
 //! Startup: creates a data directory, or recovers one by replaying its WAL.
+//!
+//! A server without listeners applies a seed in a staging directory, and one rename publishes it.
 
 pub(crate) mod create;
 pub(crate) mod data;

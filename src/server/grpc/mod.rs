@@ -9,6 +9,11 @@
 //! # Cancellation
 //!
 //! A handler is dropped at its current `await` when the client cancels or the deadline passes.
+//!
+//! # Why not tonic
+//!
+//! A prototype on tonic's server used 2.5 times the CPU per put. All RPCs use this layer, so there
+//! is one set of limits and error strings.
 
 pub(crate) mod services;
 pub(crate) mod transport;

@@ -11,7 +11,7 @@
 //! Each runtime (a thread that serves connections) owns one [`Hub`], so a hub needs no locks. An
 //! event is encoded once and shared by its watchers. A stream is woken once per batch. A slow
 //! client uses bounded memory: once its send queue is full, its watchers store only the revision to
-//! resume from.
+//! resume from. They catch up in bounded steps, grouped with other watchers at that revision.
 
 mod catch_up;
 pub(crate) mod driver;

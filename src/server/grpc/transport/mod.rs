@@ -1,4 +1,9 @@
 //! The gRPC protocol over hyper: routing, framing and streams.
+//!
+//! h2 closes a connection for several mistakes that affect only one call. `frame_filter` removes
+//! those frames before h2 reads them, and `guarded` bounds a flood by pausing reads. hyper does not
+//! poll a response whose window is full, so every stream handler has its own task. `slices` makes
+//! replies take turns.
 
 pub(crate) mod authority;
 pub(crate) mod body;
