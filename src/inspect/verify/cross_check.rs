@@ -419,8 +419,11 @@ impl DirectoryCheck<'_> {
         }
         let terms = report.hard_state.as_ref().map_or(0, |state| state.term());
         let terms = terms.max(report.last.map_or(0, |(_, term)| term));
+        // A restore by etcdctl 3.4 keeps the term of a newer snapshot until the first start.
+        let is_just_restored = terms == 1 && applied == Some(facts.snapshot_index);
         if let Some(term) = database.term
             && term > terms
+            && !is_just_restored
             && report.hard_state.is_some()
         {
             let what = format!(

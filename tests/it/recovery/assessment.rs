@@ -397,3 +397,17 @@ fn real_damage_in_the_wal_of_a_running_member_is_reported() {
     let ran = work.run("ekd run --data-dir data -- sh -e script");
     assert!(ran.stderr.contains("the WAL is damaged"), "{ran:?}");
 }
+
+#[test]
+fn term_of_the_snapshot_is_not_damage_before_the_first_start() {
+    let work = Workspace::serving([put("k", "v")]);
+    work.salvage(0, "data");
+    work.expect(0, "rm -r data; ekutl snapshot restore out.db --data-dir data");
+    // A restore by etcdctl 3.4 leaves the term unchanged.
+    let set_term = |term: u64| set(&work.path(DB), "meta", b"term", Some(&term.to_be_bytes()));
+    set_term(7);
+    work.expect(0, "ekutl verify data");
+    work.serve([put("k", "w")]);
+    set_term(99);
+    assert!(work.expect(1, "ekutl verify data").stdout.contains("term 99 is greater"));
+}
