@@ -26,11 +26,17 @@ pub(crate) fn parse_object(bytes: &[u8]) -> Result<Value, String> {
         Err(error) if text.trim_start().strip_prefix('{').is_some_and(starts_with_quote) => {
             return Err(format!("invalid JSON: {error}"));
         }
-        Err(_) => parse_yaml(&text).map_err(|error| format!("invalid YAML: {error}"))?,
+        Err(_) => parse_yaml(&text).map_err(|error| {
+            let text = error.render_with_formatter(&serde_saphyr::UserMessageFormatter);
+            format!("invalid YAML: {text}")
+        })?,
     };
     documents.retain(|document| !document.is_null());
     match documents.len() {
         0 => Err("the input is empty".into()),
+        1 if documents[0]["kind"] == "List" && documents[0]["apiVersion"] == "v1" => {
+            Err("expected one object, found a List; pass each of its items separately".into())
+        }
         1 => Ok(documents.remove(0)),
         count => Err(format!("expected one object, found {count} documents")),
     }
