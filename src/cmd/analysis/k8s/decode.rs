@@ -66,7 +66,7 @@ impl DecodeArgs {
         if !self.kubernetes.show_secrets {
             mask_secret(&mut decoded.object, None);
         }
-        decoded.warnings.iter().for_each(|warning| warn(warning));
+        decoded.warnings.iter().for_each(warn);
         printer.write(&decoded.object, out)?;
         Ok(if decoded.warnings.iter().any(Warning::is_damage) {
             Exit::Error
