@@ -328,6 +328,19 @@ async fn watch_abandoned_during_creation_is_canceled_on_the_server() {
     canceled.notified().await;
 }
 
+#[tokio::test]
+async fn unconfirmed_watch_fails_at_its_deadline() {
+    ignore_stalls();
+    let fake = scripted(|_, exchange| async move {
+        let _open = exchange;
+        std::future::pending::<()>().await;
+    })
+    .await;
+    let client = client_of(&[fake.endpoint()], |_| {});
+    let result = client.within(Duration::from_millis(100)).watch(watch_from(2)).await;
+    assert!(matches!(result, Err(WatchError::Failed(Error::Deadline { .. }))), "{result:?}");
+}
+
 /// Starts a watch, and drops it when the server has received its request.
 async fn abandon_watch(client: &Client, requested: &Notify) {
     tokio::select! {
