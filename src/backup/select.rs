@@ -178,11 +178,14 @@ impl Backup {
         let seen = Time(last.time);
         let imprecision = match next {
             Some(next) => (next.catch_up && next.revision > revision && seen < time).then(|| {
+                let (first, last) = (revision + 1, next.revision);
+                let which = match first == last {
+                    true => format!("whether revision {first} was"),
+                    false => format!("which of revisions {first} to {last} were"),
+                };
                 format!(
-                    "the time is imprecise: the backup was catching up, and cannot tell which of \
-                     revisions {} to {} were written by {time}",
-                    revision + 1,
-                    next.revision
+                    "the time is imprecise: the backup was catching up, and cannot tell {which} \
+                     written by {time}"
                 )
             }),
             None => {

@@ -8,7 +8,7 @@ use super::escape;
 use crate::cmd::Output;
 use crate::cmd::output::{stderr, write_hint, write_stderr_line};
 use crate::diagnostic::Diagnostic;
-use crate::inspect::{GetRequest, SortBy};
+use crate::inspect::{GetRequest, Keys, SortBy};
 
 /// Warns if a range end names a file or a data directory. Other directories, such as `/etc`, are
 /// plausible keys.
@@ -25,7 +25,8 @@ pub(crate) fn file_as_range_end(end: &OsStr, hint: &str) {
 /// Warns if etcd applies the limit before the sort.
 pub(crate) fn partial_sort(request: &GetRequest) {
     let keys = request.sorted_keys();
-    if request.sort_by != SortBy::Key && keys != u64::MAX {
+    let lists_range = !request.count_only && !matches!(request.keys, Keys::One(_));
+    if lists_range && request.sort_by != SortBy::Key && keys != u64::MAX {
         let text =
             format_args!("without --order, etcd sorts only the first {keys} keys of the range");
         write_stderr_line(Diagnostic::warning(text).hint("add --order ASCEND to sort all keys"));

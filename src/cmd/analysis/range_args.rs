@@ -54,7 +54,7 @@ pub(crate) struct RangeArgs {
 impl RangeArgs {
     /// Builds the request for a key and an optional range end. No key selects all keys.
     ///
-    /// The flags are validated in the same order as in etcdctl.
+    /// These flags are validated in the same order as in etcdctl.
     pub(crate) fn request(&self, keys: &[OsString]) -> Result<RangeRequest, Error> {
         exclude(self.prefix, self.from_key)?;
         if self.keys_only && self.count_only {

@@ -42,6 +42,8 @@ fn limit_without_order_sorts_like_etcd_and_warns_on_a_terminal() {
         assert_eq!(sandbox.on_terminal(&get).warns("sorts only the first 2 keys").ok(), "3\r\n");
         let ordered = sandbox.on_terminal(&format!("{get} --order ASCEND"));
         assert_eq!((ordered.stderr.as_str(), ordered.stdout.as_str()), ("", "1\r\n"));
+        let one_key = sandbox.on_terminal(&get.replace("k --prefix", "kb"));
+        assert_eq!((one_key.stderr.as_str(), one_key.stdout.as_str()), ("", "3\r\n"));
     }
 }
 
