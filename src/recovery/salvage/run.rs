@@ -90,14 +90,14 @@ pub(in crate::recovery) fn salvage_with(
     // A tree can mix pages from several commits. If the WAL contradicts it, its rows may still agree
     // without it. If they do not, the tree was not the reason. Only an exact replay replaces a tree
     // that shows no damage.
-    let retries: [(Distrust, fn(&Timeline<'_>) -> bool); 2] = [
-        (Distrust::Damaged, |found| {
-            found.disputed_entries.is_none() && !found.may_waste_a_backup()
-        }),
-        (Distrust::All, |found| found.disputed_entries.is_none() && found.replay.checksummed),
-    ];
-    for (distrust, accept) in retries {
-        if let Some(report) = unless_unusable(attempt(distrust, Accept::If(&accept)))? {
+    let is_undisputed =
+        |found: &Timeline<'_>| found.disputed_entries.is_none() && !found.may_waste_a_backup();
+    let is_exact =
+        |found: &Timeline<'_>| found.disputed_entries.is_none() && found.replay.checksummed;
+    for (distrust, accept) in
+        [(Distrust::Damaged, Accept::If(&is_undisputed)), (Distrust::All, Accept::If(&is_exact))]
+    {
+        if let Some(report) = unless_unusable(attempt(distrust, accept))? {
             return Ok(report);
         }
     }

@@ -171,6 +171,7 @@ fn check(work: &Workspace, flag: &str, log: &BTreeMap<i64, Record>) -> BTreeMap<
     attributed
 }
 
+#[expect(clippy::print_stdout, reason = "prints its results")]
 fn assert_attributions(server: &str, data_dir: &Path, log: &BTreeMap<i64, Record>) {
     let work = Workspace::copy_of(data_dir);
     let indexes = check(&work, "--from-wal", log);
