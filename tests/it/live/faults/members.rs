@@ -2,7 +2,7 @@
 
 use super::scene::{grpc_proxy, run_at};
 use crate::support::cluster::Cluster;
-use crate::support::etcd::newest;
+use crate::support::etcd::{binary, newest};
 use crate::support::process::{eventually, free_ports};
 
 /// Restarts `m1` with other advertised client URLs.
@@ -32,7 +32,13 @@ fn cluster_flag_reaches_each_member_once_or_names_it() {
     assert!(report.contains(&format!("{} of m1 is a peer URL", cluster.peer_url(1))), "{report}");
     // The advertised peer URL belongs to a relay, so the member's own listener comes from its log.
     let listener = r#"$(grep -om1 '"listen-peer-urls":[^]]*' m0.log | cut -d'"' -f4)"#;
-    run(&format!("get k --endpoints {listener}")).exits(1).warns("may be a peer port");
+    let at_peer_port = run(&format!("get k --endpoints {listener}"));
+    // etcd 3.5 serves gRPC on its peer port too.
+    if newest() == binary("3.5.1", "etcd") {
+        at_peer_port.ok();
+    } else {
+        at_peer_port.exits(1).warns("may be a peer port");
+    }
 
     advertise(&cluster, &cluster.url(0));
     for command in commands {
