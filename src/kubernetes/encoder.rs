@@ -221,7 +221,13 @@ impl Encoder<'_> {
                 for (name, member) in members {
                     let mut entry = Vec::new();
                     put_bytes(1, name.as_bytes(), &mut entry);
-                    self.element(2, element, member, &path.member(name), &mut entry)?;
+                    match (element, member) {
+                        // Go reads a null as the zero value, and keeps the entry.
+                        (Element::String | Element::Bytes | Element::Quantity, Value::Null) => {
+                            put_bytes(2, &[], &mut entry);
+                        }
+                        _ => self.element(2, element, member, &path.member(name), &mut entry)?,
+                    }
                     put_bytes(number, &entry, out);
                 }
             }

@@ -75,6 +75,27 @@ fn yaml_is_read_as_kubectl_reads_it() {
     assert!(fs::read(cluster.path("out")).unwrap().starts_with(b"k8s\0"));
 }
 
+/// The expected values are what kube-apiserver 1.34 returns after `kubectl create`.
+#[test]
+fn null_in_a_map_is_the_zero_value() {
+    let cluster = EmbeddedServer::with("");
+    let secret = "apiVersion: v1\nkind: Secret\nmetadata:\n  labels:\n    a:\ndata:\n  k:\n";
+    let secret = round_trip(&cluster, secret);
+    assert_eq!(secret["metadata"]["labels"], json!({"a": ""}));
+    assert_eq!(secret["data"], json!({"k": ""}));
+    let quota = "{apiVersion: v1, kind: ResourceQuota, spec: {hard: {cpu: null}}}";
+    assert_eq!(round_trip(&cluster, quota)["spec"]["hard"], json!({"cpu": "0"}));
+}
+
+#[test]
+fn encoded_secret_is_reported_as_unencrypted() {
+    let cluster = EmbeddedServer::with("");
+    let encode =
+        |kind| format!("echo '{{apiVersion: v1, kind: {kind}}}' | ekctl k8s encode 2>&1 > out");
+    assert!(cluster.ok(&encode("Secret")).contains("warning: the Secret is not encrypted\n"));
+    assert_eq!(cluster.ok(&encode("ConfigMap")), BYPASS);
+}
+
 #[test]
 fn custom_resources_and_their_definitions_are_stored_as_json() {
     let cluster = EmbeddedServer::with("");

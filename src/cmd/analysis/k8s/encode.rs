@@ -41,6 +41,11 @@ impl EncodeArgs {
             StoredAs::CustomResource => bypass_warning().note(unchecked),
             StoredAs::Protobuf | StoredAs::Json => bypass_warning(),
         });
+        if object["apiVersion"] == "v1" && object["kind"] == "Secret" {
+            note(Diagnostic::warning("the Secret is not encrypted").hint(
+                "an API server that encrypts Secrets needs the identity provider to read it",
+            ));
+        }
         out.write_all(&value)?;
         Ok(Exit::Success)
     }
