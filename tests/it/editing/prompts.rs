@@ -140,6 +140,8 @@ fn prompt_names_other_resources_before_events() {
     let (screen, _) =
         converse(&cluster, "ekctl revert --namespace n --rev 1 --force", "[y/N] ", &|| "\n");
     assert!(screen.contains("pods/n/3\n  - /registry/secrets/n/a\n  and 8 more"), "{screen}");
+    let (screen, _) = converse(&cluster, "ekctl del --namespace n", "[y/N] ", &|| "\n");
+    assert!(screen.contains("pods/n/3\n  /registry/secrets/n/a\n  and 8 more"), "{screen}");
 }
 
 #[test]

@@ -9,6 +9,7 @@ mod skipped;
 mod volumes;
 
 pub(super) use args::{BulkArgs, is_compacted};
+pub(super) use overview::Group;
 pub(super) use report::{Report, explain, name_permission};
 pub(super) use run::{Ask, Bulk};
 pub(super) use skipped::{list_protected, list_skipped};

@@ -20,8 +20,9 @@ const NAMED_RESOURCES: usize = 12;
 /// data. A short list thus covers several resources, and starts with what no controller re-creates.
 type Rank = (bool, u64, bool);
 
+/// A set of keys, of which a few are listed.
 #[derive(Default)]
-struct Group {
+pub(crate) struct Group {
     total: u64,
     /// In key order. The line with the highest rank is the first to give way to another.
     lines: Vec<(Rank, String)>,
@@ -30,8 +31,19 @@ struct Group {
 
 impl Group {
     fn add(&mut self, change: &Change, root: &Root, limit: usize) {
-        self.total += 1;
         let key = change.source.as_ref().map_or(&change.key, |source| &source.key);
+        self.add_key(key, root, limit, || describe(change));
+    }
+
+    /// Counts a key, and lists its `line` if it ranks among the first `limit`.
+    pub(crate) fn add_key(
+        &mut self,
+        key: &[u8],
+        root: &Root,
+        limit: usize,
+        line: impl FnOnce() -> String,
+    ) {
+        self.total += 1;
         let rank = root.parse(key).map_or((false, self.total, true), |object| {
             let group = object.group.map(|group| format!(".{}", escape(group)));
             let name = escape(object.resource) + &group.unwrap_or_default();
@@ -45,7 +57,7 @@ impl Group {
                 _ => return,
             };
         }
-        self.lines.push((rank, describe(change)));
+        self.lines.push((rank, line()));
     }
 
     /// Returns the number of keys with their resources, as in `3 keys (pods: 2, secrets: 1)`.
@@ -64,7 +76,7 @@ impl Group {
         format!("{keys} ({})", parts.join(", "))
     }
 
-    fn list(self) -> String {
+    pub(crate) fn list(self) -> String {
         preview(self.lines.into_iter().map(|(_, line)| line), self.total)
     }
 }

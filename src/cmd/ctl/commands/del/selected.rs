@@ -7,8 +7,8 @@ use super::DelArgs;
 use crate::analysis::{Fetch, NO_PROGRESS, ObjectFilter, Scope, Selector, Source, SourceError};
 use crate::client::prefix_end;
 use crate::cmd::analysis::{Coverage, count, escape, note};
-use crate::cmd::ctl::bulk::warn_about_volumes;
-use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive, preview};
+use crate::cmd::ctl::bulk::{Group, warn_about_volumes};
+use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::warn;
 use crate::cmd::{Error, Exit};
@@ -32,7 +32,7 @@ pub(super) fn run(
     let mut scopes: Vec<Scope> = Vec::new();
     // The first key of each scope.
     let mut samples = Vec::new();
-    let mut first = Vec::new();
+    let mut preview = Group::default();
     let mut keys = 0;
     let mut exposure = Exposure::default();
     for pair in source.scan(selector, Fetch::Keys, NO_PROGRESS).map_err(explain)? {
@@ -46,8 +46,8 @@ pub(super) fn run(
         }
         if args.dry_run {
             context.out.write_all(&[&key[..], b"\n"].concat())?;
-        } else if first.len() < PREVIEW_KEYS {
-            first.push(escape(&key));
+        } else {
+            preview.add_key(&key, selector.root(), PREVIEW_KEYS, || escape(&key));
         }
     }
     context.out.flush()?;
@@ -74,7 +74,7 @@ pub(super) fn run(
              This skips finalizers. Deleting a claim can make Kubernetes erase its volume.\n\
              Delete {}?",
             cluster_name(session),
-            preview(first.into_iter(), keys),
+            preview.list(),
             count(keys, "key")
         );
         if !confirm(&question)? {
