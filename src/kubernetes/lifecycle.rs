@@ -123,6 +123,15 @@ impl<'k> Location<'k> {
         Some([self.key.resource, b".", self.key.group?].concat())
     }
 
+    /// Returns the namespace of the key, or its name if the object is a Namespace.
+    pub(crate) fn affected_namespace(&self) -> Option<&'k [u8]> {
+        self.key.namespace.or(self.key.is_namespace().then_some(self.key.name))
+    }
+
+    pub(crate) fn is_cluster_custom_resource(&self) -> bool {
+        self.key.group.is_some() && self.key.namespace.is_none()
+    }
+
     pub(crate) fn is_definition(&self) -> bool {
         self.key.resource == b"customresourcedefinitions"
     }

@@ -8,6 +8,7 @@
 mod apply;
 mod batches;
 mod change;
+mod cluster_owners;
 mod copy;
 mod coverage;
 mod cutoff;

@@ -116,7 +116,7 @@ impl<'a> Review<'a> {
             })?;
             self.exposure.planned = planned;
         }
-        self.plan.volumes = self.exposure.volumes(&self.survey)?;
+        self.plan.volumes = self.exposure.volumes(&mut self.survey)?;
         Ok(self.plan)
     }
 

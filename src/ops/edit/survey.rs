@@ -7,11 +7,12 @@ use std::ops::ControlFlow;
 
 use tokio::runtime::Runtime;
 
+use super::cluster_owners::ClusterOwners;
 use crate::analysis::{Fetch, NO_PROGRESS, ObjectFilter, Selector, Source, SourceError};
 use crate::client::{Client, Code, Error};
 use crate::kubernetes::{Decoder, Inspection, KeyName, Lifecycle, Location, Root, Storage};
 use crate::ops::analysis::{AnalysisError, ClusterSource};
-use crate::pb::etcdserverpb::LeaseTimeToLiveRequest;
+use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest};
 use crate::pb::mvccpb::KeyValue;
 
 /// After this many namespaces, one scan of the whole root replaces the scans of single namespaces.
@@ -27,6 +28,7 @@ pub(super) struct Objects {
     pub(super) protected_definitions: HashSet<Vec<u8>>,
     /// The claims that are bound or cannot be decoded, by [`claim_path`].
     pub(super) claims: BTreeMap<Vec<u8>, BoundClaim>,
+    pub(super) cluster_owners: ClusterOwners,
     /// False if the user may not read the objects, or if a claim cannot be decoded.
     pub(super) is_complete: bool,
     /// An object that can own a claim cannot be decoded, so `uids` may lack an owner.
@@ -171,6 +173,9 @@ impl<'a> Survey<'a> {
             match Inspection::of(self.decoder, &pair.key, &pair.value) {
                 Inspection::Object(object) => {
                     objects.uids.insert(object.uid.clone());
+                    if let Some(location) = location {
+                        objects.cluster_owners.add(&pair.key, location, &object);
+                    }
                     if let Some(claim) = claim.filter(|_| object.is_bound) {
                         objects.claims.entry(claim).or_default().is_terminating =
                             object.is_terminating;
@@ -206,6 +211,17 @@ impl<'a> Survey<'a> {
             .retain(|_, uids| uids.iter().any(|it| objects.protected_owners.contains(it)));
         objects.protected_definitions.extend(custom_resources.into_keys());
         Ok(Objects { is_complete: is_readable && !has_unread_claim, ..objects })
+    }
+
+    /// Returns the first pair from `start` up to `end`, if the user may read that range.
+    pub(super) fn first(&self, start: &[u8], end: &[u8]) -> Result<Option<KeyValue>, SourceError> {
+        let [key, range_end] = [start, end].map(|it| it.to_vec().into());
+        let request = RangeRequest { key, range_end, limit: 1, ..Default::default() };
+        match self.runtime.block_on(async { self.client.range(request).await }) {
+            Ok(mut reply) => Ok(reply.kvs.pop()),
+            Err(error) if error.code() == Code::PermissionDenied => Ok(None),
+            Err(error) => Err(error.into()),
+        }
     }
 
     /// Returns false if the user may not read the selected keys.

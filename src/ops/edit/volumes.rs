@@ -2,7 +2,8 @@
 //!
 //! Any controller can react to a change by deleting a claim, and a review cannot predict them all.
 //! A volume is therefore at risk if its reclaim policy erases it, and a write deletes or replaces an
-//! object other than plain data in the namespace of its claim.
+//! object other than plain data in the namespace of its claim. The same applies to a cluster-scoped
+//! custom resource that owns such an object, or the Namespace.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -33,15 +34,14 @@ impl VolumesAtRisk {
     /// Finds the volumes at risk from deleting the keys from `start` up to `end`. `end` has the
     /// meaning of etcd's `range_end`.
     ///
-    /// It sends no request unless the range can hold Kubernetes objects, and lists the keys of the
-    /// range only if a volume can be erased.
+    /// It lists the keys of the range only if a volume can be erased.
     pub(crate) fn of_range(
         client: &Client,
         runtime: &Runtime,
         [start, end]: [&[u8]; 2],
     ) -> Result<Self, SourceError> {
         let (known, decoder) = (Root::default(), Decoder::default());
-        let survey = Survey::new(client, runtime, &decoder);
+        let mut survey = Survey::new(client, runtime, &decoder);
         let is_key = end.is_empty();
         let shared = start.iter().zip(end).take_while(|(a, b)| a == b).count();
         let enclosing =
@@ -53,12 +53,15 @@ impl VolumesAtRisk {
         let is_before_end = |key: &[u8]| is_key || end == b"\0" || key < end;
         let overlaps = |root: &&[u8]| start < &prefix_end(root)[..] && is_before_end(root);
         let roots: Vec<_> = match location {
-            Some(location) => vec![location.root],
+            Some(location) => vec![location.root.to_vec()],
             None if is_key => Vec::new(),
-            None => known.prefixes().filter(overlaps).collect(),
+            None => {
+                let defaults = known.prefixes().filter(overlaps).map(<[u8]>::to_vec);
+                defaults.chain(find_custom_roots(&survey, [start, end])?).collect()
+            }
         };
         let mut exposure = Exposure::default();
-        for root in roots {
+        for root in &roots {
             if read_volumes(&survey, &volume_prefix(root))?.is_empty() {
                 continue;
             }
@@ -77,15 +80,41 @@ impl VolumesAtRisk {
                 ControlFlow::Continue(())
             })?;
         }
-        exposure.volumes(&survey)
+        exposure.volumes(&mut survey)
     }
+}
+
+/// Returns the custom roots at the start of a range. It reads one key of each root, and stops at the
+/// first value that does not belong to Kubernetes.
+fn find_custom_roots(
+    survey: &Survey<'_>,
+    [start, end]: [&[u8]; 2],
+) -> Result<Vec<Vec<u8>>, SourceError> {
+    let (known, mut roots, mut start) = (Root::default(), Vec::new(), start.to_vec());
+    while (end == b"\0" || &start[..] < end)
+        && let Some(pair) = survey.first(&start, end)?
+        && !matches!(Inspection::of(survey.decoder, &pair.key, &pair.value), Inspection::Foreign)
+        && let Some(Location { root, .. }) = Location::of(&known, &pair.key)
+    {
+        let root = [root.strip_suffix(b"/").unwrap_or(root), b"/"].concat();
+        start = prefix_end(&root).to_vec();
+        roots.extend(known.prefixes().all(|it| it != root).then_some(root));
+    }
+    Ok(roots)
+}
+
+/// What a write deletes or replaces under one root.
+#[derive(Debug, Default)]
+struct Changed {
+    namespaces: BTreeSet<Vec<u8>>,
+    /// The keys of the cluster-scoped custom resources.
+    owners: Vec<Vec<u8>>,
 }
 
 /// The namespaces in which a write deletes or replaces more than plain data.
 #[derive(Debug, Default)]
 pub(crate) struct Exposure {
-    /// By root.
-    namespaces: BTreeMap<Vec<u8>, BTreeSet<Vec<u8>>>,
+    roots: BTreeMap<Vec<u8>, Changed>,
     /// The erasable volumes that the write stores, by key.
     pub(super) planned: BTreeMap<Bytes, Binding>,
 }
@@ -96,12 +125,13 @@ impl Exposure {
         let Some(location) = Location::of(known, key).filter(|it| !it.is_plain_data()) else {
             return;
         };
-        let Location { root, key } = location;
-        let Some(namespace) = key.namespace.or(key.is_namespace().then_some(key.name)) else {
-            return;
-        };
-        if !self.namespaces.get(root).is_some_and(|all| all.contains(namespace)) {
-            self.namespaces.entry(root.to_vec()).or_default().insert(namespace.to_vec());
+        let root = location.root;
+        if location.is_cluster_custom_resource() {
+            self.roots.entry(root.to_vec()).or_default().owners.push(key.to_vec());
+        } else if let Some(namespace) = location.affected_namespace()
+            && !self.roots.get(root).is_some_and(|it| it.namespaces.contains(namespace))
+        {
+            self.roots.entry(root.to_vec()).or_default().namespaces.insert(namespace.to_vec());
         }
     }
 
@@ -111,15 +141,23 @@ impl Exposure {
         client: &Client,
         runtime: &Runtime,
     ) -> Result<VolumesAtRisk, SourceError> {
-        self.volumes(&Survey::new(client, runtime, &Decoder::default()))
+        self.volumes(&mut Survey::new(client, runtime, &Decoder::default()))
     }
 
-    pub(super) fn volumes(&self, survey: &Survey<'_>) -> Result<VolumesAtRisk, SourceError> {
+    pub(super) fn volumes(&self, survey: &mut Survey<'_>) -> Result<VolumesAtRisk, SourceError> {
         let mut found = VolumesAtRisk::default();
-        for (root, namespaces) in &self.namespaces {
-            let is_exposed = |binding: &Binding| namespaces.contains(binding.namespace.as_bytes());
+        for (root, Changed { namespaces, owners }) in &self.roots {
             let prefix = volume_prefix(root);
             let all = read_volumes(survey, &prefix)?;
+            let mut namespaces = namespaces.clone();
+            let mut bindings = all.live.values().chain(self.planned.values());
+            // The dependents cost a scan of the root, so they are read only if they can add a volume.
+            if !owners.is_empty()
+                && bindings.any(|it| !namespaces.contains(it.namespace.as_bytes()))
+            {
+                namespaces.extend(survey.objects(root, None)?.cluster_owners.namespaces(owners));
+            }
+            let is_exposed = |binding: &Binding| namespaces.contains(binding.namespace.as_bytes());
             found.has_unread |= all.has_unread;
             found.live.extend(all.live.into_iter().filter(|(_, binding)| is_exposed(binding)));
             for (key, binding) in self.planned.iter().filter(|(_, binding)| is_exposed(binding)) {

@@ -117,10 +117,45 @@ fn volumes_are_found_under_a_custom_root() {
     for command in [
         "del /tenant/pods/shop/a",
         "del /tenant/pods/ --prefix",
+        "del /tenant/pods --prefix",
+        "del /tenant/ --prefix",
+        "del '' --prefix",
         "del --k8s-root /tenant --resource pods",
         "revert /tenant/pods/shop/a --rev 1 --force",
     ] {
         cluster.exits(&format!("ekctl {command} --dry-run"), 0, WARNING);
+    }
+    // The first of these two roots has no volume.
+    cluster.ok("ekctl mv /tenant/ /all/b/registry/ --prefix --force --allow-unsafe
+        ekctl cp /all/b/registry/pods/ /all/a/registry/pods/ --prefix --force");
+    cluster.exits("ekctl del /all/ --prefix --dry-run", 0, WARNING);
+    assert_eq!(stderr(&cluster, "ekctl del /all/a/ --prefix"), "");
+}
+
+#[test]
+fn cluster_scoped_owner_names_the_volumes_of_its_dependents() {
+    for dependent in ["namespaces/shop", "statefulsets/shop/db"] {
+        let cluster = shop();
+        let put = |path: &str, owner: &str| {
+            let metadata = json!({"uid": path, "ownerReferences": [{"uid": owner}]});
+            cluster.put_object(path, "Any", json!({"metadata": metadata}));
+        };
+        put_version(&cluster, "a.test/teams/a", 1);
+        let before = cluster.revision();
+        put_version(&cluster, "a.test/teams/a", 2);
+        put("a.test/tenants/a", "a.test/teams/a");
+        put(dependent, "a.test/tenants/a");
+        put_version(&cluster, "a.test/tenants/b", 1);
+        put("configmaps/shop/b", "a.test/tenants/b");
+        for command in [
+            "del /registry/a.test/tenants/a",
+            "del /registry/a.test/teams/ --prefix",
+            "del --resource tenants",
+            &format!("revert --resource teams --rev {before}"),
+        ] {
+            cluster.exits(&format!("ekctl {command} --dry-run"), 0, WARNING);
+        }
+        assert_eq!(stderr(&cluster, "ekctl del /registry/a.test/tenants/b"), "");
     }
 }
 
