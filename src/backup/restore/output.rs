@@ -172,7 +172,12 @@ impl Backup {
     }
 
     /// Warns if the user may have meant the other side of a change of history.
-    fn history_warning(&self, target: Target, index: usize, revision: i64) -> Option<String> {
+    pub(in crate::backup) fn history_warning(
+        &self,
+        target: Target,
+        index: usize,
+        revision: i64,
+    ) -> Option<String> {
         let earlier = &self.chains[..index];
         let later = &self.chains[index + 1..];
         match target {

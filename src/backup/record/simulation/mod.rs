@@ -37,6 +37,11 @@ fn a_losing_recorder_writes_to_its_pruned_chain() {
 }
 
 #[test]
+fn a_later_snapshot_has_other_data_at_a_recorded_revision() {
+    simulate(4346, Faults::of(4346));
+}
+
+#[test]
 fn a_run_depends_only_on_its_seed() {
     let faults = Faults::all();
     assert_eq!(simulate(1, faults), simulate(1, faults));

@@ -45,18 +45,16 @@ fn list_with_max_age(run: &Run) -> Listing {
 
 /// Returns whether production is recorded again, or is known to have lost the location.
 pub(super) fn has_settled(run: &Run, healed: Time) -> bool {
-    let is_recording = run.own_services().map(|it| it.recorder.report()).any(|report| {
-        let is_current =
-            report.stored.is_some_and(|it| it.current_at > healed && !it.is_snapshot_overdue);
-        report.role == Role::Active && is_current
-    });
-    if !is_recording {
+    let active = run.own_reports().filter(|report| report.role == Role::Active);
+    let Some(stored) = active.filter_map(|it| it.stored).find(|it| it.current_at > healed) else {
         return run.host.now().since(healed) > Duration::from_secs(60)
             && list_with_max_age(run).displaced.is_some();
-    }
+    };
     let newest = load(run).chains.pop().unwrap();
     let head = newest.head.unwrap();
-    head.origin.auth == [run.production().auth] && head.state.due.is_none()
+    !stored.is_snapshot_overdue
+        && head.origin.auth == [run.production().auth]
+        && head.state.due.is_none()
 }
 
 pub(super) fn check(run: &Run) -> Result<(), String> {
@@ -90,20 +88,24 @@ pub(super) fn check(run: &Run) -> Result<(), String> {
     }
 
     let since = run.settings.keep_for.map(|age| run.host.now().minus(age));
-    let is_unhealthy = run.own_services().all(|it| !it.recorder.report().problems.is_empty());
+    let is_unhealthy = run.own_reports().all(|report| !report.problems.is_empty());
     for revision in run.first_revision..=production.revision() {
         if since.is_some_and(|since| run.acknowledged[revision as usize - 2] < since) {
             continue;
         }
-        let is_restored = backup
-            .select(Target::Revision(revision))
-            .map(|found| matches[&backup.chains[found.index].name].contains(&revision));
+        let target = Target::Revision(revision);
+        let found = backup.select(target);
+        let is_ambiguous = match &found {
+            Ok(found) => backup.history_warning(target, found.index, revision).is_some(),
+            Err(error) => matches!(error, Error::Ambiguous(_)),
+        };
+        let is_restored =
+            found.map(|found| matches[&backup.chains[found.index].name].contains(&revision));
         if is_restored.as_ref().is_ok_and(|is_right| *is_right) {
             continue;
         }
         ensure!(run.faults.can_break_watch(), "revision {revision} is lost: {is_restored:?}");
-        // After a change of history, a revision number with two meanings needs `--chain`.
-        let is_ambiguous = matches!(is_restored, Err(Error::Ambiguous(_)));
+        // A revision number with two meanings gets an error or a warning, and `--chain` finds it.
         if is_ambiguous && matches.values().any(|revisions| revisions.contains(&revision)) {
             continue;
         }

@@ -16,7 +16,7 @@ use super::cluster::{Endpoint, FakeCluster, History, World};
 use super::store::{FakeHost, MemoryStore};
 use super::{keys, oracle};
 use crate::backup::record::host::Host;
-use crate::backup::record::{FILE_SIZE, Observer, OnHistoryChange, Recorder, Settings};
+use crate::backup::record::{FILE_SIZE, Observer, OnHistoryChange, Recorder, Report, Settings};
 use crate::backup::{Keyring, Time};
 
 pub(super) const AUTH_INTERVAL: Duration = Duration::from_secs(20);
@@ -456,8 +456,9 @@ impl Run {
         }
     }
 
-    /// Returns the recorders of production.
-    pub(super) fn own_services(&self) -> impl Iterator<Item = &Service> {
-        self.services.iter().filter(|service| service.name != "drill")
+    /// Returns what production's recorders report. A process that has exited reports nothing.
+    pub(super) fn own_reports(&self) -> impl Iterator<Item = Report> {
+        let running = self.services.iter().filter(|service| !service.process.is_finished());
+        running.filter(|service| service.name != "drill").map(|service| service.recorder.report())
     }
 }
