@@ -3,6 +3,8 @@
 //! [`Decoder`] converts a stored value to the JSON that the API server returns for the object's
 //! storage version, and [`encode`] is its inverse. [`ObjectKey`] extracts the resource and
 //! namespace from a key.
+//!
+//! The encoder and the decoder walk the same field table.
 
 #[warn(clippy::indexing_slicing, clippy::unwrap_used)]
 mod cbor;

@@ -3,6 +3,8 @@
 //! Text in a decoded object is a stored string, the base64 of stored bytes, or text that the decoder
 //! generates: field names, numbers and times. A word that the decoder never generates therefore
 //! leaves a trace in the stored bytes.
+//!
+//! `grep` skips such objects, so this file must list all text that the decoder adds.
 
 use std::fmt::Write;
 

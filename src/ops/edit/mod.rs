@@ -4,6 +4,9 @@
 //! the plan through a [`Review`], which finds its [`Risk`]s. A change records the mod revisions of
 //! its keys. The [`Writer`] applies it only if those revisions are still current, so the review
 //! holds for the values that are replaced.
+//!
+//! The plan is finished before the first write. A retry never compares with a newer revision. Only
+//! an import without `--prune` plans a rejected change again, with a new review.
 
 mod apply;
 mod batches;

@@ -1,6 +1,10 @@
 //! Turns an assessment into a prediction, a risk assessment and commands to run.
 //!
 //! [`diagnose`] looks at one input. [`compare_members`] looks at several members of one cluster.
+//!
+//! The doctor advises a defragmentation or a compaction only if the assessment passed. It promises
+//! no loss only if every quorum holds the highest committed index. No advice discards history while
+//! a smaller step suffices.
 
 mod advice;
 mod cluster;

@@ -9,8 +9,32 @@
 //!  estimate   about how many keys are lost
 //!  output     writes the snapshot and its SHA-256
 //! ```
-//! `docs/architecture.md` states the invariants. Database pages have no checksums. If any file is
-//! damaged, the result therefore counts as complete only if checksummed input reproduces it all.
+//! Database pages have no checksums. If any file is damaged, the result therefore counts as
+//! complete only if checksummed input reproduces it all.
+//!
+//! # Invariants
+//!
+//! A WAL entry records neither its outcome nor its revision. `recovery::timeline` replays the WAL
+//! on a partly known state, and keeps what is proven apart from what is a guess.
+//!
+//! - **Healthy input.** A healthy input comes out unchanged, with exit code 0, whatever its
+//!   history.
+//! - **Intact rows.** A guess never replaces or deletes an intact row. Only an exact replay from a
+//!   known index may. A later write is applied over an intact row only if that row is outdated
+//!   whether or not the write's comparison held. Nothing is matched across a gap in the WAL.
+//! - **More sources.** Adding a source never makes the result worse than the database alone: every
+//!   row that was right stays. An old backup can still bring back a deleted key from a lost page,
+//!   and that key is named.
+//! - **Named doubt.** Every key that the inputs show may be wrong is named, including keys behind a
+//!   comparison that cannot be evaluated. Loss that cannot be named is reported as a revision
+//!   range. The report never says "none known to be lost" if the WAL shows that the tree lacks
+//!   rows.
+//! - **Disagreement.** A disagreement between sources is always reported. A reading that proves
+//!   less, or a source that may be older, never cancels a disagreement or a warning.
+//!
+//! Two assumptions remain. Three consecutive rows that match the WAL show that the last of them was
+//! written by it. Lost entries did not raise an alarm or change a permission, unless a later entry
+//! suggests so; the keys that depend on this are named.
 
 mod assemble;
 mod estimate;

@@ -1,4 +1,4 @@
-//! One test for each invariant in `docs/architecture.md`.
+//! One test for each invariant in the module docs of `salvage`.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
