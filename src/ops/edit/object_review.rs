@@ -124,7 +124,18 @@ impl<'a> ObjectReview<'a> {
         let is_same_key =
             old.zip(new).is_some_and(|(old, new)| old.create_revision == new.create_revision);
         found.replaces_object = !matches!(before, Inspection::Foreign);
+        let volume = location.filter(|it| it.key.resource == b"persistentvolumes");
         let risk = match (&before, &after) {
+            (Inspection::Foreign, Inspection::Encrypted) => match volume {
+                Some(volume) => {
+                    // No controller watches a root without objects.
+                    let live = survey.objects(volume.root, None)?;
+                    let is_empty =
+                        live.is_complete && live.uids.is_empty() && !live.has_unread_owner;
+                    (!is_empty).then_some(Risk::UncheckedVolume)
+                }
+                None => None,
+            },
             (Inspection::Foreign, _) => None,
             (Inspection::Object(old), Inspection::Object(new)) if old.uid == new.uid => {
                 self.assess_update(survey, location, [old, new], &mut found)?
@@ -134,8 +145,7 @@ impl<'a> ObjectReview<'a> {
             }
             (_, Inspection::Object(_) | Inspection::Encrypted) if is_same_key => {
                 // An older value of a volume can name another claim.
-                let is_volume = location.is_some_and(|it| it.key.resource == b"persistentvolumes");
-                is_volume.then_some(Risk::Unchecked)
+                volume.map(|_| Risk::UncheckedVolume)
             }
             (Inspection::Object(old), _) => self.removal_risk(survey, location, old)?,
             (Inspection::Encrypted, _) if location.is_some_and(|it| !it.is_plain_data()) => {

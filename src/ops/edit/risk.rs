@@ -27,12 +27,14 @@ pub(crate) enum Risk {
     EncryptionKey = 10,
     /// The value has a `deletionTimestamp`.
     Terminating = 11,
+    /// A volume is written, and its claim or its reclaim policy cannot be compared.
+    UncheckedVolume = 12,
     /// An object that rarely needs protection cannot be decoded, or its dependents cannot be read.
-    Unchecked = 12,
+    Unchecked = 13,
     /// The old or the new value is attached to a lease that exists.
-    LiveLease = 13,
+    LiveLease = 14,
     /// A copy gets the lease of its source.
-    SharedLease = 14,
+    SharedLease = 15,
 }
 
 impl Risk {

@@ -108,6 +108,20 @@ fn volume_is_named_if_the_plan_restores_its_policy_or_it_cannot_be_read() {
     }
 }
 
+/// A real controller manager erases such a volume if it has the policy `Delete` and no claim.
+#[test]
+fn restoring_an_encrypted_volume_asks_unless_the_root_is_empty() {
+    let cluster = EmbeddedServer::with("");
+    let import = |name: &str| {
+        format!("echo '/registry/persistentvolumes/{name}: k8s:enc:kms:v1:vault:x' | ekctl import")
+    };
+    assert_eq!(stderr(&cluster, &import("first")), "");
+    let (screen, code) = converse(&cluster, &import("disk"), "[y/N] ", &|| "n\n");
+    let named = "could erase it if its claim is missing\n  + /registry/persistentvolumes/disk\n";
+    assert!(screen.contains(named), "{screen}");
+    assert_eq!((code, cluster.revision()), (5, 2));
+}
+
 #[test]
 fn volumes_are_found_under_a_custom_root() {
     let cluster = shop();

@@ -57,6 +57,10 @@ pub(super) fn risk_labels(risk: Risk) -> (&'static str, &'static str) {
         Risk::Terminating => {
             ("terminating", "the value has a deletionTimestamp, so Kubernetes will delete it again")
         }
+        Risk::UncheckedVolume => (
+            "unchecked",
+            "the volume cannot be read, and Kubernetes could erase it if its claim is missing",
+        ),
         Risk::Unchecked => (
             "unchecked",
             "the object or its dependents cannot be read, so finalizers were not checked",
@@ -97,7 +101,9 @@ pub(super) fn explain_unreadable(unreadable: &Unreadable) -> (String, &'static s
 /// Returns the next step for a risk that is only a warning.
 pub(super) fn risk_hint(risk: Risk) -> Option<&'static str> {
     match risk {
-        Risk::Unchecked => Some("--encryption-config lets the check read encrypted objects"),
+        Risk::Unchecked | Risk::UncheckedVolume => {
+            Some("--encryption-config lets the check read encrypted objects")
+        }
         Risk::LiveLease => Some("--skip-leased leaves such keys as they are"),
         Risk::SharedLease => Some("--ignore-leases makes copies without a lease"),
         _ => None,

@@ -87,7 +87,9 @@ impl<'a> Bulk<'a> {
     /// as `Copy A to B`.
     pub(crate) fn confirm(&self, action: &str, plan: &Plan, ask: Ask) -> Result<(), Error> {
         self.warn(plan)?;
-        let is_risky = plan.risks.contains(&Risk::EncryptionKey) || !plan.volumes.is_empty();
+        let is_risky = plan.risks.contains(&Risk::EncryptionKey)
+            || plan.risks.contains(&Risk::UncheckedVolume)
+            || !plan.volumes.is_empty();
         let must_ask = ask == Ask::Always || is_risky;
         let writes = !self.args.dry_run && plan.summary.written() > 0;
         if !must_ask || !writes || self.args.yes || !can_ask(self.reads_stdin) {
