@@ -273,9 +273,7 @@ impl Walker<'_, '_> {
             (replayer.alarms_allow(Op::of(&request)), replayer.has_alarms());
         let alarms = if self.alarms.known {
             Belief::proven(allowed)
-        } else if has_alarms
-            || any_in(&self.alarms.changes, position..self.journal.run_end(position))
-        {
+        } else if has_alarms || self.gap_may_hide_alarm() {
             Belief::guess(true, Doubt::Unknown)
         } else {
             Belief::guess(true, Doubt::Rules)
@@ -290,6 +288,15 @@ impl Walker<'_, '_> {
             return Ok(alarms.and(permission).doubted(Doubt::Unknown));
         }
         Ok(alarms.and(permission))
+    }
+
+    /// Returns whether an alarm changes before the last gap, or between here and the next gap.
+    ///
+    /// A cluster that has reached its quota once often reaches it again.
+    fn gap_may_hide_alarm(&self) -> bool {
+        let (position, changes) = (self.position(), &self.alarms.changes);
+        any_in(changes, 0..self.journal.run_start(position))
+            || any_in(changes, position..self.journal.run_end(position))
     }
 
     /// Returns whether an old etcd may have applied a request that the rules reject.

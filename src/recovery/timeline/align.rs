@@ -174,8 +174,7 @@ impl<'j, 's> Aligner<'j, 's> {
                 bounds.at[position].low = bounds.at[position].low.max(revision);
             }
             end = last + 1;
-            let gaps = &self.journal.gaps;
-            let start = gaps[gaps.partition_point(|gap| *gap <= last) - 1] + 1;
+            let start = self.journal.run_start(last + 1);
             if std::mem::replace(&mut run, start) != start || start > last {
                 streak.clear();
             }

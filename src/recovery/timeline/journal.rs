@@ -103,6 +103,12 @@ impl<'s> Journal<'s> {
         Ok(journal)
     }
 
+    /// Returns the position after the previous gap.
+    pub(super) fn run_start(&self, position: usize) -> usize {
+        let earlier = &self.gaps[..self.gaps.partition_point(|gap| *gap < position)];
+        earlier.last().map_or(0, |gap| gap + 1)
+    }
+
     /// Returns the position of the next gap.
     pub(super) fn run_end(&self, position: usize) -> usize {
         let next = self.gaps.get(self.gaps.partition_point(|gap| *gap < position));

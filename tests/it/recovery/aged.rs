@@ -2,12 +2,15 @@
 
 use std::fs;
 
-use etcdkit::pb::etcdserverpb::PutRequest;
+use etcdkit::pb::etcdserverpb::{AlarmRequest, PutRequest};
+use etcdkit::pb::write::Release;
 use etcdkit::server::WriteRequest;
 
 use super::workspace::{DB, PAGE, WAL, Workspace, compact, delete, guarded, listed};
+use crate::support::data_dir::small_options;
 use crate::support::database::set;
-use crate::support::node::put;
+use crate::support::node::{put, serve};
+use crate::support::runtime::block_on;
 
 pub(super) fn puts(prefix: &str, count: usize, value: &str) -> Vec<WriteRequest> {
     (0..count).map(|n| put(&format!("{prefix}/{n}"), &format!("{value}-{n}-{:900}", ""))).collect()
@@ -63,6 +66,23 @@ fn entries_before_a_gap_neither_replace_rows_nor_revive_keys() {
     let work = full.caught_up(left, returned);
     lose_branches(&work);
     assert_eq!(listed(&work.salvage(1, "data")["missingKeys"]), ["gone"]);
+    assert_eq!(work.keys("out.db"), full.keys("data"));
+}
+
+#[test]
+fn put_that_a_repeated_alarm_rejected_keeps_the_stored_value() {
+    let [arm, disarm] =
+        [1, 2].map(|action| WriteRequest::Alarm(AlarmRequest { action, member_id: 1, alarm: 1 }));
+    let full = Workspace::serving(puts("pods", 20, "old"));
+    let left = full.serve([arm.clone(), disarm]);
+    let returned = full.serve([arm]);
+    let (node, running) = serve(&small_options(&full.path(""), Release::V3_7));
+    block_on(node.propose(put("pods/0", "rejected"))).unwrap_err();
+    drop(node);
+    running.stop().unwrap();
+    let work = full.caught_up(left, returned);
+    work.zero_pages_with(b"alarm");
+    assert_eq!(listed(&work.salvage(1, "data")["uncertainKeys"]), ["pods/0"]);
     assert_eq!(work.keys("out.db"), full.keys("data"));
 }
 
