@@ -33,7 +33,7 @@
 //!   less, or a source that may be older, never cancels a disagreement or a warning.
 //!
 //! Two assumptions remain. Three consecutive rows that match the WAL show that the last of them was
-//! written by it. Lost entries did not raise an alarm or change a permission, unless a later entry
+//! written by it. Lost entries did not raise an alarm or change a permission, unless another entry
 //! suggests so; the keys that depend on this are named.
 
 mod assemble;
