@@ -1,7 +1,6 @@
 //! One test for each invariant in the module docs of `salvage`.
 
 use std::collections::BTreeSet;
-use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use bytes::Bytes;
@@ -56,14 +55,24 @@ fn inputs_depend_only_on_the_seed() {
     assert!((0..5).all(|seed| files(seed) == files(seed)));
 }
 
-fn for_each_case(seeds: Range<u64>, check: fn(&mut Case<'_>, &mut Rng)) {
+#[test]
+fn changed_value_is_found_despite_wrong_estimates() {
+    for_each_case([107, 214], changed_value_far_into_the_wal_is_found);
+}
+
+#[test]
+fn changed_value_is_found_despite_a_put_that_ignores_the_value() {
+    for_each_case([104, 236], changed_value_far_into_the_wal_is_found);
+}
+
+fn for_each_case(seeds: impl IntoIterator<Item = u64>, check: fn(&mut Case<'_>, &mut Rng)) {
     let fails = |seed: &u64| {
         let mut random = Rng::with_seed(*seed);
         let model = Model::run(&mut random);
         let run = || (0..3).for_each(|_| check(&mut Case::new(&model, &mut random), &mut random));
         catch_unwind(AssertUnwindSafe(run)).is_err()
     };
-    assert_eq!(seeds.filter(fails).collect::<Vec<_>>(), [0; 0], "these seeds failed");
+    assert_eq!(seeds.into_iter().filter(fails).collect::<Vec<_>>(), [0; 0], "these seeds failed");
 }
 
 /// Returns the keys whose value or lease differs.
@@ -209,7 +218,11 @@ fn disagreement_is_reported(case: &mut Case<'_>, random: &mut Rng) {
     let (model, stored) = (case.model, case.model.keys_at(case.commit.revision));
     let Some(pair) = random.choice(stored.values()) else { return };
     let commit = model.commits.iter().find(|commit| case.reaches(commit.index)).unwrap();
-    if commit.index > case.commit.index || stored.len() < 4 {
+    // If their only shared row differs, the backup could belong to another history.
+    let rows = read(&commit.file).1;
+    let is_only_shared_row =
+        || read(&case.commit.file).1.iter().filter(|it| rows.contains(it)).eq([pair]);
+    if commit.index > case.commit.index || stored.len() < 4 || is_only_shared_row() {
         return;
     }
     assert!(case.flip_bit(pair, random));

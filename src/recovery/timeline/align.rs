@@ -80,35 +80,49 @@ impl<'j, 's> Aligner<'j, 's> {
         steps: Range<usize>,
         bounds: &Bounds,
     ) -> Option<(usize, usize)> {
+        let patterns = self.patterns_of(row).into_iter().flatten();
+        let ends = patterns.filter_map(|pattern| self.matches(&pattern, steps.clone(), bounds));
+        ends.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)))
+    }
+
+    /// Returns the exact pattern of a row, and the looser one.
+    fn patterns_of(&self, row: usize) -> [Option<Pattern>; 2] {
         let keys = &self.journal.keys;
-        let patterns = match (keys.key_of_row(row), self.journal.sources.table.rows[row].tombstone)
-        {
+        match (keys.key_of_row(row), self.journal.sources.table.rows[row].tombstone) {
             (key, true) => [key.map(Pattern::Delete), Some(Pattern::AnyDelete)],
             (key, false) => {
                 [key.map(|key| Pattern::Put(key, keys.digest(row))), key.map(Pattern::AnyPut)]
             }
-        };
-        let ends = patterns.into_iter().flatten().filter_map(|pattern| {
-            let code = pattern.code();
-            let find =
-                |step: usize| self.patterns.partition_point(|pair| *pair < (code, step as u32));
-            let found = self.patterns.get(find(steps.start)..find(steps.end))?;
-            let mut possible =
-                found.iter().map(|pair| pair.1 as usize).filter(|step| bounds.adds[*step].high > 0);
-            let first = possible.next()?;
-            Some((first, possible.next_back().unwrap_or(first)))
-        });
-        ends.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)))
+        }
+    }
+
+    /// Returns the first and the last entry among `steps` that has `pattern` and can have written.
+    fn matches(
+        &self,
+        pattern: &Pattern,
+        steps: Range<usize>,
+        bounds: &Bounds,
+    ) -> Option<(usize, usize)> {
+        let code = pattern.code();
+        let find = |step: usize| self.patterns.partition_point(|pair| *pair < (code, step as u32));
+        let found = self.patterns.get(find(steps.start)..find(steps.end))?;
+        let mut possible =
+            found.iter().map(|pair| pair.1 as usize).filter(|step| bounds.adds[*step].high > 0);
+        let first = possible.next()?;
+        Some((first, possible.next_back().unwrap_or(first)))
     }
 
     /// Like `writers`, but a gap counts too. A row without a matching entry narrows nothing,
-    /// because it may be corrupt.
+    /// because it may be corrupt. A put with `ignore_value` also matches a corrupt value.
     fn writers_or_gaps(
         &self,
         row: usize,
         steps: Range<usize>,
         bounds: &Bounds,
     ) -> Option<(usize, usize)> {
+        if let [Some(put @ Pattern::Put(..)), _] = self.patterns_of(row) {
+            self.matches(&put, steps.clone(), bounds)?;
+        }
         let (first, last) = self.writers(row, steps.clone(), bounds)?;
         let gaps = &self.journal.gaps;
         let gaps = &gaps[gaps.partition_point(|gap| *gap < steps.start)

@@ -67,8 +67,9 @@ pub(in crate::recovery) fn solve<'j>(journal: &'j Journal<'j>) -> Result<Timelin
     let solver = Solver { journal, aligner: Aligner::new(journal) };
     let mut timeline = solver.search()?;
     if timeline.replay.estimates.are_off() {
-        let Replay { bounds, settings, .. } = { timeline.replay };
+        let Replay { bounds, settings, findings, .. } = { timeline.replay };
         timeline.replay = solver.pass(bounds, Settings { distrust_estimates: true, ..settings })?;
+        timeline.replay.findings.disputed_rows.extend(findings.disputed_rows);
         solver.find_unexplained(&mut timeline.replay);
     }
     timeline.replay.findings.buckets.extend(&journal.admission.differences);
