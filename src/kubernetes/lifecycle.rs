@@ -97,6 +97,7 @@ impl Lifecycle {
 /// The key of an object, and the root that it is under.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Location<'k> {
+    /// Ends with a slash, so that `/c1/` excludes the keys of `/c10/`.
     pub(crate) root: &'k [u8],
     pub(crate) key: ObjectKey<'k>,
 }
@@ -106,7 +107,7 @@ impl<'k> Location<'k> {
     /// the root is guessed.
     pub(crate) fn of(known: &Root, key: &'k [u8]) -> Option<Self> {
         let root = known.prefixes().find_map(|root| key.get(..root.len()).filter(|it| *it == root));
-        let root = root.or_else(|| Root::guess(key))?;
+        let root = root.or_else(|| key.get(..=Root::guess(key)?.len()))?;
         Some(Self { root, key: Root::new(vec![root.to_vec()]).parse(key)? })
     }
 

@@ -96,9 +96,8 @@ fn find_custom_roots(
         && !matches!(Inspection::of(survey.decoder, &pair.key, &pair.value), Inspection::Foreign)
         && let Some(Location { root, .. }) = Location::of(&known, &pair.key)
     {
-        let root = [root.strip_suffix(b"/").unwrap_or(root), b"/"].concat();
-        start = prefix_end(&root).to_vec();
-        roots.extend(known.prefixes().all(|it| it != root).then_some(root));
+        start = prefix_end(root).to_vec();
+        roots.extend(known.prefixes().all(|it| it != root).then(|| root.to_vec()));
     }
     Ok(roots)
 }
@@ -173,7 +172,7 @@ impl Exposure {
 fn volume_prefix(root: &[u8]) -> Vec<u8> {
     // OpenShift keeps its own kinds and those of Kubernetes under different roots.
     let root = if root == b"/openshift.io/" { b"/kubernetes.io/" } else { root };
-    [root.strip_suffix(b"/").unwrap_or(root), b"/persistentvolumes/"].concat()
+    [root, b"persistentvolumes/"].concat()
 }
 
 fn name_under(prefix: &[u8], key: &[u8]) -> Option<String> {

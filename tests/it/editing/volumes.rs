@@ -173,6 +173,30 @@ fn cluster_scoped_owner_names_the_volumes_of_its_dependents() {
     }
 }
 
+/// Enables auth, and returns an `ekctl` command whose user has only these prefixes.
+fn restrict(cluster: &EmbeddedServer, prefixes: &str) -> &'static str {
+    cluster.ok(&format!(
+        "ekctl user add root:pw; ekctl user add app:pw; ekctl role add app
+        for it in {prefixes}; do ekctl role grant-permission app readwrite $it --prefix; done
+        ekctl user grant-role app app; ekctl auth enable"
+    ));
+    "ekctl --user app:pw"
+}
+
+#[test]
+fn inferred_root_excludes_roots_with_a_longer_name() {
+    let cluster = shop();
+    put_version(&cluster, "pods/shop/a", 1);
+    cluster.ok(&format!(
+        "ekctl cp /registry/ /c1/ --prefix --force; ekctl cp /c1/ /c1-copy/ --prefix --force
+        ekctl get /c1/persistentvolumes/disk -w ndjson > volume
+        ekctl del /c1/{CLAIM}; ekctl del /c1/persistentvolumes/disk"
+    ));
+    assert_eq!(plan(&cluster, "ekctl import volume"), ["protected disk release"]);
+    let ekctl = restrict(&cluster, "/c1/");
+    assert_eq!(plan(&cluster, &format!("{ekctl} import volume")), ["protected disk release"]);
+}
+
 fn put_pod(cluster: &EmbeddedServer, name: &str, claim: &str, owners: Value) {
     let volumes = json!([{"persistentVolumeClaim": {"claimName": claim}}]);
     let fields = json!({
