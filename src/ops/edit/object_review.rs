@@ -163,9 +163,7 @@ impl<'a> ObjectReview<'a> {
         let changes_uid = old_uid != new_uid;
         found.effect.replacement.removed = old_uid.filter(|_| changes_uid).cloned();
         if let Inspection::Object(new) = after {
-            if self.releases_volume(survey, location, before.object(), &new)? {
-                found.risks.push(Risk::Release);
-            }
+            found.risks.extend(self.release_risk(survey, location, before.object(), &new)?);
             match (&new.storage, location) {
                 (Storage::Erasable(binding), _) => found.erasable = Some(binding.clone()),
                 (Storage::StatefulSet(replicas), Some(location)) => {
@@ -189,32 +187,37 @@ impl<'a> ObjectReview<'a> {
         Ok(found)
     }
 
-    /// Returns whether `new` is a volume that loses its claim, or that is erased for lack of one.
-    fn releases_volume(
+    /// Returns a risk if `new` is a volume that loses its claim, or that is erased for lack of one.
+    fn release_risk(
         &self,
         survey: &mut Survey<'_>,
         location: Option<Location<'_>>,
         old: Option<&Lifecycle>,
         new: &Lifecycle,
-    ) -> Result<bool, SourceError> {
+    ) -> Result<Option<Risk>, SourceError> {
         if old.is_some_and(|old| old.claim.is_some() && old.claim != new.claim) {
-            return Ok(true);
+            return Ok(Some(Risk::Release));
         }
-        let (Some(claim), Some(location)) = (&new.claim, location) else { return Ok(false) };
+        let (Some(claim), Some(location)) = (&new.claim, location) else { return Ok(None) };
+        let mut risk = Risk::Release;
         let is_at_risk = match (old, self.claims.get(claim)) {
             (_, Some(Claim::Updated | Claim::Restored(_))) => false,
             (None, Some(Claim::Skipped)) => true,
-            (None, None) if !new.is_erased_on_release || self.has_unread_claim => false,
+            (None, None) if !new.is_erased_on_release => false,
             (None, None) => {
-                // No controller watches a root without objects.
                 let objects = survey.objects(location.root, None)?;
-                objects.is_complete && !objects.uids.is_empty()
+                if !objects.is_complete || self.has_unread_claim {
+                    risk = Risk::UncheckedVolume;
+                }
+                // No controller watches a root without objects.
+                !objects.is_complete || !objects.uids.is_empty()
             }
             (Some(old), _) => {
                 new.is_erased_on_release && (!old.is_erased_on_release || old.claim.is_none())
             }
         };
-        Ok(is_at_risk && !survey.objects(location.root, None)?.uids.contains(claim))
+        Ok((is_at_risk && !survey.objects(location.root, None)?.uids.contains(claim))
+            .then_some(risk))
     }
 
     /// Returns the risk of deleting an object, or of giving it another UID.

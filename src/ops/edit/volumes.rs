@@ -3,7 +3,8 @@
 //! Any controller can react to a change by deleting a claim, and a review cannot predict them all.
 //! A volume is therefore at risk if its reclaim policy erases it, and a write deletes or replaces an
 //! object other than plain data in the namespace of its claim. The same applies to a cluster-scoped
-//! custom resource that owns such an object, or the Namespace.
+//! custom resource that owns such an object, or the Namespace. If some objects cannot be read, that
+//! resource counts as an owner in every namespace.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -149,14 +150,19 @@ impl Exposure {
             let prefix = volume_prefix(root);
             let all = read_volumes(survey, &prefix)?;
             let mut namespaces = namespaces.clone();
+            let mut has_unknown_owners = false;
             let mut bindings = all.live.values().chain(self.planned.values());
             // The dependents cost a scan of the root, so they are read only if they can add a volume.
             if !owners.is_empty()
                 && bindings.any(|it| !namespaces.contains(it.namespace.as_bytes()))
             {
-                namespaces.extend(survey.objects(root, None)?.cluster_owners.namespaces(owners));
+                let objects = survey.objects(root, None)?;
+                has_unknown_owners = !objects.is_complete || objects.has_unread_owner;
+                namespaces.extend(objects.cluster_owners.namespaces(owners));
             }
-            let is_exposed = |binding: &Binding| namespaces.contains(binding.namespace.as_bytes());
+            let is_exposed = |binding: &Binding| {
+                has_unknown_owners || namespaces.contains(binding.namespace.as_bytes())
+            };
             found.has_unread |= all.has_unread;
             found.live.extend(all.live.into_iter().filter(|(_, binding)| is_exposed(binding)));
             for (key, binding) in self.planned.iter().filter(|(_, binding)| is_exposed(binding)) {

@@ -117,7 +117,7 @@ fn restoring_an_encrypted_volume_asks_unless_the_root_is_empty() {
     };
     assert_eq!(stderr(&cluster, &import("first")), "");
     let (screen, code) = converse(&cluster, &import("disk"), "[y/N] ", &|| "n\n");
-    let named = "could erase it if its claim is missing\n  + /registry/persistentvolumes/disk\n";
+    let named = "erase the volume if the claim is missing\n  + /registry/persistentvolumes/disk\n";
     assert!(screen.contains(named), "{screen}");
     assert_eq!((code, cluster.revision()), (5, 2));
 }
@@ -195,6 +195,30 @@ fn inferred_root_excludes_roots_with_a_longer_name() {
     assert_eq!(plan(&cluster, "ekctl import volume"), ["protected disk release"]);
     let ekctl = restrict(&cluster, "/c1/");
     assert_eq!(plan(&cluster, &format!("{ekctl} import volume")), ["protected disk release"]);
+}
+
+#[test]
+fn unreadable_owner_names_every_volume() {
+    let cluster = shop();
+    put_version(&cluster, "a.test/tenants/plain", 1);
+    cluster.ok("ekctl put /registry/a.test/teams/a k8s:enc:kms:v1:vault:x");
+    cluster.exits("ekctl del /registry/a.test/teams/a", 0, "erase 2 volumes");
+    let ekctl = restrict(&cluster, "/registry/a.test/ /registry/persistentvolumes/");
+    cluster.exits(&format!("{ekctl} del /registry/a.test/tenants/plain"), 0, "erase 2 volumes");
+}
+
+#[test]
+fn restored_volume_is_named_if_its_claim_cannot_be_read() {
+    let cluster = shop();
+    cluster.ok(&format!(
+        "ekctl export --prefix /registry/persistentvolumes/disk > volume
+        ekctl del /registry/persistentvolumes/disk
+        ekctl put /registry/{CLAIM} k8s:enc:kms:v1:vault:x"
+    ));
+    assert_eq!(plan(&cluster, "ekctl import volume"), ["added disk unchecked"]);
+    cluster.ok(&format!("ekctl del /registry/{CLAIM}"));
+    let ekctl = restrict(&cluster, "/registry/persistentvolumes/");
+    assert_eq!(plan(&cluster, &format!("{ekctl} import volume")), ["added disk unchecked"]);
 }
 
 fn put_pod(cluster: &EmbeddedServer, name: &str, claim: &str, owners: Value) {

@@ -59,7 +59,7 @@ pub(super) fn risk_labels(risk: Risk) -> (&'static str, &'static str) {
         }
         Risk::UncheckedVolume => (
             "unchecked",
-            "the volume cannot be read, and Kubernetes could erase it if its claim is missing",
+            "the volume or its claim cannot be read, and Kubernetes could erase the volume if the claim is missing",
         ),
         Risk::Unchecked => (
             "unchecked",
