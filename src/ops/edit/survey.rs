@@ -214,9 +214,14 @@ impl<'a> Survey<'a> {
     }
 
     /// Returns the first pair from `start` up to `end`, if the user may read that range.
-    pub(super) fn first(&self, start: &[u8], end: &[u8]) -> Result<Option<KeyValue>, SourceError> {
+    pub(super) fn first(
+        &self,
+        [start, end]: [&[u8]; 2],
+        fetch: Fetch<'_>,
+    ) -> Result<Option<KeyValue>, SourceError> {
         let [key, range_end] = [start, end].map(|it| it.to_vec().into());
-        let request = RangeRequest { key, range_end, limit: 1, ..Default::default() };
+        let keys_only = matches!(fetch, Fetch::Keys);
+        let request = RangeRequest { key, range_end, keys_only, limit: 1, ..Default::default() };
         match self.runtime.block_on(async { self.client.range(request).await }) {
             Ok(mut reply) => Ok(reply.kvs.pop()),
             Err(error) if error.code() == Code::PermissionDenied => Ok(None),

@@ -16,6 +16,7 @@ use super::survey::Survey;
 use crate::analysis::{Fetch, Selector, SourceError};
 use crate::client::{Client, prefix_end};
 use crate::kubernetes::{Binding, Decoder, Inspection, Location, ObjectKey, Root, Storage};
+use crate::pb::mvccpb::KeyValue;
 
 #[derive(Debug, Default)]
 pub(crate) struct VolumesAtRisk {
@@ -63,7 +64,15 @@ impl VolumesAtRisk {
         };
         let mut exposure = Exposure::default();
         for root in &roots {
-            if read_volumes(&survey, &volume_prefix(root))?.is_empty() {
+            let volumes = read_volumes(&survey, &volume_prefix(root))?;
+            // Other applications also use `/registry/`, and their users may not read all of it.
+            let is_foreign = |it: KeyValue| {
+                matches!(Inspection::of(&decoder, &it.key, &it.value), Inspection::Foreign)
+            };
+            if volumes.live.is_empty()
+                && (!volumes.has_unread
+                    || survey.first([start.max(root), end], Fetch::Values)?.is_some_and(is_foreign))
+            {
                 continue;
             }
             let selector = match is_key {
@@ -85,20 +94,22 @@ impl VolumesAtRisk {
     }
 }
 
-/// Returns the custom roots at the start of a range. It reads one key of each root, and stops at the
-/// first value that does not belong to Kubernetes.
+/// Returns the possible custom roots at the start of a range, up to the first one that lacks the
+/// Namespace `default`. It reads no value, because a large one can exceed the client's limits.
 fn find_custom_roots(
     survey: &Survey<'_>,
     [start, end]: [&[u8]; 2],
 ) -> Result<Vec<Vec<u8>>, SourceError> {
     let (known, mut roots, mut start) = (Root::default(), Vec::new(), start.to_vec());
     while (end == b"\0" || &start[..] < end)
-        && let Some(pair) = survey.first(&start, end)?
-        && !matches!(Inspection::of(survey.decoder, &pair.key, &pair.value), Inspection::Foreign)
+        && let Some(pair) = survey.first([&start, end], Fetch::Keys)?
         && let Some(Location { root, .. }) = Location::of(&known, &pair.key)
     {
         start = prefix_end(root).to_vec();
         roots.extend(known.prefixes().all(|it| it != root).then(|| root.to_vec()));
+        if survey.first([&[root, b"namespaces/default"].concat(), b""], Fetch::Keys)?.is_none() {
+            break;
+        }
     }
     Ok(roots)
 }

@@ -141,7 +141,8 @@ fn volumes_are_found_under_a_custom_root() {
     }
     // The first of these two roots has no volume.
     cluster.ok("ekctl mv /tenant/ /all/b/registry/ --prefix --force --allow-unsafe
-        ekctl cp /all/b/registry/pods/ /all/a/registry/pods/ --prefix --force");
+        ekctl cp /all/b/registry/pods/ /all/a/registry/pods/ --prefix --force
+        ekctl put /all/a/registry/namespaces/default ''");
     cluster.exits("ekctl del /all/ --prefix --dry-run", 0, WARNING);
     assert_eq!(stderr(&cluster, "ekctl del /all/a/ --prefix"), "");
 }
@@ -219,6 +220,20 @@ fn restored_volume_is_named_if_its_claim_cannot_be_read() {
     cluster.ok(&format!("ekctl del /registry/{CLAIM}"));
     let ekctl = restrict(&cluster, "/registry/persistentvolumes/");
     assert_eq!(plan(&cluster, &format!("{ekctl} import volume")), ["added disk unchecked"]);
+}
+
+#[test]
+fn del_of_other_data_reads_no_large_value_and_prints_no_warning() {
+    let cluster = shop();
+    put_version(&cluster, "pods/shop/a", 1);
+    for key in ["/app/blob", "/app/jobs/1"] {
+        cluster.ok(&format!("ekctl put {key} {}", "x".repeat(2000)));
+        assert_eq!(cluster.ok("ekctl del /app/ --prefix --max-recv-bytes 1000 2>&1"), "1\n");
+    }
+    cluster.ok("ekctl put /registry/com.shop.Orders/providers/host up");
+    let ekctl = restrict(&cluster, "/registry/com.shop.Orders/ /registry/pods/");
+    assert_eq!(cluster.ok(&format!("{ekctl} del /registry/com.shop.Orders/ --prefix 2>&1")), "1\n");
+    cluster.exits(&format!("{ekctl} del /registry/pods/ --prefix"), 0, "volumes cannot be read");
 }
 
 fn put_pod(cluster: &EmbeddedServer, name: &str, claim: &str, owners: Value) {
