@@ -4,7 +4,7 @@
 //! generates: field names, numbers and times. A word that the decoder never generates therefore
 //! leaves a trace in the stored bytes.
 //!
-//! `grep` skips such objects, so this file must list all text that the decoder adds.
+//! `grep` skips an object without that trace, so this file must list all text that the decoder adds.
 
 use std::fmt::Write;
 

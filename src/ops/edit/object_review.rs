@@ -126,16 +126,7 @@ impl<'a> ObjectReview<'a> {
         found.replaces_object = !matches!(before, Inspection::Foreign);
         let volume = location.filter(|it| it.key.resource == b"persistentvolumes");
         let risk = match (&before, &after) {
-            (Inspection::Foreign, Inspection::Encrypted) => match volume {
-                Some(volume) => {
-                    // No controller watches a root without objects.
-                    let live = survey.objects(volume.root, None)?;
-                    let is_empty =
-                        live.is_complete && live.uids.is_empty() && !live.has_unread_owner;
-                    (!is_empty).then_some(Risk::UncheckedVolume)
-                }
-                None => None,
-            },
+            (Inspection::Foreign, Inspection::Encrypted) => encrypted_volume_risk(survey, volume)?,
             (Inspection::Foreign, _) => None,
             (Inspection::Object(old), Inspection::Object(new)) if old.uid == new.uid => {
                 self.assess_update(survey, location, [old, new], &mut found)?
@@ -290,6 +281,18 @@ impl<'a> ObjectReview<'a> {
         }
         Ok(None)
     }
+}
+
+/// Returns the risk of creating an encrypted object. `volume` is its location if it is a volume.
+fn encrypted_volume_risk(
+    survey: &mut Survey<'_>,
+    volume: Option<Location<'_>>,
+) -> Result<Option<Risk>, SourceError> {
+    let Some(volume) = volume else { return Ok(None) };
+    // No controller watches a root without objects.
+    let live = survey.objects(volume.root, None)?;
+    let is_empty = live.is_complete && live.uids.is_empty() && !live.has_unread_owner;
+    Ok((!is_empty).then_some(Risk::UncheckedVolume))
 }
 
 /// Returns the risk of writing the StatefulSet `new`, which has `replicas`.

@@ -80,9 +80,8 @@ impl<'j, 's> Aligner<'j, 's> {
         steps: Range<usize>,
         bounds: &Bounds,
     ) -> Option<(usize, usize)> {
-        let patterns = self.patterns_of(row).into_iter().flatten();
-        let ends = patterns.filter_map(|pattern| self.matches(&pattern, steps.clone(), bounds));
-        ends.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)))
+        let patterns = self.patterns_of(row);
+        enclose(patterns.map(|pattern| self.matches(&pattern?, steps.clone(), bounds)))
     }
 
     /// Returns the exact pattern of a row, and the looser one.
@@ -112,18 +111,22 @@ impl<'j, 's> Aligner<'j, 's> {
         Some((first, possible.next_back().unwrap_or(first)))
     }
 
-    /// Like `writers`, but a gap counts too. A row without a matching entry narrows nothing,
-    /// because it may be corrupt. A put with `ignore_value` also matches a corrupt value.
+    /// Like `writers`, but a gap counts too.
+    ///
+    /// A row without a matching entry narrows nothing, because it may be corrupt. A put with
+    /// `ignore_value` matches every value, so it cannot show that a row is intact.
     fn writers_or_gaps(
         &self,
         row: usize,
         steps: Range<usize>,
         bounds: &Bounds,
     ) -> Option<(usize, usize)> {
-        if let [Some(put @ Pattern::Put(..)), _] = self.patterns_of(row) {
-            self.matches(&put, steps.clone(), bounds)?;
+        let [exact, loose] =
+            self.patterns_of(row).map(|pattern| self.matches(&pattern?, steps.clone(), bounds));
+        if exact.is_none() && !self.journal.sources.table.rows[row].tombstone {
+            return None;
         }
-        let (first, last) = self.writers(row, steps.clone(), bounds)?;
+        let (first, last) = enclose([exact, loose])?;
         let gaps = &self.journal.gaps;
         let gaps = &gaps[gaps.partition_point(|gap| *gap < steps.start)
             ..gaps.partition_point(|gap| *gap < steps.end)];
@@ -266,4 +269,9 @@ impl<'j, 's> Aligner<'j, 's> {
             && !any_in(&self.journal.gaps, entries.clone())
             && self.writers(row, entries, bounds).is_none()
     }
+}
+
+/// Returns the first and the last step of both matches.
+fn enclose(matches: [Option<(usize, usize)>; 2]) -> Option<(usize, usize)> {
+    matches.into_iter().flatten().reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)))
 }

@@ -69,6 +69,7 @@ pub(in crate::recovery) fn solve<'j>(journal: &'j Journal<'j>) -> Result<Timelin
     if timeline.replay.estimates.are_off() {
         let Replay { bounds, settings, findings, .. } = { timeline.replay };
         timeline.replay = solver.pass(bounds, Settings { distrust_estimates: true, ..settings })?;
+        // The second pass proves less, so it may miss a row that the first one disputed.
         timeline.replay.findings.disputed_rows.extend(findings.disputed_rows);
         solver.find_unexplained(&mut timeline.replay);
     }
