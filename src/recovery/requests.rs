@@ -1,6 +1,5 @@
 //! Lists the keys and leases that a logged request refers to, without applying it.
 
-use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{Compare, InternalRaftRequest, PutRequest, TxnRequest};
@@ -73,11 +72,6 @@ pub(super) fn changes_auth(request: &InternalRaftRequest) -> bool {
         || request.auth_role_delete.is_some()
         || request.auth_role_grant_permission.is_some()
         || request.auth_role_revoke_permission.is_some()
-}
-
-/// Returns whether a request raises or clears an alarm.
-pub(super) fn changes_alarm(request: &InternalRaftRequest) -> bool {
-    request.alarm.as_ref().is_some_and(|alarm| alarm.action() != AlarmAction::Get)
 }
 
 /// Returns the mod revision that a compare-and-swap expects of an existing key.

@@ -9,7 +9,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use super::belief::{Belief, Doubt};
-use super::journal::{Checkpoint, Journal};
+use super::journal::{Checkpoint, Journal, Step};
 use super::request::Action;
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::recovery::buckets::{AUTH, Buckets};
@@ -84,7 +84,7 @@ pub(super) fn evaluate(journal: &Journal<'_>, scratch: &Path) -> Result<Admissio
             known: true,
             changes: find(|action| matches!(action, Action::Auth { .. })),
         },
-        alarms: Tracker { known: true, changes: find(|action| matches!(action, Action::Alarm)) },
+        alarms: Tracker { known: true, changes: alarm_changes(steps) },
         toggles: find(|action| matches!(action, Action::Auth { toggles: true })),
         checksummed: true,
         alarm_doubts: AlarmDoubts::default(),
@@ -112,6 +112,21 @@ pub(super) fn evaluate(journal: &Journal<'_>, scratch: &Path) -> Result<Admissio
         result.buckets.damaged.insert(Bucket::Auth);
     }
     Ok(result)
+}
+
+/// Returns the steps that can change the alarms. A repetition of the previous request cannot.
+fn alarm_changes(steps: &[Step]) -> Vec<usize> {
+    let (mut changes, mut previous) = (Vec::new(), None);
+    for (number, step) in steps.iter().enumerate() {
+        match &step.action {
+            Action::Gap(_) => previous = None,
+            Action::Alarm(request) if previous.replace(request) != Some(request) => {
+                changes.push(number);
+            }
+            _ => {}
+        }
+    }
+    changes
 }
 
 /// Knowledge about the auth data, or about the alarms.
@@ -183,7 +198,7 @@ impl Walker<'_, '_> {
                     payload.as_ref().and_then(Payload::cluster_version).and_then(Version::parse);
                 self.store()?.apply(entry)?;
             }
-            (Action::Auth { .. } | Action::Alarm, Some(entry)) => {
+            (Action::Auth { .. } | Action::Alarm(_), Some(entry)) => {
                 self.shared_auth = None;
                 if let Some(request) = requests::decode(entry) {
                     self.may_evade_checks(&request, &Verdict::Allowed)?;

@@ -247,7 +247,7 @@ impl<'j> Replay<'j> {
             }
             Action::Checkpoint(checkpoints) => self.leases.checkpoint(checkpoints),
             Action::Compact(revision) => self.compact(step, *revision, gate),
-            Action::Auth { .. } | Action::Alarm | Action::Version => {}
+            Action::Auth { .. } | Action::Alarm(_) | Action::Version => {}
         }
         Ok(self.revision())
     }

@@ -3,10 +3,11 @@
 use std::collections::HashSet;
 
 use super::keys::{KeyId, Keys, OwnedRange};
+use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{self as pb, InternalRaftRequest};
-use crate::recovery::requests::{changes_alarm, changes_auth};
+use crate::recovery::requests::changes_auth;
 use crate::store;
 
 /// Returns a checksum of a value. The two CRCs use different polynomials.
@@ -29,7 +30,7 @@ pub(super) enum Action {
     Auth {
         toggles: bool,
     },
-    Alarm,
+    Alarm(pb::AlarmRequest),
     Version,
 }
 
@@ -140,7 +141,7 @@ impl Converter {
             }
             store::Op::LeaseCheckpoint(all) => Action::Checkpoint(all.checkpoints[..].into()),
             store::Op::Compact(compaction) => Action::Compact(compaction.revision),
-            _ if changes_alarm(request) => Action::Alarm,
+            store::Op::Alarm(alarm) if alarm.action() != AlarmAction::Get => Action::Alarm(*alarm),
             _ if changes_auth(request) => Action::Auth {
                 toggles: request.auth_enable.is_some() || request.auth_disable.is_some(),
             },
