@@ -42,6 +42,9 @@ enum Accept<'a> {
     If(&'a dyn Fn(&Timeline<'_>) -> bool),
     /// The reading must find the keys that the input's tree hides.
     Over(&'a ShortTree, Distrust),
+    /// A damaged tree contradicts a base. Without that tree, each base must still share a write with
+    /// the input, and the replay must be exact.
+    DespiteDamage,
 }
 
 /// Writes everything that is recoverable from `input` to a new snapshot at `out`.
@@ -84,16 +87,20 @@ pub(in crate::recovery) fn salvage_with(
             }
         }
     }
-    if let Some(report) = attempt(Distrust::None, Accept::If(&is_settled))? {
-        return Ok(report);
+    match attempt(Distrust::None, Accept::If(&is_settled)) {
+        Ok(None) => {}
+        Ok(Some(report)) => return Ok(report),
+        Err(rejection @ Error::OtherHistory { .. }) => {
+            let report = unless_unusable(attempt(Distrust::Damaged, Accept::DespiteDamage))?;
+            return report.ok_or(rejection);
+        }
+        Err(error) => return Err(error),
     }
     // A tree can mix pages from several commits. If the WAL contradicts it, its rows may still agree
     // without it. If they do not, the tree was not the reason. Only an exact replay replaces a tree
     // that shows no damage.
     let is_undisputed =
         |found: &Timeline<'_>| found.disputed_entries.is_none() && !found.may_waste_a_backup();
-    let is_exact =
-        |found: &Timeline<'_>| found.disputed_entries.is_none() && found.replay.checksummed;
     for (distrust, accept) in
         [(Distrust::Damaged, Accept::If(&is_undisputed)), (Distrust::All, Accept::If(&is_exact))]
     {
@@ -102,6 +109,10 @@ pub(in crate::recovery) fn salvage_with(
         }
     }
     Ok(attempt(Distrust::None, Accept::If(&|_| true))?.expect("every timeline is accepted"))
+}
+
+fn is_exact(found: &Timeline<'_>) -> bool {
+    found.disputed_entries.is_none() && found.replay.checksummed
 }
 
 /// Treats a reading that finds no keys, or that rejects a base, as one that was not accepted.
@@ -133,6 +144,18 @@ fn salvage_sources(
                 report.add_problem(Weight::Loss, hidden_keys::describe(reading));
                 tree.name_differences(&timeline, &mut report)?;
                 report.needs_bump = true;
+            }
+            Accept::DespiteDamage
+                if sources.damaged
+                    && sources.unconfirmed_bases.is_empty()
+                    && is_exact(&timeline) =>
+            {
+                check_bases(&timeline, &options.bases)?;
+                report.add_problem(
+                    Weight::Conflict,
+                    "the damaged database contradicts a base; the result follows the base and the \
+                     WAL, so check that the base is from this cluster",
+                );
             }
             _ => return Ok(None),
         }

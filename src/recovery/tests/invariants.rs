@@ -65,6 +65,16 @@ fn changed_value_is_found_despite_a_put_that_ignores_the_value() {
     for_each_case([104, 236], changed_value_far_into_the_wal_is_found);
 }
 
+#[test]
+fn valid_backup_is_used_although_mixed_pages_contradict_it() {
+    for_each_case([200, 480, 507, 588], stale_pages_never_pass_unnoticed);
+}
+
+#[test]
+fn outdated_root_is_found_despite_repeated_alarm_requests() {
+    for_each_case([449], stale_pages_never_pass_unnoticed);
+}
+
 fn for_each_case(seeds: impl IntoIterator<Item = u64>, check: fn(&mut Case<'_>, &mut Rng)) {
     let fails = |seed: &u64| {
         let mut random = Rng::with_seed(*seed);
