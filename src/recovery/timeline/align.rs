@@ -184,7 +184,10 @@ impl<'j, 's> Aligner<'j, 's> {
             }
             let first = bounds.at[1..].partition_point(|after| after.high < revision);
             let Some((_, last)) = self.writers_or_gaps(row, first..end, bounds) else {
-                streak.clear();
+                // A match with a put that has `ignore_value` neither extends nor ends a streak.
+                if self.writers(row, first..end, bounds).is_none() {
+                    streak.clear();
+                }
                 continue;
             };
             for position in last + 1..=end {

@@ -87,6 +87,25 @@ fn put_that_a_repeated_alarm_rejected_keeps_the_stored_value() {
 }
 
 #[test]
+fn changed_value_between_puts_that_ignore_the_value_is_found() {
+    let touch = |n| {
+        let key = format!("old/{n}").into();
+        WriteRequest::Put(PutRequest { key, ignore_value: true, ..Default::default() })
+    };
+    let full = Workspace::serving(puts("old", 20, "kept"));
+    let start = full.serve([]);
+    let writes = puts("new", 20, "value").into_iter().zip(0..).flat_map(|(put, n)| [put, touch(n)]);
+    // The alarm may have been active before, so only the rows show that the puts succeeded.
+    let arm = WriteRequest::Alarm(AlarmRequest { action: 1, member_id: 1, alarm: 1 });
+    full.serve(writes.chain([arm]));
+    let work = full.purged(start);
+    work.expect(0, "ekutl verify data");
+    work.edit_at(DB, b"value-10-", |db, at| db[at] ^= 1);
+    let found = work.expect(1, "ekutl verify data").stdout;
+    assert!(found.contains("key \"new/10\": the row differs from its WAL entry"), "{found}");
+}
+
+#[test]
 fn rejected_delete_keeps_its_key() {
     let full = Workspace::serving(puts("pods", 20, "old"));
     let start = full.serve([put("volume", "one"), put("volume", "two")]);
