@@ -43,7 +43,7 @@ enum Accept<'a> {
     /// The reading must find the keys that the input's tree hides.
     Over(&'a ShortTree, Distrust),
     /// A damaged tree contradicts a base. Without that tree, each base must still share a write with
-    /// the input, and the replay must be exact.
+    /// the input, the WAL must continue it, and the replay must be exact.
     DespiteDamage,
 }
 
@@ -115,6 +115,15 @@ fn is_exact(found: &Timeline<'_>) -> bool {
     found.disputed_entries.is_none() && found.replay.checksummed
 }
 
+/// Returns whether the WAL is unbroken from the end of each base. It cannot contradict a base that
+/// is newer than its last entry, or that ends before a gap.
+fn wal_continues_bases(sources: &Sources<'_>) -> bool {
+    let last = sources.logs.last_index();
+    let Some(start) = sources.logs.run_start(last) else { return false };
+    let mut bases = sources.trees.iter().filter(|tree| tree.file > 0);
+    bases.all(|tree| tree.index.is_some_and(|index| (start - 1..=last).contains(&index)))
+}
+
 /// Treats a reading that finds no keys, or that rejects a base, as one that was not accepted.
 fn unless_unusable<T>(attempt: Result<Option<T>, Error>) -> Result<Option<T>, Error> {
     match attempt {
@@ -148,6 +157,7 @@ fn salvage_sources(
             Accept::DespiteDamage
                 if sources.damaged
                     && sources.unconfirmed_bases.is_empty()
+                    && wal_continues_bases(&sources)
                     && is_exact(&timeline) =>
             {
                 check_bases(&timeline, &options.bases)?;

@@ -97,6 +97,24 @@ fn backup_of_writes_that_a_restore_abandoned_is_rejected() {
 }
 
 #[test]
+fn lost_page_does_not_admit_a_newer_backup_of_another_history() {
+    let own = Workspace::serving(puts("config", 40, &"x".repeat(300)));
+    own.serve([put("config/z", "shared")]);
+    let other = Workspace::copy_of(&own.path("data"));
+    let beats = |count: usize| (0..count).map(|beat| put("beat", &beat.to_string()));
+    other.serve([put("config/z", "other")].into_iter().chain(beats(40)).chain([compact(83)]));
+    other.expect(0, "ekutl salvage data --out backup.db");
+    let work = own.purged(own.serve(beats(10).chain([compact(52)])));
+    work.expect(0, "ekutl defrag --data-dir data");
+    work.zero_pages_with(b"config/0");
+    let base = other.path("backup.db");
+    for input in ["data", DB] {
+        let line = format!("ekutl salvage {input} --base '{}' --out out.db", base.display());
+        assert!(work.expect(2, &line).stderr.contains("another history"));
+    }
+}
+
+#[test]
 fn same_heartbeat_does_not_make_two_clusters_one() {
     let [own, other] = ["prod", "test"].map(|name| Workspace::serving(puts(name, 3, "x")));
     let start = own.serve([]);
