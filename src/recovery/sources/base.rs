@@ -61,6 +61,7 @@ impl<'i> Sources<'i> {
             true => Relation::SameLog,
             false => self.relate(first, &overlap, &fit),
         };
+        let mut lacks_last_write = false;
         match relation {
             Relation::Foreign(reason) => return Err(reject(reason)),
             Relation::BeforeRestore => {
@@ -90,6 +91,8 @@ impl<'i> Sources<'i> {
                     self.add_log(log, &base.buckets);
                 }
                 if self.last_index > before {
+                    // Older writes show only a common past, and a damaged input contradicts little.
+                    lacks_last_write = self.damaged && !shares_entries && fit.lacks_newest_put;
                     self.notes.push(format!(
                         "{name} is newer than the input, and its later writes are included"
                     ));
@@ -99,6 +102,11 @@ impl<'i> Sources<'i> {
         if overlap.equal == 0 && !shares_entries && !fit.confirms_history() {
             self.unconfirmed_bases.push(format!(
                 "{name} has no write in common with the input, so it may be from another history"
+            ));
+        } else if lacks_last_write {
+            self.unconfirmed_bases.push(format!(
+                "{name} is newer than the input but lacks the last write of its WAL, so it may be \
+                 from another history"
             ));
         }
         self.conflicts.append(&mut overlap.conflicts);

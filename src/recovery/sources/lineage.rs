@@ -3,7 +3,7 @@
 //! Member IDs do not settle this. Two clusters with the same flags have the same IDs. A restore
 //! keeps the revisions, but restarts the raft index and can change the IDs.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeSet, HashMap};
 
 use super::Logs;
 use crate::recovery::Error;
@@ -25,6 +25,8 @@ pub(super) struct Fit {
     pub(super) wrote_last_put: bool,
     /// The base holds the key and the value of some logged put.
     pub(super) shares_a_put: bool,
+    /// The base is newer than the WAL, and lacks the last put that no other entry repeats.
+    pub(super) lacks_newest_put: bool,
     /// Some entry up to the base's index puts a key.
     pub(super) has_earlier_puts: bool,
     /// Entries up to the base's index must have written rows that the base lacks.
@@ -80,8 +82,8 @@ impl Fit {
         let run = logs.run_start(index).unwrap_or(u64::MAX)..=index;
         let accepts_all =
             !tree.buckets.auth_enabled() && tree.buckets.get(Bucket::Alarm).is_empty();
-        let digest = |key: &[u8], value: &[u8]| (crc32c::crc32c(key), crc32c::crc32c(value));
-        let (mut puts, mut must_have_put) = (HashSet::new(), false);
+        // The entry of each put, unless several entries have it.
+        let (mut puts, mut must_have_put) = (HashMap::new(), false);
         // Comparisons before the base's index, with revisions up to and beyond its last one.
         let (mut past, mut future) = (0, 0);
         logs.each_request(entries, |at, request| {
@@ -97,7 +99,9 @@ impl Fit {
             each_access(request, &mut |access| match access {
                 Access::Put(put) if at <= index => {
                     fit.has_earlier_puts = true;
-                    puts.insert(digest(&put.key, &put.value));
+                    puts.entry(digest(&put.key, &put.value))
+                        .and_modify(|it| *it = None)
+                        .or_insert(Some(at));
                     fit.wrote_last_put |= run.contains(&at)
                         && last_put.as_ref().is_some_and(|(key, value)| {
                             put.key == key && (put.ignore_value || put.value == value)
@@ -121,17 +125,30 @@ impl Fit {
             }
             Ok(())
         })?;
-        fit.shares_a_put = fit.wrote_last_put;
-        for row in table.rows.iter().rev().filter(|row| !row.tombstone) {
-            if fit.shares_a_put || puts.is_empty() {
-                break;
-            }
-            fit.shares_a_put = table.read(row, |kv| puts.contains(&digest(kv.key, kv.value)))?;
+        fit.shares_a_put = fit.wrote_last_put
+            || !puts.is_empty() && has_put(table, |put| puts.contains_key(&put))?;
+        if index > logs.last_index() && !puts.is_empty() {
+            let newest = puts.iter().filter_map(|(put, at)| Some(((*at)?, *put))).max();
+            fit.lacks_newest_put = !has_put(table, |put| newest.is_some_and(|it| it.1 == put))?;
         }
         fit.contradicts_index = !fit.wrote_last_put
             && (must_have_put && is_newest || future >= MIN_OBSERVATIONS.max(past));
         Ok(fit)
     }
+}
+
+fn digest(key: &[u8], value: &[u8]) -> (u32, u32) {
+    (crc32c::crc32c(key), crc32c::crc32c(value))
+}
+
+/// Returns whether `is_wanted` accepts the [`digest`] of some stored put.
+fn has_put(table: &Table<'_>, is_wanted: impl Fn((u32, u32)) -> bool) -> Result<bool, Error> {
+    for row in table.rows.iter().rev().filter(|row| !row.tombstone) {
+        if table.read(row, |kv| is_wanted(digest(kv.key, kv.value)))? {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// Returns the IDs of the current and the removed members.
