@@ -61,7 +61,7 @@ impl<'i> Sources<'i> {
             true => Relation::SameLog,
             false => self.relate(first, &overlap, &fit),
         };
-        let mut lacks_last_write = false;
+        let mut is_unproven = false;
         match relation {
             Relation::Foreign(reason) => return Err(reject(reason)),
             Relation::BeforeRestore => {
@@ -92,7 +92,7 @@ impl<'i> Sources<'i> {
                 }
                 if self.last_index > before {
                     // Older writes show only a common past, and a damaged input contradicts little.
-                    lacks_last_write = self.damaged && !shares_entries && fit.lacks_newest_put;
+                    is_unproven = self.damaged && !shares_entries && fit.lacks_last_puts;
                     self.notes.push(format!(
                         "{name} is newer than the input, and its later writes are included"
                     ));
@@ -103,10 +103,10 @@ impl<'i> Sources<'i> {
             self.unconfirmed_bases.push(format!(
                 "{name} has no write in common with the input, so it may be from another history"
             ));
-        } else if lacks_last_write {
+        } else if is_unproven {
             self.unconfirmed_bases.push(format!(
-                "{name} is newer than the input but lacks the last write of its WAL, so it may be \
-                 from another history"
+                "{name} is newer than the input but lacks the last puts in the input's WAL; it may \
+                 have compacted them, or be from another history"
             ));
         }
         self.conflicts.append(&mut overlap.conflicts);

@@ -25,8 +25,8 @@ pub(super) struct Fit {
     pub(super) wrote_last_put: bool,
     /// The base holds the key and the value of some logged put.
     pub(super) shares_a_put: bool,
-    /// The base is newer than the WAL, and lacks the last put that no other entry repeats.
-    pub(super) lacks_newest_put: bool,
+    /// The base is newer than the WAL, and holds none of its last puts. Repeated puts do not count.
+    pub(super) lacks_last_puts: bool,
     /// Some entry up to the base's index puts a key.
     pub(super) has_earlier_puts: bool,
     /// Entries up to the base's index must have written rows that the base lacks.
@@ -128,8 +128,11 @@ impl Fit {
         fit.shares_a_put = fit.wrote_last_put
             || !puts.is_empty() && has_put(table, |put| puts.contains_key(&put))?;
         if index > logs.last_index() && !puts.is_empty() {
-            let newest = puts.iter().filter_map(|(put, at)| Some(((*at)?, *put))).max();
-            fit.lacks_newest_put = !has_put(table, |put| newest.is_some_and(|it| it.1 == put))?;
+            let mut unique: Vec<_> =
+                puts.iter().filter_map(|(put, at)| at.zip(Some(*put))).collect();
+            unique.sort_unstable();
+            let last = &unique[unique.len().saturating_sub(MIN_OBSERVATIONS)..];
+            fit.lacks_last_puts = !has_put(table, |put| last.iter().any(|it| it.1 == put))?;
         }
         fit.contradicts_index = !fit.wrote_last_put
             && (must_have_put && is_newest || future >= MIN_OBSERVATIONS.max(past));

@@ -115,21 +115,22 @@ fn lost_page_does_not_admit_a_newer_backup_of_another_history() {
 }
 
 #[test]
-fn newer_backup_must_hold_the_last_write_of_a_damaged_input() {
+fn newer_backup_must_hold_a_recent_put_of_a_damaged_input() {
     let own = Workspace::serving(puts("config", 40, &"x".repeat(300)));
     let start = own.serve([]);
     let other = Workspace::copy_of(&own.path("data"));
-    own.serve([put("owner", "own"), put("beat", "alive"), put("beat", "alive")]);
+    let beat = || put("beat", "alive");
+    own.serve([put("owner", "own"), guarded(1, put("owner", "rejected")), beat(), beat()]);
     let work = own.purged(start);
     work.expect(0, "ekutl defrag --data-dir data");
     work.zero_pages_with(b"owner");
     for (cluster, code) in [(&other, 1), (&own, 0)] {
-        cluster.serve((0..20).map(|_| put("beat", "alive")).chain([compact(60)]));
+        cluster.serve((0..20).map(|_| beat()).chain([compact(60)]));
         cluster.expect(0, "ekutl salvage data --out backup.db");
         let base = cluster.path("backup.db");
         let report = work.salvage(code, &format!("data --base '{}'", base.display()));
         let first = report["problems"][0].as_str().unwrap_or_default();
-        assert_eq!(first.contains("lacks the last write"), code == 1, "{report}");
+        assert_eq!(first.contains("lacks the last puts"), code == 1, "{report}");
         assert!(report["problems"][1].is_null(), "{report}");
         fs::remove_file(work.path("out.db")).unwrap();
     }
