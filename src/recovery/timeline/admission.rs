@@ -260,10 +260,20 @@ impl Walker<'_, '_> {
             let users = |buckets: &Buckets| -> Vec<_> {
                 buckets.users().into_iter().map(|user| (user.name, user.roles)).collect()
             };
+            // A replay can count auth revisions differently, but a backup has the real number.
+            let mut earlier =
+                self.journal.checkpoints.iter().take_while(|other| other.number != point.number);
+            let is_backed_up = earlier.any(|backup| {
+                backup.tree.checksummed && !any_in(&self.auth.changes, backup.position..point.reach)
+            });
             let checks = [
                 ("users", users(stored) != users(replayed)),
                 ("roles", stored.roles() != replayed.roles()),
                 ("whether auth is enabled", stored.auth_enabled() != replayed.auth_enabled()),
+                (
+                    "the auth revision",
+                    is_backed_up && stored.auth_revision() != replayed.auth_revision(),
+                ),
             ];
             differences.extend(checks.into_iter().filter(|check| check.1).map(|check| check.0));
         }

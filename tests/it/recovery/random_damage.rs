@@ -101,6 +101,11 @@ fn salvage_recovers_with_a_purged_wal_and_a_backup() {
 }
 
 #[test]
+fn backup_corrects_a_changed_auth_revision() {
+    assert_eq!(count_exact_recoveries(&mixed().purged(80), true, 1070..1071), 1);
+}
+
+#[test]
 #[ignore = "a longer run of the tests above"]
 fn manual_many_seeds() {
     let mixed = mixed();
