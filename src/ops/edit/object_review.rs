@@ -291,7 +291,7 @@ fn encrypted_volume_risk(
     let Some(volume) = volume else { return Ok(None) };
     // No controller watches a root without objects.
     let live = survey.objects(volume.root, None)?;
-    let is_empty = live.is_complete && live.uids.is_empty() && !live.has_unread_owner;
+    let is_empty = live.has_all_owners() && live.uids.is_empty();
     Ok((!is_empty).then_some(Risk::UncheckedVolume))
 }
 

@@ -65,7 +65,7 @@ impl Orphans {
             if !self.keeps_an_ancestor(uid, root, survey)? {
                 let live = survey.objects(root, None)?;
                 // No controller watches a root without objects. An unreadable object may be the owner.
-                if live.is_complete && !live.uids.is_empty() && !live.has_unread_owner {
+                if live.has_all_owners() && !live.uids.is_empty() {
                     found.orphans.insert(key.clone());
                 }
             }

@@ -36,6 +36,11 @@ pub(super) struct Objects {
 }
 
 impl Objects {
+    /// Returns whether `uids` has every object that is a claim or can own one.
+    pub(super) fn has_all_owners(&self) -> bool {
+        self.is_complete && !self.has_unread_owner
+    }
+
     /// Records the claims that a Pod mounts, and returns whether one of them is terminating. In key
     /// order, claims precede Pods.
     fn add_mounts(&mut self, location: Location<'_>, object: &Lifecycle) -> bool {

@@ -16,7 +16,6 @@ use super::survey::Survey;
 use crate::analysis::{Fetch, Selector, SourceError};
 use crate::client::{Client, prefix_end};
 use crate::kubernetes::{Binding, Decoder, Inspection, Location, ObjectKey, Root, Storage};
-use crate::pb::mvccpb::KeyValue;
 
 #[derive(Debug, Default)]
 pub(crate) struct VolumesAtRisk {
@@ -64,15 +63,7 @@ impl VolumesAtRisk {
         };
         let mut exposure = Exposure::default();
         for root in &roots {
-            let volumes = read_volumes(&survey, &volume_prefix(root))?;
-            // Other applications also use `/registry/`, and their users may not read all of it.
-            let is_foreign = |it: KeyValue| {
-                matches!(Inspection::of(&decoder, &it.key, &it.value), Inspection::Foreign)
-            };
-            if volumes.live.is_empty()
-                && (!volumes.has_unread
-                    || survey.first([start.max(root), end], Fetch::Values)?.is_some_and(is_foreign))
-            {
+            if !may_erase_volumes(&survey, root, [start, end])? {
                 continue;
             }
             let selector = match is_key {
@@ -92,6 +83,23 @@ impl VolumesAtRisk {
         }
         exposure.volumes(&mut survey)
     }
+}
+
+/// Returns whether the volumes of `root` can be at risk from deleting a range.
+fn may_erase_volumes(
+    survey: &Survey<'_>,
+    root: &[u8],
+    [start, end]: [&[u8]; 2],
+) -> Result<bool, SourceError> {
+    let volumes = read_volumes(survey, &volume_prefix(root))?;
+    if !volumes.live.is_empty() || !volumes.has_unread {
+        return Ok(!volumes.live.is_empty());
+    }
+    // Other applications also use `/registry/`, and their users may not read all of it.
+    let first = survey.first([start.max(root), end], Fetch::Values)?;
+    Ok(!first.is_some_and(|it| {
+        matches!(Inspection::of(survey.decoder, &it.key, &it.value), Inspection::Foreign)
+    }))
 }
 
 /// Returns the possible custom roots at the start of a range, up to the first one that lacks the
@@ -168,7 +176,7 @@ impl Exposure {
                 && bindings.any(|it| !namespaces.contains(it.namespace.as_bytes()))
             {
                 let objects = survey.objects(root, None)?;
-                has_unknown_owners = !objects.is_complete || objects.has_unread_owner;
+                has_unknown_owners = !objects.has_all_owners();
                 namespaces.extend(objects.cluster_owners.namespaces(owners));
             }
             let is_exposed = |binding: &Binding| {
