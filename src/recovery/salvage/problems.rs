@@ -49,8 +49,10 @@ pub(super) fn of_timeline(timeline: &Timeline<'_>, report: &mut SalvageReport) {
     }
     if !findings.buckets.is_empty() {
         let names = Vec::from_iter(findings.buckets.iter().copied()).join(", ");
-        let message = format!("the database disagrees with the WAL about {names}");
-        if replay.checksummed && sources.table.files.len() == 1 {
+        let has_base = sources.table.files.len() > 1;
+        let others = if has_base { "a base or the WAL" } else { "the WAL" };
+        let message = format!("the database disagrees with {others} about {names}");
+        if replay.checksummed && !has_base {
             report.notes.push(format!("{message}; the WAL was preferred"));
         } else {
             report.add_problem(Weight::Metadata, message);

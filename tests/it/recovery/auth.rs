@@ -55,6 +55,14 @@ fn reset_root_changes_only_the_root_password() {
 }
 
 #[test]
+fn base_with_another_password_is_named_in_the_disagreement() {
+    let work = Workspace::fixture("data-3.7");
+    work.expect(0, "echo fresh | ekutl auth reset-root data --out reset.db");
+    let problems = work.salvage(1, "data --base reset.db")["problems"].to_string();
+    assert!(problems.contains("disagrees with a base or the WAL about"), "{problems}");
+}
+
+#[test]
 fn reset_root_rejects_an_empty_password_and_a_partial_copy() {
     let work = Workspace::fixture("data-3.7");
     work.expect(2, "echo | ekutl auth reset-root data --out out.db");
