@@ -77,6 +77,11 @@ impl Root {
 
     /// Returns `None` if the key does not belong to Kubernetes.
     pub(crate) fn parse<'k>(&self, key: &'k [u8]) -> Option<ObjectKey<'k>> {
+        ObjectKey::under(self.start_of(key)?, key)
+    }
+
+    /// Returns the start of `key` that is its root.
+    pub(super) fn start_of<'k>(&self, key: &'k [u8]) -> Option<&'k [u8]> {
         let root = self.prefixes().find(|root| key.starts_with(root))?;
         let mut rest = key.get(root.len()..)?;
         if let Some(prefix) = self.uncertain.iter().find(|prefix| key.starts_with(prefix)) {
@@ -84,17 +89,7 @@ impl Root {
             let typed = if ROOTS.contains(&root) { 0 } else { prefix.len() + 1 };
             rest = skip_root(rest, typed.saturating_sub(root.len())).unwrap_or(rest);
         }
-        let (resource, group): (&[u8], _) = match take_segment(&mut rest)? {
-            b"services" | b"oauth" => match take_segment(&mut rest)? {
-                b"specs" => (b"services", None),
-                resource => (resource, None),
-            },
-            group if group.contains(&b'.') => (take_segment(&mut rest)?, Some(group)),
-            resource => (plural(resource), None),
-        };
-        let collection = key.get(..key.len() - rest.len())?;
-        let namespace = take_segment(&mut rest);
-        Some(ObjectKey { resource, group, namespace, name: rest, collection })
+        key.strip_suffix(rest)
     }
 }
 
@@ -130,6 +125,22 @@ impl<'k> ObjectKey<'k> {
     /// Parses a key under the default roots.
     pub(crate) fn parse(key: &'k [u8]) -> Option<Self> {
         Root::default().parse(key)
+    }
+
+    /// Parses a key that starts with `root`.
+    pub(super) fn under(root: &[u8], key: &'k [u8]) -> Option<Self> {
+        let mut rest = key.get(root.len()..)?;
+        let (resource, group): (&[u8], _) = match take_segment(&mut rest)? {
+            b"services" | b"oauth" => match take_segment(&mut rest)? {
+                b"specs" => (b"services", None),
+                resource => (resource, None),
+            },
+            group if group.contains(&b'.') => (take_segment(&mut rest)?, Some(group)),
+            resource => (plural(resource), None),
+        };
+        let collection = key.get(..key.len() - rest.len())?;
+        let namespace = take_segment(&mut rest);
+        Some(Self { resource, group, namespace, name: rest, collection })
     }
 
     /// Returns whether the key is known to hold an object that the API serves under this name.

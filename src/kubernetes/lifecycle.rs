@@ -2,6 +2,7 @@
 
 use serde_json::Value;
 
+use super::layout::skip_root;
 use super::storage::is_erased_on_release;
 use super::{Decoder, ObjectKey, Root, Storage, json_identity, opaque_format};
 
@@ -106,9 +107,14 @@ impl<'k> Location<'k> {
     /// Parses the key of a value that is known to be an object. If the key is not under `known`,
     /// the root is guessed.
     pub(crate) fn of(known: &Root, key: &'k [u8]) -> Option<Self> {
-        let root = known.prefixes().find_map(|root| key.get(..root.len()).filter(|it| *it == root));
-        let root = root.or_else(|| key.get(..=Root::guess(key)?.len()))?;
-        Some(Self { root, key: Root::new(vec![root.to_vec()]).parse(key)? })
+        let under = |root| Some(Self { root, key: ObjectKey::under(root, key)? });
+        let found = under(known.start_of(key).or_else(|| key.get(..=Root::guess(key)?.len()))?)?;
+        if found.key.is_api_object() {
+            return Some(found);
+        }
+        // The supposed resource can be the rest of a root such as `/registry/prod/`.
+        let rest = skip_root(key.get(found.root.len()..)?, 0);
+        rest.and_then(|rest| under(key.strip_suffix(rest)?)).or(Some(found))
     }
 
     /// Returns the namespace of `object` if the keys under the root are certain to show it. Any

@@ -12,7 +12,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::{iter, mem};
 
-use super::{Decoder, ObjectKey, Root, cbor};
+use super::{Decoder, Location, ObjectKey, Root, cbor};
 
 /// Longer chains of owners, and cycles, are not followed.
 const MAX_OWNER_DEPTH: u32 = 16;
@@ -40,6 +40,7 @@ struct Phase {
 /// `read` must return the same items each time. It is called again for each phase, so no value
 /// stays in memory. `pair` returns an item's key and value.
 pub(crate) fn in_restore_order<T, E, I: Iterator<Item = Result<T, E>>>(
+    root: &Root,
     read: impl Fn() -> Result<I, E>,
     pair: fn(&T) -> [&[u8]; 2],
 ) -> Result<impl Iterator<Item = Result<Option<T>, E>>, E> {
@@ -50,7 +51,7 @@ pub(crate) fn in_restore_order<T, E, I: Iterator<Item = Result<T, E>>>(
         loop {
             match (items.next(), &current) {
                 (Some((_, Err(error))), _) => return Some(Err(error)),
-                (Some((position, Ok(item))), None) => match defer(position, pair(&item)) {
+                (Some((position, Ok(item))), None) => match defer(root, position, pair(&item)) {
                     Some(object) => deferred.push(object),
                     None => return Some(Ok(Some(item))),
                 },
@@ -77,11 +78,10 @@ pub(crate) fn in_restore_order<T, E, I: Iterator<Item = Result<T, E>>>(
     .fuse())
 }
 
-fn defer(position: usize, [key, value]: [&[u8]; 2]) -> Option<Deferred> {
+fn defer(root: &Root, position: usize, [key, value]: [&[u8]; 2]) -> Option<Deferred> {
     let starts = [&b"k8s"[..], cbor::MAGIC, br#"{"apiVersion""#, br#"{"kind""#];
     starts.iter().find(|start| value.starts_with(start))?;
-    let parsed =
-        ObjectKey::parse(key).or_else(|| Root::new(vec![Root::guess(key)?.to_vec()]).parse(key))?;
+    let parsed = Location::of(root, key)?.key;
     let decoded = Decoder::default().decode(key, value, 0).ok().flatten();
     let object = decoded.map(|decoded| decoded.object).unwrap_or_default();
     let uid = |value: &serde_json::Value| value["uid"].as_str().map(str::to_owned);

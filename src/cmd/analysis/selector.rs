@@ -194,13 +194,18 @@ impl ObjectArgs {
         Ok(Some(Selector::new(prefixes, Vec::new(), filter)))
     }
 
-    fn filter(&self, prefixes: &[Vec<u8>], needs_root: bool) -> Result<ObjectFilter, String> {
+    /// Returns the roots that `--k8s-root` names, or the default ones.
+    pub(crate) fn root(&self) -> Result<Root, String> {
         if self.k8s_root.iter().any(|root| root.is_empty()) {
             return Err("--k8s-root must not be empty".into());
         }
+        Ok(Root::new(bytes(&self.k8s_root)))
+    }
+
+    fn filter(&self, prefixes: &[Vec<u8>], needs_root: bool) -> Result<ObjectFilter, String> {
         let resources = names("--resource", &self.resource)?;
         let mut filter = ObjectFilter {
-            root: Root::new(bytes(&self.k8s_root)),
+            root: self.root()?,
             namespaces: names("--namespace", &self.namespace)?,
             resources: resources.iter().map(|name| ResourceName::new(name)).collect(),
         };

@@ -38,7 +38,7 @@ impl Applier<'_> {
                 summary.count(&change?);
             }
         }
-        let mut changes = batches(|| plan.changes().map(|all| all.filter(is_batched)))?;
+        let mut changes = batches(&plan.root, || plan.changes().map(|all| all.filter(is_batched)))?;
         let mut writer = Writer::new(self.client).on_split(self.on_split);
         let mut granted = HashSet::new();
         let mut done = 0;

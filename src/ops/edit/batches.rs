@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use super::Change;
 use super::writer::next_batch;
-use crate::kubernetes::in_restore_order;
+use crate::kubernetes::{Root, in_restore_order};
 
 /// How long to wait for Kubernetes' garbage collector to see the written objects. The delay is
 /// fixed, because the collector does not report its progress.
@@ -20,9 +20,10 @@ pub(super) struct Batches<S> {
 
 /// Batches the changes from `read`. Every call of `read` must yield the same list.
 pub(super) fn batches<E, I: Iterator<Item = Result<Change, E>>>(
+    root: &Root,
     read: impl Fn() -> Result<I, E>,
 ) -> Result<Batches<impl Iterator<Item = Result<Option<Change>, E>>>, E> {
-    let steps = in_restore_order(read, |change| [&change.key[..], &change.value[..]])?;
+    let steps = in_restore_order(root, read, |change| [&change.key[..], &change.value[..]])?;
     Ok(Batches { steps, must_pause: false })
 }
 

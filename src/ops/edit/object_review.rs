@@ -289,10 +289,7 @@ fn encrypted_volume_risk(
     volume: Option<Location<'_>>,
 ) -> Result<Option<Risk>, SourceError> {
     let Some(volume) = volume else { return Ok(None) };
-    // No controller watches a root without objects.
-    let live = survey.objects(volume.root, None)?;
-    let is_empty = live.has_all_owners() && live.uids.is_empty();
-    Ok((!is_empty).then_some(Risk::UncheckedVolume))
+    Ok((!survey.objects(volume.root, None)?.is_empty()).then_some(Risk::UncheckedVolume))
 }
 
 /// Returns the risk of writing the StatefulSet `new`, which has `replicas`.

@@ -37,6 +37,8 @@ pub(super) struct Orphans {
 #[derive(Default)]
 pub(super) struct Ownership {
     pub(super) orphans: HashSet<Bytes>,
+    /// The claims that are orphans unless an unreadable object is their owner.
+    pub(super) unchecked: HashSet<Bytes>,
     /// The key of the restored owner that each of these objects must wait for.
     pub(super) restored_owners: HashMap<Bytes, Bytes>,
 }
@@ -61,13 +63,15 @@ impl Orphans {
         has_unread_owner: bool,
     ) -> Result<Ownership, SourceError> {
         let mut found = Ownership::default();
-        for (key, uid, root) in self.claims.iter().filter(|_| !has_unread_owner) {
-            if !self.keeps_an_ancestor(uid, root, survey)? {
-                let live = survey.objects(root, None)?;
-                // No controller watches a root without objects. An unreadable object may be the owner.
-                if live.has_all_owners() && !live.uids.is_empty() {
-                    found.orphans.insert(key.clone());
-                }
+        for (key, uid, root) in &self.claims {
+            if self.keeps_an_ancestor(uid, root, survey)? || survey.objects(root, None)?.is_empty()
+            {
+                continue;
+            }
+            if survey.objects(root, None)?.has_all_owners() && !has_unread_owner {
+                found.orphans.insert(key.clone());
+            } else {
+                found.unchecked.insert(key.clone());
             }
         }
         'objects: for (key, owners, root) in &self.adoptions {

@@ -11,6 +11,7 @@ use bytes::Bytes;
 use prost::Message;
 
 use super::{Action, Change, Risk, Summary, VolumesAtRisk};
+use crate::kubernetes::Root;
 
 /// The size of the in-memory buffer. A larger plan moves to an unnamed temporary file.
 const MEMORY_BYTES: usize = 1 << 20;
@@ -33,6 +34,8 @@ pub(crate) struct Plan {
     /// The writing changes with [`Change::is_rescue`].
     pub(super) rescues: Vec<Change>,
     pub(crate) volumes: VolumesAtRisk,
+    /// The Kubernetes roots, which the order of the writes depends on.
+    pub(super) root: Root,
 }
 
 impl Plan {

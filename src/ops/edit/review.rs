@@ -90,8 +90,9 @@ impl<'a> Review<'a> {
 
     /// Applies the rules that need the whole plan, and returns the plan.
     pub(super) fn finish(mut self) -> Result<Plan, EditError> {
-        let Ownership { orphans, restored_owners } = self.objects.ownership(&mut self.survey)?;
-        if !orphans.is_empty() || !restored_owners.is_empty() {
+        let Ownership { orphans, unchecked, restored_owners } =
+            self.objects.ownership(&mut self.survey)?;
+        if !orphans.is_empty() || !unchecked.is_empty() || !restored_owners.is_empty() {
             let mut planned = mem::take(&mut self.exposure).planned;
             self.plan = self.plan.rewrite(|change| {
                 if let Some(owner) = restored_owners.get(&change.key) {
@@ -100,10 +101,11 @@ impl<'a> Review<'a> {
                 let risk = match change.writes() {
                     true if orphans.contains(&change.key) => Some(Risk::Collection),
                     true if orphans.contains(&change.prerequisite) => Some(Risk::Release),
+                    true if unchecked.contains(&change.key) => Some(Risk::UncheckedOwner),
                     _ => None,
                 };
                 if let Some(risk) = risk {
-                    if !self.options.allow_unsafe {
+                    if risk.is_blocking() && !self.options.allow_unsafe {
                         change.set_action(Action::Protected);
                         change.risks.clear();
                         planned.remove(&change.key);
@@ -117,6 +119,7 @@ impl<'a> Review<'a> {
             self.exposure.planned = planned;
         }
         self.plan.volumes = self.exposure.volumes(&mut self.survey)?;
+        self.plan.root = self.options.root.clone();
         Ok(self.plan)
     }
 

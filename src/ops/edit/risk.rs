@@ -29,12 +29,14 @@ pub(crate) enum Risk {
     Terminating = 11,
     /// A volume is written, and its claim or its reclaim policy cannot be compared.
     UncheckedVolume = 12,
+    /// A bound claim is restored, and no readable object is its owner.
+    UncheckedOwner = 13,
     /// An object that rarely needs protection cannot be decoded, or its dependents cannot be read.
-    Unchecked = 13,
+    Unchecked = 14,
     /// The old or the new value is attached to a lease that exists.
-    LiveLease = 14,
+    LiveLease = 15,
     /// A copy gets the lease of its source.
-    SharedLease = 15,
+    SharedLease = 16,
 }
 
 impl Risk {

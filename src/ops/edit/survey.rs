@@ -41,6 +41,11 @@ impl Objects {
         self.is_complete && !self.has_unread_owner
     }
 
+    /// Returns whether there is certainly no object. No controller watches such a root.
+    pub(super) fn is_empty(&self) -> bool {
+        self.has_all_owners() && self.uids.is_empty()
+    }
+
     /// Records the claims that a Pod mounts, and returns whether one of them is terminating. In key
     /// order, claims precede Pods.
     fn add_mounts(&mut self, location: Location<'_>, object: &Lifecycle) -> bool {

@@ -15,7 +15,7 @@ use tokio::runtime::Runtime;
 use super::survey::Survey;
 use crate::analysis::{Fetch, Selector, SourceError};
 use crate::client::{Client, prefix_end};
-use crate::kubernetes::{Binding, Decoder, Inspection, Location, ObjectKey, Root, Storage};
+use crate::kubernetes::{Binding, Decoder, Inspection, Location, Root, Storage};
 
 #[derive(Debug, Default)]
 pub(crate) struct VolumesAtRisk {
@@ -39,27 +39,26 @@ impl VolumesAtRisk {
     pub(crate) fn of_range(
         client: &Client,
         runtime: &Runtime,
+        known: &Root,
         [start, end]: [&[u8]; 2],
     ) -> Result<Self, SourceError> {
-        let (known, decoder) = (Root::default(), Decoder::default());
+        let decoder = Decoder::default();
         let mut survey = Survey::new(client, runtime, &decoder);
         let is_key = end.is_empty();
         let shared = start.iter().zip(end).take_while(|(a, b)| a == b).count();
         let enclosing =
             if is_key || end == &prefix_end(start)[..] { start } else { &start[..shared] };
-        let location = Location::of(&known, enclosing);
+        let location = Location::of(known, enclosing);
         if location.is_some_and(|it| it.is_plain_data()) {
             return Ok(Self::default());
         }
         let is_before_end = |key: &[u8]| is_key || end == b"\0" || key < end;
         let overlaps = |root: &&[u8]| start < &prefix_end(root)[..] && is_before_end(root);
-        let roots: Vec<_> = match location {
-            Some(location) => vec![location.root.to_vec()],
-            None if is_key => Vec::new(),
-            None => {
-                let defaults = known.prefixes().filter(overlaps).map(<[u8]>::to_vec);
-                defaults.chain(find_custom_roots(&survey, [start, end])?).collect()
-            }
+        let roots = if is_key {
+            Vec::from_iter(location.map(|it| it.root.to_vec()))
+        } else {
+            let listed = known.prefixes().filter(overlaps).map(<[u8]>::to_vec);
+            listed.chain(find_custom_roots(&survey, known, [start, end])?).collect()
         };
         let mut exposure = Exposure::default();
         for root in &roots {
@@ -76,7 +75,7 @@ impl VolumesAtRisk {
                     return ControlFlow::Break(());
                 }
                 if pair.key >= start {
-                    exposure.add(&known, &pair.key);
+                    exposure.add(known, &pair.key);
                 }
                 ControlFlow::Continue(())
             })?;
@@ -91,14 +90,16 @@ fn may_erase_volumes(
     root: &[u8],
     [start, end]: [&[u8]; 2],
 ) -> Result<bool, SourceError> {
-    let volumes = read_volumes(survey, &volume_prefix(root))?;
-    if !volumes.live.is_empty() || !volumes.has_unread {
-        return Ok(!volumes.live.is_empty());
+    if let Some(volumes) = read_volumes(survey, &volume_prefix(root))? {
+        return Ok(!volumes.is_empty());
     }
-    // Other applications also use `/registry/`, and their users may not read all of it.
-    let first = survey.first([start.max(root), end], Fetch::Values)?;
-    Ok(!first.is_some_and(|it| {
-        matches!(Inspection::of(survey.decoder, &it.key, &it.value), Inspection::Foreign)
+    // The user may not read the volumes. Other applications have keys of the same shape, so the
+    // first value decides. A value that is too large to read must not fail the deletion.
+    let Ok(first) = survey.first([start.max(root), end], Fetch::Values) else { return Ok(true) };
+    Ok(first.is_some_and(|it| match Inspection::of(survey.decoder, &it.key, &it.value) {
+        Inspection::Object(object) => !object.uid.is_empty(),
+        Inspection::Encrypted | Inspection::Damaged => true,
+        Inspection::Foreign => false,
     }))
 }
 
@@ -106,12 +107,13 @@ fn may_erase_volumes(
 /// Namespace `default`. It reads no value, because a large one can exceed the client's limits.
 fn find_custom_roots(
     survey: &Survey<'_>,
+    known: &Root,
     [start, end]: [&[u8]; 2],
 ) -> Result<Vec<Vec<u8>>, SourceError> {
-    let (known, mut roots, mut start) = (Root::default(), Vec::new(), start.to_vec());
+    let (mut roots, mut start) = (Vec::new(), start.to_vec());
     while (end == b"\0" || &start[..] < end)
         && let Some(pair) = survey.first([&start, end], Fetch::Keys)?
-        && let Some(Location { root, .. }) = Location::of(&known, &pair.key)
+        && let Some(Location { root, .. }) = Location::of(known, &pair.key)
     {
         start = prefix_end(root).to_vec();
         roots.extend(known.prefixes().all(|it| it != root).then(|| root.to_vec()));
@@ -167,7 +169,8 @@ impl Exposure {
         let mut found = VolumesAtRisk::default();
         for (root, Changed { namespaces, owners }) in &self.roots {
             let prefix = volume_prefix(root);
-            let all = read_volumes(survey, &prefix)?;
+            let unread = VolumesAtRisk { has_unread: true, ..VolumesAtRisk::default() };
+            let all = read_volumes(survey, &prefix)?.unwrap_or(unread);
             let mut namespaces = namespaces.clone();
             let mut has_unknown_owners = false;
             let mut bindings = all.live.values().chain(self.planned.values());
@@ -204,8 +207,8 @@ fn name_under(prefix: &[u8], key: &[u8]) -> Option<String> {
     Some(String::from_utf8_lossy(key.strip_prefix(prefix)?).into_owned())
 }
 
-/// Reads the erasable volumes of all namespaces.
-fn read_volumes(survey: &Survey<'_>, prefix: &[u8]) -> Result<VolumesAtRisk, SourceError> {
+/// Reads the erasable volumes of all namespaces. Returns `None` if the user may not read them.
+fn read_volumes(survey: &Survey<'_>, prefix: &[u8]) -> Result<Option<VolumesAtRisk>, SourceError> {
     let mut found = VolumesAtRisk::default();
     let is_readable = survey.scan(&Selector::prefix(prefix), Fetch::Values, &mut |pair| {
         match Inspection::of(survey.decoder, &pair.key, &pair.value) {
@@ -219,7 +222,5 @@ fn read_volumes(survey: &Survey<'_>, prefix: &[u8]) -> Result<VolumesAtRisk, Sou
         }
         ControlFlow::Continue(())
     })?;
-    // A root other than the default ones may be a guess, and not belong to Kubernetes at all.
-    found.has_unread |= !is_readable && ObjectKey::parse(prefix).is_some();
-    Ok(found)
+    Ok(is_readable.then_some(found))
 }

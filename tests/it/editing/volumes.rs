@@ -199,6 +199,69 @@ fn inferred_root_excludes_roots_with_a_longer_name() {
 }
 
 #[test]
+fn volumes_are_found_under_a_root_below_registry_or_with_a_dot() {
+    for (root, flag) in
+        [("/registry/prod", ""), ("/clusters/a.test", "--k8s-root /clusters/a.test")]
+    {
+        let cluster = shop();
+        put_version(&cluster, "pods/shop/a", 1);
+        cluster.ok(&format!(
+            "ekctl mv /registry/ /old/ --prefix --force --allow-unsafe
+            ekctl mv /old/ {root}/ --prefix --force --allow-unsafe"
+        ));
+        for command in [
+            format!("del {root}/{CLAIM} {flag}"),
+            format!("del {root}/pods/ --prefix {flag}"),
+            format!("del {root}/ --prefix --namespace shop"),
+            format!("revert {root}/pods/shop/a --rev 1 --force {flag}"),
+            format!("revert {root}/ --prefix --resource pods --rev 1 --force"),
+        ] {
+            cluster.exits(&format!("ekctl {command} --dry-run"), 0, WARNING);
+        }
+        // A claim precedes its Pod in key order, but is written after it.
+        cluster.ok(&format!(
+            "printf '%s: k8s:enc:kms:v1:vault:x\\n' {root}/{CLAIM}2 {root}/pods/shop/b |
+                ekctl import {flag}"
+        ));
+        let last = cluster.revision();
+        let written = cluster.ok(&format!("ekctl get / --prefix --keys-only --min-mod-rev {last}"));
+        assert_eq!(written.trim(), format!("{root}/{CLAIM}2"));
+    }
+}
+
+#[test]
+fn unreadable_volumes_are_reported_under_a_custom_root() {
+    let cluster = shop();
+    put_version(&cluster, "pods/shop/a", 1);
+    cluster.ok("ekctl cp /registry/ /c1/ --prefix --force");
+    let ekctl = restrict(&cluster, "/c1/pods/");
+    for command in [
+        "del /c1/pods/shop/a",
+        "del /c1/pods/ --prefix",
+        "del --k8s-root /c1 --resource pods /c1/pods/ --prefix",
+        "revert /c1/pods/shop/a --rev 1 --force",
+    ] {
+        cluster.exits(&format!("{ekctl} {command} --dry-run"), 0, "volumes cannot be read");
+    }
+}
+
+/// A real controller manager erases the volume if the owner is missing.
+#[test]
+fn restoring_a_claim_asks_if_its_owner_may_be_unreadable() {
+    let cluster = shop();
+    put_claim(&cluster, json!({"uid": "claim", "ownerReferences": [{"uid": "gone"}]}));
+    cluster.ok(&format!(
+        "ekctl export --resource pvc > claim; ekctl del /registry/{CLAIM}
+        ekctl put /registry/a.test/tokens/blog/a k8s:enc:kms:v1:vault:x"
+    ));
+    assert_eq!(plan(&cluster, "ekctl import claim"), ["added data unchecked"]);
+    let (screen, code) = converse(&cluster, "ekctl import claim", "[y/N] ", &|| "n\n");
+    assert!(code == 5 && screen.contains("owner is missing or unreadable"), "{screen}");
+    cluster.put_object("statefulsets/shop/db", "StatefulSet", json!({"metadata": {"uid": "gone"}}));
+    assert_eq!(plan(&cluster, "ekctl import claim"), ["added data"]);
+}
+
+#[test]
 fn unreadable_owner_names_every_volume() {
     let cluster = shop();
     put_version(&cluster, "a.test/tenants/plain", 1);
@@ -231,7 +294,11 @@ fn del_of_other_data_reads_no_large_value_and_prints_no_warning() {
         assert_eq!(cluster.ok("ekctl del /app/ --prefix --max-recv-bytes 1000 2>&1"), "1\n");
     }
     cluster.ok("ekctl put /registry/com.shop.Orders/providers/host up");
-    let ekctl = restrict(&cluster, "/registry/com.shop.Orders/ /registry/pods/");
+    cluster.put_object("app/routes/web", "Route", json!({"metadata": {"name": "web"}}));
+    cluster.ok(&format!("ekctl put /registry/app/blob {}", "x".repeat(2000)));
+    let ekctl = restrict(&cluster, "/registry/app/ /registry/com.shop.Orders/ /registry/pods/");
+    assert_eq!(cluster.ok(&format!("{ekctl} del /registry/app/routes/web 2>&1")), "1\n");
+    assert_eq!(cluster.ok(&format!("{ekctl} del /registry/app/blob --max-recv-bytes 1000")), "1\n");
     assert_eq!(cluster.ok(&format!("{ekctl} del /registry/com.shop.Orders/ --prefix 2>&1")), "1\n");
     cluster.exits(&format!("{ekctl} del /registry/pods/ --prefix"), 0, "volumes cannot be read");
 }

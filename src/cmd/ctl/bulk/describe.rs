@@ -61,6 +61,10 @@ pub(super) fn risk_labels(risk: Risk) -> (&'static str, &'static str) {
             "unchecked",
             "the volume or its claim cannot be read, and Kubernetes could erase the volume if the claim is missing",
         ),
+        Risk::UncheckedOwner => (
+            "unchecked",
+            "the claim's owner is missing or unreadable; if it is missing, Kubernetes deletes the claim and could erase its volume",
+        ),
         Risk::Unchecked => (
             "unchecked",
             "the object or its dependents cannot be read, so finalizers were not checked",
@@ -101,7 +105,7 @@ pub(super) fn explain_unreadable(unreadable: &Unreadable) -> (String, &'static s
 /// Returns the next step for a risk that is only a warning.
 pub(super) fn risk_hint(risk: Risk) -> Option<&'static str> {
     match risk {
-        Risk::Unchecked | Risk::UncheckedVolume => {
+        Risk::Unchecked | Risk::UncheckedVolume | Risk::UncheckedOwner => {
             Some("--encryption-config lets the check read encrypted objects")
         }
         Risk::LiveLease => Some("--skip-leased leaves such keys as they are"),

@@ -89,6 +89,7 @@ impl<'a> Bulk<'a> {
         self.warn(plan)?;
         let is_risky = plan.risks.contains(&Risk::EncryptionKey)
             || plan.risks.contains(&Risk::UncheckedVolume)
+            || plan.risks.contains(&Risk::UncheckedOwner)
             || !plan.volumes.is_empty();
         let must_ask = ask == Ask::Always || is_risky;
         let writes = !self.args.dry_run && plan.summary.written() > 0;

@@ -119,13 +119,16 @@ pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
 /// On a terminal, asks before it deletes more than one key, or if a volume is at risk.
 fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     const NOT_A_KEY: &str = "--if-rev applies to a single key, not a range";
-    let selector = args.objects.selector(&args.args, args.prefix, args.from_key);
-    if let Some(selector) = selector.map_err(Error::usage)? {
+    if args.objects.is_set()
+        && let Some(selector) =
+            args.objects.selector(&args.args, args.prefix, args.from_key).map_err(Error::usage)?
+    {
         if args.if_rev.is_some() {
             return Err(Error::usage(NOT_A_KEY));
         }
         return selected::run(args, &selector, &connect(args, context)?, context);
     }
+    let root = args.objects.root().map_err(Error::usage)?;
     let request = args.request_without_delay()?;
     let condition = Condition::of(args.if_rev, false, None)?;
     if condition.is_some() && !request.range_end.is_empty() {
@@ -133,8 +136,8 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     }
     let session = connect(args, context)?;
     let client = session.client.within(session.timeout());
-    let volumes =
-        VolumesAtRisk::of_range(&client, &session.runtime, [&request.key, &request.range_end]);
+    let range = [&request.key[..], &request.range_end];
+    let volumes = VolumesAtRisk::of_range(&client, &session.runtime, &root, range);
     let volumes = volumes.map_err(|error| session.explain(error))?;
     if args.dry_run {
         session.block_on(dry_run(&request, &client, &session, context))?;
