@@ -92,3 +92,14 @@ fn both_tools_show_deleted_keys() {
             .warns("has revisions 4 to 6");
     }
 }
+
+#[test]
+fn ndjson_has_no_record_if_a_revision_filter_matches_nothing() {
+    let sandbox = KubernetesSandbox::with_ekd("");
+    sandbox.script("put /a 1; snapshot save now.db");
+    let get = "get /a --prefix --min-mod-rev 100000 -w ndjson";
+    for flag in ["", "--no-paging", "--stream", "--sort-by MODIFY"] {
+        assert_eq!(sandbox.ctl(&format!("{get} {flag}")).ok(), "", "{flag}");
+    }
+    assert_eq!(sandbox.utl(&format!("{get} now.db")).ok(), "");
+}

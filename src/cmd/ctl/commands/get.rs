@@ -88,9 +88,6 @@ impl GetArgs {
 
     fn check_format(&self, output: OutputOptions) -> Result<(), Error> {
         let OutputOptions { format, hex, .. } = output;
-        if self.range.count_only && matches!(format, Format::Table | Format::Grid | Format::Raw) {
-            return Err(Error::usage("--count-only cannot be used with -w table or raw"));
-        }
         if hex && matches!(format, Format::Grid | Format::Ndjson | Format::Yaml | Format::Raw) {
             return Err(Error::usage("--hex requires -w simple, fields or json"));
         }
@@ -133,6 +130,8 @@ impl GetArgs {
                 .kvs
                 .iter()
                 .try_for_each(|pair| printer.write_pair(pair, &mut context.out))?,
+            // The count includes the keys that a revision filter left out, and is not a record.
+            None if session.output.format == Format::Ndjson && response.kvs.is_empty() => {}
             None => context.show(&self.output(session.output), response)?,
         }
         Ok(!response.kvs.is_empty())

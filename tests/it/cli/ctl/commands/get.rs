@@ -20,6 +20,8 @@ async fn count_only_supports_each_format() {
     let fields_alone = "Error: --count-only is only for `--write-out=fields`\n";
     for (name, key, format, stdout, stderr, code) in [
         ("ekctl", "k", "simple", "7\n", "", 0),
+        ("ekctl", "k", "table", "7\n", "", 0),
+        ("ekctl", "k", "raw", "7\n", "", 0),
         ("ekctl", "k", "ndjson", "{\"count\":7}\n", "", 0),
         ("ekctl", "none", "ndjson", "{\"count\":0}\n", "", 0),
         ("etcdctl", "k", "simple", "", fields_alone, 128),
