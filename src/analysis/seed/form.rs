@@ -7,7 +7,6 @@ use serde::Deserializer as _;
 use serde::de::{MapAccess, Visitor};
 use serde_json::value::RawValue;
 
-use super::json::skip_comments;
 use crate::analysis::export::SIGNATURE;
 
 /// The fields that identify a format.
@@ -46,7 +45,6 @@ impl Form {
         if head.starts_with(SIGNATURE) || SIGNATURE.starts_with(head) {
             return Self::Export;
         }
-        let head = skip_comments(head);
         let mut members = HashMap::new();
         // Ignore a parse error, because the fields before it are enough. The reader of the detected
         // format reports any real error.

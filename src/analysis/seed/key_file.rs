@@ -6,6 +6,7 @@ use std::os::unix::fs::FileExt;
 use std::path::Path;
 
 use super::form::Form;
+use super::json::skip_comments;
 use super::{Seed, check_json, document};
 use crate::analysis::export::{GetOutput, Pairs, ReadError, ValidatedExport};
 use crate::pb::etcdserverpb::PutRequest;
@@ -191,6 +192,12 @@ fn parse_document(text: &str, is_seed: bool) -> Result<Seed, ReadError> {
     if count.is_some_and(|count| count.parse::<u64>().is_ok()) {
         let reason = "this is the output of `get --count-only`; to store the number, quote it";
         return Err(ReadError::Content(reason.into()));
+    }
+    // A seed is a released format, in which such a file is a map.
+    if !is_seed && matches!(Form::detect(skip_comments(text)), Form::Pairs | Form::ExportLines) {
+        let reason = "NDJSON has no comments; remove them, or start the file with a `---` line if \
+                      it is a map";
+        return Err(ReadError::Invalid { line: 1, reason: reason.into() });
     }
     let seed = match check_json(text) {
         Err(error) if !is_seed => Err(error),

@@ -149,7 +149,7 @@ fn invalid_json_is_not_read_as_yaml() {
         ("{\"/a\": 1,\n}", "line 2: invalid JSON"),
         ("// note\n{\"/a\": 1}", "line 1: invalid JSON"),
         ("{\n\"/a\": 1,\n  /* note */\n\"/b\": 1}", "line 3: invalid JSON"),
-        ("# note\n{\"key\":\"/a\",\"value\":\"1\"}", "line 1"),
+        ("# note\n{\"key\":\"/a\",\"value\":\"1\"}", "line 1: NDJSON has no comments"),
         (&format!("{}: 1", "k".repeat(70_000)), "a key is limited to 65,536 characters"),
         (&format!("{{\"{}\": 1}}", "k".repeat(70_000)), "a key is limited to 65,536 characters"),
     ] {
@@ -162,6 +162,14 @@ fn invalid_json_is_not_read_as_yaml() {
         cluster.ok("ekctl import file");
     }
     assert_eq!(cluster.state(), "//c=1 a=\" #1 b=yes");
+}
+
+#[test]
+fn commented_seed_may_have_the_keys_key_and_value() {
+    let cluster = EmbeddedServer::with("");
+    fs::write(cluster.path("file"), "# note\n{\"key\": \"a\", \"value\": \"b\"}").unwrap();
+    let pairs = cluster.ok("ekd run --seed file -- ekctl get '' --prefix");
+    assert_eq!(pairs, "key\na\nvalue\nb\n");
 }
 
 #[test]
