@@ -88,11 +88,14 @@ impl<R> Show for DeletedView<'_, R> {
     }
 
     fn raw(&self, out: &mut dyn Write) -> io::Result<()> {
+        if self.request.count_only {
+            return writeln!(out, "{}", self.found.count);
+        }
         self.keys().iter().try_for_each(|key| out.write_all(&self.pair(key)?.value))
     }
 
     /// Has the shape of a range response, with `deleted_revision` added to each pair.
-    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             object.object("header", |header| header.int("revision", self.revision))?;
             object.list("kvs", self.keys(), |out, key| {
@@ -108,6 +111,10 @@ impl<R> Show for DeletedView<'_, R> {
                     object.flag("outcome_unknown", key.outcome_unknown)
                 })
             })?;
+            // If there is no key, NDJSON would print the other fields as a record.
+            if output.format == Format::Ndjson && !self.request.count_only {
+                return Ok(());
+            }
             object.flag("more", self.found.more)?;
             object.always_uint("count", self.found.count as u64)
         })

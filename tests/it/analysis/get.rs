@@ -68,7 +68,10 @@ fn both_tools_show_deleted_keys() {
         ("ka kc --print-value-only", "1\n2\n"),
         ("kb --from-key --order DESCEND --limit 1 -w raw", "3"),
         ("k --prefix --count-only", "3\n"),
+        ("k --prefix --count-only -w raw", "3\n"),
         ("k --prefix --rev 5", ""),
+        ("k --prefix --rev 5 -w ndjson", ""),
+        ("k --prefix --min-mod-rev 99 -w ndjson", ""),
     ] {
         assert_eq!(sandbox.ctl(&format!("get --deleted {line}")).ok(), expected);
         assert_eq!(sandbox.utl(&format!("get --deleted {line} now.db")).ok(), expected);
