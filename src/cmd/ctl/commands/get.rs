@@ -228,7 +228,8 @@ fn read_native(
         match session.block_on(stream(&client, &request)) {
             Ok(response) => return args.show(&response, session, context),
             Err(error) if error.code() == Code::Unimplemented => write_stderr(
-                "note: --stream needs etcd 3.7 or later; using ordinary requests instead\n",
+                "note: --stream needs etcd 3.7 or later, key order and no revision filter; \
+                 using ordinary requests instead\n",
             ),
             Err(error) => return Err(Error::from(&session.block_on(session.explained(error)))),
         }

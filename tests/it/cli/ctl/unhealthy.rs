@@ -246,7 +246,8 @@ async fn older_server_gets_a_fallback_or_an_upgrade_hint() {
         exchange.reject(12, &text).await;
     })
     .await;
-    let note = "note: --stream needs etcd 3.7 or later; using ordinary requests instead\n";
+    let note = "note: --stream needs etcd 3.7 or later, key order and no revision filter; \
+        using ordinary requests instead\n";
     let args = ["get", "k", "--prefix", "--keys-only", "--stream"];
     assert_eq!(
         call("ekctl", &fake, &args, "").await,
