@@ -104,11 +104,12 @@ pub(crate) struct Location<'k> {
 }
 
 impl<'k> Location<'k> {
-    /// Parses the key of a value that is known to be an object. If the key is not under `known`,
-    /// the root is guessed.
+    /// Parses the key of a value that is known to be an object. If the key is under neither `known`
+    /// nor a default root, the root is guessed.
     pub(crate) fn of(known: &Root, key: &'k [u8]) -> Option<Self> {
         let under = |root| Some(Self { root, key: ObjectKey::under(root, key)? });
-        let found = under(known.start_of(key).or_else(|| key.get(..=Root::guess(key)?.len()))?)?;
+        let listed = known.start_of(key).or_else(|| Root::default().start_of(key));
+        let found = under(listed.or_else(|| key.get(..=Root::guess(key)?.len()))?)?;
         if found.key.is_api_object() {
             return Some(found);
         }

@@ -124,9 +124,8 @@ impl<'a> ObjectReview<'a> {
         let is_same_key =
             old.zip(new).is_some_and(|(old, new)| old.create_revision == new.create_revision);
         found.replaces_object = !matches!(before, Inspection::Foreign);
-        let volume = location.filter(|it| it.key.resource == b"persistentvolumes");
         let risk = match (&before, &after) {
-            (Inspection::Foreign, Inspection::Encrypted) => encrypted_volume_risk(survey, volume)?,
+            (Inspection::Foreign, Inspection::Encrypted) => unread_risk(survey, location)?,
             (Inspection::Foreign, _) => None,
             (Inspection::Object(old), Inspection::Object(new)) if old.uid == new.uid => {
                 self.assess_update(survey, location, [old, new], &mut found)?
@@ -135,8 +134,7 @@ impl<'a> ObjectReview<'a> {
                 self.removal_risk(survey, location, old)?
             }
             (_, Inspection::Object(_) | Inspection::Encrypted) if is_same_key => {
-                // An older value of a volume can name another claim.
-                volume.map(|_| Risk::UncheckedVolume)
+                unread_risk(survey, location)?
             }
             (Inspection::Object(old), _) => self.removal_risk(survey, location, old)?,
             (Inspection::Encrypted, _) if location.is_some_and(|it| !it.is_plain_data()) => {
@@ -283,13 +281,19 @@ impl<'a> ObjectReview<'a> {
     }
 }
 
-/// Returns the risk of creating an encrypted object. `volume` is its location if it is a volume.
-fn encrypted_volume_risk(
+/// Returns the risk of writing an object that cannot be read. A volume can name a missing claim, and
+/// a claim can name a missing owner.
+fn unread_risk(
     survey: &mut Survey<'_>,
-    volume: Option<Location<'_>>,
+    location: Option<Location<'_>>,
 ) -> Result<Option<Risk>, SourceError> {
-    let Some(volume) = volume else { return Ok(None) };
-    Ok((!survey.objects(volume.root, None)?.is_empty()).then_some(Risk::UncheckedVolume))
+    let Some(location) = location else { return Ok(None) };
+    let risk = match location.key.resource {
+        b"persistentvolumes" => Risk::UncheckedVolume,
+        b"persistentvolumeclaims" => Risk::UncheckedOwner,
+        _ => return Ok(None),
+    };
+    Ok((!survey.objects(location.root, None)?.is_empty()).then_some(risk))
 }
 
 /// Returns the risk of writing the StatefulSet `new`, which has `replicas`.

@@ -29,7 +29,7 @@ pub(crate) enum Risk {
     Terminating = 11,
     /// A volume is written, and its claim or its reclaim policy cannot be compared.
     UncheckedVolume = 12,
-    /// A bound claim is restored, and no readable object is its owner.
+    /// A claim is written, and it or its owner cannot be read.
     UncheckedOwner = 13,
     /// An object that rarely needs protection cannot be decoded, or its dependents cannot be read.
     Unchecked = 14,

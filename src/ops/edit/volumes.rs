@@ -17,6 +17,9 @@ use crate::analysis::{Fetch, Selector, SourceError};
 use crate::client::{Client, prefix_end};
 use crate::kubernetes::{Binding, Decoder, Inspection, Location, Root, Storage};
 
+/// Calico's own datastore. Its keys and values look like custom resources, but it has no volumes.
+const CALICO_ROOT: &[u8] = b"/calico/resources/v3/";
+
 #[derive(Debug, Default)]
 pub(crate) struct VolumesAtRisk {
     /// The volumes that already have such a policy, by name.
@@ -55,10 +58,12 @@ impl VolumesAtRisk {
         let is_before_end = |key: &[u8]| is_key || end == b"\0" || key < end;
         let overlaps = |root: &&[u8]| start < &prefix_end(root)[..] && is_before_end(root);
         let roots = if is_key {
-            Vec::from_iter(location.map(|it| it.root.to_vec()))
+            BTreeSet::from_iter(location.map(|it| it.root.to_vec()))
         } else {
-            let listed = known.prefixes().filter(overlaps).map(<[u8]>::to_vec);
-            listed.chain(find_custom_roots(&survey, known, [start, end])?).collect()
+            let defaults = Root::default();
+            let listed = known.prefixes().chain(defaults.prefixes());
+            let listed = listed.filter(overlaps).map(<[u8]>::to_vec);
+            listed.chain(find_roots(&survey, known, [start, end])?).collect()
         };
         let mut exposure = Exposure::default();
         for root in &roots {
@@ -103,9 +108,9 @@ fn may_erase_volumes(
     }))
 }
 
-/// Returns the possible custom roots at the start of a range, up to the first one that lacks the
+/// Returns the possible roots at the start of a range, up to the first one that lacks the
 /// Namespace `default`. It reads no value, because a large one can exceed the client's limits.
-fn find_custom_roots(
+fn find_roots(
     survey: &Survey<'_>,
     known: &Root,
     [start, end]: [&[u8]; 2],
@@ -116,7 +121,7 @@ fn find_custom_roots(
         && let Some(Location { root, .. }) = Location::of(known, &pair.key)
     {
         start = prefix_end(root).to_vec();
-        roots.extend(known.prefixes().all(|it| it != root).then(|| root.to_vec()));
+        roots.push(root.to_vec());
         if survey.first([&[root, b"namespaces/default"].concat(), b""], Fetch::Keys)?.is_none() {
             break;
         }
@@ -143,9 +148,8 @@ pub(crate) struct Exposure {
 impl Exposure {
     /// Records that the object under `key` is deleted or replaced.
     pub(crate) fn add(&mut self, known: &Root, key: &[u8]) {
-        let Some(location) = Location::of(known, key).filter(|it| !it.is_plain_data()) else {
-            return;
-        };
+        let can_affect_claims = |it: &Location<'_>| !it.is_plain_data() && it.root != CALICO_ROOT;
+        let Some(location) = Location::of(known, key).filter(can_affect_claims) else { return };
         let root = location.root;
         if location.is_cluster_custom_resource() {
             self.roots.entry(root.to_vec()).or_default().owners.push(key.to_vec());

@@ -238,7 +238,7 @@ fn encrypted_objects_are_judged_by_resource_and_history() {
     let expected = [
         "protected new undecodable",
         "protected again undecodable",
-        "changed same",
+        "changed same unchecked",
         "removed new unchecked",
         "changed same",
     ];

@@ -199,10 +199,13 @@ fn inferred_root_excludes_roots_with_a_longer_name() {
 }
 
 #[test]
-fn volumes_are_found_under_a_root_below_registry_or_with_a_dot() {
-    for (root, flag) in
-        [("/registry/prod", ""), ("/clusters/a.test", "--k8s-root /clusters/a.test")]
-    {
+fn volumes_and_restore_order_apply_under_any_root() {
+    for (root, flag) in [
+        ("/registry/prod", ""),
+        ("/clusters/a.test", "--k8s-root /clusters/a.test"),
+        // The flag does not turn off the checks of a default root.
+        ("/registry", "--k8s-root /other"),
+    ] {
         let cluster = shop();
         put_version(&cluster, "pods/shop/a", 1);
         cluster.ok(&format!(
@@ -256,9 +259,22 @@ fn restoring_a_claim_asks_if_its_owner_may_be_unreadable() {
     ));
     assert_eq!(plan(&cluster, "ekctl import claim"), ["added data unchecked"]);
     let (screen, code) = converse(&cluster, "ekctl import claim", "[y/N] ", &|| "n\n");
-    assert!(code == 5 && screen.contains("owner is missing or unreadable"), "{screen}");
+    assert!(code == 5 && screen.contains("the claim or its owner cannot be read"), "{screen}");
     cluster.put_object("statefulsets/shop/db", "StatefulSet", json!({"metadata": {"uid": "gone"}}));
     assert_eq!(plan(&cluster, "ekctl import claim"), ["added data"]);
+}
+
+#[test]
+fn writing_an_encrypted_claim_is_unchecked() {
+    let cluster = shop();
+    let put = |value| format!("ekctl put /registry/{CLAIM} k8s:enc:kms:v1:vault:{value}");
+    cluster.ok(&format!("{}; ekctl export --resource pvc > claim", put("old")));
+    let revision = cluster.revision();
+    cluster.ok(&put("new"));
+    let revert = format!("ekctl revert /registry/{CLAIM} --rev {revision} --force");
+    assert_eq!(plan(&cluster, &revert), ["changed data unchecked"]);
+    cluster.ok(&format!("ekctl mv /registry/{CLAIM} /registry/{CLAIM}2 --force --allow-unsafe"));
+    assert_eq!(plan(&cluster, "ekctl import claim"), ["added data unchecked"]);
 }
 
 #[test]
@@ -296,7 +312,12 @@ fn del_of_other_data_reads_no_large_value_and_prints_no_warning() {
     cluster.ok("ekctl put /registry/com.shop.Orders/providers/host up");
     cluster.put_object("app/routes/web", "Route", json!({"metadata": {"name": "web"}}));
     cluster.ok(&format!("ekctl put /registry/app/blob {}", "x".repeat(2000)));
-    let ekctl = restrict(&cluster, "/registry/app/ /registry/com.shop.Orders/ /registry/pods/");
+    let calico = "/calico/resources/v3/projectcalico.org/ippools/";
+    let pool = json!({"apiVersion": "projectcalico.org/v3", "kind": "IPPool", "metadata": {"name": "a", "uid": "a"}});
+    cluster.ok(&format!("ekctl put {calico}a '{pool}'"));
+    let prefixes = format!("{calico} /registry/app/ /registry/com.shop.Orders/ /registry/pods/");
+    let ekctl = restrict(&cluster, &prefixes);
+    assert_eq!(cluster.ok(&format!("{ekctl} del {calico}a 2>&1")), "1\n");
     assert_eq!(cluster.ok(&format!("{ekctl} del /registry/app/routes/web 2>&1")), "1\n");
     assert_eq!(cluster.ok(&format!("{ekctl} del /registry/app/blob --max-recv-bytes 1000")), "1\n");
     assert_eq!(cluster.ok(&format!("{ekctl} del /registry/com.shop.Orders/ --prefix 2>&1")), "1\n");

@@ -63,7 +63,7 @@ pub(super) fn risk_labels(risk: Risk) -> (&'static str, &'static str) {
         ),
         Risk::UncheckedOwner => (
             "unchecked",
-            "the claim's owner is missing or unreadable; if it is missing, Kubernetes deletes the claim and could erase its volume",
+            "the claim or its owner cannot be read; if the owner is missing, Kubernetes deletes the claim and could erase its volume",
         ),
         Risk::Unchecked => (
             "unchecked",
@@ -105,9 +105,9 @@ pub(super) fn explain_unreadable(unreadable: &Unreadable) -> (String, &'static s
 /// Returns the next step for a risk that is only a warning.
 pub(super) fn risk_hint(risk: Risk) -> Option<&'static str> {
     match risk {
-        Risk::Unchecked | Risk::UncheckedVolume | Risk::UncheckedOwner => {
-            Some("--encryption-config lets the check read encrypted objects")
-        }
+        Risk::Unchecked | Risk::UncheckedVolume | Risk::UncheckedOwner => Some(
+            "the check needs read permission for the Kubernetes root, and --encryption-config for encrypted objects",
+        ),
         Risk::LiveLease => Some("--skip-leased leaves such keys as they are"),
         Risk::SharedLease => Some("--ignore-leases makes copies without a lease"),
         _ => None,
