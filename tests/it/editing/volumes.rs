@@ -117,7 +117,7 @@ fn restoring_an_encrypted_volume_asks_unless_the_root_is_empty() {
     };
     assert_eq!(stderr(&cluster, &import("first")), "");
     let (screen, code) = converse(&cluster, &import("disk"), "[y/N] ", &|| "n\n");
-    let named = "erase the volume if the claim is missing\n  + /registry/persistentvolumes/disk\n";
+    let named = "or a running controller creates a new one\n  + /registry/persistentvolumes/disk\n";
     assert!(screen.contains(named), "{screen}");
     assert_eq!((code, cluster.revision()), (5, 2));
 }

@@ -59,7 +59,7 @@ pub(super) fn risk_labels(risk: Risk) -> (&'static str, &'static str) {
         }
         Risk::UncheckedVolume => (
             "unchecked",
-            "the volume or its claim cannot be read, and Kubernetes could erase the volume if the claim is missing",
+            "the volume or its claim cannot be read, and Kubernetes could erase the volume if the claim is missing or a running controller creates a new one",
         ),
         Risk::UncheckedOwner => (
             "unchecked",
@@ -105,7 +105,10 @@ pub(super) fn explain_unreadable(unreadable: &Unreadable) -> (String, &'static s
 /// Returns the next step for a risk that is only a warning.
 pub(super) fn risk_hint(risk: Risk) -> Option<&'static str> {
     match risk {
-        Risk::Unchecked | Risk::UncheckedVolume | Risk::UncheckedOwner => Some(
+        Risk::UncheckedVolume => Some(
+            "stop kube-controller-manager until the claim is restored; to check the claim, pass --encryption-config and use a role that can read the Kubernetes root",
+        ),
+        Risk::Unchecked | Risk::UncheckedOwner => Some(
             "the check needs read permission for the Kubernetes root, and --encryption-config for encrypted objects",
         ),
         Risk::LiveLease => Some("--skip-leased leaves such keys as they are"),
