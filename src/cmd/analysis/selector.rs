@@ -7,6 +7,7 @@ use std::path::Path;
 use super::{escape, note};
 use crate::analysis::{ObjectFilter, Selector};
 use crate::backup;
+use crate::client::prefix_end;
 use crate::cmd::compat::cobra::{BARE_PREFIX, NATIVE_ONLY};
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::{ResourceName, Root};
@@ -194,8 +195,21 @@ impl ObjectArgs {
         Ok(Some(Selector::new(prefixes, Vec::new(), filter)))
     }
 
+    /// Returns the roots for a key or a range. `end` has the meaning of etcd's `range_end`.
+    ///
+    /// `--k8s-root` does not narrow a range, so it must contain the range.
+    pub(crate) fn root_of(&self, [start, end]: [&[u8]; 2]) -> Result<Root, String> {
+        let root = self.root()?;
+        let contains =
+            |root: &[u8]| start.starts_with(root) && end != b"\0" && end <= &prefix_end(root)[..];
+        if !self.k8s_root.is_empty() && !root.prefixes().any(contains) {
+            return Err("the key or range is not inside --k8s-root".into());
+        }
+        Ok(root)
+    }
+
     /// Returns the roots that `--k8s-root` names, or the default ones.
-    pub(crate) fn root(&self) -> Result<Root, String> {
+    fn root(&self) -> Result<Root, String> {
         if self.k8s_root.iter().any(|root| root.is_empty()) {
             return Err("--k8s-root must not be empty".into());
         }

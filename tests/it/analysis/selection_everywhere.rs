@@ -193,6 +193,10 @@ fn an_ambiguous_selection_deletes_nothing() {
         "--namespace shop --if-rev 2",
         "--namespace=",
         "--k8s-root /t /registry/ --prefix",
+        "--k8s-root /t /registry/pods/shop/web",
+        "--k8s-root /registry / --prefix",
+        "--k8s-root /registry /registry/ --from-key",
+        "--k8s-root /registry /registry/ /t",
     ] {
         sandbox.ctl(&format!("del {flags}")).exits(128);
     }

@@ -212,9 +212,11 @@ fn volumes_and_restore_order_apply_under_any_root() {
             "ekctl mv /registry/ /old/ --prefix --force --allow-unsafe
             ekctl mv /old/ {root}/ --prefix --force --allow-unsafe"
         ));
+        let own_flag = flag.replace("/other", root);
         for command in [
-            format!("del {root}/{CLAIM} {flag}"),
-            format!("del {root}/pods/ --prefix {flag}"),
+            format!("del {root}/{CLAIM} {own_flag}"),
+            format!("del {root}/ --prefix {own_flag}"),
+            format!("del {root}/pods/ --prefix {own_flag}"),
             format!("del {root}/ --prefix --namespace shop"),
             format!("revert {root}/pods/shop/a --rev 1 --force {flag}"),
             format!("revert {root}/ --prefix --resource pods --rev 1 --force"),

@@ -128,15 +128,15 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
         }
         return selected::run(args, &selector, &connect(args, context)?, context);
     }
-    let root = args.objects.root().map_err(Error::usage)?;
     let request = args.request_without_delay()?;
+    let range = [&request.key[..], &request.range_end];
+    let root = args.objects.root_of(range).map_err(Error::usage)?;
     let condition = Condition::of(args.if_rev, false, None)?;
     if condition.is_some() && !request.range_end.is_empty() {
         return Err(Error::usage(NOT_A_KEY));
     }
     let session = connect(args, context)?;
     let client = session.client.within(session.timeout());
-    let range = [&request.key[..], &request.range_end];
     let volumes = VolumesAtRisk::of_range(&client, &session.runtime, &root, range);
     let volumes = volumes.map_err(|error| session.explain(error))?;
     if args.dry_run {
