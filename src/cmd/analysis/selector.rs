@@ -203,7 +203,9 @@ impl ObjectArgs {
         let contains =
             |root: &[u8]| start.starts_with(root) && end != b"\0" && end <= &prefix_end(root)[..];
         if !self.k8s_root.is_empty() && !root.prefixes().any(contains) {
-            return Err("the key or range is not inside --k8s-root".into());
+            let roots: Vec<_> = root.prefixes().map(escape).collect();
+            let roots = roots.join(" or ");
+            return Err(format!("with --k8s-root, every key to delete must start with {roots}"));
         }
         Ok(root)
     }

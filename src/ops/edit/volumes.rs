@@ -60,7 +60,9 @@ impl VolumesAtRisk {
         let roots = if is_key {
             BTreeSet::from_iter(location.map(|it| it.root.to_vec()))
         } else {
-            let listed = known.prefixes().filter(overlaps).map(<[u8]>::to_vec);
+            let defaults = Root::default();
+            let listed = known.prefixes().chain(defaults.prefixes());
+            let listed = listed.filter(overlaps).map(<[u8]>::to_vec);
             listed.chain(find_roots(&survey, known, [start, end])?).collect()
         };
         let mut exposure = Exposure::default();

@@ -200,6 +200,8 @@ fn an_ambiguous_selection_deletes_nothing() {
     ] {
         sandbox.ctl(&format!("del {flags}")).exits(128);
     }
+    let without_slash = sandbox.ctl("del /registry --prefix --k8s-root /registry");
+    without_slash.exits(128).warns("must start with /registry/");
     sandbox.pipe("\ndel /registry/ --prefix --namespace shop\n\n\n", "txn").exits(3);
     assert_eq!(keys(&sandbox.ctl("export").ok()).len(), OBJECTS.len());
 }

@@ -235,6 +235,13 @@ fn volumes_and_restore_order_apply_under_any_root() {
 }
 
 #[test]
+fn del_under_an_enclosing_root_names_the_volumes_of_a_default_root() {
+    let cluster = shop();
+    cluster.ok("ekctl put /app/x 1");
+    cluster.exits("ekctl del / --prefix --k8s-root / --dry-run", 0, "disk (claim shop/data)");
+}
+
+#[test]
 fn unreadable_volumes_are_reported_under_a_custom_root() {
     let cluster = shop();
     put_version(&cluster, "pods/shop/a", 1);
