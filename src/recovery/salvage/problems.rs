@@ -106,6 +106,34 @@ pub(super) fn of_bases(
     }
 }
 
+/// Reports each base from before a restore that may supply `revision` from abandoned writes.
+///
+/// A shared row proves that two sources have the same history up to that row.
+pub(super) fn of_abandoned_writes(
+    sources: &Sources<'_>,
+    revision: i64,
+    report: &mut SalvageReport,
+) {
+    let reaching = sources.trees.iter().zip(0..).filter(|(tree, _)| revision <= tree.revision.high);
+    let (current, earlier): (Vec<_>, Vec<_>) =
+        reaching.partition(|(tree, _)| tree.file == 0 || tree.index.is_some());
+    if current.iter().any(|(tree, _)| tree.compacted <= revision) {
+        return;
+    }
+    let current: u32 = current.iter().map(|(_, bit)| 1 << bit).sum();
+    let later_rows = &sources.table.rows[sources.table.count_through(revision - 1)..];
+    for (tree, bit) in earlier {
+        if !later_rows.iter().any(|row| row.trees >> bit & 1 == 1 && row.trees & current != 0) {
+            let text = format!(
+                "a restore may have abandoned revision {revision} of {}; check that no restore \
+                 since that backup went back to an earlier revision",
+                sources.table.files[usize::from(tree.file)].path().display()
+            );
+            report.add_problem(Weight::Conflict, text);
+        }
+    }
+}
+
 /// Says which backup would confirm the result, and why the given ones do not.
 fn describe_needed_base(sources: &Sources<'_>, bases: &[PathBuf]) -> Option<String> {
     let start = sources.logs.run_start(sources.logs.last_index())?;

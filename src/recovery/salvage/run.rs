@@ -72,8 +72,11 @@ pub(in crate::recovery) fn salvage_with(
             salvage_sources(input, sources, out, options, accept, &edit)
         })
     };
-    let is_settled =
-        |found: &Timeline<'_>| !found.doubts_damaged_trees && !found.may_waste_a_backup();
+    let is_settled = |found: &Timeline<'_>| {
+        // A damaged tree can be the only source of an earlier revision.
+        let can_drop_tree = found.has_reused_pages() && options.to_revision.is_none();
+        !found.doubts_damaged_trees && !found.may_waste_a_backup() && !can_drop_tree
+    };
     let first =
         attempt(Distrust::None, Accept::If(&|found| is_settled(found) && !found.finds_lost_rows()));
     match first {
@@ -287,6 +290,7 @@ fn recover(
             if revision < report.compacted {
                 report.compacted = oldest;
             }
+            problems::of_abandoned_writes(sources, revision, report);
             timeline = timeline.rewind(revision)?;
         }
         None => {

@@ -45,6 +45,13 @@ impl<'j> Timeline<'j> {
             && trees.iter().any(|tree| tree.checksummed)
     }
 
+    /// Returns whether a damaged tree has a wrong index, as an old root that names reused pages does.
+    /// Such a tree makes the rows that it lacks seem compacted, even in an exact replay.
+    pub(in crate::recovery) fn has_reused_pages(&self) -> bool {
+        let trees = &self.replay.journal.sources.trees;
+        self.misplaced_trees.iter().any(|tree| !trees[*tree].is_intact)
+    }
+
     /// Returns whether the WAL has writes that the rows do not reflect, and no exact replay makes
     /// up for them.
     pub(in crate::recovery) fn finds_lost_rows(&self) -> bool {

@@ -3,7 +3,7 @@
 use std::fs;
 
 use super::aged::puts;
-use super::workspace::{DB, Workspace, compact, delete, guarded, listed, pairs};
+use super::workspace::{DB, PAGE, Workspace, compact, delete, guarded, listed, pairs};
 use crate::support::database::set;
 use crate::support::node::put;
 
@@ -40,6 +40,25 @@ fn backup_reaches_a_compacted_revision() {
     assert!(work.expect(2, "ekutl salvage data --to-rev 5 --out out.db").stderr.contains("--base"));
     work.salvage(0, "data --to-rev 5 --base backup.db");
     assert_eq!(work.expect(0, "ekutl get '' --prefix out.db").stdout, "a\n2\nold\nkept\n");
+}
+
+#[test]
+fn old_root_that_names_reused_pages_costs_no_history() {
+    let [intact, work] = [(); 2].map(|()| Workspace::archived("reused-root-3.5.1"));
+    work.edit(DB, |db| db[..30 * PAGE].fill(0));
+    let report = work.salvage(0, "data --include-uncommitted --base backup.db");
+    assert_eq!(listed(&report["correctedKeys"]), [""; 0]);
+    for revision in 256..=281 {
+        let keys = |file| format!("{file} --rev {revision}");
+        assert_eq!(work.keys(&keys("out.db")), intact.keys(&keys(DB)), "{revision}");
+    }
+}
+
+#[test]
+fn newer_backup_does_not_hide_a_revision_of_an_old_root() {
+    let work = Workspace::archived("reused-root-purged-3.5.1");
+    work.salvage(1, "data --base backup.db --to-rev 93");
+    assert_eq!(work.keys("out.db"), work.keys("intact.db --rev 93"));
 }
 
 #[test]
@@ -94,6 +113,42 @@ fn backup_of_writes_that_a_restore_abandoned_is_rejected() {
         assert_eq!(work.keys("out.db"), work.keys("good.db"));
         fs::remove_file(work.path("out.db")).unwrap();
     }
+}
+
+#[test]
+fn revision_that_a_restore_may_have_abandoned_is_not_complete() {
+    let beats = |value: &'static str, count: i64| {
+        (0..count).map(move |beat| guarded(6 + beat, put("beat", &format!("{value}-{beat}"))))
+    };
+    let work = Workspace::serving(puts("config", 4, "x").into_iter().chain([put("beat", "first")]));
+    work.expect(0, "ekutl salvage data --out good.db");
+    work.serve(beats("abandoned", 4));
+    work.expect(0, "ekutl salvage data --out abandoned.db");
+    work.expect(0, "rm -r data; ekutl snapshot restore good.db --data-dir data");
+    work.serve(beats("kept", 2));
+    work.expect(0, "ekutl salvage data --out later.db");
+    work.serve(beats("kept", 20).skip(2).chain([compact(24)]));
+
+    let report = work.salvage(1, "data --base abandoned.db --to-rev 9");
+    let problem = report["problems"][0].as_str().unwrap();
+    assert!(problem.contains("abandoned revision 9 of abandoned.db"), "{report}");
+    for (arguments, beat) in [
+        ("--base abandoned.db --to-rev 5", ""),
+        ("--base abandoned.db --to-rev 25", "kept-18\n"),
+        ("--base good.db --base later.db --to-rev 6", "first\n"),
+    ] {
+        fs::remove_file(work.path("out.db")).unwrap();
+        work.salvage(0, &format!("data {arguments}"));
+        assert_eq!(work.expect(0, "ekutl get beat out.db --print-value-only").stdout, beat);
+    }
+}
+
+#[test]
+fn backup_that_ends_before_a_revision_does_not_confirm_it() {
+    let work = Workspace::archived("abandoned-3.6.14");
+    let report = work.salvage(1, "data --base lost2.db --base post.db --to-rev 58");
+    let problem = report["problems"][0].as_str().unwrap();
+    assert!(problem.contains("abandoned revision 58 of lost2.db"), "{report}");
 }
 
 #[test]
