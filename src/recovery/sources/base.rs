@@ -118,6 +118,16 @@ impl<'i> Sources<'i> {
         Ok(())
     }
 
+    /// Returns whether a tree is from a base whose index or members belong to a cluster before a restore.
+    pub(in crate::recovery) fn precedes_restore(&self, tree: &Tree) -> bool {
+        let is_stranger = |own: &Tree| {
+            let [own, other] = [own, tree].map(|tree| member_ids(&tree.buckets));
+            own.is_disjoint(&other) && !own.is_empty() && !other.is_empty()
+        };
+        let own = self.trees.first().filter(|own| own.file == 0);
+        tree.file > 0 && (tree.index.is_none() || own.is_some_and(is_stranger))
+    }
+
     /// Records a base's WAL that has its end, and drops the doubt about the last writes if it can.
     ///
     /// One whole WAL may belong to a member that lagged behind. An acknowledged write is in the

@@ -144,11 +144,27 @@ fn revision_that_a_restore_may_have_abandoned_is_not_complete() {
 }
 
 #[test]
-fn backup_that_ends_before_a_revision_does_not_confirm_it() {
-    let work = Workspace::archived("abandoned-3.6.14");
-    let report = work.salvage(1, "data --base lost2.db --base post.db --to-rev 58");
-    let problem = report["problems"][0].as_str().unwrap();
-    assert!(problem.contains("abandoned revision 58 of lost2.db"), "{report}");
+fn second_backup_does_not_confirm_abandoned_writes() {
+    for arguments in [
+        "data --base lost2.db --base post.db --to-rev 58",
+        "moved/data --base moved/src.db --base moved/lost2.db --to-rev 32",
+    ] {
+        let report = Workspace::archived("abandoned-3.6.14").salvage(1, arguments);
+        let problem = report["problems"][0].as_str().unwrap();
+        assert!(problem.contains("may have abandoned") && problem.contains("lost2.db"), "{report}");
+    }
+}
+
+#[test]
+fn full_wal_rules_out_abandoned_writes() {
+    let beats = (0..20).map(|beat| put("beat", &beat.to_string()));
+    let work = Workspace::serving(puts("config", 4, "x").into_iter().chain(beats.clone().take(8)));
+    // A snapshot that is built from a continuous backup has an outdated index.
+    fs::copy(work.path(DB), work.path("backup.db")).unwrap();
+    set(&work.path("backup.db"), "meta", b"consistent_index", Some(&5_u64.to_be_bytes()));
+    work.serve(beats.skip(8).chain([compact(24)]));
+    work.salvage(0, "data --base backup.db --to-rev 9");
+    assert_eq!(work.expect(0, "ekutl get beat out.db --print-value-only").stdout, "3\n");
 }
 
 #[test]
