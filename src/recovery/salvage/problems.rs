@@ -117,8 +117,7 @@ pub(super) fn of_abandoned_writes(
     let reaching = sources.trees.iter().zip(0..).filter(|(tree, _)| revision <= tree.revision.high);
     let (earlier, current): (Vec<_>, Vec<_>) =
         reaching.partition(|(tree, _)| sources.precedes_restore(tree));
-    // A cluster whose WAL starts at the first write was never restored.
-    if sources.logs.starts_empty() || current.iter().any(|(tree, _)| tree.compacted <= revision) {
+    if current.iter().any(|(tree, _)| tree.compacted <= revision) {
         return;
     }
     let current: u32 = current.iter().map(|(_, bit)| 1 << bit).sum();

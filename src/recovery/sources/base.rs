@@ -125,7 +125,9 @@ impl<'i> Sources<'i> {
             own.is_disjoint(&other) && !own.is_empty() && !other.is_empty()
         };
         let own = self.trees.first().filter(|own| own.file == 0);
-        tree.file > 0 && (tree.index.is_none() || own.is_some_and(is_stranger))
+        // The WAL of a cluster that was restored from a snapshot cannot start at the first write.
+        let has_other_log = tree.index.is_none() && !self.logs.starts_empty();
+        tree.file > 0 && (has_other_log || own.is_some_and(is_stranger))
     }
 
     /// Records a base's WAL that has its end, and drops the doubt about the last writes if it can.

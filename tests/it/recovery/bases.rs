@@ -156,6 +156,20 @@ fn second_backup_does_not_confirm_abandoned_writes() {
 }
 
 #[test]
+fn wal_from_before_a_restore_does_not_confirm_abandoned_writes() {
+    let work = Workspace::serving(puts("config", 4, "x"));
+    work.expect(0, "ekutl salvage data --out good.db");
+    work.serve([put("beat", "abandoned")]);
+    let restore = "ekutl snapshot restore good.db --data-dir data --initial-cluster-token moved";
+    work.expect(0, &format!("mv data old; {restore}"));
+    // Failed transactions let the raft index catch up with that of `old`.
+    work.serve((0..20).map(|_| guarded(1, put("beat", "rejected"))));
+    work.serve([put("beat", "kept"), put("beat", "last"), compact(7)]);
+    let report = work.salvage(1, &format!("{DB} --base good.db --base old --to-rev 6"));
+    assert!(report["problems"][0].as_str().unwrap().contains("may have abandoned"), "{report}");
+}
+
+#[test]
 fn full_wal_rules_out_abandoned_writes() {
     let beats = (0..20).map(|beat| put("beat", &beat.to_string()));
     let work = Workspace::serving(puts("config", 4, "x").into_iter().chain(beats.clone().take(8)));
