@@ -1,7 +1,7 @@
 //! Adds a base to the sources, or rejects it if it is from another history.
 
 use super::combine::Opened;
-use super::lineage::{Fit, member_ids, removed_ids};
+use super::lineage::{Fit, has_only_other_members, member_ids, removed_ids};
 use super::overlap::Overlap;
 use super::{Coverage, Logs, Sources};
 use crate::bolt::trailer;
@@ -118,12 +118,9 @@ impl<'i> Sources<'i> {
         Ok(())
     }
 
-    /// Returns whether a tree is from a base whose index or members belong to a cluster before a restore.
+    /// Returns whether a tree is from a base that was saved before a restore of the cluster.
     pub(in crate::recovery) fn precedes_restore(&self, tree: &Tree) -> bool {
-        let is_stranger = |own: &Tree| {
-            let [own, other] = [own, tree].map(|tree| member_ids(&tree.buckets));
-            own.is_disjoint(&other) && !own.is_empty() && !other.is_empty()
-        };
+        let is_stranger = |own: &Tree| has_only_other_members(tree, &member_ids(&own.buckets));
         let own = self.trees.first().filter(|own| own.file == 0);
         // The WAL of a cluster that was restored from a snapshot cannot start at the first write.
         let has_other_log = tree.index.is_none() && !self.logs.starts_empty();
@@ -152,10 +149,8 @@ impl<'i> Sources<'i> {
     /// Relates the base whose newest tree has the number `first`.
     fn relate(&self, first: usize, overlap: &Overlap, fit: &Fit) -> Relation {
         let (earlier, [tree, ..]) = self.trees.split_at(first) else { return Relation::SameLog };
-        let members = member_ids(&tree.buckets);
         // Only a restore replaces all members at once.
-        let is_stranger =
-            members.is_disjoint(&self.members) && !members.is_empty() && !self.members.is_empty();
+        let is_stranger = has_only_other_members(tree, &self.members);
         let is_older = earlier.iter().all(|other| tree.revision.low <= other.revision.high);
         let shares_rows = overlap.equal > 0 && (!is_stranger || overlap.is_nearly_equal());
         let precedes_wal = self.logs.starts_restored()

@@ -159,6 +159,12 @@ pub(super) fn member_ids(buckets: &Buckets) -> BTreeSet<u64> {
     buckets.members().map(|member| member.id).chain(removed_ids(buckets)).collect()
 }
 
+/// Returns whether `tree` shares no member with `known`. An empty set on either side proves nothing.
+pub(super) fn has_only_other_members(tree: &Tree, known: &BTreeSet<u64>) -> bool {
+    let members = member_ids(&tree.buckets);
+    members.is_disjoint(known) && !members.is_empty() && !known.is_empty()
+}
+
 pub(super) fn removed_ids(buckets: &Buckets) -> impl Iterator<Item = u64> {
     buckets.decoded(Bucket::MembersRemoved).filter_map(|row| match row {
         Row::RemovedMember(id) => Some(id),
