@@ -51,6 +51,7 @@ pub mod cmd;
 pub mod data_dir;
 mod diagnostic;
 pub mod disk;
+mod doctor;
 mod duration;
 #[doc(hidden)]
 pub mod framing;

@@ -10,8 +10,7 @@ use http::{HeaderMap, Request, header};
 use http_body_util::{BodyExt as _, Empty, Limited};
 
 use super::relay::connect;
-use crate::client::{self, Client, Config, Tls};
-use crate::ops::doctor::prometheus;
+use crate::client::{self, Client, Config, Tls, prometheus};
 use crate::schema;
 
 const TIMEOUT: Duration = Duration::from_secs(5);

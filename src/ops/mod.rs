@@ -4,6 +4,6 @@
 
 pub(crate) mod analysis;
 pub(crate) mod defrag;
-pub(crate) mod doctor;
 pub(crate) mod edit;
 pub(crate) mod mirror;
+pub(crate) mod space;

@@ -15,7 +15,7 @@ pub(super) const AUTH: [Bucket; 3] = [Bucket::Auth, Bucket::AuthUsers, Bucket::A
 pub(super) type Rows = BTreeMap<Vec<u8>, Vec<u8>>;
 
 #[derive(Debug, Clone, Default)]
-pub(super) struct Buckets {
+pub(crate) struct Buckets {
     rows: [Rows; Bucket::ALL.len()],
     /// Buckets that may lack rows or hold outdated ones.
     pub(super) damaged: BTreeSet<Bucket>,
@@ -24,7 +24,7 @@ pub(super) struct Buckets {
 }
 
 impl Buckets {
-    pub(super) fn get(&self, bucket: Bucket) -> &Rows {
+    pub(crate) fn get(&self, bucket: Bucket) -> &Rows {
         &self.rows[bucket as usize]
     }
 
@@ -49,14 +49,14 @@ impl Buckets {
         !buckets.iter().any(|bucket| self.damaged.contains(bucket))
     }
 
-    pub(super) fn decoded(&self, bucket: Bucket) -> impl Iterator<Item = Row<'_>> {
+    pub(crate) fn decoded(&self, bucket: Bucket) -> impl Iterator<Item = Row<'_>> {
         let name = bucket.name().as_bytes();
         self.get(bucket)
             .iter()
             .filter_map(move |(key, value)| schema::decode(name, key, value).ok())
     }
 
-    pub(super) fn meta(&self) -> Meta {
+    pub(crate) fn meta(&self) -> Meta {
         let mut meta = Meta::default();
         for (key, value) in self.get(Bucket::Meta) {
             // Only valid rows are stored.
@@ -82,14 +82,14 @@ impl Buckets {
         }
     }
 
-    pub(super) fn members(&self) -> impl Iterator<Item = Member> {
+    pub(crate) fn members(&self) -> impl Iterator<Item = Member> {
         self.decoded(Bucket::Members).filter_map(|row| match row {
             Row::Member(_, member) => Some(member),
             _ => None,
         })
     }
 
-    pub(super) fn cluster_version(&self) -> Option<Version> {
+    pub(crate) fn cluster_version(&self) -> Option<Version> {
         self.decoded(Bucket::Cluster).find_map(|row| match row {
             Row::ClusterVersion(version) => Some(version),
             _ => None,
@@ -112,11 +112,11 @@ impl Buckets {
         self.get(bucket).values().filter_map(|value| M::decode(&value[..]).ok()).collect()
     }
 
-    pub(super) fn auth_enabled(&self) -> bool {
+    pub(crate) fn auth_enabled(&self) -> bool {
         self.decoded(Bucket::Auth).any(|row| row == Row::AuthEnabled(true))
     }
 
-    pub(super) fn set_auth_enabled(&mut self, enabled: bool) {
+    pub(crate) fn set_auth_enabled(&mut self, enabled: bool) {
         self.set(Bucket::Auth, keys::AUTH_ENABLED, [u8::from(enabled)]);
     }
 

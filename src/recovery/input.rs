@@ -21,7 +21,7 @@ pub(crate) struct Input<'a> {
 
 impl Input<'_> {
     /// Returns the data directory, or `None` if the input is a file.
-    pub(super) fn directory(&self) -> Result<Option<DataDir>, Error> {
+    pub(crate) fn directory(&self) -> Result<Option<DataDir>, Error> {
         Ok(match Kind::with_database(self.path)? {
             Kind::DataDir(directory) => Some(directory.with_wal_in(self.wal_dir)),
             _ => None,
@@ -32,7 +32,7 @@ impl Input<'_> {
     ///
     /// A missing database is passed as an empty one. The WAL is read second, so the WAL of a
     /// running server is never behind the database.
-    pub(super) fn open<T>(
+    pub(crate) fn open<T>(
         &self,
         read: impl FnOnce(&dyn Image, Option<Log>) -> Result<T, Error>,
     ) -> Result<T, Error> {

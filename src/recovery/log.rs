@@ -47,21 +47,21 @@ impl Run {
 
 /// An index of the usable entries of a WAL.
 #[derive(Debug)]
-pub(super) struct Log {
+pub(crate) struct Log {
     wal: Wal,
     /// The `.snap` file of the newest committed snapshot record.
     snap: Option<Snap>,
-    pub(super) summary: Summary,
+    pub(crate) summary: Summary,
 }
 
 /// What one pass over all records found.
 #[derive(Debug, Default)]
-pub(super) struct Summary {
+pub(crate) struct Summary {
     runs: Vec<Run>,
-    pub(super) metadata: Option<Metadata>,
-    pub(super) commit: u64,
+    pub(crate) metadata: Option<Metadata>,
+    pub(crate) commit: u64,
     /// The term of the last entry.
-    pub(super) term: u64,
+    pub(crate) term: u64,
     pub(super) tail: Tail,
     /// Some record is damaged. A torn tail does not count.
     pub(super) damaged: bool,
@@ -70,7 +70,7 @@ pub(super) struct Summary {
     /// The cluster may have been restored from a snapshot, whose keys are not in the WAL.
     restored: bool,
     /// The highest index in the name of a `.snap` file.
-    pub(super) newest_snap_file: u64,
+    pub(crate) newest_snap_file: u64,
     lost_end: Option<LostEnd>,
     /// The segment and the offset of the first unreadable record in the last segment.
     first_break: Option<(SegmentName, u64)>,
@@ -126,27 +126,27 @@ impl Log {
         self.runs().find(|run| run.contains(&index)).map(|run| *run.end())
     }
 
-    pub(super) fn last_index(&self) -> u64 {
+    pub(crate) fn last_index(&self) -> u64 {
         self.summary.last_index()
     }
 
     /// Returns the end of the run that starts from an empty key space, if the WAL has one.
-    pub(super) fn initial_run_end(&self) -> Option<u64> {
+    pub(crate) fn initial_run_end(&self) -> Option<u64> {
         self.run_end(1).filter(|_| !self.summary.restored)
     }
 
     /// Returns the index of the newest committed snapshot record, or 0.
-    pub(super) fn snapshot_index(&self) -> u64 {
+    pub(crate) fn snapshot_index(&self) -> u64 {
         self.summary.snapshot().map_or(0, |snapshot| snapshot.index)
     }
 
     /// Returns the v2 store as of [`Self::snapshot_index`], if its `.snap` file is readable.
-    pub(super) fn v2_store(&self) -> Option<snap::Store> {
+    pub(crate) fn v2_store(&self) -> Option<snap::Store> {
         self.snap.as_ref()?.store().ok()
     }
 
     /// Returns why entries may be missing from the end of the WAL.
-    pub(super) fn end_problem(
+    pub(crate) fn end_problem(
         &self,
         applied: Option<u64>,
         database_is_damaged: bool,
@@ -225,7 +225,7 @@ impl Log {
     }
 
     /// Visits the usable entries with an index in `range`, in order.
-    pub(super) fn each_entry(
+    pub(crate) fn each_entry(
         &self,
         range: RangeInclusive<u64>,
         mut visit: impl FnMut(&Entry<'_>) -> Result<(), Error>,
@@ -266,7 +266,7 @@ impl Log {
         Ok(found)
     }
 
-    pub(super) fn changes(&self) -> &[LoggedChange] {
+    pub(crate) fn changes(&self) -> &[LoggedChange] {
         &self.summary.changes
     }
 

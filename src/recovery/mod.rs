@@ -1,7 +1,6 @@
-//! Diagnoses damaged data directories and recovers their data.
+//! Assesses damaged data directories and recovers their data.
 //!
 //! - [`assess()`] decides whether a database and its WAL are sound.
-//! - [`diagnose`] predicts whether etcd starts, and recommends what to do.
 //! - [`salvage()`] writes everything that is recoverable to a new snapshot.
 //! - [`with_wal_history`] finds the writes that compaction removed from the database, and the
 //!   request behind each change.
@@ -15,7 +14,6 @@ mod attribution;
 pub(crate) mod auth;
 mod buckets;
 mod database;
-mod doctor;
 mod error;
 mod input;
 mod links;
@@ -29,19 +27,20 @@ mod span;
 #[cfg(test)]
 mod tests;
 mod timeline;
-mod v2_keys;
+pub(crate) mod v2_keys;
 mod wal_history;
 
 pub(crate) use assess::{Depth, assess};
 pub(crate) use attribution::{Attribution, Receiver, Unattributed};
-pub(crate) use doctor::{
-    ClusterDiagnosis, Diagnosis, EtcdVersion, REVISION_BUMP, Start, Step, V2Content,
-    compare_members, diagnose,
-};
+pub(crate) use buckets::Buckets;
+pub(crate) use database::read_buckets;
 pub(crate) use error::Error;
 pub(crate) use input::Input;
+pub(crate) use log::Log;
 pub(crate) use salvage::{
-    KeyList, ListedKey, Revisions, SalvageOptions, SalvageReport, UncommittedWrite, salvage,
+    KeyList, ListedKey, Revisions, SalvageOptions, SalvageReport, UncommittedWrite,
+    infer_auth_flag, salvage,
 };
+pub(crate) use sources::MAX_BASES;
 pub(crate) use timeline::RequestKind;
 pub(crate) use wal_history::{Change, WalHistory, WalUse, with_wal_history};

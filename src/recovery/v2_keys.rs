@@ -12,7 +12,7 @@ const KEYS: &str = "/1/";
 /// Returns how many v2 keys a member has at most.
 ///
 /// This does not evaluate conditions or TTLs. A key counts unless a plain delete follows it.
-pub(super) fn count(log: &Log) -> Result<u64, Error> {
+pub(crate) fn count(log: &Log) -> Result<u64, Error> {
     let stored = log.v2_store().map(|store| store.user_keys);
     let first = if stored.is_some() { log.snapshot_index() + 1 } else { 0 };
     let stored = stored.into_iter().flatten().filter(|key| !key.is_directory);
@@ -40,7 +40,7 @@ pub(super) fn count(log: &Log) -> Result<u64, Error> {
 }
 
 /// Says that salvage leaves out `count` keys, and how to keep them.
-pub(super) fn describe(count: u64) -> String {
+pub(crate) fn describe(count: u64) -> String {
     format!(
         "No snapshot holds v2 keys, so salvage leaves out up to {}. Keep the old directory: \
          `ekutl snap` and `ek-dump-logs` print them from its .snap file and its WAL.",

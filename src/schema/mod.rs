@@ -30,6 +30,7 @@ pub use bucket::Bucket;
 pub use decode::{Row, Undecodable, decode};
 pub use membership::{ConfState, Downgrade, Member, MemberChange};
 pub use meta::{Meta, StorageVersion};
+pub(crate) use roster::quorum;
 pub(crate) use roster::replay::{LoggedChange, is_replayed};
 pub use roster::{ChangeRequest, MAX_LEARNERS, Membership, Refusal, Roster, validate_change};
 #[doc(hidden)]

@@ -15,6 +15,11 @@ use super::MemberChange;
 /// The default of `--max-learners`. etcd 3.5 and earlier always use this limit.
 pub const MAX_LEARNERS: usize = 1;
 
+/// Returns how many of `voters` must agree to elect a leader or to commit an entry.
+pub(crate) fn quorum(voters: usize) -> usize {
+    voters / 2 + 1
+}
+
 /// The reason for which a membership change is rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Refusal {

@@ -5,7 +5,7 @@ use futures_util::future::join_all;
 use super::report::{DefragError, Event, Report};
 use crate::client::Client;
 use crate::client::members::{Topology, display_name};
-use crate::ops::doctor::{fits, quota_of};
+use crate::ops::space::{fits, quota_of};
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::{AlarmRequest, AlarmType, StatusResponse};
 

@@ -122,7 +122,7 @@ fn copy_rows(page: &Page<'_>, bucket: Bucket, into: &mut Buckets) -> bool {
 }
 
 /// Reads all buckets except `key`, as far as they are readable.
-pub(in crate::recovery) fn read_buckets(image: &dyn Image) -> Buckets {
+pub(crate) fn read_buckets(image: &dyn Image) -> Buckets {
     let pages = Pages::open(image);
     let (_, mut buckets) = read_commits(&pages);
     if pages.meta_roots.len() < 2 {

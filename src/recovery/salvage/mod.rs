@@ -48,7 +48,8 @@ mod run;
 mod uncommitted;
 mod verdict;
 
-pub(super) use repair::{ensure_root, infer_auth_flag};
+pub(super) use repair::ensure_root;
+pub(crate) use repair::infer_auth_flag;
 pub(crate) use report::{KeyList, ListedKey, Revisions, SalvageReport};
 pub(super) use run::salvage_with;
 pub(crate) use run::{SalvageOptions, salvage};

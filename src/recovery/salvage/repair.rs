@@ -47,10 +47,7 @@ pub(super) fn restore_leases(
 }
 
 /// Enables auth if its flag is damaged and anything suggests that auth was in use.
-pub(in crate::recovery) fn infer_auth_flag(
-    buckets: &mut Buckets,
-    logs: &[Log],
-) -> Result<(), Error> {
+pub(crate) fn infer_auth_flag(buckets: &mut Buckets, logs: &[Log]) -> Result<(), Error> {
     if !buckets.damaged.contains(&Bucket::Auth) || buckets.auth_enabled() {
         return Ok(());
     }

@@ -5,12 +5,12 @@ use super::lineage::{Fit, has_only_other_members, member_ids, removed_ids};
 use super::overlap::Overlap;
 use super::{Coverage, Logs, Sources};
 use crate::bolt::trailer;
-use crate::ops::doctor::quorum;
 use crate::recovery::Error;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::database::{Database, Distrust, Tree};
 use crate::recovery::log::Log;
 use crate::recovery::rows::{Source, Table};
+use crate::schema::quorum;
 use crate::wal::ConfChangeType;
 
 /// How a base relates to the sources before it.

@@ -17,7 +17,7 @@ use crate::recovery::{Error, Input};
 use crate::schema::Bucket;
 
 /// A row has one bit for each tree.
-pub(in crate::recovery) const MAX_BASES: usize = u32::BITS as usize / MAX_TREES - 1;
+pub(crate) const MAX_BASES: usize = u32::BITS as usize / MAX_TREES - 1;
 
 /// Everything that the input and its bases hold.
 pub(in crate::recovery) struct Sources<'i> {

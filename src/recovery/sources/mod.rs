@@ -10,6 +10,7 @@ mod lineage;
 mod logs;
 mod overlap;
 
-pub(super) use combine::{MAX_BASES, Sources};
+pub(crate) use combine::MAX_BASES;
+pub(super) use combine::Sources;
 pub(super) use coverage::Coverage;
 pub(super) use logs::Logs;

@@ -4,14 +4,15 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The layers, lowest first. A module may use only lower layers.
-const LAYERS: [&[&str]; 8] = [
+const LAYERS: [&[&str]; 9] = [
     &["diagnostic", "signals"],
     &["disk", "pb", "calendar", "duration", "framing", "parallel", "shell", "size", "text"],
     &["bolt", "wal", "snap", "mvcc", "kubernetes", "tls"],
     &["schema", "data_dir", "input", "analysis"],
-    &["store", "inspect", "maintain", "client"],
+    &["store", "inspect", "maintain", "client", "server_log"],
     &["ops"],
     &["server", "recovery", "backup", "local_cluster"],
+    &["doctor"],
     &["cmd"],
 ];
 
@@ -39,6 +40,8 @@ const CMD_MAY_USE: &[&str] = &[
     "recovery",
     "backup",
     "local_cluster",
+    "doctor",
+    "server_log",
 ];
 
 fn layer(module: &str) -> Option<usize> {

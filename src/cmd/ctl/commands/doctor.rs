@@ -11,7 +11,7 @@ use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{Format, OutputOptions, Show, fit, humanize, single_line, table};
 use crate::cmd::{Error, Exit, Mode, formats};
-use crate::ops::doctor::{
+use crate::doctor::live::{
     self, Command, Finding, Member, Release, Severity, Survey, SurveyOptions,
 };
 
@@ -80,7 +80,7 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
         metrics_urls: &args.metrics_urls,
         upgrade,
     };
-    let survey = session.block_on(doctor::survey(&client, options));
+    let survey = session.block_on(live::survey(&client, options));
     let is_proxy = matches!(survey, Err(crate::client::Error::GrpcProxy { .. }));
     let survey = session.call("Maintenance/Status", async { survey });
     let survey = session.block_on(survey).map_err(|failure| {
@@ -96,7 +96,7 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
         failure.hint("a password login needs a quorum; check that most members are running")
     })?;
     let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs().cast_signed();
-    let findings = doctor::diagnose(&survey, now);
+    let findings = live::diagnose(&survey, now);
     let report = Report {
         survey,
         findings,

@@ -14,7 +14,7 @@ use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::session::{Context, Session, monitor_leader};
 use crate::cmd::{Error, Progress, formats};
 use crate::ops::analysis::watch_writes;
-use crate::ops::doctor::lease_space;
+use crate::ops::space::lease_space;
 
 #[derive(Debug, clap::Args)]
 #[command(

@@ -8,7 +8,7 @@ use super::{Context, Error, Exit};
 use crate::cmd::Progress;
 use crate::cmd::compat::cobra;
 use crate::cmd::output::{Format, OutputOptions, Show, escape_controls, humanize, table};
-use crate::recovery::{
+use crate::doctor::offline::{
     ClusterDiagnosis, Diagnosis, EtcdVersion, Start, Step, compare_members, diagnose,
 };
 

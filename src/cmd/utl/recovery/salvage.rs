@@ -8,9 +8,9 @@ use super::{Context, Error, Exit};
 use crate::cmd::Progress;
 use crate::cmd::compat::cobra;
 use crate::cmd::output::{Format, OutputOptions, Show, escape_controls};
+use crate::doctor::offline::REVISION_BUMP;
 use crate::recovery::{
-    KeyList, ListedKey, REVISION_BUMP, Revisions, SalvageOptions, SalvageReport, UncommittedWrite,
-    salvage,
+    KeyList, ListedKey, Revisions, SalvageOptions, SalvageReport, UncommittedWrite, salvage,
 };
 use crate::shell::quote_path;
 use crate::store::{End, KeyRange};

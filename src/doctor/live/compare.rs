@@ -8,10 +8,10 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 
-use super::agreement::{Agreement, Progress, Relation};
 use super::survey::Member;
 use crate::client::Client;
 use crate::client::members::{header, reason};
+use crate::doctor::agreement::{Agreement, Progress, Relation};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{HashKvRequest, StatusResponse};
 

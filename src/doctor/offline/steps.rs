@@ -6,8 +6,8 @@ use serde::Serialize;
 
 use super::evidence::Evidence;
 use crate::disk::{parent_of, with_suffix};
+use crate::doctor::fix::{Fix, unique_name};
 use crate::inspect::MemberFacts;
-use crate::ops::doctor::{Fix, unique_name};
 use crate::recovery::{Depth, Error, Input};
 use crate::shell::{quote, quote_path};
 

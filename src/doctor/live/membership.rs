@@ -1,10 +1,10 @@
 //! Checks reachability and quorum, and plans the replacement of failed members.
 
-use super::agreement::quorum as majority;
 use super::checks::MAX_LAG;
 use super::finding::{Command, Finding, Severity};
-use super::fix::{Fix, unique_name};
 use super::survey::{Member, Survey, names};
+use crate::doctor::fix::{Fix, unique_name};
+use crate::schema::quorum as majority;
 use crate::text;
 
 pub(super) fn reachability(survey: &Survey) -> Vec<Finding> {

@@ -2,8 +2,10 @@
 
 use super::evidence::Removal;
 use super::steps::{Step, Subject, rename, unused};
-use crate::ops::doctor::{Fix, fits, quorum};
+use crate::doctor::fix::Fix;
+use crate::ops::space::fits;
 use crate::pb::etcdserverpb::AlarmType;
+use crate::schema::quorum;
 use crate::shell::quote_path;
 
 const USE_BACKUP: &str = "If salvage reports lost data and you have a backup, salvage again with \

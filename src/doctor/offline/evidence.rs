@@ -10,10 +10,7 @@ use crate::inspect::verify::{Cause, Examination, Finding, Report, Severity, Star
 use crate::inspect::{self, MemberFacts, MembersReport};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
-use crate::recovery::buckets::Buckets;
-use crate::recovery::database::read_buckets;
-use crate::recovery::salvage::infer_auth_flag;
-use crate::recovery::{Depth, Error, Input, assess};
+use crate::recovery::{Buckets, Depth, Error, Input, assess, infer_auth_flag, read_buckets};
 use crate::schema::{Bucket, Row, Support};
 
 pub(super) struct Evidence {

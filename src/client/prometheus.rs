@@ -12,7 +12,7 @@ pub(crate) fn member_id(page: &str) -> Option<u64> {
 }
 
 /// Estimates a quantile of the histogram `name` by interpolating within its bucket.
-pub(super) fn quantile(page: &str, name: &str, quantile: f64) -> Option<f64> {
+pub(crate) fn quantile(page: &str, name: &str, quantile: f64) -> Option<f64> {
     let rank = quantile * value(page, &format!("{name}_count")).filter(|count| *count > 0.0)?;
     let prefix = format!("{name}_bucket{{le=\"");
     let mut lower = 0.0;

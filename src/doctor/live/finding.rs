@@ -1,7 +1,7 @@
 //! The results of the cluster checks.
 
-use super::fix::Fix;
 use super::survey::{Member, State};
+use crate::doctor::fix::Fix;
 
 /// How serious a finding is, from least to most.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

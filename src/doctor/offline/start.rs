@@ -11,8 +11,7 @@ use super::evidence::Evidence;
 use super::v2;
 use crate::bolt::check::Problem;
 use crate::inspect::verify::{Cause, Finding, Severity};
-use crate::ops::doctor::quorum;
-use crate::schema::{Bucket, MAX_LEARNERS, NEWEST_MINOR, Support, Version};
+use crate::schema::{Bucket, MAX_LEARNERS, NEWEST_MINOR, Support, Version, quorum};
 use crate::wal::Fault;
 
 /// A minor version of etcd.

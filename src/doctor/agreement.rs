@@ -2,9 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-pub(crate) fn quorum(voters: usize) -> usize {
-    voters / 2 + 1
-}
+use crate::schema::quorum;
 
 /// A member's revision after it has applied the raft entry `index`.
 #[derive(Debug, Clone, Copy)]

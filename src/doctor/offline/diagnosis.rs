@@ -12,10 +12,9 @@ use super::steps::{Step, Subject};
 use crate::analysis::LeaseSpace;
 use crate::bolt::check::Problem;
 use crate::inspect::verify::{Cause, Finding, Severity};
-use crate::ops::doctor::quorum;
 use crate::pb::etcdserverpb::AlarmType;
 use crate::recovery::{Error, Input, v2_keys};
-use crate::schema::{Bucket, Row};
+use crate::schema::{Bucket, Row, quorum};
 
 /// Fragmentation is reported if half of the file is free, and at least this many bytes.
 const MIN_FREE_BYTES: u64 = 1 << 20;

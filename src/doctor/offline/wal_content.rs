@@ -2,9 +2,7 @@
 
 use crate::inspect::MemberFacts;
 use crate::pb::etcdserverpb::AlarmRequest;
-use crate::recovery::buckets::Buckets;
-use crate::recovery::log::Log;
-use crate::recovery::{Error, v2_keys};
+use crate::recovery::{Buckets, Error, Log, v2_keys};
 use crate::schema::{self, Version};
 use crate::snap::Attributes;
 use crate::wal::{ConfChange, ConfChangeType, Entry, EntryKind, Metadata, Payload};

@@ -2,7 +2,9 @@
 
 use super::compare::shortfall;
 use super::survey::State;
-use super::{Finding, Fix, Member, Relation, Release, Severity, Survey, diagnose};
+use super::{Finding, Member, Release, Severity, Survey, diagnose};
+use crate::doctor::agreement::Relation;
+use crate::doctor::fix::Fix;
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
 
 const DAY: i64 = 86_400;

@@ -6,23 +6,21 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 
-use super::agreement::quorum;
 use super::client_urls::{self, ClientUrls};
 use super::compare::{Comparison, compare};
 use super::membership::without;
 use super::peers::{self, PeerState};
-use super::prometheus;
-use super::space::lease_space;
 use super::upgrade::{Flags, Release, fetch_flags};
 use crate::analysis::LeaseSpace;
 use crate::client::members::{Topology, display_name, header, reason, same_address};
-use crate::client::{Client, Error};
+use crate::client::{Client, Error, prometheus};
+use crate::ops::space::{lease_space, quota_of};
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
+use crate::schema::quorum;
 use crate::tls::{CertificateInfo, read_certificates};
 
 const FSYNC_METRIC: &str = "etcd_disk_wal_fsync_duration_seconds";
 const COMPACTION_METRIC: &str = "etcd_debugging_mvcc_compact_revision";
-const QUOTA_METRIC: &str = "etcd_server_quota_backend_bytes";
 const LEADER_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
@@ -338,13 +336,6 @@ fn read_metrics(page: Result<String, String>, state: &mut State) {
     state.fsync_p99 = prometheus::quantile(&page, FSYNC_METRIC, 0.99);
     state.fsync_count =
         prometheus::value(&page, &format!("{FSYNC_METRIC}_count")).unwrap_or(0.0) as u64;
-}
-
-/// Returns a member's quota. The status reply has it since etcd 3.6, and older servers have only
-/// the metric.
-pub(in crate::ops) fn quota_of(status: &StatusResponse, metrics: &str) -> Option<i64> {
-    let metric = prometheus::value(metrics, QUOTA_METRIC).unwrap_or(0.0) as i64;
-    [status.db_size_quota, metric].into_iter().find(|quota| *quota > 0)
 }
 
 fn local_certificates(client: &Client) -> Vec<(&'static str, i64)> {

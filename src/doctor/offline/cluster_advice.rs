@@ -5,9 +5,10 @@ use std::collections::BTreeSet;
 use super::cluster::State;
 use super::evidence::Removal;
 use super::steps::{Identity, Step, Subject};
-use crate::ops::doctor::{Fix, quorum};
+use crate::doctor::fix::Fix;
 use crate::pb::etcdserverpb::AlarmType;
-use crate::recovery::sources::MAX_BASES;
+use crate::recovery::MAX_BASES;
+use crate::schema::quorum;
 
 pub(super) struct Planner<'a> {
     /// The inputs, best first.

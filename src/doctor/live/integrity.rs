@@ -1,9 +1,9 @@
 //! Reports members whose data differs, and the CORRUPT alarm.
 
 use super::finding::{Command, Finding, Severity};
-use super::fix::Fix;
 use super::membership::{replace, without};
 use super::survey::{Member, Survey, names};
+use crate::doctor::fix::Fix;
 
 pub(super) fn hashes(survey: &Survey) -> Finding {
     let finding = |severity, message: &str| Finding::new("hashes", severity, message);

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use super::steps::Subject;
 use crate::analysis::Selector;
+use crate::doctor::agreement::{Agreement, Progress, Relation};
 use crate::inspect::analysis::{Divergence, Rows, Side, divergence};
 use crate::inspect::verify::Severity;
 use crate::inspect::{HistoryError, applied, with_steady_database};
-use crate::ops::doctor::{Agreement, Progress, Relation};
 
 /// How the databases relate. Members are identified by their position among the inputs.
 #[derive(Default)]

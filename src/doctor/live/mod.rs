@@ -1,7 +1,7 @@
 //! Diagnoses a live cluster without changing it.
 //!
 //! [`survey()`] collects facts from all members concurrently. [`diagnose`] turns the facts into
-//! findings, and does no I/O. The offline `ekutl doctor` also uses [`Agreement`] and [`Fix`].
+//! findings, and does no I/O.
 //!
 //! The advice follows three rules:
 //!
@@ -9,28 +9,21 @@
 //! - A report has at most one plan that removes members, and that plan keeps the quorum.
 //! - Compaction is not advised if defragmentation suffices, or if the members' data may differ.
 
-mod agreement;
 mod checks;
 mod client_urls;
 mod compare;
 mod finding;
-mod fix;
 mod integrity;
 mod membership;
 mod peers;
-pub(crate) mod prometheus;
 mod space;
 mod survey;
 #[cfg(test)]
 mod tests;
 mod upgrade;
 
-pub(crate) use agreement::{Agreement, Progress, Relation, quorum};
 pub(crate) use checks::diagnose;
 pub(crate) use finding::{Command, Finding, Severity};
-pub(crate) use fix::{Fix, unique_name};
-pub(crate) use space::{fits, lease_space};
-pub(super) use survey::quota_of;
 pub(crate) use survey::{Member, Survey, SurveyOptions, survey};
 pub(crate) use upgrade::Release;
 #[cfg(test)]

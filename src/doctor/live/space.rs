@@ -2,24 +2,15 @@
 
 use super::checks::{METRICS_HINT, describe};
 use super::finding::{Command, Finding, Severity};
-use super::fix::Fix;
 use super::survey::{State, Survey};
 use crate::analysis::LeaseSpace;
-use crate::client::Client;
+use crate::doctor::fix::Fix;
+use crate::ops::space::{QUOTA_WARNING_PERCENT, fits};
 
-const QUOTA_WARNING_PERCENT: i64 = 80;
 const QUOTA_ERROR_PERCENT: i64 = 95;
 /// The fragmentation check reports a member only if it can release at least this much. A smaller
 /// gain does not justify the pause that defragmentation causes.
 const MIN_RECLAIMABLE_BYTES: i64 = 100_000_000;
-/// etcd's default request size limit, 1.5 MiB.
-const MAX_REQUEST_BYTES: i64 = 3 << 19;
-
-/// Returns whether `size` is safely below the quota, with room for a large request.
-pub(crate) fn fits(size: i64, quota: i64) -> bool {
-    let margin = quota / 100 * (100 - QUOTA_WARNING_PERCENT);
-    size.saturating_add(margin.max(MAX_REQUEST_BYTES.min(quota / 2))) < quota
-}
 
 /// What a member needs to get safely below its quota, from least to most destructive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -86,11 +77,6 @@ pub(super) fn fragmentation(survey: &Survey) -> Finding {
     finding
         .hint("each member pauses while it is defragmented")
         .commands([Command::new(reclaim(survey, false, false), &voters)])
-}
-
-/// Counts the leases. Returns `None` if the member does not list them, as for a user without root.
-pub(crate) async fn lease_space(client: &Client) -> Option<LeaseSpace> {
-    Some(LeaseSpace::of(client.lease_leases().await.ok()?.leases.len() as u64))
 }
 
 /// Names the leases if they take a notable share of the database.

@@ -1,0 +1,28 @@
+//! Measures a member's database against its quota.
+
+use crate::analysis::LeaseSpace;
+use crate::client::{Client, prometheus};
+use crate::pb::etcdserverpb::StatusResponse;
+
+pub(crate) const QUOTA_WARNING_PERCENT: i64 = 80;
+const QUOTA_METRIC: &str = "etcd_server_quota_backend_bytes";
+/// etcd's default request size limit, 1.5 MiB.
+const MAX_REQUEST_BYTES: i64 = 3 << 19;
+
+/// Returns whether `size` is safely below the quota, with room for a large request.
+pub(crate) fn fits(size: i64, quota: i64) -> bool {
+    let margin = quota / 100 * (100 - QUOTA_WARNING_PERCENT);
+    size.saturating_add(margin.max(MAX_REQUEST_BYTES.min(quota / 2))) < quota
+}
+
+/// Returns a member's quota. The status reply has it since etcd 3.6, and older servers have only
+/// the metric.
+pub(crate) fn quota_of(status: &StatusResponse, metrics: &str) -> Option<i64> {
+    let metric = prometheus::value(metrics, QUOTA_METRIC).unwrap_or(0.0) as i64;
+    [status.db_size_quota, metric].into_iter().find(|quota| *quota > 0)
+}
+
+/// Counts the leases. Returns `None` if the member does not list them, as for a user without root.
+pub(crate) async fn lease_space(client: &Client) -> Option<LeaseSpace> {
+    Some(LeaseSpace::of(client.lease_leases().await.ok()?.leases.len() as u64))
+}
