@@ -115,3 +115,8 @@ pub fn kubernetes(bytes: &[u8]) {
 pub fn export(bytes: &[u8]) {
     crate::analysis::export::fuzz(bytes);
 }
+
+/// Runs the reader of server logs.
+pub fn server_log(bytes: &[u8]) {
+    crate::server_log::fuzz(bytes);
+}

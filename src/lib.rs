@@ -70,6 +70,7 @@ pub mod pb;
 mod recovery;
 pub mod schema;
 pub mod server;
+mod server_log;
 mod shell;
 mod signals;
 mod size;

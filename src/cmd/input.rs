@@ -13,6 +13,7 @@ use crate::cmd::output::{stderr, warn};
 use crate::input::encryption::Identities;
 use crate::input::{self, Input, Options};
 use crate::inspect;
+use crate::server_log::is_server_log;
 use crate::shell::quote_path;
 use crate::signals::TerminationHook;
 
@@ -103,6 +104,9 @@ pub(crate) fn open(path: &Path, options: &Options, mode: Mode) -> Result<Opened,
         });
         progress.set_total_bytes(total.unwrap_or(0));
         progress.set_position(done);
+    })
+    .map_err(|error| {
+        if is_server_log(path) { input::Error::server_log(path.display()) } else { error }
     })?;
     let cleanup = unpacking.into_inner().map(|(cleanup, _)| cleanup);
     let name = escape_controls(input.name()).to_string();
@@ -111,6 +115,10 @@ pub(crate) fn open(path: &Path, options: &Options, mode: Mode) -> Result<Opened,
     } else if path.is_dir() && input.path() != path {
         // The user may have taken the directory for a member's current data.
         let _ = writeln!(stderr(), "reading the snapshot {name}");
+    }
+    // This is no error, because a log may have overwritten the start of a database.
+    if mode == Mode::Native && is_server_log(input.path()) {
+        warn(format_args!("{name} looks like a server log; read it with `ekutl logs`"));
     }
     for warning in input.warnings() {
         warn(format_args!("{name}: {warning}"));

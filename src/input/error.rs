@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::{fmt, io};
 
 use super::encryption::DecryptError;
-use super::format::Foreign;
+use super::format::{Foreign, SERVER_LOG};
 use crate::diagnostic::Diagnostic;
 
 /// The most candidates that an error lists.
@@ -75,6 +75,11 @@ pub(super) enum ErrorKind {
 }
 
 impl Error {
+    /// Reports a server log that was given in place of a backup.
+    pub(crate) fn server_log(name: impl fmt::Display) -> Self {
+        Self { name: name.to_string(), kind: ErrorKind::Foreign(&SERVER_LOG) }
+    }
+
     /// Returns the message, with what the user can do next.
     pub(crate) fn diagnostic(&self) -> Diagnostic {
         match &self.kind {

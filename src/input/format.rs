@@ -101,6 +101,13 @@ static FOREIGN: [Foreign; 10] = [
     },
 ];
 
+pub(super) static SERVER_LOG: Foreign = Foreign {
+    prefixes: &[],
+    description: "a server log, not etcd data",
+    hint: "read it with `ekutl logs`",
+    may_be_backup: false,
+};
+
 static BIG_ENDIAN: Foreign = Foreign {
     prefixes: &[],
     description: "a big-endian database, which is not supported",
@@ -155,6 +162,11 @@ fn foreign(head: &[u8]) -> Option<&'static Foreign> {
         return Some(&BIG_ENDIAN);
     }
     let text = head.strip_prefix(b"\xef\xbb\xbf").unwrap_or(head).trim_ascii_start();
+    // The second field tells zap's records from a JSON file of keys.
+    if text.starts_with(b"{\"level\":\"") && text.windows(7).take(20).any(|it| it == b"\",\"ts\":")
+    {
+        return Some(&SERVER_LOG);
+    }
     let starts_with = |prefix: &&[u8]| {
         text.get(..prefix.len()).is_some_and(|start| start.eq_ignore_ascii_case(prefix))
     };

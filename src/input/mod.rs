@@ -20,9 +20,11 @@ mod gardener;
 mod open;
 mod scratch;
 mod select;
+mod text;
 
 pub(crate) use crate::text::{decode_text, to_utf8};
 pub(crate) use compression::decompress;
 pub(crate) use error::Error;
 pub(crate) use open::{History, Input, Options, open, open_fetched};
 pub(crate) use scratch::{Scratch, remove_all_before_exit};
+pub(crate) use text::{NotText, open_text};

@@ -12,6 +12,7 @@ mod maintain;
 mod recovery;
 mod repo;
 mod server;
+mod server_log;
 mod storage;
 mod support;
 mod tls;

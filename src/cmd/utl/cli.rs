@@ -85,6 +85,8 @@ pub(super) enum Command {
     Verify(verify::VerifyArgs),
     #[command(next_help_heading = cobra::NATIVE_ONLY)]
     Get(get::GetArgs),
+    #[command(next_help_heading = cobra::NATIVE_ONLY)]
+    Logs(super::logs::LogsArgs),
     #[command(flatten)]
     Analysis(analysis::Command),
     #[command(flatten)]
@@ -117,7 +119,7 @@ pub const STYLE: Style = Style {
     name: "etcdutl",
     our_name: "ekutl",
     groups: &[
-        ("Inspect", &["get", "hashkv", "members", "snap", "verify"]),
+        ("Inspect", &["get", "hashkv", "logs", "members", "snap", "verify"]),
         (
             "Analyze",
             &["browse", "tree", "grep", "top", "churn", "history", "diff", "export", "report"],

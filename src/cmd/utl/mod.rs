@@ -11,6 +11,7 @@ mod defrag;
 mod etcd_log;
 mod get;
 mod hashkv;
+mod logs;
 mod members;
 mod migrate;
 mod recovery;

@@ -78,6 +78,7 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
         Command::Hashkv(args) => hashkv::run(&args, &mut context).map(|()| Exit::Success),
         Command::Get(args) => get::run(&args, &mut context).map(|()| Exit::Success),
         Command::Check(args) => super::check::run(&args, &mut context),
+        Command::Logs(args) => super::logs::run(&args, &mut context),
         Command::Members(args) => members::run(&args, &mut context),
         Command::Snap(args) => snap::run(&args, &mut context),
         Command::Verify(args) => verify::run(&args, &mut context),

@@ -140,5 +140,6 @@ proptest! {
         fuzzing::txn(&bytes);
         fuzzing::kubernetes(&bytes);
         fuzzing::export(&bytes);
+        fuzzing::server_log(&bytes);
     }
 }

@@ -60,6 +60,7 @@ const SCRIPTS: &[(&str, &str)] = &[
     ("ekutl backup prune", "quiet backup run backup --once; @ backup --keep-for 7d"),
     ("ekutl backup", "quiet backup run backup --once; @ backup"),
     ("ekutl snap", "@ $REPO/tests/fixtures/snap/3.6.14-*"),
+    ("ekutl logs", "@ $REPO/tests/fixtures/server-logs/3.5-disk"),
     ("ekutl churn", "@ $REPO/tests/fixtures/data-3.6"),
     ("ekutl diff", "@ a.db a.db"),
     ("ekutl export", "@ a.db --out $F.export"),

@@ -1,0 +1,68 @@
+"""Compares `ekutl logs` with `jq -c .msg` on JSON logs. Needs jq, zstd and 1 GB of disk space."""
+
+import argparse
+import re
+import tempfile
+from collections.abc import Iterator
+from datetime import date, timedelta
+from itertools import count
+from pathlib import Path
+from statistics import median
+
+from processes import child_cpu_seconds, measure, output, times
+from verify import TARGET
+
+FIXTURES = Path(__file__).resolve().parents[2] / "tests/fixtures/server-logs"
+DATE = re.compile(r"\d{4}-\d\d-\d\d(?=T)")
+
+
+def records(pattern: str) -> list[str]:
+    text = output("zstd", "-dc", *sorted(FIXTURES.glob(pattern)))
+    return [line + "\n" for line in text.splitlines() if line.startswith("{")]
+
+
+def incidents() -> Iterator[str]:
+    """Repeats the recorded incidents of etcd 3.5, once a day."""
+    parts = DATE.split("".join(records("3.5-*/*.zst")))
+    for day in count():
+        yield str(date(2020, 1, 1) + timedelta(day)).join(parts)
+
+
+def distinct_keys() -> Iterator[str]:
+    """Repeats the warning about an expensive list, each time with another prefix."""
+    line = next(line for line in records("3.5-failover/m1*") if "range_response_count:12000" in line)
+    for number in count():
+        yield line.replace("/pods", f"/pods/{number}")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--etcdkit", type=Path, default=TARGET / "release", help="default: target/release")
+    parser.add_argument("--rounds", type=int, default=3, help="default: 3")
+    args = parser.parse_args()
+    ekutl = args.etcdkit.resolve() / "ekutl"
+    TARGET.mkdir(exist_ok=True)
+    print("| Input | `ekutl logs` CPU | Memory | Ratio |\n|---|--:|--:|---|")
+    for name, chunks in ("Incidents", incidents()), ("Distinct keys", distinct_keys()):
+        with tempfile.NamedTemporaryFile(dir=TARGET) as log:
+            base = 0.0
+            for megabytes in 100, 1000:
+                while log.tell() < megabytes * 10**6:
+                    log.write(next(chunks).encode())
+                log.flush()
+                runs = []
+                for _ in range(args.rounds):
+                    before = child_cpu_seconds()
+                    _, mib = measure(ekutl, "logs", log.name, cwd=TARGET)
+                    runs.append((child_cpu_seconds() - before, mib))
+                cpu, peak = median(run[0] for run in runs), max(run[1] for run in runs)
+                if base:
+                    ratio = f"{cpu / base:.1f} times 100 MB"
+                else:
+                    jq = median(times("jq", "-c", ".msg", log.name)[1] for _ in range(args.rounds))
+                    base, ratio = cpu, f"{cpu / jq:.3f} of jq's {jq:.2f} s"
+                print(f"| {name}, {megabytes} MB | {cpu:.2f} s | {peak:.0f} MiB | {ratio} |", flush=True)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,5 @@
+//! Fuzzes the reader of server logs.
+
+#![no_main]
+
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| etcdkit::fuzzing::server_log(bytes));

@@ -1,0 +1,97 @@
+//! `ekutl logs`: explains the logs of etcd servers.
+
+mod clock;
+mod strips;
+mod text;
+
+use std::io::{self, IsTerminal, Write};
+use std::path::PathBuf;
+
+use super::cli::unused_timeout;
+use super::{Context, Exit};
+use crate::cmd::output::fit::terminal_width;
+use crate::cmd::output::{Format, ShowError};
+use crate::cmd::{Error, Progress, formats, period};
+use crate::server_log::{self, LogReader, Options, Time};
+
+/// Explain the logs of etcd servers
+///
+/// Reads the logs of one or more members, and prints their problems, one timeline and the slow
+/// requests. A log can be compressed, and can come from journalctl, kubectl or a container
+/// runtime. A directory means all files under it. Without a file, the command reads stdin.
+#[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "logs <file>...",
+    after_help = "Exit codes: 0 if the input was read, 1 if a file cannot be opened, 2 if the \
+        input has no etcd record.",
+    after_long_help = "  ekutl logs m1.log m2.log m3.log.gz\n  \
+        journalctl -u etcd | ekutl logs --since '2h ago'",
+    arg = unused_timeout(),
+    arg = formats::json_report()
+)]
+pub(super) struct LogsArgs {
+    /// Start at this time, such as "2026-01-02 15:04" (UTC) or "2h ago"
+    #[arg(long, value_name = "time", value_parser = parse_time)]
+    since: Option<Time>,
+    /// End at this time
+    #[arg(long, value_name = "time", value_parser = parse_time)]
+    until: Option<Time>,
+    /// Print every row
+    #[arg(long)]
+    all: bool,
+    #[arg(hide = true)]
+    args: Vec<PathBuf>,
+}
+
+fn parse_time(text: &str) -> Result<Time, &'static str> {
+    let age = || period::parse_time(text).or_else(|_| period::parse_time(&format!("{text} ago")));
+    Time::parse(text)
+        .or_else(|| Time::from_seconds(age().ok()?.seconds()))
+        .ok_or("expected a time such as \"2026-01-02 15:04:05\", or an age such as \"2h ago\"")
+}
+
+pub(super) fn run(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error> {
+    let format = Format::named(&context.write_out).ok_or_else(Error::unknown_format)?;
+    if !matches!(format, Format::Simple | Format::Json) {
+        return Err(ShowError::Unsupported(format).into());
+    }
+    if args.since.zip(args.until).is_some_and(|(since, until)| since > until) {
+        return Err(Error::usage("--since is later than --until"));
+    }
+    let stdin = [PathBuf::from("-")];
+    let paths = if args.args.is_empty() { &stdin[..] } else { &args.args };
+    let is_typed = paths.contains(&stdin[0]) && io::stdin().is_terminal();
+    if is_typed && args.args.is_empty() {
+        return Err(Error::usage("logs takes files, directories or a pipe")
+            .hint("for example, run `journalctl -u etcd | ekutl logs`"));
+    }
+    // The report prints whole seconds, and a time that is copied from it must include its row.
+    let until = args.until.map(Time::end_of_whole_second);
+    let options = Options { since: args.since, until, now: Time::now() };
+    let mut reader = LogReader::new(options);
+    let progress =
+        if is_typed { Progress::default() } else { Progress::start(context.mode, "reading") };
+    reader.read_paths(paths, &|done, total| {
+        progress.set_total_bytes(total);
+        progress.set_position(done);
+    })?;
+    let report = reader.finish()?;
+    drop(progress);
+    if format == Format::Json {
+        serde_json::to_writer(&mut context.out, &report).map_err(io::Error::from)?;
+        writeln!(context.out)?;
+    } else {
+        let width = context.out.is_terminal().then(|| terminal_width().unwrap_or(80));
+        text::write(&report, options, args.all, width, &mut context.out)?;
+    }
+    Ok(Exit::Success)
+}
+
+impl From<server_log::Error> for Error {
+    fn from(error: server_log::Error) -> Self {
+        match error {
+            server_log::Error::NoRecords(diagnostic) => Self::with(Exit::CannotTell, diagnostic),
+            server_log::Error::Read { .. } => Self::new(error),
+        }
+    }
+}

@@ -1,0 +1,117 @@
+//! Follows each problem from its first record to the record that ends it.
+
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+use std::time::Duration;
+
+use super::Time;
+use super::fact::{Proof, Subject, Symptom, add_address};
+use super::members::Roster;
+use super::report::{Phase, Problem, Span};
+
+/// A normal election is over within this time.
+const LASTING: Duration = Duration::from_secs(5);
+
+type Key = (usize, Phase, Subject);
+
+#[derive(Debug)]
+pub(super) struct Episode {
+    pub(super) member: usize,
+    pub(super) phase: Phase,
+    pub(super) symptom: Symptom,
+    pub(super) span: Span,
+    /// How many starts of the member came before its last record.
+    pub(super) run: u64,
+    /// A planned stop or a replay of the WAL explains it, provided that it ends.
+    pub(super) is_expected: bool,
+    pub(super) ended: Option<Time>,
+}
+
+impl Episode {
+    fn merge_into(self, episodes: &mut BTreeMap<Key, Self>) {
+        let earlier = match episodes.entry((self.member, self.phase, self.symptom.subject)) {
+            Entry::Vacant(entry) => {
+                entry.insert(self);
+                return;
+            }
+            Entry::Occupied(entry) => entry.into_mut(),
+        };
+        earlier.span.merge(&self.span);
+        (earlier.run, earlier.ended) = (self.run, self.ended);
+        earlier.is_expected &= self.is_expected;
+        let (merged, later) = (&mut earlier.symptom, self.symptom);
+        merged.proof = merged.proof.max(later.proof);
+        merged.detail = later.detail.or(merged.detail.take());
+        merged.longest = merged.longest.max(later.longest);
+        later.addresses.iter().for_each(|host| add_address(&mut merged.addresses, host));
+    }
+
+    pub(super) fn is_problem(&self) -> bool {
+        let is_brief = self.span.last.since(self.span.first) < LASTING;
+        !(self.is_expected && self.ended.is_some()
+            || self.symptom.proof == Proof::IfLasting && is_brief)
+    }
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Episodes {
+    open: BTreeMap<Key, Episode>,
+    closed: BTreeMap<Key, Episode>,
+}
+
+impl Episodes {
+    pub(super) fn add(&mut self, episode: Episode) {
+        episode.merge_into(&mut self.open);
+    }
+
+    /// Ends the chosen episodes, unless they have a record after `time`.
+    pub(super) fn end(&mut self, time: Time, chosen: impl Fn(&Episode) -> bool) {
+        self.close(|it| it.span.last <= time && chosen(it), |it| it.ended = Some(time));
+    }
+
+    /// Drops the chosen episodes, which have turned out to be no problem.
+    pub(super) fn excuse(&mut self, chosen: impl Fn(&Episode) -> bool) {
+        self.open.retain(|_, episode| !chosen(episode));
+    }
+
+    /// Keeps later records from extending the chosen episodes.
+    fn close(&mut self, chosen: impl Fn(&Episode) -> bool, change: impl Fn(&mut Episode)) {
+        let keys: Vec<_> = self.open.iter().filter(|it| chosen(it.1)).map(|it| *it.0).collect();
+        for mut episode in keys.iter().filter_map(|key| self.open.remove(key)) {
+            change(&mut episode);
+            if episode.is_problem() {
+                episode.merge_into(&mut self.closed);
+            }
+        }
+    }
+
+    /// `runs` has the number of starts of each member.
+    pub(super) fn finish(mut self, roster: &Roster, runs: &[u64]) -> Vec<Problem> {
+        self.close(|_| true, |_| {});
+        let mut problems = Vec::from_iter(self.closed.into_values().map(|episode| {
+            let Symptom { subject, detail, longest, mut addresses, .. } = episode.symptom;
+            let member = &roster.members[episode.member];
+            let (meaning, next_step) = subject.kind.explanation();
+            addresses.sort();
+            Problem {
+                kind: subject.kind,
+                phase: episode.phase,
+                member: member.name.clone(),
+                peer: subject.peer.map(|id| roster.name(id)),
+                addresses,
+                ended: episode.ended,
+                quiet_seconds: member.last.since(episode.span.last).as_secs(),
+                since_last_start: episode.run == runs[episode.member],
+                span: episode.span,
+                detail,
+                longest,
+                meaning,
+                next_step,
+            }
+        }));
+        problems.sort_by_cached_key(|it| {
+            (it.kind, it.phase, it.member.clone(), it.peer.clone(), it.span.first)
+        });
+        problems
+    }
+}

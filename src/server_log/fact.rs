@@ -1,0 +1,145 @@
+//! What a record proves. Facts are all that is kept of the records until every file is read.
+
+use std::hash::{BuildHasher, Hasher};
+use std::time::Duration;
+
+use foldhash::fast::FixedState;
+
+use super::problem::ProblemKind;
+use super::report::{EventKind, Span};
+
+/// The most remote addresses that a problem or an expensive request lists.
+const MAX_ADDRESSES: usize = 8;
+
+/// The records of one start, in their order. Each can be absent.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum StartStep {
+    Process,
+    Server,
+    NewWal,
+    ExistingWal,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum ExitSource {
+    /// A message that only a failed start prints.
+    Startup,
+    Record,
+    /// Go's output, which can repeat a record.
+    Panic,
+    /// systemd's report, which can repeat any of the others.
+    Systemd,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub(super) struct Exit {
+    pub(super) kind: ProblemKind,
+    pub(super) source: ExitSource,
+    pub(super) detail: String,
+}
+
+/// How well a message proves its problem, from weakest to strongest.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum Proof {
+    /// It is normal for a moment, as in every election.
+    IfLasting,
+    /// It comes from a periodic check, whose result can be some seconds old.
+    Periodic,
+    Direct,
+}
+
+/// Records with the same subject are counted as one problem.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Subject {
+    pub(super) kind: ProblemKind,
+    pub(super) peer: Option<u64>,
+    /// Tells different errors of one kind apart.
+    pub(super) variant: u64,
+}
+
+impl Subject {
+    pub(super) fn new(kind: ProblemKind, peer: Option<u64>) -> Self {
+        Self { kind, peer, variant: 0 }
+    }
+
+    /// Ignores words with digits, because times, ports and indexes change with each attempt.
+    pub(super) fn with_error(self, error: &str) -> Self {
+        let mut hasher = FixedState::default().build_hasher();
+        let words = error.as_bytes().split(|byte| *byte == b' ');
+        words.filter(|word| !word.iter().any(u8::is_ascii_digit)).for_each(|it| hasher.write(it));
+        Self { variant: hasher.finish(), ..self }
+    }
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub(super) struct Symptom {
+    pub(super) subject: Subject,
+    pub(super) proof: Proof,
+    pub(super) detail: Option<String>,
+    pub(super) longest: Option<Duration>,
+    pub(super) addresses: Vec<String>,
+}
+
+impl Symptom {
+    pub(super) fn new(subject: Subject, proof: Proof) -> Self {
+        Self { subject, proof, detail: None, longest: None, addresses: Vec::new() }
+    }
+}
+
+/// A member's claim that `id` leads in `term`.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) struct Sighting {
+    pub(super) term: u64,
+    pub(super) id: u64,
+    /// The leader logged this at the moment when it won.
+    pub(super) is_win: bool,
+    /// The time is exact only to the second.
+    pub(super) is_coarse: bool,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub(super) enum Fact {
+    Start {
+        step: StartStep,
+        version: Option<String>,
+    },
+    Ready,
+    Signal(&'static str),
+    Closing,
+    Exit(Exit),
+    Leader(Sighting),
+    /// An election timeout, or a vote that only a timeout leads to, in this term.
+    Timeout(u64),
+    Handover {
+        term: u64,
+        to: u64,
+    },
+    Membership {
+        change: EventKind,
+        id: Option<u64>,
+    },
+    Event(EventKind),
+    Symptom(Box<Symptom>),
+    PeerActive(u64),
+    Disarmed(ProblemKind),
+}
+
+/// A fact with its writer and its place.
+#[derive(Debug)]
+pub(super) struct Mark {
+    pub(super) writer: usize,
+    pub(super) span: Span,
+    pub(super) fact: Fact,
+}
+
+/// Removes the port, which differs for each connection.
+pub(super) fn host_of(address: &str) -> &str {
+    super::redact::truncate(address.rsplit_once(':').map_or(address, |it| it.0), 64)
+}
+
+pub(super) fn add_address(addresses: &mut Vec<String>, host: &str) {
+    if !host.is_empty() && addresses.len() < MAX_ADDRESSES && !addresses.iter().any(|it| it == host)
+    {
+        addresses.push(host.to_owned());
+    }
+}

@@ -1,0 +1,113 @@
+//! Stores the facts of all files in bounded memory.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use foldhash::fast::FixedState;
+
+use super::Time;
+use super::fact::{Fact, Mark, Proof, StartStep, Subject, Symptom};
+use super::report::Span;
+
+/// At this number of facts, the older half is dropped.
+const MAX_MARKS: usize = 60_000;
+
+/// The writer and the position of a record.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Place<'a> {
+    pub(super) writer: usize,
+    pub(super) time: Time,
+    pub(super) file: &'a Arc<str>,
+    pub(super) line: u64,
+}
+
+impl Place<'_> {
+    pub(super) fn span(self) -> Span {
+        Span::at(self.time, self.file, self.line)
+    }
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Marks {
+    marks: Vec<Mark>,
+    /// The symptoms to which a repetition is added.
+    open: HashMap<(usize, Subject, Proof), usize, FixedState>,
+    /// Later facts only show that a problem ended, so they are the first to be dropped.
+    until: Option<Time>,
+    /// Facts before this time were dropped.
+    pub(super) dropped_before: Option<Time>,
+}
+
+impl Marks {
+    pub(super) fn new(until: Option<Time>) -> Self {
+        Self { until, ..Self::default() }
+    }
+
+    pub(super) fn push(&mut self, place: Place<'_>, fact: Fact) {
+        // Any other fact can end a problem, so later symptoms have to be kept apart.
+        if !matches!(fact, Fact::Symptom(_) | Fact::Timeout(_)) && !self.open.is_empty() {
+            self.open.retain(|key, _| key.0 != place.writer);
+        }
+        // A member without a quorum campaigns every second. Only its latest attempt matters.
+        if let (Fact::Timeout(_), Some(last)) = (&fact, self.marks.last())
+            && matches!(last.fact, Fact::Timeout(_))
+            && last.writer == place.writer
+        {
+            self.marks.pop();
+        }
+        if self.marks.len() >= MAX_MARKS {
+            self.shrink();
+        }
+        self.marks.push(Mark { writer: place.writer, span: place.span(), fact });
+    }
+
+    /// Counts one occurrence, and returns the symptom so that details can be added.
+    pub(super) fn symptom(
+        &mut self,
+        place: Place<'_>,
+        subject: Subject,
+        proof: Proof,
+    ) -> &mut Symptom {
+        let key = (place.writer, subject, proof);
+        let index = if let Some(&index) = self.open.get(&key) {
+            self.marks[index].span.add(place.time, place.line);
+            index
+        } else {
+            self.push(place, Fact::Symptom(Box::new(Symptom::new(subject, proof))));
+            self.open.insert(key, self.marks.len() - 1);
+            self.marks.len() - 1
+        };
+        match &mut self.marks[index].fact {
+            Fact::Symptom(symptom) => symptom,
+            _ => unreachable!("only symptoms are open"),
+        }
+    }
+
+    /// A start is logged before the name, so in concatenated logs it seems to be another member's.
+    pub(super) fn reassign_start(&mut self, from: usize, to: usize) {
+        if let Some(mark) = self.marks.iter_mut().rev().take(64).find(|it| it.writer == from)
+            && matches!(mark.fact, Fact::Start { step: StartStep::Process, .. })
+        {
+            mark.writer = to;
+        }
+    }
+
+    fn shrink(&mut self) {
+        self.open = HashMap::default();
+        self.marks.retain(|mark| self.until.is_none_or(|until| mark.span.first <= until));
+        if let excess @ 1.. = self.marks.len().saturating_sub(MAX_MARKS / 2) {
+            self.marks.sort_by_key(|mark| mark.span.last);
+            self.dropped_before = self.dropped_before.max(Some(self.marks[excess].span.last));
+            self.marks.drain(..excess);
+        }
+    }
+
+    /// Returns the facts in time order.
+    pub(super) fn finish(mut self) -> Vec<Mark> {
+        self.marks.retain(|mark| Some(mark.span.last) >= self.dropped_before);
+        self.marks.sort_by(|Mark { span: a, .. }, Mark { span: b, .. }| {
+            (a.first, &a.file, a.line).cmp(&(b.first, &b.file, b.line))
+        });
+        self.marks
+    }
+}

@@ -1,0 +1,161 @@
+//! The headers of the formats that etcd writes.
+//!
+//! ```text
+//!  zap JSON     {"level":"warn","ts":"2026-01-02T03:04:05.6Z","caller":"wal/wal.go:1","msg":"text",...}
+//!  zap console  2026-01-02T03:04:05.6Z  warn  [logger]  wal/wal.go:1  text  {...}
+//!  capnslog     2026-01-02 03:04:05.678901 W | wal: text
+//!  raft in 3.4  raft2026/01/02 03:04:05 INFO: text
+//! ```
+
+use super::Time;
+use super::fields::{Members, Value, split_string};
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Format {
+    Zap,
+    /// Local time without a zone.
+    Capnslog,
+    /// Local time in whole seconds.
+    Raft,
+    /// No header. Under systemd, capnslog writes only the message.
+    #[default]
+    Bare,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Level {
+    #[default]
+    Info,
+    Error,
+    /// The process exits after this record.
+    Fatal,
+}
+
+impl Level {
+    fn named(name: &str) -> Option<Self> {
+        Some(match name {
+            "debug" | "info" | "warn" | "DEBUG" | "INFO" | "WARN" => Self::Info,
+            "D" | "I" | "N" | "W" => Self::Info,
+            "error" | "dpanic" | "ERROR" | "E" => Self::Error,
+            "panic" | "fatal" | "PANIC" | "FATAL" | "C" => Self::Fatal,
+            _ => return None,
+        })
+    }
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Record<'a> {
+    pub(super) format: Format,
+    pub(super) time: Option<Time>,
+    pub(super) level: Level,
+    /// The source file or the package.
+    pub(super) caller: &'a str,
+    pub(super) message: &'a str,
+    pub(super) fields: Members<'a>,
+}
+
+impl<'a> Record<'a> {
+    /// Parses a record at the very start of `text`.
+    pub(super) fn parse(text: &'a str) -> Option<Self> {
+        match text.as_bytes().first()? {
+            b'{' => Self::zap_json(text).or_else(|| Self::any_json(text)),
+            b'r' => Self::raft(text.strip_prefix("raft")?),
+            _ => {
+                let (time, rest) = Time::split(text)?;
+                let record = Self::capnslog(rest).or_else(|| Self::console(rest))?;
+                Some(Self { time: Some(time), ..record })
+            }
+        }
+    }
+
+    /// The fast path, for JSON exactly as zap writes it.
+    fn zap_json(text: &'a str) -> Option<Self> {
+        let (level, rest) = split_string(text.strip_prefix(r#"{"level":""#)?)?;
+        let (time, rest) = Time::split(rest.strip_prefix(r#","ts":""#)?)?;
+        let rest = rest.strip_prefix(r#"","logger":"raft"#).unwrap_or(rest);
+        let (caller, rest) = split_string(rest.strip_prefix(r#"","caller":""#)?)?;
+        let rest = rest.strip_prefix(r#","msg":""#)?;
+        let (message, rest) = split_string(rest).unwrap_or((rest, ""));
+        let (level, fields) = (Level::named(level)?, Members(rest));
+        Some(Self { format: Format::Zap, time: Some(time), level, caller, message, fields })
+    }
+
+    fn any_json(text: &'a str) -> Option<Self> {
+        let fields = Members(text);
+        let [level, ts, caller, message] =
+            fields.get(["level", "ts", "caller", "msg"]).map(|it| it.0);
+        let level = Level::named(level).filter(|_| !message.is_empty())?;
+        let time = Time::split(ts).map(|it| it.0).or_else(|| Time::from_seconds(ts.parse().ok()?));
+        Some(Self { format: Format::Zap, time, level, caller, message, fields })
+    }
+
+    /// Accepts spaces between the columns, because a terminal turns tabs into spaces.
+    fn console(text: &'a str) -> Option<Self> {
+        let (level, rest) = split_word(text);
+        let level = Level::named(level).filter(|_| level.len() > 1)?;
+        let first = split_word(rest);
+        let is_caller = |(word, _): &(&str, &str)| word.contains(".go:") || word.contains(".rs:");
+        let (caller, rest) = [first, split_word(first.1)].into_iter().find(is_caller)?;
+        let (message, fields) = rest.split_at(rest.find("{\"").unwrap_or(rest.len()));
+        let (message, fields) = (message.trim(), Members(fields));
+        Some(Self { format: Format::Zap, time: None, level, caller, message, fields })
+    }
+
+    fn capnslog(text: &'a str) -> Option<Self> {
+        let (level, rest) = split_word(text);
+        let rest = rest.strip_prefix("| ")?;
+        let (caller, message) = rest.split_once(": ").unwrap_or(("", rest));
+        let level = Level::named(level)?;
+        Some(Self { format: Format::Capnslog, level, caller, message, ..Self::default() })
+    }
+
+    fn raft(text: &'a str) -> Option<Self> {
+        let (time, rest) = Time::split(text)?;
+        let (word, message) = split_word(rest);
+        // Only a panic has no level.
+        let (level, message) = match word.strip_suffix(':').and_then(Level::named) {
+            Some(level) => (level, message),
+            None => (Level::Fatal, rest.trim_start()),
+        };
+        let time = Some(time);
+        Some(Self { format: Format::Raft, time, level, caller: "raft", message, ..Self::default() })
+    }
+
+    /// Returns whether the caller is part of a server. Other programs use the same formats.
+    pub(super) fn has_server_caller(&self) -> bool {
+        let end = self.caller.bytes().position(|byte| matches!(byte, b'/' | b'@'));
+        let (package, file) = self.caller.split_at(end.unwrap_or(self.caller.len()));
+        match package {
+            "etcdserver" | "etcdmain" | "etcdhttp" | "embed" | "raft" | "rafthttp"
+            | "traceutil" | "mvcc" | "wal" | "snap" | "backend" | "bbolt" | "membership"
+            | "lease" | "auth" | "txn" | "apply" | "read" | "schema" | "storage" | "cindex"
+            | "version" | "flags" | "fileutil" | "netutil" | "osutil" | "transport"
+            | "schedule" | "verify" | "zapgrpc" | "compactor" | "discovery" | "v3rpc"
+            | "v3alarm" | "v3compactor" | "v3discovery" | "v2discovery" | "v2store" | "v2http" => {
+                true
+            }
+            "api" => file.starts_with("/capability.go"),
+            "pkg" => self.format == Format::Capnslog,
+            // The raft module and etcd's client share this directory name.
+            "v3" => ["/raft.go", "/node.go", "/log.go", "/log_"].iter().any(|it| file.contains(it)),
+            // `ekd`
+            _ => file.contains(".rs:"),
+        }
+    }
+
+    /// Returns the message and the `error` field, as one text.
+    pub(super) fn error_text(&self) -> String {
+        let [error] = self.fields.get(["error"]);
+        let separator = if error.is_empty() { "" } else { ": " };
+        [&Value(self.message).text(), separator, &error.text()].concat()
+    }
+}
+
+/// Splits off the first word and the one space after it.
+pub(super) fn split_word(text: &str) -> (&str, &str) {
+    let text = text.trim_ascii_start();
+    match text.bytes().position(|byte| byte.is_ascii_whitespace()) {
+        Some(end) => (&text[..end], &text[end + 1..]),
+        None => (text, ""),
+    }
+}

@@ -1,0 +1,253 @@
+//! Reads one file: separates its programs, and gives each of etcd's lines a time.
+
+use std::io::{self, BufRead};
+use std::sync::Arc;
+
+use super::Time;
+use super::collect::{Collector, Stream};
+use super::crash::{Crash, is_stack_line};
+use super::fact::{Exit, ExitSource};
+use super::lines::for_each_line;
+use super::messages::Meaning;
+use super::pattern::Match;
+use super::problem::ProblemKind;
+use super::record::{Format, Record};
+use super::report::Span;
+use super::time::Stamp;
+use super::wrapper::{Content, Prefix, Unwrapper};
+
+/// The most prefixes that are told apart in a file. Any others count as no prefix.
+const MAX_PROGRAMS: usize = 64;
+
+/// Estimates the time of a line that has none of its own.
+#[derive(Debug, Clone, Copy, Default)]
+struct Clock {
+    /// The time of the latest record, and the time in its prefix.
+    anchor: Option<(Time, Option<Stamp>)>,
+}
+
+impl Clock {
+    /// Uses the first record, so that the lines before it get its year and zone.
+    fn of_head(head: &[u8]) -> Self {
+        let (mut anchor, mut unwrapper) = (None, Unwrapper::default());
+        for line in head.split(|byte| *byte == b'\n') {
+            unwrapper.line(&String::from_utf8_lossy(line), &mut |prefix, content| {
+                if let Content::Record(record) = content {
+                    anchor = record.time.map(|time| (time, prefix.stamp));
+                }
+            });
+            if anchor.is_some() {
+                break;
+            }
+        }
+        Self { anchor }
+    }
+
+    fn estimate(self, stamp: Option<Stamp>, now: Time) -> Time {
+        let Some((time, anchor)) = self.anchor else {
+            return stamp.and_then(|it| it.resolve(now.plus_days(1))).unwrap_or(Time::UNKNOWN);
+        };
+        // Only the difference counts, because the prefix may be in another zone.
+        let [from, to] = [anchor, stamp].map(|stamp| stamp?.resolve(time.plus_days(183)));
+        from.zip(to).map_or(time, |(from, to)| Time(time.0 + to.0 - from.0))
+    }
+
+    fn time_of(&mut self, record: &Record<'_>, stamp: Option<Stamp>, now: Time) -> Time {
+        let time = match (record.time, record.format, self.anchor) {
+            (None, ..) => return self.estimate(stamp, now),
+            // The earlier lines may have been given another year, and the order must hold.
+            (_, Format::Raft, None) if stamp.is_some() => return self.estimate(stamp, now),
+            (Some(time), Format::Raft, Some((last, _))) if last.is_in_second_of(time) => last,
+            (Some(time), ..) => time,
+        };
+        self.anchor = Some((time, stamp));
+        time
+    }
+}
+
+/// The lines of a file that have the same prefix.
+struct Program {
+    source: String,
+    name: String,
+    stream: Stream,
+    clock: Clock,
+    /// The previous line was etcd's.
+    follows_etcd: bool,
+    /// An unfinished failure, and whether it followed a line of etcd.
+    crash: Option<(Crash, bool)>,
+}
+
+impl Program {
+    fn finish_crash(&mut self, collector: &mut Collector) {
+        let Some((crash, follows_etcd)) = self.crash.take() else { return };
+        if self.name != "etcd" && !crash.is_etcds(follows_etcd, !self.source.is_empty()) {
+            collector.lines.other += crash.lines;
+            return;
+        }
+        collector.lines.etcd += crash.lines;
+        let source = if crash.is_panic() { ExitSource::Panic } else { ExitSource::Startup };
+        let exit = Exit { kind: crash.kind(), source, detail: crash.text };
+        collector.exit(&mut self.stream, exit, crash.span.first, crash.span.line);
+    }
+}
+
+struct Scanner<'c> {
+    collector: &'c mut Collector,
+    file: Arc<str>,
+    first_clock: Clock,
+    programs: Vec<Program>,
+    line: u64,
+}
+
+/// Reads `input`, which starts with `head`. After an error, the lines before it still count.
+pub(super) fn scan(
+    file: &str,
+    head: &[u8],
+    input: impl BufRead,
+    collector: &mut Collector,
+) -> io::Result<()> {
+    let terminator = if !head.contains(&b'\n') && head.contains(&b'\r') { b'\r' } else { b'\n' };
+    let first_clock = Clock::of_head(head);
+    let mut scanner =
+        Scanner { collector, file: file.into(), first_clock, programs: Vec::new(), line: 0 };
+    let (mut unwrapper, mut number) = (Unwrapper::default(), 0);
+    let result = for_each_line(input, terminator, |line| {
+        number += 1;
+        if !unwrapper.is_continued() {
+            scanner.line = number;
+        }
+        match line {
+            Some(line) => unwrapper.line(line, &mut |prefix, it| scanner.visit(prefix, it)),
+            None => scanner.collector.lines.too_long += 1,
+        }
+    });
+    unwrapper.finish(&mut |prefix, content| scanner.visit(prefix, content));
+    for program in &mut scanner.programs {
+        program.finish_crash(scanner.collector);
+    }
+    result
+}
+
+impl Scanner<'_> {
+    fn visit(&mut self, prefix: Prefix<'_>, content: Content<'_>) {
+        let is_counted = match content {
+            Content::Record(record) => self.record(prefix, &record),
+            Content::Text(text) => self.text(prefix, text.trim()),
+            Content::TooLong => return self.collector.lines.too_long += 1,
+        };
+        if !is_counted {
+            self.collector.lines.other += 1;
+            // Behind a prefix, such a line still comes from the process that runs etcd.
+            if let Some(index) = self.find(prefix).filter(|_| prefix.source.is_empty()) {
+                self.programs[index].follows_etcd = false;
+            }
+        }
+    }
+
+    fn find(&self, prefix: Prefix<'_>) -> Option<usize> {
+        let is_same = |a: &str, b: &str| a.bytes().eq(b.bytes());
+        self.programs
+            .iter()
+            .position(|it| is_same(&it.source, prefix.source) && is_same(&it.name, prefix.program))
+    }
+
+    fn find_or_add(&mut self, prefix: Prefix<'_>) -> usize {
+        if let Some(index) = self.find(prefix) {
+            return index;
+        }
+        let prefix = if self.programs.len() < MAX_PROGRAMS { prefix } else { Prefix::default() };
+        self.find(prefix).unwrap_or_else(|| {
+            self.programs.push(Program {
+                source: prefix.source.to_owned(),
+                name: prefix.program.to_owned(),
+                stream: self.collector.open_stream(&self.file, prefix.source),
+                clock: self.first_clock,
+                follows_etcd: false,
+                crash: None,
+            });
+            self.programs.len() - 1
+        })
+    }
+
+    /// Returns whether the record is etcd's.
+    fn record(&mut self, prefix: Prefix<'_>, record: &Record<'_>) -> bool {
+        let known = Match::find(record);
+        let is_etcds = match (record.format, known.as_ref().map(|it| it.meaning)) {
+            (Format::Bare, _) if !prefix.program.is_empty() => prefix.program == "etcd",
+            // Any program can fail in these words.
+            (Format::Bare, Some(Meaning::Exit(_))) => {
+                ProblemKind::of_exit(record.message).concerns_data()
+                    || self.find(prefix).is_some_and(|it| self.programs[it].stream.is_bare)
+            }
+            (_, Some(Meaning::Exit(_))) if record.caller.is_empty() => {
+                record.message == "failed to verify flags"
+            }
+            (_, Some(Meaning::Exit(_)) | None) => record.has_server_caller(),
+            (_, Some(_)) => true,
+        };
+        if is_etcds {
+            let index = self.find_or_add(prefix);
+            let program = &mut self.programs[index];
+            if program.crash.is_some() && (record.format != Format::Bare || known.is_some()) {
+                program.finish_crash(self.collector);
+            }
+            program.follows_etcd = true;
+            let time = program.clock.time_of(record, prefix.stamp, self.collector.options.now);
+            let is_yearless = matches!(prefix.stamp, Some(Stamp::Yearless { .. }));
+            self.collector.lacks_year |= is_yearless && program.clock.anchor.is_none();
+            self.collector.record(&mut program.stream, record, known.as_ref(), time, self.line);
+        }
+        is_etcds
+    }
+
+    /// Reads a line without a header. Returns whether it needs no counting as another program's.
+    fn text(&mut self, prefix: Prefix<'_>, text: &str) -> bool {
+        if text.is_empty() || self.continues_trace(prefix, text) {
+            return true;
+        }
+        if Crash::starts_at(text) {
+            let index = self.find_or_add(prefix);
+            let program = &mut self.programs[index];
+            program.finish_crash(self.collector);
+            let time = program.clock.estimate(prefix.stamp, self.collector.options.now);
+            let crash = Crash::new(text, Span::at(time, &self.file, self.line));
+            program.crash = Some((crash, program.follows_etcd));
+            return true;
+        }
+        if prefix.program == "systemd" {
+            self.unit_exit(prefix, text);
+        }
+        self.record(prefix, &Record { message: text, ..Record::default() })
+    }
+
+    fn continues_trace(&mut self, prefix: Prefix<'_>, text: &str) -> bool {
+        let Some(index) = self.find(prefix) else { return false };
+        let program = &mut self.programs[index];
+        if let Some((crash, _)) = &mut program.crash {
+            let is_message = Match::find(&Record { message: text, ..Record::default() }).is_some();
+            return !is_message && crash.take(text);
+        }
+        // The console format prints a stack trace after an error.
+        let is_trace = program.follows_etcd && is_stack_line(text);
+        self.collector.lines.etcd += u64::from(is_trace);
+        is_trace
+    }
+
+    /// systemd reports exits that etcd cannot, such as one by SIGKILL.
+    fn unit_exit(&mut self, prefix: Prefix<'_>, text: &str) {
+        if let Some(rest) = text.strip_prefix("etcd.service: ")
+            && let Some((_, status)) = rest.split_once("ain process exited, ")
+            && !status.contains("status=0/")
+            && let Some(index) = self.find(Prefix { program: "etcd", ..prefix })
+        {
+            let program = &mut self.programs[index];
+            program.finish_crash(self.collector);
+            let is_killed = status.contains("code=killed");
+            let kind = if is_killed { ProblemKind::Killed } else { ProblemKind::UnknownFatal };
+            let detail = super::redact::redact(&format!("systemd reported {status}"));
+            let time = program.clock.estimate(prefix.stamp, self.collector.options.now);
+            let exit = Exit { kind, source: ExitSource::Systemd, detail };
+            self.collector.exit(&mut program.stream, exit, time, self.line);
+        }
+    }
+}

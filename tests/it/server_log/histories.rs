@@ -1,0 +1,103 @@
+//! Conclusions that need several records.
+
+use super::harness::{explain, report, report_of, rows, zap};
+
+const START: &str = r#"starting an etcd server|"name":"a""#;
+const READY: &str = "ready to serve client requests";
+const FULL: &str = r#"failed to commit tx|"error":"no space left on device""#;
+
+fn slow_read(second: u32, key: &str, end: &str, size: u32) -> String {
+    let request = format!(r#""request":"key:\"{key}\" range_end:\"{end}\" ""#);
+    let response = format!(r#""response":"range_response_count:5 size:{size}""#);
+    zap(second, "warn", &format!(r#"apply request took too long|"took":"2s",{request},{response}"#))
+}
+
+#[test]
+fn a_crash_loop_is_one_row_and_ends_with_a_good_start() {
+    for (middle, row) in [("other", "failed-start 40"), (READY, "crash-loop 40")] {
+        let attempt =
+            |at| zap(at, "info", START) + &zap(at, "info", middle) + &zap(at, "fatal", FULL);
+        let log: String = (0..40).map(attempt).collect();
+        let failing = report(&log);
+        assert_eq!(rows(&failing["events"], "kind count"), [row]);
+        assert_eq!(rows(&failing["problems"], "kind count line ended"), ["disk-full 40 3"]);
+        assert_eq!(failing["members"][0]["lastStart"]["failure"], "disk-full");
+        let repaired = report(log + &zap(50, "info", START) + &zap(51, "info", READY));
+        assert_eq!(rows(&repaired["problems"], "ended sinceLastStart"), ["ended false"]);
+    }
+}
+
+#[test]
+fn an_alarm_ends_when_it_is_disarmed_and_its_replay_does_not_count() {
+    let alarm = |at, what| zap(at, "warn", &format!(r#"alarm {what}|"alarm":"NOSPACE""#));
+    let log = alarm(0, "raised") + &alarm(1, "disarmed") + &zap(2, "info", START);
+    let log = log + &alarm(3, "raised") + &alarm(3, "disarmed") + &zap(4, "info", READY);
+    assert_eq!(rows(&report(&log)["problems"], "count ended"), ["1 ended"]);
+    assert_eq!(rows(&report(log + &alarm(9, "raised"))["problems"], "count ended"), ["2"]);
+}
+
+#[test]
+fn a_short_election_is_no_problem() {
+    let attempt = |at| zap(at, "info", "8e9e05c52164694d is starting a new election at term 2");
+    assert_eq!(rows(&report(attempt(0) + &attempt(2))["problems"], "kind"), [""; 0]);
+    assert_eq!(rows(&report(attempt(0) + &attempt(9))["problems"], "kind"), ["no-leader"]);
+}
+
+#[test]
+fn systemd_reports_a_kill() {
+    let log = format!(
+        "Jan 02 08:00:00 n etcd[1]: {}Jan 02 09:00:00 n systemd[1]: etcd.service: Main process \
+         exited, code=killed, status=9/KILL",
+        zap(0, "info", READY)
+    );
+    assert_eq!(
+        rows(&report(log)["problems"], "kind first"),
+        ["killed 2026-01-02T01:00:00.500000Z"]
+    );
+}
+
+#[test]
+fn members_with_one_name_stay_apart() {
+    let log = |id| {
+        zap(0, "info", START)
+            + &[1, 9]
+                .map(|at| zap(at, "info", &format!(r#"{READY}|"local-member-id":"{id}""#)))
+                .concat()
+    };
+    let report = report_of(&[("x.log", log(1)), ("y.log", log(2))]);
+    assert_eq!(rows(&report["members"], "name id"), ["a (x) 1", "a (y) 2"]);
+    assert_eq!(rows(&report["problems"], "kind"), [""; 0]);
+}
+
+#[test]
+fn flags_choose_the_rows() {
+    let won = |at| zap(at, "info", &format!("8e9e05c52164694d became leader at term {at}"));
+    let files =
+        [("log", String::from_iter((1..=40).map(|at| won(at) + &slow_read(at, "a", "b", 9))))];
+    let shown = |flags| explain(&files, flags).ok().matches("(term").count();
+    assert_eq!((shown(&[]), shown(&["--all"])), (15, 40));
+    let period = ["-w=json", "--since=2026-01-02 00:00:07", "--until=2026-01-02T01:00:09+01:00"];
+    let report = explain(&files, &period).json();
+    assert_eq!(rows(&report["leaders"], "term"), ["7", "8", "9"]);
+    assert_eq!(rows(&report["slowRequests"]["members"], "expensive waited"), ["0 3"]);
+}
+
+#[test]
+fn the_pages_of_a_list_outrank_many_other_prefixes() {
+    let mut log = slow_read(0, "/pods/", "/pods0", 3_000_000);
+    log.extend((0..9000).map(|n| slow_read(n, &format!("/{n}/"), &format!("/{n}0"), 1_000_000)));
+    log += &slow_read(9000, r"/pods/a/b\\000", "/pods0", 2_000_000);
+    let slow = &report(log)["slowRequests"];
+    let expensive = rows(&slow["expensive"], "prefix count totalBytes");
+    assert_eq!(expensive[0], "/pods/ 2 5000000");
+    assert!(expensive.len() <= 4096);
+    assert_eq!(slow["members"][0]["expensive"], 9002);
+}
+
+#[test]
+fn the_newest_events_of_a_long_log_are_kept() {
+    let event = |at| zap(at, "info", r#"peer became active|"peer-id":"1""#);
+    let report = report(String::from_iter((0..61_000).map(event)) + &zap(62_000, "fatal", FULL));
+    assert_eq!(rows(&report["problems"], "kind line"), ["disk-full 61001"]);
+    assert!(report["notes"][0].as_str().unwrap().contains("--until"));
+}

@@ -1,0 +1,49 @@
+//! Reads the logs of real servers, so that a change in their wording is noticed.
+
+use super::harness::{report, rows};
+use crate::support::cluster::Cluster;
+use crate::support::etcd;
+use crate::support::sandbox::run;
+
+#[test]
+fn ekd_logs_are_understood() {
+    let home = tempfile::tempdir().unwrap();
+    let report = report(
+        run(home.path(), "ekd", &["run", "--name=a", "--log-level=info", "--", "true"]).stderr,
+    );
+    assert_eq!(rows(&report["events"], "member kind"), ["a started", "a stopped"]);
+    assert_eq!(rows(&report["problems"], "kind"), [""; 0]);
+    assert_eq!(report["lines"]["other"], 0);
+}
+
+#[tokio::test]
+#[ignore = "needs etcd"]
+async fn each_version_logs_a_kill_and_a_handover() {
+    for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
+        let cluster = Cluster::start(&binary, 3, &[]).await;
+        let name = |at| cluster.member(at)["name"].as_str().unwrap().to_owned();
+        let leader = || (0..100).find_map(|_| cluster.leader()).expect("a leader");
+        let killed = leader();
+        cluster.kill(killed);
+        cluster.ready().await;
+        cluster.run(killed);
+        let stopped = leader();
+        cluster.inject("stop", stopped);
+        cluster.ready().await;
+
+        let report = run(cluster.directory(), "ekutl", &["logs", ".", "-w=json"]).json();
+        let expect = |list: &str, fields, row: String| {
+            assert!(rows(&report[list], fields).contains(&row), "{version}: {row}: {report:#}");
+        };
+        assert_eq!(rows(&report["members"], "name"), [0, 1, 2].map(name));
+        assert!(rows(&report["members"], "version").iter().all(|it| it.starts_with(version)));
+        expect("problems", "kind member ended", format!("unlogged-stop {} ended", name(killed)));
+        expect("problems", "kind peer ended", format!("unreachable-peer {} ended", name(killed)));
+        expect("events", "member text", format!("{} was stopped by SIGTERM", name(stopped)));
+        expect("leaders", "change", "election".into());
+        // On a busy machine, the leader can change before the stop, or the transfer can time out.
+        let has_handover = rows(&report["leaders"], "change").contains(&"handover".into());
+        let timeouts = rows(&report["leaders"], "change").into_iter().filter(|it| it == "election");
+        assert!(has_handover || timeouts.count() > 1, "{version}: {report:#}");
+    }
+}

@@ -1,0 +1,9 @@
+//! `ekutl logs`.
+
+mod forms;
+mod harness;
+mod histories;
+mod incidents;
+mod inputs;
+mod live;
+mod messages;
