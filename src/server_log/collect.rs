@@ -256,10 +256,16 @@ impl Collector {
 fn describe(symptom: &mut Symptom, error: Value<'_>) {
     if symptom.detail.is_none() && !matches!(error.0, "" | "<nil>") {
         let text = error.text();
-        // 3.4 puts some errors in parentheses, and the pattern has taken the opening one.
+        // The row names the peer, so only the cause is of interest.
+        let cause = match text.split(' ').next() {
+            Some("Get") => text.split_once(": "),
+            Some("failed") => text.split_once(" ("),
+            _ => None,
+        };
+        let text = cause.map_or(&*text, |it| it.1);
         let is_unbalanced = text.matches(')').count() > text.matches('(').count();
         symptom.detail =
-            Some(redact(text.strip_suffix(')').filter(|_| is_unbalanced).unwrap_or(&text)));
+            Some(redact(text.strip_suffix(')').filter(|_| is_unbalanced).unwrap_or(text)));
     }
 }
 

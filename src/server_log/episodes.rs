@@ -69,6 +69,11 @@ impl Episodes {
         self.close(|it| it.span.last <= time && chosen(it), |it| it.ended = Some(time));
     }
 
+    /// Marks the chosen episodes as expected.
+    pub(super) fn expect(&mut self, chosen: impl Fn(&Episode) -> bool) {
+        self.open.values_mut().for_each(|episode| episode.is_expected |= chosen(episode));
+    }
+
     /// Drops the chosen episodes, which have turned out to be no problem.
     pub(super) fn excuse(&mut self, chosen: impl Fn(&Episode) -> bool) {
         self.open.retain(|_, episode| !chosen(episode));

@@ -14,10 +14,11 @@ use super::{Options, Time};
 
 /// How old the result of a periodic check can be, and how late a member can log a shared event.
 const MAX_LAG: Duration = Duration::from_secs(10);
+const MAX_SKEW: Duration = Duration::from_secs(1);
 /// Records this long before a start are from an earlier process.
 const EARLIER_PROCESS: Duration = Duration::from_secs(60);
 /// The end of a start's row, until the member is ready.
-const NOT_JOINED: &str = ", but could not join a quorum";
+const NOT_JOINED: &str = ", but could not join";
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 enum State {
@@ -41,12 +42,19 @@ struct Process {
     follows_gap: bool,
     /// It has not served since a planned stop, or since its log began with a start.
     is_down_on_purpose: bool,
+    /// When it stopped or exited, unless it has started since.
+    down_at: Option<Time>,
     term: u64,
     /// Since when each working link to a peer has been active.
     links: BTreeMap<u64, Time>,
 }
 
 impl Process {
+    /// Returns whether a record at `time` is among the last ones of a process that is ending.
+    fn is_ending(&self, time: Time) -> bool {
+        self.down_at.is_some_and(|down| time.since(down) < MAX_LAG)
+    }
+
     fn is_starting(&self) -> bool {
         matches!(self.state, State::Starting(_))
     }
@@ -174,6 +182,7 @@ impl History<'_> {
         let process = &mut self.processes[member];
         process.is_down_on_purpose |= process.state == State::Unknown && !follows_gap;
         process.starts += 1;
+        process.down_at = None;
         process.links.clear();
         (process.event, process.follows_gap) = (self.events.len(), follows_gap);
         let start = Start { time: span.first, ready: None, stopped: None, failure: None };
@@ -240,13 +249,24 @@ impl History<'_> {
     fn stop(&mut self, member: usize, text: String, span: &Span) {
         let process = &mut self.processes[member];
         (process.state, process.is_down_on_purpose) = (State::Stopped, true);
+        process.down_at = Some(span.first);
+        // With inexact clocks, the peers seem to notice the stop before it happens.
+        self.episodes.expect(|it| {
+            let Subject { kind, peer, .. } = it.symptom.subject;
+            kind == ProblemKind::UnreachablePeer
+                && span.first.since(it.span.first) <= MAX_SKEW
+                && peer.and_then(|id| self.roster.find(id)) == Some(member)
+        });
         self.update_start(member, |start| start.stopped = Some(span.first));
         self.event(member, EventKind::Stopped, text, span);
     }
 
     fn exit(&mut self, member: usize, exit: &Exit, span: &Span) {
+        let is_echo = self.processes[member].is_ending(span.first)
+            && (matches!(exit.source, ExitSource::Panic | ExitSource::Systemd)
+                || exit.detail.starts_with("listener failed"));
         let phase = match (self.processes[member].state, exit.source) {
-            (State::Exited, ExitSource::Panic | ExitSource::Systemd) => return,
+            (State::Exited, _) if is_echo => return,
             // After a clean stop, etcd sends the signal to itself again.
             (State::Stopped, ExitSource::Systemd) if !exit.detail.contains("KILL") => return,
             (State::Starting(StartStep::Process), _) => Phase::FailedStart,
@@ -268,6 +288,7 @@ impl History<'_> {
             self.event(member, EventKind::Exited, format!("exited: {meaning}"), span);
         }
         self.processes[member].state = State::Exited;
+        self.processes[member].down_at = Some(span.first);
         self.update_start(member, |start| start.failure = Some(exit.kind));
         let subject = Subject::new(exit.kind, None).with_error(&exit.detail);
         let symptom =
@@ -300,7 +321,7 @@ impl History<'_> {
         if let (EventKind::Removed, Some(id)) = (change, id) {
             // The removed member can close its connections before this one applies the change.
             self.episodes.excuse(|it| {
-                it.symptom.subject.peer == Some(id) && time.since(it.span.first).as_secs() == 0
+                it.symptom.subject.peer == Some(id) && time.since(it.span.first) <= MAX_SKEW
             });
             self.end_link_problems(member, id, time);
         }
@@ -329,6 +350,10 @@ impl History<'_> {
                 && match subject.kind {
                     ProblemKind::ClusterIdMismatch => true,
                     ProblemKind::ClockDrift => false,
+                    // A received connection has only an address.
+                    kind if kind.is_tls() && subject.peer.is_none() => {
+                        self.roster.are_peer_hosts(&it.symptom.addresses, peer)
+                    }
                     _ => subject.peer == Some(peer),
                 }
         });
@@ -337,22 +362,35 @@ impl History<'_> {
     fn symptom(&mut self, member: usize, symptom: &Symptom, span: &Span) {
         let Subject { kind, peer, .. } = symptom.subject;
         let process = &mut self.processes[member];
+        let is_side_effect = matches!(
+            kind,
+            ProblemKind::UnreachablePeer | ProblemKind::NotJoined | ProblemKind::UnknownError
+        );
+        if is_side_effect && process.is_ending(span.last) {
+            return;
+        }
         if kind == ProblemKind::UnreachablePeer || kind.is_tls() {
-            let is_brief = span.last.since(span.first) < MAX_LAG;
-            let is_closing = matches!(process.state, State::Stopped | State::Exited)
-                || self.changes.contains_key(&(EventKind::Removed, peer));
+            let is_removed = self
+                .changes
+                .get(&(EventKind::Removed, peer))
+                .is_some_and(|time| span.last.since(*time) < MAX_LAG);
             let active = peer.and_then(|peer| process.links.get(&peer));
             let is_stale = symptom.proof == Proof::Periodic
                 && active.is_some_and(|since| span.last.since(*since) < MAX_LAG);
-            if peer.is_some() && (is_closing && is_brief || is_stale) {
+            if is_removed || is_stale {
                 return;
             }
             process.links.retain(|id, _| Some(*id) != peer);
         }
-        if kind == ProblemKind::NotJoined && process.is_starting() {
+        if matches!(kind, ProblemKind::NotJoined | ProblemKind::ClusterIdMismatch)
+            && process.is_starting()
+        {
             let text = &mut self.events[process.event].text;
-            if !text.ends_with(NOT_JOINED) {
+            if !text.contains(NOT_JOINED) {
                 text.push_str(NOT_JOINED);
+            }
+            if kind == ProblemKind::ClusterIdMismatch && text.ends_with(NOT_JOINED) {
+                text.push_str(": cluster ID mismatch");
             }
         }
         let is_expected = match kind {

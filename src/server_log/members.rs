@@ -10,6 +10,7 @@ use std::time::Duration;
 use regex::Regex;
 
 use super::Time;
+use super::fact::host_of;
 use super::fields::Value;
 use super::pattern::split_at;
 use super::redact::truncate;
@@ -228,6 +229,7 @@ impl Writers {
         }
         // A writer without records has no member, and nothing refers to it.
         roster.by_writer = names.iter().map(|name| roster.position(name).unwrap_or(0)).collect();
+        roster.addresses = self.addresses;
         roster
     }
 }
@@ -269,11 +271,22 @@ pub(super) struct Roster {
     /// Two files cover the same period of one member.
     pub(super) has_overlap: bool,
     names: BTreeMap<u64, String>,
+    addresses: BTreeMap<u64, String>,
 }
 
 impl Roster {
     pub(super) fn name(&self, id: u64) -> String {
         self.names.get(&id).cloned().unwrap_or_else(|| Id(id).to_string())
+    }
+
+    /// Returns whether all `hosts` belong to members, and one of them to the member `id`.
+    pub(super) fn are_peer_hosts(&self, hosts: &[String], id: u64) -> bool {
+        let is_peer = |host: &String| self.addresses.values().any(|it| host_of(it) == host);
+        hosts.iter().all(is_peer)
+            && self
+                .addresses
+                .get(&id)
+                .is_some_and(|it| hosts.iter().any(|host| host == host_of(it)))
     }
 
     /// Returns the member with this ID, if its log was read.

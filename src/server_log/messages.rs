@@ -56,6 +56,25 @@ pub(super) enum Meaning {
     Nothing,
 }
 
+impl Meaning {
+    /// Returns whether other programs could log such a message too.
+    pub(super) fn is_generic(self) -> bool {
+        use Meaning::*;
+        matches!(
+            self,
+            Start(_)
+                | Name
+                | Signal
+                | Exit(_)
+                | Membership(..)
+                | Event(_)
+                | SlowCall
+                | Trace
+                | Nothing
+        )
+    }
+}
+
 #[rustfmt::skip]
 pub(super) static MESSAGES: &[(&str, Meaning)] = {
     use {EventKind::*, ExitSource::*, Meaning::*, ProblemKind::*, Proof::*, StartStep::*};
@@ -209,7 +228,7 @@ pub(super) static MESSAGES: &[(&str, Meaning)] = {
     ("simple token is not cryptographically signed", Harmless("unsigned simple tokens")),
     ("Running http and grpc server on single port", Harmless("HTTP and gRPC on one port")),
     ("setting up serving from embedded etcd failed", Harmless("listeners closed by a stop")),
-    ("[WARNING] Deprecated '--logger=capnslog'", Nothing),
+    ("[WARNING] Deprecated '--logger=capnslog'", Harmless("the deprecated log format")),
     ]
 };
 

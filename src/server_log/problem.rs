@@ -220,8 +220,7 @@ impl ProblemKind {
             ),
             Self::Stalled => (
                 "the member stalled, and the message does not prove why",
-                "Look for CPU starvation or a paused VM. `ekctl doctor` measures the sync \
-                 latency.",
+                "Look for slow I/O, a lack of CPU or a paused VM. `ekctl doctor` times the syncs.",
             ),
             Self::ReadTimeout => (
                 "reads failed, because no leader confirmed them in time",

@@ -143,9 +143,10 @@ impl<'a> Record<'a> {
         }
     }
 
-    /// Returns the message and the `error` field, as one text.
+    /// Returns the message and its cause, as one text.
     pub(super) fn error_text(&self) -> String {
-        let [error] = self.fields.get(["error"]);
+        let [error, panic] = self.fields.get(["error", "panic"]);
+        let error = if error.is_empty() { panic } else { error };
         let separator = if error.is_empty() { "" } else { ": " };
         [&Value(self.message).text(), separator, &error.text()].concat()
     }

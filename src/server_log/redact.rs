@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use regex::Regex;
 
-const MAX_TEXT_BYTES: usize = 400;
+const MAX_TEXT_BYTES: usize = 320;
 
 /// Each pattern keeps its first and second group, and hides what is between them.
 static SECRETS: LazyLock<[Regex; 7]> = LazyLock::new(|| {
@@ -32,10 +32,12 @@ pub(super) fn redact(text: &str) -> String {
             text = pattern.replace_all(&text, "${1}[hidden]${2}").into_owned();
         }
     }
-    match truncate(&text, MAX_TEXT_BYTES) {
-        start if start.len() < text.len() => format!("{start}..."),
-        whole => whole.to_owned(),
+    if text.len() <= MAX_TEXT_BYTES {
+        return text;
     }
+    // Go puts the cause at the end of an error.
+    let end = truncate(&text, text.len() - MAX_TEXT_BYTES / 2).len();
+    format!("{} ... {}", truncate(&text, MAX_TEXT_BYTES / 2), &text[end..])
 }
 
 pub(super) fn truncate(text: &str, max_bytes: usize) -> &str {

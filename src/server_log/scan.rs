@@ -8,7 +8,6 @@ use super::collect::{Collector, Stream};
 use super::crash::{Crash, is_stack_line};
 use super::fact::{Exit, ExitSource};
 use super::lines::for_each_line;
-use super::messages::Meaning;
 use super::pattern::Match;
 use super::problem::ProblemKind;
 use super::record::{Format, Record};
@@ -172,18 +171,18 @@ impl Scanner<'_> {
     /// Returns whether the record is etcd's.
     fn record(&mut self, prefix: Prefix<'_>, record: &Record<'_>) -> bool {
         let known = Match::find(record);
-        let is_etcds = match (record.format, known.as_ref().map(|it| it.meaning)) {
+        let is_distinctive = |it: &Match<'_>| !it.meaning.is_generic() || it.own_id.is_some();
+        let is_etcds = match (record.format, &known) {
             (Format::Bare, _) if !prefix.program.is_empty() => prefix.program == "etcd",
-            // Any program can fail in these words.
-            (Format::Bare, Some(Meaning::Exit(_))) => {
-                ProblemKind::of_exit(record.message).concerns_data()
+            _ if known.as_ref().is_some_and(is_distinctive) => true,
+            (Format::Bare, Some(_)) => {
+                record.message.starts_with("etcd Version:")
+                    || ProblemKind::of_exit(record.message).concerns_data()
                     || self.find(prefix).is_some_and(|it| self.programs[it].stream.is_bare)
             }
-            (_, Some(Meaning::Exit(_))) if record.caller.is_empty() => {
-                record.message == "failed to verify flags"
-            }
-            (_, Some(Meaning::Exit(_)) | None) => record.has_server_caller(),
-            (_, Some(_)) => true,
+            // `ekd` logs a flag error without a caller.
+            (_, Some(_)) if record.caller.is_empty() => record.time.is_some(),
+            _ => record.has_server_caller(),
         };
         if is_etcds {
             let index = self.find_or_add(prefix);

@@ -81,6 +81,7 @@ impl Unwrapper {
                 return self.join(part, tag == "F", prefix, depth, visit);
             }
             if let Some(quoted) = logrus_message(text) {
+                prefix.program = "etcd";
                 return self.unwrap(&quoted.text(), prefix, depth + 1, visit);
             }
             match prefix.take_element(text) {

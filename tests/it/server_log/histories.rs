@@ -37,6 +37,27 @@ fn an_alarm_ends_when_it_is_disarmed_and_its_replay_does_not_count() {
 }
 
 #[test]
+fn the_last_records_of_a_removed_member_are_no_further_problems() {
+    let log = zap(0, "warn", r#"server error|"error":"the member has been permanently removed""#)
+        + &zap(0, "warn", "failed to publish local member")
+        + &zap(1, "fatal", r#"listener failed|"error":"server is stopping""#);
+    assert_eq!(rows(&report(log)["problems"], "kind"), ["removed-member"]);
+}
+
+#[test]
+fn a_reconnection_ends_only_the_rejections_of_that_peer() {
+    let peer = r#"added remote peer|"remote-peer-id":"1","remote-peer-urls":["https://[::2]:1"]"#;
+    for (host, expected) in [("[::2]", "1 ended"), ("[::3]", "1")] {
+        let rejected =
+            format!(r#"rejected connection|"remote-addr":"{host}:9","error":"x509: bad""#);
+        let log = zap(0, "info", peer)
+            + &zap(1, "warn", &rejected)
+            + &zap(2, "info", r#"peer became active|"peer-id":"1""#);
+        assert_eq!(rows(&report(log)["problems"], "count ended"), [expected]);
+    }
+}
+
+#[test]
 fn a_short_election_is_no_problem() {
     let attempt = |at| zap(at, "info", "8e9e05c52164694d is starting a new election at term 2");
     assert_eq!(rows(&report(attempt(0) + &attempt(2))["problems"], "kind"), [""; 0]);

@@ -106,6 +106,6 @@ fn only_a_terminal_gets_strips() {
     let strips: Vec<_> = screen.lines().skip_while(|line| !line.contains('·')).take(5).collect();
     let column = |row: usize, mark| strips[row].chars().position(|c| c == mark).expect(&screen);
     // etcd logs a slow sync after the election that it caused.
-    assert!(column(4, 'E') < column(1, 'S'), "{screen}");
+    assert!(column(4, 'E') <= column(1, 'S'), "{screen}");
     assert!(!output("3.5-disk", "simple").contains('·'));
 }

@@ -8,7 +8,7 @@ use crate::support::sandbox::{Outcome, run, tool};
 
 #[test]
 fn an_input_without_records_exits_with_2() {
-    for content in ["", "hello\n", "{\"level\":\"fatal\",\"msg\":\"another program\"}\n"] {
+    for content in ["", "name = hello\n", "{\"level\":\"fatal\",\"msg\":\"another program\"}\n"] {
         let outcome = explain(&[("a", content)], &[]).exits(2).warns("no record of an etcd server");
         assert_eq!(outcome.stdout, "");
     }

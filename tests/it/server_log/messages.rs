@@ -32,6 +32,7 @@ missing-database C recovering backend from snapshot error: failed to find databa
 wrong-version - cluster cannot be downgraded (current version: 3.4.23 is lower)
 wrong-version panic invalid downgrade; server version is lower than determined cluster version
 disk-full - failed to save state and entries error: no space left on device
+damaged-database panic execute job failed|"panic":"page 3 already freed"
 storage-error - cannot commit tx (input/output error)
 out-of-memory - fatal error: runtime: out of memory
 locked-data info db file is flocked by another process, or taking too long

@@ -119,13 +119,8 @@ impl Printer<'_> {
         let end = match problem.ended {
             Some(time) => format!("ended {}", after(span.last, time)),
             None if problem.phase != Phase::Running => "no end logged".to_owned(),
-            None if problem.quiet_seconds >= MIN_QUIET_SECONDS
-                || problem.kind.is_momentary() && problem.quiet_seconds > 0 =>
-            {
-                format!(
-                    "not seen for {}",
-                    duration(Duration::from_secs(problem.quiet_seconds)).replace(".0", "")
-                )
+            None if problem.quiet_seconds >= MIN_QUIET_SECONDS => {
+                format!("not seen for {}", duration(Duration::from_secs(problem.quiet_seconds)))
             }
             None => "no end logged".to_owned(),
         };
