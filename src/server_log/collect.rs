@@ -101,7 +101,9 @@ impl Collector {
             if let Some(fact) = fact_of(record, known) {
                 self.marks.push(place, fact);
             }
-            if self.options.contains(time) {
+            if self.options.contains(time)
+                || known.meaning.is_alarm() && !self.options.is_late(time)
+            {
                 self.count(place, known, is_cut);
             }
         } else if record.level == Level::Error && self.options.contains(time) {
@@ -189,6 +191,7 @@ impl Collector {
             Meaning::SlowApply => self.slow.apply(place, known, is_cut),
             Meaning::SlowCall => self.slow.call(place, known),
             Meaning::Trace => self.slow.trace(place, known),
+            Meaning::ReadRetry => self.slow.read_retry(place),
             Meaning::Symptom(kind, proof) => plain(kind, proof),
             Meaning::Campaign => plain(ProblemKind::NoLeader, Proof::IfLasting),
             Meaning::Alarm(field) => {
@@ -210,6 +213,8 @@ impl Collector {
                 self.writers.add_address([peer, url]);
                 let subject = match ProblemKind::of_tls(error.0) {
                     Some(kind) => Subject::new(kind, peer.id()),
+                    // The member closed the stream itself.
+                    None if error.0.contains("context canceled") => return,
                     // Other records report these.
                     None if error.0.contains("ID mismatch")
                         || error.0.contains("permanently removed") =>

@@ -8,8 +8,16 @@ use super::report::Span;
 /// The number of lines with text in the usage message after a flag error.
 const USAGE_LINES: u64 = 17;
 
-pub(super) fn is_panic(text: &str) -> bool {
-    text.starts_with("panic: ") || text.starts_with("fatal error: ")
+fn is_panic(text: &str) -> bool {
+    text.starts_with("panic: ") || text.starts_with("fatal error: ") || is_signal(text)
+}
+
+fn is_signal(text: &str) -> bool {
+    text.strip_prefix("SIG").is_some_and(|rest| {
+        ["ABRT: ", "BUS: ", "ILL: ", "QUIT: ", "SEGV: ", "SYS: ", "TRAP: "]
+            .iter()
+            .any(|name| rest.starts_with(name))
+    })
 }
 
 fn is_flag_error(text: &str) -> bool {
@@ -91,7 +99,9 @@ impl Crash {
     pub(super) fn kind(&self) -> ProblemKind {
         match ProblemKind::of_exit(&self.text) {
             _ if !self.is_panic() => ProblemKind::InvalidSettings,
-            ProblemKind::UnknownFatal if self.in_bbolt => ProblemKind::DamagedDatabase,
+            ProblemKind::UnknownFatal if self.in_bbolt && !is_signal(&self.text) => {
+                ProblemKind::DamagedDatabase
+            }
             kind => kind,
         }
     }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use super::Time;
 use super::fact::{Proof, Subject, Symptom, add_address};
 use super::members::Roster;
-use super::report::{Phase, Problem, Span};
+use super::report::{Period, Phase, Problem, Span};
 
 /// A normal election is over within this time.
 const LASTING: Duration = Duration::from_secs(5);
@@ -25,6 +25,8 @@ pub(super) struct Episode {
     /// A planned stop or a replay of the WAL explains it, provided that it ends.
     pub(super) is_expected: bool,
     pub(super) ended: Option<Time>,
+    /// The episodes that were merged into this one after they were closed.
+    pub(super) periods: Vec<Period>,
 }
 
 impl Episode {
@@ -37,6 +39,7 @@ impl Episode {
             Entry::Occupied(entry) => entry.into_mut(),
         };
         earlier.span.merge(&self.span);
+        earlier.periods.extend(self.periods);
         (earlier.run, earlier.ended) = (self.run, self.ended);
         earlier.is_expected &= self.is_expected;
         let (merged, later) = (&mut earlier.symptom, self.symptom);
@@ -57,9 +60,15 @@ impl Episode {
 pub(super) struct Episodes {
     open: BTreeMap<Key, Episode>,
     closed: BTreeMap<Key, Episode>,
+    /// Episodes that ended before this time are left out.
+    since: Option<Time>,
 }
 
 impl Episodes {
+    pub(super) fn new(since: Option<Time>) -> Self {
+        Self { since, ..Self::default() }
+    }
+
     pub(super) fn add(&mut self, episode: Episode) {
         episode.merge_into(&mut self.open);
     }
@@ -84,7 +93,9 @@ impl Episodes {
         let keys: Vec<_> = self.open.iter().filter(|it| chosen(it.1)).map(|it| *it.0).collect();
         for mut episode in keys.iter().filter_map(|key| self.open.remove(key)) {
             change(&mut episode);
-            if episode.is_problem() {
+            if episode.is_problem() && (episode.ended.is_none() || episode.ended >= self.since) {
+                let Span { first, last, .. } = episode.span;
+                episode.periods.push(Period { first, last, ended: episode.ended });
                 episode.merge_into(&mut self.closed);
             }
         }
@@ -105,6 +116,7 @@ impl Episodes {
                 peer: subject.peer.map(|id| roster.name(id)),
                 addresses,
                 ended: episode.ended,
+                periods: episode.periods,
                 quiet_seconds: member.last.since(episode.span.last).as_secs(),
                 since_last_start: episode.run == runs[episode.member],
                 span: episode.span,

@@ -7,7 +7,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use super::collect::Collector;
-use super::report::Lines;
+use super::report::{Lines, Member};
 use super::{Report, Time, history, scan};
 use crate::diagnostic::Diagnostic;
 use crate::input::{NotText, open_text};
@@ -31,9 +31,11 @@ impl Options {
     }
 
     pub(super) fn contains(&self, time: Time) -> bool {
-        time == Time::UNKNOWN
-            || self.since.is_none_or(|since| since <= time)
-                && self.until.is_none_or(|until| time <= until)
+        self.since.is_none_or(|since| since <= time) && !self.is_late(time)
+    }
+
+    pub(super) fn is_late(&self, time: Time) -> bool {
+        time != Time::UNKNOWN && self.until.is_some_and(|until| time > until)
     }
 }
 
@@ -154,7 +156,10 @@ impl LogReader {
         if let Some(time) = marks.dropped_before.filter(|time| Some(*time) > options.since) {
             options.since = Some(time);
             let time = time.utc().map_or("the last ones".to_owned(), |time| time.to_string());
-            notes.push(format!("there are too many events, so the problems and events before {time} are omitted; use --until to see them"));
+            notes.push(format!(
+                "there are too many events, so the problems and events before {time} are omitted; \
+                 use --until to see them"
+            ));
         }
         let clusters: BTreeSet<_> = roster.members.iter().filter_map(|it| it.cluster_id).collect();
         let limits = [
@@ -169,7 +174,12 @@ impl LogReader {
         let is_complete = marks.dropped_before.is_none();
         let (problems, events, leaders) =
             history::replay(marks.finish(), is_complete, &mut roster, options);
+        let is_silent = |it: &Member| it.version.as_deref() >= Some("3.6");
+        if roster.members.iter().any(is_silent) {
+            notes.push("etcd 3.6 and later do not log alarms; run `ekctl alarm list`".to_owned());
+        }
         Ok(Report {
+            interleaved: roster.interleaved,
             members: roster.members,
             problems,
             events,
@@ -196,7 +206,8 @@ impl LogReader {
             text +=
                 &format!(" ({too_long} skipped for exceeding {} MiB)", super::MAX_LINE_BYTES >> 20);
         }
-        let hint = "etcd logs to stderr; try `journalctl -u etcd`, `kubectl logs POD` or `docker logs NAME 2>&1`";
+        let hint = "pass etcd's stderr with one record per line, as from `journalctl -u etcd`, \
+            `kubectl logs POD`, `docker logs NAME 2>&1` or `jq -c`";
         let specific = self.skipped.into_iter().min_by_key(|it| it.hints.is_empty());
         match specific {
             Some(skipped) if other == 0 => skipped,

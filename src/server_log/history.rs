@@ -1,6 +1,6 @@
 //! Replays the facts of all members in time order, to find the timeline and the problems.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use super::episodes::{Episode, Episodes};
@@ -12,7 +12,9 @@ use super::report::{Event, EventKind, Leader, Phase, Problem, Span, Start};
 use super::timeline::fold_loops;
 use super::{Options, Time};
 
-/// How old the result of a periodic check can be, and how late a member can log a shared event.
+/// etcd probes a peer every four seconds, and a failing probe takes two more.
+const MAX_PROBE_AGE: Duration = Duration::from_secs(7);
+/// How long after an event its last records can appear.
 const MAX_LAG: Duration = Duration::from_secs(10);
 const MAX_SKEW: Duration = Duration::from_secs(1);
 /// Records this long before a start are from an earlier process.
@@ -69,6 +71,8 @@ struct History<'r> {
     events: Vec<Event>,
     episodes: Episodes,
     leaders: Leaders,
+    /// The members that were added, and have not connected yet.
+    joining: BTreeSet<u64>,
     /// When each membership change was last logged.
     changes: BTreeMap<(EventKind, Option<u64>), Time>,
 }
@@ -86,17 +90,20 @@ pub(super) fn replay(
         processes: vec![Process::default(); roster.members.len()],
         roster,
         events: Vec::new(),
-        episodes: Episodes::default(),
+        episodes: Episodes::new(options.since),
         leaders: Leaders::default(),
+        joining: BTreeSet::new(),
         changes: BTreeMap::new(),
     };
     for marks in marks.chunk_by(|a, b| a.span.first == b.span.first) {
         for (index, mark) in marks.iter().enumerate() {
             let member = history.roster.by_writer[mark.writer];
-            // Two files can hold the same record, for example a log and an excerpt of it.
+            // Logs that were saved at different times overlap. In one file, only an exact time
+            // proves a copy, and an exit may have no time of its own.
+            let is_unique = mark.span.first.has_fraction() && !matches!(mark.fact, Fact::Exit(_));
             let is_copy = |other: &Mark| {
                 history.roster.by_writer[other.writer] == member
-                    && other.span.file != mark.span.file
+                    && (other.span.file != mark.span.file || is_unique)
                     && (other.span.last, &other.fact) == (mark.span.last, &mark.fact)
             };
             if !marks[..index].iter().rev().take(16).any(is_copy) {
@@ -105,6 +112,12 @@ pub(super) fn replay(
         }
     }
     drop(marks);
+    for process in history.processes.iter().filter(|process| process.is_starting()) {
+        let text = &mut history.events[process.event].text;
+        if !text.contains(NOT_JOINED) {
+            text.push_str("; the log ends before it is ready");
+        }
+    }
     let runs: Vec<_> = history.processes.iter().map(|process| process.starts).collect();
     let problems = history.episodes.finish(history.roster, &runs);
     let (mut leaders, rows): (Vec<_>, Vec<_>) =
@@ -138,6 +151,7 @@ impl History<'_> {
             Fact::Event(kind) => self.event(member, kind, kind.text().into(), span),
             Fact::Symptom(ref symptom) => self.symptom(member, symptom, span),
             Fact::PeerActive(peer) => {
+                self.joining.remove(&peer);
                 self.processes[member].links.insert(peer, time);
                 self.end_link_problems(member, peer, time);
             }
@@ -160,7 +174,7 @@ impl History<'_> {
         span: &Span,
         is_expected: bool,
     ) {
-        if self.options.contains(span.first) {
+        if !self.options.is_late(span.first) {
             let (span, run) = (span.clone(), self.processes[member].starts);
             self.episodes.add(Episode {
                 member,
@@ -170,6 +184,7 @@ impl History<'_> {
                 run,
                 is_expected,
                 ended: None,
+                periods: Vec::new(),
             });
         }
     }
@@ -195,6 +210,7 @@ impl History<'_> {
         let state = self.processes[member].state;
         if !matches!(state, State::Starting(earlier) if earlier < step) {
             let follows_gap = match state {
+                _ if self.roster.interleaved => false,
                 State::Starting(_) | State::Serving => true,
                 State::Stopped | State::Exited => false,
                 State::Unknown => {
@@ -290,6 +306,18 @@ impl History<'_> {
         self.processes[member].state = State::Exited;
         self.processes[member].down_at = Some(span.first);
         self.update_start(member, |start| start.failure = Some(exit.kind));
+        // In the logs of a cluster, this exit is the normal end of `member remove`.
+        if (exit.kind, phase) == (ProblemKind::RemovedMember, Phase::Exit)
+            && self.processes.len() > 1
+        {
+            return;
+        }
+        // The previous process logged no stop, because it still holds the port.
+        if exit.detail.contains("address already in use") {
+            self.episodes.excuse(|it| {
+                it.member == member && it.symptom.subject.kind == ProblemKind::UnloggedStop
+            });
+        }
         let subject = Subject::new(exit.kind, None).with_error(&exit.detail);
         let symptom =
             Symptom { detail: Some(exit.detail.clone()), ..Symptom::new(subject, Proof::Direct) };
@@ -333,6 +361,9 @@ impl History<'_> {
                 .insert((change, id), time)
                 .is_none_or(|last| can_repeat && time.since(last) > MAX_LAG)
         {
+            self.joining.extend(
+                id.filter(|_| matches!(change, EventKind::Added | EventKind::AddedLearner)),
+            );
             let member = id.map_or("a member".to_owned(), |id| self.roster.name(id));
             self.events.push(Event {
                 kind: change,
@@ -376,7 +407,7 @@ impl History<'_> {
                 .is_some_and(|time| span.last.since(*time) < MAX_LAG);
             let active = peer.and_then(|peer| process.links.get(&peer));
             let is_stale = symptom.proof == Proof::Periodic
-                && active.is_some_and(|since| span.last.since(*since) < MAX_LAG);
+                && active.is_some_and(|since| span.last.since(*since) < MAX_PROBE_AGE);
             if is_removed || is_stale {
                 return;
             }
@@ -395,6 +426,9 @@ impl History<'_> {
         }
         let is_expected = match kind {
             ProblemKind::QuotaExceeded | ProblemKind::Divergence => process.is_starting(),
+            ProblemKind::UnreachablePeer if peer.is_some_and(|id| self.joining.contains(&id)) => {
+                true
+            }
             ProblemKind::UnreachablePeer => {
                 let peer = peer.and_then(|id| self.roster.find(id));
                 peer.is_some_and(|peer| self.processes[peer].is_down_on_purpose)

@@ -71,6 +71,7 @@ impl Leaders {
         if !self.was_reset {
             self.terms.sort_by_key(|term| term.sighting.term);
         }
+        let mut previous = 0;
         let describe = |each: &Term| {
             let Sighting { term, id, .. } = each.sighting;
             let (change, kind) = match (self.has_cause(each, None), each.interrupted) {
@@ -84,9 +85,14 @@ impl Leaders {
             };
             let was_found = kind == EventKind::Leader && !each.interrupted;
             let text = if was_found { "was the leader" } else { kind.text() };
+            let is_reset = std::mem::replace(&mut previous, term) >= term && self.was_reset;
+            let reset = if is_reset { "; the terms began again, as after a restore" } else { "" };
             let (name, span) = (roster.name(id), each.span.clone());
             let leader = Leader { term, id: Id(id), name: name.clone(), time: span.first, change };
-            (leader, Event { kind, member: name, text: format!("{text} (term {term})"), span })
+            (
+                leader,
+                Event { kind, member: name, text: format!("{text} (term {term}){reset}"), span },
+            )
         };
         self.terms.iter().map(describe).collect()
     }

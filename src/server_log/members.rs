@@ -65,6 +65,8 @@ pub(super) struct Writers {
     /// The `host:port` of each member's peer URL.
     addresses: BTreeMap<u64, String>,
     names_by_address: BTreeMap<String, String>,
+    /// A stream went back and forth between IDs.
+    interleaved: bool,
 }
 
 impl Writers {
@@ -105,7 +107,10 @@ impl Writers {
         let current = &self.writers[*writer];
         match current.id {
             None => self.switch(writer, current.name.clone(), Some(id)),
-            Some(other) if other != id => self.switch(writer, None, Some(id)),
+            Some(other) if other != id => {
+                self.interleaved |= self.index.contains_key(&(current.origin, None, Some(id)));
+                self.switch(writer, None, Some(id));
+            }
             Some(_) => {}
         }
     }
@@ -203,6 +208,10 @@ impl Writers {
 
     pub(super) fn finish(mut self) -> Roster {
         let families: Vec<_> = self.writers.iter().map(Writer::family).collect();
+        // In a mixed stream, the name before an ID can be another member's.
+        if self.interleaved {
+            self.writers.iter_mut().filter(|it| it.id.is_some()).for_each(|it| it.name = None);
+        }
         self.separate_namesakes(&families);
         let mut roster = Roster { names: self.names(&families), ..Roster::default() };
         let own_name = |it: &Writer| it.name.clone().or_else(|| Some(roster.name(it.id?)));
@@ -230,6 +239,7 @@ impl Writers {
         // A writer without records has no member, and nothing refers to it.
         roster.by_writer = names.iter().map(|name| roster.position(name).unwrap_or(0)).collect();
         roster.addresses = self.addresses;
+        roster.interleaved = self.interleaved;
         roster
     }
 }
@@ -270,6 +280,7 @@ pub(super) struct Roster {
     pub(super) by_writer: Vec<usize>,
     /// Two files cover the same period of one member.
     pub(super) has_overlap: bool,
+    pub(super) interleaved: bool,
     names: BTreeMap<u64, String>,
     addresses: BTreeMap<u64, String>,
 }

@@ -50,13 +50,24 @@ pub(super) enum Meaning {
     SlowApply,
     SlowCall,
     Trace,
+    ReadRetry,
 
     Harmless(&'static str),
+    /// Harmless if its error contains the first text, and otherwise unknown.
+    HarmlessIf(&'static str, &'static str),
     /// It shows only who wrote the line, or repeats another record.
     Nothing,
 }
 
 impl Meaning {
+    /// An alarm lasts without further records.
+    pub(super) fn is_alarm(self) -> bool {
+        matches!(
+            self,
+            Self::Alarm(_) | Self::Symptom(ProblemKind::QuotaExceeded | ProblemKind::Divergence, _)
+        )
+    }
+
     /// Returns whether other programs could log such a message too.
     pub(super) fn is_generic(self) -> bool {
         use Meaning::*;
@@ -171,7 +182,6 @@ pub(super) static MESSAGES: &[(&str, Meaning)] = {
     ("peer became active", PeerActive),
     ("peer {peer-id} became active", PeerActive),
     ("peer became inactive", PeerError("peer-id", Direct)),
-    ("peer {id} became inactive", PeerError("id", Direct)),
     ("failed to dial {id} on {} ({error}", PeerError("id", Direct)),
     ("failed to read {id} on {} ({error}", PeerError("id", Direct)),
     ("failed to write {id} on {} ({error}", PeerError("id", Direct)),
@@ -220,6 +230,7 @@ pub(super) static MESSAGES: &[(&str, Meaning)] = {
     ("apply request took too long", SlowApply),
     ("read-only {} \"{request}\" with result \"{response}\" took too long ({took})", SlowApply),
     ("request \"{request}\" with result \"{response}\" took too long ({took})", SlowApply),
+    ("waiting for ReadIndex response took too long", ReadRetry),
     ("request stats", SlowCall),
     ("trace[{}] {operation}", Trace),
     ("trace$", Trace),
@@ -228,6 +239,7 @@ pub(super) static MESSAGES: &[(&str, Meaning)] = {
     ("simple token is not cryptographically signed", Harmless("unsigned simple tokens")),
     ("Running http and grpc server on single port", Harmless("HTTP and gRPC on one port")),
     ("setting up serving from embedded etcd failed", Harmless("listeners closed by a stop")),
+    ("failed to update storage version", HarmlessIf("missing term information", "no storage version on a new member")),
     ("[WARNING] Deprecated '--logger=capnslog'", Harmless("the deprecated log format")),
     ]
 };

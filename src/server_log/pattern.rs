@@ -82,6 +82,9 @@ impl<'a> Match<'a> {
                 _ if pattern.starts_with_id != own_id.is_some() => return None,
                 Meaning::BareExit(source) if record.format == Format::Bare => Meaning::Exit(source),
                 Meaning::BareExit(_) => return None,
+                Meaning::HarmlessIf(error, name) => {
+                    record.error_text().contains(error).then_some(Meaning::Harmless(name))?
+                }
                 meaning => meaning,
             };
             let captures = pattern.capture(message)?;

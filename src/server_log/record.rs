@@ -125,19 +125,39 @@ impl<'a> Record<'a> {
     pub(super) fn has_server_caller(&self) -> bool {
         let end = self.caller.bytes().position(|byte| matches!(byte, b'/' | b'@'));
         let (package, file) = self.caller.split_at(end.unwrap_or(self.caller.len()));
+        let is_one_of = |names: &[&str]| {
+            let name = file.rsplit('/').next().unwrap_or_default();
+            self.format == Format::Capnslog || names.iter().any(|it| name.starts_with(it))
+        };
         match package {
             "etcdserver" | "etcdmain" | "etcdhttp" | "embed" | "raft" | "rafthttp"
-            | "traceutil" | "mvcc" | "wal" | "snap" | "backend" | "bbolt" | "membership"
-            | "lease" | "auth" | "txn" | "apply" | "read" | "schema" | "storage" | "cindex"
-            | "version" | "flags" | "fileutil" | "netutil" | "osutil" | "transport"
-            | "schedule" | "verify" | "zapgrpc" | "compactor" | "discovery" | "v3rpc"
-            | "v3alarm" | "v3compactor" | "v3discovery" | "v2discovery" | "v2store" | "v2http" => {
-                true
-            }
-            "api" => file.starts_with("/capability.go"),
-            "pkg" => self.format == Format::Capnslog,
+            | "traceutil" => true,
+            "mvcc" | "wal" | "snap" | "bbolt" | "membership" | "txn" | "cindex" => true,
+            "fileutil" | "netutil" | "osutil" | "zapgrpc" | "v3rpc" | "v3alarm" => true,
+            "v3compactor" | "v3discovery" | "v2discovery" | "v2store" | "v2http" => true,
+            // Many programs have packages with these names.
+            "api" => is_one_of(&["capability."]),
+            "apply" => is_one_of(&["apply", "auth.", "backend.", "uber_applier."]),
+            "auth" => is_one_of(&["store.", "simple_token.", "jwt.", "range_perm_cache."]),
+            "backend" => is_one_of(&["backend.", "batch_tx.", "verify."]),
+            "flags" => is_one_of(&["flag.", "ignored."]),
+            "lease" => is_one_of(&["lessor."]),
+            "read" | "schedule" | "verify" => is_one_of(&[package]),
+            "schema" => is_one_of(&[
+                "actions.",
+                "alarm.",
+                "auth",
+                "confstate.",
+                "membership.",
+                "migration.",
+                "schema.",
+            ]),
+            "storage" => is_one_of(&["backend.", "quota.", "storage.", "util."]),
+            "transport" => is_one_of(&["listener"]),
+            "version" => is_one_of(&["downgrade.", "manager.", "monitor."]),
+            "pkg" | "compactor" | "discovery" => self.format == Format::Capnslog,
             // The raft module and etcd's client share this directory name.
-            "v3" => ["/raft.go", "/node.go", "/log.go", "/log_"].iter().any(|it| file.contains(it)),
+            "v3" => is_one_of(&["raft.", "node.", "log.", "log_unstable."]),
             // `ekd`
             _ => file.contains(".rs:"),
         }

@@ -22,6 +22,8 @@ pub(crate) struct Report {
     /// How often each kind of harmless warning appeared.
     pub(crate) harmless: BTreeMap<&'static str, u64>,
     pub(crate) lines: Lines,
+    /// Several members share a file without a prefix, so a record's member can be wrong.
+    pub(crate) interleaved: bool,
     /// What limits this report, such as a truncated file.
     pub(crate) notes: Vec<String>,
 }
@@ -136,6 +138,8 @@ pub(crate) struct Problem {
     pub(crate) span: Span,
     /// The time of the record that shows the end, if there is one.
     pub(crate) ended: Option<Time>,
+    /// A problem that ended and came back has several periods.
+    pub(crate) periods: Vec<Period>,
     /// How long the member's log continues after the last occurrence.
     pub(crate) quiet_seconds: u64,
     /// It occurred in the member's latest process.
@@ -146,6 +150,13 @@ pub(crate) struct Problem {
     pub(crate) longest: Option<Duration>,
     pub(crate) meaning: &'static str,
     pub(crate) next_step: &'static str,
+}
+
+#[derive(Debug, Serialize)]
+pub(crate) struct Period {
+    pub(crate) first: Time,
+    pub(crate) last: Time,
+    pub(crate) ended: Option<Time>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -229,6 +240,7 @@ pub(crate) struct Expensive {
 }
 
 #[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
 pub(crate) struct SlowCounts {
     pub(crate) member: String,
     pub(crate) expensive: u64,
@@ -236,6 +248,10 @@ pub(crate) struct SlowCounts {
     pub(crate) waited: u64,
     /// Compactions, auth requests, and records that were cut before the size.
     pub(crate) other: u64,
+    /// How many of all these ended with an error.
+    pub(crate) failed: u64,
+    /// How often the leader did not confirm a read within 500 ms.
+    pub(crate) read_retries: u64,
     #[serde(rename = "longestWaitSeconds", serialize_with = "seconds")]
     pub(crate) longest_wait: Option<Duration>,
 }

@@ -31,7 +31,9 @@ impl Clock {
         let (mut anchor, mut unwrapper) = (None, Unwrapper::default());
         for line in head.split(|byte| *byte == b'\n') {
             unwrapper.line(&String::from_utf8_lossy(line), &mut |prefix, content| {
-                if let Content::Record(record) = content {
+                if let Content::Record(record) = content
+                    && record.has_server_caller()
+                {
                     anchor = record.time.map(|time| (time, prefix.stamp));
                 }
             });
@@ -70,6 +72,8 @@ struct Program {
     name: String,
     stream: Stream,
     clock: Clock,
+    /// The number of the latest line of etcd.
+    line: u64,
     /// The previous line was etcd's.
     follows_etcd: bool,
     /// An unfinished failure, and whether it followed a line of etcd.
@@ -131,7 +135,10 @@ impl Scanner<'_> {
     fn visit(&mut self, prefix: Prefix<'_>, content: Content<'_>) {
         let is_counted = match content {
             Content::Record(record) => self.record(prefix, &record),
-            Content::Text(text) => self.text(prefix, text.trim()),
+            Content::Text(text) => {
+                let (prefix, text) = self.split_source(prefix, text);
+                self.text(prefix, text.trim())
+            }
             Content::TooLong => return self.collector.lines.too_long += 1,
         };
         if !is_counted {
@@ -141,6 +148,18 @@ impl Scanner<'_> {
                 self.programs[index].follows_etcd = false;
             }
         }
+    }
+
+    /// A line without a header does not show where an unknown prefix ends, but earlier lines do.
+    fn split_source<'a>(&self, prefix: Prefix<'a>, text: &'a str) -> (Prefix<'a>, &'a str) {
+        let line = text.trim_start_matches('[');
+        let mut known =
+            self.programs.iter().filter(|it| prefix.source.is_empty() && !it.source.is_empty());
+        let split = known.find_map(|program| {
+            let rest = line.strip_prefix(&program.source)?.strip_prefix([' ', ':', ']'])?;
+            Some((Prefix { source: &line[..program.source.len()], ..prefix }, rest))
+        });
+        split.unwrap_or((prefix, text))
     }
 
     fn find(&self, prefix: Prefix<'_>) -> Option<usize> {
@@ -161,6 +180,7 @@ impl Scanner<'_> {
                 name: prefix.program.to_owned(),
                 stream: self.collector.open_stream(&self.file, prefix.source),
                 clock: self.first_clock,
+                line: self.line,
                 follows_etcd: false,
                 crash: None,
             });
@@ -191,6 +211,7 @@ impl Scanner<'_> {
                 program.finish_crash(self.collector);
             }
             program.follows_etcd = true;
+            program.line = self.line;
             let time = program.clock.time_of(record, prefix.stamp, self.collector.options.now);
             let is_yearless = matches!(prefix.stamp, Some(Stamp::Yearless { .. }));
             self.collector.lacks_year |= is_yearless && program.clock.anchor.is_none();
@@ -246,7 +267,9 @@ impl Scanner<'_> {
             let detail = super::redact::redact(&format!("systemd reported {status}"));
             let time = program.clock.estimate(prefix.stamp, self.collector.options.now);
             let exit = Exit { kind, source: ExitSource::Systemd, detail };
-            self.collector.exit(&mut program.stream, exit, time, self.line);
+            // A fatal error of 3.4 has no level here, but it is the last line before the exit.
+            let line = if is_killed { self.line } else { program.line };
+            self.collector.exit(&mut program.stream, exit, time, line);
         }
     }
 }

@@ -67,6 +67,8 @@ enum Class {
 #[derive(Debug, Clone, Copy, Default)]
 struct Counts {
     by_class: [Tally; 4],
+    failed: u64,
+    read_retries: u64,
     longest_wait: Option<Duration>,
 }
 
@@ -115,7 +117,12 @@ pub(super) struct Slow {
 impl Slow {
     /// Reads `apply request took too long`.
     pub(super) fn apply(&mut self, place: Place<'_>, known: &Match<'_>, is_cut: bool) {
-        let [took, Value(text), response] = known.get(["took", "request", "response"]);
+        let [took, Value(text), response, error] =
+            known.get(["took", "request", "response", "error"]);
+        let took = took.duration();
+        if (!error.is_empty() || response.0.starts_with("error:")) && took >= Some(SLOW) {
+            self.counts.entry(place.writer).or_default().failed += 1;
+        }
         let number = |name| split_at(response.0, name).and_then(|it| Value(it.1).number());
         let class = if is_cut && response.is_empty() {
             Class::Other
@@ -127,12 +134,7 @@ impl Slow {
             Class::Other
         };
         let [bytes, keys] = ["size:", "count:"].map(|name| number(name).unwrap_or(0));
-        self.add(
-            place,
-            Source::Apply,
-            class,
-            &Request { took: took.duration(), bytes, keys, text, client: "" },
-        );
+        self.add(place, Source::Apply, class, &Request { took, bytes, keys, text, client: "" });
     }
 
     /// Reads `request stats`, which is the only record with the client's address.
@@ -153,6 +155,13 @@ impl Slow {
             _ => return,
         };
         let [bytes, keys] = [bytes, keys].map(|value| value.number().unwrap_or(0));
+        // This record counts the keys in the range, and not those in the response.
+        let keys = if class != Class::Range || text.contains("count_only:true") {
+            0
+        } else {
+            let limit = split_at(text, " limit:").and_then(|it| Value(it.1).number());
+            keys.min(limit.unwrap_or(keys))
+        };
         self.add(
             place,
             Source::Call,
@@ -170,6 +179,10 @@ impl Slow {
             let request = Request { took: took.duration(), ..Request::default() };
             self.add(place, Source::Trace, Class::Write, &request);
         }
+    }
+
+    pub(super) fn read_retry(&mut self, place: Place<'_>) {
+        self.counts.entry(place.writer).or_default().read_retries += 1;
     }
 
     pub(super) fn sync(&mut self, place: Place<'_>) {
@@ -262,11 +275,22 @@ impl Slow {
         for (writer, counts) in self.counts {
             let merged = members.entry(name(writer)).or_default();
             merged.by_class.iter_mut().zip(counts.by_class).for_each(|(sum, it)| sum.merge(it));
+            merged.failed += counts.failed;
+            merged.read_retries += counts.read_retries;
             merged.longest_wait = merged.longest_wait.max(counts.longest_wait);
         }
-        let members = members.into_iter().map(|(member, Counts { by_class, longest_wait })| {
+        let members = members.into_iter().map(|(member, counts)| {
+            let Counts { by_class, failed, read_retries, longest_wait } = counts;
             let [ranges, writes, expensive, other] = by_class.map(Tally::total);
-            SlowCounts { member, expensive, waited: ranges + writes, other, longest_wait }
+            SlowCounts {
+                member,
+                expensive,
+                waited: ranges + writes,
+                other,
+                failed,
+                read_retries,
+                longest_wait,
+            }
         });
         SlowRequests { expensive, members: members.collect() }
     }

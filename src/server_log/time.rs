@@ -60,6 +60,10 @@ impl Time {
         if self.0 % SECOND == 0 { Self(self.0 + SECOND - 1) } else { self }
     }
 
+    pub(super) fn has_fraction(self) -> bool {
+        self != Self::UNKNOWN && self.0 % SECOND != 0
+    }
+
     pub(super) fn is_in_second_of(self, other: Self) -> bool {
         self.0 / SECOND == other.0 / SECOND
     }

@@ -6,6 +6,7 @@
 use std::net::IpAddr;
 
 use super::Time;
+use super::crash::Crash;
 use super::fields::{Members, Value, split_string};
 use super::lines::MAX_LINE_BYTES;
 use super::record::{Record, split_word};
@@ -198,7 +199,7 @@ fn search(text: &str) -> Option<(&str, Content<'_>)> {
             [b'{', b'"', b'l', ..] | [b'2', b'0', ..] | [b'r', b'a', ..] => {
                 Content::Record(Record::parse(&text[at..])?)
             }
-            [b'p', b'a', ..] | [b'f', b'a', ..] if super::crash::is_panic(&text[at..]) => {
+            [b'p' | b'f' | b'i' | b'S', ..] if Crash::starts_at(&text[at..]) => {
                 Content::Text(&text[at..])
             }
             _ => return None,

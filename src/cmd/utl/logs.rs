@@ -21,7 +21,7 @@ use crate::server_log::{self, LogReader, Options, Time};
 /// runtime. A directory means all files under it. Without a file, the command reads stdin.
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "logs <file>...",
+    override_usage = "logs [file...]",
     after_help = "Exit codes: 0 if the input was read, 1 if a file cannot be opened, 2 if the \
         input has no etcd record.",
     after_long_help = "  ekutl logs m1.log m2.log m3.log.gz\n  \

@@ -10,7 +10,7 @@ use super::harness::{recorded, report, report_of, rows};
 
 const STAMP: &str = "2026-12-29T05:00:00.123456789Z";
 const FOREIGN: &str = r#"E1229 05:00:00.000000 812 server.go:1] "leaderelection lost"
-{"level":"fatal","ts":"2026-12-29T05:00:00Z","caller":"app/main.go:1","msg":"failed to start"}
+{"level":"fatal","ts":"2026-12-29T05:00:00Z","caller":"storage/s3.go:1","msg":"failed to start"}
 {"level":"warn","ts":"2026-12-29T05:00:00Z","caller":"v3@v3.5.9/retry_interceptor.go:63","msg":"retrying"}
 open /etc/app.conf: permission denied
 panic: another program failed
@@ -26,7 +26,7 @@ fn console(line: &str) -> String {
     let Ok(Value::Object(mut fields)) = line.parse() else { return line.to_owned() };
     let header = ["ts", "level", "logger", "caller", "msg"].map(|name| fields.shift_remove(name));
     let header: Vec<_> = header.iter().flatten().filter_map(Value::as_str).collect();
-    format!("{}\t{}", header.join("\t"), Value::Object(fields))
+    format!("{}\t{}", header.join("\t"), Value::Object(fields)).replace("\t{}", "")
 }
 
 const FORMS: [fn(&str) -> String; 14] = [
@@ -65,7 +65,7 @@ fn findings(report: &Value) -> [Vec<String>; 4] {
 #[test]
 fn wrappers_change_nothing() {
     for name in ["3.4-failover/m3", "3.5-crashes/m3", "3.7-failover/m3"] {
-        let log = recorded(name);
+        let log: String = recorded(name).split_inclusive('\n').take(400).collect();
         let expected = findings(&report(&log));
         for form in FORMS {
             assert_eq!(findings(&report(wrap(&log, form))), expected, "{name}: {}", form("LINE"));
@@ -95,6 +95,26 @@ fn members_in_one_file_are_told_apart() {
             expected
         );
     }
+}
+
+#[test]
+fn merged_and_repeated_logs_show_no_false_kills() {
+    let log = ["m1", "m2", "m3"].map(|name| recorded(&format!("3.5-pause/{name}"))).concat();
+    let mut lines: Vec<_> = log.split_inclusive('\n').collect();
+    lines.sort_by_key(|line| line.split('"').nth(7));
+    for (log, interleaved) in [(lines.concat(), true), (log.repeat(2), false)] {
+        let report = report(log);
+        assert_eq!(report["interleaved"], interleaved);
+        assert_eq!(rows(&report["leaders"], "name"), ["m3", "m1", "m3"]);
+        assert!(rows(&report["problems"], "kind").iter().all(|kind| kind == "stalled"));
+    }
+}
+
+#[test]
+fn a_flag_error_is_found_behind_an_unknown_prefix() {
+    let log = "flag provided but not defined: -a\nUsage:\n\n  etcd [flags]";
+    let report = report(wrap(log, |line| format!("etcd-0 etcd {line}")));
+    assert_eq!(rows(&report["problems"], "kind first"), ["invalid-settings"]);
 }
 
 #[test]

@@ -33,7 +33,10 @@ fn an_alarm_ends_when_it_is_disarmed_and_its_replay_does_not_count() {
     let log = alarm(0, "raised") + &alarm(1, "disarmed") + &zap(2, "info", START);
     let log = log + &alarm(3, "raised") + &alarm(3, "disarmed") + &zap(4, "info", READY);
     assert_eq!(rows(&report(&log)["problems"], "count ended"), ["1 ended"]);
-    assert_eq!(rows(&report(log + &alarm(9, "raised"))["problems"], "count ended"), ["2"]);
+    let files = [("log", log + &alarm(9, "raised"))];
+    assert_eq!(rows(&report_of(&files)["problems"][0]["periods"], "ended"), ["ended", ""]);
+    let later = explain(&files, &["-w=json", "--since=2026-01-03"]).json();
+    assert_eq!(rows(&later["problems"], "count ended"), ["1"]);
 }
 
 #[test]
@@ -55,6 +58,25 @@ fn a_reconnection_ends_only_the_rejections_of_that_peer() {
             + &zap(2, "info", r#"peer became active|"peer-id":"1""#);
         assert_eq!(rows(&report(log)["problems"], "count ended"), [expected]);
     }
+}
+
+#[test]
+fn a_new_member_is_a_problem_only_until_it_connects() {
+    let log = zap(0, "info", r#"added member|"added-peer-id":"1""#)
+        + &zap(5, "warn", r#"prober detected unhealthy status|"remote-peer-id":"1""#);
+    assert_eq!(rows(&report(&log)["problems"], "kind"), ["unreachable-peer"]);
+    let log = log + &zap(9, "info", r#"peer became active|"peer-id":"1""#);
+    assert_eq!(rows(&report(log)["problems"], "kind"), [""; 0]);
+}
+
+#[test]
+fn a_small_page_of_a_large_range_is_not_expensive() {
+    let stats = r#"request stats|"time spent":"1s","response type":"/etcdserverpb.KV/Range""#;
+    let size = r#""response count":1200,"response size":65"#;
+    let log = ["limit:1", "count_only:true"].map(|option| {
+        zap(0, "warn", &format!(r#"{stats},{size},"request content":"key:a {option}""#))
+    });
+    assert_eq!(rows(&report(log.concat())["slowRequests"]["members"], "expensive waited"), ["0 2"]);
 }
 
 #[test]

@@ -51,6 +51,8 @@ fn a_failover_shows_the_kill_and_the_lists() {
             Vec::from_iter(problems.iter().filter(|it| it.starts_with("unreachable")));
         assert_eq!(unreachable.len(), 2, "{problems:?}");
         assert!(unreachable.iter().all(|it| it.ends_with(&format!("{killed} ended"))));
+        // One read waited for the election, and failed when the leader changed.
+        assert_eq!(rows(&report["slowRequests"]["members"], "waited failed"), ["1 1"]);
         let clients = if version == "3.4" { "[]" } else { r#"["127.0.0.1"]"# };
         assert_eq!(
             rows(&report["slowRequests"]["expensive"], "member prefix count maxKeys clients"),

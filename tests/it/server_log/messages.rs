@@ -33,6 +33,9 @@ wrong-version - cluster cannot be downgraded (current version: 3.4.23 is lower)
 wrong-version panic invalid downgrade; server version is lower than determined cluster version
 disk-full - failed to save state and entries error: no space left on device
 damaged-database panic execute job failed|"panic":"page 3 already freed"
+unknown-fatal - SIGABRT: abort
+harmless error failed to update storage version|"error":"missing term information"
+unknown-error error failed to update storage version|"error":"cannot downgrade storage"
 storage-error - cannot commit tx (input/output error)
 out-of-memory - fatal error: runtime: out of memory
 locked-data info db file is flocked by another process, or taking too long

@@ -21,6 +21,9 @@ const MAX_NOTES: usize = 8;
 /// A shorter silence says little, because etcd repeats some checks only every 30 seconds.
 const MIN_QUIET_SECONDS: u64 = 60;
 
+const INTERLEAVED: &str = "The lines of several members are mixed without a prefix, so rows can \
+    name the wrong member. Use one file per member, or `kubectl logs --prefix`.";
+
 struct Printer<'a> {
     report: &'a Report,
     clock: Clock,
@@ -67,7 +70,10 @@ impl Printer<'_> {
 
     fn problems(&mut self) -> io::Result<()> {
         if self.clock.period.is_some_and(|(first, last)| first > last) {
-            return writeln!(self.out, "The logs have no record in the selected period.");
+            writeln!(self.out, "The logs have no record in the selected period.")?;
+        }
+        if self.report.interleaved {
+            self.line("", INTERLEAVED)?;
         }
         if self.report.problems.is_empty() {
             return writeln!(self.out, "These lines show no known problem.");
@@ -116,6 +122,12 @@ impl Printer<'_> {
         };
         let mut times = if span.count == 1 { "once".to_owned() } else { count(span.count, "time") };
         times.extend(problem.longest.map(|longest| format!(", up to {}", duration(longest))));
+        if problem.phase == Phase::Running && problem.periods.len() > 1 {
+            let lengths =
+                problem.periods.iter().map(|it| it.ended.unwrap_or(it.last).since(it.first));
+            let longest = duration(lengths.max().unwrap_or_default());
+            times += &format!(" in {} periods of up to {longest}", problem.periods.len());
+        }
         let end = match problem.ended {
             Some(time) => format!("ended {}", after(span.last, time)),
             None if problem.phase != Phase::Running => "no end logged".to_owned(),
@@ -178,11 +190,18 @@ impl Printer<'_> {
         }
         for member in &slow.members {
             let longest = duration(member.longest_wait.unwrap_or_default());
-            let waited = format!("small, which probably only waited (up to {longest})");
+            let retries = if member.read_retries == 1 {
+                "wait for the leader"
+            } else {
+                "waits for the leader"
+            };
+            let waited = format!("small, which probably waited (up to {longest})");
             let parts = [
                 (member.expensive, "expensive"),
                 (member.waited, &waited),
                 (member.other, "other"),
+                (member.failed, "failed"),
+                (member.read_retries, retries),
             ];
             let parts = parts.iter().filter(|it| it.0 > 0).map(|(n, text)| format!("{n} {text}"));
             self.line("  ", &format!("{}: {}", member.member, Vec::from_iter(parts).join("; ")))?;
