@@ -41,6 +41,12 @@ pub fn date_time(seconds: i64) -> ((i64, u32, u32), u32, u32, u32) {
 #[doc(hidden)]
 pub use self::date_time as moment;
 
+/// Formats a Unix time as `2030-01-01 01:01 UTC`.
+pub(crate) fn utc_minute(seconds: i64) -> String {
+    let ((year, month, day), hour, minute, _) = date_time(seconds);
+    format!("{year:04}-{month:02}-{day:02} {hour:02}:{minute:02} UTC")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -108,6 +108,27 @@ pub enum Cause {
     Protocol(String),
 }
 
+impl Cause {
+    /// Returns whether the client may have ended the handshake because of the server's certificate.
+    pub(crate) fn is_bad_server_certificate(&self) -> bool {
+        match self {
+            Self::WrongName { .. }
+            | Self::UnknownAuthority
+            | Self::Expired(_)
+            | Self::NotYetValid(_) => true,
+            // A port forwarder without a backend also closes the connection during the handshake.
+            Self::Tls(_) => !self.is_closed_handshake(),
+            _ => false,
+        }
+    }
+
+    /// Returns whether a server answered, but the two sides did not agree on TLS.
+    pub(crate) fn is_tls_failure(&self) -> bool {
+        self.is_bad_server_certificate()
+            || matches!(self, Self::ClientCertificate(_) | Self::SpeaksTls | Self::SpeaksPlaintext)
+    }
+}
+
 /// An error returned by a server.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Status {

@@ -7,7 +7,7 @@ use futures_util::future::join_all;
 
 use super::choice::{Candidate, Standing, majority};
 use super::transport::endpoint::Endpoint;
-use super::{Client, Error};
+use super::{Cause, Client, Error};
 use crate::diagnostic::Diagnostic;
 use crate::pb::etcdserverpb::{
     Member, MemberListRequest, MemberListResponse, ResponseHeader, StatusResponse,
@@ -94,6 +94,10 @@ pub(crate) struct Location {
     pub(crate) endpoint: String,
     /// The member's status, or why it is unreachable.
     pub(crate) status: Result<StatusResponse, String>,
+    /// Why the request to `endpoint` failed, if it did.
+    pub(crate) cause: Option<Cause>,
+    /// The ID of the cluster that answered at the member's own URL, if it is not this one.
+    pub(crate) other_cluster: Option<u64>,
 }
 
 impl Topology {
@@ -215,15 +219,27 @@ impl Topology {
             tried.extend(self.probe(client, &shared).await);
         }
         let found = tried.iter().find(works).or(tried.first());
+        let other_cluster = found
+            .filter(|(url, _)| own.contains(&url))
+            .and_then(|(_, status)| Some(header(status.as_ref().ok()?).cluster_id))
+            .filter(|id| *id != self.cluster_id);
         let status = match found {
             Some(probe @ (_, Ok(status))) if works(&probe) => Ok(status.clone()),
+            _ if other_cluster.is_some() => {
+                Err("its advertised client URL leads to another cluster".to_owned())
+            }
             Some((_, Ok(_))) => Err("its advertised client URL leads to another member".to_owned()),
             Some((_, Err(error))) => Err(reason(error)),
             None if member.name.is_empty() => Err("it was added but has not started".to_owned()),
             None if member.client_ur_ls.is_empty() => Err("it has no client URL".to_owned()),
             None => Err("none of its client URLs uses TLS".to_owned()),
         };
-        Location { endpoint: found.map(|probe| probe.0.clone()).unwrap_or_default(), status }
+        Location {
+            endpoint: found.map(|probe| probe.0.clone()).unwrap_or_default(),
+            status,
+            cause: found.and_then(|(_, status)| cause(status.as_ref().err()?)),
+            other_cluster,
+        }
     }
 
     pub(crate) fn reaches(&self, (url, status): &Probe, member: &Member) -> bool {
@@ -273,9 +289,13 @@ pub(crate) fn same_address(a: &str, b: &str) -> bool {
     Endpoint::parse(a, false).target == Endpoint::parse(b, false).target
 }
 
+fn cause(error: &Error) -> Option<Cause> {
+    error.failures().into_iter().next().map(|failure| failure.cause)
+}
+
 /// Describes the failure of a request to one endpoint, without naming the endpoint.
 pub(crate) fn reason(error: &Error) -> String {
-    error.failures().first().map_or_else(|| error.to_string(), |failure| failure.cause.to_string())
+    cause(error).map_or_else(|| error.to_string(), |cause| cause.to_string())
 }
 
 /// Combines the errors of all endpoints. A specific error, such as a failed login, takes precedence

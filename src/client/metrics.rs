@@ -4,7 +4,7 @@ use std::pin::pin;
 
 use bytes::Bytes;
 use http::header::{ACCEPT, HOST};
-use http::{Request, Response, StatusCode};
+use http::{Method, Request, Response, StatusCode, Version};
 use http_body_util::{BodyExt, Empty, LengthLimitError, Limited};
 use hyper::body::Incoming;
 use hyper::client::conn::{http1, http2};
@@ -13,8 +13,7 @@ use tokio::time::{Instant, timeout_at};
 
 use super::error::{Cause, Error, Failure};
 use super::rpc::Client;
-use super::transport::channel::Dialing;
-use super::transport::dial::dial;
+use super::transport::dial::{Stream, dial};
 use super::transport::endpoint::Endpoint;
 
 const MAX_PAGE_MIB: usize = 64;
@@ -33,13 +32,41 @@ impl Client {
 
     /// Like [`Client::metrics`], for any path.
     pub(crate) async fn http_page(&self, path: &str) -> Result<String, Error> {
+        self.fetch(Method::GET, path, |response| match response.status() {
+            StatusCode::OK => Ok(response.into_body()),
+            status => Err(Cause::Protocol(format!("{path} returned {status}"))),
+        })
+        .await
+    }
+
+    /// Sends a request without a body or a token, and returns the response whatever its status.
+    pub(crate) async fn http_request(
+        &self,
+        method: Method,
+        path: &str,
+    ) -> Result<Response<String>, Error> {
+        self.fetch(method, path, Ok).await
+    }
+
+    async fn fetch<T>(
+        &self,
+        method: Method,
+        path: &str,
+        read: impl FnOnce(Response<String>) -> Result<T, Cause>,
+    ) -> Result<T, Error> {
         self.core.open_for_calls()?;
         let channel = match &self.options.endpoint {
             Some(channel) => channel.clone(),
             None => self.core.balancer.channels()[0].clone(),
         };
         let started = Instant::now();
-        let page = fetch(&channel.endpoint, path, &self.core.balancer.shared);
+        let page = async {
+            let endpoint = &channel.endpoint;
+            let stream = dial(endpoint, &self.core.balancer.shared, || {}).await?;
+            // etcd routes plaintext HTTP/2 to its gRPC server.
+            let version = if endpoint.tls { Version::HTTP_2 } else { Version::HTTP_11 };
+            read(exchange(stream, endpoint, version, method, path).await?)
+        };
         let default = || self.core.config.call_timeout.map(|timeout| started + timeout);
         let page = match self.limit().or_else(default) {
             Some(deadline) => timeout_at(deadline, page).await,
@@ -51,17 +78,22 @@ impl Client {
     }
 }
 
-/// Fetches the page. TLS endpoints use HTTP/2. Plaintext endpoints use HTTP/1, because etcd routes
-/// plaintext HTTP/2 to its gRPC server.
-async fn fetch(endpoint: &Endpoint, path: &str, dialing: &Dialing) -> Result<String, Cause> {
-    let io = TokioIo::new(dial(endpoint, dialing).await?);
-    let request = if endpoint.tls {
-        Request::get(format!("https://{}{path}", endpoint.authority))
-    } else {
-        Request::get(path).header(HOST, endpoint.authority.as_str())
+/// Sends one request without a body, and reads the response.
+pub(super) async fn exchange(
+    stream: Stream,
+    endpoint: &Endpoint,
+    version: Version,
+    method: Method,
+    path: &str,
+) -> Result<Response<String>, Cause> {
+    let io = TokioIo::new(stream);
+    let request = Request::builder().method(method).header(ACCEPT, "text/plain");
+    let request = match version {
+        Version::HTTP_2 => request.uri(format!("https://{}{path}", endpoint.authority)),
+        _ => request.uri(path).header(HOST, endpoint.authority.as_str()),
     };
-    let request = request.header(ACCEPT, "text/plain").body(Empty::<Bytes>::new()).map_err(lost)?;
-    if endpoint.tls {
+    let request = request.body(Empty::<Bytes>::new()).map_err(lost)?;
+    if version == Version::HTTP_2 {
         let (mut sender, connection) =
             http2::handshake(TokioExecutor::new(), io).await.map_err(lost)?;
         drive(connection, read_page(path, sender.send_request(request))).await
@@ -84,12 +116,9 @@ async fn drive<T>(connection: impl Future, exchange: impl Future<Output = T>) ->
 async fn read_page(
     path: &str,
     response: impl Future<Output = hyper::Result<Response<Incoming>>>,
-) -> Result<String, Cause> {
-    let response = response.await.map_err(lost)?;
-    if response.status() != StatusCode::OK {
-        return Err(Cause::Protocol(format!("{path} returned {}", response.status())));
-    }
-    let body = match Limited::new(response.into_body(), MAX_PAGE_MIB << 20).collect().await {
+) -> Result<Response<String>, Cause> {
+    let (head, body) = response.await.map_err(lost)?.into_parts();
+    let body = match Limited::new(body, MAX_PAGE_MIB << 20).collect().await {
         Ok(body) => body.to_bytes(),
         Err(error) if error.is::<LengthLimitError>() => {
             return Err(Cause::Protocol(format!("{path} response exceeds {MAX_PAGE_MIB} MiB")));
@@ -97,6 +126,7 @@ async fn read_page(
         Err(error) => return Err(lost(error)),
     };
     String::from_utf8(body.into())
+        .map(|text| Response::from_parts(head, text))
         .map_err(|_| Cause::Protocol(format!("{path} response is not UTF-8")))
 }
 

@@ -64,6 +64,7 @@ mod login;
 pub(crate) mod members;
 mod metrics;
 mod pages;
+mod ports;
 pub(crate) mod prometheus;
 mod range_cursor;
 mod range_reader;

@@ -7,16 +7,16 @@ use tokio::time::Instant;
 
 use super::config::Config;
 use super::core::{Core, Options};
-use super::error::{Cause, Error, Outcome};
+use super::error::{Error, Outcome};
 use super::grpc::method::UnaryRpc;
 use super::layers::call::TokenChoice;
 use super::login::{LoggedIn, Token};
 use super::rpc_errors;
-use super::transport::dial::{Peer, try_connect};
-use super::transport::endpoint::Endpoint;
+use super::transport::dial::Peer;
 use super::transport::proxy::Proxy;
 use crate::pb::etcdserverpb::*;
 use crate::pb::{v3electionpb, v3lockpb};
+use crate::tls::Chain;
 
 /// The oldest release that [`Client::reject_old_cluster`] accepts.
 const OLDEST: (u64, u64) = (3, 6);
@@ -67,14 +67,9 @@ impl Client {
         source.map_or(Ok(()), |source| Err(Error::ReadOnly { by: source.to_string(), method }))
     }
 
-    /// Returns the certificate that `endpoint` presented on its current connection, in DER.
-    pub(crate) fn server_certificate(&self, endpoint: &str) -> Option<Vec<u8>> {
+    /// Returns the certificate that `endpoint` presented on its current connection.
+    pub(crate) fn server_certificate(&self, endpoint: &str) -> Option<Chain> {
         self.core.channel(endpoint).server_certificate()
-    }
-
-    /// Tests whether an address accepts a connection, through the client's proxy.
-    pub(crate) async fn try_connect(&self, to: &Endpoint, timeout: Duration) -> Result<(), Cause> {
-        try_connect(to, &self.core.balancer.shared.proxy, timeout).await
     }
 
     #[doc(hidden)]

@@ -47,6 +47,8 @@ impl From<SourceError> for Error {
 
 pub(crate) const NO_LEADER: &str = "the member is cut off, or most members are down; list every member in --endpoints, run `ekctl doctor`, or read possibly stale data with `ekctl get --consistency s`";
 
+const WAITS_FOR_QUORUM: &str = "after a start, etcd answers only once it has joined a quorum; check that most members are running and can reach each other";
+
 pub(crate) const LIST_MEMBERS: &str = "list the members' own client URLs in --endpoints";
 
 /// Names the etcd release that added an unimplemented method.
@@ -136,7 +138,8 @@ fn hint(error: &client::Error) -> Option<&'static str> {
         (_, true) => return Some(NO_LEADER),
         (_, false) => {}
     }
-    failures.iter().find_map(|failure| match &failure.cause {
+    let is_silent = failures.iter().any(|failure| matches!(failure.cause, Cause::Silent(_)));
+    let specific = failures.iter().find_map(|failure| match &failure.cause {
         Cause::SpeaksTls => {
             Some("use an https:// endpoint, and --cacert if the server has a private CA")
         }
@@ -153,9 +156,10 @@ fn hint(error: &client::Error) -> Option<&'static str> {
             "this may be a peer port, which is 2380 by default; use the member's client port, which is 2379 by default",
         ),
         Cause::BadAddress(_) => Some("endpoints look like 127.0.0.1:2379 or https://host:2379"),
-        Cause::Refused => {
+        Cause::Refused if !is_silent => {
             Some("check that etcd is running and that --endpoints has the right port")
         }
         _ => None,
-    })
+    });
+    specific.or(is_silent.then_some(WAITS_FOR_QUORUM))
 }

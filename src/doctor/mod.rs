@@ -5,6 +5,9 @@
 //! no I/O. The size of a quorum comes from [`crate::schema::quorum`].
 
 mod agreement;
+mod certificate;
 mod fix;
 pub(crate) mod live;
 pub(crate) mod offline;
+mod release;
+pub(crate) mod upgrade;

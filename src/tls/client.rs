@@ -1,5 +1,7 @@
 //! The client's check of a server certificate.
 
+use std::sync::{Arc, OnceLock};
+
 use tokio_rustls::rustls::client::danger::{
     HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier,
 };
@@ -18,6 +20,8 @@ pub(crate) enum ServerVerifier {
     Roots(Roots),
     /// Any certificate is accepted: `--insecure-skip-tls-verify`.
     Insecure,
+    /// Any certificate is accepted, and stored here with its intermediates.
+    Recording(Arc<OnceLock<Vec<CertificateDer<'static>>>>),
 }
 
 impl ServerCertVerifier for ServerVerifier {
@@ -29,6 +33,10 @@ impl ServerCertVerifier for ServerVerifier {
         _ocsp: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
+        if let Self::Recording(chain) = self {
+            let presented = [leaf].into_iter().chain(intermediates);
+            chain.get_or_init(|| presented.map(|der| der.clone().into_owned()).collect());
+        }
         if let Self::Roots(roots) = self {
             roots.verify(leaf, intermediates, Usage::Server, now)?;
             let info = CertificateInfo::parse(leaf).ok_or(CertificateError::BadEncoding)?;

@@ -49,7 +49,7 @@ pub(super) fn rejected(problem: impl Into<String>) -> CertificateError {
 }
 
 /// Returns a phrase that completes the sentence "the certificate ...".
-fn certificate_problem(error: &CertificateError) -> String {
+pub(super) fn certificate_problem(error: &CertificateError) -> String {
     use CertificateError as E;
     let problem = match error {
         E::Other(other) => return other.0.to_string(),

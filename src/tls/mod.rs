@@ -12,14 +12,17 @@
 //! | verify the handshake signature | webpki | `signature` |
 //!
 //! webpki may overrule AWS-LC only for a missing path or a name constraint. A connection has a peer
-//! certificate only if it was verified.
+//! certificate only if it was verified. For diagnosis, `observer` reads an unverified `chain` and
+//! closes the connection.
 
 mod authority;
 mod aws_lc;
 mod certificate;
+mod chain;
 mod client;
 mod error;
 mod name_constraints;
+mod observer;
 mod path;
 mod pem;
 mod policy;
@@ -33,9 +36,12 @@ mod signature;
 
 pub(crate) use authority::MutualTlsFiles;
 pub(crate) use certificate::{CertificateInfo, common_name};
+pub(crate) use chain::{Chain, Distrust};
 pub(crate) use client::ServerVerifier;
 pub(crate) use error::{Error, describe, handshake_error, io_text};
+pub(crate) use observer::{Handshake, observe_handshake};
 pub(crate) use pem::{PemFile, read_certificates};
+pub(crate) use policy::Usage;
 pub(crate) use protocol::{CipherSuite, Protocol, provider};
 pub(crate) use roots::Roots;
 pub(crate) use self_signed::self_signed;

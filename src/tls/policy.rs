@@ -29,10 +29,20 @@ const KNOWN_CRITICAL: [oid::Oid<'static>; 10] = [
 ];
 
 /// The role in which a peer presents its certificate.
-#[derive(Debug, Clone, Copy)]
-pub(super) enum Usage {
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Usage {
     Server,
     Client,
+}
+
+impl Usage {
+    /// Returns the name of the extended key usage.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Server => "serverAuth",
+            Self::Client => "clientAuth",
+        }
+    }
 }
 
 /// Checks a validated chain of DER certificates, leaf first.
@@ -109,7 +119,10 @@ fn is_well_formed(name: &GeneralName<'_>) -> bool {
 
 /// Checks the extended key usage. AWS-LC's own purpose check is stricter than Go's: it rejects
 /// `anyExtendedKeyUsage`, and it tests the leaf's key usage bits.
-fn check_usage(certificate: &X509Certificate<'_>, usage: Usage) -> Result<(), CertificateError> {
+pub(super) fn check_usage(
+    certificate: &X509Certificate<'_>,
+    usage: Usage,
+) -> Result<(), CertificateError> {
     let extension = certificate.extended_key_usage().map_err(|_| CertificateError::BadEncoding)?;
     let Some(allowed) = extension.map(|extension| extension.value) else { return Ok(()) };
     let listed = match usage {

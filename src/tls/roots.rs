@@ -48,6 +48,12 @@ impl Roots {
         Self(certificates.into_iter().filter_map(root).collect())
     }
 
+    /// Returns the Unix time at which the last root expires. A bundle may include retired ones.
+    pub(crate) fn last_expiry(&self) -> Option<i64> {
+        let roots = self.0.iter().filter_map(|root| parse(&root.der).ok());
+        roots.map(|root| root.validity().not_after.timestamp()).max()
+    }
+
     pub(super) fn subjects(&self) -> Vec<DistinguishedName> {
         self.0.iter().map(|root| root.subject.clone()).collect()
     }

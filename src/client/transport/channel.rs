@@ -27,6 +27,7 @@ use super::proxy::Proxy;
 use super::tls::{CLOSED_AFTER_CERTIFICATE, NO_CLIENT_CERTIFICATE, Trust};
 use crate::client::error::{Cause, Failure};
 use crate::client::tasks::Tasks;
+use crate::tls::Chain;
 
 /// The base of the redial backoff. grpc-go waits 1 s to 120 s, which is too long for a client that
 /// has only a few endpoints.
@@ -82,6 +83,8 @@ enum State {
         first: bool,
         last: Option<Cause>,
         since: Instant,
+        /// The socket is open, and the TLS handshake is in progress.
+        is_accepted: bool,
     },
     Ready(Arc<Conn>),
     Failed {
@@ -154,6 +157,7 @@ impl Channel {
         let cause = match &*self.state() {
             State::Failed { cause, .. } => cause.clone(),
             State::Connecting { last: Some(cause), .. } => cause.clone(),
+            State::Connecting { since, is_accepted: true, .. } => Cause::Silent(since.elapsed()),
             State::Connecting { since, .. } => Cause::ConnectTimedOut(since.elapsed()),
             State::Ready(conn) if !conn.is_usable() || !conn.is_established() => conn.cause(),
             State::New | State::Ready(_) => return None,
@@ -169,10 +173,10 @@ impl Channel {
         }
     }
 
-    /// Returns the certificate that the server presented on the current connection, in DER.
-    pub(crate) fn server_certificate(&self) -> Option<Vec<u8>> {
+    /// Returns the certificate that the server presented on the current connection.
+    pub(crate) fn server_certificate(&self) -> Option<Chain> {
         match &*self.state() {
-            State::Ready(conn) => conn.certificate.clone(),
+            State::Ready(conn) => Chain::new(conn.certificates.clone()),
             _ => None,
         }
     }
@@ -216,10 +220,12 @@ impl Channel {
             let failures;
             let since = Instant::now();
             (*state, failures) = match &*state {
-                State::New => (State::Connecting { first: true, last: None, since }, 0),
+                State::New => {
+                    (State::Connecting { first: true, last: None, since, is_accepted: false }, 0)
+                }
                 State::Failed { cause, failures, .. } => {
                     let last = Some(cause.clone());
-                    (State::Connecting { first: false, last, since }, *failures)
+                    (State::Connecting { first: false, last, since, is_accepted: false }, *failures)
                 }
                 State::Connecting { .. } | State::Ready(_) => return,
             };
@@ -233,7 +239,7 @@ impl Channel {
     async fn run(self: Arc<Self>, failures: u32) {
         let shared = self.shared.clone();
         let opened = async {
-            let stream = dial(&self.endpoint, &shared).await?;
+            let stream = dial(&self.endpoint, &shared, || self.note_accepted()).await?;
             let wants_client_certificate = stream.wants_client_certificate();
             Ok((conn::open(stream, shared.times).await?, wants_client_certificate))
         };
@@ -272,6 +278,12 @@ impl Channel {
             Err(cause) => cause,
         };
         self.failed(cause, failures.saturating_add(1));
+    }
+
+    fn note_accepted(&self) {
+        if let State::Connecting { is_accepted, .. } = &mut *self.state() {
+            *is_accepted = true;
+        }
     }
 
     /// Finds out why a server closed the connection before sending anything.

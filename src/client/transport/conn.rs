@@ -29,6 +29,7 @@ use h2::{Ping, Reason, SendStream};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep_until};
+use tokio_rustls::rustls::pki_types::CertificateDer;
 
 use super::dial::{Peer, Stream};
 use super::tls;
@@ -63,8 +64,8 @@ pub(crate) struct Conn {
     sender: SendRequest<Bytes>,
     shared: Arc<Shared>,
     pub(crate) peer: Option<Peer>,
-    /// The server's leaf certificate in DER, if the connection uses TLS.
-    pub(crate) certificate: Option<Vec<u8>>,
+    /// The server's certificates, leaf first. Empty unless the connection uses TLS.
+    pub(crate) certificates: Vec<CertificateDer<'static>>,
     /// The server's cluster ID, once it was asked. The inner value is `None` if it reported none.
     cluster: OnceLock<Option<u64>>,
     /// The leader that the server last reported, or 0.
@@ -124,7 +125,7 @@ pub(crate) async fn open(stream: Stream, times: Times) -> Result<(Conn, Driver),
         end: OnceLock::new(),
         patience: times.patience,
     });
-    let (peer, certificate) = (stream.peer(), stream.server_certificate());
+    let (peer, certificates) = (stream.peer(), stream.server_certificates());
     let stream = MonitoredStream { stream, shared: shared.clone() };
     let (sender, connection) = h2::client::Builder::new()
         .enable_push(false)
@@ -137,7 +138,7 @@ pub(crate) async fn open(stream: Stream, times: Times) -> Result<(Conn, Driver),
         sender,
         shared: shared.clone(),
         peer,
-        certificate,
+        certificates,
         cluster: OnceLock::new(),
         leader: AtomicU64::new(0),
         cluster_minor: AtomicU64::new(0),

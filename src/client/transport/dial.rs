@@ -3,6 +3,7 @@
 use std::io;
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
 use std::pin::Pin;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::task::{Context, Poll};
 use std::time::Duration;
@@ -16,7 +17,7 @@ use tokio::net::{TcpStream, UnixStream};
 use tokio::time::{Instant, sleep, timeout_at};
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
-use tokio_rustls::rustls::pki_types::ServerName;
+use tokio_rustls::rustls::pki_types::{CertificateDer, ServerName};
 
 use super::blocking::run_on_thread;
 use super::channel::Dialing;
@@ -62,10 +63,10 @@ impl Stream {
         }
     }
 
-    /// Returns the server's leaf certificate in DER.
-    pub(crate) fn server_certificate(&self) -> Option<Vec<u8>> {
-        let Self::Tls(stream, _) = self else { return None };
-        Some(stream.get_ref().1.peer_certificates()?.first()?.to_vec())
+    /// Returns the server's certificates, leaf first.
+    pub(crate) fn server_certificates(&self) -> Vec<CertificateDer<'static>> {
+        let Self::Tls(stream, _) = self else { return Vec::new() };
+        stream.get_ref().1.peer_certificates().unwrap_or_default().to_vec()
     }
 
     pub(crate) fn wants_client_certificate(&self) -> bool {
@@ -77,11 +78,16 @@ fn tcp_peer(stream: &TcpStream) -> Option<Peer> {
     Some(Peer { remote: stream.peer_addr().ok()?, local: stream.local_addr().ok()?, tls: false })
 }
 
-/// Connects to `endpoint` within the connect timeout.
-pub(crate) async fn dial(endpoint: &Endpoint, dialing: &Dialing) -> Result<Stream, Cause> {
+/// Connects to `endpoint` within the connect timeout. Calls `on_accept` before the TLS handshake.
+pub(crate) async fn dial(
+    endpoint: &Endpoint,
+    dialing: &Dialing,
+    on_accept: impl FnOnce(),
+) -> Result<Stream, Cause> {
     let (trust, proxy, limit) = (&dialing.trust, &dialing.proxy, dialing.times.connect);
     let by = Instant::now() + limit;
     let stream = socket(endpoint, proxy, by, limit).await?;
+    on_accept();
     if !endpoint.tls {
         return Ok(stream);
     }
@@ -109,16 +115,22 @@ pub(crate) async fn dial(endpoint: &Endpoint, dialing: &Dialing) -> Result<Strea
     }
 }
 
-/// Opens a connection to `endpoint` and closes it, without a TLS handshake.
-pub(crate) async fn try_connect(
-    endpoint: &Endpoint,
-    proxy: &Proxy,
-    limit: Duration,
-) -> Result<(), Cause> {
-    socket(endpoint, proxy, Instant::now() + limit, limit).await.map(drop)
+/// Like [`dial`], for a port that does not speak HTTP/2. The caller must limit the handshake's time.
+pub(crate) async fn dial_http1(endpoint: &Endpoint, dialing: &Dialing) -> Option<Stream> {
+    let limit = dialing.times.connect;
+    let stream = socket(endpoint, &dialing.proxy, Instant::now() + limit, limit).await.ok()?;
+    if !endpoint.tls {
+        return Some(stream);
+    }
+    let (mut settings, asked) = dialing.trust.noting().ok()?;
+    Arc::make_mut(&mut settings).alpn_protocols.clear();
+    let name = ServerName::try_from(endpoint.name.clone()).ok()?;
+    let stream = TlsConnector::from(settings).connect(name, stream).await.ok()?;
+    Some(Stream::Tls(Box::new(stream), asked.load(Ordering::Relaxed)))
 }
 
-async fn socket(
+/// Opens a connection without a TLS handshake. `limit` is the timeout that an error reports.
+pub(crate) async fn socket(
     endpoint: &Endpoint,
     proxy: &Proxy,
     by: Instant,

@@ -14,7 +14,7 @@ use tokio_rustls::rustls::{
     self, AlertDescription, CertificateError, ClientConfig, InvalidMessage, SignatureScheme,
 };
 
-use crate::calendar::date_time;
+use crate::calendar::utc_minute;
 use crate::client::config::Tls;
 use crate::client::error::{Cause, ConfigError};
 pub(crate) use crate::tls::io_text;
@@ -211,8 +211,7 @@ fn server_certificate_cause(error: &CertificateError) -> Option<Cause> {
 }
 
 fn date(seconds: u64) -> String {
-    let ((year, month, day), hour, minute, _) = date_time(seconds.cast_signed());
-    format!("{year:04}-{month:02}-{day:02} {hour:02}:{minute:02} UTC")
+    utc_minute(seconds.cast_signed())
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Checks reachability and quorum, and plans the replacement of failed members.
+//! Checks the quorum, and plans the replacement of failed members.
 
 use super::checks::MAX_LAG;
 use super::finding::{Command, Finding, Severity};
@@ -6,67 +6,6 @@ use super::survey::{Member, Survey, names};
 use crate::doctor::fix::{Fix, unique_name};
 use crate::schema::quorum as majority;
 use crate::text;
-
-pub(super) fn reachability(survey: &Survey) -> Vec<Finding> {
-    let finding = |severity, message| Finding::new("reachability", severity, message);
-    let mut findings = Vec::new();
-    for member in &survey.members {
-        let Err(reason) = &member.state else { continue };
-        if member.is_cut_off {
-            let message = format!("{} has no leader, so it cannot check the login", member.name);
-            let hint = "check the network between the peer URLs";
-            findings.push(finding(Severity::Error, message).hint(hint));
-            continue;
-        }
-        let hint = if survey.alarmed("CORRUPT").contains(&member.id) {
-            "a CORRUPT alarm names it, so read the advice for that alarm before you start it"
-        } else if member.has_started {
-            "check its log and start it; if it is running, add an address for it to --endpoints"
-        } else {
-            "start it with the settings that `member add` printed"
-        };
-        let message = format!("{} is unreachable: {reason}", member.name);
-        findings.push(finding(Severity::Error, message).hint(hint));
-    }
-    // Replace all unreachable members in one plan, because etcd refuses to add a member while a
-    // voter is down.
-    let down = survey.unreachable();
-    if survey.can_spare(&down)
-        && !survey.data_is_in_doubt()
-        && !down.iter().any(|member| member.is_cut_off)
-        && let Some(last) = findings.pop()
-    {
-        let condition = format!(
-            "only if {} cannot be started (`ekutl doctor DATA_DIR` says why), ",
-            names(&down)
-        );
-        findings.push(replace(last, survey, &down, &condition));
-    }
-    for endpoint in &survey.foreign_endpoints {
-        let message = format!("{endpoint} belongs to another cluster");
-        findings
-            .push(finding(Severity::Error, message).hint("list the endpoints of only one cluster"));
-    }
-    for endpoint in &survey.unlisted_endpoints {
-        let message = format!("{endpoint} has this cluster's ID, but is not one of its members");
-        findings.push(finding(Severity::Error, message).hint(
-            "it was removed, or --force-new-cluster split the cluster; back up both sides, and \
-             compare them with `ekutl diff` before you stop one",
-        ));
-    }
-    for failure in &survey.failed_endpoints {
-        findings.push(finding(Severity::Warning, format!("cannot use endpoint {failure}")));
-    }
-    if let Some(error) = &survey.member_list_error {
-        let message = format!("checked only the given endpoints; cannot list the members: {error}");
-        findings.push(finding(Severity::Warning, message));
-    }
-    if findings.is_empty() {
-        let message = format!("{0} of {0} members respond", survey.members.len());
-        findings.push(finding(Severity::Ok, message));
-    }
-    findings
-}
 
 pub(super) fn quorum(survey: &Survey) -> Finding {
     let finding = |severity, message: String| Finding::new("quorum", severity, message);
@@ -104,12 +43,24 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
         return finding(Severity::Warning, format!("unconfirmed: there is a leader, and {count}"))
             .hint("try again with a working address for every member in --endpoints");
     };
+    let mut unseen = survey.unreachable();
+    unseen.retain(|member| !member.is_learner && survey.is_connected(member));
+    if spare == 0 && !unseen.is_empty() {
+        let message = format!(
+            "at least {active} of {voters} voters are active, and they are connected to {}",
+            names(&unseen)
+        );
+        return finding(Severity::Warning, message);
+    }
     let tolerance = match spare {
         0 if active < voters => "one more failure stops the cluster".to_owned(),
         0 => "the cluster tolerates no failure".to_owned(),
         _ => format!("the cluster tolerates {}", text::count(spare as u64, "failure")),
     };
-    let message = format!("{active} of {voters} voters are active; {tolerance}");
+    let mut message = format!("{active} of {voters} voters are active; {tolerance}");
+    for learner in survey.members.iter().filter(|member| member.is_learner) {
+        message += &format!("; {} is a learner, and does not vote", learner.name);
+    }
     let can_grow = active == voters && !survey.data_is_in_doubt();
     let wants_voter = can_grow && (voters == 1 || voters.is_multiple_of(2));
     if let Some(learner) = ready_learners(survey).first().filter(|_| wants_voter) {
@@ -160,7 +111,8 @@ pub(super) fn replace(
     let down = without(survey.unreachable(), targets);
     if !down.is_empty() {
         let down = names(&down);
-        finding = finding.then(format!("start or remove {down}, and run `ekctl doctor` again"), []);
+        finding =
+            finding.then(format!("bring back or remove {down}, and run `ekctl doctor` again"), []);
     }
     // etcd allows only one learner by default. If a reachable learner stays in the cluster, the
     // plan promotes it in place of a removed voter before it adds a new learner. Removed learners

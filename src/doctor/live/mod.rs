@@ -1,7 +1,9 @@
 //! Diagnoses a live cluster without changing it.
 //!
 //! [`survey()`] collects facts from all members concurrently. [`diagnose`] turns the facts into
-//! findings, and does no I/O.
+//! findings, and does no I/O. If no member answers, [`explain_outage`] reports what the ports show.
+//!
+//! An `ok` finding states only what was checked, and names the members that were not.
 //!
 //! The advice follows three rules:
 //!
@@ -9,22 +11,31 @@
 //! - A report has at most one plan that removes members, and that plan keeps the quorum.
 //! - Compaction is not advised if defragmentation suffices, or if the members' data may differ.
 
+mod activity;
+mod certificates;
 mod checks;
 mod client_urls;
 mod compare;
+mod disk;
 mod finding;
+mod gateway;
 mod integrity;
 mod membership;
+mod metrics;
+mod outage;
+mod peer_certificates;
 mod peers;
+mod ports;
+mod reachability;
 mod space;
 mod survey;
 #[cfg(test)]
 mod tests;
 mod upgrade;
+mod versions;
 
-pub(crate) use checks::diagnose;
+pub(crate) use certificates::LocalCertificates;
+pub(crate) use checks::{diagnose, most_urgent};
 pub(crate) use finding::{Command, Finding, Severity};
+pub(crate) use outage::explain_outage;
 pub(crate) use survey::{Member, Survey, SurveyOptions, survey};
-pub(crate) use upgrade::Release;
-#[cfg(test)]
-pub(crate) use upgrade::removed_flag_names;

@@ -12,33 +12,26 @@ use super::checks::note_unchecked;
 use super::finding::{Finding, Severity};
 use super::membership::without;
 use super::survey::{Member, Survey, names};
+use crate::client::Client;
 use crate::client::members::{display_name, reason};
-use crate::client::{Client, Endpoint};
 use crate::pb::etcdserverpb::{self as pb, MemberListRequest};
 
 /// Lists that differ are requested again after this time, because a change may be in progress.
 const LIST_RETRY_DELAY: Duration = Duration::from_millis(500);
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// What one member reports about its peers, and what a connection to its own peer URLs showed.
+/// What one member reports about its peers.
 #[derive(Debug, Default)]
 pub(super) struct PeerState {
     /// The result of a linearizable read. `None` for a learner or a member without a leader.
     pub(super) read: Option<Result<(), String>>,
     /// The member's own list, if it served the read. The list of any other member may be outdated.
     pub(super) members: Option<Vec<pb::Member>>,
-    /// Whether a peer URL accepted a connection from this machine. `None` if none was tried.
-    pub(super) connection: Option<Result<(), String>>,
 }
 
 /// Fills in the `PeerState` of the reachable members.
 pub(super) async fn examine(client: &Client, members: &mut [Member]) {
-    let has_peers = members.len() > 1;
     join_all(members.iter_mut().map(async |member| {
         let Ok(state) = &mut member.state else { return };
-        if has_peers {
-            state.peers.connection = connect(client, &member.endpoint, &member.peer_urls).await;
-        }
         if !member.is_learner && state.status.leader != 0 {
             let read = client.at(&member.endpoint).confirm_current().await;
             state.peers.read = Some(read.map(drop).map_err(|error| reason(&error)));
@@ -62,18 +55,6 @@ async fn fetch_lists(client: &Client, members: &mut [Member]) {
         }
     }))
     .await;
-}
-
-/// Connects to the peer URLs of a member, and sends nothing.
-async fn connect(client: &Client, endpoint: &str, urls: &[String]) -> Option<Result<(), String>> {
-    // The loopback address of a remote member would lead to this machine.
-    let is_local = Endpoint::parse(endpoint, false).is_local();
-    let urls = urls.iter().map(|url| Endpoint::parse(url, false));
-    let attempts = urls.filter(|url| is_local || !url.is_local()).map(async |url| {
-        let result = client.try_connect(&url, CONNECT_TIMEOUT).await;
-        result.map_err(|cause| format!("{}: {cause}", url.text))
-    });
-    join_all(attempts).await.into_iter().reduce(Result::or)
 }
 
 pub(super) fn reads(survey: &Survey) -> Vec<Finding> {
@@ -164,8 +145,8 @@ pub(super) fn peer_urls(survey: &Survey) -> Finding {
     let finding = |severity, message: &str| Finding::new("peer-urls", severity, message);
     let mut open = Vec::new();
     let mut closed = Vec::new();
-    for (member, state) in survey.reachable() {
-        match &state.peers.connection {
+    for (member, _) in survey.reachable() {
+        match &member.peer_port.connection {
             Some(Ok(())) => open.push(member),
             Some(Err(why)) => closed.push(format!("{} ({why})", member.name)),
             None => {}

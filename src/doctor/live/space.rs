@@ -64,7 +64,12 @@ pub(super) fn fragmentation(survey: &Survey) -> Finding {
     let Some(message) = describe(survey, |member, state| {
         Some(format!("{} can release {} MB", member.name, free(state)? / 1_000_000))
     }) else {
-        return finding(Severity::Ok, "no member has much free space to release".to_owned());
+        return match describe(survey, |it, state| {
+            (state.status.db_size_in_use == 0).then(|| it.name.clone())
+        }) {
+            Some(names) => finding(Severity::Skipped, format!("unknown for {names}")),
+            None => finding(Severity::Ok, "no member has much free space to release".to_owned()),
+        };
     };
     let finding = finding(Severity::Warning, message);
     let mut voters = survey.responding_voters();

@@ -1,25 +1,28 @@
 //! Collects the state of every member. Only the linearizable reads need a quorum.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use futures_util::future::join_all;
 
+use super::activity::link;
 use super::client_urls::{self, ClientUrls};
 use super::compare::{Comparison, compare};
+use super::gateway;
 use super::membership::without;
+use super::metrics::{self, FSYNC, Metrics, Sample};
 use super::peers::{self, PeerState};
-use super::upgrade::{Flags, Release, fetch_flags};
+use super::ports::{self, PeerPort};
+use super::upgrade::fetch_flags;
 use crate::analysis::LeaseSpace;
 use crate::client::members::{Topology, display_name, header, reason, same_address};
-use crate::client::{Client, Error, prometheus};
+use crate::client::{Cause, Client, Error, prometheus};
+use crate::doctor::upgrade::{Flags, Release};
 use crate::ops::space::{lease_space, quota_of};
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
 use crate::schema::quorum;
-use crate::tls::{CertificateInfo, read_certificates};
+use crate::tls::Chain;
 
-const FSYNC_METRIC: &str = "etcd_disk_wal_fsync_duration_seconds";
 const COMPACTION_METRIC: &str = "etcd_debugging_mvcc_compact_revision";
 const LEADER_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
@@ -28,6 +31,8 @@ pub(crate) struct SurveyOptions<'a> {
     pub(crate) compare_hashes: bool,
     /// The URLs of separate `/metrics` listeners (`--listen-metrics-urls`), in any order.
     pub(crate) metrics_urls: &'a [String],
+    /// The least time between the two readings of the metrics.
+    pub(crate) sample: Duration,
     pub(crate) upgrade: Option<&'static Release>,
 }
 
@@ -44,8 +49,6 @@ pub(crate) struct Survey {
     pub(super) foreign_endpoints: Vec<String>,
     /// The client's endpoints that report this cluster's ID, but are not in the member list.
     pub(super) unlisted_endpoints: Vec<String>,
-    /// The client's own certificates: a description, and the expiry in Unix seconds.
-    pub(super) local_certificates: Vec<(&'static str, i64)>,
     pub(super) client_urls: ClientUrls,
     pub(super) comparison: Comparison,
     /// `None` if there is no leader, or if it does not list its leases.
@@ -70,6 +73,14 @@ pub(crate) struct Member {
     pub(super) peer_urls: Vec<String>,
     /// The member's state, or why it is unreachable.
     pub(crate) state: Result<State, String>,
+    /// Why the first request to `endpoint` failed.
+    pub(super) cause: Option<Cause>,
+    /// The ID of another cluster that answered at the member's client URL.
+    pub(super) other_cluster: Option<u64>,
+    pub(super) server_certificate: Option<Chain>,
+    pub(super) peer_port: PeerPort,
+    /// An unreachable member has metrics if it has a separate listener for them.
+    pub(super) metrics: Option<Metrics>,
 }
 
 /// The state of a reachable member.
@@ -79,14 +90,10 @@ pub(crate) struct State {
     /// How many of the cluster's committed entries the member has not applied.
     pub(crate) lag: u64,
     pub(crate) quota: Option<i64>,
-    /// The 99th percentile of WAL fsync time since the member started, in seconds.
-    pub(crate) fsync_p99: Option<f64>,
-    pub(super) fsync_count: u64,
     /// 0 if unknown.
     pub(super) compact_revision: i64,
     pub(super) metrics_error: Option<String>,
-    /// When the server certificate expires, in Unix seconds.
-    pub(crate) certificate_expiry: Option<i64>,
+    pub(super) has_gateway: Option<bool>,
     pub(super) peers: PeerState,
     /// `None` unless an upgrade is checked.
     pub(super) flags: Option<Result<Flags, String>>,
@@ -129,14 +136,39 @@ impl Survey {
 
     /// Returns the reachable voters that follow the leader and serve reads, with the leader last.
     pub(super) fn active_voters(&self) -> Vec<&Member> {
-        let leader = self.leader().map(|(_, id)| id);
         let mut voters = self.responding_voters();
-        voters.retain(|member| {
-            member.state.as_ref().is_ok_and(|state| {
-                Some(state.status.leader) == leader && !matches!(state.peers.read, Some(Err(_)))
-            })
-        });
+        voters.retain(|member| self.is_active(member));
         voters
+    }
+
+    /// Returns whether the member follows the leader, and failed no read.
+    pub(super) fn is_active(&self, member: &Member) -> bool {
+        let leader = self.leader().map(|(_, id)| id);
+        member.state.as_ref().is_ok_and(|state| {
+            Some(state.status.leader) == leader && !matches!(state.peers.read, Some(Err(_)))
+        })
+    }
+
+    /// Returns whether the member works with its peers. For an unreachable member, their metrics
+    /// must show that.
+    pub(super) fn is_connected(&self, member: &Member) -> bool {
+        if member.state.is_ok() {
+            return self.is_active(member);
+        }
+        let mut peers = self.samples().filter(|(peer, _)| self.is_active(peer)).peekable();
+        peers.peek().is_some() && peers.all(|(_, sample)| link(sample, member) == [true; 2])
+    }
+
+    pub(super) fn samples(&self) -> impl Iterator<Item = (&Member, Sample<'_>)> {
+        self.members.iter().filter_map(|member| Some((member, member.sample()?)))
+    }
+
+    pub(super) fn version_of<'m>(&self, member: &'m Member) -> Option<&'m str> {
+        let port = &member.peer_port;
+        match &member.state {
+            Ok(state) => Some(&state.status.version),
+            Err(_) => port.version.as_deref().filter(|_| port.cluster_id == Some(self.cluster_id)),
+        }
     }
 
     /// Returns whether the cluster has a quorum without `members`.
@@ -180,7 +212,7 @@ pub(super) fn names(members: &[&Member]) -> String {
     members.iter().map(|member| member.name.as_str()).collect::<Vec<_>>().join(", ")
 }
 
-const WRONG_SENDER: &str = "its endpoint also leads to other members";
+pub(super) const WRONG_SENDER: &str = "its endpoint also leads to other members";
 
 impl Member {
     pub(super) async fn status(&self, client: &Client) -> Result<StatusResponse, String> {
@@ -192,6 +224,24 @@ impl Member {
     /// Rejects a reply that a load balancer got from another member.
     pub(super) fn check_sender(&self, header: &ResponseHeader) -> Result<(), String> {
         if header.member_id == self.id { Ok(()) } else { Err(WRONG_SENDER.to_owned()) }
+    }
+
+    pub(super) fn sample(&self) -> Option<Sample<'_>> {
+        self.metrics.as_ref()?.sample()
+    }
+
+    /// Returns the 99th percentile of WAL fsync time since the member started, in seconds.
+    pub(crate) fn fsync_p99(&self) -> Option<f64> {
+        self.metrics.as_ref()?.histogram(FSYNC, &[]).quantile(0.99)
+    }
+
+    /// Returns when the server certificate expires, in Unix seconds.
+    pub(crate) fn certificate_expiry(&self) -> Option<i64> {
+        Some(self.server_certificate.as_ref()?.leaf.not_after)
+    }
+
+    pub(crate) fn peer_certificate_expiry(&self) -> Option<i64> {
+        Some(self.peer_port.handshake.as_ref()?.chain.leaf.not_after)
     }
 
     pub(crate) fn is_leader(&self) -> bool {
@@ -234,35 +284,36 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
             _ => {}
         }
     }
-    let mut pages = BTreeMap::new();
-    let fetched = options.metrics_urls.iter().map(|url| metrics_page(client, url, &members));
-    for (url, page) in options.metrics_urls.iter().zip(join_all(fetched).await) {
-        pages.extend(page.map_err(|why| failed_endpoints.push(format!("{url}: {why}"))));
-    }
-    examine(client, &mut members, &pages, options.upgrade).await;
+    refresh_statuses(client, &mut members).await;
+    failed_endpoints.extend(metrics::start(client, &mut members, options.metrics_urls).await);
+    ports::examine(client, &mut members).await;
+    examine(client, &mut members, options.upgrade).await;
     peers::examine(client, &mut members).await;
     let leases = match members.iter().find(|member| member.is_leader()) {
         Some(leader) => lease_space(&client.at(&leader.endpoint)).await,
         None => None,
     };
+    let client_urls = client_urls::examine(client, &topology, &members).await;
+    let comparison = compare(client, &members, options.compare_hashes).await;
+    metrics::finish(client, &mut members, options.sample).await;
     Ok(Survey {
         leases,
         cluster_id: topology.cluster_id,
-        client_urls: client_urls::examine(client, &topology, &members).await,
-        comparison: compare(client, &members, options.compare_hashes).await,
+        client_urls,
+        comparison,
         members,
         member_list_error: topology.list_error.map(|error| error.to_string()),
         failed_endpoints,
         foreign_endpoints: topology.foreign,
         upgrade: options.upgrade,
         unlisted_endpoints,
-        local_certificates: local_certificates(client),
     })
 }
 
 async fn locate(client: &Client, topology: &Topology, listed: &pb::Member) -> Member {
     let location = topology.locate(client, listed).await;
     let is_cut_off = location.status.is_err()
+        && !matches!(location.cause, Some(Cause::Silent(_) | Cause::ConnectTimedOut(_)))
         && !location.endpoint.is_empty()
         && client.at(&location.endpoint).within(LEADER_PROBE_TIMEOUT).is_leaderless().await;
     Member {
@@ -273,83 +324,43 @@ async fn locate(client: &Client, topology: &Topology, listed: &pb::Member) -> Me
         is_seed: topology.seeds.iter().any(|seed| topology.reaches(seed, listed)),
         has_started: !listed.name.is_empty(),
         is_cut_off,
+        cause: location.cause,
+        other_cluster: location.other_cluster,
+        server_certificate: None,
+        peer_port: PeerPort::default(),
+        metrics: None,
         peer_urls: listed.peer_ur_ls.clone(),
         state: location.status.map(|status| State { status, ..State::default() }),
     }
 }
 
-/// Fetches the page of a metrics listener, and returns it with its member's ID.
-async fn metrics_page(
-    client: &Client,
-    url: &str,
-    members: &[Member],
-) -> Result<(u64, String), String> {
-    let page = client.at(url).metrics().await.map_err(|error| reason(&error))?;
-    let id =
-        prometheus::member_id(&page).filter(|id| members.iter().any(|member| member.id == *id));
-    Ok((id.ok_or("its metrics belong to no member of this cluster")?, page))
-}
-
-/// Fills in the state of the reachable members. `pages` holds prefetched metrics by member ID.
-async fn examine(
-    client: &Client,
-    members: &mut [Member],
-    pages: &BTreeMap<u64, String>,
-    upgrade: Option<&Release>,
-) {
-    // Request every status again, concurrently. The earlier replies can be far apart in time if a
-    // dead member caused a timeout, and the writes in between would look like lag.
+/// Requests every status again, concurrently. The earlier replies can be far apart in time if a
+/// dead member caused a timeout, and the writes in between would look like lag.
+async fn refresh_statuses(client: &Client, members: &mut [Member]) {
     join_all(members.iter_mut().filter(|member| member.state.is_ok()).map(async |member| {
         member.state =
             member.status(client).await.map(|status| State { status, ..State::default() });
     }))
     .await;
+}
+
+/// Fills in the state of the reachable members.
+async fn examine(client: &Client, members: &mut [Member], upgrade: Option<&Release>) {
     let states = members.iter().filter_map(|member| member.state.as_ref().ok());
     let committed = states.map(|state| state.status.raft_index).max().unwrap_or(0);
 
     join_all(members.iter_mut().map(async |member| {
         let Ok(state) = &mut member.state else { return };
         state.lag = committed.saturating_sub(state.status.raft_applied_index);
-        let certificate = client.server_certificate(&member.endpoint);
-        state.certificate_expiry = certificate.as_deref().and_then(expiry);
-        let page = match pages.get(&member.id) {
-            Some(page) => Ok(page.clone()),
-            None => client.at(&member.endpoint).metrics().await.map_err(|error| reason(&error)),
-        };
-        let page = page.and_then(|page| match prometheus::member_id(&page) {
-            Some(id) if id != member.id => Err(WRONG_SENDER.to_owned()),
-            _ => Ok(page),
-        });
-        read_metrics(page, state);
+        let page = member.metrics.as_ref().map_or("", |metrics| &metrics.text);
+        state.quota = quota_of(&state.status, page);
+        state.compact_revision = prometheus::value(page, COMPACTION_METRIC).unwrap_or(0.0) as i64;
+        state.has_gateway =
+            gateway::probe(&client.at(&member.endpoint).with_deadline(ports::deadline(client)))
+                .await;
         if let Some(target) = upgrade {
             state.flags = Some(fetch_flags(&client.at(&member.endpoint), target).await);
         }
     }))
     .await;
-}
-
-fn read_metrics(page: Result<String, String>, state: &mut State) {
-    state.metrics_error = page.as_ref().err().cloned();
-    let page = page.unwrap_or_default();
-    state.quota = quota_of(&state.status, &page);
-    state.compact_revision = prometheus::value(&page, COMPACTION_METRIC).unwrap_or(0.0) as i64;
-    state.fsync_p99 = prometheus::quantile(&page, FSYNC_METRIC, 0.99);
-    state.fsync_count =
-        prometheus::value(&page, &format!("{FSYNC_METRIC}_count")).unwrap_or(0.0) as u64;
-}
-
-fn local_certificates(client: &Client) -> Vec<(&'static str, i64)> {
-    let expiries = |path: Option<&Path>| {
-        let certificates = path.and_then(|path| read_certificates(path).ok()).unwrap_or_default();
-        certificates.into_iter().filter_map(|der| expiry(&der))
-    };
-    let tls = &client.config().tls;
-    let own = expiries(tls.cert.as_deref()).min().map(|at| ("the client certificate", at));
-    // A CA bundle may include retired certificates, so only the latest expiry counts.
-    let authority = expiries(tls.ca.as_deref()).max().map(|at| ("the CA certificate", at));
-    own.into_iter().chain(authority).collect()
-}
-
-fn expiry(der: &[u8]) -> Option<i64> {
-    CertificateInfo::parse(der).map(|info| info.not_after)
 }

@@ -11,6 +11,7 @@ use super::start::{Boot, EtcdVersion, Start};
 use super::steps::{Step, Subject};
 use crate::analysis::LeaseSpace;
 use crate::bolt::check::Problem;
+use crate::doctor::release::production_warning;
 use crate::inspect::verify::{Cause, Finding, Severity};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::recovery::{Error, Input, v2_keys};
@@ -45,6 +46,9 @@ pub(crate) struct Diagnosis {
     /// The assessment neither passed nor found damage.
     #[serde(skip)]
     pub(crate) is_inconclusive: bool,
+    /// etcd does not support the upgrade to `etcd_version`, even if it starts.
+    #[serde(skip)]
+    pub(crate) skips_version: bool,
 }
 
 /// Diagnoses `input` for one etcd version, by default the version that wrote it.
@@ -66,6 +70,8 @@ pub(super) fn assess(subject: &Subject<'_>, version: Option<EtcdVersion>) -> Dia
         && evidence.required_version().is_none()
         && !is_unknown
         && etcd_2.is_none();
+    let skipped = version.and_then(|version| Boot::new(evidence, version).skipped_version());
+    let skips_version = skipped.is_some();
     let version = version.unwrap_or_else(|| evidence.written_by());
     let boot = Boot::new(evidence, version);
     let mut causes = Vec::new();
@@ -79,8 +85,14 @@ pub(super) fn assess(subject: &Subject<'_>, version: Option<EtcdVersion>) -> Dia
         causes.iter().map(|cause| cause.0).max().unwrap_or(Start::Starts)
     };
     let by_findings = worst(&causes);
-    // After a fatal finding, a blocker is usually just its consequence.
-    let blockers = if by_findings == Start::Starts { boot.blockers() } else { Vec::new() };
+    let blockers = match skipped {
+        // The remedies for the other blockers would help with an unsupported upgrade. Zombies
+        // stay, because they keep the cluster version from rising.
+        Some(skipped) => boot.zombie_blocker().into_iter().chain([skipped]).collect(),
+        None if by_findings == Start::Starts => boot.blockers(),
+        // After a fatal finding, a blocker is usually just its consequence.
+        None => Vec::new(),
+    };
     causes.extend(blockers.iter().map(|blocker| (blocker.effect, blocker.reason.clone())));
     causes.extend(removal_cause(evidence));
     let start = worst(&causes);
@@ -95,6 +107,7 @@ pub(super) fn assess(subject: &Subject<'_>, version: Option<EtcdVersion>) -> Dia
     if leases.is_notable_in(size_bytes - free_bytes) {
         warnings.push(format!("{leases}; {}", LeaseSpace::ADVICE));
     }
+    warnings.extend(version.release().as_ref().and_then(production_warning));
     if is_assumed {
         warnings.push(format!(
             "the input records no readable etcd version, so {version} is assumed; set yours with \
@@ -156,6 +169,7 @@ pub(super) fn assess(subject: &Subject<'_>, version: Option<EtcdVersion>) -> Dia
         warnings,
         steps,
         damaged,
+        skips_version,
         is_inconclusive: verdict == Severity::Unread,
         is_directory: evidence.directory.is_some(),
     }
@@ -248,11 +262,13 @@ fn warnings(evidence: &Evidence, alarms: &[AlarmType]) -> Vec<String> {
     warnings
 }
 
-/// Lists what would keep each later version from starting.
+/// Lists what would keep the next minor version from starting. If `current` is itself an upgrade,
+/// its blockers are causes, and only the doubts about the membership are left.
 fn upgrade_blockers(evidence: &Evidence, current: EtcdVersion) -> Vec<String> {
-    let mut seen = Boot::new(evidence, current).blockers();
+    let seen = Boot::new(evidence, current).blockers();
     let mut lines = Vec::new();
-    for version in current.later() {
+    let next = current.next().filter(|_| current.minor() == evidence.written_by().minor());
+    if let Some(version) = next {
         let boot = Boot::new(evidence, version);
         for blocker in boot.blockers() {
             if !seen.contains(&blocker) {
@@ -260,7 +276,6 @@ fn upgrade_blockers(evidence: &Evidence, current: EtcdVersion) -> Vec<String> {
                     "etcd {version} would not start: {}. {}",
                     blocker.reason, blocker.remedy
                 ));
-                seen.push(blocker);
             }
         }
         let applies_from_here = |cause: &Cause| matches!(cause, Cause::Membership(minors) if *minors.start() == version.minor());
@@ -271,7 +286,7 @@ fn upgrade_blockers(evidence: &Evidence, current: EtcdVersion) -> Vec<String> {
                 .map(|(finding, _)| finding.what.clone()),
         );
     }
-    let newest = current.later().last().unwrap_or(current);
+    let newest = next.unwrap_or(current);
     if let Some(zombies) =
         Boot::new(evidence, newest).zombies().filter(|found| !found.prevent_quorum)
     {

@@ -10,15 +10,18 @@ use serde::{Serialize, Serializer};
 use super::evidence::Evidence;
 use super::v2;
 use crate::bolt::check::Problem;
+use crate::doctor::upgrade::skipped_minor;
 use crate::inspect::verify::{Cause, Finding, Severity};
-use crate::schema::{Bucket, MAX_LEARNERS, NEWEST_MINOR, Support, Version, quorum};
+use crate::schema::{Bucket, MAX_LEARNERS, Support, Version, quorum};
 use crate::wal::Fault;
 
-/// A minor version of etcd.
+/// A version of etcd. It displays without its patch number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct EtcdVersion {
     major: i64,
     minor: i64,
+    /// The files record no patch number, so only the user can give one.
+    patch: Option<i64>,
 }
 
 impl EtcdVersion {
@@ -26,12 +29,19 @@ impl EtcdVersion {
     pub(super) const ASSUMED: Self = Self::new(3, 7);
 
     pub(super) const fn new(major: i64, minor: i64) -> Self {
-        Self { major, minor }
+        Self { major, minor, patch: None }
     }
 
     /// Parses a supported version: `3.6`, `3.6.14` or `v3.6.14`.
     pub(crate) fn parse(text: &str) -> Option<Self> {
-        Self::of(&Version::parse_release(text)?)
+        let version = Version::parse_release(text)?;
+        let patch = (text.split('.').count() > 2).then_some(version.patch);
+        Some(Self { patch, ..Self::of(&version)? })
+    }
+
+    /// Returns the exact release, if it is known.
+    pub(super) fn release(self) -> Option<Version> {
+        Some(Version::new(self.major, self.minor, self.patch?))
     }
 
     pub(super) fn of(version: &Version) -> Option<Self> {
@@ -39,9 +49,9 @@ impl EtcdVersion {
             .then_some(Self::new(version.major, version.minor))
     }
 
-    /// Returns the supported versions after this one.
-    pub(super) fn later(self) -> impl Iterator<Item = Self> {
-        (4..=NEWEST_MINOR).map(|minor| Self::new(3, minor)).filter(move |other| *other > self)
+    /// Returns the next minor version, if it is supported.
+    pub(super) fn next(self) -> Option<Self> {
+        Self::of(&Version::new(self.major, self.minor + 1, 0))
     }
 
     pub(super) fn minor(self) -> i64 {
@@ -266,13 +276,43 @@ impl<'e> Boot<'e> {
         })
     }
 
+    pub(super) fn zombie_blocker(&self) -> Option<Blocker> {
+        let Zombies { prevent_quorum, reason, remedy } = self.zombies()?;
+        prevent_quorum.then_some(Blocker { reason, remedy, effect: Start::Hangs })
+    }
+
+    /// Objects to a version that is more than one minor version ahead of a data directory.
+    ///
+    /// Such a member may start, and then panic on an entry from an older peer.
+    pub(super) fn skipped_version(&self) -> Option<Blocker> {
+        let Self { evidence, minor, .. } = *self;
+        // A snapshot may skip versions. So may a restored directory before its first election.
+        if evidence.directory.is_none() || evidence.wal.last_term == 1 {
+            return None;
+        }
+        let cluster = [evidence.buckets.cluster_version(), evidence.wal.cluster_version.clone()];
+        // A new cluster has version 3.0 until its members have exchanged their versions.
+        let cluster = cluster.into_iter().flatten().filter(|it| it.major == 3 && it.minor > 0);
+        let stored = cluster
+            .map(|it| it.minor)
+            .chain(evidence.required_version().map(|it| it.minor))
+            .max()?;
+        let next = skipped_minor(stored, minor)?;
+        Some(Blocker {
+            reason: format!(
+                "the cluster version is 3.{stored}, so 3.{minor} skips a minor version"
+            ),
+            remedy: format!(
+                "Upgrade every member to 3.{next} first. etcd upgrades by one minor version at a time."
+            ),
+            effect: self.blockers().iter().map(|it| it.effect).fold(Start::Unknown, Ord::max),
+        })
+    }
+
     /// Returns the reasons, other than findings, why this version does not start.
     pub(super) fn blockers(&self) -> Vec<Blocker> {
         let Self { evidence, minor, snapshot } = *self;
-        let mut blockers = Vec::new();
-        if let Some(Zombies { prevent_quorum: true, reason, remedy }) = self.zombies() {
-            blockers.push(Blocker { reason, remedy, effect: Start::Hangs });
-        }
+        let mut blockers = Vec::from_iter(self.zombie_blocker());
         let mut block =
             |reason, remedy| blockers.push(Blocker { reason, remedy, effect: Start::Fails });
         if let Some(required) = evidence.required_version().filter(|version| version.minor > minor)

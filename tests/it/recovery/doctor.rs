@@ -82,11 +82,7 @@ fn cluster_member_is_replaced_before_it_is_salvaged() {
 #[test]
 fn versions_and_v2_entries_block_a_start() {
     let work = Workspace::fixture("killed-3.5");
-    let blockers = work.json(0, "ekutl doctor data")["upgradeBlockers"].to_string();
-    assert!(
-        blockers.contains("etcd 3.7 would not start: WAL entry 4 is a v2 request"),
-        "{blockers}"
-    );
+    assert_eq!(work.json(0, "ekutl doctor data")["upgradeBlockers"].to_string(), "[]");
     work.expect(0, "ekutl doctor data --etcd-version v3.6.14");
     for version in ["3.4", "3.7"] {
         let diagnosis = work.json(1, &format!("ekutl doctor data --etcd-version {version}"));

@@ -45,8 +45,10 @@ fn unreadable_files_are_not_free_of_v2_content() {
 fn zombie_members_block_etcd_3_7() {
     let work = Workspace::archived("zombies-3.6.14");
     let blockers = work.json(0, "ekutl doctor data")["upgradeBlockers"].to_string();
-    assert!(blockers.contains("etcd 3.7 would not start: the database lists voters"), "{blockers}");
-    assert_eq!(work.json(1, "ekutl doctor data --etcd-version 3.7")["start"], "hangs");
+    assert!(blockers.contains("etcd 3.7 counts them toward its quorum"), "{blockers}");
+    let diagnosis = work.json(1, "ekutl doctor data --etcd-version 3.7");
+    assert_eq!(diagnosis["start"], "hangs");
+    assert!(diagnosis["causes"][0].to_string().contains("the database lists voters"));
     work.expect(0, "ekutl snapshot restore data --data-dir new");
     work.expect(0, "ekutl doctor new --etcd-version 3.7");
 }
@@ -77,5 +79,34 @@ fn unknown_version_gives_no_verdict() {
         let answers = ["verdict", "start", "etcdVersion"].map(|field| &diagnosis[field]);
         assert_eq!(answers, ["unknown", "unknown", version]);
         assert!(!diagnosis["steps"].to_string().contains("salvage"), "{diagnosis}");
+    }
+}
+
+#[test]
+fn skipped_minor_version_is_an_error_without_a_workaround() {
+    for work in [Workspace::fixture("killed-3.5"), Workspace::archived("v2-leftover-3.5.33")] {
+        let diagnosis = work.json(1, "ekutl doctor data --etcd-version 3.7");
+        let cause = "the cluster version is 3.5, so 3.7 skips a minor version";
+        assert_eq!(diagnosis["causes"], json!([cause]));
+        let steps = diagnosis["steps"].to_string();
+        assert!(steps.contains("to 3.6 first") && !steps.contains("snapshot-count"), "{steps}");
+    }
+}
+
+#[test]
+fn blockers_are_listed_only_for_the_next_minor_version() {
+    let work = Workspace::fixture("killed-3.5");
+    assert_eq!(work.json(0, "ekutl doctor data --etcd-version 3.6")["upgradeBlockers"], json!([]));
+    set(&work.path(DB), "cluster", b"clusterVersion", Some(b"3.6.0"));
+    let blockers = work.json(0, "ekutl doctor data")["upgradeBlockers"].to_string();
+    assert!(blockers.contains("3.7 would not start: WAL entry 4 is a v2 request"), "{blockers}");
+}
+
+#[test]
+fn exact_release_is_compared_with_the_production_minimum() {
+    let work = Workspace::fixture("killed-3.5");
+    for (version, is_below) in [("3.5", false), ("3.5.0", true), ("3.5.6", false)] {
+        let diagnosis = work.json(0, &format!("ekutl doctor data --etcd-version {version}"));
+        assert_eq!(diagnosis["warnings"].to_string().contains("production minimum"), is_below);
     }
 }

@@ -262,7 +262,7 @@ impl TrackedCluster {
 
     #[track_caller]
     pub(crate) fn doctor(&self, code: i32, at: usize) -> String {
-        self.expect(code, &format!("ekctl doctor --endpoints {}", self.url(at)))
+        self.expect(code, &format!("ekctl doctor --sample 0 --endpoints {}", self.url(at)))
     }
 
     /// Runs each command of a report's first alternative, and starts and stops members where its

@@ -2,27 +2,31 @@
 
 use std::ffi::OsString;
 use std::io::{self, Write};
+use std::path::Path;
 use std::time::UNIX_EPOCH;
 
 use serde_json::{Value, json};
 
 use crate::client::choice::ClusterPin;
+use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{Format, OutputOptions, Show, fit, humanize, single_line, table};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::doctor::live::{
-    self, Command, Finding, Member, Release, Severity, Survey, SurveyOptions,
+    self, Command, Finding, LocalCertificates, Member, Severity, Survey, SurveyOptions,
 };
+use crate::doctor::upgrade::Release;
 
 const DETAILS: &str =
-    "Checks reachability, leadership, quorum, linearizable reads, member lists, peer URLs, lag,
-versions, quota use, fragmentation, alarms, data hashes, certificate expiry and fsync latency
-on every member. Changes nothing.
+    "Checks every member: reachability, quorum, membership, releases, space, alarms, data hashes,
+server and peer certificates, and the present state of its disk, peer links and load. If there
+are problems, the last line names the one to fix first. Changes nothing.
 
 Exit codes: 0 if no check reports an error, 1 if one does, 2 if no endpoint can be queried.";
 
 const EXAMPLES: &str = "  ekctl doctor --endpoints 10.0.0.1:2379,10.0.0.2:2379
+  ekctl doctor --sample 30s
   ekctl doctor --skip-hash -w json
   ekctl doctor --etcd-version 3.6";
 
@@ -40,6 +44,9 @@ pub struct DoctorArgs {
     /// Read metrics from these URLs, for members whose client port does not serve them
     #[arg(long, value_name = "strings")]
     metrics_urls: Vec<String>,
+    /// Least time between the two readings of the metrics; 0 does not wait
+    #[arg(long, value_name = "duration", default_value = "2s")]
+    sample: GoDuration,
     /// Also check whether the cluster is ready for an upgrade to this version: 3.5, 3.6 or 3.7
     #[arg(long, value_name = "string")]
     etcd_version: Option<String>,
@@ -64,6 +71,9 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
         return Err(Error::usage("doctor takes no arguments")
             .hint("choose a cluster with --endpoints, or check files with `ekutl doctor`"));
     }
+    if args.sample.0 < 0 {
+        return Err(Error::usage(format!("--sample must not be negative, found {}", args.sample)));
+    }
     let parse = |text: &String| {
         Release::parse(text).ok_or_else(|| {
             Error::usage(format!("--etcd-version must be 3.5, 3.6 or 3.7, found {text:?}"))
@@ -73,30 +83,37 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
     let mut setup = context.configure()?;
     setup.pin = ClusterPin::lenient();
     setup.can_show::<Report>()?;
-    let session = setup.connect(&setup.globals.endpoints)?;
+    let [cert, ca] =
+        [&setup.globals.cert, &setup.globals.cacert].map(|it| it.as_ref().map(Path::new));
+    let local = LocalCertificates::read(cert, ca);
+    let session = setup.connect(&setup.globals.endpoints);
+    let session = session.map_err(|failure| with_findings(failure, local.check(false, now())))?;
     let client = session.client.within(session.timeout());
     let options = SurveyOptions {
         compare_hashes: !args.skip_hash,
         metrics_urls: &args.metrics_urls,
+        sample: args.sample.wait(),
         upgrade,
     };
     let survey = session.block_on(live::survey(&client, options));
     let is_proxy = matches!(survey, Err(crate::client::Error::GrpcProxy { .. }));
+    let failures = survey.as_ref().err().map(|error| error.failures()).unwrap_or_default();
     let survey = session.call("Maintenance/Status", async { survey });
     let survey = session.block_on(survey).map_err(|failure| {
         let failure = failure.with_exit(Exit::BadConnection);
         if is_proxy || failure.is(crate::pb::errors::AUTH_FAILED) {
             return failure;
         }
-        if setup.globals.user.is_empty() {
-            return failure.hint(
-                "if no member starts or serves, run `ekutl doctor DATA_DIR...` on their files",
-            );
-        }
-        failure.hint("a password login needs a quorum; check that most members are running")
+        let mut findings = local.check(false, now());
+        let outage = live::explain_outage(&client, &failures, &args.metrics_urls, &local, now());
+        findings.extend(session.block_on(outage));
+        let hint = match setup.globals.user.is_empty() {
+            true => "if a member does not start, run `ekutl doctor DATA_DIR` on its files",
+            false => "a password login needs a quorum; check that most members are running",
+        };
+        with_findings(failure.hint(hint), findings)
     })?;
-    let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs().cast_signed();
-    let findings = live::diagnose(&survey, now);
+    let findings = live::diagnose(&survey, &local, now());
     let report = Report {
         survey,
         findings,
@@ -105,6 +122,22 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
     };
     context.show(&setup.output, &report)?;
     if report.severity() == Severity::Error { Err(Error::reported(Exit::Error)) } else { Ok(()) }
+}
+
+fn now() -> i64 {
+    UNIX_EPOCH.elapsed().unwrap_or_default().as_secs().cast_signed()
+}
+
+/// Adds a line for each error in `findings` to a failure to connect.
+fn with_findings(failure: Error, mut findings: Vec<Finding>) -> Error {
+    findings.retain(|finding| finding.severity == Severity::Error);
+    findings.sort_by_key(|finding| finding.hint.is_some());
+    let lines = findings.iter().map(|finding| match &finding.hint {
+        Some(hint) => format!("\n{}; {}", single_line(&finding.message), single_line(hint)),
+        None => format!("\n{}", single_line(&finding.message)),
+    });
+    let lines: String = lines.collect();
+    failure.map_text(|text| format!("{text}{lines}"))
 }
 
 struct Report {
@@ -184,6 +217,11 @@ impl Show for Report {
                 }
             }
         }
+        if let Some(first) = live::most_urgent(&self.findings) {
+            writeln!(out)?;
+            let label = format!("Fix first ({}): ", first.check);
+            fit::paragraph(out, &label, &single_line(&first.message), width)?;
+        }
         Ok(())
     }
 
@@ -209,6 +247,7 @@ impl Show for Report {
                 "members": self.survey.members.iter().map(member_json).collect::<Value>(),
             },
             "findings": self.findings.iter().map(finding_json).collect::<Value>(),
+            "fix_first": live::most_urgent(&self.findings).map(finding_json),
         });
         write!(out, "{report}")
     }
@@ -252,8 +291,9 @@ fn member_json(member: &Member) -> Value {
         "db_size": state.map(|state| state.status.db_size),
         "db_size_in_use": state.map(|state| state.status.db_size_in_use),
         "quota": state.and_then(|state| state.quota),
-        "fsync_p99_seconds": state.and_then(|state| state.fsync_p99),
-        "certificate_expiry": state.and_then(|state| state.certificate_expiry),
+        "fsync_p99_seconds": member.fsync_p99(),
+        "certificate_expiry": member.certificate_expiry(),
+        "peer_certificate_expiry": member.peer_certificate_expiry(),
     })
 }
 

@@ -151,7 +151,7 @@ mod tests {
 
     #[test]
     fn flags_that_the_upgrade_check_rejects_are_known() {
-        for name in crate::doctor::live::removed_flag_names() {
+        for name in crate::doctor::upgrade::removed_flag_names() {
             assert!(find(name).is_some() && flag(name).is_none(), "{name}");
         }
     }

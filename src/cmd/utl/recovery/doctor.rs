@@ -51,7 +51,7 @@ pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Erro
     diagnosis.path = context.reader.name_of(&path).display().to_string();
     context.reader.name_inputs(diagnosis.causes.iter_mut().chain(&mut diagnosis.warnings));
     show(&output, &diagnosis, context)?;
-    Ok(match (diagnosis.damaged, diagnosis.start) {
+    Ok(match (diagnosis.damaged || diagnosis.skips_version, diagnosis.start) {
         (false, Start::Starts) if !diagnosis.is_inconclusive => Exit::Success,
         (false, Start::Starts | Start::Unknown) => Exit::CannotTell,
         _ => Exit::Error,

@@ -17,7 +17,7 @@ const VERSIONS: [&str; 3] = ["3.4", "3.5.1", "3.7.1"];
 /// Returns the exit code and the JSON report.
 async fn doctor(flags: &str) -> (i32, Value) {
     let directory = tempfile::tempdir().unwrap();
-    let output = shell(directory.path(), &format!("ekctl doctor -w json {flags}")).await;
+    let output = shell(directory.path(), &format!("ekctl doctor --sample 0 -w json {flags}")).await;
     let report = serde_json::from_slice(&output.stdout).unwrap_or_else(|_| stderr(&output).into());
     (output.status.code().unwrap(), report)
 }
@@ -72,6 +72,7 @@ async fn dead_members_do_not_hide_the_rest() {
         expect(&report, "reachability", "ok", "3 of 3");
         expect(&report, "hashes", "ok", "3 members agree");
         expect(&report, "quota", "ok", "0%");
+        expect(&report, "gateway", "ok", "answers on m0, m1, m2");
         let members = report["cluster"]["members"].as_array().unwrap();
         let leader = members.iter().position(|member| member["role"] == "leader").unwrap();
         let (victim, survivor) = ((leader + 1) % 3, (leader + 2) % 3);
@@ -156,6 +157,7 @@ async fn full_member(cluster_id: u64, exchange: Exchange) {
         "Range" => exchange.answer(&RangeResponse::default()).await,
         "LeaseLeases" => exchange.answer(&LeaseLeasesResponse::default()).await,
         "Authenticate" => exchange.reject(9, "etcdserver: authentication is not enabled").await,
+        "status" => exchange.plain(404, "").await,
         "metrics" => exchange.plain(200, "etcd_server_quota_backend_bytes 1e+03\n").await,
         other => panic!("unexpected request {other}"),
     }
@@ -169,8 +171,9 @@ async fn report_over_tls_has_usable_commands_and_no_secrets() {
     let own = FakeServer::start_with(tls(), |exchange| full_member(7, exchange)).await;
     let other = FakeServer::start_with(tls(), |exchange| full_member(8, exchange)).await;
     let (own, other) = (own.address, other.address);
-    let line =
-        format!("ekctl doctor --endpoints={own},{other} --cacert 'my ca.crt' --user root:secret");
+    let line = format!(
+        "ekctl doctor --sample 0 --endpoints={own},{other} --cacert 'my ca.crt' --user root:secret"
+    );
     let output = shell(directory.path(), &line).await;
     let text = String::from_utf8_lossy(&output.stdout);
     assert_eq!((output.status.code(), stderr(&output)), (Some(1), ""), "{text}");

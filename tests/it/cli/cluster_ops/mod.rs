@@ -2,6 +2,7 @@
 
 mod defrag;
 mod doctor;
+mod doctor_ports;
 mod read_only;
 mod run;
 mod snapshot;

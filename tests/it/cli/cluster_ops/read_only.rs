@@ -56,7 +56,7 @@ const READS: [&str; 13] = [
     "lease timetolive $LEASE",
     "member list",
     "endpoint health",
-    "doctor",
+    "doctor --sample 0",
     "defrag --cluster --compact --move-leader --disarm --dry-run",
     "snapshot save s.db",
     "backup run b --once",

@@ -88,7 +88,7 @@ async fn each_cause_has_its_message_in_both_modes() {
         (
             "put k v --endpoints=EP",
             silent.endpoint(),
-            "Error: timed out after N ms: EP: accepted the connection but sent nothing for N ms",
+            "Error: timed out after N ms: EP: accepted the connection but sent nothing for N ms\nhint: after a start, etcd answers only once it has joined a quorum; check that most members are running and can reach each other",
             1,
             late,
             1,
@@ -96,7 +96,7 @@ async fn each_cause_has_its_message_in_both_modes() {
         (
             "get k --endpoints=EP",
             silent.endpoint(),
-            "Error: timed out after N ms: EP: accepted the connection but sent nothing for N ms",
+            "Error: timed out after N ms: EP: accepted the connection but sent nothing for N ms\nhint: after a start, etcd answers only once it has joined a quorum; check that most members are running and can reach each other",
             1,
             late,
             1,

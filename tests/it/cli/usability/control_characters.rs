@@ -59,7 +59,7 @@ const COMMANDS: &[(&str, &str)] = &[
     (r#"ekctl role get "$T" @"#, "simple fields"),
     ("ekctl member list @", "simple json fields table yaml"),
     ("ekctl member add new --learner --peer-urls unix://new:1", ""),
-    ("ekctl doctor @", "simple json"),
+    ("ekctl doctor --sample 0 @", "simple json"),
     ("ekctl tree @", "simple json"),
     ("ekctl grep end @", "simple json yaml"),
     ("ekctl top @", "simple json"),

@@ -41,6 +41,7 @@ const SCRIPTS: &[(&str, &str)] = &[
     ("ekctl bench watch", "@ --streams 1 --watch-per-stream 1 --put-total 1"),
     ("ekctl bench watch-latency", "@ --streams 1 --watchers-per-stream 1 --put-total 1"),
     ("ekctl bench", "@ --total 1"),
+    ("ekctl doctor", "@ --sample 0"),
     ("ekctl diff", "@ a.db --prefix /app/"),
     ("ekctl export", "@ --out $F.export"),
     ("ekctl import", "ekctl export --prefix /app/ | @ --overwrite"),

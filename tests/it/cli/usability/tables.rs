@@ -10,7 +10,7 @@ fn output_fits_the_terminal_without_splitting_words() {
         for (line, whole) in [
             ("ekctl endpoint status --cluster -w table", home.endpoint()),
             ("ekctl member list -w table", home.endpoint()),
-            ("ekctl doctor", home.endpoint()),
+            ("ekctl doctor --sample 0", home.endpoint()),
             ("ekctl get /app/ --prefix -w table", "/app/text"),
         ] {
             let screen = home.on_terminal(columns, line, "");

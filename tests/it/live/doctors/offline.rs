@@ -209,7 +209,8 @@ fn both_doctors_report_a_split_by_force_new_cluster() {
             let put = PutRequest { key: "split".into(), ..Default::default() };
             cluster.runtime.block_on(cluster.client(2).put(put)).unwrap();
         }
-        let both = format!("ekctl doctor --endpoints {},{}", cluster.url(1), cluster.url(2));
+        let both =
+            format!("ekctl doctor --sample 0 --endpoints {},{}", cluster.url(1), cluster.url(2));
         assert_has(&cluster.expect(1, &both), "is not one of its members");
         cluster.stop(&[1, 2]);
         assert_has(&cluster.expect(1, "ekutl doctor m1 m2"), "the cluster was split");

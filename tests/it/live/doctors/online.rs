@@ -18,7 +18,7 @@ fn dead_member_is_replaced_through_a_context_with_a_password() {
         cluster.enable_auth();
         let login = "--user root --password-file password --dial-timeout 20s";
         cluster.shell(&format!("ekctl context add prod {login} --endpoints {}", cluster.url(1)));
-        let report = cluster.expect(1, "ekctl doctor");
+        let report = cluster.expect(1, "ekctl doctor --sample 0");
         assert_has(&report, "warning quorum 2 of 3 voters are active; one more failure stops");
         assert_has(&report, "ekctl member promote m2 --wait=10m --context prod --member m1,m0");
         cluster.follow(&report);
@@ -41,8 +41,11 @@ fn member_that_lost_writes_is_replaced() {
         cluster.lose_writes(2);
         // The commands cannot use this context, because they remove its only endpoint.
         cluster.shell(&format!("ekctl context add local --endpoints {}", cluster.url(2)));
-        assert_has(&cluster.expect(1, "ekctl doctor --skip-hash"), "m2 has revision 6 at index");
-        let report = cluster.expect(1, "ekctl doctor");
+        assert_has(
+            &cluster.expect(1, "ekctl doctor --sample 0 --skip-hash"),
+            "m2 has revision 6 at index",
+        );
+        let report = cluster.expect(1, "ekctl doctor --sample 0");
         assert_has(&report, "error hashes the data of m2 differs from the majority");
         cluster.follow(&report);
         cluster.assert_recovered();
@@ -120,7 +123,7 @@ fn full_cluster_behind_a_load_balancer_is_compacted() {
         cluster.settle();
         cluster.lead(0);
         cluster.fill();
-        let report = cluster.expect(1, &format!("ekctl doctor --endpoints {shared}"));
+        let report = cluster.expect(1, &format!("ekctl doctor --sample 0 --endpoints {shared}"));
         // Only the warning names the shared URL. The table and the commands do not use it.
         assert_has(&report, &format!("warning client-urls {shared} is shared by m0, m1, m2"));
         assert_eq!(report.matches(&shared).count(), 1, "{report}");

@@ -97,8 +97,8 @@ fn check(etcd: &std::path::Path, fault: Fault, setup: &str) {
 /// Commands that are about every endpoint must mention the fault.
 fn check_reports(scene: &Scene, fault: Fault) {
     let reports: &[&str] = match fault {
-        Fault::Foreign => &["doctor", "defrag --move-leader", "get /app/color"],
-        _ => &["doctor", "endpoint health", "defrag --move-leader"],
+        Fault::Foreign => &["doctor --sample 0", "defrag --move-leader", "get /app/color"],
+        _ => &["doctor --sample 0", "endpoint health", "defrag --move-leader"],
     };
     // A paused member uses up the timeout. The healthy ones need it to be long.
     let timeout = if fault == Fault::Learner { "60s" } else { "8s" };
@@ -210,7 +210,7 @@ fn member_that_was_forced_into_its_own_cluster_is_left_out() {
         let saved = scene.run("ekctl snapshot save s.db >&2; ekutl get /app/color s.db");
         assert_eq!(saved.warns("another cluster with the same ID").ok(), "/app/color\nnew\n");
         scene.run("ekctl defrag --compact").exits(1).warns("nothing was defragmented");
-        let report = scene.run("ekctl doctor --command-timeout 8s").exits(1).stdout;
+        let report = scene.run("ekctl doctor --sample 0 --command-timeout 8s").exits(1).stdout;
         assert!(report.contains(&format!("{} has this cluster's ID", scene.faulty)), "{report}");
         let pair = format!("{},{}", scene.faulty, scene.cluster.url(0));
         scene.run_at(&pair, "ekctl put k v").exits(1).warns("different clusters with the same ID");

@@ -1,4 +1,4 @@
-//! The checks of `ekctl doctor` that need real members: peer URLs and upgrades.
+//! The checks of `ekctl doctor` that need real members: peers, the gateway and upgrades.
 
 use serde_json::Value;
 
@@ -20,13 +20,14 @@ fn findings(report: &str, check: &str) -> Vec<String> {
 fn stale_peer_url_is_named() {
     let cluster = Cluster::launch(&newest(), 3, &["--unsafe-no-fsync"]);
     let run = |script: &str| run_at(&cluster, &cluster.url(0), script);
-    let report = run("ekctl doctor -w json").ok();
+    let report = run("ekctl doctor --sample 0 -w json").ok();
     assert_eq!(findings(&report, "reads"), ["ok: linearizable reads work on m0, m1, m2"]);
     assert_eq!(findings(&report, "peer-urls"), ["ok: m0, m1, m2 accept connections"]);
 
     let stale = format!("http://{}", refusing_endpoint());
-    let report =
-        run(&format!("ekctl member update m2 --peer-urls {stale} >&2; ekctl doctor -w json"));
+    let report = run(&format!(
+        "ekctl member update m2 --peer-urls {stale} >&2; ekctl doctor --sample 0 -w json"
+    ));
     let expected =
         format!("warning: cannot connect to the peer URL of m2 ({stale}: connection refused)");
     assert_eq!(findings(&report.stdout, "peer-urls"), [expected]);
@@ -38,7 +39,11 @@ fn upgrade_check_names_only_the_removed_flags() {
     let flags = ["--unsafe-no-fsync", "--enable-v2", "--cors=https://secret.example:443"];
     let cluster = Cluster::launch(&binary("3.5.1", "etcd"), 1, &flags);
     let doctor = |version| {
-        run_at(&cluster, &cluster.url(0), &format!("ekctl doctor -w json --etcd-version {version}"))
+        run_at(
+            &cluster,
+            &cluster.url(0),
+            &format!("ekctl doctor --sample 0 -w json --etcd-version {version}"),
+        )
     };
     let report = doctor("3.6").exits(1).stdout;
     assert_eq!(
@@ -52,4 +57,23 @@ fn upgrade_check_names_only_the_removed_flags() {
     assert!(!report.contains("secret"), "{report}");
     doctor("3.5").ok();
     doctor("3.8").exits(128);
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn missing_gateway_and_missing_links_are_named() {
+    let cluster = Cluster::launch(&newest(), 3, &["--unsafe-no-fsync"]);
+    cluster.kill(2);
+    cluster.run_with(2, &["--enable-grpc-gateway=false"]);
+    let doctor =
+        |flags| run_at(&cluster, &cluster.url(0), &format!("ekctl doctor -w json {flags}"));
+    let report = doctor("").stdout;
+    let expected = "warning: there is no JSON gateway at the client URL of m2";
+    assert_eq!(findings(&report, "gateway"), [expected]);
+    assert_eq!(findings(&report, "peer-links"), ["ok: no member reports a missing or slow link"]);
+
+    // etcd notices a silent connection only after a read timeout.
+    cluster.inject("isolate", 2);
+    let is_named = |_| doctor("--sample 1s").stdout.contains("m2 has no peer connection to m0, m1");
+    assert!((0..30).any(is_named));
 }

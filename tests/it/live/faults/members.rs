@@ -27,7 +27,7 @@ fn cluster_flag_reaches_each_member_once_or_names_it() {
         assert_eq!(lines.lines().count(), 3, "{lines}");
         assert!((0..3).all(|at| lines.contains(&cluster.url(at))), "{lines}");
     }
-    let report = run("doctor").ok();
+    let report = run("doctor --sample 0").ok();
     assert!(report.contains(&format!("{unused} of m1 is unused")), "{report}");
     assert!(report.contains(&format!("{} of m1 is a peer URL", cluster.peer_url(1))), "{report}");
     // The advertised peer URL belongs to a relay, so the member's own listener comes from its log.
@@ -46,7 +46,7 @@ fn cluster_flag_reaches_each_member_once_or_names_it() {
         run_at(&cluster, &cluster.endpoints().join(","), &format!("ekctl {command} --cluster"))
             .ok();
     }
-    let report = run("doctor").stdout;
+    let report = run("doctor --sample 0").stdout;
     assert!(report.contains(&format!("{} is shared by m0, m1", cluster.url(0))), "{report}");
 
     cluster.control(&["kill", "m1"]);
@@ -83,7 +83,7 @@ fn grpc_proxy_is_not_a_member() {
     let proxy = grpc_proxy(&newest(), &cluster);
     let alone = |command: &str| run_at(&cluster, &proxy.endpoint, &format!("ekctl {command}"));
     for (command, code) in [
-        ("doctor", 2),
+        ("doctor --sample 0", 2),
         ("defrag --cluster", 1),
         ("defrag --move-leader", 1),
         ("endpoint health --cluster", 1),
@@ -99,7 +99,7 @@ fn grpc_proxy_is_not_a_member() {
 
     let all = format!("{},{}", proxy.endpoint, cluster.endpoints().join(","));
     let first = |command: &str| run_at(&cluster, &all, &format!("ekctl {command}"));
-    let report = first("doctor").ok();
+    let report = first("doctor --sample 0").ok();
     assert!(
         report.contains("3 of 3 voters are active") && report.contains("gRPC proxy"),
         "{report}"

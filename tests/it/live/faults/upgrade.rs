@@ -30,7 +30,7 @@ const READS: [&str; 26] = [
     "user get alice",
     "role list",
     "role get editors",
-    "doctor",
+    "doctor --sample 0",
     "defrag --cluster --compact --move-leader --disarm --dry-run",
     "snapshot save $$.db",
     "backup run backup-$$ --once",

@@ -1,13 +1,21 @@
 //! Tests of the checks: one fault in a healthy cluster changes one finding.
 
+mod certificates;
+mod metrics;
+mod reachability;
+
 use super::compare::shortfall;
+use super::ports::PeerPort;
 use super::survey::State;
-use super::{Finding, Member, Release, Severity, Survey, diagnose};
+use super::{Finding, LocalCertificates, Member, Severity, Survey};
 use crate::doctor::agreement::Relation;
 use crate::doctor::fix::Fix;
+use crate::doctor::upgrade::Release;
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
 
 const DAY: i64 = 86_400;
+/// 2030-01-01.
+const NOW: i64 = 1_893_456_000;
 
 type Fault = fn(&mut State);
 
@@ -15,6 +23,7 @@ type Fault = fn(&mut State);
 /// for equal data, `-` for a dead member, `?` for a failed hash and `L` for a learner.
 fn cluster(data: &str) -> Survey {
     let members = (1..).zip(data.chars());
+    let running: Vec<_> = members.clone().filter(|it| it.1 != '-').map(|(id, _)| id).collect();
     let member = |(id, kind)| {
         let state = State {
             status: StatusResponse {
@@ -26,9 +35,7 @@ fn cluster(data: &str) -> Survey {
                 ..Default::default()
             },
             quota: Some(2_000_000_000),
-            fsync_p99: Some(0.002),
-            fsync_count: 1000,
-            certificate_expiry: Some(90 * DAY),
+            has_gateway: Some(true),
             ..State::default()
         };
         Member {
@@ -39,6 +46,12 @@ fn cluster(data: &str) -> Survey {
             is_seed: true,
             has_started: true,
             is_cut_off: false,
+            cause: None,
+            other_cluster: None,
+            server_certificate: None,
+            peer_port: PeerPort::default(),
+            metrics: (kind != '-')
+                .then(|| metrics::sampled(|m| m.peers.clone_from(&running), |_| {})),
             peer_urls: vec![format!("http://m{id}:2380")],
             state: if kind == '-' { Err("refused".to_owned()) } else { Ok(state) },
         }
@@ -57,7 +70,7 @@ fn cluster(data: &str) -> Survey {
     let list: Vec<_> = survey.members.iter().map(entry).collect();
     for member in &mut survey.members {
         let Ok(state) = &mut member.state else { continue };
-        state.peers.connection = Some(Ok(()));
+        member.peer_port.connection = Some(Ok(()));
         state.peers.read = (!member.is_learner).then_some(Ok(()));
         state.peers.members = (!member.is_learner).then(|| list.clone());
     }
@@ -75,18 +88,33 @@ fn cluster(data: &str) -> Survey {
     survey
 }
 
+fn diagnose(survey: &Survey) -> Vec<Finding> {
+    super::diagnose(survey, &LocalCertificates::default(), NOW)
+}
+
+fn lines(survey: &Survey) -> String {
+    let line = |it: &Finding| format!("{} {}: {}", it.severity.name(), it.check, it.message);
+    diagnose(survey).iter().map(line).collect::<Vec<_>>().join("\n")
+}
+
+fn problem_lines(survey: &Survey) -> String {
+    let is_problem = |line: &&str| line.starts_with("warning") || line.starts_with("error");
+    lines(survey).lines().filter(is_problem).collect::<Vec<_>>().join("\n")
+}
+
 /// Returns the findings that are not `Ok` after `fault` changes the third member.
 fn problems(fault: Fault) -> Vec<Finding> {
     let mut survey = cluster("aaa");
     fault(survey.members[2].state.as_mut().unwrap());
-    diagnose(&survey, 0).into_iter().filter(|finding| finding.severity != Severity::Ok).collect()
+    let findings = diagnose(&survey).into_iter();
+    findings.filter(|it| it.severity != Severity::Ok && it.check != "certificates").collect()
 }
 
 /// Applies `fault` to every member, and lists each advised command as `command @member-IDs`.
 fn plan(data: &str, fault: impl Fn(&mut State)) -> String {
     let mut survey = cluster(data);
     survey.members.iter_mut().flat_map(|member| &mut member.state).for_each(fault);
-    let commands = diagnose(&survey, 0).into_iter().flat_map(|found| {
+    let commands = diagnose(&survey).into_iter().flat_map(|found| {
         found.commands.into_iter().chain(found.then.into_iter().flat_map(|stage| stage.commands))
     });
     let lines = commands.map(|command| {
@@ -104,12 +132,7 @@ fn plan(data: &str, fault: impl Fn(&mut State)) -> String {
 fn each_fault_has_one_finding() {
     use Severity::{Error, Skipped, Warning};
     assert_eq!(problems(|_| {}), []);
-    let cases: [(Fault, _, _); 14] = [
-        (
-            |m| m.peers.connection = Some(Err("u: refused".into())),
-            Warning,
-            "URL of m3 (u: refused)",
-        ),
+    let cases: [(Fault, _, _); 13] = [
         (
             |m| drop(m.peers.members.as_mut().unwrap().remove(0)),
             Error,
@@ -128,9 +151,9 @@ fn each_fault_has_one_finding() {
         (|m| m.status.errors.push("alarm:CORRUPT".into()), Error, "CORRUPT"),
         (|m| m.quota = None, Skipped, "unknown for m3"),
         (|m| m.metrics_error = Some("404".into()), Skipped, "metrics of m3: 404"),
-        (|m| m.certificate_expiry = Some(29 * DAY), Warning, "m3 expires in 29 days"),
-        (|m| m.certificate_expiry = Some(-1), Error, "m3 has expired"),
-        (|m| m.fsync_p99 = Some(0.05), Warning, "50.0 ms on m3"),
+        (|m| m.has_gateway = Some(false), Warning, "no JSON gateway at the client URL of m3"),
+        (|m| m.status.version = "3.5.33".into(), Error, "a minor version was skipped"),
+        (|m| m.status.db_size_in_use = 0, Skipped, "unknown for m3"),
     ];
     for (fault, severity, text) in cases {
         let found = problems(fault);
@@ -174,11 +197,35 @@ fn member_that_serves_no_read_does_not_count_toward_the_quorum() {
 fn closed_peer_urls_are_no_fault_if_the_voters_reach_each_other() {
     for (data, expected) in [("aaa", Severity::Skipped), ("a-", Severity::Warning)] {
         let mut survey = cluster(data);
-        for state in survey.members.iter_mut().flat_map(|member| &mut member.state) {
-            state.peers.connection = Some(Err("refused".to_owned()));
+        for member in &mut survey.members {
+            member.peer_port.connection = Some(Err("refused".to_owned()));
         }
-        let found = diagnose(&survey, 0).into_iter().find(|found| found.check == "peer-urls");
+        let found = diagnose(&survey).into_iter().find(|found| found.check == "peer-urls");
         assert_eq!(found.unwrap().severity, expected, "{data}");
+    }
+}
+
+#[test]
+fn one_closed_peer_url_is_a_warning() {
+    let mut survey = cluster("aaa");
+    survey.members[2].peer_port.connection = Some(Err("u: refused".into()));
+    let expected = "warning peer-urls: cannot connect to the peer URL of m3 (u: refused)";
+    assert_eq!(problem_lines(&survey), expected);
+
+    survey.members[2].state.as_mut().unwrap().peers.read = Some(Err("timeout".into()));
+    assert_eq!(super::most_urgent(&diagnose(&survey)).unwrap().check, "peer-urls");
+}
+
+#[test]
+fn later_fixes_are_a_warning_only_below_the_production_minimum() {
+    for (version, severity, text) in [
+        ("3.5.1", Severity::Warning, "can drop committed writes (fixed in 3.5.3)"),
+        ("3.5.21", Severity::Ok, "can corrupt data (fixed in 3.5.23)"),
+    ] {
+        let mut survey = cluster("a");
+        survey.members[0].state.as_mut().unwrap().status.version = version.to_owned();
+        let found = diagnose(&survey).into_iter().find(|found| found.check == "versions").unwrap();
+        assert!(found.severity == severity && format!("{found:?}").contains(text), "{found:?}");
     }
 }
 
@@ -199,7 +246,7 @@ fn upgrade_needs_a_recent_patch_of_the_previous_minor_version() {
         for state in survey.members.iter_mut().flat_map(|member| &mut member.state) {
             state.status.version = version.to_owned();
         }
-        let mut found = diagnose(&survey, 0);
+        let mut found = diagnose(&survey);
         found.retain(|found| found.check == "upgrade" && found.severity == Severity::Error);
         assert_eq!(found.len(), usize::from(expected.is_some()), "{version}: {found:?}");
         assert!(expected.is_none_or(|text| format!("{found:?}").contains(text)), "{found:?}");
@@ -212,6 +259,7 @@ fn quorum_and_hashes_state_what_is_known() {
     for (data, check, severity, text) in [
         ("a", "quorum", Ok, "tolerates no failure"),
         ("aa", "quorum", Warning, "tolerates no failure"),
+        ("aaL", "quorum", Warning, "m3 is a learner"),
         ("aaaa", "quorum", Ok, "tolerates 1 failure"),
         ("aaaaa", "quorum", Ok, "tolerates 2 failures"),
         ("-aa", "leader", Ok, "follow m1 in term 0 (not checked: m1)"),
@@ -221,7 +269,7 @@ fn quorum_and_hashes_state_what_is_known() {
         ("aab", "hashes", Error, "the data of m3 differs from the majority: m1 has a, m3 has b"),
         ("ab-", "hashes", Error, "the data differs: m1 has a, m2 has b"),
     ] {
-        let found = diagnose(&cluster(data), 0).into_iter().find(|found| found.check == check);
+        let found = diagnose(&cluster(data)).into_iter().find(|found| found.check == check);
         let found = found.unwrap();
         assert!(found.severity == severity && found.message.contains(text), "{data}: {found:?}");
     }

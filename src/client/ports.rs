@@ -1,0 +1,78 @@
+//! Looks at a port without gRPC: whether it accepts connections, its certificate and its pages.
+
+use std::time::Duration;
+
+use http::{Method, Response, Version};
+use tokio::time::{Instant, timeout_at};
+
+use super::error::Cause;
+use super::metrics::exchange;
+use super::rpc::Client;
+use super::transport::dial::{dial_http1, socket};
+use super::transport::endpoint::{Endpoint, Target};
+use crate::tls::{Handshake, observe_handshake};
+
+/// Firewalls often drop connections to peer ports, and that must not delay a report for long.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
+const DEFAULT_CLIENT_PORT: u16 = 2379;
+const DEFAULT_PEER_PORT: u16 = 2380;
+
+impl Client {
+    /// Connects to a port, and returns its TLS handshake if it makes one before `deadline`.
+    ///
+    /// The server gets no client certificate and no request.
+    pub(crate) async fn observe_port(
+        &self,
+        port: &Endpoint,
+        deadline: Instant,
+    ) -> Result<Option<Handshake>, Cause> {
+        let limit = CONNECT_TIMEOUT.min(deadline - Instant::now());
+        let proxy = &self.core.balancer.shared.proxy;
+        let stream = socket(port, proxy, Instant::now() + limit, limit).await?;
+        if !port.tls {
+            return Ok(None);
+        }
+        Ok(timeout_at(deadline, observe_handshake(stream, &port.name)).await.ok().flatten())
+    }
+
+    /// Fetches a page from a peer port. With TLS, the client's CA must vouch for that port, even
+    /// if the client skips verification for its own endpoints.
+    pub(crate) async fn peer_page(
+        &self,
+        port: &Endpoint,
+        path: &str,
+        deadline: Instant,
+    ) -> Option<Response<String>> {
+        if port.tls && self.config().tls.skip_verify {
+            return None;
+        }
+        let fetch = async {
+            let stream = dial_http1(port, &self.core.balancer.shared).await?;
+            exchange(stream, port, Version::HTTP_11, Method::GET, path).await.ok()
+        };
+        timeout_at(deadline, fetch).await.ok()?.filter(|page| page.status().is_success())
+    }
+}
+
+impl Endpoint {
+    /// Returns the default peer URL of this host, if the endpoint has the default client port.
+    pub(crate) fn default_peer_url(&self) -> Option<Self> {
+        let Target::Tcp { port: DEFAULT_CLIENT_PORT, .. } = self.target else { return None };
+        let scheme = self.origin.scheme_str()?;
+        let url = format!("{scheme}://{}:{DEFAULT_PEER_PORT}", self.authority.host());
+        Some(Self::parse(&url, false))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_default_client_port_implies_a_peer_port() {
+        let peer = |text| Endpoint::parse(text, true).default_peer_url().map(|url| url.text);
+        assert_eq!(peer("[::1]:2379").unwrap(), "https://[::1]:2380");
+        assert_eq!(peer("http://m1:2379").unwrap(), "http://m1:2380");
+        assert_eq!([peer("m1:12379"), peer("unix://m1:2379")], [None, None]);
+    }
+}

@@ -1,0 +1,154 @@
+//! Checks the elections, the links between the members and the load, from the metrics.
+
+use super::checks::note_unchecked;
+use super::disk::{is_paused, slowness};
+use super::finding::{Finding, Severity};
+use super::metrics::Sample;
+use super::survey::{Member, Survey, names};
+use crate::text::count;
+
+const LEADER_CHANGES: &str = "etcd_server_leader_changes_seen_total";
+const ROUND_TRIP: &str = "etcd_network_peer_round_trip_time_seconds";
+const MESSAGES_SENT: &str = "grpc_server_msg_sent_total";
+
+/// The count at which etcd's own alert fires.
+const MANY_ELECTIONS: u64 = 4;
+/// The limit of etcd's own alert, in seconds.
+const MAX_ROUND_TRIP: f64 = 0.15;
+const HEAVY_BYTES_PER_SECOND: f64 = 10e6;
+const LARGE_REPLY_BYTES: u64 = 256 << 10;
+const SNAPSHOT_CHUNK_BYTES: u64 = 32 << 10;
+const MANY_SLOW_REQUESTS: u64 = 3;
+
+/// Returns the finding of a check that found nothing in the samples.
+fn passed(survey: &Survey, check: &'static str, message: &str) -> Finding {
+    let missing: Vec<_> = survey.members.iter().filter(|it| it.sample().is_none()).collect();
+    match missing.len() == survey.members.len() {
+        true => Finding::new(check, Severity::Skipped, "there is no sample of the metrics"),
+        false => note_unchecked(Finding::new(check, Severity::Ok, message), &missing),
+    }
+}
+
+pub(super) fn elections(survey: &Survey, now: i64) -> Finding {
+    // A rolling restart can cost every voter the leadership once.
+    let limit = MANY_ELECTIONS.max(survey.voter_ids().len() as u64 + 1);
+    let views = survey.reachable().filter_map(|(member, state)| {
+        let metrics = member.metrics.as_ref()?;
+        // The counter includes the first leader. It also rises when a member that was cut off finds
+        // the same leader again, which takes no new term.
+        let seen = (metrics.value(LEADER_CHANGES)? as u64).min(state.status.raft_term);
+        let total = seen.saturating_sub(1);
+        let recent = metrics.sample().map(|sample| (sample, sample.increase(LEADER_CHANGES, &[])));
+        let (is_frequent, changes, period) = match (recent, metrics.uptime(now)) {
+            (_, Some(uptime)) if uptime.per_day(total) >= limit => (true, total, uptime.period()),
+            (Some((sample, changes)), _) if changes >= limit => (true, changes, sample.period()),
+            (Some((sample, changes @ 1..)), _) => (false, changes, sample.period()),
+            (_, Some(uptime)) => (false, total, uptime.period()),
+            (_, None) => (false, total, "since its start".to_owned()),
+        };
+        let message = format!("{} saw {} {period}", member.name, count(changes, "leader change"));
+        Some((is_frequent, changes, message))
+    });
+    match views.max() {
+        None => {
+            Finding::new("elections", Severity::Skipped, "no member reports its leader changes")
+        }
+        Some((false, _, message)) => Finding::new("elections", Severity::Ok, message),
+        Some((true, _, message)) => Finding::new("elections", Severity::Warning, message).hint(
+            "each election interrupts writes; unless maintenance explains them, look for disk \
+             stalls, a CPU limit or packet loss at the times that the logs show",
+        ),
+    }
+}
+
+/// Returns whether the sampled member was connected to `peer` at each of the two readings.
+pub(super) fn link(sample: Sample<'_>, peer: &Member) -> [bool; 2] {
+    let id = format!("{:x}", peer.id);
+    sample.values("etcd_network_active_peers", &[("Remote", &id)]).map(|links| links > 0.0)
+}
+
+/// Describes a slow link. etcd records a round trip only every 30 seconds, so a short sample
+/// usually has none.
+fn slow_link(member: &Member, peer: &Member) -> Option<String> {
+    let id = format!("{:x}", peer.id);
+    let filter = [("To", id.as_str())];
+    let (trips, period) = match member.sample()?.histogram(ROUND_TRIP, &filter) {
+        recent if recent.count > 0 => (recent, "during the sample"),
+        _ => (member.metrics.as_ref()?.histogram(ROUND_TRIP, &filter), "since the start"),
+    };
+    // The median keeps one outage from dominating, and the mean is exact.
+    let seconds = trips.mean()?;
+    (seconds.min(trips.quantile(0.5)?) > MAX_ROUND_TRIP).then(|| {
+        format!("{:.0} ms from {} to {} {period}", seconds * 1000.0, member.name, peer.name)
+    })
+}
+
+pub(super) fn peer_links(survey: &Survey) -> Vec<Finding> {
+    const CHECK: &str = "peer-links";
+    if survey.reachable().count() < 2 {
+        return vec![Finding::new(CHECK, Severity::Skipped, "no second member is reachable")];
+    }
+    let mut missing = Vec::new();
+    let mut slow = Vec::new();
+    for (member, sample) in survey.samples() {
+        // The reachability check covers the links to the other members.
+        let peers = survey.reachable().map(|(peer, _)| peer).filter(|peer| peer.id != member.id);
+        let (down, up): (Vec<_>, Vec<_>) = peers.partition(|it| link(sample, it) == [false; 2]);
+        if !down.is_empty() {
+            missing.push(format!("{} has no peer connection to {}", member.name, names(&down)));
+        }
+        let running = up.iter().filter(|it| !is_paused(survey, member) && !is_paused(survey, it));
+        slow.extend(running.filter_map(|peer| slow_link(member, peer)));
+    }
+    let warning = |message| Finding::new(CHECK, Severity::Warning, message);
+    let mut findings = Vec::new();
+    if !missing.is_empty() {
+        let hint = "check the firewalls, routes and certificates between their peer URLs";
+        findings.push(warning(missing.join("; ")).hint(hint));
+    }
+    if !slow.is_empty() {
+        let hint = "check the network between them, and the CPU of both ends";
+        findings.push(warning(format!("round trips are slow: {}", slow.join(", "))).hint(hint));
+    }
+    if findings.is_empty() {
+        findings.push(passed(survey, CHECK, "no member reports a missing or slow link"));
+    }
+    findings
+}
+
+pub(super) fn load(survey: &Survey) -> Finding {
+    // One slow member delays the requests of all members, and another check names it.
+    let is_explained = survey.leader().is_none()
+        || survey.members.iter().any(|it| is_paused(survey, it) || slowness(it).is_some());
+    let problems = survey.samples().filter_map(|(member, sample)| {
+        let slow = || slow_requests(sample).filter(|_| !is_explained && survey.is_active(member));
+        let problem = heavy_reads(sample).or_else(slow)?;
+        Some(format!("{} {problem} {}", member.name, sample.period()))
+    });
+    match problems.reduce(|list, problem| format!("{list}; {problem}")) {
+        None => passed(survey, "load", "no heavy reads during the sample"),
+        Some(message) => Finding::new("load", Severity::Warning, message).hint(
+            "the \"took too long\" lines of its log name the keys; make their clients read in \
+             pages, or watch instead",
+        ),
+    }
+}
+
+fn heavy_reads(sample: Sample<'_>) -> Option<String> {
+    let chunks = sample.increase(MESSAGES_SENT, &[("grpc_method", "Snapshot")]);
+    let bytes = sample.increase("etcd_network_client_grpc_sent_bytes_total", &[]);
+    let bytes = bytes.saturating_sub(chunks.saturating_mul(SNAPSHOT_CHUNK_BYTES));
+    let replies = sample.increase(MESSAGES_SENT, &[]).saturating_sub(chunks);
+    let is_slow = sample.increase("etcd_server_slow_apply_total", &[]) >= MANY_SLOW_REQUESTS;
+    (bytes as f64 >= HEAVY_BYTES_PER_SECOND * sample.seconds.max(1.0)
+        && (is_slow || bytes / replies.max(1) >= LARGE_REPLY_BYTES))
+        .then(|| format!("serves heavy reads: it sent {} MB to clients", bytes / 1_000_000))
+}
+
+/// Reports slow requests if they are a tenth of all. A single hiccup delays fewer.
+fn slow_requests(sample: Sample<'_>) -> Option<String> {
+    let slow = sample.increase("etcd_server_slow_apply_total", &[]);
+    let all = ["etcd_mvcc_range_total", "etcd_server_proposals_applied_total"];
+    let all = all.iter().map(|name| sample.increase(name, &[])).fold(0, u64::saturating_add);
+    (slow >= MANY_SLOW_REQUESTS.max(all / 10)).then(|| format!("had {slow} slow requests"))
+}

@@ -1,0 +1,209 @@
+//! Checks the certificates of this client, and those that the members present.
+
+use std::path::{Path, PathBuf};
+
+use super::checks::group;
+use super::finding::{Finding, Severity};
+use super::peer_certificates;
+use super::survey::{Member, Survey, names};
+use crate::client::Endpoint;
+use crate::doctor::certificate::{Defect, Expiry, Requirements, defects};
+use crate::tls::{Chain, Distrust, PemFile, Roots, Usage};
+
+const CHECK: &str = "certificates";
+
+/// The certificates that the doctor itself uses.
+#[derive(Debug, Default)]
+pub(crate) struct LocalCertificates {
+    client: Option<(PathBuf, Chain)>,
+    authorities: Option<(PathBuf, Roots)>,
+}
+
+impl LocalCertificates {
+    /// Leaves out a file that is unusable, because the client reports that when it connects.
+    pub(crate) fn read(certificate: Option<&Path>, authorities: Option<&Path>) -> Self {
+        let roots = |path| Roots::from_pem(&PemFile::read(path).ok()?).ok();
+        Self {
+            client: certificate.and_then(|path| Some((path.into(), Chain::read(path).ok()?))),
+            authorities: authorities.and_then(|path| Some((path.into(), roots(path)?))),
+        }
+    }
+
+    /// Returns the CAs, if they vouch for `chain`.
+    pub(super) fn roots_of(&self, chain: &Chain, now: i64) -> Option<&Roots> {
+        self.roots().filter(|roots| chain.verify(roots, Usage::Server, now).is_ok())
+    }
+
+    /// Returns whether one of the CAs signed `chain`, or `None` if that cannot be told.
+    pub(super) fn is_issuer_of(&self, chain: &Chain, now: i64) -> Option<bool> {
+        match chain.verify(self.roots()?, Usage::Server, now.min(chain.leaf.not_after - 1)) {
+            Ok(()) => Some(true),
+            Err(Distrust::UnknownAuthority) => Some(false),
+            Err(_) => None,
+        }
+    }
+
+    fn roots(&self) -> Option<&Roots> {
+        self.authorities.as_ref().map(|(_, roots)| roots)
+    }
+
+    fn authority_expiry(&self) -> Option<i64> {
+        self.roots()?.last_expiry()
+    }
+
+    /// Returns whether `defect` only repeats the finding about the CA file.
+    pub(super) fn explains(&self, defect: &Defect) -> bool {
+        matches!(defect, Defect::AuthorityExpiry(end) if Some(end.at) == self.authority_expiry())
+    }
+
+    /// Reports the defects. If a member has accepted the connection, only an expiry matters.
+    pub(crate) fn check(&self, is_accepted: bool, now: i64) -> Vec<Finding> {
+        let mut findings = Vec::new();
+        if let Some((path, _)) = &self.authorities
+            && let Some(expiry) = self.authority_expiry().and_then(|at| Expiry::if_due(at, now))
+        {
+            let subject = format!("the CA certificate {}", path.display());
+            findings.push(
+                Problem::from(Defect::Expiry(expiry)).about(&subject).hint(
+                    "renew the CA certificate; a member reads its own copy only when it starts",
+                ),
+            );
+        }
+        if let Some((path, chain)) = &self.client {
+            // The members may trust another CA for their clients than the one that signed them.
+            let required = Requirements { usages: &[Usage::Client], ..Requirements::default() };
+            let mut found = defects(chain, required, now);
+            found.retain(|it| !is_accepted || !it.is_fatal() || matches!(it, Defect::Expiry(_)));
+            let subject = format!("the client certificate {}", path.display());
+            findings.extend(found.into_iter().map(|defect| Problem::from(defect).about(&subject)));
+        }
+        findings
+    }
+}
+
+/// A finding that does not name its certificate yet, so that several members can share it.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Problem {
+    pub(super) severity: Severity,
+    /// Completes the sentence "the certificate ...".
+    pub(super) text: String,
+    pub(super) hint: String,
+}
+
+impl From<Defect> for Problem {
+    fn from(defect: Defect) -> Self {
+        let severity = if defect.is_fatal() { Severity::Error } else { Severity::Warning };
+        Self { severity, text: defect.to_string(), hint: defect.remedy() }
+    }
+}
+
+impl Problem {
+    /// Describes a defect of the file that a member's `flag` names.
+    pub(super) fn in_file(defect: Defect, flag: &str) -> Self {
+        let needs_restart = matches!(defect, Defect::AuthorityExpiry(_));
+        let mut problem = Self::from(defect);
+        if !needs_restart {
+            problem.hint += &format!("; etcd reloads its {flag} without a restart");
+        }
+        problem
+    }
+
+    pub(super) fn about(self, subject: &str) -> Finding {
+        Finding::new(CHECK, self.severity, format!("{subject} {}", self.text)).hint(self.hint)
+    }
+}
+
+/// Judges the certificate of a client port. `rejected_at` is the endpoint, if this client refused
+/// the certificate there. Otherwise only the dates are left to check.
+pub(super) fn server_problems(
+    chain: &Chain,
+    rejected_at: Option<&str>,
+    local: &LocalCertificates,
+    now: i64,
+) -> Vec<Problem> {
+    let hosts = Vec::from_iter(rejected_at.map(|url| Endpoint::parse(url, true).name));
+    let roots = if rejected_at.is_some() { local.roots() } else { local.roots_of(chain, now) };
+    let usages: &[_] =
+        if rejected_at.is_some() || roots.is_some() { &[Usage::Server] } else { &[] };
+    let found = defects(chain, Requirements { usages, hosts: &hosts, roots }, now);
+    let problems = found.into_iter().filter(|defect| !local.explains(defect)).map(|defect| {
+        let alternative = match defect {
+            Defect::UnknownAuthority => "pass its CA with --cacert, or ",
+            Defect::WrongName { .. } => "use one of its names in --endpoints, or ",
+            _ => "",
+        };
+        let problem = Problem::in_file(defect, "--cert-file");
+        Problem { hint: format!("{alternative}{}", problem.hint), ..problem }
+    });
+    problems.collect()
+}
+
+pub(super) fn check(survey: &Survey, local: &LocalCertificates, now: i64) -> Vec<Finding> {
+    let mut problems = Vec::new();
+    for member in &survey.members {
+        let found = peer_certificates::problems(survey, member, local, now);
+        problems.extend(found.into_iter().map(|problem| (("peer", problem), member)));
+        let Some(chain) = &member.server_certificate else { continue };
+        let rejection = member.cause.as_ref().filter(|cause| cause.is_bad_server_certificate());
+        let found = server_problems(chain, rejection.map(|_| &*member.endpoint), local, now);
+        problems.extend(found.into_iter().map(|problem| (("server", problem), member)));
+    }
+    let mut findings = local.check(true, now);
+    findings.extend(group(problems).into_iter().map(|((role, problem), members)| {
+        problem.about(&format!("the {role} certificate of {}", names(&members)))
+    }));
+    let gaps = unchecked(survey, local, now);
+    match first_expiry(survey, local).filter(|_| findings.is_empty()) {
+        Some((at, name)) => {
+            let gaps = gaps.map(|gaps| format!(" (not checked: {gaps})")).unwrap_or_default();
+            let message = format!("{name} {}, and no other sooner{gaps}", Expiry { at, now });
+            findings.push(Finding::new(CHECK, Severity::Ok, message));
+        }
+        None => {
+            let unused =
+                findings.is_empty().then(|| "the connections use no certificate to check".into());
+            let message = gaps.map(|gaps| format!("not checked: {gaps}")).or(unused);
+            findings.extend(message.map(|text| Finding::new(CHECK, Severity::Skipped, text)));
+        }
+    }
+    findings
+}
+
+fn first_expiry(survey: &Survey, local: &LocalCertificates) -> Option<(i64, String)> {
+    let mut all =
+        Vec::from_iter(local.authority_expiry().map(|at| (at, "the CA certificate".into())));
+    let mut add = |chain: Option<&Chain>, name: String| {
+        let intermediate = chain.and_then(Chain::intermediate_expiry);
+        all.extend(intermediate.map(|at| (at, format!("the issuer of {name}"))));
+        all.extend(chain.map(|chain| (chain.leaf.not_after, name)));
+    };
+    add(local.client.as_ref().map(|(_, chain)| chain), "the client certificate".to_owned());
+    for member in &survey.members {
+        let name = |role| format!("the {role} certificate of {}", member.name);
+        add(member.server_certificate.as_ref(), name("server"));
+        add(peer_certificates::enforced(&member.peer_port).map(|it| &it.chain), name("peer"));
+    }
+    all.into_iter().min()
+}
+
+/// Names the certificates that exist, but that the doctor did not see.
+fn unchecked(survey: &Survey, local: &LocalCertificates, now: i64) -> Option<String> {
+    let is_tls = |url: &String| Endpoint::parse(url, false).tls;
+    let gap = |subject: &str, applies: &dyn Fn(&Member) -> bool| {
+        let members: Vec<_> = survey.members.iter().filter(|member| applies(member)).collect();
+        (!members.is_empty()).then(|| format!("{subject} of {}", names(&members)))
+    };
+    let gaps = [
+        gap("the server certificate", &|it| {
+            it.server_certificate.is_none() && is_tls(&it.endpoint)
+        }),
+        gap("the peer certificate", &|it| {
+            it.peer_port.handshake.is_none() && it.peer_urls.iter().any(is_tls)
+        }),
+        gap("the peer CA", &|it| {
+            let handshake = peer_certificates::enforced(&it.peer_port);
+            handshake.is_some_and(|it| local.is_issuer_of(&it.chain, now) != Some(true))
+        }),
+    ];
+    gaps.into_iter().flatten().reduce(|list, gap| format!("{list}; {gap}"))
+}

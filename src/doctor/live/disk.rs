@@ -1,0 +1,175 @@
+//! Checks the disks, and tells a slow disk from a process that does not get to run.
+//!
+//! The limits are bucket bounds of etcd's histograms, in seconds.
+
+use super::checks::{METRICS_HINT, describe, note_unchecked};
+use super::finding::{Finding, Severity};
+use super::metrics::{FSYNC, Sample};
+use super::survey::{Member, Survey};
+use crate::client::prometheus::Histogram;
+use crate::text::count;
+
+const COMMIT: &str = "etcd_disk_backend_commit_duration_seconds";
+const LATE_HEARTBEATS: &str = "etcd_server_heartbeat_send_failures_total";
+
+const MAX_FSYNC_P99: f64 = 0.010;
+/// With fewer samples, the 99th percentile is just the maximum.
+const MIN_P99_SAMPLES: u64 = 100;
+const MAX_MEDIAN_FSYNC: f64 = 0.016;
+/// A shorter fsync cannot make a heartbeat late with etcd's default interval.
+const NOTICEABLE_FSYNC: f64 = 0.064;
+/// The limit of etcd's own alert for commits.
+const LONG_WRITE: f64 = 0.256;
+/// etcd's default election timeout.
+const STALL: f64 = 1.024;
+/// A sample with less disk time than this is too small to call the disk slow.
+const MIN_BUSY_SECONDS: f64 = 0.5;
+/// In a long sample, rarer delays than one in this many seconds are ignored.
+const RECURRENCE_SECONDS: f64 = 30.0;
+
+const DISK_HINT: &str = "slow fsyncs delay writes and cause elections; give etcd a faster disk, or \
+                         move other I/O off it";
+
+fn recurs(events: u64, sample: Sample<'_>) -> bool {
+    events >= 2 && events as f64 * RECURRENCE_SECONDS >= sample.seconds
+}
+
+/// Returns how often the member was late as the leader. etcd counts once for each follower.
+fn late_heartbeats(survey: &Survey, sample: Sample<'_>) -> u64 {
+    sample.increase(LATE_HEARTBEATS, &[]).div_ceil(survey.members.len().max(2) as u64 - 1)
+}
+
+/// Returns whether the member's heartbeats are late although its disk is fast.
+///
+/// A pause that begins during an fsync counts toward that fsync, so a few long ones prove nothing.
+pub(super) fn is_paused(survey: &Survey, member: &Member) -> bool {
+    member.sample().is_some_and(|sample| {
+        let late = late_heartbeats(survey, sample);
+        let fsyncs = sample.histogram(FSYNC, &[]);
+        let long = fsyncs.count_above(NOTICEABLE_FSYNC);
+        recurs(late, sample) && 2 * long <= late.min(fsyncs.count)
+    })
+}
+
+/// Describes what is slow about the member's disk during the sample.
+pub(super) fn slowness(member: &Member) -> Option<String> {
+    let sample = member.sample()?;
+    let describe = |writes: &Histogram, noun: &str, max_median: f64| {
+        let is_slow = 2 * writes.count_above(max_median) > writes.count
+            || recurs(writes.count_above(LONG_WRITE), sample)
+            || writes.count_above(STALL) > 0;
+        let mean = writes.mean().filter(|_| is_slow && writes.sum >= MIN_BUSY_SECONDS)?;
+        Some(format!("{} took {:.0} ms", count(writes.count, noun), mean * 1000.0))
+    };
+    let slow = [
+        describe(&sample.histogram(FSYNC, &[]), "WAL fsync", MAX_MEDIAN_FSYNC),
+        describe(&sample.histogram(COMMIT, &[]), "database commit", LONG_WRITE),
+    ];
+    let slow = slow.into_iter().flatten().reduce(|a, b| format!("{a} and {b}"))?;
+    Some(format!("on {}, {slow} on average {}", member.name, sample.period()))
+}
+
+/// Returns whether writes made no progress. etcd records an fsync only when it ends.
+fn is_stuck(sample: Sample<'_>) -> bool {
+    let stays_positive = |name| sample.values(name, &[]).iter().all(|value| *value > 0.0);
+    sample.seconds >= STALL
+        && stays_positive("etcd_server_has_leader")
+        && stays_positive("etcd_server_proposals_pending")
+        && sample.increase("etcd_server_proposals_committed_total", &[]) == 0
+        && sample.histogram(FSYNC, &[]).count == 0
+}
+
+fn p99(member: &Member) -> Option<f64> {
+    let fsyncs = member.metrics.as_ref()?.histogram(FSYNC, &[]);
+    fsyncs.quantile(0.99).filter(|_| fsyncs.count >= MIN_P99_SAMPLES)
+}
+
+/// Describes the stalls since the start, and returns whether there is at least one per day.
+fn stalls(member: &Member, now: i64) -> Option<(String, bool)> {
+    let metrics = member.metrics.as_ref()?;
+    let stalls = Some(metrics.histogram(FSYNC, &[]).count_above(STALL)).filter(|it| *it > 0)?;
+    let uptime = metrics.uptime(now);
+    let period = uptime.map_or_else(|| "since its start".to_owned(), |uptime| uptime.period());
+    let text = format!("{} had {} of over 1 s {period}", member.name, count(stalls, "fsync stall"));
+    Some((text, uptime.is_some_and(|uptime| uptime.per_day(stalls) >= 1)))
+}
+
+pub(super) fn fsync(survey: &Survey, now: i64) -> Vec<Finding> {
+    let warning = |message| Finding::new("fsync", Severity::Warning, message).hint(DISK_HINT);
+    let is_judged = |member: &Member| !is_paused(survey, member);
+    let judged = || survey.members.iter().filter(|member| is_judged(member));
+    let mut findings: Vec<_> = judged().filter_map(slowness).map(warning).collect();
+    let stuck =
+        describe(survey, |it, _| it.sample().is_some_and(is_stuck).then(|| it.name.clone()));
+    findings.extend(stuck.map(|names| {
+        warning(format!(
+            "writes are waiting on {names}, and no fsync ended there during the sample"
+        ))
+        .hint("a disk is stuck there or on the leader, or the peers are unreachable")
+    }));
+    let mut history = Vec::new();
+    for member in judged().filter(|member| slowness(member).is_none()) {
+        let frequent = stalls(member, now).filter(|(_, is_frequent)| *is_frequent);
+        history.extend(frequent.map(|(text, _)| text).or_else(|| {
+            let seconds = p99(member).filter(|seconds| *seconds > MAX_FSYNC_P99)?;
+            Some(format!("p99 is {:.1} ms on {} since its start", seconds * 1000.0, member.name))
+        }));
+    }
+    if !history.is_empty() {
+        findings.push(warning(history.join("; ")));
+    }
+    if findings.is_empty() {
+        findings.push(summary(survey, &judged().collect::<Vec<_>>(), now));
+    }
+    findings
+}
+
+/// States what was measured, given that nothing is slow.
+fn summary(survey: &Survey, judged: &[&Member], now: i64) -> Finding {
+    let finding = |severity, message: String| Finding::new("fsync", severity, message);
+    let failed =
+        survey.reachable().find_map(|(it, state)| Some((it, state.metrics_error.as_ref()?)));
+    if let Some((member, reason)) = failed {
+        let message = format!("cannot read the metrics of {}: {reason}", member.name);
+        return finding(Severity::Skipped, message).hint(METRICS_HINT);
+    }
+    let mean = |member: &Member| member.sample()?.histogram(FSYNC, &[]).mean();
+    let highest = |measure: &dyn Fn(&Member) -> Option<f64>, name: &str, period: &str| {
+        let value = |member: &Member| measure(member).filter(|_| !is_paused(survey, member));
+        let seconds = survey.members.iter().filter_map(value).reduce(f64::max)?;
+        let missing: Vec<_> = survey.members.iter().filter(|it| value(it).is_none()).collect();
+        let text = format!("{name} is at most {:.1} ms {period}", (seconds * 1000.0).max(0.1));
+        Some(note_unchecked(finding(Severity::Ok, text), &missing).message)
+    };
+    let present = highest(&mean, "the mean", "during the sample");
+    let past = highest(&p99, "p99", "since the start");
+    let severity =
+        if present.is_some() || past.is_some() { Severity::Ok } else { Severity::Skipped };
+    let mut parts =
+        vec![present.unwrap_or_else(|| "no fsync was seen during the sample".to_owned())];
+    parts.extend(past);
+    parts.extend(judged.iter().filter_map(|member| Some(stalls(member, now)?.0)));
+    finding(severity, parts.join("; "))
+}
+
+pub(super) fn heartbeats(survey: &Survey) -> Finding {
+    let finding = |severity, message: String| Finding::new("heartbeats", severity, message);
+    let counts = survey.samples().map(|(it, sample)| (it, sample, late_heartbeats(survey, sample)));
+    let leaders = counts.filter(|(member, _, late)| member.is_leader() || *late > 0);
+    let Some((member, sample, late)) = leaders.max_by_key(|(.., late)| *late) else {
+        return finding(Severity::Skipped, "there is no sample of a leader's metrics".to_owned());
+    };
+    let message =
+        format!("{} sent {} {}", member.name, count(late, "late heartbeat"), sample.period());
+    if is_paused(survey, member) {
+        let message =
+            format!("{message}; its disk does not explain that, so its process was not running");
+        return finding(Severity::Warning, message)
+            .hint("check its CPU limit, the load and swapping on its host, and pauses of its VM");
+    }
+    match recurs(late, sample) {
+        true => finding(Severity::Warning, format!("{message}, while it waited for its disk"))
+            .hint(DISK_HINT),
+        false => finding(Severity::Ok, message),
+    }
+}

@@ -1,0 +1,186 @@
+//! Says why a member does not answer, and advises a replacement only where that would help.
+
+use super::finding::{Finding, Severity};
+use super::membership::replace;
+use super::survey::{Member, Survey, names};
+use crate::client::Cause;
+use crate::client::members::same_address;
+
+pub(super) const CHECK: &str = "reachability";
+
+/// Why a member does not report its status.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Trouble {
+    /// Its address serves the cluster with this ID.
+    OtherCluster(u64),
+    CannotCheckLogin,
+    NotStarted,
+    /// It runs, and etcd opens its client port only after it has joined a quorum.
+    NotJoined,
+    /// Its client port accepts connections, and nothing shows why it does not answer.
+    Silent,
+    Tls,
+    /// It answered with an error.
+    Rejected,
+    /// It runs, but its client URL does not lead to it from this machine.
+    WrongAddress,
+    Refused,
+    NoRoute,
+    Unknown,
+}
+
+impl Trouble {
+    fn of(member: &Member, survey: &Survey) -> Self {
+        let is_connected = survey.is_connected(member);
+        let is_running =
+            is_connected || member.peer_port.has_answered() || member.metrics.is_some();
+        let cluster = member.peer_port.cluster_id.or(member.other_cluster);
+        if let Some(id) = cluster.filter(|id| *id != survey.cluster_id && !is_connected) {
+            return Self::OtherCluster(id);
+        }
+        match &member.cause {
+            _ if member.is_cut_off => Self::CannotCheckLogin,
+            _ if !member.has_started && is_running => Self::NotJoined,
+            _ if !member.has_started => Self::NotStarted,
+            Some(Cause::Silent(_)) if is_running && !is_connected => Self::NotJoined,
+            Some(Cause::Silent(_) | Cause::Pending(_) | Cause::Unanswered(_)) => Self::Silent,
+            Some(cause) if cause.is_tls_failure() => Self::Tls,
+            Some(Cause::Status(_)) => Self::Rejected,
+            _ if is_running => Self::WrongAddress,
+            Some(Cause::Refused) => Self::Refused,
+            Some(Cause::ConnectTimedOut(_) | Cause::Socket(_) | Cause::Resolve { .. }) => {
+                Self::NoRoute
+            }
+            _ => Self::Unknown,
+        }
+    }
+
+    /// A new member would inherit a wrong certificate, address or firewall rule.
+    fn may_need_replacement(self) -> bool {
+        use Trouble::{NoRoute, NotStarted, OtherCluster, Refused, Unknown};
+        matches!(self, OtherCluster(_) | NotStarted | Refused | NoRoute | Unknown)
+    }
+
+    fn message(self, member: &Member, reason: &str) -> String {
+        let Member { name, endpoint, .. } = member;
+        match self {
+            Self::OtherCluster(id) => {
+                format!("the etcd at the address of {name} belongs to another cluster ({id:x})")
+            }
+            Self::CannotCheckLogin => format!("{name} has no leader, so it cannot check the login"),
+            Self::NotJoined => {
+                format!("{name} runs, but has not joined a quorum, so it serves no clients")
+            }
+            Self::Tls => format!("{name} runs, but the TLS handshake fails: {reason}"),
+            Self::Rejected => format!("{name} runs, but does not report its status: {reason}"),
+            Self::WrongAddress if !endpoint.is_empty() => {
+                format!("{name} runs, but is unreachable at {endpoint}: {reason}")
+            }
+            _ => format!("{name} is unreachable: {reason}"),
+        }
+    }
+
+    fn hint(self, member: &Member) -> &'static str {
+        match self {
+            Self::OtherCluster(_) => {
+                "its clients read and write other data; unless you restored it on purpose, stop it \
+                 now, and keep its data directory, which holds their writes"
+            }
+            Self::CannotCheckLogin => "check the network between the peer URLs",
+            Self::NotStarted => "start it with the settings that `member add` printed",
+            Self::NotJoined => {
+                "unless it is still loading its data, it cannot reach enough voters; check the peer \
+                 certificates and the network between the peer URLs"
+            }
+            Self::Silent => {
+                "its process exists, but is frozen, busy or waiting for a quorum; check its log, \
+                 disk and CPU"
+            }
+            Self::Tls => match member.cause {
+                Some(Cause::ClientCertificate(_)) => {
+                    "compare its --trusted-ca-file and its clock with those of the other members"
+                }
+                Some(Cause::SpeaksTls | Cause::SpeaksPlaintext) => {
+                    "use the same scheme in its --listen-client-urls and --advertise-client-urls"
+                }
+                _ => "correct its server certificate or TLS settings; its data is not affected",
+            },
+            Self::Rejected => "check its log, and run `ekctl doctor` again",
+            Self::WrongAddress => {
+                "add a working address for it to --endpoints, or check its --advertise-client-urls \
+                 and the firewall"
+            }
+            Self::Refused | Self::Unknown => {
+                "check its log and start it; if it is running, add an address for it to --endpoints"
+            }
+            Self::NoRoute => {
+                "check that its host is up, and that DNS, routes and firewalls let this machine reach it"
+            }
+        }
+    }
+}
+
+pub(super) fn check(survey: &Survey) -> Vec<Finding> {
+    let finding = |severity, message| Finding::new(CHECK, severity, message);
+    let mut down: Vec<_> =
+        survey.unreachable().into_iter().map(|it| (it, Trouble::of(it, survey))).collect();
+    down.sort_by_key(|(_, trouble)| trouble.may_need_replacement());
+    let mut findings = Vec::new();
+    for (member, trouble) in &down {
+        let Err(reason) = &member.state else { continue };
+        let hint = match survey.alarmed("CORRUPT").contains(&member.id) {
+            true => {
+                "a CORRUPT alarm names it, so read the advice for that alarm before you start it"
+            }
+            false => trouble.hint(member),
+        };
+        findings.push(finding(Severity::Error, trouble.message(member, reason)).hint(hint));
+    }
+    let with = |test: fn(Trouble) -> bool| -> Vec<&Member> {
+        down.iter().filter(|(_, trouble)| test(*trouble)).map(|(member, _)| *member).collect()
+    };
+    let strays = with(|trouble| matches!(trouble, Trouble::OtherCluster(_)));
+    // Replace all of them in one plan, because etcd refuses to add a member while a voter is down.
+    let lost = with(Trouble::may_need_replacement);
+    if !lost.is_empty()
+        && survey.can_spare(&lost)
+        && !survey.data_is_in_doubt()
+        && let Some(last) = findings.pop()
+    {
+        let obstacle = match strays.is_empty() {
+            true => "cannot be started (`ekutl doctor DATA_DIR` says why)",
+            false => "cannot be started on the data directory from this cluster",
+        };
+        findings.push(replace(
+            last,
+            survey,
+            &lost,
+            &format!("only if {} {obstacle}, ", names(&lost)),
+        ));
+    }
+    let is_reported = |url: &String| strays.iter().any(|it| same_address(&it.endpoint, url));
+    for endpoint in survey.foreign_endpoints.iter().filter(|url| !is_reported(url)) {
+        let message = format!("{endpoint} belongs to another cluster");
+        findings
+            .push(finding(Severity::Error, message).hint("list the endpoints of only one cluster"));
+    }
+    for endpoint in &survey.unlisted_endpoints {
+        let message = format!("{endpoint} has this cluster's ID, but is not one of its members");
+        findings.push(finding(Severity::Error, message).hint(
+            "it was removed, or --force-new-cluster split the cluster; back up both sides, and \
+             compare them with `ekutl diff` before you stop one",
+        ));
+    }
+    for failure in &survey.failed_endpoints {
+        findings.push(finding(Severity::Warning, format!("cannot use endpoint {failure}")));
+    }
+    if let Some(error) = &survey.member_list_error {
+        let message = format!("checked only the given endpoints; cannot list the members: {error}");
+        findings.push(finding(Severity::Warning, message));
+    }
+    if findings.is_empty() {
+        let message = format!("{0} of {0} members respond", survey.members.len());
+        findings.push(finding(Severity::Ok, message));
+    }
+    findings
+}

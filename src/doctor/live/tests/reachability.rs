@@ -1,0 +1,42 @@
+//! Each reason why a member does not answer has its own finding and advice.
+
+use std::time::Duration;
+
+use super::metrics::sampled;
+use super::{Member, cluster, diagnose, problem_lines};
+use crate::client::Cause;
+
+#[test]
+fn only_a_member_that_may_be_lost_is_replaced() {
+    type Evidence = fn(&mut Member);
+    let nothing: Evidence = |_| {};
+    let peer_port_answers: Evidence = |m| m.peer_port.cluster_id = Some(0);
+    let time = Duration::from_secs(5);
+    for (cause, evidence, text, is_replaced) in [
+        (Cause::Refused, nothing, "start it", true),
+        (Cause::ConnectTimedOut(time), nothing, "check that its host is up", true),
+        (Cause::Silent(time), nothing, "frozen, busy or waiting for a quorum", false),
+        (Cause::Expired(None), nothing, "m3 runs, but the TLS handshake fails", false),
+        (Cause::Silent(time), peer_port_answers, "m3 runs, but has not joined a quorum", false),
+        (Cause::Refused, peer_port_answers, "add a working address", false),
+        (Cause::Refused, |m| m.peer_port.cluster_id = Some(0xab), "another cluster (ab)", true),
+    ] {
+        let mut survey = cluster("aa-");
+        survey.members[2].cause = Some(cause);
+        evidence(&mut survey.members[2]);
+        let found = diagnose(&survey).remove(0);
+        assert!(format!("{found:?}").contains(text), "{text}: {found:?}");
+        assert_eq!(found.removes == [3], is_replaced, "{text}");
+    }
+}
+
+#[test]
+fn member_that_its_peers_reach_is_not_replaced() {
+    let mut survey = cluster("aa-");
+    for member in &mut survey.members[..2] {
+        member.metrics = Some(sampled(|_| {}, |_| {}));
+    }
+    survey.members[2].other_cluster = Some(0xab);
+    assert!(diagnose(&survey).iter().all(|found| found.removes.is_empty()));
+    assert!(problem_lines(&survey).ends_with("are active, and they are connected to m3"));
+}
