@@ -5,16 +5,20 @@ use super::disk::{is_paused, slowness};
 use super::finding::{Finding, Severity};
 use super::metrics::Sample;
 use super::survey::{Member, Survey, names};
+use crate::client::prometheus::Histogram;
 use crate::text::count;
 
 const LEADER_CHANGES: &str = "etcd_server_leader_changes_seen_total";
 const ROUND_TRIP: &str = "etcd_network_peer_round_trip_time_seconds";
 const MESSAGES_SENT: &str = "grpc_server_msg_sent_total";
+const RECENT: &str = "during the sample";
 
 /// The count at which etcd's own alert fires.
 const MANY_ELECTIONS: u64 = 4;
 /// The limit of etcd's own alert, in seconds.
 const MAX_ROUND_TRIP: f64 = 0.15;
+/// etcd records a moving average, whose first value includes the wait for the peer to start.
+const MIN_ROUND_TRIPS: u64 = 4;
 const HEAVY_BYTES_PER_SECOND: f64 = 10e6;
 const LARGE_REPLY_BYTES: u64 = 256 << 10;
 const SNAPSHOT_CHUNK_BYTES: u64 = 32 << 10;
@@ -67,20 +71,25 @@ pub(super) fn link(sample: Sample<'_>, peer: &Member) -> [bool; 2] {
     sample.values("etcd_network_active_peers", &[("Remote", &id)]).map(|links| links > 0.0)
 }
 
-/// Describes a slow link. etcd records a round trip only every 30 seconds, so a short sample
-/// usually has none.
-fn slow_link(member: &Member, peer: &Member) -> Option<String> {
+/// Returns the round trips to `peer`, and the period that they cover. etcd records one only every
+/// 30 seconds, so a short sample usually has none.
+fn round_trips(member: &Member, peer: &Member) -> Option<(Histogram, &'static str)> {
     let id = format!("{:x}", peer.id);
     let filter = [("To", id.as_str())];
-    let (trips, period) = match member.sample()?.histogram(ROUND_TRIP, &filter) {
-        recent if recent.count > 0 => (recent, "during the sample"),
-        _ => (member.metrics.as_ref()?.histogram(ROUND_TRIP, &filter), "since the start"),
-    };
-    // The median keeps one outage from dominating, and the mean is exact.
-    let seconds = trips.mean()?;
-    (seconds.min(trips.quantile(0.5)?) > MAX_ROUND_TRIP).then(|| {
-        format!("{:.0} ms from {} to {} {period}", seconds * 1000.0, member.name, peer.name)
-    })
+    let all = member.metrics.as_ref()?.histogram(ROUND_TRIP, &filter);
+    match member.sample()?.histogram(ROUND_TRIP, &filter) {
+        _ if all.count < MIN_ROUND_TRIPS => None,
+        recent if recent.count > 0 => Some((recent, RECENT)),
+        _ => Some((all, "since the start")),
+    }
+}
+
+fn slow_link(member: &Member, peer: &Member) -> Option<String> {
+    let (trips, period) = round_trips(member, peer)?;
+    // One outage can raise the mean, so most round trips must be in a slow bucket too.
+    let is_steady = 4 * trips.count_above(MAX_ROUND_TRIP / 2.0) > 3 * trips.count;
+    let seconds = trips.mean().filter(|mean| is_steady && *mean > MAX_ROUND_TRIP)?;
+    Some(format!("{:.0} ms from {} to {} {period}", seconds * 1000.0, member.name, peer.name))
 }
 
 pub(super) fn peer_links(survey: &Survey) -> Vec<Finding> {
@@ -90,6 +99,7 @@ pub(super) fn peer_links(survey: &Survey) -> Vec<Finding> {
     }
     let mut missing = Vec::new();
     let mut slow = Vec::new();
+    let mut is_timed = true;
     for (member, sample) in survey.samples() {
         // The reachability check covers the links to the other members.
         let peers = survey.reachable().map(|(peer, _)| peer).filter(|peer| peer.id != member.id);
@@ -97,6 +107,9 @@ pub(super) fn peer_links(survey: &Survey) -> Vec<Finding> {
         if !down.is_empty() {
             missing.push(format!("{} has no peer connection to {}", member.name, names(&down)));
         }
+        is_timed &= up
+            .iter()
+            .all(|peer| round_trips(member, peer).is_some_and(|(_, period)| period == RECENT));
         let running = up.iter().filter(|it| !is_paused(survey, member) && !is_paused(survey, it));
         slow.extend(running.filter_map(|peer| slow_link(member, peer)));
     }
@@ -111,7 +124,11 @@ pub(super) fn peer_links(survey: &Survey) -> Vec<Finding> {
         findings.push(warning(format!("round trips are slow: {}", slow.join(", "))).hint(hint));
     }
     if findings.is_empty() {
-        findings.push(passed(survey, CHECK, "no member reports a missing or slow link"));
+        let message = match is_timed {
+            true => "no link is missing or slow",
+            false => "no link is missing; measuring their present latency needs --sample 35s",
+        };
+        findings.push(passed(survey, CHECK, message));
     }
     findings
 }
@@ -128,8 +145,8 @@ pub(super) fn load(survey: &Survey) -> Finding {
     match problems.reduce(|list, problem| format!("{list}; {problem}")) {
         None => passed(survey, "load", "no heavy reads during the sample"),
         Some(message) => Finding::new("load", Severity::Warning, message).hint(
-            "the \"took too long\" lines of its log name the keys; make their clients read in \
-             pages, or watch instead",
+            "the \"took too long\" lines of its log name the keys; if a longer --sample confirms \
+             the load, make their clients read in pages, or watch instead",
         ),
     }
 }

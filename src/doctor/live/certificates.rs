@@ -156,7 +156,8 @@ pub(super) fn check(survey: &Survey, local: &LocalCertificates, now: i64) -> Vec
     match first_expiry(survey, local).filter(|_| findings.is_empty()) {
         Some((at, name)) => {
             let gaps = gaps.map(|gaps| format!(" (not checked: {gaps})")).unwrap_or_default();
-            let message = format!("{name} {}, and no other sooner{gaps}", Expiry { at, now });
+            let message =
+                format!("the first to renew is {name}, which {}{gaps}", Expiry { at, now });
             findings.push(Finding::new(CHECK, Severity::Ok, message));
         }
         None => {
@@ -200,6 +201,15 @@ fn unchecked(survey: &Survey, local: &LocalCertificates, now: i64) -> Option<Str
         gap("the peer certificate", &|it| {
             it.peer_port.handshake.is_none() && it.peer_urls.iter().any(is_tls)
         }),
+        gap(
+            "the --peer-client-cert-file that must provide clientAuth for the peer connections",
+            &|it| {
+                it.peer_port
+                    .handshake
+                    .as_ref()
+                    .is_some_and(peer_certificates::needs_second_certificate)
+            },
+        ),
         gap("the peer CA", &|it| {
             let handshake = peer_certificates::enforced(&it.peer_port);
             handshake.is_some_and(|it| local.is_issuer_of(&it.chain, now) != Some(true))

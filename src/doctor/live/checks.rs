@@ -48,10 +48,27 @@ pub(crate) fn diagnose(survey: &Survey, local: &LocalCertificates, now: i64) -> 
 }
 
 /// The order in which to fix errors. Causes come before their symptoms.
-const ERROR_ORDER: &[&str] =
-    &["certificates", "versions", "membership", "hashes", "quorum", "alarms", "reachability"];
-const WARNING_ORDER: &[&str] =
-    &["peer-links", "quorum", "quota", "heartbeats", "load", "certificates", "fsync", "elections"];
+const ERROR_ORDER: &[&str] = &[
+    "certificates",
+    "versions",
+    "membership",
+    "hashes",
+    "quorum",
+    "alarms",
+    "reachability",
+    "fsync",
+];
+const WARNING_ORDER: &[&str] = &[
+    "peer-urls",
+    "peer-links",
+    "quorum",
+    "quota",
+    "heartbeats",
+    "load",
+    "fsync",
+    "elections",
+    "certificates",
+];
 
 /// Returns the problem to fix first.
 pub(crate) fn most_urgent(findings: &[Finding]) -> Option<&Finding> {
@@ -60,7 +77,7 @@ pub(crate) fn most_urgent(findings: &[Finding]) -> Option<&Finding> {
         order.iter().find_map(|check| with(severity).find(|it| it.check == *check))
     };
     match first(Severity::Error, ERROR_ORDER).or_else(|| with(Severity::Error).next()) {
-        Some(symptom) if ["leader", "reads"].contains(&symptom.check) => {
+        Some(symptom) if ["leader", "reads", "fsync"].contains(&symptom.check) => {
             first(Severity::Warning, &["peer-urls", "peer-links"]).or(Some(symptom))
         }
         Some(error) => Some(error),

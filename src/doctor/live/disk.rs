@@ -2,10 +2,11 @@
 //!
 //! The limits are bucket bounds of etcd's histograms, in seconds.
 
+use super::activity::link;
 use super::checks::{METRICS_HINT, describe, note_unchecked};
 use super::finding::{Finding, Severity};
 use super::metrics::{FSYNC, Sample};
-use super::survey::{Member, Survey};
+use super::survey::{Member, State, Survey};
 use crate::client::prometheus::Histogram;
 use crate::text::count;
 
@@ -79,6 +80,24 @@ fn is_stuck(sample: Sample<'_>) -> bool {
         && sample.histogram(FSYNC, &[]).count == 0
 }
 
+/// Returns whether the member fails and writes nothing, although the cluster has moved on and its
+/// connections were stable.
+fn is_hung(survey: &Survey, member: &Member, state: &State) -> bool {
+    let Some(sample) = member.sample() else { return false };
+    let has_synced = |sample: Sample<'_>| sample.histogram(FSYNC, &[]).count > 0;
+    let others = || survey.samples().filter(|(other, _)| survey.is_active(other)).map(|(_, it)| it);
+    let id = format!("{:x}", member.id);
+    let is_stable = |other: Sample<'_>| {
+        link(other, member) == [true; 2]
+            && other.increase("etcd_network_disconnected_peers_total", &[("Remote", &id)]) == 0
+    };
+    let is_deposed = survey.leader().is_some_and(|(term, _)| state.status.raft_term < term);
+    matches!(state.peers.read, Some(Err(_)))
+        && !has_synced(sample)
+        && (is_deposed || others().any(has_synced))
+        && others().all(is_stable)
+}
+
 fn p99(member: &Member) -> Option<f64> {
     let fsyncs = member.metrics.as_ref()?.histogram(FSYNC, &[]);
     fsyncs.quantile(0.99).filter(|_| fsyncs.count >= MIN_P99_SAMPLES)
@@ -99,6 +118,11 @@ pub(super) fn fsync(survey: &Survey, now: i64) -> Vec<Finding> {
     let is_judged = |member: &Member| !is_paused(survey, member);
     let judged = || survey.members.iter().filter(|member| is_judged(member));
     let mut findings: Vec<_> = judged().filter_map(slowness).map(warning).collect();
+    let hung = describe(survey, |it, state| is_hung(survey, it, state).then(|| it.name.clone()));
+    findings.extend(hung.map(|names| {
+        let message = format!("the disk of {names} may be stuck: no fsync ended there, while the cluster went on");
+        Finding::new("fsync", Severity::Error, message).hint("check its volume and the kernel's log for I/O errors; if they are fine, check the network")
+    }));
     let stuck =
         describe(survey, |it, _| it.sample().is_some_and(is_stuck).then(|| it.name.clone()));
     findings.extend(stuck.map(|names| {
@@ -116,7 +140,10 @@ pub(super) fn fsync(survey: &Survey, now: i64) -> Vec<Finding> {
         }));
     }
     if !history.is_empty() {
-        findings.push(warning(history.join("; ")));
+        findings.push(
+            warning(history.join("; "))
+                .hint(format!("{DISK_HINT}; a CPU limit can also lengthen some fsyncs")),
+        );
     }
     if findings.is_empty() {
         findings.push(summary(survey, &judged().collect::<Vec<_>>(), now));

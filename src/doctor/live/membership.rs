@@ -3,6 +3,7 @@
 use super::checks::MAX_LAG;
 use super::finding::{Command, Finding, Severity};
 use super::survey::{Member, Survey, names};
+use crate::client::Cause;
 use crate::doctor::fix::{Fix, unique_name};
 use crate::schema::quorum as majority;
 use crate::text;
@@ -44,7 +45,11 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
             .hint("try again with a working address for every member in --endpoints");
     };
     let mut unseen = survey.unreachable();
-    unseen.retain(|member| !member.is_learner && survey.is_connected(member));
+    unseen.retain(|member| {
+        // The peers take a while to notice a frozen process.
+        let may_be_frozen = matches!(member.cause, Some(Cause::Silent(_) | Cause::Pending(_)));
+        !member.is_learner && !may_be_frozen && survey.is_connected(member)
+    });
     if spare == 0 && !unseen.is_empty() {
         let message = format!(
             "at least {active} of {voters} voters are active, and they are connected to {}",

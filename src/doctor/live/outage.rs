@@ -8,7 +8,10 @@ use tokio::time::Instant;
 
 use super::certificates::{LocalCertificates, Problem, server_problems};
 use super::finding::{Finding, Severity};
-use super::peer_certificates::{FLAG, enforced};
+use super::peer_certificates::{
+    FLAG, authority_problem, enforced, missing_client_usage, needs_second_certificate,
+    omits_authority,
+};
 use super::ports::{self, PeerPort};
 use super::reachability::CHECK;
 use crate::client::{Cause, Client, Endpoint, Failure, prometheus};
@@ -50,10 +53,17 @@ async fn examine(
     let Some(url) = url.filter(|_| is_silent || cause.is_tls_failure()) else { return findings };
     let mut port = PeerPort::observe(client, &url, deadline).await;
     if let Some(handshake) = enforced(&port) {
-        // The peers may dial this member by another name, so only the dates can be judged.
+        // The peers may dial this member by another name, so its names cannot be judged.
         let found = defects(&handshake.chain, Requirements::default(), now);
         let subject = format!("the peer certificate at {}", url.text);
         findings.extend(found.into_iter().map(|it| Problem::in_file(it, FLAG).about(&subject)));
+        if is_silent && omits_authority(handshake, &handshake.chain) {
+            let text = "is signed by a CA that its own member does not trust".to_owned();
+            findings.push(authority_problem(text).about(&subject));
+        }
+        if is_silent && needs_second_certificate(handshake) {
+            findings.push(missing_client_usage().about(&subject));
+        }
     }
     if is_silent {
         port.identify(client, &url, deadline).await;
@@ -71,7 +81,11 @@ fn missing_quorum(endpoint: &str, port: &PeerPort) -> Finding {
         let needed = quorum(urls.len());
         message += &format!("; its cluster {id:x} needs {needed} of {}", urls.join(", "));
     }
-    Finding::new(CHECK, Severity::Error, message)
+    let finding = Finding::new(CHECK, Severity::Error, message);
+    match enforced(port) {
+        Some(_) => finding.hint("if most members run, check their peer certificates"),
+        None => finding,
+    }
 }
 
 async fn missing_leader(client: &Client, url: &str, deadline: Instant) -> Option<Finding> {

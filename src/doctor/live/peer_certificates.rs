@@ -3,6 +3,8 @@
 //! The doctor cannot see the peers' CA file, which often differs from its own. It therefore
 //! compares the members with each other.
 
+use std::cmp::Reverse;
+
 use super::certificates::{LocalCertificates, Problem};
 use super::finding::Severity;
 use super::ports::PeerPort;
@@ -26,7 +28,9 @@ pub(super) fn problems(
     local: &LocalCertificates,
     now: i64,
 ) -> Vec<Problem> {
-    let Some(Handshake { chain, .. }) = enforced(&member.peer_port) else { return Vec::new() };
+    let Some(own @ Handshake { chain, .. }) = enforced(&member.peer_port) else {
+        return Vec::new();
+    };
     if survey.members.len() == 1 {
         // Nobody verifies this certificate until a second member joins.
         let warn = |it| Problem { severity: Severity::Warning, ..Problem::in_file(it, FLAG) };
@@ -40,27 +44,24 @@ pub(super) fn problems(
     found.retain(|defect| !local.explains(defect));
     let mut problems: Vec<_> = found.into_iter().map(|it| Problem::in_file(it, FLAG)).collect();
 
-    let others = survey.members.iter().filter(|it| it.id != member.id && survey.is_connected(it));
-    let (others, handshakes): (Vec<_>, Vec<_>) =
-        others.filter_map(|other| Some((other, enforced(&other.peer_port)?))).unzip();
     let is_connected = survey.is_connected(member);
-    if has_other_authority(chain, is_connected, &handshakes, |it| local.is_issuer_of(it, now)) {
-        problems.push(Problem {
-            severity: Severity::Error,
-            text: format!("is signed by another CA than that of {}", names(&others)),
-            hint: "reissue it from their CA, and put that CA in its --peer-trusted-ca-file".into(),
-        });
+    let opponents = opponents(survey, member, local, now);
+    if !opponents.is_empty() {
+        // Different keys under one CA name do not show which of them the members trust.
+        let mut ports = opponents.iter().filter_map(|other| enforced(&other.peer_port));
+        let relation = match ports.all(|port| omits_authority(port, chain)) {
+            true => "a CA that is not trusted by",
+            false => "another CA than that of",
+        };
+        problems.push(authority_problem(format!("is signed by {relation} {}", names(&opponents))));
     }
-    // If all members lack clientAuth and work, they dial with a second certificate.
-    let dials_with_it =
-        |it: &&Handshake| it.client_authorities.is_some() && it.chain.allows(Usage::Client);
-    if !chain.allows(Usage::Client) && handshakes.iter().any(dials_with_it) {
-        let problem = Problem::in_file(Defect::MissingUsage(Usage::Client), FLAG);
-        problems.push(Problem {
-            severity: if is_connected { Severity::Warning } else { Severity::Error },
-            hint: format!("unless the member has a --peer-client-cert-file, {}", problem.hint),
-            ..problem
-        });
+    if needs_second_certificate(own) {
+        // If all members lack clientAuth and work, they probably have second certificates.
+        if !is_connected {
+            problems.push(missing_client_usage());
+        } else if handshakes(survey).any(|(_, other)| other.chain.allows(Usage::Client)) {
+            problems.push(Problem { severity: Severity::Warning, ..missing_client_usage() });
+        }
     }
     for problem in problems.iter_mut().filter(|it| is_connected && it.severity == Severity::Error) {
         problem.hint += "; until then, restart no member, because only the open connections work";
@@ -68,26 +69,72 @@ pub(super) fn problems(
     problems
 }
 
-/// Returns whether all `others` reject the CA of `chain`, as far as their handshakes show.
-fn has_other_authority(
-    chain: &Chain,
-    is_connected: bool,
-    others: &[&Handshake],
-    has_local_issuer: impl Fn(&Chain) -> Option<bool>,
-) -> bool {
-    let rejects = |other: &&Handshake| {
-        let accepted = other.client_authorities.as_deref().unwrap_or_default();
-        if !accepted.is_empty() && !chain.names_any(accepted) {
-            return true;
-        }
-        // A regenerated CA has the old name. A member that trusts several CAs may be in a rotation.
-        let keys = chain.authority_key().zip(other.chain.authority_key());
-        let differs = match (has_local_issuer(chain), has_local_issuer(&other.chain)) {
-            (Some(true), _) if is_connected => false,
-            (Some(own), Some(theirs)) if own || theirs => own != theirs,
-            _ => keys.is_some_and(|(own, theirs)| own != theirs),
-        };
-        differs && accepted.len() == 1
+/// Returns whether the member cannot dial its peers with the certificate that it serves.
+pub(super) fn needs_second_certificate(handshake: &Handshake) -> bool {
+    handshake.client_authorities.is_some() && !handshake.chain.allows(Usage::Client)
+}
+
+pub(super) fn missing_client_usage() -> Problem {
+    let problem = Problem::in_file(Defect::MissingUsage(Usage::Client), FLAG);
+    let hint = format!("unless the member has a --peer-client-cert-file, {}", problem.hint);
+    Problem { hint, ..problem }
+}
+
+pub(super) fn authority_problem(text: String) -> Problem {
+    let hint = "every member's --peer-trusted-ca-file must hold the CA of every peer certificate; \
+                compare them, and correct the side that was changed";
+    Problem { severity: Severity::Error, text, hint: hint.to_owned() }
+}
+
+/// Returns whether a server lists the CAs that it accepts, and none has a name from `chain`.
+pub(super) fn omits_authority(server: &Handshake, chain: &Chain) -> bool {
+    server.client_authorities.as_ref().is_some_and(|it| !it.is_empty() && !chain.names_any(it))
+}
+
+fn handshakes(survey: &Survey) -> impl Iterator<Item = (&Member, &Handshake)> {
+    survey.members.iter().filter_map(|member| Some((member, enforced(&member.peer_port)?)))
+}
+
+/// Returns the members that reject the CA of `member`. If two members reject each other, only the
+/// less credible one is reported.
+fn opponents<'s>(
+    survey: &'s Survey,
+    member: &Member,
+    local: &LocalCertificates,
+    now: i64,
+) -> Vec<&'s Member> {
+    let Some(own) = enforced(&member.peer_port) else { return Vec::new() };
+    let rejects = |by: &Handshake, of: &Handshake| rejects_authority(by, &of.chain, local, now);
+    let credibility = |member: &Member, handshake: &Handshake| {
+        let rejections = handshakes(survey).filter(|(_, other)| rejects(other, handshake)).count();
+        let has_local_issuer = local.is_issuer_of(&handshake.chain, now) == Some(true);
+        (survey.is_connected(member), has_local_issuer, Reverse(rejections))
     };
-    !others.is_empty() && others.iter().all(rejects)
+    let opponents = handshakes(survey).filter(|(other, theirs)| {
+        other.id != member.id
+            && rejects(theirs, own)
+            && (!rejects(own, theirs) || credibility(member, own) <= credibility(other, theirs))
+    });
+    opponents.map(|(other, _)| other).collect()
+}
+
+/// Returns whether a server's handshake shows that it does not trust the CA of `chain`.
+fn rejects_authority(
+    server: &Handshake,
+    chain: &Chain,
+    local: &LocalCertificates,
+    now: i64,
+) -> bool {
+    let accepted = server.client_authorities.as_deref().unwrap_or_default();
+    if omits_authority(server, chain) {
+        return true;
+    }
+    // A regenerated CA has the old name. A server with a single CA presumably trusts its own.
+    if accepted.len() != 1 || !server.chain.names_any(accepted) {
+        return false;
+    }
+    match [chain, &server.chain].map(|chain| local.is_issuer_of(chain, now)) {
+        [Some(one), Some(other)] if one || other => one != other,
+        _ => chain.authority_key().zip(server.chain.authority_key()).is_some_and(|(a, b)| a != b),
+    }
 }

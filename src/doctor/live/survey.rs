@@ -8,7 +8,7 @@ use futures_util::future::join_all;
 use super::activity::link;
 use super::client_urls::{self, ClientUrls};
 use super::compare::{Comparison, compare};
-use super::gateway;
+use super::gateway::{self, Gateway};
 use super::membership::without;
 use super::metrics::{self, FSYNC, Metrics, Sample};
 use super::peers::{self, PeerState};
@@ -93,7 +93,7 @@ pub(crate) struct State {
     /// 0 if unknown.
     pub(super) compact_revision: i64,
     pub(super) metrics_error: Option<String>,
-    pub(super) has_gateway: Option<bool>,
+    pub(super) gateway: Option<Gateway>,
     pub(super) peers: PeerState,
     /// `None` unless an upgrade is checked.
     pub(super) flags: Option<Result<Flags, String>>,
@@ -355,7 +355,7 @@ async fn examine(client: &Client, members: &mut [Member], upgrade: Option<&Relea
         let page = member.metrics.as_ref().map_or("", |metrics| &metrics.text);
         state.quota = quota_of(&state.status, page);
         state.compact_revision = prometheus::value(page, COMPACTION_METRIC).unwrap_or(0.0) as i64;
-        state.has_gateway =
+        state.gateway =
             gateway::probe(&client.at(&member.endpoint).with_deadline(ports::deadline(client)))
                 .await;
         if let Some(target) = upgrade {

@@ -108,7 +108,7 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
         let outage = live::explain_outage(&client, &failures, &args.metrics_urls, &local, now());
         findings.extend(session.block_on(outage));
         let hint = match setup.globals.user.is_empty() {
-            true => "if a member does not start, run `ekutl doctor DATA_DIR` on its files",
+            true => "check each member's process and log; if one does not start, run `ekutl doctor DATA_DIR` on its files",
             false => "a password login needs a quorum; check that most members are running",
         };
         with_findings(failure.hint(hint), findings)
@@ -131,7 +131,7 @@ fn now() -> i64 {
 /// Adds a line for each error in `findings` to a failure to connect.
 fn with_findings(failure: Error, mut findings: Vec<Finding>) -> Error {
     findings.retain(|finding| finding.severity == Severity::Error);
-    findings.sort_by_key(|finding| finding.hint.is_some());
+    findings.sort_by_key(|finding| finding.check);
     let lines = findings.iter().map(|finding| match &finding.hint {
         Some(hint) => format!("\n{}; {}", single_line(&finding.message), single_line(hint)),
         None => format!("\n{}", single_line(&finding.message)),

@@ -64,7 +64,10 @@ fn defect_of_a_peer_certificate_is_fixed_first() {
         ),
         (ca.handshake("old", |_| {}), "is valid for old, not for m3"),
         (ca.handshake("m3", SERVER_ONLY), "lacks the extended key usage clientAuth"),
-        (Authority::new("other").handshake("m3", |_| {}), other_ca),
+        (
+            Authority::new("other").handshake("m3", |_| {}),
+            "is signed by a CA that is not trusted by m1, m2",
+        ),
         (Authority::new("peers").handshake("m3", |_| {}), other_ca),
     ] {
         for data in ["aa-", "aaa"] {
@@ -125,4 +128,31 @@ fn ok_names_what_was_not_seen() {
     let report = lines(&survey);
     let gaps = "(not checked: the peer certificate of m3; the peer CA of m1, m2)";
     assert!(report.contains(gaps), "{report}");
+}
+
+#[test]
+fn defect_that_several_members_share_is_reported() {
+    let ca = Authority::new("peers");
+    let report = problem_lines(&ca.cluster("aa-", SERVER_ONLY));
+    assert!(report.contains("of m3 lacks the extended key usage clientAuth"), "{report}");
+    assert!(lines(&ca.cluster("aaa", SERVER_ONLY)).contains("not checked: the --peer-client-cert"));
+
+    let mut survey = ca.cluster("aaaaa", |_| {});
+    let regenerated = Authority::new("peers");
+    for member in &mut survey.members[3..] {
+        member.peer_port.handshake = Some(regenerated.handshake(&member.name, |_| {}));
+    }
+    let expected = "of m4, m5 is signed by another CA than that of m1, m2, m3";
+    assert_eq!(
+        problem_lines(&survey),
+        format!("error certificates: the peer certificate {expected}")
+    );
+}
+
+#[test]
+fn wrong_ca_file_of_a_silent_member_is_reported() {
+    let mut survey = Authority::new("peers").cluster("aa-", |_| {});
+    survey.members[2].peer_port.handshake.as_mut().unwrap().client_authorities =
+        Authority::new("clients").handshake("m3", |_| {}).client_authorities;
+    assert!(problem_lines(&survey).ends_with("m1, m2 is signed by a CA that is not trusted by m3"));
 }

@@ -5,7 +5,8 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::super::metrics::Metrics;
-use super::{DAY, NOW, Survey, cluster, lines, problem_lines};
+use super::super::most_urgent;
+use super::{DAY, NOW, Survey, cluster, diagnose, lines, problem_lines};
 
 /// What a member has counted since its start.
 #[derive(Clone)]
@@ -57,7 +58,7 @@ pub(super) fn sampled(past: impl Fn(&mut Counters), present: Change) -> Metrics 
         uptime: 30 * DAY,
         fsyncs: vec![0.001; 2000],
         commits: Vec::new(),
-        trips_to_m2: Vec::new(),
+        trips_to_m2: vec![0.001; 100],
         leaders_seen: 1,
         peers: vec![1, 2, 3],
         other_lines: "",
@@ -119,7 +120,7 @@ fn present_trouble_is_not_hidden_by_a_healthy_past() {
 
 #[test]
 fn past_trouble_is_relative_to_the_uptime() {
-    let cases: [(Change, _); 9] = [
+    let cases: [(Change, _); 11] = [
         (|m| m.fsyncs.push(7.0), ""),
         (
             |m| (m.uptime, m.fsyncs[0]) = (600, 7.0),
@@ -132,7 +133,12 @@ fn past_trouble_is_relative_to_the_uptime() {
             |m| (m.uptime, m.leaders_seen) = (60, 6),
             "warning elections: m1 saw 5 leader changes in 60 seconds of uptime",
         ),
-        (|m| m.trips_to_m2 = vec![0.001, 0.001, 0.7], ""),
+        (|m| m.trips_to_m2 = vec![0.9, 0.3, 0.1, 0.04], ""),
+        (|m| m.trips_to_m2 = vec![0.4], ""),
+        (
+            |m| m.trips_to_m2 = vec![0.2; 4],
+            "warning peer-links: round trips are slow: 200 ms from m1 to m2 since the start",
+        ),
         (|m| m.peers = vec![2], "warning peer-links: m1 has no peer connection to m3"),
         (
             |m| m.other_lines = "etcd_server_proposals_pending 3",
@@ -177,4 +183,15 @@ fn ok_says_what_was_measured() {
     assert!(report.contains(expected), "{report}");
     let restarted = lines(&with_leader(|_| {}, |m| m.uptime = 1));
     assert!(restarted.contains("reads during the sample (not checked: m1)"), "{restarted}");
+}
+
+#[test]
+fn hung_disk_is_fixed_before_the_reads_that_it_blocks() {
+    let mut survey = with_leader(|_| {}, |m| m.fsyncs.push(0.001));
+    survey.members[2].state.as_mut().unwrap().peers.read = Some(Err("timeout".into()));
+    let first = |survey: &Survey| most_urgent(&diagnose(survey)).unwrap().message.clone();
+    assert!(first(&survey).starts_with("the disk of m3 may be stuck"));
+    survey.members[0].metrics = Some(sampled(|m| m.peers = vec![2], |m| m.fsyncs.push(0.001)));
+    assert_eq!(first(&survey), "m1 has no peer connection to m3");
+    assert!(!lines(&survey).contains("stuck"));
 }

@@ -5,6 +5,7 @@ mod metrics;
 mod reachability;
 
 use super::compare::shortfall;
+use super::gateway::Gateway;
 use super::ports::PeerPort;
 use super::survey::State;
 use super::{Finding, LocalCertificates, Member, Severity, Survey};
@@ -35,7 +36,7 @@ fn cluster(data: &str) -> Survey {
                 ..Default::default()
             },
             quota: Some(2_000_000_000),
-            has_gateway: Some(true),
+            gateway: Some(Gateway::Serving),
             ..State::default()
         };
         Member {
@@ -132,7 +133,7 @@ fn plan(data: &str, fault: impl Fn(&mut State)) -> String {
 fn each_fault_has_one_finding() {
     use Severity::{Error, Skipped, Warning};
     assert_eq!(problems(|_| {}), []);
-    let cases: [(Fault, _, _); 13] = [
+    let cases: [(Fault, _, _); 14] = [
         (
             |m| drop(m.peers.members.as_mut().unwrap().remove(0)),
             Error,
@@ -151,7 +152,8 @@ fn each_fault_has_one_finding() {
         (|m| m.status.errors.push("alarm:CORRUPT".into()), Error, "CORRUPT"),
         (|m| m.quota = None, Skipped, "unknown for m3"),
         (|m| m.metrics_error = Some("404".into()), Skipped, "metrics of m3: 404"),
-        (|m| m.has_gateway = Some(false), Warning, "no JSON gateway at the client URL of m3"),
+        (|m| m.gateway = Some(Gateway::Rejected), Warning, "fails its own TLS handshake on m3"),
+        (|m| m.gateway = Some(Gateway::Absent), Warning, "no JSON gateway at the client URL of m3"),
         (|m| m.status.version = "3.5.33".into(), Error, "a minor version was skipped"),
         (|m| m.status.db_size_in_use = 0, Skipped, "unknown for m3"),
     ];

@@ -106,9 +106,14 @@ async fn default_peer_port_explains_a_member_without_a_quorum() {
             --listen-peer-urls $peer --initial-advertise-peer-urls $peer \
             --initial-cluster a=$peer,b=https://{} >log 2>&1 &
         trap \"kill -9 $!\" EXIT
-        until grep -q 'starting a new election' log; do kill -0 $! || exit; sleep 0.1; done
-        doctor() {{ {DOCTOR} --endpoints $client --command-timeout 3s; }}
-        doctor; cp old.pem peer.pem; doctor",
+        doctor() {{
+            for attempt in 1 2 3 4 5 6 7 8; do
+                {DOCTOR} --endpoints $client --command-timeout 2s 2>said; code=$?
+                grep -q \"$1\" said && break; sleep 1
+            done
+            cat said >&2; return $code
+        }}
+        doctor 'its cluster'; cp old.pem peer.pem; doctor expired",
         crate::support::etcd::newest().display(),
         refusing_endpoint(),
     );

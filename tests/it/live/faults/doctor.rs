@@ -70,7 +70,7 @@ fn missing_gateway_and_missing_links_are_named() {
     let report = doctor("").stdout;
     let expected = "warning: there is no JSON gateway at the client URL of m2";
     assert_eq!(findings(&report, "gateway"), [expected]);
-    assert_eq!(findings(&report, "peer-links"), ["ok: no member reports a missing or slow link"]);
+    assert!(!report.contains("has no peer connection"), "{report}");
 
     // etcd notices a silent connection only after a read timeout.
     cluster.inject("isolate", 2);
