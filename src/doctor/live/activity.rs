@@ -71,6 +71,21 @@ pub(super) fn link(sample: Sample<'_>, peer: &Member) -> [bool; 2] {
     sample.values("etcd_network_active_peers", &[("Remote", &id)]).map(|links| links > 0.0)
 }
 
+/// Returns whether a raft message from `peer` arrived. [`link`] alone proves little, because etcd
+/// can count a connection as active long after it went silent.
+pub(super) fn has_heard(sample: Sample<'_>, peer: &Member) -> bool {
+    let id = format!("{:x}", peer.id);
+    sample.increase("etcd_network_peer_received_bytes_total", &[("From", &id)]) > 0
+}
+
+/// Returns the leader, if `member` fails and gets none of its heartbeats.
+fn unheard_leader<'s>(survey: &'s Survey, member: &Member) -> Option<&'s Member> {
+    let leader = survey.member(survey.leader()?.1).filter(|leader| survey.is_active(leader))?;
+    let sample = member.sample().filter(|sample| sample.seconds >= 1.0)?;
+    (member.state.is_ok() && !survey.is_active(member) && !has_heard(sample, leader))
+        .then_some(leader)
+}
+
 /// Returns the round trips to `peer`, and the period that they cover. etcd records one only every
 /// 30 seconds, so a short sample usually has none.
 fn round_trips(member: &Member, peer: &Member) -> Option<(Histogram, &'static str)> {
@@ -106,6 +121,9 @@ pub(super) fn peer_links(survey: &Survey) -> Vec<Finding> {
         let (down, up): (Vec<_>, Vec<_>) = peers.partition(|it| link(sample, it) == [false; 2]);
         if !down.is_empty() {
             missing.push(format!("{} has no peer connection to {}", member.name, names(&down)));
+        } else if let Some(leader) = unheard_leader(survey, member) {
+            missing
+                .push(format!("{} receives nothing from the leader {}", member.name, leader.name));
         }
         is_timed &= up
             .iter()
@@ -125,8 +143,8 @@ pub(super) fn peer_links(survey: &Survey) -> Vec<Finding> {
     }
     if findings.is_empty() {
         let message = match is_timed {
-            true => "no link is missing or slow",
-            false => "no link is missing; measuring their present latency needs --sample 35s",
+            true => "no member reports a missing or slow link",
+            false => "no member reports a missing link; the present latency needs --sample 35s",
         };
         findings.push(passed(survey, CHECK, message));
     }

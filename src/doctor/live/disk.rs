@@ -2,7 +2,7 @@
 //!
 //! The limits are bucket bounds of etcd's histograms, in seconds.
 
-use super::activity::link;
+use super::activity::{has_heard, link};
 use super::checks::{METRICS_HINT, describe, note_unchecked};
 use super::finding::{Finding, Severity};
 use super::metrics::{FSYNC, Sample};
@@ -96,6 +96,7 @@ fn is_hung(survey: &Survey, member: &Member, state: &State) -> bool {
         && !has_synced(sample)
         && (is_deposed || others().any(has_synced))
         && others().all(is_stable)
+        && survey.members.iter().any(|peer| survey.is_active(peer) && has_heard(sample, peer))
 }
 
 fn p99(member: &Member) -> Option<f64> {

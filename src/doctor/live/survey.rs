@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 
-use super::activity::link;
+use super::activity::{has_heard, link};
 use super::client_urls::{self, ClientUrls};
 use super::compare::{Comparison, compare};
 use super::gateway::{self, Gateway};
@@ -155,8 +155,9 @@ impl Survey {
         if member.state.is_ok() {
             return self.is_active(member);
         }
-        let mut peers = self.samples().filter(|(peer, _)| self.is_active(peer)).peekable();
-        peers.peek().is_some() && peers.all(|(_, sample)| link(sample, member) == [true; 2])
+        let peers = || self.samples().filter(|(peer, _)| self.is_active(peer)).map(|(_, it)| it);
+        peers().any(|sample| has_heard(sample, member))
+            && peers().all(|sample| link(sample, member) == [true; 2])
     }
 
     pub(super) fn samples(&self) -> impl Iterator<Item = (&Member, Sample<'_>)> {

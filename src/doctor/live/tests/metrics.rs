@@ -18,6 +18,8 @@ pub(super) struct Counters {
     trips_to_m2: Vec<f64>,
     leaders_seen: u64,
     pub(super) peers: Vec<u64>,
+    /// From each of `peers`.
+    pub(super) received_bytes: u64,
     other_lines: &'static str,
 }
 
@@ -31,6 +33,8 @@ impl Counters {
             self.other_lines
         );
         for peer in &self.peers {
+            let bytes = self.received_bytes;
+            page += &format!("etcd_network_peer_received_bytes_total{{From=\"{peer}\"}} {bytes}\n");
             page += &format!("etcd_network_active_peers{{Local=\"0\",Remote=\"{peer}\"}} 1\n");
         }
         for (name, labels, first_bound, values) in [
@@ -61,11 +65,13 @@ pub(super) fn sampled(past: impl Fn(&mut Counters), present: Change) -> Metrics 
         trips_to_m2: vec![0.001; 100],
         leaders_seen: 1,
         peers: vec![1, 2, 3],
+        received_bytes: 0,
         other_lines: "",
     };
     past(&mut counters);
     let start = Instant::now();
     let mut metrics = Metrics::new("", counters.page(), start);
+    counters.received_bytes += 900;
     present(&mut counters);
     metrics.advance(Metrics::new("", counters.page(), start + Duration::from_secs(2)));
     metrics
@@ -191,7 +197,19 @@ fn hung_disk_is_fixed_before_the_reads_that_it_blocks() {
     survey.members[2].state.as_mut().unwrap().peers.read = Some(Err("timeout".into()));
     let first = |survey: &Survey| most_urgent(&diagnose(survey)).unwrap().message.clone();
     assert!(first(&survey).starts_with("the disk of m3 may be stuck"));
+    survey.members[2].metrics = Some(sampled(|_| {}, |m| m.received_bytes = 0));
+    assert_eq!(first(&survey), "m3 receives nothing from the leader m1");
+    assert!(!lines(&survey).contains("stuck"));
+    survey.members[2].metrics = Some(sampled(|_| {}, |_| {}));
     survey.members[0].metrics = Some(sampled(|m| m.peers = vec![2], |m| m.fsyncs.push(0.001)));
     assert_eq!(first(&survey), "m1 has no peer connection to m3");
+    assert!(!lines(&survey).contains("stuck"));
+}
+
+#[test]
+fn leader_that_was_just_cut_off_has_no_hung_disk() {
+    let mut survey = with_leader(|_| {}, |m| m.received_bytes = 0);
+    survey.members[0].state.as_mut().unwrap().peers.read = Some(Err("timeout".into()));
+    survey.members[1].metrics = Some(sampled(|_| {}, |m| m.fsyncs.push(0.001)));
     assert!(!lines(&survey).contains("stuck"));
 }

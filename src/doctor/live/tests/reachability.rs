@@ -39,4 +39,9 @@ fn member_that_its_peers_reach_is_not_replaced() {
     survey.members[2].other_cluster = Some(0xab);
     assert!(diagnose(&survey).iter().all(|found| found.removes.is_empty()));
     assert!(problem_lines(&survey).ends_with("are active, and they are connected to m3"));
+
+    for member in &mut survey.members[..2] {
+        member.metrics = Some(sampled(|_| {}, |m| m.received_bytes = 0));
+    }
+    assert_eq!(diagnose(&survey)[0].removes, [3], "a silent connection proves nothing");
 }

@@ -64,16 +64,14 @@ fn upgrade_check_names_only_the_removed_flags() {
 fn missing_gateway_and_missing_links_are_named() {
     let cluster = Cluster::launch(&newest(), 3, &["--unsafe-no-fsync"]);
     cluster.kill(2);
-    cluster.run_with(2, &["--enable-grpc-gateway=false"]);
+    cluster.control(&["start", "m2", "--", "--enable-grpc-gateway=false"]);
     let doctor =
         |flags| run_at(&cluster, &cluster.url(0), &format!("ekctl doctor -w json {flags}"));
-    let report = doctor("").stdout;
+    let report = doctor("--sample 0").stdout;
     let expected = "warning: there is no JSON gateway at the client URL of m2";
     assert_eq!(findings(&report, "gateway"), [expected]);
-    assert!(!report.contains("has no peer connection"), "{report}");
 
-    // etcd notices a silent connection only after a read timeout.
-    cluster.inject("isolate", 2);
-    let is_named = |_| doctor("--sample 1s").stdout.contains("m2 has no peer connection to m0, m1");
-    assert!((0..30).any(is_named));
+    cluster.control(&["isolate", "m2"]);
+    let links = findings(&doctor("").stdout, "peer-links").concat();
+    assert!(links.contains("m2 receives nothing") || links.contains("m2 has no peer"), "{links}");
 }
