@@ -6,6 +6,8 @@ metadata:
 spec:
   # One recorder writes, and the other stands by.
   replicas: 2
+  # A Pod with a wrong key exits within this time, before a rollout replaces the other one.
+  minReadySeconds: 60
   selector:
     matchLabels:
       app.kubernetes.io/name: etcdkit-backup

@@ -196,6 +196,8 @@ impl Export<'_> {
         file.commit().map_err(SourceError::other)?;
         if path.extension() == Some("xz".as_ref()) {
             warn("this .xz file is not compressed with xz; omit --out and pipe to xz");
+        } else if path.extension() == Some("age".as_ref()) {
+            warn("this .age file is not encrypted; omit --out and pipe to age");
         }
         format.write(&summary, stdout, |summary, out| {
             let keys = count(summary.keys, "key");

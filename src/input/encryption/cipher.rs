@@ -9,7 +9,7 @@ use std::sync::OnceLock;
 use age::armor::ArmoredReader;
 use age::secrecy::SecretString;
 use age::stream::StreamWriter;
-use age::{DecryptError, Decryptor, Encryptor, pq, scrypt, x25519};
+use age::{DecryptError, Decryptor, EncryptError, Encryptor, pq, scrypt, tag, tagpq, x25519};
 
 /// The lowest scrypt work factor. A random 256-bit passphrase needs no stretching.
 const WORK_FACTOR: u8 = 1;
@@ -25,8 +25,10 @@ impl Recipient {
         fn of(key: impl age::Recipient + ToString + Send + Sync + 'static) -> Recipient {
             Recipient { name: key.to_string(), key: Box::new(key) }
         }
-        let classic = text.parse::<x25519::Recipient>().map(of);
-        classic.ok().or_else(|| text.parse::<pq::Recipient>().map(of).ok())
+        (text.parse::<x25519::Recipient>().map(of).ok())
+            .or_else(|| text.parse::<pq::Recipient>().map(of).ok())
+            .or_else(|| text.parse::<tag::Recipient>().map(of).ok())
+            .or_else(|| text.parse::<tagpq::Recipient>().map(of).ok())
     }
 }
 
@@ -52,7 +54,13 @@ pub(super) struct Writer<W: Write>(StreamWriter<W>);
 impl<W: Write> Writer<W> {
     pub(super) fn new(recipients: &[Recipient], out: W) -> io::Result<Self> {
         let keys = recipients.iter().map(|recipient| &*recipient.key as &dyn age::Recipient);
-        Encryptor::with_recipients(keys).map_err(io::Error::other)?.wrap_output(out).map(Self)
+        let encryptor = Encryptor::with_recipients(keys).map_err(|error| match error {
+            EncryptError::IncompatibleRecipients { .. } => {
+                io::Error::other("post-quantum recipients cannot be mixed with other recipients")
+            }
+            other => io::Error::other(other),
+        })?;
+        encryptor.wrap_output(out).map(Self)
     }
 
     pub(super) fn write(&mut self, data: &[u8]) -> io::Result<()> {

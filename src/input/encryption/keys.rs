@@ -37,6 +37,8 @@ impl Recipients {
                     .hint(RECIPIENT_HINT));
             } else if argument.exists() {
                 let keys = read_keys(argument, "recipient", Recipient::parse);
+                // Skipping a recipient would lock its owner out.
+                let keys = keys.and_then(|keys| keys.into_iter().collect::<Result<Vec<_>, _>>());
                 all.extend(keys.map_err(|error| error.hint(RECIPIENT_HINT))?);
             } else {
                 return Err(Diagnostic::new(format!(
@@ -157,19 +159,23 @@ impl Identities {
             return Err(Diagnostic::new("no identity was given")
                 .hint("name the age key file with --identity or ETCDKIT_IDENTITY_FILE"));
         }
+        let with_hint = |error: Diagnostic| {
+            error.hint(
+                "use a file from `age-keygen`; SSH keys, plugins and key files with a passphrase \
+                 are not supported",
+            )
+        };
         let mut all = Vec::new();
         for file in &self.files {
             if file.to_string_lossy().contains(SECRET_PREFIX) {
                 return Err("the identity must be the name of a file, not the key itself".into());
             }
-            all.extend(read_keys(file, "identity", Identity::parse).map_err(|error| {
-                error.hint(
-                    "use a file from `age-keygen`; SSH keys, plugins and key files with a \
-                     passphrase are not supported",
-                )
-            })?);
+            all.extend(read_keys(file, "identity", Identity::parse).map_err(with_hint)?);
         }
-        Ok(all)
+        // A key file can also have lines for age's plugins.
+        let is_usable = all.iter().any(Result::is_ok);
+        all.retain(|line| line.is_ok() || !is_usable);
+        all.into_iter().collect::<Result<_, _>>().map_err(with_hint)
     }
 
     /// Fails unless one of the identities can decrypt what is encrypted to `recipients`.
@@ -194,7 +200,7 @@ impl Identities {
         reader.map_err(DecryptError::Io)?.ok_or_else(|| {
             locked(Diagnostic::new(format!("no identity in {self:?} can decrypt it")).hint(
                 "give --identity the key that it was encrypted to; a key file can hold several \
-                 keys, and passphrases are not supported",
+                 keys, but plugins and passphrases are not supported",
             ))
         })
     }
@@ -216,15 +222,15 @@ fn require_feature() -> Result<(), Diagnostic> {
         .hint("build etcdkit with the feature `encryption`"))
 }
 
-/// Reads a file with at least one key. Empty lines and `#` comments are skipped.
+/// Parses each line of a key file, except empty lines and `#` comments. The file `-` is stdin.
 fn read_keys<K>(
     file: &Path,
     noun: &str,
     parse: fn(&str) -> Option<K>,
-) -> Result<Vec<K>, Diagnostic> {
+) -> Result<Vec<Result<K, Diagnostic>>, Diagnostic> {
     let name = file.display();
     let mut bytes = Vec::new();
-    File::open(file)
+    File::open(if file == Path::new("-") { Path::new("/dev/stdin") } else { file })
         .and_then(|file| file.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes))
         .map_err(|error| format!("the {noun} file {name} cannot be read: {error}"))?;
     let text = decode_text(&bytes).filter(|_| bytes.len() as u64 <= MAX_FILE_BYTES);
@@ -232,8 +238,8 @@ fn read_keys<K>(
     let mut keys = Vec::new();
     for (number, line) in (1..).zip(text.lines().map(str::trim)) {
         if !line.is_empty() && !line.starts_with('#') {
-            let invalid = || format!("line {number} of {name} is not an age {noun}");
-            keys.push(parse(line).ok_or_else(invalid)?);
+            let invalid = || format!("line {number} of {name} is not an age {noun}").into();
+            keys.push(parse(line).ok_or_else(invalid));
         }
     }
     if keys.is_empty() { Err(format!("{name} has no age {noun}").into()) } else { Ok(keys) }

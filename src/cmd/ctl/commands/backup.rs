@@ -157,11 +157,15 @@ pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut Context) -> Resu
 }
 
 fn keyring(RunArgs { encrypt_to, keys, .. }: &RunArgs) -> Result<Keyring, Error> {
-    if encrypt_to.is_empty() && !keys.identity.is_empty() {
-        write_stderr_line(Diagnostic::warning("--identity has no effect without --encrypt-to"));
+    let identities = identities(&keys.identity);
+    if encrypt_to.is_empty() && !identities.is_empty() {
+        let source = if keys.identity.is_empty() { "ETCDKIT_IDENTITY_FILE" } else { "--identity" };
+        write_stderr_line(Diagnostic::warning(format_args!(
+            "{source} has no effect without --encrypt-to, so new data is not encrypted"
+        )));
     }
     let recipients = Recipients::parse(encrypt_to).map_err(Error::usage)?;
-    Ok(Keyring::for_writing(identities(&keys.identity), recipients)?)
+    Ok(Keyring::for_writing(identities, recipients)?)
 }
 
 /// Runs the recorder with its signals and its monitoring.

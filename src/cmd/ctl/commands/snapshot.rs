@@ -15,7 +15,7 @@ use crate::cmd::compat::go_error;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::ctl::session::{Context, Session, runtime};
-use crate::cmd::input::environment;
+use crate::cmd::input::{environment, identities};
 use crate::cmd::output::{humanize, write_stderr, write_stderr_line};
 use crate::cmd::{Error, Exit, Mode, Progress, formats};
 use crate::diagnostic::Diagnostic;
@@ -117,6 +117,9 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Error> {
             let warning = Diagnostic::warning("this .age file is not encrypted");
             write_stderr_line(warning.hint("add --encrypt-to"));
         }
+    } else if recipients.is_empty() && context.mode == Mode::Native && !identities(&[]).is_empty() {
+        let text = "ETCDKIT_IDENTITY_FILE is set, but this snapshot is not encrypted";
+        write_stderr_line(Diagnostic::warning(text).hint("add --encrypt-to"));
     }
     let compression =
         choose_compression(args.compress.as_deref(), &inner_name, context.mode == Mode::Native)

@@ -71,6 +71,9 @@ pub(super) fn run(
     if restored.size_bytes >= DEFAULT_QUOTA {
         restored.warnings.push("the snapshot exceeds etcd's default --quota-backend-bytes".into());
     }
+    if path.extension().is_some_and(|extension| extension == "age") {
+        restored.warnings.push("this .age file is not encrypted; encrypt it with `age`".into());
+    }
     for warning in &restored.warnings {
         context.warn(warning);
     }

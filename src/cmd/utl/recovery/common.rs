@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use super::{Context, Error, Exit};
-use crate::cmd::output::{OutputOptions, Show, escape_controls, fit};
+use crate::cmd::output::{OutputOptions, Show, escape_controls, fit, warn};
 use crate::recovery::{self, Input};
 
 const LINE_WIDTH: usize = 100;
@@ -72,6 +72,9 @@ impl SourceArgs {
 }
 
 pub(super) fn required_out(out: Option<&Path>) -> Result<&Path, Error> {
+    if out.and_then(Path::extension) == Some("age".as_ref()) {
+        warn("this .age file is not encrypted; encrypt it with `age`");
+    }
     out.filter(|path| path.file_name().is_some() && *path != Path::new("-"))
         .ok_or_else(|| Error::usage("--out must name the snapshot file to create"))
 }
