@@ -5,8 +5,8 @@ import json
 import subprocess
 import tempfile
 import time
-from collections.abc import Iterator
-from contextlib import contextmanager
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass, replace
 from pathlib import Path
 from statistics import median
@@ -66,11 +66,14 @@ class Bench:
                 raise SystemExit(f"expected {changes} changes: {report}")
         return median(times)
 
-    def follow(self, scratch: Path, changes: int) -> None:
+    def follow(self, scratch: Path, changes: int, outage: bool = False) -> None:
+        (scratch / "volume").mkdir()
+        (scratch / "b").symlink_to("volume")
         writes = changes // 5
         with serve(self.etcd / "etcd", scratch / "data") as server, self.record(server, scratch / "b") as recorder:
             before = server.cpu_seconds()
-            elapsed = self.load(server, "put", "--clients=64", f"--rate={RATE}", f"--total={writes}")
+            with unusable(scratch / "b") if outage else nullcontext():
+                elapsed = self.load(server, "put", "--clients=64", f"--rate={RATE}", f"--total={writes}")
             theirs = server.cpu_seconds() - before
             time.sleep(6)  # Includes the last change file.
             ours = recorder.cpu_seconds()
@@ -78,6 +81,17 @@ class Bench:
         self.restore(scratch / "b", writes)
         print(f"Following {writes / elapsed:.0f} writes/s: {ours:.2f} s of CPU, etcd {theirs:.2f} s")
         print(f"  ratio {ours / theirs:.3f}, peak resident memory {peak:.1f} MiB")
+
+    def with_key(self, scratch: Path) -> "Bench":
+        key = scratch / "key"
+        output("age-keygen", "-o", key)
+        key.with_suffix(".pub").write_text(output("age-keygen", "-y", key))
+        return replace(self, key=key)
+
+    def outage(self, scratch: Path, changes: int) -> None:
+        """Repeats `follow` with encryption, and with a storage that fails until the last write."""
+        print("During an outage:")
+        self.with_key(scratch).follow(scratch, changes, outage=True)
 
     def replay(self, scratch: Path, changes: int) -> None:
         with serve(self.etcd / "etcd", scratch / "unwatched") as server:
@@ -98,10 +112,7 @@ class Bench:
 
     def encryption(self, scratch: Path, changes: int) -> None:
         """Repeats `follow` with encryption, and compares the restores of one load with and without it."""
-        key = scratch / "key"
-        output("age-keygen", "-o", key)
-        key.with_suffix(".pub").write_text(output("age-keygen", "-y", key))
-        encrypted = replace(self, key=key)
+        encrypted = self.with_key(scratch)
         encrypted.follow(scratch, changes)
         for name, interval in (("large", "5s"), ("small", "10ms")):
             plain, secret = scratch / f"{name}-plain", scratch / f"{name}-secret"
@@ -121,12 +132,39 @@ class Bench:
             print(f"  from {count_files(plain)} unencrypted files {theirs:.3f} s, ratio {ours / theirs:.2f}")
 
 
+@contextmanager
+def unusable(link: Path) -> Iterator[None]:
+    """Points the symlink of a running recorder's location at a device, so that every request fails."""
+
+    def point_at(target: Path) -> None:
+        link.with_suffix(".new").symlink_to(target)
+        link.with_suffix(".new").replace(link)
+
+    files, original = count_files(link), link.readlink()
+    deadline = time.monotonic() + 60
+    # A recorder that has stored nothing yet would exit.
+    while count_files(link) == files and time.monotonic() < deadline:
+        time.sleep(0.1)
+    time.sleep(1)
+    point_at(Path("/dev/null"))
+    try:
+        yield
+    finally:
+        point_at(original)
+
+
 def count_files(backup: Path) -> int:
     return sum(1 for _ in backup.glob("*/*.changes"))
 
 
 def main() -> None:
-    parts = {"follow": Bench.follow, "replay": Bench.replay, "growth": Bench.growth, "encryption": Bench.encryption}
+    parts: dict[str, Callable[[Bench, Path, int], None]] = {
+        "follow": Bench.follow,
+        "outage": Bench.outage,
+        "replay": Bench.replay,
+        "growth": Bench.growth,
+        "encryption": Bench.encryption,
+    }
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("etcd", type=Path, help="directory with etcd and benchmark")
     parser.add_argument("--etcdkit", type=Path, default=TARGET / "release", help="default: target/release")

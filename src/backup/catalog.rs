@@ -6,7 +6,7 @@
 //! | unfinished | The chain never got a real `head`. Its writer may still be working on it. |
 //! | pruned | The chain's `head` tells readers to skip it. `prune` writes that first. |
 //! | remnant | The directory has change files, but no snapshot and no `head`. It is unfinished. |
-//! | leftover | An unfinished or pruned chain. Only `prune` looks at it. |
+//! | leftover | An unfinished or pruned chain. `list` shows it, and `prune` removes it. |
 //! | absent | No finished chain has this number, which lies between two that do. |
 //! | missing | The chain is absent, and `etcdkit-pruned` does not explain that. This is damage. |
 
@@ -98,7 +98,18 @@ impl Backup {
     }
 
     fn require_chain(self, root: &Path) -> Result<Self, Error> {
-        if self.chains.is_empty() { Err(no_backup(root)) } else { Ok(self) }
+        if !self.chains.is_empty() {
+            return Ok(self);
+        }
+        let unfinished = Vec::from_iter(self.unfinished()?.into_iter().map(|chain| {
+            let data = if chain.encrypted == Some(false) { " (not encrypted)" } else { "" };
+            chain.name + data
+        }));
+        if unfinished.is_empty() {
+            return Err(no_backup(root));
+        }
+        let (root, names) = (root.display(), unfinished.join(", "));
+        Err(Error::invalid(format!("found no backup at {root}, only the unfinished {names}")))
     }
 
     pub(super) fn load(store: &Arc<dyn Store>) -> Result<Self, Error> {

@@ -363,20 +363,35 @@ impl Chain {
         })
     }
 
-    /// Like [`Chain::scan`], but trusts the files if their number and total size are right.
+    /// Like [`Chain::scan`], but trusts the files if all are present and the snapshot can be opened.
     pub(super) fn survey(&self) -> Result<Extent, Error> {
-        let Some(head) = &self.head else { return Ok(self.whole()) };
-        let listed = self.store.list(&self.name).map_err(|error| self.confine(error));
-        let mut files = match finding(listed)? {
-            Ok(files) => files,
-            Err(problem) => return Ok(Extent { intact: None, problem: Some(problem) }),
-        };
+        if self.head.is_none() {
+            return Ok(self.whole());
+        }
+        let listed = self.has_all_files().map_err(|error| self.confine(error));
+        match finding(listed)? {
+            Ok(true) if self.serves_snapshot()? => Ok(self.whole()),
+            Ok(_) => self.scan(&|_, _| {}),
+            Err(problem) => Ok(Extent { intact: None, problem: Some(problem) }),
+        }
+    }
+
+    /// Returns whether the number and the total size of the files are right.
+    pub(super) fn has_all_files(&self) -> Result<bool, Error> {
+        let last = self.head()?.sequence;
+        let mut files = self.store.list(&self.name)?;
         files.retain(|name, _| {
-            is_snapshot(name) || changes_number(name).is_some_and(|number| number <= head.sequence)
+            is_snapshot(name) || changes_number(name).is_some_and(|number| number <= last)
         });
-        let is_whole = files.len() as u64 == head.sequence.saturating_add(2)
-            && files.values().sum::<u64>() == self.bytes();
-        if is_whole { Ok(self.whole()) } else { self.scan(&|_, _| {}) }
+        Ok(files.len() as u64 == last.saturating_add(2)
+            && files.values().sum::<u64>() == self.bytes())
+    }
+
+    /// Opens the snapshot without reading it. S3 lists an archived object, but does not serve it.
+    pub(super) fn serves_snapshot(&self) -> Result<bool, Error> {
+        let origin = &self.head()?.origin;
+        let opened = self.store.open(&origin.snapshot_name()).map_err(|error| self.confine(error));
+        Ok(matches!(finding(opened)?, Ok(Some((_, size))) if size == origin.snapshot_bytes))
     }
 
     pub(super) fn whole(&self) -> Extent {

@@ -65,7 +65,7 @@ impl Error {
         move |source| Self::Buffer { directory: directory.to_owned(), source }
     }
 
-    /// Returns whether no retry by this process can help.
+    /// Returns whether a retry can help only after someone has changed something.
     ///
     /// Errors of the cluster are not classed here, and count as temporary.
     pub(crate) fn is_permanent(&self) -> bool {
@@ -91,6 +91,15 @@ impl Error {
                 .unwrap_or_else(|| Diagnostic::new(source))
                 .map_text(|text| format!("{name}: {text}")),
             other => Diagnostic::new(other),
+        }
+    }
+
+    /// Returns whether the storage has rejected a session token as expired.
+    pub(super) fn is_expired_token(&self) -> bool {
+        match self {
+            #[cfg(feature = "s3")]
+            Self::Io { source, .. } => super::storage::is_expired_token(source),
+            _ => false,
         }
     }
 

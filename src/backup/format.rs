@@ -23,7 +23,7 @@ pub(super) const PRUNED_BEFORE: &str = "etcdkit-pruned";
 pub(super) const DISPLACED: &str = "etcdkit-displaced";
 pub(super) const HEAD: &str = "head";
 const SNAPSHOT: &str = "snapshot.db.zst";
-const ENCRYPTED_SNAPSHOT: &str = "snapshot.db.zst.age";
+pub(super) const ENCRYPTED_SNAPSHOT: &str = "snapshot.db.zst.age";
 
 /// The values of [`Header::kind`].
 pub(super) mod kind {
@@ -120,6 +120,10 @@ impl Origin {
     /// Returns the oldest revision that the snapshot is known to have.
     pub(super) fn oldest(&self) -> i64 {
         if self.oldest_revision > 0 { self.oldest_revision } else { self.revision }
+    }
+
+    pub(super) fn recipients_digest(&self) -> Option<String> {
+        self.encryption.as_ref().map(|encryption| hex::encode(&encryption.recipients_digest))
     }
 
     pub(super) fn snapshot_name(&self) -> String {

@@ -38,12 +38,28 @@ impl Incident {
         })
     }
 
+    fn is_gap_before(&self, chain: &str) -> bool {
+        self.kind == kind::GAP && self.chain == chain
+    }
+
     pub(super) fn is_open(&self) -> bool {
         self.end == 0
     }
 }
 
 impl State {
+    pub(super) fn has_gap_before(&self, chain: &str) -> bool {
+        self.incidents.iter().any(|incident| incident.is_gap_before(chain))
+    }
+
+    /// Corrects the gap before `chain`, now that the earlier chains reach `revision`.
+    pub(super) fn shorten_gap(&mut self, chain: &str, revision: i64) {
+        self.incidents.retain(|it| !it.is_gap_before(chain) || revision < it.last_revision);
+        for gap in self.incidents.iter_mut().filter(|it| it.is_gap_before(chain)) {
+            gap.first_revision = gap.first_revision.max(revision + 1);
+        }
+    }
+
     /// The oldest incident makes room. Any period that includes it also includes the later ones.
     pub(super) fn add_incident(&mut self, incident: Incident) {
         self.incidents.push(incident);

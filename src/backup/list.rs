@@ -4,17 +4,22 @@ use serde::Serialize;
 
 use super::chain::{Chain, Extent};
 use super::format::{Header, Incident, Period, State, reason};
+use super::leftovers::Unfinished;
 use super::{Backup, Error, IncidentSummary, Time};
 
 #[derive(Debug, Serialize)]
 pub(crate) struct Listing {
     pub(crate) chains: Vec<ChainSummary>,
+    pub(crate) unfinished: Vec<Unfinished>,
     /// When the newest chain was last known to have every revision.
     pub(crate) current_at: Option<Time>,
     pub(crate) problems: Vec<String>,
     pub(crate) incidents: Vec<IncidentSummary>,
     /// Describes a cluster that has lost this location to another one.
     pub(crate) displaced: Option<String>,
+    /// The name of each chain that reports a gap, and the last restorable revision before it.
+    #[serde(skip)]
+    gap_starts: Vec<(String, i64)>,
 }
 
 #[derive(Debug, Default, Serialize)]
@@ -27,6 +32,7 @@ pub(crate) struct ChainSummary {
     follows_pruned: bool,
     pub(crate) size_bytes: u64,
     pub(crate) encrypted: bool,
+    pub(crate) recipients_digest: Option<String>,
     /// `verify` had no identity for this chain.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) checksums_only: bool,
@@ -69,7 +75,7 @@ impl Backup {
         &self,
         survey: fn(&Chain) -> Result<Extent, Error>,
     ) -> Result<Listing, Error> {
-        let mut listing = Listing::new(self);
+        let mut listing = Listing::new(self)?;
         for (index, chain) in self.chains.iter().enumerate() {
             let extent = survey(chain)?;
             if extent.problem.is_none() || !self.is_pruned_since(index)? {
@@ -82,15 +88,17 @@ impl Backup {
 }
 
 impl Listing {
-    pub(super) fn new(backup: &Backup) -> Self {
+    pub(super) fn new(backup: &Backup) -> Result<Self, Error> {
         let problems = Vec::from_iter(backup.end_problem.clone());
-        Self {
+        Ok(Self {
             chains: Vec::new(),
+            unfinished: backup.unfinished()?,
             current_at: None,
             problems,
             incidents: Vec::new(),
             displaced: None,
-        }
+            gap_starts: Vec::new(),
+        })
     }
 
     pub(super) fn add(
@@ -107,6 +115,7 @@ impl Listing {
             self.add_incidents(head, chain.follows_pruned);
             summary.reason.clone_from(&head.origin.reason);
             summary.history.clone_from(&head.origin.history);
+            summary.recipients_digest = head.origin.recipients_digest();
             summary.cluster_id = format!("{:x}", head.origin.cluster_id);
         }
         if let Some(head) = &extent.intact {
@@ -157,7 +166,13 @@ impl Listing {
         });
         let previous = previous.filter(|_| !follows_pruned);
         let implied = Incident::at_start(&head.origin, previous.as_ref());
-        for incident in implied.iter().map(IncidentSummary::from).chain(head.incidents()) {
+        // A recorder can fill a gap from its buffer after another one has reported it.
+        if let Some(previous) = previous.filter(|_| head.state.has_gap_before(&head.origin.name)) {
+            self.gap_starts.push((head.origin.name.clone(), previous.revision));
+        }
+        let mut state = head.state.clone();
+        self.gap_starts.iter().for_each(|(chain, last)| state.shorten_gap(chain, *last));
+        for incident in implied.iter().chain(&state.incidents).map(IncidentSummary::from) {
             self.incidents
                 .retain(|each| (&each.kind, &each.chain) != (&incident.kind, &incident.chain));
             self.incidents.push(incident);

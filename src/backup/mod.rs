@@ -25,6 +25,7 @@ mod format;
 mod incident;
 mod input;
 mod keyring;
+mod leftovers;
 mod list;
 mod monitor;
 mod prune;

@@ -46,10 +46,9 @@ impl Backup {
 /// Checks only that the snapshot, the first change file and the last one are present.
 fn survey_ends(chain: &Chain) -> Result<Extent, Error> {
     let head = chain.head()?;
-    let size = chain.store.open(&head.origin.snapshot_name())?.map(|(_, size)| size);
-    let mut is_whole = size == Some(head.origin.snapshot_bytes);
+    let mut is_whole = chain.serves_snapshot()?;
     for sequence in [0, head.sequence] {
-        is_whole &= chain.store.open(&changes_name(&chain.name, sequence))?.is_some();
+        is_whole = is_whole && chain.store.open(&changes_name(&chain.name, sequence))?.is_some();
     }
     if is_whole { Ok(chain.whole()) } else { chain.survey() }
 }

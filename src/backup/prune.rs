@@ -1,11 +1,13 @@
 //! Removes old chains.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use super::catalog::read_pruned_before;
 use super::chain::Chain;
 use super::error::finding;
 use super::format::{HEAD, Header, PRUNED_BEFORE, chain_number, changes_number, is_snapshot, kind};
+use super::storage::Store;
 use super::{Backup, Error, OnProgress, Retention};
 
 /// A name that no chain has. Removing it shows whether the storage allows removals.
@@ -17,6 +19,8 @@ pub(crate) struct Pruned {
     pub(crate) removed: Vec<String>,
     pub(crate) size_bytes: u64,
     pub(crate) kept: Vec<String>,
+    /// The chains that stay because a recorder may still be writing them.
+    pub(crate) unfinished: Vec<String>,
     /// Damage, wrong clocks, and why an expired chain stays.
     pub(crate) warnings: Vec<String>,
 }
@@ -46,7 +50,11 @@ impl Backup {
             result => result.map(|()| true),
         };
         for chain in plan.abandoned {
-            remove(chain)?;
+            // The plan can be minutes old.
+            let current = Chain::load(chain.store.clone(), chain.name.clone(), chain.number)?;
+            if current.head == chain.head {
+                remove(chain)?;
+            }
         }
         let mut kept = Vec::new();
         let mut is_hole_recorded = dry_run;
@@ -69,6 +77,7 @@ impl Backup {
         }
         let kept = kept.into_iter().chain(plan.kept).filter(|chain| !is_absent(chain));
         pruned.kept = kept.map(|chain| chain.name.clone()).collect();
+        pruned.unfinished = plan.unfinished;
         pruned.warnings = plan.warnings;
         refusal.map_or(Ok(pruned), Err)
     }
@@ -83,6 +92,13 @@ impl Pruned {
         self.size_bytes += files.values().sum::<u64>();
         if self.dry_run { Ok(()) } else { remove(chain, files) }
     }
+}
+
+/// Removes a chain that this process has begun and will not finish.
+pub(super) fn remove_unfinished(store: &Arc<dyn Store>, name: String) -> Result<(), Error> {
+    let number = chain_number(&name).expect("this process chose the name");
+    let chain = Chain::load(store.clone(), name, number)?;
+    remove(&chain, own_files(&chain)?)
 }
 
 /// Returns whether this is the entry of a missing chain, which has a made-up name.
@@ -108,7 +124,7 @@ fn unless_full<T>(written: Result<T, Error>) -> Result<bool, Error> {
 }
 
 /// Returns the names and sizes of the files that a writer put into the chain's directory.
-fn own_files(chain: &Chain) -> Result<BTreeMap<String, u64>, Error> {
+pub(super) fn own_files(chain: &Chain) -> Result<BTreeMap<String, u64>, Error> {
     let mut files = BTreeMap::new();
     for (name, size) in chain.store.list(&chain.name)? {
         let is_own = match (changes_number(&name), &chain.head) {
@@ -149,7 +165,7 @@ fn remove(chain: &Chain, mut files: BTreeMap<String, u64>) -> Result<(), Error> 
     let marker = Header { sequence: head.sequence, ..Header::naming(kind::PRUNED, name) };
     unless_full(store.write(&head_name, &mut &marker.to_file(&[])[..]))?;
     if let Err(error) = store.remove(name, &names) {
-        // The probe does not reveal a lock on the files themselves.
+        // The probe does not reveal a rule that protects only some files.
         if error.is_permanent() {
             let left = store.list(name)?;
             if names.iter().all(|name| left.contains_key(name)) {
@@ -166,10 +182,9 @@ mod tests {
     use std::io::ErrorKind::StorageFull;
     use std::io::Read;
     use std::path::Path;
-    use std::sync::Arc;
 
     use super::*;
-    use crate::backup::storage::{Download, Store};
+    use crate::backup::storage::Download;
     use crate::backup::{Environment, Keyring};
 
     struct FullDisk(Arc<dyn Store>);

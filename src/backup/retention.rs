@@ -38,6 +38,8 @@ pub(super) struct Plan<'a> {
     pub(super) kept: Vec<&'a Chain>,
     /// What interrupted uploads and removals left behind.
     pub(super) abandoned: Vec<&'a Chain>,
+    /// The chains that a recorder may still be writing.
+    pub(super) unfinished: Vec<String>,
     pub(super) warnings: Vec<String>,
 }
 
@@ -52,6 +54,7 @@ impl Backup {
             expired: Vec::new(),
             kept: self.chains.iter().collect(),
             abandoned: Vec::new(),
+            unfinished: Vec::new(),
             warnings: Vec::new(),
         };
         self.sort_leftovers(&mut plan)?;
@@ -97,9 +100,11 @@ impl Backup {
 
     /// Separates the abandoned leftovers from chains that have lost everything but the snapshot.
     fn sort_leftovers<'a>(&'a self, plan: &mut Plan<'a>) -> Result<(), Error> {
-        let newest = self.newest_number();
-        // A writer may still be uploading a chain with a higher number.
-        for chain in self.leftovers.iter().filter(|chain| chain.number < newest) {
+        for chain in &self.leftovers {
+            if !self.is_abandoned(chain) {
+                plan.unfinished.push(chain.name.clone());
+                continue;
+            }
             // A writer uses the next number only after some chain with this number is finished.
             let is_replaced = (self.chains.iter())
                 .any(|other| other.number == chain.number && other.head.is_some());

@@ -25,7 +25,7 @@ impl Backup {
         {
             return Err(error);
         }
-        let mut listing = Listing::new(self);
+        let mut listing = Listing::new(self)?;
         let mut before = 0;
         let total = self.chains.iter().map(Chain::bytes).sum();
         for (index, chain) in self.chains.iter().enumerate() {

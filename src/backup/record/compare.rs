@@ -5,9 +5,8 @@
 
 use std::io::ErrorKind;
 
-use super::Recorder;
+use super::recorder::Recorder;
 use super::source::{Member, STALL_TIMEOUT, add_row};
-use super::successor::rows_after;
 use crate::backup::Error;
 use crate::backup::chain::Chain;
 use crate::backup::format::{Hash, Header, State};
@@ -30,6 +29,42 @@ pub(super) enum Match {
     /// The chain cannot be replayed.
     Unverified,
     Different,
+}
+
+/// What a member had at the revision after which it continues a watch.
+///
+/// The receiver collects this at once, because the member may have compacted the revision by the
+/// time that the storage allows a comparison.
+pub(super) struct Evidence {
+    revision: i64,
+    data: Data,
+}
+
+enum Data {
+    /// The member matched the receiver's last hash and the rows after it.
+    Confirmed,
+    Hash(Hash),
+    /// Old servers cannot hash the compaction revision.
+    Checksums(Vec<u32>),
+}
+
+impl Evidence {
+    /// Returns `None` if the member has compacted the last revision of `end`.
+    pub(super) async fn collect(member: &impl Member, end: &State) -> Result<Option<Self>, Error> {
+        let revision = end.revision;
+        let data = if matches_summary(member, end).await? {
+            Some(Data::Confirmed)
+        } else if let Some(hash) = member.hash(revision).await? {
+            Some(Data::Hash(hash))
+        } else {
+            member.checksums(revision, revision).await?.map(Data::Checksums)
+        };
+        Ok(data.map(|data| Self { revision, data }))
+    }
+
+    pub(super) fn hash(&self) -> Option<Hash> {
+        if let Data::Hash(hash) = self.data { Some(hash) } else { None }
+    }
 }
 
 /// Compares members with one chain. They share its replays.
@@ -83,6 +118,21 @@ impl<'a> Comparison<'a> {
         })
     }
 
+    async fn confirms(
+        &mut self,
+        &Evidence { revision, ref data }: &Evidence,
+    ) -> Result<bool, Error> {
+        Ok(match data {
+            // The member may differ from the snapshot in the revisions between the two.
+            _ if revision < self.head.origin.revision => false,
+            Data::Confirmed => true,
+            Data::Hash(hash) => self.stored_hash(*hash).await? == Some(hash.value),
+            Data::Checksums(server) => {
+                self.replay(move |tx| checksum_keys(tx, revision)).await?.as_ref() == Some(server)
+            }
+        })
+    }
+
     async fn stored_hash(&mut self, server: Hash) -> Result<Option<u32>, Error> {
         let Hash { revision, compact_revision, .. } = server;
         if let Some((_, hash)) = self.hashes.iter().find(|(each, _)| *each == compact_revision) {
@@ -97,7 +147,7 @@ impl<'a> Comparison<'a> {
 
     async fn stored_checksums(&mut self) -> Result<Option<&[u32]>, Error> {
         if self.checksums.is_none() {
-            self.checksums = self.replay(checksum_keys).await?;
+            self.checksums = self.replay(|tx| checksum_keys(tx, 0)).await?;
         }
         Ok(self.checksums.as_deref())
     }
@@ -114,11 +164,16 @@ impl<'a> Comparison<'a> {
         let status = self.recorder.status.clone();
         let temporary = self.recorder.settings.temporary.clone();
         status.note(&format!("replaying {} to compare it with the server", chain.name));
-        let replay = self.recorder.blocking(move |_| {
+        let replay = self.recorder.blocking(move |store| {
             let progress = |done, total| status.progress(done, total);
-            with_replay(&chain, &temporary, &progress, |tx, _| read(tx))
+            let replayed = with_replay(&chain, &temporary, &progress, |tx, _| read(tx));
+            // A failure of the whole location says nothing about this chain.
+            if replayed.is_err() {
+                store.list("")?;
+            }
+            Ok(replayed)
         });
-        match replay.await {
+        match replay.await? {
             Ok(result) => Ok(Some(result)),
             Err(error) if is_outage(&error) => Err(error),
             Err(error) => {
@@ -141,6 +196,24 @@ fn is_outage(error: &Error) -> bool {
 }
 
 impl Recorder {
+    /// Fails unless `evidence` proves that `member` continues the chain that ends with `head`.
+    pub(super) async fn check_evidence(
+        &self,
+        head: &Header,
+        member: &impl Member,
+        evidence: &Evidence,
+    ) -> Result<(), Error> {
+        let chain = self.chain_of(head)?;
+        let mut comparison = Comparison::new(self, &chain, head);
+        if self.retry(async || comparison.confirms(evidence).await).await? {
+            return Ok(());
+        }
+        Err(member.error(format!(
+            "cannot confirm that it continues {}, so its changes after revision {} are not added",
+            chain.name, evidence.revision
+        )))
+    }
+
     /// Compares the server with the last rows of a chain. This takes neither a hash nor a replay.
     pub(super) async fn contradicts_last_rows(
         &self,
@@ -154,11 +227,10 @@ impl Recorder {
             return Ok(true);
         }
         for sequence in (1..=head.sequence).rev().take(RECENT_FILES as usize) {
-            let chain = chain.clone();
-            let file = self.request(move |_| chain.file(sequence)).await?;
-            if let (Some(first), rows) = rows_after(&file, 0)? {
+            let part = self.read_part(chain, sequence).await?;
+            if let Some((first, _)) = part.first_after(0) {
                 let server = sum_rows(member, first - 1, head.state.revision).await?;
-                return Ok(server.is_some_and(|crc| crc != crc32c::crc32c(&rows)));
+                return Ok(server.is_some_and(|crc| crc != crc32c::crc32c(&part.rows)));
             }
         }
         Ok(false)
@@ -204,9 +276,9 @@ pub(super) fn all_keys(revision: i64) -> GetRequest {
     }
 }
 
-fn checksum_keys(tx: Tx<'_>) -> Result<Vec<u32>, Error> {
+fn checksum_keys(tx: Tx<'_>, revision: i64) -> Result<Vec<u32>, Error> {
     let mut checksums = Vec::new();
-    inspect::get(&Database::of(tx.reader().image())?, &all_keys(0))?.each(|row| {
+    inspect::get(&Database::of(tx.reader().image())?, &all_keys(revision))?.each(|row| {
         checksums.push(add_row(0, row));
         Ok::<_, Error>(())
     })?;

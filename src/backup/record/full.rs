@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use tokio::time::sleep;
 
-use super::Recorder;
-use super::batch::Sealed;
+use super::part::Sealed;
 use super::peers::compare_hashes;
+use super::recorder::Recorder;
 use super::source::{Cluster, Member};
 use super::status::Status;
 use crate::backup::Error;
@@ -36,7 +36,7 @@ pub(super) struct Plan {
 #[derive(Clone)]
 pub(super) enum Predecessor {
     /// This process extends it until the new chain has caught up.
-    Own,
+    Own(Header),
     /// Another process extends it, and this was its head.
     Shared(Header),
     /// Nobody extends it. `None` if the location has no readable chain.
@@ -46,8 +46,7 @@ pub(super) enum Predecessor {
 impl Predecessor {
     pub(super) fn head(&self) -> Option<&Header> {
         match self {
-            Self::Own => None,
-            Self::Shared(head) => Some(head),
+            Self::Own(head) | Self::Shared(head) => Some(head),
             Self::Ended(head) => head.as_ref(),
         }
     }
@@ -86,6 +85,9 @@ impl Recorder {
         for warning in compare_hashes(cluster, member, hash).await? {
             self.status.warn(warning);
         }
+        self.discard_unfinished().await;
+        self.unfinished.replace(Some(name.clone()));
+        let marker = self.unfinished_head(cluster, &name, &plan.predecessor);
         let mut delay = Duration::ZERO;
         let mut upload = async || {
             // Each attempt can send the whole snapshot.
@@ -94,6 +96,7 @@ impl Recorder {
             }
             delay = (delay + Duration::from_secs(1)).min(MAX_UPLOAD_DELAY);
             self.check_writable().await?;
+            self.write_head(marker.clone()).await?;
             let source = Reporting::new(&file, self.status.clone());
             let source = source.map_err(Error::buffer(&self.settings.temporary))?;
             let (keyring, name) = (self.keyring.clone(), name.clone());
@@ -102,7 +105,7 @@ impl Recorder {
         let (snapshot_bytes, encryption) = match plan.predecessor {
             // Giving up would discard the spooled changes, which no chain has.
             Predecessor::Ended(_) => self.retry(upload).await?,
-            Predecessor::Own | Predecessor::Shared(_) => upload().await?,
+            Predecessor::Own(_) | Predecessor::Shared(_) => upload().await?,
         };
         let origin = Origin {
             history: plan.history.clone().unwrap_or_else(|| name.clone()),
@@ -118,15 +121,28 @@ impl Recorder {
         let header = first_header(origin, hash, &plan.predecessor);
         let sealed = Arc::new(Sealed::new(&header, &[], &self.keyring)?);
         self.retry(async || {
-            self.write_head(Header::naming(kind::PRUNED, &header.origin.name)).await?;
+            // If this chain has lost to a rival, `prune` may have removed the head.
+            self.write_head(marker.clone()).await?;
             self.create_file(sealed.clone()).await
         })
         .await?;
         Ok(sealed.head.clone())
     }
 
+    /// Returns a head that readers skip, and that tells `prune` when the chain is abandoned.
+    fn unfinished_head(&self, cluster: &impl Cluster, name: &str, before: &Predecessor) -> Header {
+        let mut head = Header::naming(kind::PRUNED, name);
+        // Only a chain beside a live writer can still be finished after another process has written.
+        if let Predecessor::Own(previous) | Predecessor::Ended(Some(previous)) = before {
+            head.state.time = previous.state.time;
+            head.state.writer = Some(self.writer(cluster, None));
+        }
+        head
+    }
+
     /// Returns the snapshot in an unnamed file, and the time at which it began to arrive.
     async fn download(&self, member: &impl Member) -> Result<(File, i64), Error> {
+        let _running = self.downloads.clone();
         let directory = &self.settings.temporary;
         let mut file = tempfile::tempfile_in(directory).map_err(Error::buffer(directory))?;
         let mut time = None;

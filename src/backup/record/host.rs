@@ -2,6 +2,7 @@
 
 use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
+use tokio::task::JoinError;
 
 use crate::backup::Time;
 
@@ -26,4 +27,9 @@ impl Host for System {
         let task = tokio::task::spawn_blocking(work);
         task.map(|result| result.expect("storage calls do not panic")).boxed_local()
     }
+}
+
+/// Returns the result of a task, or resumes its panic.
+pub(super) fn joined<T>(result: Result<T, JoinError>) -> T {
+    result.unwrap_or_else(|error| std::panic::resume_unwind(error.into_panic()))
 }

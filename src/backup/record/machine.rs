@@ -1,56 +1,75 @@
-//! The recorder's states, and the moves between them.
-//!
-//! ```text
-//!            +--> StandBy   another process writes     it stops, or disagrees --> Survey
-//!  Survey ---+--> Begin     no chain can be extended   its snapshot is stored --> Extend
-//!    ^       +--> Extend    a member continues the newest chain
-//!    |
-//!  Wait <------ a temporary error in any state
-//! ```
-//!
-//! Only `Survey` decides which cluster to trust, and it starts from the stored files. A reconnect
-//! and a restart of the process therefore take the same path. A permanent error ends the process.
+//! Starts and stops the recorder, and repeats the survey after each temporary error.
 
 use std::rc::Rc;
 use std::time::Duration;
 
-use tokio::time::{Instant, sleep};
+use futures_util::future::LocalBoxFuture;
+use tokio::task::LocalSet;
+use tokio::time::{Instant, sleep, timeout};
 
-use super::Recorder;
-use super::follow::Follower;
-use super::full::Plan;
+use super::etcd::EtcdCluster;
+use super::recorder::{MAX_RETRY_DELAY, Recorder, retry_delay};
+use super::session;
 use super::source::{Cluster, Member};
 use super::status::{Failure, Role};
-use super::survey::Survey;
+use super::survey::{Decision, Memory, Survey};
 use crate::backup::Error;
 use crate::backup::format::Header;
-use crate::client;
-use crate::pb::errors;
+use crate::client::Client;
 
-const MAX_RETRY_DELAY: Duration = Duration::from_secs(5);
+/// How long a stop waits for the last upload.
+const STOP_TIMEOUT: Duration = Duration::from_secs(20);
 
-pub(super) enum State<M> {
-    Survey,
-    StandBy(M),
-    /// The follower goes on to extend the new chain, without reopening its watch.
-    Begin(M, Box<Plan>),
-    Extend(M, Box<Header>),
-    Wait(Error),
-    Done(Box<Header>),
+/// Where the backup ends.
+#[derive(Debug, serde::Serialize)]
+pub(crate) struct Recorded {
+    pub(crate) revision: i64,
+    pub(crate) chain: String,
 }
 
-/// What one survey passes on to the next.
-#[derive(Default)]
-pub(super) struct Memory {
-    /// The number of failed attempts. Members take turns, because one can fail alone.
-    pub(super) attempts: usize,
-    /// A revision that a watch could not deliver, so resuming before it would fail again.
-    pub(super) compacted: Option<i64>,
-    /// The last attempt met another writer.
-    pub(super) has_rival: bool,
+impl Recorder {
+    /// Records until `stop` completes. Returns `None` if it was not extending a chain then, or if
+    /// `--once` had not finished its snapshot.
+    ///
+    /// This needs a runtime of its own, because it blocks the thread for short periods.
+    pub(crate) async fn run(
+        self: &Rc<Self>,
+        client: &Client,
+        stop: LocalBoxFuture<'_, ()>,
+    ) -> Result<Option<Recorded>, Error> {
+        let cluster = EtcdCluster { client: client.clone(), timeout: self.settings.timeout };
+        self.record(cluster, stop).await
+    }
+
+    pub(super) async fn record(
+        self: &Rc<Self>,
+        cluster: impl Cluster,
+        stop: LocalBoxFuture<'_, ()>,
+    ) -> Result<Option<Recorded>, Error> {
+        let tasks = LocalSet::new();
+        let mut work = Box::pin(tasks.run_until(Machine::new(self.clone(), cluster).run()));
+        let head = tokio::select! {
+            biased;
+            () = stop => {
+                self.stop();
+                if self.status.role() != Role::Active {
+                    return Ok(None);
+                }
+                let late = "stopped before the last changes could be stored";
+                match timeout(STOP_TIMEOUT, work).await.map_err(|_| Error::invalid(late))? {
+                    // The changes were handed over to another recorder.
+                    Err(Error::Conflict) => return Ok(None),
+                    Ok(head) if self.owes_snapshot(&head) => return Ok(None),
+                    result => result?,
+                }
+            }
+            head = &mut work => head?,
+        };
+        Ok(Some(Recorded { revision: head.state.revision, chain: head.origin.name }))
+    }
 }
 
-pub(super) struct Machine<C> {
+struct Machine<C> {
     recorder: Rc<Recorder>,
     cluster: C,
     memory: Memory,
@@ -61,7 +80,7 @@ pub(super) struct Machine<C> {
 }
 
 impl<C: Cluster> Machine<C> {
-    pub(super) fn new(recorder: Rc<Recorder>, cluster: C) -> Self {
+    fn new(recorder: Rc<Recorder>, cluster: C) -> Self {
         Self {
             recorder,
             cluster,
@@ -73,70 +92,62 @@ impl<C: Cluster> Machine<C> {
     }
 
     /// Returns the stored head after a stop, or when `--once` has caught up.
-    pub(super) async fn run(mut self) -> Result<Header, Error> {
-        let mut state = State::Survey;
-        loop {
-            state = match state {
-                State::Survey => self.survey().await.unwrap_or_else(State::Wait),
-                State::StandBy(member) => self.stand_by(&member).await.unwrap_or_else(State::Wait),
-                State::Begin(member, plan) => {
-                    let follower = Follower::begin(&self.recorder, &self.cluster, &member, *plan);
-                    let result = async { follower.await?.run().await }.await;
-                    result.map_or_else(State::Wait, |head| State::Done(head.into()))
+    async fn run(mut self) -> Result<Header, Error> {
+        let recorder = self.recorder.clone();
+        let head = loop {
+            match self.attempt().await {
+                Ok(Some(head)) if recorder.is_stopping() || !recorder.owes_snapshot(&head) => {
+                    break head;
                 }
-                State::Extend(member, head) => {
-                    let follower = Follower::extend(&self.recorder, &self.cluster, &member, *head);
-                    let result = async { follower?.run().await }.await;
-                    result.map_or_else(State::Wait, |head| State::Done(head.into()))
-                }
-                State::Wait(error) => self.wait(error).await?,
-                State::Done(head) => {
-                    if self.recorder.settings.once {
-                        self.recorder.prune().await?;
-                    }
-                    return Ok(*head);
-                }
-            };
-        }
-    }
-
-    async fn survey(&mut self) -> Result<State<C::Member>, Error> {
-        self.attempt_started = Instant::now();
-        self.recorder.status.set_role(Role::Starting, None);
-        let survey =
-            Survey { recorder: &self.recorder, cluster: &self.cluster, memory: &self.memory };
-        let state = survey.run().await?;
-        self.memory.has_rival = false;
-        if let State::Begin(member, _) | State::Extend(member, _) = &state
-            && !self.has_checked_auth
-        {
-            if member.hides_password_changes().await? {
-                self.recorder.status.warn(
-                    "etcd 3.4 does not report password changes; only the next snapshot \
-                     has them",
-                );
+                Ok(_) => {}
+                Err(error) => self.wait(error).await?,
             }
-            self.has_checked_auth = true;
+        };
+        if recorder.settings.once {
+            recorder.prune().await?;
         }
-        if !matches!(state, State::Survey) {
-            self.recorder.status.set_ready();
-        }
-        Ok(state)
+        Ok(head)
     }
 
-    async fn stand_by(&mut self, member: &C::Member) -> Result<State<C::Member>, Error> {
-        // The other writer is past that revision, or follows a history in which it means nothing.
-        self.memory.compacted = None;
-        let head = self.recorder.stand_by(&self.cluster, member).await?;
-        Ok(head.map_or(State::Survey, |head| State::Done(head.into())))
+    /// Does what a survey decides. Returns `None` if another survey must follow at once.
+    async fn attempt(&mut self) -> Result<Option<Header>, Error> {
+        let Self { recorder, cluster, memory, .. } = self;
+        self.attempt_started = Instant::now();
+        recorder.status.set_role(Role::Starting, None);
+        let decision = Survey { recorder, cluster, memory }.run().await?;
+        memory.has_rival = false;
+        match decision {
+            Decision::Repeat => Ok(None),
+            Decision::StandBy(member) => {
+                recorder.status.set_ready();
+                // The other writer is past that revision, or follows another history.
+                memory.compacted = None;
+                recorder.stand_by(cluster, &member).await
+            }
+            Decision::Record(member, start) => {
+                if !self.has_checked_auth && member.hides_password_changes().await? {
+                    recorder.status.warn(
+                        "etcd 3.4 does not report password changes; only the next snapshot has them",
+                    );
+                }
+                self.has_checked_auth = true;
+                recorder.status.set_ready();
+                Box::pin(session::run(recorder, cluster, &member, start)).await.map(Some)
+            }
+        }
     }
 
     /// Fails if `error` ends the process.
-    async fn wait(&mut self, error: Error) -> Result<State<C::Member>, Error> {
+    async fn wait(&mut self, error: Error) -> Result<(), Error> {
         let Self { recorder, memory, .. } = self;
         let once = recorder.settings.once;
         let is_last = once && memory.attempts > self.cluster.endpoints().len();
-        if is_last || recorder.is_stopping() || is_permanent(&error) {
+        // A session fails for lack of temporary space only if it cannot record without it.
+        let is_fatal = recorder.is_fatal(&error) || matches!(error, Error::Buffer { .. });
+        if !recorder.is_stopping() {
+            recorder.discard_unfinished().await;
+        }
+        if is_last || is_fatal || recorder.is_stopping() {
             return Err(error);
         }
         let elapsed = self.attempt_started.elapsed();
@@ -156,30 +167,12 @@ impl<C: Cluster> Machine<C> {
         }
         recorder.report_retry(Failure::of(&error), &error, &mut self.failures);
         recorder.make_room(&error).await;
-        let mut delay = (Duration::from_millis(100) * self.failures).min(MAX_RETRY_DELAY);
+        let mut delay = retry_delay(self.failures);
         // The next attempt may transfer or hash a whole database again.
         if !once && !was_recording && matches!(error, Error::Io { .. } | Error::Member(_)) {
             delay += (elapsed * self.failures.min(10) / 2).min(12 * MAX_RETRY_DELAY);
         }
         sleep(delay).await;
-        Ok(State::Survey)
-    }
-}
-
-/// Returns whether the error needs an operator.
-pub(super) fn is_permanent(error: &Error) -> bool {
-    const REJECTIONS: [&str; 3] =
-        [errors::USER_EMPTY, errors::PERMISSION_DENIED, errors::AUTH_FAILED];
-    match error {
-        Error::Cluster(error) => {
-            // etcd's maintenance service uses the prefix `auth:` instead of `etcdserver:`.
-            let text =
-                error.status().map(|status| status.message.replacen("auth:", "etcdserver:", 1));
-            matches!(**error, client::Error::Config(_))
-                || text.is_some_and(|text| REJECTIONS.contains(&&*text))
-        }
-        // This error reaches the machine only if there is no chain to extend without the buffer.
-        Error::Buffer { .. } => true,
-        other => other.is_permanent(),
+        Ok(())
     }
 }

@@ -1,7 +1,7 @@
 //! Checks the followed member against the other endpoints.
 //!
 //! A member can be damaged, or can be a copy of the cluster with the same IDs. It cannot reveal
-//! either by itself. With three or more endpoints, the follower repeats the vote every 30 seconds.
+//! either by itself. With three or more endpoints, the receiver repeats the vote every 30 seconds.
 //! A snapshot is rejected if more members agree on another hash.
 
 use futures_util::StreamExt;

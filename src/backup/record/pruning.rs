@@ -1,13 +1,14 @@
 //! Applies the recorder's retention. A failure does not end the recording.
 
-use std::cell::Cell;
 use std::rc::Rc;
 use std::time::Duration;
 
 use tokio::time::Instant;
 
+use super::recorder::{Pruning, Recorder};
+use super::settings::Settings;
 use super::status::Failure;
-use super::{Recorder, Settings};
+use crate::backup::prune::remove_unfinished;
 use crate::backup::{Backup, Error, Retention};
 use crate::diagnostic::Diagnostic;
 
@@ -17,14 +18,6 @@ const MIN_RETRY_DELAY: Duration = Duration::from_secs(5);
 const MAX_RETRY_DELAY: Duration = Duration::from_secs(300);
 /// The shortest time between two prunes that a lack of space starts.
 const MAKE_ROOM_INTERVAL: Duration = Duration::from_secs(30);
-
-#[derive(Default)]
-pub(super) struct Pruning {
-    is_running: Cell<bool>,
-    due: Cell<Option<Instant>>,
-    retry_delay: Cell<Duration>,
-    made_room: Cell<Option<Instant>>,
-}
 
 impl Recorder {
     /// Applies the retention, if there is one.
@@ -44,6 +37,15 @@ impl Recorder {
         }
         pruned.removed.iter().for_each(|chain| self.status.note(&format!("removed {chain}")));
         Ok(())
+    }
+
+    /// Removes what is left of this process's last failed snapshot, so that the next one has room.
+    pub(super) async fn discard_unfinished(&self) {
+        let Some(name) = self.unfinished.borrow().clone() else { return };
+        // A recorder does not need the permission to delete. `list` shows what stays.
+        if self.blocking(move |store| remove_unfinished(store, name)).await.is_ok() {
+            self.unfinished.take();
+        }
     }
 
     pub(super) fn prune_in_background(self: &Rc<Self>) {

@@ -1,79 +1,39 @@
-//! The recorder's settings and shared state, and how it starts and stops.
+//! The state that every part of the recorder shares.
 
 use std::cell::{Cell, RefCell};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures_util::future::LocalBoxFuture;
 use tokio::sync::{Notify, oneshot};
-use tokio::task::LocalSet;
-use tokio::time::timeout;
+use tokio::time::Instant;
 
-use super::etcd::EtcdCluster;
 use super::host::{Host, System};
-use super::machine::Machine;
-use super::pruning::Pruning;
 use super::schedule::Schedule;
-use super::source::{Cluster, Member};
-use super::status::{Failure, Report, Role, Status};
+use super::settings::Settings;
+use super::source::{Cluster, rejects_user};
+use super::status::{Failure, Observer, Report, Role, Status};
 use crate::backup::catalog::chain_in;
-use crate::backup::format::{Mark, Writer};
+use crate::backup::chain::Chain;
+use crate::backup::format::{Header, Writer};
 use crate::backup::storage::{self, Store};
 use crate::backup::{Environment, Error, Keyring, Time};
-use crate::client::Client;
 
-/// How long a stop waits for the last upload.
-const STOP_TIMEOUT: Duration = Duration::from_secs(20);
-/// The usual [`Settings::file_size`].
-pub(crate) const FILE_SIZE: usize = 4 << 20;
+pub(super) const MAX_RETRY_DELAY: Duration = Duration::from_secs(5);
 
-#[derive(Clone)]
-pub(crate) struct Settings {
-    /// The longest time between two uploads. It must not be zero.
-    pub(crate) interval: Duration,
-    pub(crate) hash_interval: Duration,
-    /// The age, and the bytes of changes, at which a chain ends.
-    pub(crate) full_interval: Duration,
-    /// This also limits the changes that wait in the temporary directory.
-    pub(crate) full_size: u64,
-    /// The row bytes that end a change file early.
-    pub(crate) file_size: usize,
-    /// The shortest time between two snapshots that auth changes start.
-    pub(crate) auth_interval: Duration,
-    /// Begin with a snapshot.
-    pub(crate) full: bool,
-    /// Stop when the backup is up to date.
-    pub(crate) once: bool,
-    pub(crate) on_history_change: OnHistoryChange,
-    /// The retention. If neither is set, the recorder does not prune.
-    pub(crate) keep: Option<usize>,
-    pub(crate) keep_for: Option<Duration>,
-    /// How long an incident makes the recorder unhealthy.
-    pub(crate) incident_period: Duration,
-    /// The timeout of ordinary requests.
-    pub(crate) timeout: Duration,
-    pub(crate) temporary: PathBuf,
+/// Returns how long to wait before the next attempt to connect.
+pub(super) fn retry_delay(failures: u32) -> Duration {
+    (Duration::from_millis(100) * failures).min(MAX_RETRY_DELAY)
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum OnHistoryChange {
-    Follow,
-    Stop,
-}
-
-pub(crate) trait Observer: Send + Sync {
-    /// Receives a line for the log. It ends any work that `progress` reported.
-    fn note(&self, message: &str);
-    fn progress(&self, done_bytes: u64, total_bytes: u64);
-}
-
-/// Where the backup ends.
-#[derive(Debug, serde::Serialize)]
-pub(crate) struct Recorded {
-    pub(crate) revision: i64,
-    pub(crate) chain: String,
+/// When the recorder prunes.
+#[derive(Default)]
+pub(super) struct Pruning {
+    pub(super) is_running: Cell<bool>,
+    pub(super) due: Cell<Option<Instant>>,
+    pub(super) retry_delay: Cell<Duration>,
+    pub(super) made_room: Cell<Option<Instant>>,
 }
 
 pub(crate) struct Recorder {
@@ -85,8 +45,12 @@ pub(crate) struct Recorder {
     pub(super) schedule: RefCell<Schedule>,
     /// Identifies this process in the heads that it writes.
     pub(super) id: u64,
-    /// Wakes the follower after a stop or a request for a snapshot.
+    /// Wakes the uploader after a stop or a request for a snapshot.
     pub(super) wake: Notify,
+    /// The chain that this process has begun, and has not yet tried to finish.
+    pub(super) unfinished: RefCell<Option<String>>,
+    /// Each running download of a snapshot holds a clone.
+    pub(super) downloads: Rc<()>,
     host: Box<dyn Host>,
     is_stopping: Cell<bool>,
 }
@@ -128,45 +92,12 @@ impl Recorder {
             status: Arc::new(Status::new(observer)),
             id: fastrand::u64(1..),
             wake: Notify::new(),
+            unfinished: RefCell::default(),
+            downloads: Rc::default(),
             host,
             is_stopping: Cell::new(false),
             pruning: Pruning::default(),
         })
-    }
-
-    /// Records until `stop` completes. Returns `None` if it was not extending a chain then.
-    ///
-    /// This needs a runtime of its own, because it blocks the thread for short periods.
-    pub(crate) async fn run(
-        self: &Rc<Self>,
-        client: &Client,
-        stop: LocalBoxFuture<'_, ()>,
-    ) -> Result<Option<Recorded>, Error> {
-        let cluster = EtcdCluster { client: client.clone(), timeout: self.settings.timeout };
-        self.record(cluster, stop).await
-    }
-
-    pub(super) async fn record(
-        self: &Rc<Self>,
-        cluster: impl Cluster,
-        stop: LocalBoxFuture<'_, ()>,
-    ) -> Result<Option<Recorded>, Error> {
-        let tasks = LocalSet::new();
-        let mut work = Box::pin(tasks.run_until(Machine::new(self.clone(), cluster).run()));
-        let head = tokio::select! {
-            biased;
-            () = stop => {
-                self.is_stopping.set(true);
-                self.wake.notify_one();
-                if self.status.role() != Role::Active {
-                    return Ok(None);
-                }
-                let late = "stopped before the last changes could be stored";
-                timeout(STOP_TIMEOUT, work).await.map_err(|_| Error::invalid(late))??
-            }
-            head = &mut work => head?,
-        };
-        Ok(Some(Recorded { revision: head.state.revision, chain: head.origin.name }))
     }
 
     /// Starts a snapshot as soon as this recorder is active and has no other snapshot in progress.
@@ -187,6 +118,20 @@ impl Recorder {
         self.host.now()
     }
 
+    /// Returns whether `--once` must still take a snapshot after the chain that ends with `head`.
+    pub(super) fn owes_snapshot(&self, head: &Header) -> bool {
+        self.settings.once && self.schedule.borrow().is_due(&self.settings, head, self.now())
+    }
+
+    pub(super) fn is_downloading(&self) -> bool {
+        Rc::strong_count(&self.downloads) > 1
+    }
+
+    pub(super) fn stop(&self) {
+        self.is_stopping.set(true);
+        self.wake.notify_one();
+    }
+
     pub(super) fn is_stopping(&self) -> bool {
         self.is_stopping.get()
     }
@@ -205,10 +150,22 @@ impl Recorder {
         }
     }
 
-    /// Reads the cluster's revision, and notes the time.
-    pub(super) async fn probe(&self, member: &impl Member) -> Result<Mark, Error> {
-        let revision = member.revision().await?;
-        Ok(Mark { time: self.now().0, revision, confirmed: true, catch_up: false })
+    /// Returns the chain that ends with `head`, which this process has written or decrypted.
+    pub(super) fn chain_of(&self, head: &Header) -> Result<Chain, Error> {
+        Chain::ending_with(self.store.clone(), head, &self.keyring)
+    }
+
+    /// Returns whether `error` ends the process.
+    ///
+    /// A service with a disk fault reports a missing bucket or denied access. Once the location has
+    /// worked, such an answer is therefore an outage and not a wrong setting.
+    pub(super) fn is_fatal(&self, error: &Error) -> bool {
+        match error {
+            Error::Io { .. } if self.status.has_stored() && !self.settings.once => {
+                error.is_permanent() && error.is_expired_token()
+            }
+            _ => error.is_permanent() || rejects_user(error),
+        }
     }
 
     /// Runs storage calls without blocking the runtime.

@@ -7,9 +7,9 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::recorder::Settings;
+use super::settings::Settings;
 use crate::backup::Time;
-use crate::backup::format::{Due, Header, Incident, reason};
+use crate::backup::format::{Due, Header, Incident, State, reason};
 use crate::backup::incident::kind;
 
 /// The delay after a failed snapshot doubles from the first of these to the second.
@@ -18,15 +18,19 @@ const MAX_RETRY_DELAY: Duration = Duration::from_secs(1800);
 /// A snapshot is overdue after it has been due for the full interval, within these bounds.
 const MIN_GRACE: Duration = Duration::from_secs(5);
 const MAX_GRACE: Duration = Duration::from_secs(1800);
+/// A smaller backward step of the clock only holds the recorded time still.
+const MAX_CLOCK_STEP: Duration = Duration::from_secs(2);
 
 pub(super) struct Schedule {
     /// `--full` has not been served yet.
-    pub(super) is_forced: bool,
+    is_forced: bool,
     /// The operator has asked for a snapshot that has not started yet.
     is_requested: bool,
     /// The chain's times are in the future.
-    pub(super) is_clock_stepped: bool,
-    has_completed: bool,
+    is_clock_stepped: bool,
+    /// The latest wall-clock time seen.
+    clock: Time,
+    pub(super) has_completed: bool,
     retry_delay: Duration,
     retry_at: Option<Instant>,
     /// When an auth change last started a snapshot.
@@ -39,6 +43,7 @@ impl Schedule {
             is_forced: settings.full,
             is_requested: false,
             is_clock_stepped: false,
+            clock: Time(0),
             has_completed: false,
             retry_delay: MIN_RETRY_DELAY,
             retry_at: None,
@@ -49,6 +54,22 @@ impl Schedule {
     pub(super) fn request(&mut self) {
         self.is_requested = true;
         self.retry_at = None;
+    }
+
+    /// Compares later times with those of the chain that has `state`.
+    pub(super) fn set_clock(&mut self, state: &State) {
+        self.clock = Time(state.time);
+    }
+
+    pub(super) fn observe_clock(&mut self, now: Time) {
+        self.is_clock_stepped |= self.clock.since(now) > MAX_CLOCK_STEP;
+        self.clock = self.clock.max(now);
+    }
+
+    /// Returns whether a snapshot is due, and this process has not taken one yet.
+    pub(super) fn is_due(&self, settings: &Settings, head: &Header, now: Time) -> bool {
+        !self.has_completed
+            && (head.state.due.is_some() || self.other_reason(settings, head, now).is_some())
     }
 
     /// Returns the reason for a snapshot other than an auth change.
@@ -110,7 +131,7 @@ impl Schedule {
         now: Time,
     ) -> Option<&'static str> {
         let due = head.state.due.as_ref()?;
-        if self.retry_at.is_some_and(|retry_at| Instant::now() < retry_at) {
+        if !settings.once && self.retry_at.is_some_and(|retry_at| Instant::now() < retry_at) {
             return None;
         }
         let other = self.other_reason(settings, head, now);
@@ -128,7 +149,8 @@ impl Schedule {
         Some(reason)
     }
 
-    pub(super) fn completed(&mut self) {
+    pub(super) fn completed(&mut self, state: &State) {
+        self.set_clock(state);
         self.is_forced = false;
         self.is_clock_stepped = false;
         self.has_completed = true;

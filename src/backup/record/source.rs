@@ -9,6 +9,8 @@ use prost::Message;
 
 use crate::backup::Error;
 use crate::backup::format::Hash;
+use crate::client;
+use crate::pb::errors;
 use crate::pb::mvccpb::KeyValue;
 
 /// How long a watch may take to deliver a revision that the member is known to have.
@@ -131,4 +133,15 @@ pub(super) struct Revisions {
 /// Extends a CRC-32C with a row, as a change file encodes it.
 pub(super) fn add_row(crc: u32, row: &KeyValue) -> u32 {
     crc32c::crc32c_append(crc, &row.encode_length_delimited_to_vec())
+}
+
+/// Returns whether the cluster will not accept this process's settings or credentials.
+pub(super) fn rejects_user(error: &Error) -> bool {
+    const REJECTIONS: [&str; 3] =
+        [errors::USER_EMPTY, errors::PERMISSION_DENIED, errors::AUTH_FAILED];
+    let Error::Cluster(error) = error else { return false };
+    // etcd's maintenance service uses the prefix `auth:` instead of `etcdserver:`.
+    let text = error.status().map(|status| status.message.replacen("auth:", "etcdserver:", 1));
+    matches!(**error, client::Error::Config(_))
+        || text.is_some_and(|text| REJECTIONS.contains(&&*text))
 }

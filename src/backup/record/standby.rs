@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use tokio::time::{Instant, sleep};
 
-use super::Recorder;
+use super::recorder::Recorder;
 use super::source::{Cluster, Member};
 use super::status::Role;
 use super::tip::{Patience, Tip};

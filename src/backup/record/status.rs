@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::recorder::{Observer, Settings};
+use super::settings::Settings;
 use crate::backup::format::Header;
 use crate::backup::incident::kind;
 use crate::backup::{Error, IncidentSummary, Time};
@@ -14,6 +14,12 @@ use crate::diagnostic::Diagnostic;
 
 /// The backup may be this far behind, plus three intervals, before the recorder is unhealthy.
 const LAG_ALLOWANCE: Duration = Duration::from_secs(15);
+
+pub(crate) trait Observer: Send + Sync {
+    /// Receives a line for the log. It ends any work that `progress` reported.
+    fn note(&self, message: &str);
+    fn progress(&self, done_bytes: u64, total_bytes: u64);
+}
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize)]
 #[serde(rename_all = "lowercase")]
@@ -54,6 +60,8 @@ pub(crate) struct Report {
     pub(crate) endpoint: Option<String>,
     #[serde(flatten)]
     pub(crate) stored: Option<Stored>,
+    /// The last revision that the watch has delivered.
+    pub(crate) received_revision: Option<i64>,
     /// Empty if the recorder is healthy.
     pub(crate) problems: Vec<String>,
     /// The recorder has stored changes lately, seen another process do so, or moved a snapshot.
@@ -78,6 +86,7 @@ pub(crate) struct Report {
 pub(crate) struct Stored {
     pub(crate) chain: String,
     pub(crate) cluster_id: String,
+    pub(crate) recipients_digest: Option<String>,
     pub(crate) revision: i64,
     /// When the backup was last known to have every revision.
     pub(crate) current_at: Time,
@@ -95,7 +104,11 @@ pub(crate) struct Stored {
 struct Facts {
     role: Role,
     endpoint: Option<String>,
+    /// After a failure of the session's first member: the next endpoint, or why there is none.
+    watch: Option<Result<String, String>>,
+    received: Option<i64>,
     head: Option<Header>,
+    has_stored: bool,
     /// When the backup was last known to be up to date with this recorder's cluster.
     current: Option<Instant>,
     /// When the recorder last did useful work.
@@ -167,18 +180,34 @@ impl Status {
     pub(super) fn stored(&self, head: &Header, lag: Duration) {
         let mut facts = self.facts();
         facts.head = Some(head.clone());
+        facts.has_stored = true;
         facts.current = Instant::now().checked_sub(lag);
         facts.worked = Some(Instant::now());
         facts.last_failure = None;
     }
 
-    /// Counts the receipt of unstored revisions as work, because a restart would discard them.
-    pub(super) fn buffered(&self, revision: i64) {
+    /// Returns whether this process has extended the backup, or has seen another one do so.
+    pub(super) fn has_stored(&self) -> bool {
+        self.facts().has_stored
+    }
+
+    /// Buffering counts as work, because a restart would discard the buffer.
+    pub(super) fn received(&self, revision: i64, is_buffering: bool) {
         let mut facts = self.facts();
-        // A cluster with a new history can have a lower revision than the backup.
-        if facts.head.as_ref().is_none_or(|head| head.state.revision != revision) {
+        facts.received = Some(revision);
+        if is_buffering {
             facts.worked = Some(Instant::now());
         }
+    }
+
+    /// Records the endpoint of a new watch, or why there is no watch.
+    pub(super) fn set_watch(&self, watch: Result<&str, &Error>) {
+        self.facts().watch = Some(watch.map(str::to_owned).map_err(Error::to_string));
+    }
+
+    pub(super) fn session_ended(&self) {
+        let mut facts = self.facts();
+        (facts.watch, facts.received) = (None, None);
     }
 
     pub(super) fn failed(&self, part: Failure, error: &Error) {
@@ -209,6 +238,17 @@ impl Status {
             }
             Some(_) => {}
         }
+        let (role, endpoint) = match &facts.watch {
+            None => (facts.role, facts.endpoint.clone()),
+            Some(Ok(endpoint)) => (facts.role, Some(endpoint.clone())),
+            Some(Err(cause)) => {
+                // A quick reconnect does not make the recorder unhealthy.
+                if !problems.is_empty() {
+                    problems.push(format!("no changes are being received: {cause}"));
+                }
+                (Role::Starting, None)
+            }
+        };
         let incidents = stored.iter().flat_map(|stored| &stored.incidents);
         let recent = incidents.filter(|incident| match &*incident.kind {
             // The snapshot that ended such an incident has repaired it.
@@ -222,8 +262,9 @@ impl Status {
         }
         Report {
             time: now,
-            role: facts.role,
-            endpoint: facts.endpoint.clone(),
+            role,
+            endpoint,
+            received_revision: facts.received,
             stored,
             problems,
             is_alive: facts.worked.is_some_and(|worked| worked.elapsed() <= limit),
@@ -241,6 +282,7 @@ fn summarize(head: &Header) -> Stored {
     Stored {
         chain: head.origin.name.clone(),
         cluster_id: format!("{:x}", head.origin.cluster_id),
+        recipients_digest: head.origin.recipients_digest(),
         revision: head.state.revision,
         current_at: Time(head.state.confirmed.time),
         snapshot_at: Time(head.origin.time),

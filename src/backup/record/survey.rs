@@ -2,18 +2,37 @@
 
 use super::compare::{Comparison, Match};
 use super::full::{Plan, Predecessor};
-use super::machine::{Memory, State, is_permanent};
 use super::peers::is_outvoted;
-use super::source::{Cluster, Member, Standing, Vote};
+use super::recorder::Recorder;
+use super::session::Start;
+use super::settings::OnHistoryChange;
+use super::source::{Cluster, Member, Standing, Vote, rejects_user};
 use super::standby::{has_lost_location, shared_location};
 use super::status::Failure;
 use super::tip::{Patience, Tip};
-use super::upload::has_conditional_writes;
-use super::{OnHistoryChange, Recorder};
+use super::writes::has_conditional_writes;
 use crate::backup::chain::Chain;
 use crate::backup::format::{Header, reason};
 use crate::backup::{Backup, Error};
 use crate::diagnostic::Diagnostic;
+
+pub(super) enum Decision<M> {
+    Record(M, Start),
+    StandBy(M),
+    /// The other writer has stopped during the survey.
+    Repeat,
+}
+
+/// What one survey passes on to the next.
+#[derive(Default)]
+pub(super) struct Memory {
+    /// The number of failed attempts. Members take turns, because one can fail alone.
+    pub(super) attempts: usize,
+    /// A revision that a watch could not deliver, so resuming before it would fail again.
+    pub(super) compacted: Option<i64>,
+    /// The last attempt met another writer.
+    pub(super) has_rival: bool,
+}
 
 pub(super) struct Survey<'a, C> {
     pub(super) recorder: &'a Recorder,
@@ -22,7 +41,7 @@ pub(super) struct Survey<'a, C> {
 }
 
 impl<C: Cluster> Survey<'_, C> {
-    pub(super) async fn run(&self) -> Result<State<C::Member>, Error> {
+    pub(super) async fn run(&self) -> Result<Decision<C::Member>, Error> {
         let recorder = self.recorder;
         let mut vote = self.cluster.vote().await;
         let current = vote.count(Standing::Current);
@@ -60,7 +79,10 @@ impl<C: Cluster> Survey<'_, C> {
                 history = Some(end.origin.history.clone());
                 match self.claim(&newest).await? {
                     Some(obstacle) => obstacle,
-                    None => return Ok(State::Extend(member, newest.head()?.clone().into())),
+                    None => {
+                        let start = Start::Extend(newest.head()?.clone().into());
+                        return Ok(Decision::Record(member, start));
+                    }
                 }
             }
             Match::Plausible | Match::Compacted => reason::COMPACTED,
@@ -74,7 +96,7 @@ impl<C: Cluster> Survey<'_, C> {
         }
         let predecessor = Predecessor::Ended(Some(end));
         let plan = Plan { number: newest.number + 1, reason, history, predecessor };
-        Ok(State::Begin(member, plan.into()))
+        Ok(Decision::Record(member, Start::Begin(plan.into())))
     }
 
     /// Begins a chain in a location that has no readable one to compare with.
@@ -82,7 +104,7 @@ impl<C: Cluster> Survey<'_, C> {
         &self,
         mut vote: Vote,
         tip: Option<Tip>,
-    ) -> Result<State<C::Member>, Error> {
+    ) -> Result<Decision<C::Member>, Error> {
         if let Some(tie) = vote.failure.take() {
             return Err(tie);
         }
@@ -98,7 +120,7 @@ impl<C: Cluster> Survey<'_, C> {
             let problem = format!("{chain} has disappeared, and the location has no other chain");
             plan.reason = self.report_damage(Some(&problem));
         }
-        Ok(State::Begin(member, plan.into()))
+        Ok(Decision::Record(member, Start::Begin(plan.into())))
     }
 
     /// Returns a member that continues the backup. If none does, more than half of all endpoints
@@ -135,11 +157,11 @@ impl<C: Cluster> Survey<'_, C> {
                 _ if *standing == Standing::Outvoted => {}
                 Ok(found) => others.push(found),
                 Err(error) if Failure::of(&error) == Failure::Storage => return Err(error),
-                Err(error) if *standing == Standing::Current && is_permanent(&error) => {
+                Err(error) if *standing == Standing::Current && rejects_user(&error) => {
                     return Err(error);
                 }
                 // Only the winning cluster's own rejection of the user is final.
-                Err(error) => failure = failure.or(Some(error).filter(|it| !is_permanent(it))),
+                Err(error) => failure = failure.or(Some(error).filter(|it| !rejects_user(it))),
             }
         }
         let total = vote.endpoints.len();
@@ -164,12 +186,12 @@ impl<C: Cluster> Survey<'_, C> {
         verdict: Match,
         newest: &Chain,
         end: Header,
-    ) -> Result<State<C::Member>, Error> {
+    ) -> Result<Decision<C::Member>, Error> {
         let recorder = self.recorder;
         if verdict == Match::Different {
             // A writer whose cluster was replaced stores its last changes, and then falls silent.
             if !recorder.has_live_writer(&end, Patience::Full).await? {
-                return Ok(State::Survey);
+                return Ok(Decision::Repeat);
             }
             if self.is_displaced(&member, &end).await? {
                 recorder.report_displacement(&end).await?;
@@ -182,10 +204,16 @@ impl<C: Cluster> Survey<'_, C> {
         }
         let once = recorder.settings.once;
         let reason = if recorder.keyring.has_recipients_of(&end.origin) {
-            if !(once && recorder.schedule.borrow().is_forced) {
-                return Ok(State::StandBy(member));
+            // The other writer may be late with a due snapshot, or unable to take it.
+            let checks_auth =
+                once && !recorder.settings.full && !recorder.schedule.borrow().has_completed;
+            if checks_auth && member.auth_fingerprint().await? != end.origin.auth {
+                reason::AUTH_CHANGED
+            } else if recorder.owes_snapshot(&end) {
+                reason::SCHEDULED
+            } else {
+                return Ok(Decision::StandBy(member));
             }
-            reason::SCHEDULED
         } else if once || end.origin.encryption.is_none() {
             reason::ENCRYPTION_CHANGED
         } else {
@@ -193,12 +221,12 @@ impl<C: Cluster> Survey<'_, C> {
             let warning = "the active recorder has other recipients; those of this recorder apply \
                            after it stops";
             recorder.status.note(&Diagnostic::warning(warning).to_line());
-            return Ok(State::StandBy(member));
+            return Ok(Decision::StandBy(member));
         };
         let history = Some(end.origin.history.clone());
         let predecessor = Predecessor::Shared(end);
         let plan = Plan { number: newest.number + 1, reason, history, predecessor };
-        Ok(State::Begin(member, plan.into()))
+        Ok(Decision::Record(member, Start::Begin(plan.into())))
     }
 
     /// Returns whether the live writer has taken the location from the cluster of `member`.

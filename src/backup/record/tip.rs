@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use tokio::time::{Instant, sleep};
 
-use super::Recorder;
+use super::recorder::Recorder;
 use crate::backup::chain::Chain;
 use crate::backup::format::{Header, Writer};
 use crate::backup::{Backup, Error, Time};

@@ -9,7 +9,7 @@ mod store;
 pub(super) use location::open;
 pub(crate) use location::{Environment, RemoteFile, is_url};
 #[cfg(feature = "s3")]
-pub(super) use s3::diagnostic_of;
+pub(super) use s3::{diagnostic_of, is_expired_token};
 #[cfg(test)]
 pub(super) use store::Download;
 pub(super) use store::Store;

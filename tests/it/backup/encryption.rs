@@ -4,6 +4,7 @@ use std::fs;
 use std::io::Read;
 
 use age::secrecy::ExposeSecret;
+use sha2::{Digest, Sha256};
 
 use super::damage::{forge, rewrite};
 use super::harness::{QUICK, Setup};
@@ -75,6 +76,8 @@ fn every_reader_takes_an_identity() {
         (0, "ekutl get a s.age --identity a.key", "a old"),
         (0, "ekutl --identity c.key --identity b.key get a s.age.gz", "a old"),
         (0, "ekutl get a - --identity windows.key <piped", "a old"),
+        (0, "ekutl get a s.age --identity <(echo AGE-PLUGIN-YUBIKEY-1Q; cat b.key)", "a old"),
+        (0, "cat b.key | ekutl get a s.age --identity -", "a old"),
         (0, "ekutl diff s.age piped --identity <(cat b.key)", ""),
         (0, "ETCDKIT_IDENTITY_FILE=b.key ekutl get a b", "a old"),
         (0, "ekutl snapshot restore s.age --identity b.key --data-dir restored", "revision 2"),
@@ -115,6 +118,11 @@ fn mistakes_with_keys_get_their_own_errors() {
         (128, "ekctl snapshot save x --encrypt-to $(tail -1 a.key)", "found a secret key"),
         (128, "ekctl snapshot save x --encrypt-to empty", "has no age recipient"),
         (128, "ekctl snapshot save x --encrypt-to age1typo", "neither an age recipient nor"),
+        (128, "ekctl snapshot save x --encrypt-to <(cat a.pub; echo age1typo)", "line 2 of"),
+        (0, "ETCDKIT_IDENTITY_FILE=a.key ekctl backup run new --once", "is not encrypted"),
+        (0, "ETCDKIT_IDENTITY_FILE=a.key ekctl snapshot save plain.db", "is not encrypted"),
+        (0, "ekutl backup restore b --identity a.key --out r.age", "file is not encrypted"),
+        (0, "ekctl export --prefix a --out e.age", "file is not encrypted"),
         (0, "ekctl snapshot save plain.age", "this .age file is not encrypted"),
     ] {
         let output = setup.expect(code, command, text);
@@ -129,6 +137,16 @@ fn mistakes_with_keys_get_their_own_errors() {
 }
 
 #[test]
+fn hardware_recipients_work_but_post_quantum_ones_cannot_be_mixed() {
+    let setup = with_keys();
+    let save = "ekctl snapshot save s.age --encrypt-to a.pub --encrypt-to";
+    let hardware = "age1tag1qt8lw0ual6avlwmwatk888yqnmdamm7xfd0wak53ut6elz5c4swx2yqdj4e";
+    setup.run(&format!("{save} {hardware}; grep -qa p256tag s.age"));
+    let post_quantum = age::pq::Identity::generate().to_public();
+    setup.expect(128, &format!("{save} {post_quantum}"), "cannot be mixed");
+}
+
+#[test]
 fn a_change_of_recipients_starts_a_chain_without_a_gap() {
     let setup = with_keys();
     setup.run(
@@ -139,6 +157,9 @@ fn a_change_of_recipients_starts_a_chain_without_a_gap() {
     let listing = setup.json("ETCDKIT_IDENTITY_FILE=absent ekutl backup list b --strict");
     let chains = listing["chains"].as_array().unwrap();
     assert_eq!(Vec::from_iter(chains.iter().map(|it| &it["encrypted"])), [false, true, true]);
+    let digest = hex::encode(Sha256::digest(setup.run("cat b.pub")));
+    assert_eq!(chains[2]["recipients_digest"], digest);
+    setup.expect(0, "ekutl backup list b", &format!("recipients {digest:.16}"));
     setup.expect(0, "ekutl backup list b", "not encrypted");
     setup.expect(0, "ekutl backup list b --max-age 1h", "No file is missing");
     setup.expect(0, "ekutl backup verify b", "2 chains could not be decrypted");

@@ -9,6 +9,7 @@ mod identity;
 mod live_cluster;
 mod live_strays;
 mod mock_s3;
+mod outages;
 mod providers;
 mod recording;
 mod restores;

@@ -44,6 +44,18 @@ fn an_unreadable_chain_affects_only_itself() {
 }
 
 #[test]
+fn list_reports_an_archived_snapshot() {
+    let (setup, s3) = with_chains(2);
+    // By default, a lifecycle rule archives only the objects of at least 128 KB.
+    s3.set_rule(|request| {
+        let is_archived = reads_chain(request, 1) && request.uri.path().contains("snapshot");
+        is_archived.then_some((403, "InvalidObjectState"))
+    });
+    setup.expect(1, "ekutl backup list $B --strict", "InvalidObjectState");
+    setup.expect(0, "ekutl backup list $B --strict --chain 2", "No file is missing");
+}
+
+#[test]
 fn a_failure_of_the_whole_service_is_not_damage() {
     let (setup, s3) = with_chains(3);
     let before = s3.objects();
@@ -94,7 +106,7 @@ fn a_denied_prune_changes_nothing() {
     setup.expect(1, "ekutl backup prune $B --keep 1", "AccessDenied");
     assert!(!s3.take_requests().iter().any(|request| request.starts_with("PUT")));
 
-    // A lock protects only the objects that exist.
+    // A policy can protect some names and not others.
     s3.set_rule(move |request| denial(request).filter(|_| !request.uri.path().ends_with("probe")));
     setup.expect(1, "ekutl backup prune $B --keep 1", "AccessDenied");
     assert_eq!(s3.objects(), before);
@@ -118,12 +130,23 @@ fn uploads_get_a_checksum_if_object_lock_needs_one() {
     });
     setup.run("ekctl put a 2; once");
     setup.assert_equals_server("$B", 2);
+    // Object Lock protects versions. A deletion that names none succeeds, and hides the object.
+    setup.expect(0, "once --full; ekutl backup prune $B --keep 1", "Removed 1 chain");
     // This snapshot needs a multipart upload.
     (0..9).for_each(|_| _ = setup.write(vec![put("large", &"x".repeat(1 << 20), 0)]));
     setup.run("ekctl snapshot save s3://bucket/large; ekutl verify s3://bucket/large");
 
     s3.set_rule(|request| parameter(request, "uploadId").map(|_| (403, "AccessDenied")));
     setup.expect(1, "ekctl snapshot save s3://bucket/other", "could not be aborted");
+
+    // The request that aborts an upload has no encryption headers.
+    s3.set_rule(|request| {
+        let is_encrypted = request.headers.contains_key("x-amz-server-side-encryption");
+        let is_refused = request.method == Method::PUT || is_deletion(request) && is_encrypted;
+        is_refused.then_some((400, "InvalidArgument"))
+    });
+    let save = "AWS_SERVER_SIDE_ENCRYPTION=AES256 ekctl snapshot save s3://bucket/other";
+    assert!(!setup.expect(1, save, "InvalidArgument").contains("aborted"));
 }
 
 #[test]

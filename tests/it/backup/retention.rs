@@ -104,15 +104,17 @@ fn add_unfinished_chain(setup: &Setup, number: u8) {
 }
 
 #[test]
-fn an_unfinished_chain_stays_until_a_later_chain_exists() {
+fn an_unfinished_chain_stays_until_another_chain_has_its_number() {
     let setup = with_three_chains();
     add_unfinished_chain(&setup, 4);
     setup.expect(0, "ekutl backup prune b --keep 1", "Removed 2 chains");
     assert_eq!(snapshots(&setup), "3 4");
     assert_eq!(setup.reasons(), ["scheduled"]);
     setup.assert_equals_server("b", 4);
-    setup.run("once --full; once --full; ekutl backup prune b --keep 3");
-    assert_eq!(snapshots(&setup), "3 4 5");
+    setup.expect(2, "mkdir c; cp -a b/chain-00000004-* c; ekutl backup list c", "(not encrypted)");
+    setup.run("once --full; ekutl backup prune b --keep 3");
+    assert_eq!(snapshots(&setup), "3 4");
+    setup.run("test ! -e b/chain-00000004-00000000");
 }
 
 #[test]

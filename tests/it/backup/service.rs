@@ -123,13 +123,18 @@ fn once_works_beside_a_service_on_a_busy_cluster() {
 }
 
 #[test]
-fn a_permanent_storage_error_ends_the_process() {
+fn a_permanent_storage_error_ends_only_a_recorder_that_has_stored_nothing() {
     let setup = Setup::new();
     setup.run("mkdir real; ln -s real b; touch file; ln -s file new");
     let recorder = setup.record("");
     std::fs::rename(setup.path("new"), setup.path("b")).unwrap();
-    assert_eq!(recorder.wait().code(), Some(1));
-    assert!(setup.log().contains("Not a directory"), "{}", setup.log());
+    eventually("it fails", || setup.log().contains("Not a directory"));
+    setup.expect(1, "ekctl backup run b", "Not a directory");
+    setup.run("ekctl put a 2; ln -s real new");
+    std::fs::rename(setup.path("new"), setup.path("b")).unwrap();
+    setup.wait();
+    recorder.stop();
+    setup.assert_equals_server("b", 2);
     setup.expect(1, "TMPDIR=absent ekctl backup run other", "(TMPDIR)");
 }
 

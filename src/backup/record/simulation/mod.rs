@@ -3,15 +3,18 @@
 //! A run depends only on its seed. A failure prints the seed and the log.
 
 mod cluster;
+mod faults;
 mod keys;
 mod oracle;
+mod outages;
 mod scenario;
 mod scripts;
 mod store;
 
 use std::panic::catch_unwind;
 
-use scenario::{Faults, simulate};
+use faults::Faults;
+use scenario::simulate;
 
 /// Runs every seed below `count`, and then fails if any of them did.
 fn check_seeds(count: u64) {

@@ -57,6 +57,21 @@ pub(super) fn has_settled(run: &Run, healed: Time) -> bool {
         && head.state.due.is_none()
 }
 
+/// Checks what a successful `--once` promises.
+pub(super) fn check_once(
+    store: &Arc<dyn Store>,
+    revision: i64,
+    snapshot_since: Time,
+) -> Result<(), String> {
+    let listing = Backup::load(store).unwrap().list().unwrap();
+    let mut ranges = listing.chains.iter().flat_map(|chain| &chain.restorable);
+    ensure!(
+        ranges.any(|range| range.last_revision >= revision && range.first_time >= snapshot_since),
+        "--once succeeded without revision {revision}, or without its snapshot"
+    );
+    Ok(())
+}
+
 pub(super) fn check(run: &Run) -> Result<(), String> {
     let production = run.production();
     let backup = load(run);
@@ -109,6 +124,11 @@ pub(super) fn check(run: &Run) -> Result<(), String> {
         if is_ambiguous && matches.values().any(|revisions| revisions.contains(&revision)) {
             continue;
         }
+        let was_buffered = run.services.iter().any(|it| it.buffered.contains(&revision));
+        ensure!(
+            !was_buffered || run.faults.can_reject_spool(),
+            "revision {revision} was received and then dropped: {is_restored:?}"
+        );
         // A compaction up to the first missed revision leaves no gap. A rollback can pass as one.
         if run.faults.can_change_history() && is_unconfirmed_without_gap(&backup, &strict, revision)
         {

@@ -1,6 +1,7 @@
 //! Drives the writes, the faults and the recorders of one run.
 
 use std::cell::RefCell;
+use std::collections::BTreeSet;
 use std::future::pending;
 use std::path::PathBuf;
 use std::rc::Rc;
@@ -13,10 +14,13 @@ use tokio::task::{JoinHandle, LocalSet, spawn_local};
 use tokio::time::{Instant, sleep};
 
 use super::cluster::{Endpoint, FakeCluster, History, World};
+use super::faults::Faults;
 use super::store::{FakeHost, MemoryStore};
 use super::{keys, oracle};
 use crate::backup::record::host::Host;
-use crate::backup::record::{FILE_SIZE, Observer, OnHistoryChange, Recorder, Report, Settings};
+use crate::backup::record::{
+    FILE_SIZE, Observer, OnHistoryChange, Recorder, Report, Role, Settings,
+};
 use crate::backup::{Keyring, Time};
 
 pub(super) const AUTH_INTERVAL: Duration = Duration::from_secs(20);
@@ -26,108 +30,6 @@ const RECOVERY_SECONDS: u32 = 400;
 const RESTART_DELAY: Duration = Duration::from_secs(3);
 /// The endpoint of the restore drill. Production has the lower ones.
 const DRILL: usize = 3;
-
-/// What can go wrong in a run. Every run has slow uploads, compactions and auth changes.
-#[derive(Debug, Clone, Copy, Default)]
-pub(super) struct Faults {
-    pruning: bool,
-    storage_errors: bool,
-    partitions: bool,
-    kills: bool,
-    second_recorder: bool,
-    /// A member comes back as an empty cluster.
-    wiped_member: bool,
-    /// A member has a wrong value. The other two stay reachable, so that they can outvote it.
-    pub(super) damaged_member: bool,
-    /// An endpoint serves a copy of the cluster, with the same IDs.
-    copied_member: bool,
-    rollbacks: bool,
-    drill: bool,
-    /// The storage is down for minutes.
-    long_outages: bool,
-    /// A few rows fill a change file, so that they wait in the spool.
-    small_files: bool,
-    encrypted_from_start: bool,
-    /// A recorder restarts with a new recipient. That can turn encryption on.
-    key_changes: bool,
-}
-
-impl Faults {
-    pub(super) fn of(seed: u64) -> Self {
-        let basic = Self::basic(seed);
-        let mut random = fastrand::Rng::with_seed(!seed);
-        let uses_keys = random.u8(..4) == 0 && cfg!(feature = "encryption");
-        let encrypted_from_start = random.bool() && uses_keys;
-        Self {
-            long_outages: random.u8(..3) == 0 && basic.storage_errors,
-            small_files: random.bool(),
-            encrypted_from_start,
-            key_changes: (random.bool() || !encrypted_from_start) && uses_keys,
-            ..basic
-        }
-    }
-
-    /// Like [`Faults::of`], without encryption and without the faults that fill the spool.
-    pub(super) fn basic(seed: u64) -> Self {
-        let mut random = fastrand::Rng::with_seed(seed);
-        let (pruning, storage_errors) = (random.bool(), random.bool());
-        let rate = [0, 2, 3, 6][random.usize(..4)];
-        let mut sometimes = || random.u8(..8) < rate;
-        let damaged_member = sometimes() && sometimes();
-        Self {
-            pruning,
-            storage_errors,
-            kills: sometimes(),
-            second_recorder: sometimes(),
-            damaged_member,
-            partitions: sometimes() && !damaged_member,
-            wiped_member: sometimes() && !damaged_member,
-            copied_member: sometimes() && !damaged_member,
-            rollbacks: sometimes() && !damaged_member,
-            drill: sometimes(),
-            ..Self::default()
-        }
-    }
-
-    pub(super) fn all() -> Self {
-        Self {
-            pruning: true,
-            storage_errors: true,
-            partitions: true,
-            kills: true,
-            second_recorder: true,
-            wiped_member: true,
-            damaged_member: false,
-            copied_member: true,
-            rollbacks: true,
-            drill: true,
-            long_outages: true,
-            small_files: true,
-            encrypted_from_start: false,
-            key_changes: cfg!(feature = "encryption"),
-        }
-    }
-
-    /// Returns whether another history may rightly enter the backup.
-    pub(super) fn can_change_history(self) -> bool {
-        // A drill takes over only if production's recorder falls silent.
-        let can_fall_silent = self.storage_errors || self.can_break_watch_alone();
-        self.rollbacks || self.copied_member || self.drill && can_fall_silent
-    }
-
-    pub(super) fn can_break_watch(self) -> bool {
-        self.can_break_watch_alone() || self.can_change_history()
-    }
-
-    fn can_break_watch_alone(self) -> bool {
-        self.partitions
-            || self.kills
-            || self.key_changes
-            || self.second_recorder
-            || self.wiped_member
-            || self.damaged_member
-    }
-}
 
 #[derive(Clone)]
 pub(super) struct Log {
@@ -152,6 +54,24 @@ pub(super) struct Service {
     pub(super) recorder: Rc<Recorder>,
     pub(super) process: JoinHandle<()>,
     restart_at: Option<Instant>,
+    /// The revisions that waited in its spool while it was active. Only a kill empties this.
+    pub(super) buffered: BTreeSet<i64>,
+}
+
+impl Service {
+    fn kill(&mut self) {
+        self.process.abort();
+        self.buffered.clear();
+    }
+
+    fn note_buffered(&mut self) {
+        let Report { role, stored, received_revision, .. } = self.recorder.report();
+        if let (Role::Active, Some(stored), Some(received)) = (role, stored, received_revision)
+            && !self.process.is_finished()
+        {
+            self.buffered.extend(stored.revision + 1..=received);
+        }
+    }
 }
 
 pub(super) struct Run {
@@ -171,6 +91,7 @@ pub(super) struct Run {
     pub(super) world: Rc<World>,
     /// The index of production's history.
     production: usize,
+    single_run: Option<JoinHandle<Result<bool, String>>>,
     random: fastrand::Rng,
     log: Log,
 }
@@ -178,7 +99,7 @@ pub(super) struct Run {
 /// Runs one seed, checks the result, and returns the log.
 pub(super) fn simulate(seed: u64, faults: Faults) -> Vec<String> {
     with_run(seed, faults, async |run| {
-        run.play().await;
+        run.play().await?;
         oracle::check(run)
     })
 }
@@ -233,7 +154,8 @@ impl Run {
             timeout: seconds(5),
             temporary,
         };
-        let host = FakeHost { store: MemoryStore::new(random.fork()), started: log.started };
+        let host =
+            FakeHost { name: "", store: MemoryStore::new(random.fork()), started: log.started };
         Self {
             faults,
             acknowledged: vec![host.now()],
@@ -245,6 +167,7 @@ impl Run {
             first_revision: 0,
             world: world.into(),
             production: 0,
+            single_run: None,
             random,
             log,
         }
@@ -254,7 +177,8 @@ impl Run {
         self.world.histories.borrow()[self.production].clone()
     }
 
-    async fn play(&mut self) {
+    async fn play(&mut self) -> Result<(), String> {
+        self.host.store.bucket().lacks_bucket = self.faults.missing_bucket;
         self.host.store.bucket().snapshot_time = Duration::from_secs(self.random.u64(..15));
         self.add_service("first", vec![0, 1, 2]);
         // Nothing can be expected before there is a backup. The writes in between still count.
@@ -275,6 +199,12 @@ impl Run {
             }
         }
         self.heal();
+        if let Some(single_run) = self.single_run.take() {
+            while !single_run.is_finished() {
+                self.pass_second().await;
+            }
+            single_run.await.unwrap()?;
+        }
         let healed = self.host.now();
         for _ in 0..RECOVERY_SECONDS {
             self.pass_second().await;
@@ -284,15 +214,36 @@ impl Run {
         }
         // The last writes need time to be stored.
         sleep(2 * self.settings.interval + Duration::from_secs(1)).await;
+        Ok(())
     }
 
     async fn pass_long_outage(&mut self) {
         self.log.note("the storage is down for a long time");
         self.host.store.bucket().is_down = true;
-        for _ in 0..self.random.u32(60..180) {
+        for second in 0..self.random.u32(60..180) {
+            if self.faults.restarts && second % 20 == 10 {
+                self.restart_members();
+            }
             self.pass_second().await;
         }
         self.host.store.bucket().is_down = false;
+        if self.faults.second_recorder {
+            let name = self.services[self.random.usize(..2)].name;
+            self.log.note(&format!("the storage is back, but not for {name}"));
+            self.host.store.bucket().cut_off = Some(name);
+            for _ in 0..self.random.u32(..60) {
+                self.pass_second().await;
+            }
+            self.host.store.bucket().cut_off = None;
+        }
+    }
+
+    pub(super) fn restart_members(&self) {
+        self.log.note("the members restart");
+        for member in 0..DRILL {
+            let history = self.world.endpoints.borrow()[member].history;
+            self.world.serve(member, history);
+        }
     }
 
     /// Writes to every cluster, and restarts the recorders that have exited.
@@ -315,6 +266,7 @@ impl Run {
         sleep(Duration::from_millis(1000 - before)).await;
         for index in 0..self.services.len() {
             let service = &mut self.services[index];
+            service.note_buffered();
             if service.process.is_finished()
                 && *service.restart_at.get_or_insert(Instant::now() + RESTART_DELAY)
                     <= Instant::now()
@@ -322,7 +274,8 @@ impl Run {
                 let outcome = (&mut service.process).await;
                 assert!(!outcome.is_err_and(|error| error.is_panic()), "a recorder panicked");
                 let (name, endpoints) = (service.name, service.endpoints.clone());
-                self.services[index] = self.start(name, endpoints);
+                let buffered = std::mem::take(&mut service.buffered);
+                self.services[index] = Service { buffered, ..self.start(name, endpoints) };
             }
         }
     }
@@ -332,20 +285,44 @@ impl Run {
         self.services.push(service);
     }
 
-    fn start(&self, name: &'static str, endpoints: Vec<usize>) -> Service {
+    fn recorder(&self, name: &'static str, settings: Settings) -> (Rc<Recorder>, Log) {
         let log = Log { source: name, ..self.log.clone() };
-        let host = Box::new(self.host.clone());
+        let host = Box::new(FakeHost { name, ..self.host.clone() });
         let store = self.host.store.clone();
-        let keyring = keys::keyring(&self.settings.temporary, self.keys);
-        let recorder =
-            Recorder::on(host, store, keyring, self.settings.clone(), Box::new(log.clone()));
+        let keyring = keys::keyring(&settings.temporary, self.keys);
+        (Recorder::on(host, store, keyring, settings, Box::new(log.clone())), log)
+    }
+
+    /// Starts `--once`. The task returns whether that succeeded, and fails if a success was false.
+    pub(super) fn start_once(
+        &self,
+        full: bool,
+        stop: impl Future<Output = ()> + 'static,
+    ) -> JoinHandle<Result<bool, String>> {
+        let (recorder, log) =
+            self.recorder("once", Settings { once: true, full, ..self.settings.clone() });
+        let cluster = FakeCluster { world: self.world.clone(), endpoints: vec![0, 1, 2] };
+        let store = self.host.store.clone();
+        let revision =
+            if self.faults.can_change_history() { 0 } else { self.production().revision() };
+        let snapshot_since = if full { self.host.now() } else { Time(0) };
+        spawn_local(async move {
+            let result = recorder.record(cluster, stop.boxed_local()).await;
+            log.note(&format!("exits: {result:?}"));
+            let Ok(Some(_)) = result else { return Ok(false) };
+            oracle::check_once(&store.copy(), revision, snapshot_since).map(|()| true)
+        })
+    }
+
+    fn start(&self, name: &'static str, endpoints: Vec<usize>) -> Service {
+        let (recorder, log) = self.recorder(name, self.settings.clone());
         let cluster = FakeCluster { world: self.world.clone(), endpoints: endpoints.clone() };
         let running = recorder.clone();
         let process = spawn_local(async move {
             let error = running.record(cluster, pending().boxed_local()).await.unwrap_err();
             log.note(&format!("exits: {error}"));
         });
-        Service { name, endpoints, recorder, process, restart_at: None }
+        Service { name, endpoints, recorder, process, restart_at: None, buffered: BTreeSet::new() }
     }
 
     /// Adds a copy of production as a restore of a recent revision has it.
@@ -401,7 +378,7 @@ impl Run {
                 "a member is cut off"
             }
             14 | 15 if faults.kills => {
-                self.services[service].process.abort();
+                self.services[service].kill();
                 "a recorder is killed"
             }
             16 | 17 if faults.wiped_member && is_whole => {
@@ -435,8 +412,13 @@ impl Run {
             25..=29 => return self.heal(),
             30 | 31 if faults.key_changes && self.keys < keys::COUNT => {
                 self.keys += 1;
-                self.services[service].process.abort();
+                self.services[service].kill();
                 "a recorder gets a new key"
+            }
+            32 | 33 if faults.restarts => return self.restart_members(),
+            34..=36 if faults.single_runs && self.single_run.is_none() => {
+                self.single_run = Some(self.start_once(true, pending()));
+                "--once --full starts"
             }
             _ => return,
         };

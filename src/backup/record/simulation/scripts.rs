@@ -4,15 +4,16 @@ use std::time::Duration;
 
 use tokio::time::sleep;
 
+use super::faults::Faults;
 use super::oracle::load;
-use super::scenario::{Faults, Run, with_run};
+use super::scenario::{Run, with_run};
 use crate::backup::record::host::Host;
 use crate::backup::record::{Failure, Report, Role, Settings};
 use crate::backup::restore::with_replay;
 use crate::schema::Bucket;
 
 /// Runs `script` after a recorder for endpoint 0 has stored its first chain.
-fn with_recorder(script: impl AsyncFnOnce(&mut Run)) {
+pub(super) fn with_recorder(script: impl AsyncFnOnce(&mut Run)) {
     with_settings(|_| {}, script);
 }
 
@@ -30,16 +31,16 @@ fn with_settings(configure: fn(&mut Settings), script: impl AsyncFnOnce(&mut Run
     });
 }
 
-async fn pass(seconds: u64) {
+pub(super) async fn pass(seconds: u64) {
     sleep(Duration::from_secs(seconds)).await;
 }
 
-fn report(run: &Run, service: usize) -> Report {
+pub(super) fn report(run: &Run, service: usize) -> Report {
     run.services[service].recorder.report()
 }
 
 /// Waits up to five simulated minutes for a service's report to meet `condition`.
-async fn until(run: &Run, service: usize, condition: impl Fn(&Report) -> bool) {
+pub(super) async fn until(run: &Run, service: usize, condition: impl Fn(&Report) -> bool) {
     for _ in 0..15_000 {
         if condition(&report(run, service)) {
             return;
@@ -50,7 +51,7 @@ async fn until(run: &Run, service: usize, condition: impl Fn(&Report) -> bool) {
 }
 
 /// Adds revisions to the history of endpoint 0.
-fn write(run: &Run, count: u64) {
+pub(super) fn write(run: &Run, count: u64) {
     let history = run.world.endpoints.borrow()[0].history.unwrap();
     for value in 0..count {
         run.world.histories.borrow_mut()[history].write("key", Some(value));
@@ -66,7 +67,7 @@ fn write_and_compact(run: &Run) {
 }
 
 /// Returns why each chain began.
-fn reasons(run: &Run) -> Vec<String> {
+pub(super) fn reasons(run: &Run) -> Vec<String> {
     load(run).chains.iter().map(|chain| chain.head().unwrap().origin.reason.clone()).collect()
 }
 
@@ -212,7 +213,7 @@ fn a_location_that_is_emptied_under_the_recorder_is_reported() {
 }
 
 /// Writes for `seconds`, and compacts each revision a second after the watch has delivered it.
-async fn write_under_compaction(run: &Run, seconds: u64) {
+pub(super) async fn write_under_compaction(run: &Run, seconds: u64) {
     for _ in 0..seconds {
         write(run, 5);
         pass(1).await;
@@ -221,7 +222,7 @@ async fn write_under_compaction(run: &Run, seconds: u64) {
     }
 }
 
-fn assert_complete(run: &Run, service: usize) {
+pub(super) fn assert_complete(run: &Run, service: usize) {
     assert_eq!(report(run, service).stored.unwrap().revision, run.production().revision());
     let listing = load(run).list().unwrap();
     assert_eq!((listing.problems, listing.incidents), (Vec::new(), Vec::new()));
@@ -355,6 +356,8 @@ fn a_standby_forgets_its_failed_prune() {
             until(run, 0, |report| report.is_prune_failing == Some(true)).await;
             run.world.serve(0, None);
             until(run, 1, |report| report.role == Role::Active).await;
+            // The takeover is complete with the first upload.
+            pass(5).await;
             run.world.serve(0, Some(0));
             until(run, 0, |report| report.role == Role::Standby && report.problems.is_empty())
                 .await;

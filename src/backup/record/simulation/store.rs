@@ -19,6 +19,12 @@ pub(super) struct Bucket {
     /// Only writes use this, because a replay reads from several threads.
     random: fastrand::Rng,
     pub(super) is_down: bool,
+    /// While the storage is down, it claims that the bucket does not exist.
+    pub(super) lacks_bucket: bool,
+    /// The name of a recorder for which alone the storage is down.
+    pub(super) cut_off: Option<&'static str>,
+    /// The recorder whose calls are running.
+    caller: &'static str,
     pub(super) rejects_snapshots: bool,
     pub(super) rejects_removals: bool,
     /// Writes fail until a snapshot is removed.
@@ -39,6 +45,9 @@ impl MemoryStore {
             files: BTreeMap::new(),
             random,
             is_down: false,
+            lacks_bucket: false,
+            cut_off: None,
+            caller: "",
             rejects_snapshots: false,
             rejects_removals: false,
             is_full: false,
@@ -53,9 +62,20 @@ impl MemoryStore {
         self.0.lock().unwrap()
     }
 
+    /// Returns a copy that has no faults.
+    pub(super) fn copy(&self) -> Arc<dyn Store> {
+        let copy = Self::new(fastrand::Rng::with_seed(0));
+        copy.bucket().files.clone_from(&self.bucket().files);
+        copy
+    }
+
     fn available(&self, name: &str) -> Result<MutexGuard<'_, Bucket>, Error> {
         let bucket = self.bucket();
-        if bucket.is_down { Err(outage(name)) } else { Ok(bucket) }
+        match bucket.is_down || bucket.cut_off == Some(bucket.caller) {
+            true if bucket.lacks_bucket => Err(Error::io(name)(ErrorKind::InvalidInput.into())),
+            true => Err(outage(name)),
+            false => Ok(bucket),
+        }
     }
 
     fn check_space(&self, name: &str) -> Result<(), Error> {
@@ -143,6 +163,7 @@ impl Store for MemoryStore {
 
 #[derive(Clone)]
 pub(super) struct FakeHost {
+    pub(super) name: &'static str,
     pub(super) store: Arc<MemoryStore>,
     pub(super) started: Instant,
 }
@@ -157,7 +178,9 @@ impl Host for FakeHost {
         async {
             let latency = self.store.bucket().random.u64(1..60);
             sleep(Duration::from_millis(latency)).await;
+            self.store.bucket().caller = self.name;
             work();
+            self.store.bucket().caller = "";
             let owed = std::mem::take(&mut self.store.bucket().owed);
             if !owed.is_zero() {
                 sleep(owed).await;

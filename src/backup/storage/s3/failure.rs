@@ -223,6 +223,11 @@ pub(in crate::backup) fn diagnostic_of(error: &io::Error) -> Option<Diagnostic> 
     rejection.or_else(|| error.get_ref()?.downcast_ref().cloned())
 }
 
+pub(in crate::backup) fn is_expired_token(error: &io::Error) -> bool {
+    let codes = ["ExpiredToken", "InvalidToken", "InvalidTokenId", "TokenRefreshRequired"];
+    Rejection::of(error).is_some_and(|rejection| codes.contains(&&*rejection.code))
+}
+
 /// Like [`StdError::source`], which skips the error that an [`io::Error`] wraps.
 fn next_cause<'a>(error: &&'a (dyn StdError + 'static)) -> Option<&'a (dyn StdError + 'static)> {
     match error.downcast_ref::<io::Error>() {

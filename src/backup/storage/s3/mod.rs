@@ -14,5 +14,5 @@ mod settings;
 mod store;
 mod transport;
 
-pub(in crate::backup) use failure::diagnostic_of;
+pub(in crate::backup) use failure::{diagnostic_of, is_expired_token};
 pub(super) use store::open;

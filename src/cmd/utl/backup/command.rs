@@ -61,7 +61,7 @@ enum Command {
     ///
     /// A chain is a snapshot and the changes after it. A chain stays if either --keep or --keep-for
     /// needs it. The newest chain always stays. So does the last chain of an earlier history that
-    /// reached a higher revision.
+    /// reached a higher revision. An unfinished chain is removed once no recorder can finish it.
     #[command(
         override_usage = "prune [options] <location>",
         next_help_heading = NATIVE_ONLY,

@@ -88,7 +88,10 @@ fn write_text(listing: &Listing, out: &mut dyn Write) -> io::Result<()> {
             let last = range.first_revision - 1;
             writeln!(out, "  earlier    revisions {oldest} to {last}, without times")?;
         }
-        writeln!(out, "  data       {}encrypted", if chain.encrypted { "" } else { "not " })?;
+        writeln!(out, "  data       {}", describe_data(Some(chain.encrypted)))?;
+        if let Some(digest) = &chain.recipients_digest {
+            writeln!(out, "  recipients {digest:.16}")?;
+        }
         if chain.checksums_only {
             writeln!(out, "  hashes     not checked: no identity decrypts this chain")?;
         }
@@ -113,6 +116,13 @@ fn write_text(listing: &Listing, out: &mut dyn Write) -> io::Result<()> {
         }
         writeln!(out)?;
     }
+    for chain in &listing.unfinished {
+        writeln!(out, "unfinished: {} ({})", chain.name, humanize(chain.size_bytes))?;
+        writeln!(out, "  data       {}", describe_data(chain.encrypted))?;
+        let state =
+            if chain.abandoned { "abandoned" } else { "a recorder may still be writing it" };
+        writeln!(out, "  state      {state}\n")?;
+    }
     let incidents = listing.incidents.iter().map(ToString::to_string);
     for text in incidents.chain(listing.displaced.clone()) {
         if !listing.problems.contains(&text) {
@@ -125,6 +135,14 @@ fn write_text(listing: &Listing, out: &mut dyn Write) -> io::Result<()> {
             writeln!(out, "{verdict}. The backup was up to date at {time}.")
         }
         _ => listing.problems.iter().try_for_each(|problem| writeln!(out, "problem: {problem}")),
+    }
+}
+
+fn describe_data(is_encrypted: Option<bool>) -> &'static str {
+    match is_encrypted {
+        Some(true) => "encrypted",
+        Some(false) => "not encrypted",
+        None => "unknown",
     }
 }
 

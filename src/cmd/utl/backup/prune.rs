@@ -51,6 +51,11 @@ pub(super) fn run(
     for warning in &pruned.warnings {
         context.warn(warning);
     }
+    for name in &pruned.unfinished {
+        context.note(format_args!(
+            "{name} is unfinished, and stays because a recorder may still be writing it"
+        ));
+    }
     format.write(&pruned, &mut context.out, |pruned, out| {
         let verb = if args.dry_run { "Would remove" } else { "Removed" };
         let removed = count(pruned.removed.len() as u64, "chain");

@@ -2,9 +2,9 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::source::Member;
 use crate::backup::Error;
 use crate::backup::format::{Header, Lease};
+use crate::backup::record::source::Member;
 
 #[derive(Default)]
 pub(super) struct LeaseTracker {
@@ -36,6 +36,7 @@ impl LeaseTracker {
     pub(super) fn restart(&mut self) {
         self.known.clear();
         self.has_drained = false;
+        self.ended = None;
     }
 
     pub(super) async fn look_up(&mut self, member: &impl Member) -> Result<(), Error> {

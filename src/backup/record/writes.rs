@@ -8,10 +8,11 @@ use std::time::Duration;
 
 use tokio::time::{sleep, timeout};
 
-use super::Recorder;
-use super::batch::Sealed;
+use super::part::{Part, Sealed};
+use super::recorder::Recorder;
 use super::status::Failure;
 use crate::backup::catalog::read_latest;
+use crate::backup::chain::Chain;
 use crate::backup::error::finding;
 use crate::backup::format::{
     Encryption, HEAD, Header, LATEST, chain_number, changes_name, decode, kind,
@@ -32,7 +33,7 @@ impl Recorder {
         let mut failures = 0;
         loop {
             match attempt().await {
-                Err(error @ Error::Io { .. }) if !error.is_permanent() && !self.settings.once => {
+                Err(error @ Error::Io { .. }) if !self.is_fatal(&error) && !self.settings.once => {
                     self.report_retry(Failure::Storage, &error, &mut failures);
                     self.make_room(&error).await;
                     sleep(RETRY_DELAY).await;
@@ -61,29 +62,49 @@ impl Recorder {
         request.await
     }
 
+    pub(super) async fn read_part(&self, chain: &Chain, sequence: u64) -> Result<Part, Error> {
+        let chain = chain.clone();
+        self.request(move |_| Part::read(&chain.file(sequence)?)).await
+    }
+
     /// Extends the newest chain, and waits out a storage outage.
-    pub(super) async fn append(&self, sealed: Sealed) -> Result<(), Error> {
-        let sealed = Arc::new(sealed);
-        self.retry(async || self.try_append(&sealed).await).await?;
+    pub(super) async fn append(&self, sealed: &Arc<Sealed>) -> Result<(), Error> {
+        self.retry(async || {
+            // Without a file to create, nothing else would reveal another writer of the chain.
+            self.check_newest(&sealed.head, sealed.file.is_none()).await?;
+            self.create_file(sealed.clone()).await?;
+            self.write_head(sealed.head.clone()).await
+        })
+        .await?;
         self.mark_stored(&sealed.head);
         Ok(())
     }
 
-    async fn try_append(&self, sealed: &Arc<Sealed>) -> Result<(), Error> {
-        let Sealed { file, head } = &**sealed;
+    /// Extends a chain that may no longer be the newest, so that `prune` can remove it at any time.
+    pub(super) async fn append_to_earlier(&self, sealed: &Arc<Sealed>) -> Result<(), Error> {
+        self.create_file(sealed.clone()).await?;
+        let chain = sealed.head.origin.name.clone();
+        let content = self.keyring.encode(&sealed.head, &[])?;
+        self.request(move |store| {
+            // A new head would make a pruned chain look like a damaged one.
+            if !is_finished(&**store, &chain)? {
+                return Err(Error::Conflict);
+            }
+            store.write(&format!("{chain}/{HEAD}"), &mut &content[..]).map(drop)
+        })
+        .await
+    }
+
+    /// Fails if a later chain exists. With `is_end`, also fails if a file follows `head`.
+    pub(super) async fn check_newest(&self, head: &Header, is_end: bool) -> Result<(), Error> {
         let chain = head.origin.name.clone();
-        // On an idle cluster, nothing else would reveal that another writer has extended the chain.
-        let next = file.is_none().then(|| changes_name(&chain, head.sequence + 1));
+        let next = is_end.then(|| changes_name(&chain, head.sequence + 1));
         let is_superseded = move |store: &Arc<dyn Store>| {
             Ok(has_rival(&**store, &chain, false)?
                 || finding(read_latest(&**store))?.map(|(name, _)| name) != Ok(chain)
                 || next.map(|next| store.open(&next)).transpose()?.flatten().is_some())
         };
-        if self.request(is_superseded).await? {
-            return Err(Error::Conflict);
-        }
-        self.create_file(sealed.clone()).await?;
-        self.write_head(head.clone()).await
+        if self.request(is_superseded).await? { Err(Error::Conflict) } else { Ok(()) }
     }
 
     /// Stores the change file of `sealed`, if it has one.
@@ -137,13 +158,17 @@ impl Recorder {
             head.end_incidents(self.now());
             let chain = head.origin.name.clone();
             let (name, next) = (chain.clone(), changes_name(&chain, head.sequence + 1));
-            // Another process can take the chain over between two attempts.
+            let own = self.chain_of(head)?;
+            // Another process can take the chain over between two attempts, or prune it as abandoned.
             let is_superseded = move |store: &Arc<dyn Store>| {
-                Ok(has_rival(&**store, &name, true)? || store.open(&next)?.is_some())
+                Ok(has_rival(&**store, &name, true)?
+                    || store.open(&next)?.is_some()
+                    || !own.has_all_files()?)
             };
             if self.request(is_superseded).await? {
                 return Err(Error::Conflict);
             }
+            self.unfinished.take();
             self.write_head(head.clone()).await?;
             // Two writers can pass the first check at once. The later one sees the other here.
             let name = chain.clone();
@@ -168,14 +193,18 @@ fn has_rival(store: &dyn Store, chain: &str, is_new: bool) -> Result<bool, Error
     for name in store.list("")?.keys().map(String::as_str) {
         if chain_number(name) >= chain_number(chain)
             && (name > chain || is_new && name != chain)
-            && let Some(head) = store.read(&format!("{name}/{HEAD}"))?
-            && finding(decode(name, &head))?
-                .is_ok_and(|(head, _)| head.kind == kind::HEAD && head.origin.name == name)
+            && is_finished(store, name)?
         {
             return Ok(true);
         }
     }
     Ok(false)
+}
+
+fn is_finished(store: &dyn Store, chain: &str) -> Result<bool, Error> {
+    let Some(head) = store.read(&format!("{chain}/{HEAD}"))? else { return Ok(false) };
+    let head = finding(decode(chain, &head))?;
+    Ok(head.is_ok_and(|(head, _)| head.kind == kind::HEAD && head.origin.name == chain))
 }
 
 /// Returns whether the storage refuses to replace a file. Some S3 services ignore the condition.

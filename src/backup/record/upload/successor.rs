@@ -1,0 +1,144 @@
+//! Brings a new chain up to date before it replaces the current one.
+//!
+//! The server may compact the revisions after a snapshot while that snapshot is uploaded. The new
+//! chain therefore does not ask the server for them. It copies them from the current chain, or
+//! takes them from the spool if there is no chain to extend.
+
+use std::sync::Arc;
+
+use crate::backup::Error;
+use crate::backup::format::{Header, Mark, reason};
+use crate::backup::record::full::{Plan, Predecessor};
+use crate::backup::record::link::Link;
+use crate::backup::record::part::{Part, Sealed, add_marks};
+use crate::backup::record::recorder::Recorder;
+use crate::backup::record::source::{Cluster, Member};
+use crate::backup::record::spool::Entry;
+
+/// A chain with a stored snapshot that readers still skip.
+pub(super) struct Successor {
+    pub(super) head: Header,
+    /// The last file of the current chain that this one has copied or does not need.
+    pub(super) copied: u64,
+    /// The file whose upload failed. It may be stored, and encrypting it again gives other bytes.
+    pending: Option<Arc<Sealed>>,
+}
+
+impl Successor {
+    /// Stores the snapshot of `plan`, which must have at least `revision`.
+    pub(super) async fn create<C: Cluster>(
+        recorder: &Recorder,
+        cluster: &C,
+        member: &C::Member,
+        plan: &Plan,
+        revision: i64,
+    ) -> Result<Self, Error> {
+        let head = recorder.snapshot(cluster, member, plan).await?;
+        if head.origin.revision < revision {
+            return Err(member.error(format!("the snapshot ends before revision {revision}")));
+        }
+        let copied = plan.predecessor.head().map_or(0, |head| head.sequence);
+        Ok(Self { head, copied, pending: None })
+    }
+
+    /// After a failure, the next call must have the same part.
+    async fn add(&mut self, recorder: &Recorder, mut part: Part) -> Result<(), Error> {
+        // An empty list is not worth a file, because a finished chain gets a new list at once.
+        part.header.leases_complete &= !part.header.leases.is_empty();
+        let sealed = match self.pending.take() {
+            Some(sealed) => sealed,
+            None => Arc::new(part.seal(&self.head, &recorder.keyring)?),
+        };
+        let created = recorder.create_file(sealed.clone()).await;
+        created.inspect_err(|_| self.pending = Some(sealed.clone()))?;
+        self.head.clone_from(&sealed.head);
+        Ok(())
+    }
+
+    /// After a step of the clock, the current chain holds its times at a value in the future.
+    fn can_copy_times(&self) -> bool {
+        self.head.origin.reason != reason::CLOCK_STEPPED
+    }
+
+    /// Copies the chain that ends with `current`. After a failure, another call goes on from there.
+    pub(super) async fn copy(
+        &mut self,
+        recorder: &Recorder,
+        current: &Header,
+    ) -> Result<(), Error> {
+        for sequence in self.copied + 1..=current.sequence {
+            let mut part = recorder.read_part(&recorder.chain_of(current)?, sequence).await?;
+            if !self.can_copy_times() {
+                part.header.marks.clear();
+            }
+            self.add(recorder, part).await?;
+            self.copied = sequence;
+        }
+        Ok(())
+    }
+
+    /// Returns the head with which this chain replaces `current`, after it has copied every file.
+    pub(super) fn into_head(mut self, recorder: &Recorder, current: &Header) -> Header {
+        if self.can_copy_times() {
+            add_marks(&mut self.head, &current.marks);
+        } else {
+            let (time, revision) = (recorder.now().0, self.head.state.revision);
+            add_marks(&mut self.head, &[Mark { time, revision, ..Mark::default() }]);
+        }
+        self.head.state.incidents.clone_from(&current.state.incidents);
+        self.head.state.writer = current.state.writer;
+        self.head
+    }
+}
+
+/// Makes the chain of `head` the newest one, and tells the receiver.
+pub(super) async fn publish<M: Member>(
+    recorder: &Recorder,
+    link: &Link<M>,
+    mut head: Header,
+) -> Result<Header, Error> {
+    recorder.publish(&mut head).await?;
+    recorder.schedule.borrow_mut().completed(&head.state);
+    link.request(|it| (it.new_chain, it.flush_at) = (Some(head.state.clone()), None));
+    Ok(head)
+}
+
+/// Stores the first chain of a session, and returns its head.
+pub(in crate::backup::record) async fn begin<C: Cluster>(
+    recorder: &Recorder,
+    cluster: &C,
+    member: &C::Member,
+    link: &Link<C::Member>,
+    plan: Plan,
+) -> Result<Header, Error> {
+    let start = link.received.get();
+    let mut chain = Successor::create(recorder, cluster, member, &plan, start).await?;
+    let revision = chain.head.origin.revision;
+    if let Predecessor::Shared(other) = &plan.predecessor {
+        recorder.wait_for_writer(member, other, revision).await?;
+    }
+    link.request(|it| it.flush_at = Some(revision));
+    loop {
+        let is_flushed = link.requests.borrow().flush_at.is_none();
+        match link.entry(0)? {
+            Some(Entry::Part(part)) => {
+                let add = async || {
+                    recorder.check_writable().await?;
+                    chain.add(recorder, (*part).clone()).await
+                };
+                recorder.retry(add).await?;
+                // A restart would still lose these revisions.
+                link.release(start);
+            }
+            None if !is_flushed && link.is_connected() => link.wake_uploader.notified().await,
+            // The chain is finished without its member too. It may be the only copy of the cluster.
+            _ => break,
+        }
+    }
+    if let Predecessor::Ended(expected) = &plan.predecessor {
+        recorder.check_ended(expected.as_ref()).await?;
+    }
+    let previous = plan.predecessor.head().and_then(|head| head.state.writer);
+    chain.head.state.writer = Some(recorder.writer(cluster, previous));
+    publish(recorder, link, chain.head).await
+}
