@@ -61,6 +61,11 @@ fn run_page(page: &Path, etcd: Option<&Path>) {
 }
 
 #[test]
+fn backup_commands_run() {
+    run_page(&root().join("docs/backup.md"), None);
+}
+
+#[test]
 fn readme_commands_run() {
     run_page(&root().join("README.md"), None);
 }
