@@ -31,7 +31,8 @@ impl Backup {
         }
         // It also gives up when it stops, or when another process extends the previous chain.
         let Some(began) = leftover.head.as_ref().map(|head| &head.state) else { return false };
-        let writers = began.writer.filter(|writer| writer.is_running).zip(end.state.writer);
+        // A state with a revision would describe this chain, and not the previous one.
+        let writers = began.writer.filter(|_| began.revision == 0).zip(end.state.writer);
         leftover.number == newest.number + 1
             && end.state.time > began.time
             && writers.is_some_and(|(writer, last)| last.id != writer.id || !last.is_running)

@@ -44,7 +44,7 @@ enum Data {
     /// The member matched the receiver's last hash and the rows after it.
     Confirmed,
     Hash(Hash),
-    /// Old servers cannot hash the compaction revision.
+    /// Old servers cannot hash the compaction revision, and a hash without keys cannot be reproduced.
     Checksums(Vec<u32>),
 }
 
@@ -54,7 +54,9 @@ impl Evidence {
         let revision = end.revision;
         let data = if matches_summary(member, end).await? {
             Some(Data::Confirmed)
-        } else if let Some(hash) = member.hash(revision).await? {
+        } else if member.count_keys(revision).await? != Some(0)
+            && let Some(hash) = member.hash(revision).await?
+        {
             Some(Data::Hash(hash))
         } else {
             member.checksums(revision, revision).await?.map(Data::Checksums)
@@ -208,10 +210,7 @@ impl Recorder {
         if self.retry(async || comparison.confirms(evidence).await).await? {
             return Ok(());
         }
-        Err(member.error(format!(
-            "cannot confirm that it continues {}, so its changes after revision {} are not added",
-            chain.name, evidence.revision
-        )))
+        Err(member.error(format!("cannot confirm that it continues {}", chain.name)))
     }
 
     /// Compares the server with the last rows of a chain. This takes neither a hash nor a replay.

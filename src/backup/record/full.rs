@@ -90,13 +90,13 @@ impl Recorder {
         let marker = self.unfinished_head(cluster, &name, &plan.predecessor);
         let mut delay = Duration::ZERO;
         let mut upload = async || {
+            self.check_writable().await?;
+            self.write_head(marker.clone()).await?;
             // Each attempt can send the whole snapshot.
             if !delay.is_zero() {
                 sleep(delay).await;
             }
             delay = (delay + Duration::from_secs(1)).min(MAX_UPLOAD_DELAY);
-            self.check_writable().await?;
-            self.write_head(marker.clone()).await?;
             let source = Reporting::new(&file, self.status.clone());
             let source = source.map_err(Error::buffer(&self.settings.temporary))?;
             let (keyring, name) = (self.keyring.clone(), name.clone());

@@ -38,8 +38,8 @@ pub(super) struct Link<M> {
     pub(super) requests: RefCell<Requests>,
     /// The last revision received. It may not be in the spool yet.
     pub(super) received: Cell<i64>,
-    /// The last revision that has left the spool.
-    stored: Cell<i64>,
+    /// The last revision that the backup is known to have.
+    pub(super) stored: Cell<i64>,
     pub(super) wake_receiver: Notify,
     pub(super) wake_uploader: Notify,
 }

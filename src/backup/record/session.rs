@@ -53,10 +53,15 @@ pub(super) async fn run<C: Cluster>(
         if let Err(Error::Conflict) = result {
             receiver.pass_on_remainder();
             hand_over(recorder, link, &head).await?;
+            link.stored.set(link.received.get());
         }
         result.map(|()| head)
     };
     let result = beside(record, tick(recorder, link)).await;
+    if link.has_unstored() {
+        let (first, last) = (link.stored.get() + 1, link.received.get());
+        recorder.status.warn(format_args!("discarding the buffered revisions {first} to {last}"));
+    }
     recorder.status.session_ended();
     result
 }

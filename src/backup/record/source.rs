@@ -80,6 +80,9 @@ pub(super) trait Member: Clone + 'static {
     /// Returns `None` if the revision is compacted.
     async fn hash(&self, revision: i64) -> Result<Option<Hash>, Error>;
 
+    /// Returns `None` if the revision is compacted.
+    async fn count_keys(&self, revision: i64) -> Result<Option<i64>, Error>;
+
     /// Returns the [`add_row`] checksum of each key at `revision` whose last change is no later
     /// than `changed_by`, in key order. Returns `None` if the revision is compacted.
     async fn checksums(&self, revision: i64, changed_by: i64) -> Result<Option<Vec<u32>>, Error>;

@@ -62,13 +62,6 @@ impl EtcdMember {
         self.watch().await.map(drop)
     }
 
-    /// Returns `None` if the revision is compacted.
-    pub(super) async fn count_keys(&self, revision: i64) -> Result<Option<i64>, Error> {
-        let request = RangeRequest { range_end: "\0".into(), ..count_at(revision) };
-        let reply = unless_compacted(self.client.within(SCAN_TIMEOUT).range(request).await)?;
-        Ok(reply.map(|reply| reply.count))
-    }
-
     /// Returns when the member stops responding. A snapshot stream has no timeout of its own.
     async fn wait_for_failure(&self) -> Error {
         loop {
@@ -111,6 +104,13 @@ impl Member for EtcdMember {
         let reply = unless_compacted(self.client.range(request).await)?;
         self.check_connection().await?;
         Ok(reply.is_some())
+    }
+
+    async fn count_keys(&self, revision: i64) -> Result<Option<i64>, Error> {
+        let request = RangeRequest { range_end: "\0".into(), ..count_at(revision) };
+        let reply = unless_compacted(self.client.within(SCAN_TIMEOUT).range(request).await)?;
+        self.check_connection().await?;
+        Ok(reply.map(|reply| reply.count))
     }
 
     async fn hash(&self, revision: i64) -> Result<Option<Hash>, Error> {

@@ -274,6 +274,10 @@ impl Member for FakeMember {
         self.read(|history| revision >= history.compacted)
     }
 
+    async fn count_keys(&self, revision: i64) -> Result<Option<i64>, Error> {
+        self.read(|it| (revision >= it.compacted).then(|| it.keys(revision).len() as i64))
+    }
+
     async fn hash(&self, revision: i64) -> Result<Option<Hash>, Error> {
         if revision > self.read(History::revision)? {
             return Err(self.error("the revision is in the future"));

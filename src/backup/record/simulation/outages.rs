@@ -127,6 +127,39 @@ fn a_missing_bucket_and_then_an_empty_one_are_waited_out() {
 }
 
 #[test]
+fn both_recorders_wait_for_a_volume_that_is_unmounted() {
+    with_recorder(async |run| {
+        add_standby(run).await;
+        let files = std::mem::take(&mut run.host.store.bucket().files);
+        pass(30).await;
+        run.restart_members();
+        write_under_compaction(run, 30).await;
+        assert!(run.host.store.bucket().files.is_empty());
+        run.host.store.bucket().files = files;
+        pass(10).await;
+        assert_nothing_lost(run, 0);
+    });
+}
+
+#[test]
+fn a_member_without_keys_can_continue_the_buffer() {
+    with_recorder(async |run| {
+        run.host.store.bucket().is_down = true;
+        write_under_compaction(run, 5).await;
+        for key in ["first", "key"] {
+            run.world.histories.borrow_mut()[0].write(key, None);
+        }
+        run.world.changed.notify_waiters();
+        pass(1).await;
+        run.restart_members();
+        write_under_compaction(run, 5).await;
+        run.host.store.bucket().is_down = false;
+        pass(10).await;
+        assert_nothing_lost(run, 0);
+    });
+}
+
+#[test]
 fn once_fails_if_its_snapshot_fails_or_is_interrupted() {
     with_recorder(async |run| {
         run.services[0].process.abort();

@@ -64,6 +64,7 @@ impl Service {
         self.buffered.clear();
     }
 
+    /// A recorder that is not active has no finished chain, so a rival can make it drop its spool.
     fn note_buffered(&mut self) {
         let Report { role, stored, received_revision, .. } = self.recorder.report();
         if let (Role::Active, Some(stored), Some(received)) = (role, stored, received_revision)

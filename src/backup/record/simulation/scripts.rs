@@ -203,7 +203,8 @@ fn a_location_that_is_emptied_under_the_recorder_is_reported() {
         write(run, 3);
         pass(5).await;
         run.host.store.bucket().files.clear();
-        pass(20).await;
+        // For ten minutes, this can be a missing volume.
+        pass(620).await;
         assert_eq!(reasons(run), ["damaged"]);
         for problems in [report(run, 0).problems, strict_problems(run)] {
             assert_eq!(problems.len(), 1, "{problems:?}");

@@ -73,17 +73,11 @@ async fn store_missing<M: Member>(
     let Some(limit) = find_limit(recorder, &backup, name, stored, link.received.get()) else {
         return Ok(());
     };
-    let revisions = format!("the buffered revisions {} to {}", stored + 1, limit.revision);
     let mut head = match chain.map(|chain| chain.unlock(&recorder.keyring)).transpose()? {
         Some(chain) if agrees_with_spool(recorder, link, own, &chain).await? => {
             chain.head()?.clone()
         }
-        _ => {
-            recorder
-                .status
-                .warn(format_args!("{name} is gone or was changed, so it cannot take {revisions}"));
-            return Ok(());
-        }
+        _ => return Err(Error::damaged(format!("{name} was removed or changed"))),
     };
     head.state.writer = own.state.writer;
     for index in 0.. {
@@ -102,7 +96,8 @@ async fn store_missing<M: Member>(
             None => break,
         }
     }
-    recorder.status.note(&format!("added {revisions} to {name}"));
+    let (first, last) = (stored + 1, head.state.revision);
+    recorder.status.note(&format!("added the buffered revisions {first} to {last} to {name}"));
     Ok(())
 }
 

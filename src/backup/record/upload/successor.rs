@@ -140,5 +140,7 @@ pub(in crate::backup::record) async fn begin<C: Cluster>(
     }
     let previous = plan.predecessor.head().and_then(|head| head.state.writer);
     chain.head.state.writer = Some(recorder.writer(cluster, previous));
-    publish(recorder, link, chain.head).await
+    let head = publish(recorder, link, chain.head).await?;
+    link.stored.set(head.state.revision);
+    Ok(head)
 }

@@ -2,10 +2,9 @@
 
 use std::rc::Rc;
 use std::sync::Arc;
-use std::time::Duration;
 
 use futures_util::FutureExt;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use super::rotation::Rotation;
 use super::successor::publish;
@@ -19,8 +18,6 @@ use crate::backup::record::spool::Entry;
 use crate::backup::record::status::{Failure, Role};
 use crate::backup::{Backup, Error};
 
-/// How long an empty location counts as a missing volume, and not as a deleted backup.
-const EMPTY_LOCATION_TIMEOUT: Duration = Duration::from_secs(600);
 /// The number of intervals after which a gap before the chain is checked again.
 const GAP_REVIEW_INTERVALS: u32 = 6;
 
@@ -152,36 +149,18 @@ impl<'a, C: Cluster> Uploader<'a, C> {
     async fn append(&mut self, part: &Part) -> Result<(), Error> {
         let recorder = self.recorder;
         let sealed = Arc::new(part.seal(&self.head, &recorder.keyring)?);
-        let (mut emptied, mut failures) = (None, 0);
-        while let Err(error) = recorder.append(&sealed).await {
-            let waited = emptied.get_or_insert_with(Instant::now).elapsed();
-            let may_wait = matches!(error, Error::Conflict) && waited < EMPTY_LOCATION_TIMEOUT;
-            if !may_wait || !self.needs_vanished_chain().await? {
-                return Err(error);
-            }
-            let problem = Error::damaged(format!("{} has disappeared", self.head.origin.name));
-            recorder.report_retry(Failure::Storage, &problem, &mut failures);
-            sleep(Duration::from_secs(1)).await;
-        }
+        recorder.append(&sealed).await?;
         self.head.clone_from(&sealed.head);
         Ok(())
-    }
-
-    /// Returns whether the location is empty, and a new snapshot may lack revisions of the spool.
-    async fn needs_vanished_chain(&self) -> Result<bool, Error> {
-        let recorder = self.recorder;
-        let load = async || recorder.request(Backup::load_newest).await;
-        Ok(!recorder.settings.once
-            && self.link.has_unstored()
-            && recorder.retry(load).await?.chains.is_empty()
-            && !self.member.has(self.head.state.revision).await.unwrap_or(false))
     }
 
     /// Fails unless the receiver's new member continues the chain.
     async fn accept(&mut self, member: C::Member, evidence: &Evidence) -> Result<(), Error> {
         let Self { recorder, link, .. } = *self;
         // The old member's snapshot can have later revisions than the evidence covers.
-        self.rotation = Rotation::default();
+        if !std::mem::take(&mut self.rotation).is_idle() {
+            recorder.schedule.borrow_mut().failed();
+        }
         // If a standby has taken over in the meantime, a replay would be wasted.
         recorder.retry(async || recorder.check_newest(&self.head, true).await).await?;
         recorder.check_evidence(&self.head, &member, evidence).await?;
