@@ -89,6 +89,13 @@ impl Buckets {
         })
     }
 
+    pub(super) fn removed_members(&self) -> impl Iterator<Item = u64> {
+        self.decoded(Bucket::MembersRemoved).filter_map(|row| match row {
+            Row::RemovedMember(id) => Some(id),
+            _ => None,
+        })
+    }
+
     pub(crate) fn cluster_version(&self) -> Option<Version> {
         self.decoded(Bucket::Cluster).find_map(|row| match row {
             Row::ClusterVersion(version) => Some(version),

@@ -81,7 +81,8 @@ impl Error {
             }
             Self::RevisionUnavailable { wanted, oldest, .. } if wanted < oldest => {
                 "that revision was compacted; add the last backup from before it with --base, which \
-                 helps if the WAL reaches back to that backup"
+                 helps if the WAL reaches back to that backup; for a continuous backup, pass \
+                 LOCATION@REVISION"
             }
             Self::RevisionUnavailable { .. } => "omit --to-rev to recover the newest revision",
             Self::Incomplete(_) => "run `ekutl salvage` first, then use its output as the input",

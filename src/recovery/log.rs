@@ -10,7 +10,7 @@ use crate::data_dir::DataDir;
 use crate::inspect::verify::LostEnd;
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::pb::raftpb::ConfState;
-use crate::schema::{Bucket, LoggedChange, Roster, Row};
+use crate::schema::{Bucket, LoggedChange, Roster};
 use crate::snap::{self, FileKind, Snap, SnapName};
 use crate::wal::{
     self, Access, Break, BreakKind, Cursor, Entry, EntryKind, Listing, Located, Metadata, Position,
@@ -201,11 +201,7 @@ impl Log {
     /// Returns the most reliable record of the membership, and the index that it reflects.
     fn initial_roster(&self, buckets: &Buckets, applied: u64) -> (Roster, u64) {
         let members: Vec<_> = buckets.members().collect();
-        let removed = buckets.decoded(Bucket::MembersRemoved).filter_map(|row| match row {
-            Row::RemovedMember(id) => Some(id),
-            _ => None,
-        });
-        let removed: Vec<_> = removed.collect();
+        let removed: Vec<_> = buckets.removed_members().collect();
         let (snap, empty) = (self.snap.as_ref(), ConfState::default());
         let snapshot = self.summary.snapshot().and_then(|record| {
             let state = record.conf_state.as_ref().or(snap.map(|snap| &snap.conf_state))?;

@@ -12,7 +12,6 @@ use crate::wal::Payload;
 pub(super) enum Access<'r> {
     Put(&'r PutRequest),
     Delete(KeyRange<'r>),
-    Compare(&'r Compare),
     Grant { lease: i64 },
     Revoke { lease: i64 },
 }
@@ -44,9 +43,6 @@ pub(super) fn each_access<'r>(
 
 /// The decoder bounds the nesting depth, and so this recursion.
 fn each_in_txn<'r>(txn: &'r TxnRequest, visit: &mut impl FnMut(Access<'r>)) {
-    for compare in &txn.compare {
-        visit(Access::Compare(compare));
-    }
     for op in txn.success.iter().chain(&txn.failure) {
         match &op.request {
             Some(Request::RequestPut(put)) => visit(Access::Put(put)),

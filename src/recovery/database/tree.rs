@@ -30,6 +30,8 @@ pub(in crate::recovery) struct Tree {
     pub(in crate::recovery) is_intact: bool,
     /// The commit is intact, and a valid SHA-256 covers it.
     pub(in crate::recovery) checksummed: bool,
+    /// It is from a continuous backup, which records leases late and compactions not at all.
+    pub(in crate::recovery) is_recorded: bool,
     /// The number of its file, where 0 is the input.
     pub(in crate::recovery) file: u8,
 }
@@ -149,6 +151,7 @@ impl Walk {
             finished,
             is_intact: commit.is_last && !damaged,
             checksummed: false,
+            is_recorded: false,
             file: 0,
         };
         let mut walk = Self { tree, rows, holes, losses, is_last: commit.is_last, damaged, used };

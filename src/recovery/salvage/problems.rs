@@ -1,11 +1,10 @@
 //! States each reason why a result is not complete.
 
-use std::path::PathBuf;
-
 use super::report::Weight;
-use super::{Revisions, SalvageOptions, SalvageReport};
+use super::{Revisions, SalvageReport};
 use crate::inspect::trailer;
 use crate::inspect::verify::Severity;
+use crate::recovery::rows::{Row, Status};
 use crate::recovery::sources::Sources;
 use crate::recovery::span::union;
 use crate::recovery::timeline::Timeline;
@@ -91,57 +90,55 @@ pub(super) fn of_key_lists(report: &mut SalvageReport) {
 }
 
 /// Reports the bases that may be from another history. That matters only if one was needed.
-pub(super) fn of_bases(
-    sources: &Sources<'_>,
-    options: &SalvageOptions,
-    report: &mut SalvageReport,
-) {
-    let is_unused = !sources.damaged
-        && options.to_revision.is_none()
-        && sources.newest_tree() == Some(0)
-        && sources.logs.all.len() <= 1
-        && report.rows.base + report.corrected_keys.count == 0;
-    for text in sources.unconfirmed_bases.iter().cloned() {
-        if is_unused { report.notes.push(text) } else { report.add_problem(Weight::Conflict, text) }
-    }
-}
-
-/// Reports each base from before a restore that may supply `revision` from abandoned writes.
-///
-/// A shared row proves that two sources have the same history up to that row.
-pub(super) fn of_abandoned_writes(
-    sources: &Sources<'_>,
-    revision: i64,
-    report: &mut SalvageReport,
-) {
-    let reaching = sources.trees.iter().zip(0..).filter(|(tree, _)| revision <= tree.revision.high);
-    let (earlier, current): (Vec<_>, Vec<_>) =
-        reaching.partition(|(tree, _)| sources.precedes_restore(tree));
-    if current.iter().any(|(tree, _)| tree.compacted <= revision) {
-        return;
-    }
-    let current: u32 = current.iter().map(|(_, bit)| 1 << bit).sum();
-    let later_rows = &sources.table.rows[sources.table.count_through(revision - 1)..];
-    for (tree, bit) in earlier {
-        if !later_rows.iter().any(|row| row.trees >> bit & 1 == 1 && row.trees & current != 0) {
-            let text = format!(
-                "a restore may have abandoned revision {revision} of {}; check that no restore \
-                 since that backup went back to an earlier revision",
-                sources.table.files[usize::from(tree.file)].path().display()
-            );
-            report.add_problem(Weight::Conflict, text);
+pub(super) fn of_bases(sources: &Sources<'_>, wanted: Option<i64>, report: &mut SalvageReport) {
+    let is_whole = !sources.damaged
+        && report.is_complete()
+        && report.corrected_keys.count == 0
+        && sources.suffices(&sources.trees[0], wanted);
+    for base in &sources.unproven_bases {
+        let (weight, text) = match base.proof.through {
+            0 => (
+                Weight::Unrelated,
+                "has no write in common with the input, apart from any repeated ones, so it".into(),
+            ),
+            last => (
+                Weight::Conflict,
+                format!("is proven only up to revision {last}, so its later writes"),
+            ),
+        };
+        let usage = match (base.file, base.is_newer) {
+            (Some(_), _) => "",
+            (None, false) => "; it was not needed",
+            (None, true) => {
+                "; it was left out, so salvage it separately if you need its later revisions"
+            }
+        };
+        let text = format!("{} {text} may be from another history{usage}", base.path.display());
+        let is_taken = |row: &Row| Some(row.file) == base.file && row.status != Status::Confirmed;
+        let is_unused = base.file.is_none() || is_whole && !sources.table.rows.iter().any(is_taken);
+        if is_unused && !base.is_newer {
+            report.notes.push(text);
+            continue;
+        }
+        report.add_problem(weight, text);
+        let mut trees =
+            sources.trees.iter().filter(|tree| Some(tree.file) == base.file && tree.is_intact);
+        if wanted
+            .is_some_and(|it| trees.any(|tree| (tree.compacted..=tree.revision.low).contains(&it)))
+        {
+            report.base_with_revision = Some(base.path.clone());
         }
     }
 }
 
 /// Says which backup would confirm the result, and why the given ones do not.
-fn describe_needed_base(sources: &Sources<'_>, bases: &[PathBuf]) -> Option<String> {
+fn describe_needed_base(sources: &Sources<'_>) -> Option<String> {
     let start = sources.logs.run_start(sources.logs.last_index())?;
-    let ends = bases.iter().zip(1..).filter_map(|(base, file)| {
+    let ends = sources.table.files[1..].iter().zip(1..).filter_map(|(base, file)| {
         let trees = sources.trees.iter().filter(|tree| tree.file == file);
         let (index, revision) =
             trees.filter_map(|tree| Some((tree.index?, tree.revision.low))).max()?;
-        let base = base.display();
+        let base = base.path().display();
         (index + 1 < start)
             .then(|| format!("{base} ends at entry {index} (revision {revision}), and "))
     });
@@ -156,7 +153,6 @@ fn describe_needed_base(sources: &Sources<'_>, bases: &[PathBuf]) -> Option<Stri
 pub(super) fn of_unconfirmed(
     input: Input<'_>,
     sources: &Sources<'_>,
-    bases: &[PathBuf],
     report: &mut SalvageReport,
 ) -> Result<(), Error> {
     if sources.damaged || report.corrected_keys.count > 0 {
@@ -174,7 +170,7 @@ pub(super) fn of_unconfirmed(
                     || reached.is_none()
                     || tree.index.map(|index| index + 1) < reached
             });
-        if let Some(advice) = describe_needed_base(sources, bases).filter(|_| report.needs_base) {
+        if let Some(advice) = describe_needed_base(sources).filter(|_| report.needs_base) {
             text = format!("{text}; {advice} (--base)");
         }
         report.add_problem(Weight::Unconfirmed, text);

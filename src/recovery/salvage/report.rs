@@ -2,6 +2,7 @@
 
 use std::collections::HashSet;
 use std::hash::BuildHasher;
+use std::path::PathBuf;
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
@@ -63,6 +64,9 @@ pub(crate) struct SalvageReport {
     /// A backup that the WAL reaches back to would improve or confirm the result.
     #[serde(skip)]
     pub(crate) needs_base: bool,
+    /// An unproven base that holds the requested revision on its own.
+    #[serde(skip)]
+    pub(crate) base_with_revision: Option<PathBuf>,
     /// The weight of each problem.
     #[serde(skip)]
     weights: Vec<Weight>,
@@ -71,6 +75,8 @@ pub(crate) struct SalvageReport {
 /// How much a problem matters, from most to least.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Weight {
+    /// The keys may be those of another cluster.
+    Unrelated,
     /// The restored cluster may be open to anyone.
     Exposure,
     /// Writes are missing, and their keys cannot be named.

@@ -42,9 +42,6 @@ enum Accept<'a> {
     If(&'a dyn Fn(&Timeline<'_>) -> bool),
     /// The reading must find the keys that the input's tree hides.
     Over(&'a ShortTree, Distrust),
-    /// A damaged tree contradicts a base. Without that tree, each base must still share a write with
-    /// the input, the WAL must continue it, and the replay must be exact.
-    DespiteDamage,
 }
 
 /// Writes everything that is recoverable from `input` to a new snapshot at `out`.
@@ -68,7 +65,7 @@ pub(in crate::recovery) fn salvage_with(
         output::check_destination(out, source.directory()?.as_ref())?;
     }
     let attempt = |distrust, accept: Accept<'_>| {
-        Sources::open(input, &options.bases, distrust, |sources| {
+        Sources::open_for(input, &options.bases, distrust, options.to_revision, |sources| {
             salvage_sources(input, sources, out, options, accept, &edit)
         })
     };
@@ -77,11 +74,13 @@ pub(in crate::recovery) fn salvage_with(
         let can_drop_tree = found.has_reused_pages() && options.to_revision.is_none();
         !found.doubts_damaged_trees && !found.may_waste_a_backup() && !can_drop_tree
     };
-    let first =
-        attempt(Distrust::None, Accept::If(&|found| is_settled(found) && !found.finds_lost_rows()));
-    match first {
-        Ok(None) | Err(Error::OtherHistory { .. }) => {}
-        result => return result.map(|report| report.expect("the timeline was accepted")),
+    let is_whole = |found: &Timeline<'_>| {
+        // A base that has replaced rows can hide that the tree contradicts the WAL.
+        let has_conflicts = !found.replay.journal.sources.conflicts.is_empty();
+        is_settled(found) && !found.finds_lost_rows() && !has_conflicts
+    };
+    if let Some(report) = attempt(Distrust::None, Accept::If(&is_whole))? {
+        return Ok(report);
     }
     if let Some(tree) = ShortTree::find(input, parent_of(out))? {
         for reading in hidden_keys::READINGS {
@@ -90,14 +89,8 @@ pub(in crate::recovery) fn salvage_with(
             }
         }
     }
-    match attempt(Distrust::None, Accept::If(&is_settled)) {
-        Ok(None) => {}
-        Ok(Some(report)) => return Ok(report),
-        Err(rejection @ Error::OtherHistory { .. }) => {
-            let report = unless_unusable(attempt(Distrust::Damaged, Accept::DespiteDamage))?;
-            return report.ok_or(rejection);
-        }
-        Err(error) => return Err(error),
+    if let Some(report) = attempt(Distrust::None, Accept::If(&is_settled))? {
+        return Ok(report);
     }
     // A tree can mix pages from several commits. If the WAL contradicts it, its rows may still agree
     // without it. If they do not, the tree was not the reason. Only an exact replay replaces a tree
@@ -116,15 +109,6 @@ pub(in crate::recovery) fn salvage_with(
 
 fn is_exact(found: &Timeline<'_>) -> bool {
     found.disputed_entries.is_none() && found.replay.checksummed
-}
-
-/// Returns whether the WAL is unbroken from the end of each base. It cannot contradict a base that
-/// is newer than its last entry, or that ends before a gap.
-fn wal_continues_bases(sources: &Sources<'_>) -> bool {
-    let last = sources.logs.last_index();
-    let Some(start) = sources.logs.run_start(last) else { return false };
-    let mut bases = sources.trees.iter().filter(|tree| tree.file > 0);
-    bases.all(|tree| tree.index.is_some_and(|index| (start - 1..=last).contains(&index)))
 }
 
 /// Treats a reading that finds no keys, or that rejects a base, as one that was not accepted.
@@ -150,25 +134,11 @@ fn salvage_sources(
         let journal = Journal::read(&sources, scratch, options.etcd_version.clone())?;
         let timeline = solve(&journal)?;
         match accept {
-            Accept::If(accepts) if accepts(&timeline) => check_bases(&timeline, &options.bases)?,
-            // The WAL contradicts the input itself, so a contradiction says nothing about a base.
+            Accept::If(accepts) if accepts(&timeline) => {}
             Accept::Over(tree, reading) if tree.yields_to(reading, &timeline)? => {
                 report.add_problem(Weight::Loss, hidden_keys::describe(reading));
                 tree.name_differences(&timeline, &mut report)?;
                 report.needs_bump = true;
-            }
-            Accept::DespiteDamage
-                if sources.damaged
-                    && sources.unconfirmed_bases.is_empty()
-                    && wal_continues_bases(&sources)
-                    && is_exact(&timeline) =>
-            {
-                check_bases(&timeline, &options.bases)?;
-                report.add_problem(
-                    Weight::Conflict,
-                    "the damaged database contradicts a base; the result follows the base and the \
-                     WAL, so check that the base is from this cluster",
-                );
             }
             _ => return Ok(None),
         }
@@ -184,7 +154,7 @@ fn salvage_sources(
     }
     buckets.set_compacted(report.compacted);
     problems::of_key_lists(&mut report);
-    problems::of_bases(&sources, options, &mut report);
+    problems::of_bases(&sources, options.to_revision, &mut report);
     if buckets.damaged.contains(&Bucket::Lease) {
         report.add_problem(
             Weight::Metadata,
@@ -192,7 +162,7 @@ fn salvage_sources(
         );
     }
     if !checksummed {
-        problems::of_unconfirmed(input, &sources, &options.bases, &mut report)?;
+        problems::of_unconfirmed(input, &sources, &mut report)?;
     }
     let logs = &sources.logs.all;
     if options.to_revision.is_some() || !report.is_complete() {
@@ -290,7 +260,6 @@ fn recover(
             if revision < report.compacted {
                 report.compacted = oldest;
             }
-            problems::of_abandoned_writes(sources, revision, report);
             timeline = timeline.rewind(revision)?;
         }
         None => {
@@ -309,26 +278,6 @@ fn recover(
     report.possibly_outdated_keys = verdict::count_unproven(replay, &verdicts, report)?;
     let assembly = Assembly::new(replay, &verdicts, report.compacted, scratch)?;
     Ok(Recovered { assembly, buckets, checksummed })
-}
-
-/// Rejects a base that the WAL contradicts in more than one place.
-fn check_bases(timeline: &Timeline<'_>, bases: &[PathBuf]) -> Result<(), Error> {
-    let (findings, sources) = (&timeline.replay.findings, timeline.replay.journal.sources);
-    let index_of = |file: u8| {
-        sources.trees.iter().filter(|tree| tree.file == file).filter_map(|tree| tree.index).max()
-    };
-    for (base, file) in bases.iter().zip(1..) {
-        // The table takes a row from a base only if the input has no equal copy.
-        let is_own = |row: &&usize| sources.table.rows[**row].file == file;
-        let only_source = timeline.disputed_entries.is_some_and(|(first, last)| {
-            first < last && index_of(0) < Some(first) && Some(first) <= index_of(file)
-        });
-        if only_source || findings.disputed_rows.iter().filter(is_own).count() > 1 {
-            let reason = "it does not hold the writes that the WAL has".into();
-            return Err(Error::OtherHistory { base: base.clone(), reason });
-        }
-    }
-    Ok(())
 }
 
 /// Fails unless the sources hold `revision`. Returns how far back their history goes from there.

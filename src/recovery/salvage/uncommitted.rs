@@ -61,7 +61,6 @@ pub(super) fn list(sources: &Sources<'_>) -> Result<UncommittedWrites, Error> {
             }
             Access::Grant { lease } => add("lease-grant", &[], &[], Some(lease)),
             Access::Revoke { lease } => add("lease-revoke", &[], &[], Some(lease)),
-            Access::Compare(_) => {}
         });
     })?;
     Ok(list)

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
 use super::Logs;
-use super::lineage::member_ids;
+use super::base::UnprovenBase;
 use crate::disk::Image;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::database::{Database, Distrust, Loss, MAX_TREES, Tree};
@@ -49,8 +49,7 @@ pub(in crate::recovery) struct Sources<'i> {
     pub(in crate::recovery) omits_database: bool,
     pub(in crate::recovery) problems: Vec<String>,
     pub(in crate::recovery) notes: Vec<String>,
-    /// A message for each base that nothing links to the input.
-    pub(in crate::recovery) unconfirmed_bases: Vec<String>,
+    pub(in crate::recovery) unproven_bases: Vec<UnprovenBase>,
     /// The ID of every member that a source mentions.
     pub(in crate::recovery) members: BTreeSet<u64>,
     /// The members whose WAL shows no sign of a lost end.
@@ -69,15 +68,24 @@ impl<'i> Sources<'i> {
         distrust: Distrust,
         read: impl FnOnce(Sources<'_>) -> Result<T, Error>,
     ) -> Result<T, Error> {
+        Self::open_for(input, bases, distrust, None, read)
+    }
+
+    /// Like [`Self::open`], but the bases need proof only up to the `wanted` revision.
+    pub(in crate::recovery) fn open_for<T>(
+        input: Input<'_>,
+        bases: &[PathBuf],
+        distrust: Distrust,
+        wanted: Option<i64>,
+        read: impl FnOnce(Sources<'_>) -> Result<T, Error>,
+    ) -> Result<T, Error> {
         if bases.len() > MAX_BASES {
             return Err(Error::TooManyBases);
         }
         input.open(|image, log| {
             let combine: Reader<'_, T> = Box::new(|bases| {
                 let mut sources = Sources::new(image, log, distrust)?;
-                for base in bases {
-                    sources.add_base(base, distrust)?;
-                }
+                sources.add_bases(bases, distrust, wanted)?;
                 sources.find_uncommitted()?;
                 read(sources)
             });
@@ -93,6 +101,17 @@ impl<'i> Sources<'i> {
         }
     }
 
+    /// Returns whether the WALs have every entry after `index`.
+    pub(in crate::recovery) fn reaches(&self, index: u64) -> bool {
+        self.logs.run_start(self.last_index).map_or(self.last_index, |start| start - 1) <= index
+    }
+
+    /// Returns whether a tree and the WAL after it hold the `wanted` revision, or else the last one.
+    pub(in crate::recovery) fn suffices(&self, tree: &Tree, wanted: Option<i64>) -> bool {
+        tree.index.is_some_and(|index| self.reaches(index))
+            && wanted.is_none_or(|wanted| tree.compacted <= wanted)
+    }
+
     /// Returns whether a row replaced a different copy of itself.
     pub(in crate::recovery) fn has_conflict(&self, row: usize) -> bool {
         let revision = self.table.rows[row].revision();
@@ -103,6 +122,12 @@ impl<'i> Sources<'i> {
     pub(in crate::recovery) fn newest_tree(&self) -> Option<usize> {
         let rank = |number: &usize| (self.trees[*number].index, self.trees[*number].revision.low);
         (0..self.trees.len()).rev().max_by_key(rank)
+    }
+
+    /// Returns the newest tree with its index and its revision, if both are known.
+    pub(super) fn last_state(&self) -> Option<(&Tree, u64, i64)> {
+        let tree = &self.trees[self.newest_tree()?];
+        Some((tree, tree.index?, tree.revision.exact()?))
     }
 
     fn new(image: &'i dyn Image, mut log: Option<Log>, distrust: Distrust) -> Result<Self, Error> {
@@ -151,7 +176,7 @@ impl<'i> Sources<'i> {
             omits_database,
             problems,
             notes: Vec::new(),
-            unconfirmed_bases: Vec::new(),
+            unproven_bases: Vec::new(),
             members: member_ids(&buckets),
             whole_logs: BTreeSet::new(),
         };
@@ -177,8 +202,8 @@ impl<'i> Sources<'i> {
         self.members.extend(log.summary.metadata.map(|metadata| metadata.node_id));
         self.members.extend(log.voters(buckets));
         self.members.extend(log.changes().iter().map(|change| change.node));
-        let (committed, snapshot) = (log.committed(buckets), log.snapshot_index());
-        self.logs.add(log, committed);
+        let snapshot = log.snapshot_index();
+        self.logs.add(log, buckets);
         self.last_index = self.last_index.max(self.logs.last_index()).max(snapshot);
     }
 
@@ -197,7 +222,7 @@ impl<'i> Sources<'i> {
                         }
                         Access::Delete(range) => row.tombstone && range.holds(kv.key),
                         Access::Revoke { .. } => row.tombstone,
-                        Access::Compare(_) | Access::Grant { .. } => false,
+                        Access::Grant { .. } => false,
                     };
                 });
             })
@@ -207,14 +232,13 @@ impl<'i> Sources<'i> {
 
     /// Finds the entries after `last_index` in the log that raft would prefer in an election.
     fn find_uncommitted(&mut self) -> Result<(), Error> {
-        let logs = self.logs.all.iter().enumerate().rev();
         let term = self
             .trees
             .iter()
             .filter(|tree| tree.index.is_some() && !tree.index_may_lag())
             .filter_map(|tree| tree.buckets.meta().term)
             .max();
-        if let Some((number, log)) = logs.max_by_key(|(_, log)| (log.summary.term, log.last_index()))
+        if let Some((number, log)) = self.logs.newest()
             && log.last_index() > self.last_index
             // A later leader has replaced the uncommitted entries of earlier terms.
             && term.is_none_or(|term| term <= log.summary.term)
@@ -239,6 +263,11 @@ fn open_bases<T>(
         opened.push((path, image, log));
         open_bases(input, rest, opened, read)
     })
+}
+
+/// Returns the IDs of the current and the removed members.
+fn member_ids(buckets: &Buckets) -> BTreeSet<u64> {
+    buckets.members().map(|member| member.id).chain(buckets.removed_members()).collect()
 }
 
 fn is_other_cluster(database: &Database, log: &Log) -> bool {

@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::ops::RangeInclusive;
 
 use crate::pb::etcdserverpb::InternalRaftRequest;
+use crate::recovery::buckets::Buckets;
 use crate::recovery::log::Log;
 use crate::recovery::{Error, requests};
 use crate::wal::Entry;
@@ -16,8 +17,9 @@ pub(in crate::recovery) struct Logs {
 }
 
 impl Logs {
-    /// Adds the entries up to `committed` that the earlier logs lack.
-    pub(super) fn add(&mut self, log: Log, committed: u64) {
+    /// Adds the committed entries that the earlier logs lack.
+    pub(super) fn add(&mut self, log: Log, buckets: &Buckets) {
+        let committed = log.committed(buckets);
         self.all.push(log);
         self.extend(self.all.len() - 1, 0..=committed);
     }
@@ -59,6 +61,15 @@ impl Logs {
             Ok(())
         })?;
         Ok(result)
+    }
+
+    /// Returns the log that raft would prefer in an election, and its number.
+    pub(super) fn newest(&self) -> Option<(usize, &Log)> {
+        self.all
+            .iter()
+            .enumerate()
+            .rev()
+            .max_by_key(|(_, log)| (log.summary.term, log.last_index()))
     }
 
     pub(in crate::recovery) fn last_index(&self) -> u64 {

@@ -6,9 +6,11 @@
 mod base;
 mod combine;
 mod coverage;
-mod lineage;
 mod logs;
 mod overlap;
+mod position;
+mod trust;
+mod writes;
 
 pub(crate) use combine::MAX_BASES;
 pub(super) use combine::Sources;

@@ -27,6 +27,8 @@ pub(super) struct Leases {
     states: HashMap<i64, State>,
     /// No other lease exists, and all records are right.
     is_complete: bool,
+    /// A continuous backup has supplied the leases. It can lack one that had no keys.
+    is_filled: bool,
     stores_checkpoints: bool,
 }
 
@@ -34,7 +36,12 @@ impl Leases {
     pub(super) fn new(sources: &Sources<'_>) -> Self {
         let stores_checkpoints =
             matches!(sources.buckets.meta().version(), StorageVersion::Stored(_));
-        let mut leases = Self { states: HashMap::new(), is_complete: true, stores_checkpoints };
+        let mut leases = Self {
+            states: HashMap::new(),
+            is_complete: true,
+            is_filled: false,
+            stores_checkpoints,
+        };
         if !sources.logs.starts_empty() && sources.trees.iter().all(|tree| tree.index.is_none()) {
             leases.assume(&sources.buckets);
         }
@@ -53,6 +60,18 @@ impl Leases {
         }
     }
 
+    /// Takes the leases about which the WAL proves nothing from a continuous backup.
+    pub(super) fn fill(&mut self, buckets: &Buckets) {
+        if !self.is_complete {
+            self.states.retain(|_, state| state.exists.is_proven());
+            self.assume(buckets);
+            for state in self.states.values_mut() {
+                state.exists = Belief::proven(state.exists.likely);
+            }
+            self.is_filled = true;
+        }
+    }
+
     /// Returns whether a lease exists before a step.
     pub(super) fn exists(&self, journal: &Journal<'_>, step: usize, id: i64) -> Belief {
         let unlisted =
@@ -63,6 +82,7 @@ impl Leases {
         }
         let unchanged = journal.checkpoints_ahead(step).find(|point| {
             point.tree.buckets.are_intact(&[Bucket::Lease])
+                && !point.tree.is_recorded
                 && !changes(journal, id, step..point.reach)
         });
         unchanged.map_or(own, |point| Belief::proven(point.tree.buckets.has_lease(id)))
@@ -101,7 +121,7 @@ impl Leases {
 
     /// Notes that lost entries may have granted or revoked any lease.
     pub(super) fn forget(&mut self) {
-        self.is_complete = false;
+        (self.is_complete, self.is_filled) = (false, false);
         for state in self.states.values_mut() {
             state.exists = state.exists.doubted(Doubt::LostWrite);
         }
@@ -159,7 +179,9 @@ impl Leases {
             buckets.set(Bucket::Lease, &lease.id.to_be_bytes(), lease.encode_to_vec());
         }
         buckets.damaged.remove(&Bucket::Lease);
-        if !self.is_complete || !self.states.values().all(|state| state.exists.is_proven()) {
+        if !(self.is_complete || self.is_filled)
+            || !self.states.values().all(|state| state.exists.is_proven())
+        {
             buckets.damaged.insert(Bucket::Lease);
         }
     }

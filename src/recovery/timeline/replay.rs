@@ -299,6 +299,14 @@ impl<'j> Replay<'j> {
             if self.settings.ignored_tree == Some(point.number) {
                 continue;
             }
+            if point.tree.is_recorded {
+                self.leases.fill(&point.tree.buckets);
+                if !self.compacted_is_known {
+                    self.compacted = self.compacted.max(point.tree.compacted);
+                }
+                self.checksummed |= point.tree.checksummed && !self.settings.prefer_trees;
+                continue;
+            }
             let stored = &point.tree.buckets;
             let keep_own = self.checksummed && !point.tree.checksummed;
             if !self.leases.take(self.journal, point, keep_own) {

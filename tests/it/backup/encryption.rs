@@ -262,3 +262,20 @@ fn the_age_program_and_etcd_read_our_snapshots_and_we_read_those_of_age() {
         setup.assert_equals_server(&format!("--identity key {file}"), 2);
     }
 }
+
+#[test]
+fn salvage_continues_an_encrypted_backup_after_its_last_change() {
+    let setup = with_keys();
+    setup.run(
+        "ekctl put first 1; once $A
+         lease=$(ekctl lease grant 9000 | cut -d' ' -f2)
+         for n in 1 2 3; do ekctl put key $n; ekctl put beat alive; done; ekctl del first; once $A
+         ekctl put beat alive; ekctl put leased 1 --lease $lease
+         mkdir -p lost/member/snap; cp -r data/member/wal lost/member
+         ekutl backup restore b --identity a.key --out restored.db",
+    );
+    for base in ["b --identity a.key", "restored.db"] {
+        setup.run(&format!("rm -f out.db; ekutl salvage lost --base {base} --out out.db"));
+        setup.assert_equals_server("out.db", 0);
+    }
+}

@@ -97,18 +97,20 @@ fn base_from_another_history_is_rejected() {
 }
 
 #[test]
-fn backup_of_writes_that_a_restore_abandoned_is_rejected() {
+fn backup_of_writes_that_a_restore_abandoned_is_not_trusted() {
     let work = Workspace::serving(puts("pods", 5, "x"));
     work.expect(0, "ekutl salvage data --out good.db");
     work.serve([delete("pods/1", "")]);
     work.expect(0, "ekutl salvage data --out latest.db");
-    for flags in ["", "--bump-revision 1000 --mark-compacted"] {
+    for (flags, code) in [("", 1), ("--bump-revision 1000 --mark-compacted", 2)] {
         work.expect(
             0,
             &format!("rm -r data; ekutl snapshot restore good.db --data-dir data {flags}"),
         );
-        let ran = work.expect(2, "ekutl salvage data --base latest.db --out out.db");
-        assert!(ran.stderr.contains("another history"), "{ran:?}");
+        let ran =
+            work.expect(code, &format!("ekutl salvage data --base latest.db --out {code}.db 2>&1"));
+        assert!(ran.stdout.contains("another history"), "{ran:?}");
+        assert_eq!(work.keys("1.db"), work.keys("good.db"));
         work.salvage(0, "data --base good.db");
         assert_eq!(work.keys("out.db"), work.keys("good.db"));
         fs::remove_file(work.path("out.db")).unwrap();
@@ -131,7 +133,9 @@ fn revision_that_a_restore_may_have_abandoned_is_not_complete() {
 
     let report = work.salvage(1, "data --base abandoned.db --to-rev 9");
     let problem = report["problems"][0].as_str().unwrap();
-    assert!(problem.contains("abandoned revision 9 of abandoned.db"), "{report}");
+    assert!(problem.contains("abandoned.db is proven only up to revision 5"), "{report}");
+    work.expect(0, report["baseCommand"].as_str().unwrap());
+    assert_eq!(work.expect(0, "ekutl get beat out.base.db").stdout, "beat\nabandoned-2\n");
     for (arguments, beat) in [
         ("--base abandoned.db --to-rev 5", ""),
         ("--base abandoned.db --to-rev 25", "kept-18\n"),
@@ -150,8 +154,7 @@ fn second_backup_does_not_confirm_abandoned_writes() {
         "moved/data --base moved/src.db --base moved/lost2.db --to-rev 32",
     ] {
         let report = Workspace::archived("abandoned-3.6.14").salvage(1, arguments);
-        let problem = report["problems"][0].as_str().unwrap();
-        assert!(problem.contains("may have abandoned") && problem.contains("lost2.db"), "{report}");
+        assert!(report["problems"].to_string().contains("lost2.db is proven only"), "{report}");
     }
 }
 
@@ -166,7 +169,7 @@ fn wal_from_before_a_restore_does_not_confirm_abandoned_writes() {
     work.serve((0..20).map(|_| guarded(1, put("beat", "rejected"))));
     work.serve([put("beat", "kept"), put("beat", "last"), compact(7)]);
     let report = work.salvage(1, &format!("{DB} --base good.db --base old --to-rev 6"));
-    assert!(report["problems"][0].as_str().unwrap().contains("may have abandoned"), "{report}");
+    assert!(report["problems"][0].as_str().unwrap().contains("old is proven only"), "{report}");
 }
 
 #[test]
@@ -182,7 +185,7 @@ fn full_wal_rules_out_abandoned_writes() {
 }
 
 #[test]
-fn lost_page_does_not_admit_a_newer_backup_of_another_history() {
+fn lost_page_does_not_prove_a_newer_backup_of_another_history() {
     let own = Workspace::serving(puts("config", 40, &"x".repeat(300)));
     own.serve([put("config/z", "shared")]);
     let other = Workspace::copy_of(&own.path("data"));
@@ -194,13 +197,18 @@ fn lost_page_does_not_admit_a_newer_backup_of_another_history() {
     work.zero_pages_with(b"config/0");
     let base = other.path("backup.db");
     for input in ["data", DB] {
-        let line = format!("ekutl salvage {input} --base '{}' --out out.db", base.display());
-        assert!(work.expect(2, &line).stderr.contains("another history"));
+        let report = work.salvage(1, &format!("{input} --base '{}'", base.display()));
+        assert!(
+            report["problems"].to_string().contains("proven only up to revision 41"),
+            "{report}"
+        );
+        assert_eq!(listed(&report["uncertainKeys"]), ["config/z"]);
+        fs::remove_file(work.path("out.db")).unwrap();
     }
 }
 
 #[test]
-fn newer_backup_must_hold_a_recent_put_of_a_damaged_input() {
+fn newer_backup_must_hold_the_last_writes_of_a_damaged_input() {
     let own = Workspace::serving(puts("config", 40, &"x".repeat(300)));
     let start = own.serve([]);
     let other = Workspace::copy_of(&own.path("data"));
@@ -209,13 +217,13 @@ fn newer_backup_must_hold_a_recent_put_of_a_damaged_input() {
     let work = own.purged(start);
     work.expect(0, "ekutl defrag --data-dir data");
     work.zero_pages_with(b"owner");
-    for (cluster, code) in [(&other, 1), (&own, 0)] {
-        cluster.serve((0..20).map(|_| beat()).chain([compact(60)]));
-        cluster.expect(0, "ekutl salvage data --out backup.db");
+    for (cluster, compacted, code) in [(&other, 60, 1), (&own, 42, 0), (&own, 60, 1)] {
+        cluster.serve((0..20).map(|_| beat()).chain([compact(compacted)]));
+        cluster.expect(0, "rm -f backup.db; ekutl salvage data --out backup.db");
         let base = cluster.path("backup.db");
         let report = work.salvage(code, &format!("data --base '{}'", base.display()));
         let first = report["problems"][0].as_str().unwrap_or_default();
-        assert_eq!(first.contains("lacks the last puts"), code == 1, "{report}");
+        assert_eq!(first.contains("is proven only"), code == 1, "{report}");
         assert!(report["problems"][1].is_null(), "{report}");
         fs::remove_file(work.path("out.db")).unwrap();
     }
@@ -234,9 +242,9 @@ fn same_heartbeat_does_not_make_two_clusters_one() {
     set(&other.path(DB), "members", b"7", Some(br#"{"id":7}"#));
     let work = own.purged(start);
     let salvage = format!("ekutl salvage data --base '{}' --out out.db", other.path(DB).display());
-    for line in [salvage.clone(), format!("rm {DB}; {salvage}")] {
-        assert!(work.expect(2, &line).stderr.contains("no member in common"));
-    }
+    assert!(work.expect(2, &salvage).stderr.contains("differ from revision 2 on"));
+    let report = work.json(1, &format!("rm {DB}; {salvage}"));
+    assert!(report["problems"][0].as_str().unwrap().contains("no write in common"), "{report}");
 }
 
 #[test]
@@ -275,4 +283,58 @@ fn flipped_key_does_not_reject_a_newer_backup() {
     let report = work.salvage(0, &format!("data --base '{}'", full.path("data").display()));
     assert_eq!(listed(&report["correctedKeys"]), ["k1", "k3"]);
     assert_eq!(work.keys("out.db"), full.keys("data"));
+}
+
+#[test]
+fn backups_from_before_a_restore_are_accepted_in_both_orders() {
+    let work = Workspace::serving(puts("keys", 5, "monday"));
+    work.expect(0, "ekutl salvage data --out monday.db");
+    work.serve(puts("keys", 5, "tuesday"));
+    work.expect(0, "ekutl salvage data --out tuesday.db; rm -r data");
+    work.expect(0, "ekutl snapshot restore tuesday.db --data-dir data");
+    work.serve(puts("keys", 3, "wednesday"));
+    let keys = work.keys("data");
+    for bases in ["monday.db --base tuesday.db", "tuesday.db --base monday.db"] {
+        work.expect(0, &format!("rm -f out.db {DB}"));
+        work.salvage(1, &format!("data --base {bases}"));
+        assert_eq!(pairs(&work.keys("out.db")), pairs(&keys));
+    }
+}
+
+#[test]
+fn repeated_put_does_not_move_an_old_backup_into_the_wal() {
+    let switch_on = || (0..5).map(|_| put("beat", "alive")).chain([put("mode", "on")]);
+    let full = Workspace::serving(puts("config", 5, "x").into_iter().chain(switch_on()));
+    full.expect(0, "ekutl salvage data --out backup.db");
+    let start = full.serve([put("mode", "off"), put("purged", "x")]);
+    full.serve(switch_on().chain([put("last", "x")]));
+    let work = full.purged(start);
+    fs::remove_file(work.path(DB)).unwrap();
+    let report = work.salvage(1, &format!("data --base '{}'", full.path("backup.db").display()));
+    assert!(report["problems"][0].as_str().unwrap().contains("no write in common"), "{report}");
+}
+
+#[test]
+fn other_range_delete_does_not_prove_an_abandoned_one() {
+    let work = Workspace::serving([puts("app", 3, "x"), puts("tmp", 3, "x")].into_iter().flatten());
+    work.expect(0, "cp -r data disk");
+    work.serve([delete("app/", "app0")]);
+    work.expect(0, "ekutl salvage data --out bad.db; rm -r data; mv disk data");
+    work.serve([delete("tmp/", "tmp0"), put("last", "x")]);
+    let ran = work.expect(2, &format!("rm {DB}; ekutl salvage data --base bad.db --out out.db"));
+    assert!(ran.stderr.contains("differ from revision 8 on"), "{ran:?}");
+}
+
+#[test]
+fn unrelated_newer_backup_does_not_replace_a_whole_result() {
+    let (full, work) = with_backup();
+    let other =
+        Workspace::serving((0..40).map(|n| put("other", &n.to_string())).chain([compact(41)]));
+    for damage in [String::new(), format!("rm out.db {DB}")] {
+        work.expect(0, &damage);
+        let report = work
+            .salvage(1, &format!("data --base backup.db --base '{}'", other.path(DB).display()));
+        assert!(report["problems"][0].as_str().unwrap().contains("it was left out"), "{report}");
+        assert_eq!(work.keys("out.db"), full.keys("data"));
+    }
 }

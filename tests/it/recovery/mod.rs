@@ -8,6 +8,7 @@ mod doctor;
 mod doctor_members;
 mod from_wal;
 mod hidden_keys;
+mod random_bases;
 mod random_damage;
 mod report;
 mod salvage;

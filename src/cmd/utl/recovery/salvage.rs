@@ -24,7 +24,7 @@ pub(in crate::cmd::utl) struct SalvageArgs {
     /// Snapshot file to create (required)
     #[arg(long, value_name = "string")]
     out: Option<PathBuf>,
-    /// Add an older backup or another member's data (repeatable)
+    /// Add a snapshot, a continuous backup or another member's data (repeatable)
     #[arg(long, value_name = "file")]
     base: Vec<PathBuf>,
     /// Include the WAL writes that the cluster is not known to have committed
@@ -70,9 +70,30 @@ pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Err
     let report =
         salvage(args.source.input(&path, context), out, &options).map_err(common::failure)?;
     drop(progress);
-    let written = Written::new(out, report, context);
+    let mut bases = options.bases.iter().zip(&args.base);
+    let holder = bases.find(|(path, _)| report.base_with_revision.as_ref() == Some(path));
+    let base_command = holder.map(|(_, base)| base_command(base, report.revision, out, context));
+    let written = Written { base_command, ..Written::new(out, report, context) };
     context.show(&output, &written)?;
     Ok(if written.complete { Exit::Success } else { Exit::Error })
+}
+
+/// Returns the command that reads a revision from a base alone.
+fn base_command(base: &Path, revision: i64, out: &Path, context: &Context) -> String {
+    let out = out.with_extension("base.db");
+    let mut command = format!(
+        "ekutl salvage {} --to-rev {revision} --out {}",
+        quote_path(base),
+        quote_path(&out)
+    );
+    for flag in
+        context.given.iter().filter(|flag| matches!(&*flag.name, "identity" | "archive-path"))
+    {
+        for value in &flag.values {
+            command += &format!(" --{} {}", flag.name, quote_path(Path::new(value)));
+        }
+    }
+    command
 }
 
 /// A snapshot that was written, and what it holds.
@@ -82,12 +103,19 @@ pub(super) struct Written {
     complete: bool,
     #[serde(flatten)]
     report: SalvageReport,
+    #[serde(rename = "baseCommand", skip_serializing_if = "Option::is_none")]
+    base_command: Option<String>,
 }
 
 impl Written {
     pub(super) fn new(out: &Path, mut report: SalvageReport, context: &Context) -> Self {
         context.reader.name_inputs(report.problems.iter_mut().chain(&mut report.notes));
-        Self { out: out.display().to_string(), complete: report.is_complete(), report }
+        Self {
+            out: out.display().to_string(),
+            complete: report.is_complete(),
+            report,
+            base_command: None,
+        }
     }
 
     /// Says how much was recovered, and how much was not.
@@ -131,6 +159,12 @@ impl Written {
             }
         };
         writeln!(out, "\nNext:")?;
+        if let Some(command) = &self.base_command {
+            let text = "The backup itself holds this revision. If you know that it is the right \
+                        backup, read the revision from it.";
+            paragraph(out, "  ", text)?;
+            writeln!(out, "    {}", escape_controls(command))?;
+        }
         paragraph(out, "  ", &format!("{advice}. Add your member's name and URLs."))?;
         let path = Path::new(&self.out);
         let snapshot = quote_path(path);
