@@ -9,13 +9,11 @@ use super::error::Cause;
 use super::metrics::exchange;
 use super::rpc::Client;
 use super::transport::dial::{dial_http1, socket};
-use super::transport::endpoint::{Endpoint, Target};
+use super::transport::endpoint::Endpoint;
 use crate::tls::{Handshake, observe_handshake};
 
 /// Firewalls often drop connections to peer ports, and that must not delay a report for long.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
-const DEFAULT_CLIENT_PORT: u16 = 2379;
-const DEFAULT_PEER_PORT: u16 = 2380;
 
 impl Client {
     /// Connects to a port, and returns its TLS handshake if it makes one before `deadline`.
@@ -51,28 +49,5 @@ impl Client {
             exchange(stream, port, Version::HTTP_11, Method::GET, path).await.ok()
         };
         timeout_at(deadline, fetch).await.ok()?.filter(|page| page.status().is_success())
-    }
-}
-
-impl Endpoint {
-    /// Returns the default peer URL of this host, if the endpoint has the default client port.
-    pub(crate) fn default_peer_url(&self) -> Option<Self> {
-        let Target::Tcp { port: DEFAULT_CLIENT_PORT, .. } = self.target else { return None };
-        let scheme = self.origin.scheme_str()?;
-        let url = format!("{scheme}://{}:{DEFAULT_PEER_PORT}", self.authority.host());
-        Some(Self::parse(&url, false))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_the_default_client_port_implies_a_peer_port() {
-        let peer = |text| Endpoint::parse(text, true).default_peer_url().map(|url| url.text);
-        assert_eq!(peer("[::1]:2379").unwrap(), "https://[::1]:2380");
-        assert_eq!(peer("http://m1:2379").unwrap(), "http://m1:2380");
-        assert_eq!([peer("m1:12379"), peer("unix://m1:2379")], [None, None]);
     }
 }

@@ -1,22 +1,15 @@
 //! Finds out what it can when no member reports its status.
 //!
-//! There is no member list then. If an endpoint with etcd's default client port accepts a
-//! connection, the doctor assumes that the member also uses the default peer port.
+//! There is no member list then. The doctor contacts only the addresses that the user gave.
 
 use futures_util::future::join_all;
 use tokio::time::Instant;
 
-use super::certificates::{LocalCertificates, Problem, server_problems};
+use super::certificates::{LocalCertificates, server_problems};
 use super::finding::{Finding, Severity};
-use super::peer_certificates::{
-    FLAG, authority_problem, enforced, missing_client_usage, needs_second_certificate,
-    omits_authority,
-};
-use super::ports::{self, PeerPort};
+use super::ports;
 use super::reachability::CHECK;
-use crate::client::{Cause, Client, Endpoint, Failure, prometheus};
-use crate::doctor::certificate::{Requirements, defects};
-use crate::schema::quorum;
+use crate::client::{Client, Failure, prometheus};
 
 /// Returns the errors that the ports of the failed endpoints and the metrics URLs show.
 pub(crate) async fn explain_outage(
@@ -48,44 +41,7 @@ async fn examine(
         let problems = server_problems(&chain, rejected_at, local, now);
         findings.extend(problems.into_iter().map(|problem| problem.about(&subject)));
     }
-    let is_silent = matches!(cause, Cause::Silent(_));
-    let url = Endpoint::parse(endpoint, client.config().tls.is_set()).default_peer_url();
-    let Some(url) = url.filter(|_| is_silent || cause.is_tls_failure()) else { return findings };
-    let mut port = PeerPort::observe(client, &url, deadline).await;
-    if let Some(handshake) = enforced(&port) {
-        // The peers may dial this member by another name, so its names cannot be judged.
-        let found = defects(&handshake.chain, Requirements::default(), now);
-        let subject = format!("the peer certificate at {}", url.text);
-        findings.extend(found.into_iter().map(|it| Problem::in_file(it, FLAG).about(&subject)));
-        if is_silent && omits_authority(handshake, &handshake.chain) {
-            let text = "is signed by a CA that its own member does not trust".to_owned();
-            findings.push(authority_problem(text).about(&subject));
-        }
-        if is_silent && needs_second_certificate(handshake) {
-            findings.push(missing_client_usage().about(&subject));
-        }
-    }
-    if is_silent {
-        port.identify(client, &url, deadline).await;
-        findings.extend(port.has_answered().then(|| missing_quorum(endpoint, &port)));
-    }
     findings
-}
-
-fn missing_quorum(endpoint: &str, port: &PeerPort) -> Finding {
-    let mut message = format!("etcd runs at {endpoint}, but has not joined a quorum");
-    let voters = port.members.iter().filter(|member| !member.is_learner);
-    let mut urls: Vec<_> = voters.filter_map(|voter| voter.peer_urls.first().cloned()).collect();
-    urls.sort();
-    if let Some(id) = port.cluster_id.filter(|_| !urls.is_empty()) {
-        let needed = quorum(urls.len());
-        message += &format!("; its cluster {id:x} needs {needed} of {}", urls.join(", "));
-    }
-    let finding = Finding::new(CHECK, Severity::Error, message);
-    match enforced(port) {
-        Some(_) => finding.hint("if most members run, check their peer certificates"),
-        None => finding,
-    }
 }
 
 async fn missing_leader(client: &Client, url: &str, deadline: Instant) -> Option<Finding> {

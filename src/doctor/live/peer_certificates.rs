@@ -13,7 +13,7 @@ use crate::client::Endpoint;
 use crate::doctor::certificate::{Defect, Requirements, defects};
 use crate::tls::{Chain, Handshake, Usage};
 
-pub(super) const FLAG: &str = "--peer-cert-file";
+const FLAG: &str = "--peer-cert-file";
 
 /// Returns the handshake, unless it comes from `--peer-auto-tls`. With that flag, the members
 /// verify nothing, not even the dates.
@@ -74,20 +74,20 @@ pub(super) fn needs_second_certificate(handshake: &Handshake) -> bool {
     handshake.client_authorities.is_some() && !handshake.chain.allows(Usage::Client)
 }
 
-pub(super) fn missing_client_usage() -> Problem {
+fn missing_client_usage() -> Problem {
     let problem = Problem::in_file(Defect::MissingUsage(Usage::Client), FLAG);
     let hint = format!("unless the member has a --peer-client-cert-file, {}", problem.hint);
     Problem { hint, ..problem }
 }
 
-pub(super) fn authority_problem(text: String) -> Problem {
+fn authority_problem(text: String) -> Problem {
     let hint = "every member's --peer-trusted-ca-file must hold the CA of every peer certificate; \
                 compare them, and correct the side that was changed";
     Problem { severity: Severity::Error, text, hint: hint.to_owned() }
 }
 
 /// Returns whether a server lists the CAs that it accepts, and none has a name from `chain`.
-pub(super) fn omits_authority(server: &Handshake, chain: &Chain) -> bool {
+fn omits_authority(server: &Handshake, chain: &Chain) -> bool {
     server.client_authorities.as_ref().is_some_and(|it| !it.is_empty() && !chain.names_any(it))
 }
 

@@ -32,7 +32,7 @@ impl PeerPort {
         self.handshake.is_some() || self.cluster_id.is_some()
     }
 
-    pub(super) async fn observe(client: &Client, url: &Endpoint, deadline: Instant) -> Self {
+    async fn observe(client: &Client, url: &Endpoint, deadline: Instant) -> Self {
         let (connection, handshake) = match client.observe_port(url, deadline).await {
             Ok(handshake) => (Ok(()), handshake),
             Err(cause) => (Err(format!("{}: {cause}", url.text)), None),
@@ -41,7 +41,7 @@ impl PeerPort {
     }
 
     /// Reads the two pages that need no quorum and have no side effects.
-    pub(super) async fn identify(&mut self, client: &Client, url: &Endpoint, deadline: Instant) {
+    async fn identify(&mut self, client: &Client, url: &Endpoint, deadline: Instant) {
         if self.connection != Some(Ok(())) {
             return;
         }

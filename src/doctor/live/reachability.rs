@@ -89,8 +89,8 @@ impl Trouble {
             Self::CannotCheckLogin => "check the network between the peer URLs",
             Self::NotStarted => "start it with the settings that `member add` printed",
             Self::NotJoined => {
-                "unless it is still loading its data, it cannot reach enough voters; check the peer \
-                 certificates and the network between the peer URLs"
+                "unless it is still loading its data, it cannot reach enough voters; run `sudo \
+                 ekutl doctor` on its node"
             }
             Self::Silent => {
                 "its process exists, but is frozen, busy or waiting for a quorum; check its log, \
@@ -111,7 +111,8 @@ impl Trouble {
                  and the firewall"
             }
             Self::Refused | Self::Unknown => {
-                "check its log and start it; if it is running, add an address for it to --endpoints"
+                "run `sudo ekutl doctor` on its node, and start it; if it is running, add an address \
+                 for it to --endpoints"
             }
             Self::NoRoute => {
                 "check that its host is up, and that DNS, routes and firewalls let this machine reach it"
@@ -148,7 +149,7 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
         && let Some(last) = findings.pop()
     {
         let obstacle = match strays.is_empty() {
-            true => "cannot be started (`ekutl doctor DATA_DIR` says why)",
+            true => "cannot be started (`sudo ekutl doctor` on its node says why)",
             false => "cannot be started on the data directory from this cluster",
         };
         findings.push(replace(

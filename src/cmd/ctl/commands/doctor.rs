@@ -107,11 +107,15 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
         let mut findings = local.check(false, now());
         let outage = live::explain_outage(&client, &failures, &args.metrics_urls, &local, now());
         findings.extend(session.block_on(outage));
-        let hint = match setup.globals.user.is_empty() {
-            true => "check each member's process and log; if one does not start, run `ekutl doctor DATA_DIR` on its files",
-            false => "a password login needs a quorum; check that most members are running",
-        };
-        with_findings(failure.hint(hint), findings)
+        let hints = [
+            (!setup.globals.user.is_empty())
+                .then_some("a password login needs a quorum; check that most members are running"),
+            args.metrics_urls
+                .is_empty()
+                .then_some("pass --metrics-urls to learn whether the members run"),
+            Some("run `sudo ekutl doctor` on each member's node to learn why it is down"),
+        ];
+        with_findings(failure.hints(hints.into_iter().flatten()), findings)
     })?;
     let findings = live::diagnose(&survey, &local, now());
     let report = Report {
