@@ -309,7 +309,9 @@ impl<'j> Replay<'j> {
             }
             let stored = &point.tree.buckets;
             let keep_own = self.checksummed && !point.tree.checksummed;
-            if !self.leases.take(self.journal, point, keep_own) {
+            // etcd 3.4 can apply an entry before either file records that it is committed.
+            let is_comparable = !point.tree.index_may_lag();
+            if !self.leases.take(self.journal, point, keep_own) && is_comparable {
                 self.findings.buckets.insert("leases");
             }
             if stored.are_intact(&[Bucket::Meta]) {
@@ -319,7 +321,7 @@ impl<'j> Replay<'j> {
                 let differs = self.compacted_is_known
                     && !may_be_ahead
                     && stored.compacted() != self.compacted;
-                if differs {
+                if differs && is_comparable {
                     self.findings.buckets.insert("the compacted revision");
                 }
                 if !(differs && keep_own || may_be_ahead && self.compacted_is_known) {
