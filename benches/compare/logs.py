@@ -21,9 +21,9 @@ def records(pattern: str) -> list[str]:
     return [line + "\n" for line in text.splitlines() if line.startswith("{")]
 
 
-def incidents() -> Iterator[str]:
+def incidents(pattern: str = "3.5-*/*.zst") -> Iterator[str]:
     """Repeats the recorded incidents of etcd 3.5, once a day."""
-    parts = DATE.split("".join(records("3.5-*/*.zst")))
+    parts = DATE.split("".join(records(pattern)))
     for day in count():
         yield str(date(2020, 1, 1) + timedelta(day)).join(parts)
 

@@ -16,6 +16,7 @@ mod error;
 mod exit;
 mod formats;
 mod input;
+mod member_config;
 mod mode;
 mod number;
 mod offline;

@@ -6,6 +6,7 @@
 
 mod agreement;
 mod certificate;
+mod elections;
 mod fix;
 pub(crate) mod live;
 pub(crate) mod offline;

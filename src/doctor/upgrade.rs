@@ -62,6 +62,11 @@ impl Release {
         RELEASES.iter().find(|release| (3, release.minor) == (version.major, version.minor))
     }
 
+    /// Returns the newest known release up to a minor version.
+    pub(super) fn up_to(minor: i64) -> Option<&'static Self> {
+        RELEASES.iter().rfind(|release| release.minor <= minor)
+    }
+
     /// Says what must happen before a member that runs `version` can move to this release.
     pub(super) fn obstacle(&self, version: &str) -> Option<String> {
         let Some(Version { major, minor, patch, .. }) = Version::parse(version) else {

@@ -152,7 +152,8 @@ impl LogReader {
             lacks_year,
         } = self.collector;
         let mut roster = writers.finish();
-        let mut notes: Vec<_> = self.skipped.iter().map(Diagnostic::to_line).collect();
+        let unread: Vec<_> = self.skipped.iter().map(Diagnostic::to_line).collect();
+        let mut notes = unread.clone();
         if let Some(time) = marks.dropped_before.filter(|time| Some(*time) > options.since) {
             options.since = Some(time);
             let time = time.utc().map_or("the last ones".to_owned(), |time| time.to_string());
@@ -188,6 +189,7 @@ impl LogReader {
             harmless,
             lines,
             notes,
+            unread,
         })
     }
 

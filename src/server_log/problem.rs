@@ -92,7 +92,16 @@ impl ProblemKind {
         (Self::DamagedDatabase..=Self::RemovedMember).contains(&self)
     }
 
-    pub(super) fn is_tls(self) -> bool {
+    /// Returns whether the member has trouble reaching its peers.
+    pub(crate) fn concerns_peers(self) -> bool {
+        self.is_tls()
+            || matches!(
+                self,
+                Self::ClusterIdMismatch | Self::UnreachablePeer | Self::NotJoined | Self::NoLeader
+            )
+    }
+
+    pub(crate) fn is_tls(self) -> bool {
         (Self::ExpiredCertificate..=Self::FailedHandshake).contains(&self)
     }
 

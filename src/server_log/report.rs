@@ -26,6 +26,9 @@ pub(crate) struct Report {
     pub(crate) interleaved: bool,
     /// What limits this report, such as a truncated file.
     pub(crate) notes: Vec<String>,
+    /// The notes about inputs that were not read to their end.
+    #[serde(skip)]
+    pub(crate) unread: Vec<String>,
 }
 
 /// A member or cluster ID, which is printed in hexadecimal.

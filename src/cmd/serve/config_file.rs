@@ -62,6 +62,26 @@ pub(super) fn read(path: &Path) -> Result<Values, String> {
     parse(&name, &text)
 }
 
+/// Parses YAML as etcd does. An error quotes no line of the file.
+pub(in crate::cmd) fn document(text: &str) -> Result<Value, String> {
+    yaml(text, DuplicateKeyPolicy::LastWins)
+}
+
+/// Returns the flags that a real etcd takes from a file. A value of another type is `None`.
+pub(in crate::cmd) fn etcd_settings(document: &Value) -> Vec<(&'static Flag, Option<String>)> {
+    let flags = FLAGS.iter().filter(|flag| {
+        !matches!(flag.support, Support::Own | Support::Obsolete) && !FLAG_ONLY.contains(&flag.name)
+    });
+    let setting = |flag: &'static Flag| {
+        let mut path = nested_key(flag.name).unwrap_or(flag.name).split('.');
+        let value = path.try_fold(document, |section, name| {
+            Some(section.as_object()?.iter().rfind(|(key, _)| key.eq_ignore_ascii_case(name))?.1)
+        })?;
+        (!value.is_null()).then(|| (flag, flag_text(flag.kind, value)))
+    };
+    flags.filter_map(setting).collect()
+}
+
 fn yaml<T: serde::de::DeserializeOwned>(
     text: &str,
     duplicates: DuplicateKeyPolicy,
@@ -312,7 +332,7 @@ fn integer(number: &Number) -> Option<String> {
     number.as_f64().filter(|float| float.fract() == 0.0).map(|float| format!("{float:.0}"))
 }
 
-fn expected(kind: Kind) -> &'static str {
+pub(in crate::cmd) fn expected(kind: Kind) -> &'static str {
     match kind {
         Kind::Bool => "true or false",
         Kind::Int => "an integer",

@@ -24,13 +24,13 @@ pub(super) fn is_setting(name: &str) -> bool {
 }
 
 /// The inverse of [`variable`]. Empty if there is none.
-fn flag_name(name: &str) -> String {
+pub(in crate::cmd) fn flag_name(name: &str) -> String {
     let flag = name.strip_prefix(PREFIX).unwrap_or_default().to_lowercase().replace('_', "-");
     if variable(&flag) == name { flag } else { String::new() }
 }
 
 /// Our own flags have no variables, since Kubernetes sets `ETCD_PORT` for a service named etcd.
-fn etcd_flag(name: &str) -> Option<&'static Flag> {
+pub(in crate::cmd) fn etcd_flag(name: &str) -> Option<&'static Flag> {
     flag(name).filter(|flag| flag.support != Support::Own)
 }
 

@@ -6,6 +6,7 @@ use super::finding::{Finding, Severity};
 use super::metrics::Sample;
 use super::survey::{Member, Survey, names};
 use crate::client::prometheus::Histogram;
+use crate::doctor::elections::many_elections;
 use crate::text::count;
 
 const LEADER_CHANGES: &str = "etcd_server_leader_changes_seen_total";
@@ -13,8 +14,6 @@ const ROUND_TRIP: &str = "etcd_network_peer_round_trip_time_seconds";
 const MESSAGES_SENT: &str = "grpc_server_msg_sent_total";
 const RECENT: &str = "during the sample";
 
-/// The count at which etcd's own alert fires.
-const MANY_ELECTIONS: u64 = 4;
 /// The limit of etcd's own alert, in seconds.
 const MAX_ROUND_TRIP: f64 = 0.15;
 /// etcd records a moving average, whose first value includes the wait for the peer to start.
@@ -34,8 +33,7 @@ fn passed(survey: &Survey, check: &'static str, message: &str) -> Finding {
 }
 
 pub(super) fn elections(survey: &Survey, now: i64) -> Finding {
-    // A rolling restart can cost every voter the leadership once.
-    let limit = MANY_ELECTIONS.max(survey.voter_ids().len() as u64 + 1);
+    let limit = many_elections(survey.voter_ids().len());
     let views = survey.reachable().filter_map(|(member, state)| {
         let metrics = member.metrics.as_ref()?;
         // The counter includes the first leader. It also rises when a member that was cut off finds

@@ -46,6 +46,22 @@ pub(super) fn recover(subject: &Subject<'_>) -> Vec<Step> {
     ]
 }
 
+/// Recommends how a member with an empty directory gets its data.
+pub(super) fn fill_empty(subject: &Subject<'_>) -> Vec<Step> {
+    let ekctl = subject.ekctl(&[]);
+    let replace = "If the member has run before and the others have a quorum, replace it. They \
+        remember its old log, so it cannot return under its old ID. Stop it, and run these \
+        commands against the other members, with your TLS flags.";
+    vec![
+        Step::new(
+            "Check that this is the right directory, and pass --wal-dir if the WAL is elsewhere. If \
+             the member is new, `sudo ekutl doctor` on its node says why it did not join.",
+            [],
+        ),
+        subject.rejoin(Step::new(replace, [subject.remove(&ekctl)]), ".empty", &ekctl),
+    ]
+}
+
 /// Recommends what to do if the WAL may have lost its end, but the files do not prove that.
 pub(super) fn find_wal_end(subject: &Subject<'_>) -> Step {
     let otherwise = match subject.evidence.other_voters().is_empty() {

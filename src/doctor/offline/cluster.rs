@@ -76,6 +76,8 @@ pub(crate) enum State {
     Damaged,
     Diverged,
     Unreadable,
+    /// It never joined, or it was wiped. It is never kept, salvaged or counted in a quorum.
+    Empty,
 }
 
 impl From<State> for &'static str {
@@ -88,6 +90,7 @@ impl From<State> for &'static str {
             State::Damaged => "damaged",
             State::Diverged => "diverged",
             State::Unreadable => "unreadable",
+            State::Empty => "empty",
         }
     }
 }
@@ -102,7 +105,8 @@ pub(crate) fn compare_members(
 ) -> Result<ClusterDiagnosis, Error> {
     let subjects = inputs.iter().map(|(input, archive)| Subject::read(*input, *archive));
     let mut subjects = subjects.collect::<Result<Vec<_>, _>>()?;
-    let writers = subjects.iter().filter_map(|subject| subject.evidence.wal.writer);
+    let with_data = subjects.iter().filter(|subject| !subject.evidence.is_empty());
+    let writers = with_data.filter_map(|subject| subject.evidence.wal.writer);
     let is_one_cluster =
         writers.map(|writer| writer.cluster_id).collect::<BTreeSet<_>>().len() <= 1;
     let mut warnings = Vec::new();
@@ -137,6 +141,11 @@ pub(crate) fn compare_members(
             false => "the data is from an unknown etcd version. Use a newer etcdkit.",
         };
         result.summary = format!("Cannot tell which to keep: {reason}");
+    } else if result.members.iter().all(|member| member.state == State::Empty) {
+        result.summary =
+            "There is nothing to keep: no directory has data. Run doctor on the other \
+            members' directories. If none is left, restore a backup."
+                .to_owned();
     } else {
         decide(&mut result, &subjects, quorum_lost);
     }
@@ -170,7 +179,8 @@ fn discard_unproven_indexes(subjects: &mut [Subject<'_>]) -> Vec<String> {
         let applied = evidence.buckets.meta().consistent_index.unwrap_or(0);
         evidence.revision().saturating_add_unsigned(evidence.wal.last_index.saturating_sub(applied))
     };
-    let intact = subjects.iter().map(|one| &one.evidence).filter(|one| !is_damaged(one));
+    let intact =
+        subjects.iter().map(|one| &one.evidence).filter(|one| !is_damaged(one) && !one.is_empty());
     let last_index = intact.clone().map(|one| one.wal.last_index).max();
     let Some((last_index, revision)) = last_index.zip(intact.map(final_revision).max()) else {
         return Vec::new();
@@ -219,7 +229,7 @@ fn share_membership(subjects: &mut [Subject<'_>]) {
     let mut all: Vec<_> = subjects.iter_mut().map(|subject| &mut subject.evidence).collect();
     all.sort_by_key(|evidence| {
         (
-            evidence.members.is_empty(),
+            evidence.members.is_empty() || evidence.is_empty(),
             evidence.wal.writer.is_none(),
             Reverse(evidence.members_index),
         )
@@ -231,6 +241,10 @@ fn share_membership(subjects: &mut [Subject<'_>]) {
     let removed: BTreeSet<_> = all.iter().flat_map(|evidence| evidence.removed.clone()).collect();
     let uses_auth = all.iter().any(|evidence| evidence.buckets.auth_enabled());
     for evidence in all {
+        // A wiped member derives an ID from its flags, which need not be the one that it had.
+        if evidence.is_empty() {
+            evidence.own_id.take_if(|id| !members.contains_key(id));
+        }
         if uses_auth {
             evidence.buckets.set_auth_enabled(true);
         }
@@ -264,6 +278,7 @@ fn report(subject: &Subject<'_>, diagnosis: Diagnosis) -> MemberReport {
         Severity::Unread if evidence.has_unread_file || evidence.has(&Cause::UnknownVersion) => {
             State::Unreadable
         }
+        _ if evidence.is_empty() => State::Empty,
         Severity::Damaged if !is_harmless => State::Damaged,
         _ if evidence.removal() == Some(Removal::Committed) => State::Removed,
         _ if diagnosis.damaged || diagnosis.is_inconclusive || diagnosis.start != Start::Starts => {
@@ -311,13 +326,17 @@ fn decide(result: &mut ClusterDiagnosis, subjects: &[Subject<'_>], quorum_lost: 
         subjects.iter().map(|subject| subject.evidence.wal.committed).max().unwrap_or(0);
     let recency = |member: &MemberReport| {
         // A log that ends in a later term has replaced this one's uncommitted entries from there on.
-        let later = result.members.iter().filter(|other| other.last_term > member.last_term);
+        let later = result
+            .members
+            .iter()
+            .filter(|other| other.state != State::Empty && other.last_term > member.last_term);
         let limit = later.map(|other| other.last_index).fold(committed, u64::min);
         (member.last_index.min(limit.max(member.committed)), member.last_term, member.last_index)
     };
     let mut ranked: Vec<_> = subjects.iter().zip(&result.members).collect();
     ranked.sort_by_key(|(_, member)| {
-        let faults = [State::Diverged, State::Damaged].map(|state| member.state == state);
+        let faults =
+            [State::Empty, State::Diverged, State::Damaged].map(|state| member.state == state);
         (faults, Reverse(recency(member)), member.state != State::Sound, Reverse(member.revision))
     });
     let is_decided = data.agreement.is_explained_by(&data.wrong);

@@ -45,8 +45,9 @@ impl<'a> Planner<'a> {
         let needed = quorum(self.voters.len());
         if self.lagging_quorum().is_some() {
             return vec![self.rebuild(
-                "Do not start the members, because they could discard acknowledged writes. Rebuild \
-                 the cluster from the newest data.",
+                "If the cluster still serves, run `ekctl doctor` instead of this step: copies of running \
+                 members always differ. Otherwise, do not start the members, because they could \
+                 discard acknowledged writes. Rebuild the cluster from the newest data.",
             )];
         }
         if quorum_lost && usable.len() >= needed {
@@ -74,7 +75,8 @@ impl<'a> Planner<'a> {
         let (newest, _) = trusted.max_by_key(|(one, _)| one.evidence.wal.highest_committed)?;
         let index = newest.evidence.wal.highest_committed;
         let is_behind = |id: &u64| match self.input_of(*id) {
-            Some((subject, State::Sound | State::Blocked)) => {
+            // A running member has moved on since its files were read.
+            Some((subject, State::Sound | State::Blocked)) if !subject.evidence.report.live => {
                 let wal = &subject.evidence.wal;
                 // A longer log from an earlier term has another entry at that index.
                 wal.committed < index
@@ -204,7 +206,7 @@ impl<'a> Planner<'a> {
             let has_pages =
                 evidence.report.database.as_ref().is_some_and(|facts| facts.revisions > 0);
             let has_data = has_pages || evidence.wal.last_index > 0;
-            has_data && *state != State::Diverged && !is_source(subject)
+            has_data && !matches!(state, State::Diverged | State::Empty) && !is_source(subject)
         });
         let bases: Vec<_> = match self.ranked.iter().any(is_whole) {
             true => Vec::new(),

@@ -7,6 +7,7 @@ use serde::Serialize;
 
 use super::advice;
 use super::evidence::{Evidence, Removal};
+use super::node::NodeReport;
 use super::start::{Boot, EtcdVersion, Start};
 use super::steps::{Step, Subject};
 use crate::analysis::LeaseSpace;
@@ -25,7 +26,7 @@ const MIN_FREE_BYTES: u64 = 1 << 20;
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Diagnosis {
     pub(crate) path: String,
-    /// The verdict of `verify`.
+    /// The verdict of `verify`, or `empty`.
     pub(crate) verdict: &'static str,
     pub(crate) etcd_version: EtcdVersion,
     pub(crate) start: Start,
@@ -39,6 +40,8 @@ pub(crate) struct Diagnosis {
     pub(crate) warnings: Vec<String>,
     /// What to do, safest first.
     pub(crate) steps: Vec<Step>,
+    /// What was read besides the data. Without it, only the files were judged.
+    pub(crate) node: Option<NodeReport>,
     #[serde(skip)]
     pub(crate) damaged: bool,
     #[serde(skip)]
@@ -46,9 +49,34 @@ pub(crate) struct Diagnosis {
     /// The assessment neither passed nor found damage.
     #[serde(skip)]
     pub(crate) is_inconclusive: bool,
-    /// etcd does not support the upgrade to `etcd_version`, even if it starts.
+    /// Something needs a repair, even if the data is undamaged and etcd may start.
     #[serde(skip)]
-    pub(crate) skips_version: bool,
+    pub(crate) has_fault: bool,
+}
+
+impl Diagnosis {
+    /// Returns a diagnosis without findings, for a directory that has no data to assess.
+    pub(super) fn without_data(path: &Path, version: Option<EtcdVersion>) -> Self {
+        Self {
+            path: path.display().to_string(),
+            verdict: "empty",
+            etcd_version: version.unwrap_or(EtcdVersion::ASSUMED),
+            start: Start::Unknown,
+            causes: Vec::new(),
+            risk: "None in this directory.".to_owned(),
+            size_bytes: 0,
+            free_bytes: 0,
+            alarms: Vec::new(),
+            upgrade_blockers: Vec::new(),
+            warnings: Vec::new(),
+            steps: Vec::new(),
+            node: None,
+            damaged: false,
+            is_directory: true,
+            is_inconclusive: false,
+            has_fault: false,
+        }
+    }
 }
 
 /// Diagnoses `input` for one etcd version, by default the version that wrote it.
@@ -59,11 +87,44 @@ pub(crate) fn diagnose(
     version: Option<EtcdVersion>,
     archive: Option<&Path>,
 ) -> Result<Diagnosis, Error> {
-    Ok(assess(&Subject::read(input, archive)?, version))
+    let subject = Subject::read(input, archive)?;
+    let mut diagnosis = assess(&subject, version);
+    diagnosis.warnings.extend(conditions(&subject.evidence));
+    Ok(diagnosis)
+}
+
+/// Lists what a start depends on besides the files. On a node, the log shows the outcome instead.
+fn conditions(evidence: &Evidence) -> Vec<String> {
+    let mut warnings = Vec::new();
+    if evidence.report.live {
+        warnings.push(
+            "a running process has locked the database, so a second etcd would wait for it"
+                .to_owned(),
+        );
+    }
+    if !evidence.other_voters().is_empty() && evidence.removal().is_none() && !evidence.is_empty() {
+        let voters = evidence.voters().len();
+        warnings.push(format!(
+            "this member serves only while {} of the cluster's {voters} voters are running; if too \
+             many are lost for good, run doctor with --quorum-lost",
+            quorum(voters)
+        ));
+    }
+    warnings
 }
 
 pub(super) fn assess(subject: &Subject<'_>, version: Option<EtcdVersion>) -> Diagnosis {
     let Subject { evidence, input, .. } = subject;
+    if evidence.is_empty() {
+        let cause =
+            "the directory is empty: the member never joined its cluster, or it lost its data";
+        return Diagnosis {
+            causes: vec![cause.to_owned()],
+            steps: advice::fill_empty(subject),
+            has_fault: true,
+            ..Diagnosis::without_data(input.path, version)
+        };
+    }
     let is_unknown = evidence.has(&Cause::UnknownVersion);
     let etcd_2 = evidence.etcd_2_version();
     let is_assumed = version.is_none()
@@ -169,7 +230,8 @@ pub(super) fn assess(subject: &Subject<'_>, version: Option<EtcdVersion>) -> Dia
         warnings,
         steps,
         damaged,
-        skips_version,
+        node: None,
+        has_fault: skips_version,
         is_inconclusive: verdict == Severity::Unread,
         is_directory: evidence.directory.is_some(),
     }
@@ -217,12 +279,6 @@ fn sizes(evidence: &Evidence) -> (u64, u64) {
 
 fn warnings(evidence: &Evidence, alarms: &[AlarmType]) -> Vec<String> {
     let mut warnings = Vec::new();
-    if evidence.report.live {
-        warnings.push(
-            "a running process has locked the database, so a second etcd would wait for it"
-                .to_owned(),
-        );
-    }
     if evidence.report.without_hash {
         warnings
             .push("the file has no SHA-256, so restoring it needs --skip-hash-check".to_owned());
@@ -240,14 +296,6 @@ fn warnings(evidence: &Evidence, alarms: &[AlarmType]) -> Vec<String> {
         };
         warnings
             .push(format!("the CORRUPT alarm is active, so etcd rejects writes; it names {named}"));
-    }
-    if !evidence.other_voters().is_empty() && evidence.removal().is_none() {
-        let voters = evidence.voters().len();
-        warnings.push(format!(
-            "this member serves only while {} of the cluster's {voters} voters are running; if too \
-             many are lost for good, run doctor with --quorum-lost",
-            quorum(voters)
-        ));
     }
     for row in evidence.buckets.decoded(Bucket::Cluster) {
         if let Row::Downgrade(job) = row

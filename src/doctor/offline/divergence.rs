@@ -27,6 +27,7 @@ impl DataComparison {
         let inputs = || (0_u64..).zip(subjects);
         let intact = inputs().filter(|(_, subject)| {
             subject.evidence.report.database.as_ref().is_some_and(|facts| facts.exact)
+                && !subject.evidence.is_empty()
         });
         for a in intact.clone() {
             intact.clone().filter(|b| b.0 > a.0).for_each(|b| this.compare(a, b));

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::EtcdVersion;
 use super::wal_content::WalContent;
 use crate::bolt::Metas;
+use crate::bolt::check::Problem;
 use crate::data_dir::DataDir;
 use crate::inspect::verify::{Cause, Examination, Finding, Report, Severity, StartFiles};
 use crate::inspect::{self, MemberFacts, MembersReport};
@@ -142,6 +143,29 @@ impl Evidence {
 
     pub(super) fn has(&self, cause: &Cause) -> bool {
         self.causes.contains(cause)
+    }
+
+    /// Returns whether this is the directory of a member that never joined, or that was wiped.
+    pub(super) fn is_empty(&self) -> bool {
+        // Each founder of a cluster logs one entry per member before it contacts the others.
+        let founders = if self.members.len() > 1 { self.members.len() as u64 } else { 0 };
+        // Any other damage could hide data.
+        let is_absence = |cause: &Cause| {
+            matches!(
+                cause,
+                Cause::WalMissing
+                    | Cause::DatabaseMissing
+                    | Cause::MissingBucket(_)
+                    | Cause::Structure(Problem::Empty)
+            )
+        };
+        self.directory.is_some()
+            && !self.has_unread_file
+            && self.wal.last_index.max(self.wal.highest_committed) <= founders
+            && self.wal.newest_snap_file == 0
+            && self.report.log.as_ref().is_none_or(|log| log.snapshot_index == 0)
+            && self.report.database.as_ref().is_none_or(|facts| facts.revisions == 0)
+            && self.damage().all(|(_, cause)| is_absence(cause))
     }
 
     /// Returns the stored version that is newer than any known one.

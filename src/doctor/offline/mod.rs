@@ -1,6 +1,7 @@
 //! Turns an assessment into a prediction, a risk assessment and commands to run.
 //!
 //! [`diagnose`] looks at one input. [`compare_members`] looks at several members of one cluster.
+//! [`node`] adds the settings, the certificates, the host and the log of one member.
 //!
 //! The doctor advises a defragmentation or a compaction only if the assessment passed. It promises
 //! no loss only if every quorum holds the highest committed index. No advice discards history while
@@ -12,6 +13,7 @@ mod cluster_advice;
 mod diagnosis;
 mod divergence;
 mod evidence;
+pub(crate) mod node;
 mod start;
 mod steps;
 mod v2;

@@ -20,7 +20,7 @@ use crate::wal::Fault;
 pub(crate) struct EtcdVersion {
     major: i64,
     minor: i64,
-    /// The files record no patch number, so only the user can give one.
+    /// The files record no patch number, so it comes from the user, an image or a log.
     patch: Option<i64>,
 }
 
@@ -104,19 +104,23 @@ pub(super) struct Zombies {
 pub(super) struct Boot<'e> {
     evidence: &'e Evidence,
     minor: i64,
+    patch: Option<i64>,
     /// The index of the snapshot that this version starts from.
     snapshot: u64,
 }
 
 impl<'e> Boot<'e> {
-    pub(super) fn new(evidence: &'e Evidence, EtcdVersion { minor, .. }: EtcdVersion) -> Self {
+    pub(super) fn new(
+        evidence: &'e Evidence,
+        EtcdVersion { minor, patch, .. }: EtcdVersion,
+    ) -> Self {
         // etcd 3.7 needs only the snapshot record in the WAL. Older versions need its `.snap` file.
         let snapshot = match (&evidence.report.log, &evidence.start_files) {
             (Some(log), _) if minor >= 7 => log.snapshot_index,
             (_, Some(files)) => files.snap_index,
             _ => 0,
         };
-        Self { evidence, minor, snapshot }
+        Self { evidence, minor, patch, snapshot }
     }
 
     /// Returns how a finding affects this start.
@@ -311,7 +315,7 @@ impl<'e> Boot<'e> {
 
     /// Returns the reasons, other than findings, why this version does not start.
     pub(super) fn blockers(&self) -> Vec<Blocker> {
-        let Self { evidence, minor, snapshot } = *self;
+        let Self { evidence, minor, patch, snapshot } = *self;
         let mut blockers = Vec::from_iter(self.zombie_blocker());
         let mut block =
             |reason, remedy| blockers.push(Blocker { reason, remedy, effect: Start::Fails });
@@ -325,6 +329,15 @@ impl<'e> Boot<'e> {
                     "Start etcd {required}. To downgrade, first run `ekctl downgrade enable` on \
                      the running cluster."
                 ),
+            );
+        }
+        let is_cut = evidence.findings().any(|(finding, cause)| {
+            finding.severity == Severity::Torn && matches!(cause, Cause::Wal(Fault::Cut { .. }))
+        });
+        if is_cut && matches!((minor, patch), (5, Some(5 | 6))) {
+            block(
+                "etcd 3.5.5 and 3.5.6 exit if the WAL file ends inside a record".to_owned(),
+                "Start etcd 3.5.7 or a later 3.5 release, which repairs the WAL.".to_owned(),
             );
         }
         let Some(files) = &evidence.start_files else { return blockers };

@@ -15,7 +15,7 @@ use crate::shell::{quote, quote_path};
 pub(crate) const REVISION_BUMP: u64 = 1_000_000_000;
 
 /// An instruction, with the shell commands that follow it.
-#[derive(Debug, Serialize)]
+#[derive(Debug, PartialEq, Eq, Serialize)]
 pub(crate) struct Step {
     pub(crate) description: String,
     pub(crate) commands: Vec<String>,
@@ -61,6 +61,20 @@ impl Identity {
             name: name.unwrap_or("NAME".to_owned()),
             peer_urls: urls.map_or("PEER_URLS".to_owned(), |urls| urls.join(",")),
             is_learner: member.is_learner,
+        }
+    }
+
+    /// Returns the identity of a voter according to its settings.
+    pub(super) fn configured(name: Option<&str>, peer_urls: &[String]) -> Self {
+        Self {
+            is_known: name.is_some() && !peer_urls.is_empty(),
+            name: name.unwrap_or("NAME").to_owned(),
+            peer_urls: if peer_urls.is_empty() {
+                "PEER_URLS".to_owned()
+            } else {
+                peer_urls.join(",")
+            },
+            is_learner: false,
         }
     }
 
@@ -138,6 +152,11 @@ impl<'a> Subject<'a> {
 
     /// Continues `step` by moving the member's files aside and adding it again.
     pub(super) fn rejoin(&self, mut step: Step, suffix: &str, ekctl: &str) -> Step {
+        self.move_aside(&mut step, suffix);
+        self.identity().join(step, ekctl)
+    }
+
+    pub(super) fn move_aside(&self, step: &mut Step, suffix: &str) {
         if let (Some(directory), None) = (&self.evidence.directory, self.archive) {
             step.description += &self.access_note();
             step.commands.push(rename(parent_of(&directory.snap()), &self.sibling(suffix)));
@@ -145,7 +164,6 @@ impl<'a> Subject<'a> {
         } else {
             step.description += " Move its data directory aside before you start it again.";
         }
-        self.identity().join(step, ekctl)
     }
 
     /// Returns the step that salvages `source`, and restores the result as this member.

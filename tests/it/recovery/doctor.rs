@@ -222,3 +222,19 @@ fn leases_are_named_only_if_they_take_a_notable_share() {
     }
     assert_eq!(work.json(0, "ekutl top data")["leases"]["count"], 2000);
 }
+
+#[test]
+fn quiet_member_of_3_4_is_sound() {
+    assert_eq!(Workspace::archived("quiet-3.4").json(0, "ekutl doctor data")["verdict"], "sound");
+}
+
+#[test]
+fn cut_wal_record_needs_a_release_that_repairs_it() {
+    let work = Workspace::fixture("killed-3.5").rewritten(|records| {
+        records.push(crate::support::wal_records::entry(0, 99, 9999, &[b'x'; 500]));
+    });
+    work.edit(WAL, |wal| wal.truncate(wal.iter().rposition(|byte| *byte == b'x').unwrap() - 100));
+    assert_eq!(work.json(0, "ekutl doctor data --etcd-version 3.5.7")["verdict"], "torn");
+    let report = work.json(1, "ekutl doctor data --etcd-version 3.5.5");
+    assert!(report["steps"].to_string().contains("3.5.7"), "{report}");
+}

@@ -210,3 +210,22 @@ fn comparison_rejects_what_is_not_a_data_directory() {
         assert!(ran.stderr.contains(text) && ran.stdout.is_empty(), "{ran:?}");
     }
 }
+
+#[test]
+fn empty_member_is_replaced_and_never_kept_or_salvaged() {
+    for name in ["wiped-3.5", "failed-join-3.5"] {
+        let work = three_voters([0, 3, 0], "");
+        copy_dir(&Workspace::archived(name).path("data"), &work.path("empty"));
+        let alone = work.json(1, "ekutl doctor empty");
+        assert_eq!([&alone["verdict"], &alone["start"]], ["empty", "unknown"]);
+        let all = work.json(1, "ekutl doctor empty a b");
+        assert_eq!([&all["members"][0]["state"], &all["keep"]], ["empty", "b"]);
+        for steps in [alone, all].map(|report| report["steps"].to_string()) {
+            assert!(steps.contains("member remove") && !steps.contains("salvage"), "{steps}");
+        }
+        let damaged = work.json(1, "truncate -s 8192 ?/member/snap/db; ekutl doctor empty a b");
+        assert_eq!(damaged["keep"], Value::Null);
+        assert_eq!(salvaged_puts(&work, &damaged), 3);
+        assert_eq!(work.json(1, "ekutl doctor --quorum-lost empty")["steps"], json!([]));
+    }
+}

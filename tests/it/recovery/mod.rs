@@ -6,6 +6,7 @@ mod auth;
 mod bases;
 mod doctor;
 mod doctor_members;
+mod doctor_node;
 mod from_wal;
 mod hidden_keys;
 mod random_bases;

@@ -170,7 +170,7 @@ pub(crate) fn run(command: &ContextCommand, context: &mut Context) -> Result<(),
             let distribution = import::Distribution::find(&args.args)?;
             let cluster = distribution
                 .complete(flags::collect(None, args.read_only, context)?, &args.root)?;
-            let name = if args.name.is_empty() { distribution.name } else { &args.name };
+            let name = if args.name.is_empty() { distribution.name() } else { &args.name };
             save(&file, name, cluster, args.force, args.make_current, context)
         }
     }

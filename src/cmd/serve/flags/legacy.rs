@@ -78,6 +78,18 @@ pub(crate) fn find(name: &str) -> Option<Legacy> {
     })
 }
 
+/// Returns whether etcd 3.5 and older lack this flag of the table.
+pub(crate) fn is_new_in_3_6(name: &str) -> bool {
+    match name {
+        "backend-bbolt-freelist-type"
+        | "discovery-fallback"
+        | "discovery-srv"
+        | "discovery-srv-name" => false,
+        "feature-gates" | "log-format" => true,
+        _ => GRADUATED.contains(&name) || name.starts_with("discovery-"),
+    }
+}
+
 impl Legacy {
     pub(crate) fn kind(self) -> Kind {
         match self {

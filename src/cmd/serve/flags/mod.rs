@@ -1,10 +1,10 @@
 //! The flags of `ekd`: their definitions, their syntax and their values.
 
-pub(super) mod legacy;
+pub(in crate::cmd) mod legacy;
 mod parse;
 mod table;
 mod values;
 
 pub(super) use parse::{Parsed, parse};
-pub(super) use table::{DEPRECATED, FLAGS, Flag, Kind, Support, closest, flag};
-pub(super) use values::Values;
+pub(in crate::cmd) use table::{DEPRECATED, FLAGS, Flag, Kind, Support, closest, flag};
+pub(in crate::cmd) use values::Values;

@@ -20,6 +20,14 @@ pub(super) struct SourceArgs {
 }
 
 impl SourceArgs {
+    pub(super) fn is_empty(&self) -> bool {
+        self.args.is_empty()
+    }
+
+    pub(super) fn wal_dir(&self) -> Option<&Path> {
+        self.wal_dir.as_deref()
+    }
+
     /// Returns the path as the user gave it.
     pub(super) fn argument(&self) -> Result<&Path, Error> {
         match &self.args[..] {

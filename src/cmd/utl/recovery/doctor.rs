@@ -1,9 +1,10 @@
-//! `ekutl doctor`: explains whether etcd starts on a data directory, and what to do if not.
+//! `ekutl doctor`: explains whether etcd starts on a node or its data, and what to do if not.
 
 use std::io::{self, Write};
 use std::path::Path;
 
 use super::common::{self, SourceArgs, abridge, paragraph, section};
+use super::doctor_node::{NodeArgs, write_heading};
 use super::{Context, Error, Exit};
 use crate::cmd::Progress;
 use crate::cmd::compat::cobra;
@@ -18,12 +19,14 @@ const MAX_ITEMS: usize = 3;
 #[derive(Debug, clap::Args)]
 #[command(next_help_heading = cobra::NATIVE_ONLY)]
 pub(in crate::cmd::utl) struct DoctorArgs {
-    /// etcd version to check for, 3.4 to 3.8 (default: the version that wrote the data)
+    /// etcd version to check for, 3.4 to 3.8 (default: that of the image, the log or the data)
     #[arg(long, value_name = "string")]
     etcd_version: Option<String>,
     /// Print the steps that rebuild the cluster from these data directories alone
     #[arg(long)]
     quorum_lost: bool,
+    #[command(flatten)]
+    node: NodeArgs,
     #[command(flatten)]
     source: SourceArgs,
 }
@@ -37,25 +40,42 @@ pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Erro
         })
     };
     let version = args.etcd_version.as_deref().map(parse).transpose()?;
-    let arguments = args.source.arguments()?;
+    let is_discovery = args.source.is_empty() && !args.quorum_lost;
+    let arguments = if is_discovery { Vec::new() } else { args.source.arguments()? };
     if arguments.len() > 1 || args.quorum_lost {
+        if args.node.is_given() {
+            return Err(Error::usage(
+                "--config, --log and --root are for one member, without --quorum-lost",
+            ));
+        }
         return compare(args, &arguments, version, context);
     }
     let output = output(context)?;
-    let path = args.source.unpack(context)?;
-    let archive = context.reader.is_unpacked(&path).then_some(args.source.argument()?);
-    let progress = Progress::start(context.mode, "diagnosing");
-    let mut diagnosis =
-        diagnose(args.source.input(&path, context), version, archive).map_err(common::failure)?;
-    drop(progress);
-    diagnosis.path = context.reader.name_of(&path).display().to_string();
+    let mut diagnosis = match is_discovery || args.node.is_given() {
+        true => args.node.diagnose(&args.source, version, context)?,
+        false => diagnose_files(&args.source, version, context)?,
+    };
     context.reader.name_inputs(diagnosis.causes.iter_mut().chain(&mut diagnosis.warnings));
     show(&output, &diagnosis, context)?;
-    Ok(match (diagnosis.damaged || diagnosis.skips_version, diagnosis.start) {
+    Ok(match (diagnosis.damaged || diagnosis.has_fault, diagnosis.start) {
         (false, Start::Starts) if !diagnosis.is_inconclusive => Exit::Success,
         (false, Start::Starts | Start::Unknown) => Exit::CannotTell,
         _ => Exit::Error,
     })
+}
+
+fn diagnose_files(
+    source: &SourceArgs,
+    version: Option<EtcdVersion>,
+    context: &Context,
+) -> Result<Diagnosis, Error> {
+    let path = source.unpack(context)?;
+    let archive = context.reader.is_unpacked(&path).then_some(source.argument()?);
+    let _progress = Progress::start(context.mode, "diagnosing");
+    let mut diagnosis =
+        diagnose(source.input(&path, context), version, archive).map_err(common::failure)?;
+    diagnosis.path = context.reader.name_of(&path).display().to_string();
+    Ok(diagnosis)
 }
 
 fn compare(
@@ -116,7 +136,6 @@ impl Show for Diagnosis {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
 
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        writeln!(out, "{}: {}", escape_controls(&self.path), self.verdict)?;
         let outcome = match self.start {
             Start::Starts if self.damaged => "would start, despite the damage",
             Start::Starts => "would start",
@@ -124,19 +143,19 @@ impl Show for Diagnosis {
             Start::Hangs => "would not start: it would hang without serving clients",
             Start::Fails => "would not start",
         };
-        let condition = if self.is_directory { "" } else { "Restored from this file, " };
-        writeln!(out, "{condition}etcd {} {outcome}.", self.etcd_version)?;
-        if self.size_bytes > 0 && !self.damaged {
-            let size = humanize(self.size_bytes);
-            let free = humanize(self.free_bytes);
-            writeln!(out, "The database takes {size}, of which {free} is free space.")?;
+        match &self.node {
+            Some(node) => write_heading(out, self, node, outcome)?,
+            None => write_file_heading(out, self, outcome)?,
         }
         let first = |items: &[String]| abridge(items.iter().cloned(), items.len(), MAX_ITEMS);
         if !self.causes.is_empty() {
             section(out, "Cause", &first(&self.causes))?;
-            section(out, "Data at risk", std::slice::from_ref(&self.risk))?;
+            if self.node.is_none() || self.damaged {
+                section(out, "Data at risk", std::slice::from_ref(&self.risk))?;
+            }
         }
         section(out, "Warnings", &self.warnings)?;
+        section(out, "Not checked", self.node.as_ref().map_or(&[], |node| &node.skipped))?;
         section(out, "Before an upgrade", &first(&self.upgrade_blockers))?;
         write_steps(out, &self.steps)
     }
@@ -144,6 +163,29 @@ impl Show for Diagnosis {
     fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         Ok(serde_json::to_writer(out, self)?)
     }
+}
+
+fn write_file_heading(out: &mut dyn Write, diagnosis: &Diagnosis, outcome: &str) -> io::Result<()> {
+    writeln!(out, "{}: {}", escape_controls(&diagnosis.path), diagnosis.verdict)?;
+    let condition = if diagnosis.is_directory { "" } else { "Restored from this file, " };
+    match diagnosis.verdict {
+        // An empty directory records no version.
+        "empty" => writeln!(out, "etcd {outcome}.")?,
+        _ => writeln!(out, "{condition}etcd {} {outcome}.", diagnosis.etcd_version)?,
+    }
+    if diagnosis.size_bytes > 0 && !diagnosis.damaged {
+        let size = humanize(diagnosis.size_bytes);
+        let free = humanize(diagnosis.free_bytes);
+        writeln!(out, "The database takes {size}, of which {free} is free space.")?;
+    }
+    if diagnosis.is_directory {
+        paragraph(
+            out,
+            "",
+            "Only the files were judged. Add --config and --log to check the rest of the node.",
+        )?;
+    }
+    Ok(())
 }
 
 impl Show for ClusterDiagnosis {

@@ -3,6 +3,7 @@
 mod auth;
 mod common;
 mod doctor;
+mod doctor_node;
 mod salvage;
 
 use super::{Context, Exit};
@@ -14,16 +15,20 @@ use crate::cmd::{Error, formats};
 pub(super) enum Command {
     /// Explain why etcd does not start, and what to do about it
     ///
-    /// Checks a data directory, database or snapshot without changing it. Also reports alarms,
+    /// Without arguments, finds the etcd of this node, and checks its settings, certificates, disk,
+    /// data and log. Changes nothing, and contacts no server.
+    ///
+    /// Given a data directory, database or snapshot, checks only those files. Also reports alarms,
     /// fragmentation and anything that blocks an upgrade.
     ///
     /// Given the data directories of several members, compares them and says which to keep.
     #[command(
-        override_usage = "doctor [options] <data-dir|file> [data-dir...]",
+        override_usage = "doctor [options] [data-dir|file] [data-dir...]",
         next_help_heading = cobra::NATIVE_ONLY,
-        after_help = "Exit codes: 0 if the data is undamaged and etcd would start, 1 if not, 2 if \
+        after_help = "Exit codes: 0 if etcd would start and needs no repair, 1 if not, 2 if \
              that cannot be determined.",
-        after_long_help = "  ekutl doctor /var/lib/etcd\n  ekutl doctor data --etcd-version 3.7\n  \
+        after_long_help = "  ekutl doctor\n  ekutl doctor --config etcd.yaml --log etcd.log\n  \
+                           ekutl doctor /var/lib/etcd\n  ekutl doctor data --etcd-version 3.7\n  \
                            ekutl doctor etcd-1.tar.gz etcd-2.tar.gz etcd-3.tar.gz",
         arg = reader_timeout(),
         arg = formats::of(&["json", "ndjson", "simple", "table", "yaml"])

@@ -10,15 +10,15 @@ use crate::cmd::Error;
 use crate::cmd::config::contexts::ClusterContext;
 use crate::cmd::config::{self, readable};
 use crate::cmd::ctl::args;
+use crate::cmd::member_config::pod;
 use crate::cmd::output::write_stderr;
+use crate::doctor::offline::node::Installer;
 
 const DEFAULT_ENDPOINT: &str = "https://127.0.0.1:2379";
 
 /// Where a Kubernetes distribution keeps etcd's files.
 pub(super) struct Distribution {
-    pub(super) name: &'static str,
-    /// The static pod manifest or etcd configuration file.
-    manifest: &'static str,
+    installer: Installer,
     /// The CA certificate, unless the manifest names another.
     ca: &'static str,
     /// The certificate and key pairs to try, relative to the CA's directory.
@@ -27,29 +27,30 @@ pub(super) struct Distribution {
 
 static DISTRIBUTIONS: [Distribution; 3] = [
     Distribution {
-        name: "kubeadm",
-        manifest: "etc/kubernetes/manifests/etcd.yaml",
+        installer: Installer::Kubeadm,
         ca: "etc/kubernetes/pki/etcd/ca.crt",
         clients: &["healthcheck-client", "../apiserver-etcd-client", "server"],
     },
     Distribution {
-        name: "k3s",
-        manifest: "var/lib/rancher/k3s/server/db/etcd/config",
+        installer: Installer::K3s,
         ca: "var/lib/rancher/k3s/server/tls/etcd/server-ca.crt",
         clients: &["client"],
     },
     Distribution {
-        name: "rke2",
-        manifest: "var/lib/rancher/rke2/server/db/etcd/config",
+        installer: Installer::Rke2,
         ca: "var/lib/rancher/rke2/server/tls/etcd/server-ca.crt",
         clients: &["client"],
     },
 ];
 
 impl Distribution {
+    pub(super) fn name(&self) -> &'static str {
+        self.installer.name()
+    }
+
     pub(super) fn find(arguments: &[OsString]) -> Result<&'static Self, Error> {
-        DISTRIBUTIONS.iter().find(|each| arguments == [each.name]).ok_or_else(|| {
-            let names: Vec<_> = DISTRIBUTIONS.iter().map(|each| each.name).collect();
+        DISTRIBUTIONS.iter().find(|each| arguments == [each.name()]).ok_or_else(|| {
+            let names: Vec<_> = DISTRIBUTIONS.iter().map(Self::name).collect();
             Error::usage(format!("context import takes one of: {}", names.join(", ")))
         })
     }
@@ -62,7 +63,7 @@ impl Distribution {
     ) -> Result<ClusterContext, Error> {
         let root =
             std::path::absolute(root).map_err(|error| Error::usage(format!("--root: {error}")))?;
-        let path = root.join(self.manifest);
+        let path = root.join(self.installer.configuration());
         let needs_endpoint = cluster.endpoints.is_empty() && cluster.discovery_srv.is_none();
         let manifest = match read_manifest(&path) {
             Err(_) if !needs_endpoint => Value::Null,
@@ -129,12 +130,10 @@ fn read_manifest(path: &Path) -> Result<Value, Error> {
 
 /// Looks up an etcd flag in a pod manifest or an etcd configuration file.
 fn setting<'a>(manifest: &'a Value, name: &str) -> Option<&'a str> {
-    let Some(containers) = manifest["spec"]["containers"].as_array() else {
+    let Some(container) = pod::container(manifest) else {
         return manifest[name].as_str().or(manifest["client-transport-security"][name].as_str());
     };
-    let etcd = containers.iter().find(|each| each["name"] == "etcd").or(containers.first())?;
-    let lists = ["command", "args"].into_iter().filter_map(|list| etcd[list].as_array());
-    let words: Vec<&str> = lists.flatten().filter_map(Value::as_str).collect();
+    let words: Vec<_> = pod::command(container).collect();
     // As in etcd, the last occurrence wins.
     words.iter().enumerate().rev().find_map(|(index, &word)| {
         match word.trim_start_matches('-').strip_prefix(name)? {

@@ -1,0 +1,103 @@
+//! Finds the configuration and the log of the etcd on a node.
+
+use std::fs::File;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use super::{load, unit};
+use crate::cmd::{Error, Exit};
+use crate::doctor::offline::node::{Installer, Root, Settings};
+use crate::server_log::{LogReader, Options, Report, Time};
+use crate::tls::io_text;
+
+/// Bounds the time that `journalctl` takes.
+const JOURNAL_LINES: &str = "--lines=100000";
+
+pub(in crate::cmd) fn discover(root: &Root) -> Result<Settings, Error> {
+    let top = root.directory().unwrap_or(Path::new("/"));
+    let places = Installer::ALL.map(|it| top.join(it.configuration()));
+    // A file that cannot be examined counts, so that its error is reported.
+    let present = |files: &[PathBuf]| -> Vec<_> {
+        files.iter().filter(|it| root.confine(it).try_exists().unwrap_or(true)).cloned().collect()
+    };
+    // A unit says which environment file is in use, so it comes before those files.
+    let (kubernetes, variables) = places.split_at(3);
+    let units =
+        ["etcd.service", "etcd-events.service"].iter().filter_map(|name| unit::find(name, root));
+    let found = [present(kubernetes), units.collect(), present(variables)].concat();
+    let Some((first, others)) = found.split_first() else {
+        let places: String = places.iter().map(|it| format!("\n  {}", it.display())).collect();
+        let text = format!(
+            "found no configuration of etcd; looked for the unit etcd.service and for:{places}"
+        );
+        return Err(Error::with(Exit::CannotTell, text)
+            .hint("pass --config FILE, or a data directory, database or snapshot"));
+    };
+    let mut settings = load(first, root)?;
+    for other in others.iter().filter(|it| !settings.files.contains(&root.confine(it))) {
+        settings.skipped.push(format!("another configuration: pass --config {}", other.display()));
+    }
+    Ok(settings)
+}
+
+/// Reads the log from where the installer keeps it. The error says where that is.
+pub(in crate::cmd) fn read_log(settings: &Settings, now: Time) -> Result<Report, String> {
+    let root = &settings.root;
+    let mut reader = LogReader::new(Options::new(now));
+    let outputs = settings.list("log-outputs");
+    let mut files =
+        outputs.iter().filter(|it| !it.starts_with("/dev/")).flat_map(|it| settings.locate(it));
+    let place = match (files.find(|it| it.is_file()), settings.installer) {
+        (Some(file), _) => {
+            read_file(&file, &mut reader)?;
+            file.display().to_string()
+        }
+        (_, Some(Installer::Kubeadm | Installer::Rke2)) => {
+            let directory = root.locate("/var/log/pods");
+            let pods = root
+                .list(&directory)
+                .into_iter()
+                .filter(|(name, _)| name.starts_with("kube-system_etcd-"));
+            for (_, file) in pods.flat_map(|(_, pod)| root.list(&pod.join("etcd"))) {
+                if file.is_file() {
+                    read_file(&file, &mut reader)?;
+                }
+            }
+            format!("{}/kube-system_etcd-*/etcd", directory.display())
+        }
+        (_, Some(Installer::K3s)) => read_journal("k3s.service", root, &mut reader)?,
+        _ => read_journal(settings.unit.as_deref().unwrap_or("etcd.service"), root, &mut reader)?,
+    };
+    reader.finish().map_err(|_| format!("found no record of etcd in {place}"))
+}
+
+fn read_file(file: &Path, reader: &mut LogReader) -> Result<(), String> {
+    let name = file.display().to_string();
+    reader.read(&name, File::open(file).map_err(|error| format!("{name}: {}", io_text(&error)))?);
+    Ok(())
+}
+
+/// Returns a name for the journal of `unit`.
+fn read_journal(unit: &str, root: &Root, reader: &mut LogReader) -> Result<String, String> {
+    let mut command = Command::new("journalctl");
+    command.args(["--no-pager", "--quiet", "--all", "--output=short-iso-precise", JOURNAL_LINES]);
+    command.arg(format!("--unit={unit}"));
+    if root.directory().is_some() {
+        let directories = ["/var/log/journal", "/run/log/journal"].map(|it| root.locate(it));
+        let Some(directory) = directories.iter().find(|it| !root.list(it).is_empty()) else {
+            return Err(format!("found no journal in {}", directories[0].display()));
+        };
+        command.arg("--directory").arg(directory);
+    }
+    let failed = |error| format!("cannot run journalctl for {unit}: {}", io_text(&error));
+    command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
+    let mut child = command.spawn().map_err(failed)?;
+    let name = format!("the journal of {unit}");
+    if let Some(output) = child.stdout.take() {
+        reader.read(&name, output);
+    }
+    match child.wait().map_err(failed)? {
+        status if status.success() => Ok(name),
+        status => Err(format!("`journalctl --unit={unit}` failed ({status})")),
+    }
+}

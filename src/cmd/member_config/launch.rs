@@ -1,0 +1,150 @@
+//! Applies etcd's rules to a command line, an environment and a YAML file.
+
+use std::collections::BTreeSet;
+use std::ffi::OsString;
+use std::io::ErrorKind;
+
+use serde_json::Value;
+
+use super::load::{parse_yaml, read_named, unreadable};
+use super::words::Environment;
+use crate::cmd::Error;
+use crate::cmd::compat::go_args::GoArgs;
+use crate::cmd::compat::go_flags;
+use crate::cmd::serve::config_file::{etcd_settings, expected};
+use crate::cmd::serve::environment::{etcd_flag, flag_name};
+use crate::cmd::serve::flags::legacy::{self, Legacy};
+use crate::cmd::serve::flags::{FLAGS, Flag, Kind, Support, Values, closest};
+use crate::doctor::offline::node::{Rejection, Settings, UNKNOWN};
+
+/// How etcd is started.
+#[derive(Default)]
+pub(super) struct Launch {
+    /// `None` if the command line is unknown.
+    pub(super) arguments: Option<Vec<String>>,
+    pub(super) environment: Environment,
+    pub(super) has_all_variables: bool,
+}
+
+impl Launch {
+    pub(super) fn apply(self, settings: &mut Settings) -> Result<(), Error> {
+        settings.is_complete = self.arguments.is_some() && self.has_all_variables;
+        let given = apply_arguments(self.arguments.as_deref().unwrap_or_default(), settings);
+        settings.arguments = self.arguments;
+        if let Some(file) = self.environment.get("ETCD_CONFIG_FILE").filter(|it| !it.is_empty()) {
+            settings.values.entry("config-file").or_insert_with(|| file.clone());
+        }
+        if let Some(file) = settings.path("config-file").transpose() {
+            // etcd then ignores all other flags and variables.
+            settings.values.clear();
+            settings.is_complete = false;
+            match file.map(|path| (read_named(&path), path)) {
+                Ok((Ok(text), path)) => {
+                    apply_yaml(&parse_yaml(&path, &text)?, settings);
+                    settings.files.push(path);
+                }
+                Ok((Err(error), path)) if error.kind() == ErrorKind::NotFound => {
+                    settings.rejections.push(Rejection::MissingFile(path));
+                }
+                Ok((Err(error), path)) => return Err(unreadable(&path, &error)),
+                Err(reason) => settings.skipped.push(format!("the settings: {reason}")),
+            }
+            return Ok(());
+        }
+        for (variable, value) in self.environment {
+            let flag = flag_name(&variable);
+            if given.contains(&flag) {
+                settings.rejections.push(Rejection::Conflict { flag, variable });
+            } else if let Some(flag) = etcd_flag(&flag) {
+                set(flag, variable, &value, settings);
+            }
+        }
+        Ok(())
+    }
+}
+
+pub(super) fn apply_yaml(document: &Value, settings: &mut Settings) {
+    settings.is_complete = true;
+    for (flag, value) in etcd_settings(document) {
+        set(flag, flag.name.to_owned(), value.as_deref().unwrap_or(UNKNOWN), settings);
+    }
+}
+
+/// Returns the names of the flags. Unlike etcd, this continues after an error.
+fn apply_arguments(arguments: &[String], settings: &mut Settings) -> BTreeSet<String> {
+    let words: Vec<_> = arguments.iter().map(OsString::from).collect();
+    let (mut rest, mut given) = (GoArgs(&words), BTreeSet::new());
+    let is_name =
+        |name: &str| name.bytes().all(|it| it.is_ascii_alphanumeric() || b"-_.".contains(&it));
+    while !rest.0.is_empty() {
+        let at = words.len() - rest.0.len();
+        let Some(found) = rest.next_flag().ok().flatten().filter(|it| is_name(&it.name)) else {
+            settings.is_complete = false;
+            match arguments[at].contains(UNKNOWN) {
+                true => settings.skipped.push(format!(
+                    "argument {}: it depends on a variable whose value is unknown",
+                    at + 1
+                )),
+                false => settings.rejections.push(Rejection::Stray(at + 1)),
+            }
+            rest = GoArgs(&words[at + 1..]);
+            continue;
+        };
+        let name = found.name.to_string();
+        let flag = etcd_flag(&name);
+        let kind = flag.map(|flag| flag.kind).or(legacy::find(&name).map(Legacy::kind));
+        let is_last_word = arguments.get(at + 1).is_none_or(|next| next.starts_with('-'));
+        let value = rest.value(&found, kind.map_or(is_last_word, |kind| kind == Kind::Bool));
+        match (flag, value) {
+            (_, Err(_)) => settings.rejections.push(Rejection::Stray(at + 1)),
+            (Some(flag), Ok(value)) => {
+                settings.rejections.extend(
+                    legacy::is_new_in_3_6(flag.name).then_some(Rejection::TooNew(flag.name)),
+                );
+                set(flag, format!("--{name}"), &String::from_utf8_lossy(value), settings);
+            }
+            _ if kind.is_some() => {}
+            _ => {
+                let names = FLAGS.iter().filter(|it| it.support != Support::Own).map(|it| it.name);
+                // The flag that was meant must not count as unset.
+                settings.is_complete = false;
+                settings.rejections.push(Rejection::Undefined {
+                    similar: closest(&name, names),
+                    flag: name.clone(),
+                });
+            }
+        }
+        given.insert(name);
+    }
+    given
+}
+
+fn set(flag: &'static Flag, source: String, value: &str, settings: &mut Settings) {
+    if value.is_empty() {
+        settings.values.remove(flag.name);
+        return;
+    }
+    let bytes = value.as_bytes();
+    let keep = |is_valid: bool| is_valid.then(|| value.to_owned());
+    let checked = match flag.kind {
+        _ if value.contains(UNKNOWN) => keep(true),
+        Kind::Bool => go_flags::boolean(bytes).ok().map(|it| it.to_string()),
+        // `ekd` also accepts sizes with a unit.
+        Kind::Int => keep(go_flags::int(bytes, 0).is_ok()),
+        Kind::Uint | Kind::Uint32 => keep(go_flags::uint(bytes, 0).is_ok()),
+        Kind::Duration | Kind::State | Kind::Urls => {
+            keep(Values::default().set(flag, value).is_ok())
+        }
+        // The other values are free text, or depend on the version.
+        _ => keep(true),
+    };
+    if checked.is_none() {
+        let expected = match flag.kind {
+            Kind::Urls => "a list of URLs with a scheme and a port, and without a path",
+            Kind::Duration => "a duration such as 10s",
+            kind => expected(kind),
+        };
+        settings.rejections.push(Rejection::Invalid { source, expected });
+    }
+    settings.values.insert(flag.name, checked.unwrap_or_else(|| UNKNOWN.to_owned()));
+}

@@ -1,0 +1,97 @@
+//! Reads a configuration file, and recognizes its form by its content.
+
+use std::fs::File;
+use std::io::{self, Read as _};
+use std::path::Path;
+
+use serde_json::Value;
+
+use super::launch::{Launch, apply_yaml};
+use super::{env_file, pod, unit};
+use crate::cmd::serve::config_file::{document, etcd_settings};
+use crate::cmd::{Error, Exit, config};
+use crate::doctor::offline::node::{Installer, Root, Settings};
+use crate::tls::io_text;
+
+const MAX_FILE_BYTES: u64 = 1 << 20;
+const RKE2_MANIFEST: &str = "/var/lib/rancher/rke2/agent/pod-manifests/etcd.yaml";
+
+/// Reads `file`. If an installer's unit or Pod refers to it, that supplies the other settings.
+pub(in crate::cmd) fn load(file: &Path, root: &Root) -> Result<Settings, Error> {
+    let installer = Installer::of(&std::path::absolute(file).unwrap_or_default());
+    let file = root.confine(file);
+    let launcher = match installer {
+        Some(Installer::Rke2) => Some(root.locate(RKE2_MANIFEST)).filter(|it| it.is_file()),
+        Some(Installer::Kubespray | Installer::Debian | Installer::Rpm) => {
+            unit::find("etcd.service", root)
+        }
+        _ => None,
+    };
+    let uses_file = |it: &Settings| {
+        it.files.iter().any(|used| used.canonicalize().ok() == file.canonicalize().ok())
+    };
+    let whole = launcher.map(|launcher| read(&launcher, root)).transpose()?.filter(uses_file);
+    let mut settings = whole.map_or_else(|| read(&file, root), Ok)?;
+    settings.installer =
+        installer.or_else(|| settings.files.iter().find_map(|it| Installer::of(it)));
+    Ok(settings)
+}
+
+fn read(file: &Path, root: &Root) -> Result<Settings, Error> {
+    let text = read_text(file).map_err(|error| unreadable(file, &error))?;
+    let mut settings =
+        Settings { root: root.clone(), files: vec![file.to_owned()], ..Settings::default() };
+    if unit::is_unit(&text) {
+        unit::read(file, &text, &mut settings)?.apply(&mut settings)?;
+    } else if env_file::is_env_file(&text) {
+        let mut launch = Launch::default();
+        env_file::read(&text, &mut launch.environment);
+        launch.apply(&mut settings)?;
+    } else {
+        let document = parse_yaml(file, &text)?;
+        if let Some(container) = pod::container(&document) {
+            settings.rival_manifests = pod::rivals(file, &document, root);
+            pod::read(&document, container, &mut settings).apply(&mut settings)?;
+        } else if etcd_settings(&document).is_empty() {
+            return Err(Error::with(Exit::CannotTell, format!("{} has no settings of etcd", file.display()))
+                .hint("--config takes a Pod manifest, a systemd unit, an environment file or etcd's YAML file"));
+        } else {
+            apply_yaml(&document, &mut settings);
+        }
+    }
+    Ok(settings)
+}
+
+pub(super) fn read_text(file: &Path) -> io::Result<String> {
+    let mut bytes = Vec::new();
+    if File::open(file)?.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes)? as u64 > MAX_FILE_BYTES {
+        return Err(io::Error::other("it exceeds the limit of 1 MiB for a configuration"));
+    }
+    // A comment in another encoding does not disturb etcd.
+    let text = config::decode_text(&bytes)
+        .unwrap_or_else(|_| String::from_utf8_lossy(&bytes).into_owned());
+    Ok(text.replace("\r\n", "\n"))
+}
+
+/// Reads a file that another file names. A pipe would block.
+pub(super) fn read_named(file: &Path) -> io::Result<String> {
+    match file.metadata()?.is_file() {
+        true => read_text(file),
+        false => Err(io::Error::other("it is not a regular file")),
+    }
+}
+
+pub(super) fn parse_yaml(file: &Path, text: &str) -> Result<Value, Error> {
+    document(text).map_err(|error| {
+        Error::with(Exit::CannotTell, format!("{} is not valid YAML: {error}", file.display()))
+            .hint("if etcd or the kubelet reads this file, correct it first")
+    })
+}
+
+pub(super) fn unreadable(file: &Path, error: &io::Error) -> Error {
+    Error::with(Exit::CannotTell, format!("cannot read {}: {}", file.display(), io_text(error)))
+        .hints(
+            (error.kind() == io::ErrorKind::PermissionDenied)
+                .then_some("run the command with sudo"),
+        )
+}

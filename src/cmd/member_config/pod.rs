@@ -1,0 +1,105 @@
+//! Reads etcd's container from a Pod manifest.
+
+use std::path::{Path, PathBuf};
+
+use serde_json::Value;
+
+use super::launch::Launch;
+use super::load::read_text;
+use super::words::{Environment, etcd_arguments, expand};
+use crate::cmd::serve::config_file::document;
+use crate::doctor::offline::EtcdVersion;
+use crate::doctor::offline::node::{Mount, Root, Settings, UNKNOWN};
+
+fn items(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().into_iter().flatten()
+}
+
+/// Returns etcd's container, if `manifest` is a Pod.
+pub(in crate::cmd) fn container(manifest: &Value) -> Option<&Value> {
+    let containers = &manifest["spec"]["containers"];
+    items(containers).find(|each| each["name"] == "etcd").or(containers.get(0))
+}
+
+pub(in crate::cmd) fn command(container: &Value) -> impl Iterator<Item = &str> {
+    items(&container["command"]).chain(items(&container["args"])).filter_map(Value::as_str)
+}
+
+pub(super) fn read(manifest: &Value, container: &Value, settings: &mut Settings) -> Launch {
+    let spec = &manifest["spec"];
+    settings.version = container["image"].as_str().and_then(image_version);
+    settings.working_directory = container["workingDir"].as_str().map(PathBuf::from);
+    let user = [container, spec].iter().find_map(|it| it["securityContext"]["runAsUser"].as_u64());
+    settings.user_id = user.and_then(|id| id.try_into().ok());
+    settings.mounts = items(&container["volumeMounts"]).filter_map(|it| mount(it, spec)).collect();
+
+    let mut environment = Environment::new();
+    for variable in items(&container["env"]) {
+        let unset = if variable["valueFrom"].is_null() && variable["value"].is_null() {
+            ""
+        } else {
+            UNKNOWN
+        };
+        let value = substitute(variable["value"].as_str().unwrap_or(unset), &environment);
+        environment.extend(variable["name"].as_str().map(|name| (name.to_owned(), value)));
+    }
+    let mut words: Vec<_> = command(container).map(|word| substitute(word, &environment)).collect();
+    // The image then supplies the program.
+    if words.first().is_some_and(|word| word.starts_with('-')) {
+        words.insert(0, "etcd".to_owned());
+    }
+    let arguments = etcd_arguments(&words, &mut environment);
+    if arguments.is_none() {
+        settings.skipped.push("the command line: the Pod does not run etcd directly".to_owned());
+    }
+    let has_all_variables = container["envFrom"].is_null();
+    if !has_all_variables {
+        settings.skipped.push("the variables of envFrom: they are not in the manifest".to_owned());
+    }
+    Launch { arguments, environment, has_all_variables }
+}
+
+/// Expands `$(NAME)` as the kubelet does.
+fn substitute(text: &str, environment: &Environment) -> String {
+    expand(text, |whole, name| {
+        whole
+            .starts_with("$(")
+            .then(|| environment.get(name).map_or(UNKNOWN, String::as_str).to_owned())
+    })
+}
+
+fn mount(mount: &Value, spec: &Value) -> Option<Mount> {
+    let volume = items(&spec["volumes"]).find(|volume| volume["name"] == mount["name"]);
+    let host = volume
+        .and_then(|it| it["hostPath"]["path"].as_str())
+        .filter(|_| mount["subPathExpr"].is_null());
+    Some(Mount {
+        container: mount["mountPath"].as_str()?.into(),
+        host: host.map(|path| Path::new(path).join(mount["subPath"].as_str().unwrap_or_default())),
+    })
+}
+
+/// Reads a tag such as `3.5.21-0` or `v3.5.21-k3s1`.
+fn image_version(image: &str) -> Option<EtcdVersion> {
+    let (name, tag) = image.split('@').next()?.rsplit('/').next()?.split_once(':')?;
+    EtcdVersion::parse(tag.split(['-', '_']).next()?).filter(|_| name.contains("etcd"))
+}
+
+/// Finds the other files that define this Pod. The kubelet loads every name without a leading dot.
+pub(super) fn rivals(file: &Path, manifest: &Value, root: &Root) -> Vec<PathBuf> {
+    let directory = file.parent().filter(|it| *it != Path::new("")).unwrap_or(Path::new("."));
+    let is_same_pod = |other: Value| {
+        container(&other).is_some()
+            && ["name", "namespace"]
+                .iter()
+                .all(|key| other["metadata"][key] == manifest["metadata"][key])
+    };
+    let others = root.list(directory).into_iter().filter(|(name, path)| {
+        !name.starts_with('.')
+            && path.is_file()
+            && path.canonicalize().ok() != file.canonicalize().ok()
+    });
+    let defines_pod =
+        |text: String| text.contains("containers") && document(&text).is_ok_and(is_same_pod);
+    others.map(|(_, path)| path).filter(|path| read_text(path).is_ok_and(defines_pod)).collect()
+}

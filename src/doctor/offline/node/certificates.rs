@@ -1,0 +1,321 @@
+//! Checks the certificates, keys and CAs that the settings name.
+
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+
+use super::Installer;
+use super::findings::Findings;
+use super::member::Member;
+use super::membership::may_serve;
+use crate::client::Endpoint;
+use crate::doctor::certificate::{Defect, Expiry, Requirements, defects};
+use crate::doctor::offline::steps::{rename, unused};
+use crate::doctor::offline::{Start, Step};
+use crate::server_log::ProblemKind;
+use crate::tls::{self, Chain, PemFile, Roots, Usage};
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Role {
+    Server,
+    Peer,
+    /// A separate certificate for connections to the peers.
+    PeerClient,
+}
+
+impl Role {
+    fn name(self) -> &'static str {
+        match self {
+            Self::Server => "server",
+            Self::Peer => "peer",
+            Self::PeerClient => "peer client",
+        }
+    }
+
+    /// Returns the flags of the certificate, the key and the CA.
+    fn flags(self) -> [&'static str; 3] {
+        match self {
+            Self::Server => ["cert-file", "key-file", "trusted-ca-file"],
+            Self::Peer => ["peer-cert-file", "peer-key-file", "peer-trusted-ca-file"],
+            Self::PeerClient => {
+                ["peer-client-cert-file", "peer-client-key-file", "peer-trusted-ca-file"]
+            }
+        }
+    }
+}
+
+pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
+    let Member { name, settings, .. } = member;
+    let skipped = found.skipped.len();
+    for (role, listeners, auto) in [
+        (Role::Peer, "listen-peer-urls", "peer-auto-tls"),
+        (Role::PeerClient, "listen-peer-urls", "peer-auto-tls"),
+        (Role::Server, "listen-client-urls", "auto-tls"),
+    ] {
+        let [cert, key, _] = role.flags();
+        let uses_tls = !tls_hosts(&settings.list(listeners)).is_empty();
+        match [cert, key].into_iter().find(|flag| !settings.is_set(flag)) {
+            None if uses_tls || settings.text(listeners).is_none() => {
+                Check { member, role, found }.run()
+            }
+            Some(flag)
+                if uses_tls
+                    && role != Role::PeerClient
+                    && settings.is_complete
+                    && !settings.is_on(auto) =>
+            {
+                let text = format!("{name} has https in --{listeners}, but no --{flag}");
+                let repair = format!(
+                    "Set it in {}. In etcd's YAML file, it belongs in a transport-security section.",
+                    settings.place()
+                );
+                found.fault(
+                    ProblemKind::UnusableCertificate,
+                    Start::Fails,
+                    text,
+                    Step::new(repair, []),
+                );
+            }
+            _ => {}
+        }
+    }
+    if found.skipped.len() == skipped && !member.tls_files().is_empty() {
+        found
+            .ruled_out
+            .extend([ProblemKind::UnusableCertificate, ProblemKind::OwnCertificateRejected]);
+    }
+}
+
+/// Returns the hosts of the URLs that use TLS over TCP.
+fn tls_hosts(urls: &[String]) -> Vec<String> {
+    let urls = urls.iter().filter(|url| url.starts_with("https://"));
+    urls.map(|url| Endpoint::parse(url, false).name).collect()
+}
+
+struct Check<'a> {
+    member: &'a Member<'a>,
+    role: Role,
+    found: &'a mut Findings,
+}
+
+impl Check<'_> {
+    fn run(mut self) {
+        let (member, role) = (self.member, self.role);
+        let [cert, key, ca] = role.flags();
+        let authority = self.load(ca, |path| Roots::from_pem(&PemFile::read(path)?));
+        let Some((file, chain)) = self.load(cert, Chain::read) else { return };
+        self.load(key, |path| PemFile::read(&file)?.with_key(&PemFile::read(path)?));
+
+        let now = member.now.utc().map_or(0, |now| now.timestamp());
+        let roots = authority.as_ref().map(|(_, roots)| roots);
+        let hosts = self.hosts();
+        let mut defects =
+            defects(&chain, Requirements { usages: self.usages(), hosts: &hosts, roots }, now);
+        // That CA vouches for the clients, which may trust another one. kubeadm has only one.
+        if role == Role::Server && member.settings.installer != Some(Installer::Kubeadm) {
+            defects.retain(|defect| *defect != Defect::UnknownAuthority);
+        }
+        if let Some((ca, roots)) = &authority
+            && let Some(expiry) = roots.last_expiry().and_then(|at| Expiry::if_due(at, now))
+        {
+            defects.retain(|defect| !matches!(defect, Defect::AuthorityExpiry(_)));
+            let text = format!("{}'s CA certificate {expiry} ({})", member.name, ca.display());
+            self.report(text, &Defect::AuthorityExpiry(expiry), &file, &chain);
+        }
+        defects.extend(self.disallowed_name(&chain));
+        for defect in defects {
+            let mut text = format!(
+                "{}'s {} certificate {defect} ({})",
+                member.name,
+                role.name(),
+                file.display()
+            );
+            if let (Defect::UnknownAuthority, Some((ca, _))) = (&defect, &authority) {
+                text += &format!("; the trusted CA is {}", ca.display());
+            }
+            self.report(text, &defect, &file, &chain);
+        }
+    }
+
+    /// Reads the file that a flag names, and reports why that fails.
+    fn load<T>(
+        &mut self,
+        flag: &str,
+        read: impl FnOnce(&Path) -> Result<T, tls::Error>,
+    ) -> Option<(PathBuf, T)> {
+        let Member { name, settings, .. } = self.member;
+        let path = settings.path(flag).unwrap_or_else(|reason| {
+            self.found.skipped.push(format!("a TLS file: {reason}"));
+            None
+        })?;
+        if path.metadata().is_ok_and(|it| !it.is_file() && !it.is_dir()) {
+            self.found.skipped.push(format!("--{flag}: {} is not a regular file", path.display()));
+            return None;
+        }
+        let error = match read(&path) {
+            Ok(content) => return Some((path, content)),
+            Err(error) => error,
+        };
+        match &error {
+            tls::Error::Io { source, .. } if source.kind() == ErrorKind::PermissionDenied => {
+                self.found.is_inconclusive = true;
+                self.found.skipped.push(format!("--{flag}: {error}; run the command with sudo"));
+            }
+            // Go accepts more kinds of keys.
+            tls::Error::Unusable { reason, .. } if reason.starts_with("unsupported") => {
+                self.found
+                    .skipped
+                    .push(format!("--{flag}: the doctor cannot read this kind of key"));
+            }
+            _ => {
+                let text = format!("{name} cannot load its --{flag}: {error}");
+                let repair = format!(
+                    "Put the right file at {}, or correct --{flag} in {}.",
+                    path.display(),
+                    settings.place()
+                );
+                self.found.fault(
+                    ProblemKind::UnusableCertificate,
+                    Start::Fails,
+                    text,
+                    Step::new(repair, []),
+                );
+            }
+        }
+        None
+    }
+
+    fn usages(&self) -> &'static [Usage] {
+        let settings = self.member.settings;
+        let is_mutual =
+            settings.is_set("peer-trusted-ca-file") || settings.is_on("peer-client-cert-auth");
+        match self.role {
+            Role::Peer if is_mutual && !settings.is_set("peer-client-cert-file") => {
+                &[Usage::Server, Usage::Client]
+            }
+            Role::PeerClient => &[Usage::Client],
+            _ => &[Usage::Server],
+        }
+    }
+
+    /// Returns the hosts at which the member is dialed in this role.
+    fn hosts(&mut self) -> Vec<String> {
+        let settings = self.member.settings;
+        let (flag, mut urls) = match self.role {
+            Role::Server => ("advertise-client-urls", Vec::new()),
+            Role::Peer => ("initial-advertise-peer-urls", self.member.peer_urls()),
+            Role::PeerClient => return Vec::new(),
+        };
+        // The data of a member that has moved still has its old URLs.
+        let listeners = settings.list("listen-peer-urls");
+        urls.retain(|url| listeners.is_empty() || listeners.iter().any(|it| may_serve(it, url)));
+        if urls.is_empty() {
+            urls = settings.list(flag);
+        }
+        if urls.is_empty() && settings.is_set(flag) {
+            let role = self.role.name();
+            self.found.skipped.push(format!("the names in the {role} certificate: --{flag} depends on a variable whose value is unknown"));
+        }
+        let mut hosts = tls_hosts(&urls);
+        hosts.retain(|host| !matches!(host.as_str(), "0.0.0.0" | "::"));
+        hosts
+    }
+
+    /// Applies the member's own list of allowed peers to itself. Its peers can have other lists,
+    /// so this counts only if it has no quorum.
+    fn disallowed_name(&self, chain: &Chain) -> Option<Defect> {
+        let is_allowed = |flag: &&str| {
+            let names = self.member.settings.list(flag);
+            names.is_empty()
+                || names.iter().any(|name| match flag.ends_with("-cn") {
+                    true => chain.leaf.common_name.as_ref() == Some(name),
+                    false => chain.leaf.is_valid_for(name),
+                })
+        };
+        let flag = ["peer-cert-allowed-cn", "peer-cert-allowed-hostname"]
+            .into_iter()
+            .find(|it| !is_allowed(it))?;
+        (self.role != Role::Server && self.member.lacks_quorum())
+            .then(|| Defect::Other(format!("has no name that --{flag} allows")))
+    }
+
+    fn report(&mut self, text: String, defect: &Defect, file: &Path, chain: &Chain) {
+        let repair = self.repair(defect, file, chain);
+        let is_unused = self.role != Role::Server && !self.member.has_peers();
+        if !defect.is_fatal() || is_unused {
+            let remedy = match &repair.commands[..] {
+                [command] => format!("run `{command}`"),
+                _ => defect.remedy(),
+            };
+            return self.found.warnings.push(format!("{text}; {remedy}"));
+        }
+        let effect = if self.role == Role::Server { Start::Starts } else { Start::Hangs };
+        self.found.fault(ProblemKind::OwnCertificateRejected, effect, text, repair);
+    }
+
+    fn repair(&self, defect: &Defect, file: &Path, chain: &Chain) -> Step {
+        let role = self.role.name();
+        let installer = self.member.settings.installer;
+        let is_kubeadms =
+            installer == Some(Installer::Kubeadm) && file.ends_with(format!("etcd/{role}.crt"));
+        let supervisor = installer.and_then(|it| Some((it.name(), it.supervisor()?)));
+        match (defect, supervisor) {
+            (Defect::AuthorityExpiry(_), _) => Step::new(
+                "Renew the CA certificate with its existing key, copy it to every member and client, and restart the members.",
+                [],
+            ),
+            (Defect::NotYetValid(_), _) => Step::new(
+                "Correct this node's clock. If the clock is right, reissue the certificate.",
+                [],
+            ),
+            (Defect::Expiry(_), _) if is_kubeadms => Step::new(
+                format!(
+                    "Renew the {role} certificate. `kubeadm certs check-expiration` lists any others that are due."
+                ),
+                [format!("kubeadm certs renew etcd-{role}")],
+            ),
+            // A renewal would copy the names and usages of the old certificate.
+            _ if is_kubeadms => {
+                let old = [file.to_owned(), file.with_extension("key")]
+                    .map(|it| rename(&it, &unused(&it, ".old")));
+                Step::new(
+                    format!(
+                        "Check that ca.crt is the same as on the other nodes, and create a new {role} \
+                         certificate. Add --config if you have a kubeadm configuration."
+                    ),
+                    old.into_iter().chain([format!("kubeadm init phase certs etcd-{role}")]),
+                )
+            }
+            (_, Some((program, service))) => Step::new(
+                "Rotate etcd's certificates.",
+                [
+                    format!("systemctl stop {service}"),
+                    format!("{program} certificate rotate --service etcd"),
+                    format!("systemctl start {service}"),
+                ],
+            ),
+            _ => {
+                let mut names = chain.leaf.names();
+                if let Defect::WrongName { wanted, .. } = defect {
+                    names.extend_from_slice(wanted);
+                }
+                let names = if names.is_empty() {
+                    String::new()
+                } else {
+                    format!(" for {}", names.join(", "))
+                };
+                let check = match defect {
+                    Defect::UnknownAuthority => {
+                        "If the CA file differs from that of the other members, copy theirs. Otherwise, reissue"
+                    }
+                    _ => "Reissue",
+                };
+                // The JSON gateway presents the server certificate as a client.
+                let text = format!(
+                    "{check} {} from the cluster's CA{names}, with the usages serverAuth and clientAuth.",
+                    file.display()
+                );
+                Step::new(text, [])
+            }
+        }
+    }
+}

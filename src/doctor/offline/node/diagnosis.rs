@@ -1,0 +1,285 @@
+//! Runs the checks of a node, and adds their findings to the diagnosis of its data.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use serde::Serialize;
+
+use super::findings::Findings;
+use super::log::{Log, on};
+use super::member::Member;
+use super::{Installer, Settings, certificates, failure, flags, host, membership, peers, slowness};
+use crate::doctor::offline::diagnosis::assess;
+use crate::doctor::offline::steps::Subject;
+use crate::doctor::offline::{Diagnosis, EtcdVersion, Start, Step};
+use crate::inspect::Opening;
+use crate::recovery::Input;
+use crate::server_log::{ProblemKind, Report, Time};
+use crate::shell::quote;
+
+/// The inputs of a diagnosis. The directories and the version override the settings.
+pub(crate) struct Node<'a> {
+    pub(crate) settings: &'a Settings,
+    pub(crate) log: Option<&'a Report>,
+    pub(crate) data_dir: Option<&'a Path>,
+    /// The archive that `data_dir` was unpacked from.
+    pub(crate) archive: Option<&'a Path>,
+    pub(crate) wal_dir: Option<&'a Path>,
+    pub(crate) version: Option<EtcdVersion>,
+    pub(crate) opening: &'a Opening,
+    pub(crate) now: Time,
+}
+
+/// What a diagnosis of a node is based on.
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct NodeReport {
+    pub(crate) installer: Option<&'static str>,
+    pub(crate) config_files: Vec<String>,
+    pub(crate) logs: Vec<String>,
+    /// A process has locked the database.
+    pub(crate) running: bool,
+    pub(crate) skipped: Vec<String>,
+    #[serde(skip)]
+    pub(crate) knows_version: bool,
+    #[serde(skip)]
+    pub(crate) lacks_quorum: bool,
+}
+
+pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
+    let settings = node.settings;
+    let directories = locate_data(node);
+    let subject = directories
+        .as_ref()
+        .map_err(String::clone)
+        .and_then(|(data, wal)| read_data(node, data, wal.as_deref()));
+    let mut found = Findings {
+        warnings: settings.warnings.clone(),
+        skipped: settings.skipped.clone(),
+        ..Findings::default()
+    };
+    found.skipped.extend(subject.as_ref().err().map(|reason| format!("the data: {reason}")));
+    let is_empty =
+        subject.as_ref().is_ok_and(|it| it.as_ref().is_none_or(|it| it.evidence.is_empty()));
+    let subject = subject.as_ref().ok().and_then(Option::as_ref);
+    let evidence = subject.map(|subject| &subject.evidence);
+    let name = settings.text("name").or_else(|| evidence?.own_facts.name.as_deref());
+    let name = name.filter(|name| !name.is_empty()).unwrap_or("this member");
+    let directories = directories.as_ref().ok();
+    let member = Member {
+        name,
+        settings,
+        data_dir: directories.map(|(data, _)| data.as_path()),
+        wal_dir: directories
+            .map(|(data, wal)| wal.clone().unwrap_or_else(|| data.join("member/wal"))),
+        subject,
+        is_empty,
+        log: node.log.and_then(|report| Log::of(report, name, evidence, node.now)),
+        now: node.now,
+    };
+    if node.log.is_some() && member.log.is_none() {
+        found.skipped.push(format!("the log: its records are not from {name}"));
+    }
+
+    let exact = node.version.or(settings.version);
+    let stored = member.data().and_then(|data| data.required_version());
+    let version = exact.or_else(|| logged_version(&member, stored));
+    let mut diagnosis = diagnose_data(&member, version);
+    flags::check(&member, version.or(stored), exact.is_some(), &mut found);
+    if node.archive.is_none() {
+        host::check(&member, &mut found);
+    }
+    certificates::check(&member, &mut found);
+    membership::check(&member, &mut found);
+    if let Some(log) = &member.log {
+        check_log(&member, log, &mut diagnosis, &mut found);
+    }
+    if is_empty && !found.faults.iter().any(|fault| fault.kind.concerns_data()) {
+        membership::check_empty(&member, &mut found);
+    }
+    diagnosis.node = Some(NodeReport {
+        installer: settings.installer.map(Installer::name),
+        config_files: settings.files.iter().map(|file| file.display().to_string()).collect(),
+        logs: member.log.iter().flat_map(|log| log.member.files.clone()).collect(),
+        running: member.is_running(),
+        skipped: distinct(std::mem::take(&mut found.skipped)),
+        knows_version: version.or(stored).is_some(),
+        lacks_quorum: member.lacks_quorum() && !found.faults.is_empty(),
+    });
+    merge(&member, found, &mut diagnosis);
+    diagnosis
+}
+
+/// Returns the data directory, and the WAL directory if it is elsewhere.
+fn locate_data(node: &Node<'_>) -> Result<(PathBuf, Option<PathBuf>), String> {
+    let settings = node.settings;
+    let data = match node.data_dir {
+        Some(path) => path.to_owned(),
+        None => settings
+            .data_dir()
+            .map_err(|reason| format!("{reason}; pass the data directory as an argument"))?,
+    };
+    let wal = match node.wal_dir {
+        Some(path) => Some(path.to_owned()),
+        None => settings.path("wal-dir").map_err(|reason| format!("{reason}; pass --wal-dir"))?,
+    };
+    let usual = data.join("member/wal");
+    let wal = wal.unwrap_or_else(|| settings.root.confine(&usual));
+    Ok((data, Some(wal).filter(|wal| *wal != usual)))
+}
+
+/// Returns `None` if etcd has not created its files.
+fn read_data<'a>(
+    node: &Node<'a>,
+    path: &'a Path,
+    wal_dir: Option<&'a Path>,
+) -> Result<Option<Subject<'a>>, String> {
+    let entries = |directory: PathBuf| {
+        fs::read_dir(directory).into_iter().flatten().flatten().map(|it| it.path())
+    };
+    let [member, snap] = ["member", "member/snap"].map(|name| path.join(name));
+    let wal = wal_dir.map_or_else(|| member.join("wal"), Path::to_owned);
+    // The readers of the data would follow a link on this machine.
+    if node.settings.root.directory().is_some() {
+        let files = [snap.clone(), wal.clone()].into_iter().flat_map(entries);
+        if let Some(link) =
+            [member.clone(), snap.clone()].into_iter().chain(files).find(|it| it.is_symlink())
+        {
+            return Err(format!("{} is a link, which could lead out of --root", link.display()));
+        }
+    }
+    match member.try_exists() {
+        Err(error) if error.kind() == std::io::ErrorKind::PermissionDenied => {
+            Err(format!("{}: permission denied; run the command with sudo", path.display()))
+        }
+        Ok(_) if node.data_dir.is_none() && [snap, wal].into_iter().all(is_absent) => Ok(None),
+        _ => {
+            let input = Input { path, wal_dir, opening: node.opening };
+            Subject::read(input, node.archive).map(Some).map_err(|error| error.to_string())
+        }
+    }
+}
+
+/// Returns whether a directory is missing or has no entries.
+fn is_absent(directory: PathBuf) -> bool {
+    match fs::read_dir(directory) {
+        Ok(mut entries) => entries.next().is_none(),
+        Err(error) => error.kind() == std::io::ErrorKind::NotFound,
+    }
+}
+
+/// Returns the version of the last start, unless the data shows a later upgrade.
+fn logged_version(member: &Member<'_>, stored: Option<EtcdVersion>) -> Option<EtcdVersion> {
+    let log = member.log.as_ref()?;
+    let version = EtcdVersion::parse(log.member.version.as_ref()?)?;
+    (Some(version) >= stored || log.failure().is_some() && !member.is_running()).then_some(version)
+}
+
+fn diagnose_data(member: &Member<'_>, version: Option<EtcdVersion>) -> Diagnosis {
+    let blank = Diagnosis::without_data(member.data_dir.unwrap_or(Path::new("")), version);
+    match member.subject {
+        _ if member.is_empty && member.has_peers() => blank,
+        _ if member.is_empty => Diagnosis { start: Start::Starts, ..blank },
+        Some(subject) => assess(subject, version),
+        None => Diagnosis { verdict: "unknown", risk: "Unknown.".to_owned(), ..blank },
+    }
+}
+
+fn check_log(member: &Member<'_>, log: &Log<'_>, data: &mut Diagnosis, found: &mut Findings) {
+    let name = member.name;
+    if let Some(problem) = log.failure() {
+        failure::check(member, log, problem, data, found);
+    } else if !found.prevent_start()
+        && !found.has(ProblemKind::UnreachablePeer)
+        && data.start < Start::Hangs
+    {
+        peers::check(member, log, found);
+        if found.faults.is_empty() && member.data().is_some() && !member.is_running() {
+            found.warnings.extend(match log.stopped() {
+                Some(time) => Some(format!("{name} was stopped{}, and its log shows no later start", on(time))),
+                None if member.may_be_copy() => None,
+                None => Some(format!(
+                    "{name} is not running, and its log ends{} without an error; look for a kill or a reboot in `journalctl -k`",
+                    on(log.member.last)
+                )),
+            });
+        }
+    }
+    let voters = member.data().map_or(0, |data| data.voters().len());
+    found.warnings.extend(slowness::warnings(log, name, voters));
+}
+
+fn merge(member: &Member<'_>, mut found: Findings, diagnosis: &mut Diagnosis) {
+    found.faults.sort_by_key(|fault| Reverse(fault.effect));
+    let worst = found.faults.first().map_or(Start::Starts, |fault| fault.effect);
+    // The plans for these say when to start the member.
+    let has_plan = found.faults.iter().any(|it| {
+        it.kind.concerns_data()
+            || matches!(it.kind, ProblemKind::ClusterIdMismatch | ProblemKind::NoLeader)
+    });
+    let needs_start =
+        !has_plan && !member.is_running() && !diagnosis.damaged && diagnosis.start < Start::Hangs;
+    let (mut causes, mut repairs) = (Vec::new(), Vec::new());
+    for fault in found.faults {
+        causes.push(fault.text);
+        if !repairs.contains(&fault.repair) {
+            repairs.push(fault.repair);
+        }
+    }
+    if needs_start && !repairs.is_empty() {
+        repairs.push(start(member.settings));
+    }
+    for step in &mut diagnosis.steps {
+        if step.commands.iter().any(|command| command.starts_with("ekutl snapshot restore")) {
+            step.then.extend(restore_note(member.settings));
+        }
+    }
+    diagnosis.has_fault |= !causes.is_empty();
+    diagnosis.is_inconclusive |= found.is_inconclusive;
+    let at = if worst >= diagnosis.start { 0 } else { diagnosis.causes.len() };
+    diagnosis.causes.splice(at..at, causes);
+    diagnosis.start =
+        diagnosis.start.max(if found.is_inconclusive { worst.max(Start::Unknown) } else { worst });
+    // Steps are alternatives, but every fault needs its repair.
+    diagnosis.steps.splice(0..0, repairs.into_iter().reduce(Step::then));
+    diagnosis.warnings.extend(distinct(found.warnings));
+}
+
+fn start(settings: &Settings) -> Step {
+    let service = settings.installer.and_then(Installer::supervisor).or(settings.unit.as_deref());
+    match settings.installer {
+        Some(Installer::Kubeadm) => {
+            Step::new("The kubelet then starts etcd within five minutes.", [])
+        }
+        _ => Step::new(
+            "Then start etcd.",
+            service.map(|name| {
+                format!("systemctl daemon-reload && systemctl restart {}", quote(name))
+            }),
+        ),
+    }
+}
+
+/// Says what a restored directory needs on this node.
+fn restore_note(settings: &Settings) -> Option<Step> {
+    let mut notes = Vec::new();
+    if !settings.mounts.is_empty() || settings.installer.and_then(Installer::supervisor).is_some() {
+        notes.push(
+            "On this node, leave --data-dir as it is: move the old `member` directory out of it, and the restored one in."
+                .to_owned(),
+        );
+    }
+    let user = settings.user_id.filter(|user| *user != 0);
+    notes.extend(
+        user.map(|user| format!("Before the start, run `chown -R {user}` on the restored files.")),
+    );
+    (!notes.is_empty()).then(|| Step::new(notes.join(" "), []))
+}
+
+fn distinct(mut lines: Vec<String>) -> Vec<String> {
+    let mut seen = BTreeSet::new();
+    lines.retain(|line| seen.insert(line.clone()));
+    lines
+}

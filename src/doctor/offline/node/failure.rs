@@ -1,0 +1,146 @@
+//! Judges the error with which the member's last process exited.
+
+use super::findings::Findings;
+use super::log::{Log, cite, on};
+use super::member::Member;
+use super::membership::{correct_initial_cluster, recover_lost_data, replace};
+use crate::doctor::offline::{Diagnosis, EtcdVersion, Start, Step};
+use crate::server_log::{Phase, Problem, ProblemKind};
+
+/// `data` is the diagnosis of the data directory alone.
+pub(super) fn check(
+    member: &Member<'_>,
+    log: &Log<'_>,
+    failure: &Problem,
+    data: &mut Diagnosis,
+    found: &mut Findings,
+) {
+    use ProblemKind::*;
+    let (name, kind) = (member.name, failure.kind);
+    let (event, effect) = match failure.phase {
+        Phase::FailedStart => ("failed to start", Start::Fails),
+        _ if kind.concerns_data() => ("exited", Start::Fails),
+        _ => ("exited", Start::Unknown),
+    };
+    let event = format!("{name} {event}{}", on(failure.span.last));
+    let evidence = format!("; {event} {}", cite(failure));
+    if let Some(fault) = found.faults.iter_mut().find(|fault| fault.kind == kind) {
+        fault.text += &evidence;
+        fault.effect = fault.effect.max(effect);
+        return;
+    }
+    let is_in_data = match kind {
+        RemovedMember => member.data().is_some_and(|data| data.removal().is_some()),
+        _ => {
+            (kind.concerns_data() || matches!(kind, WrongVersion | UnknownFatal))
+                && (data.damaged || data.has_fault || data.start >= Start::Hangs)
+        }
+    };
+    if let Some(cause) = data.causes.first_mut().filter(|_| is_in_data) {
+        *cause += &evidence;
+        data.start = data.start.max(effect);
+        return;
+    }
+    if is_gone(member, log, failure, data, found) {
+        if !member.is_running() {
+            found.warnings.push(format!("{event}, but the cause of that failure is gone"));
+        }
+        return;
+    }
+    let (meaning, mut repair) = match kind {
+        AlreadyBootstrapped | LostEntries if member.is_empty => (
+            "it lost its data, and the cluster still remembers its old log",
+            recover_lost_data(member),
+        ),
+        AlreadyBootstrapped | LostEntries | RemovedMember => {
+            (failure.meaning, replace(member, kind))
+        }
+        WrongInitialCluster => (failure.meaning, correct_initial_cluster(member)),
+        InvalidSettings => {
+            let text = format!("Correct or remove that setting in {}.", member.settings.place());
+            (failure.meaning, Step::new(text, []))
+        }
+        // The usual next step for these is to run the doctor.
+        DamagedDatabase | MissingDatabase | DamagedWal | UnknownFatal | StorageError
+            if member.data().is_some() =>
+        {
+            let text = "The member's files do not explain this error, so keep them. Read the log at \
+                that line, and look for disk errors in `dmesg`.";
+            (failure.meaning, Step::new(text, []))
+        }
+        _ => (failure.meaning, Step::new(failure.next_step, [])),
+    };
+    if member.settings.files.iter().any(|file| member.has_changed(file, failure.span.last)) {
+        let retry = "The configuration has changed since that failure. If that was the repair, start \
+            etcd and skip the rest.";
+        repair = Step::new(retry, []).then(repair);
+    }
+    found.fault(kind, effect, format!("{event}: {meaning} {}", cite(failure)), repair);
+}
+
+/// Returns whether the files prove that the cause of a failure no longer exists.
+fn is_gone(
+    member: &Member<'_>,
+    log: &Log<'_>,
+    failure: &Problem,
+    data: &Diagnosis,
+    found: &Findings,
+) -> bool {
+    use ProblemKind::*;
+    let settings = member.settings;
+    let error = failure.detail.as_deref().unwrap_or_default();
+    let has_changed = |file: &std::path::PathBuf| member.has_changed(file, failure.span.last);
+    let has_new_wal = member.data().is_some() && member.wal_files().iter().any(has_changed);
+    let is_ruled_out = found.ruled_out.contains(&failure.kind);
+    match failure.kind {
+        // The running process can be the obstacle.
+        CannotListen | LockedData => false,
+        _ if member.is_running() && has_new_wal => true,
+        DiskFull => is_ruled_out && !error.contains("quota"),
+        StorageError => is_ruled_out && error.contains("read-only"),
+        // SELinux denies access with the same error, so the file must have changed too.
+        PermissionDenied => {
+            let paths = error.split([' ', ':', '"']).filter(|word| word.starts_with('/'));
+            let mut paths = paths.flat_map(|path| settings.locate(path));
+            is_ruled_out
+                && paths.any(|path| path.ancestors().take(2).any(|it| has_changed(&it.to_owned())))
+        }
+        UnusableCertificate => {
+            is_ruled_out && member.tls_files().iter().chain(&settings.files).any(has_changed)
+        }
+        InvalidSettings => {
+            let Some(arguments) = settings.arguments.as_ref().filter(|_| settings.is_complete)
+            else {
+                return false;
+            };
+            let mut flags = arguments.iter().map(|it| it.trim_start_matches('-').split('=').next());
+            match error.split_once("not defined: -") {
+                Some((_, flag)) => flags.all(|given| given != Some(flag)),
+                None => {
+                    error.contains("conflicting environment")
+                        && settings.files.iter().any(has_changed)
+                }
+            }
+        }
+        WrongVersion | UnknownFatal => {
+            let failed = log.member.version.as_deref().and_then(EtcdVersion::parse);
+            let stored = member.data().map(|data| data.written_by().minor());
+            // The image is back at the version of the data.
+            failed.is_some_and(|failed| Some(failed.minor()) != stored)
+                && settings.version.is_some_and(|image| Some(image.minor()) == stored)
+        }
+        DamagedDatabase | MissingDatabase | DamagedWal => {
+            member.is_empty || has_new_wal && !data.is_inconclusive
+        }
+        AlreadyBootstrapped | WrongInitialCluster => member.data().is_some(),
+        RemovedMember | LostEntries => match member.data().and_then(|data| data.wal.writer) {
+            Some(writer) => {
+                log.member.id.is_some_and(|id| id.0 != writer.node_id)
+                    || log.member.cluster_id.is_some_and(|id| id.0 != writer.cluster_id)
+                    || error.contains("[lastIndex(0)]")
+            }
+            None => false,
+        },
+        _ => false,
+    }
+}

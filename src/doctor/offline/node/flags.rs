@@ -1,0 +1,119 @@
+//! Checks the settings that etcd rejects, and those that must not be left behind.
+
+use std::fs;
+
+use super::findings::Findings;
+use super::member::Member;
+use super::{Installer, Rejection};
+use crate::disk::parent_of;
+use crate::doctor::offline::steps::{rename, unused};
+use crate::doctor::offline::{EtcdVersion, Start, Step};
+use crate::doctor::upgrade::{Release, find_flags};
+use crate::server_log::ProblemKind;
+
+/// The newest minor version whose flags are all known.
+const NEWEST_MINOR: i64 = 7;
+
+/// Unless `is_exact`, the next start can use a newer etcd than `version`.
+pub(super) fn check(
+    member: &Member<'_>,
+    version: Option<EtcdVersion>,
+    is_exact: bool,
+    found: &mut Findings,
+) {
+    let settings = member.settings;
+    let minor = version.map(EtcdVersion::minor);
+    let etcd = version.map_or("etcd".to_owned(), |version| format!("etcd {version}"));
+    let place = settings.place();
+    let mut reject = |text: String, repair: String| {
+        let repair = Step::new(format!("In {place}, {repair}."), []);
+        found.fault(ProblemKind::InvalidSettings, Start::Fails, text, repair);
+    };
+    let release = minor.and_then(Release::up_to);
+    let removed =
+        settings.arguments.as_ref().zip(release).map(|(line, it)| find_flags(line, it).removed);
+    let removed = removed.unwrap_or_default();
+    for flag in &removed {
+        reject(format!("{etcd} no longer accepts {flag}"), format!("remove {flag}"));
+    }
+    for rejection in &settings.rejections {
+        match rejection {
+            Rejection::Undefined { flag, .. }
+                if minor > Some(NEWEST_MINOR) || removed.contains(&format!("--{flag}")) => {}
+            Rejection::Undefined { flag, similar } => reject(
+                format!("etcd has no flag --{flag}"),
+                similar
+                    .map_or(format!("remove --{flag}"), |it| format!("change --{flag} to --{it}")),
+            ),
+            Rejection::TooNew(flag) if is_exact && minor < Some(6) => {
+                reject(
+                    format!("{etcd} has no flag --{flag}, which needs 3.6"),
+                    format!("remove --{flag}"),
+                );
+            }
+            Rejection::TooNew(_) => {}
+            Rejection::Conflict { flag, variable } => reject(
+                format!("both --{flag} and {variable} are set, which etcd rejects"),
+                format!("remove either --{flag} or {variable}"),
+            ),
+            Rejection::Invalid { source, expected } => {
+                reject(format!("{source} must be {expected}"), format!("correct {source}"));
+            }
+            Rejection::Stray(position) => reject(
+                format!("argument {position} of etcd's command line is not a valid flag"),
+                "write that argument as --NAME=VALUE".to_owned(),
+            ),
+            Rejection::MissingFile(file) => reject(
+                format!("the configuration needs {}, which does not exist", file.display()),
+                "correct that path, or restore the file".to_owned(),
+            ),
+        }
+    }
+    check_forced_cluster(member, found);
+    check_manifests(member, found);
+}
+
+fn check_forced_cluster(member: &Member<'_>, found: &mut Findings) {
+    let Member { name, settings, .. } = member;
+    let is_regenerated = settings.installer.and_then(Installer::supervisor).is_some();
+    if !settings.is_on("force-new-cluster") || is_regenerated {
+        return;
+    }
+    let text =
+        format!("--force-new-cluster is set, so every start of {name} removes all other members");
+    let place = settings.place();
+    if member.data().is_some() && member.has_peers() {
+        let repair = format!(
+            "Unless the others are lost for good, remove that setting from {place} before the next start."
+        );
+        found.fault(ProblemKind::ClusterIdMismatch, Start::Starts, text, Step::new(repair, []));
+    } else {
+        found.warnings.push(format!(
+            "{text}; remove it from {place}, and if former members still run, check for a split with `ekctl doctor`"
+        ));
+    }
+}
+
+fn check_manifests(member: &Member<'_>, found: &mut Findings) {
+    let Some(manifest) = member.settings.files.first() else { return };
+    for rival in &member.settings.rival_manifests {
+        let text = format!(
+            "{} defines the same Pod as {}, and a kubelet that reads this directory may run either",
+            rival.display(),
+            manifest.display()
+        );
+        let directory = parent_of(rival);
+        let is_loaded = directory.to_string_lossy().ends_with("manifests");
+        if is_loaded && fs::read(rival).ok() != fs::read(manifest).ok() {
+            let outside =
+                unused(&directory.with_file_name(rival.file_name().unwrap_or_default()), ".unused");
+            let repair = Step::new(
+                "Move the second manifest out of the directory.",
+                [rename(rival, &outside)],
+            );
+            found.fault(ProblemKind::UnknownError, Start::Unknown, text, repair);
+        } else {
+            found.warnings.push(text);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+//! Everything that is known about the member, for all checks.
+
+use std::os::unix::fs::MetadataExt as _;
+use std::path::{Path, PathBuf};
+
+use super::Settings;
+use super::log::Log;
+use crate::doctor::offline::evidence::Evidence;
+use crate::doctor::offline::steps::Subject;
+use crate::server_log::{ProblemKind, Time};
+
+pub(super) struct Member<'a> {
+    pub(super) name: &'a str,
+    pub(super) settings: &'a Settings,
+    pub(super) data_dir: Option<&'a Path>,
+    pub(super) wal_dir: Option<PathBuf>,
+    /// `None` if the data directory is unknown or missing.
+    pub(super) subject: Option<&'a Subject<'a>>,
+    /// The data directory is known to be missing or empty.
+    pub(super) is_empty: bool,
+    pub(super) log: Option<Log<'a>>,
+    pub(super) now: Time,
+}
+
+impl Member<'_> {
+    /// Returns the evidence of a directory that holds data.
+    pub(super) fn data(&self) -> Option<&Evidence> {
+        self.subject.map(|subject| &subject.evidence).filter(|_| !self.is_empty)
+    }
+
+    pub(super) fn is_running(&self) -> bool {
+        self.subject.is_some_and(|subject| subject.evidence.report.live)
+    }
+
+    /// Returns whether the files may be copies, with new owners and times.
+    pub(super) fn may_be_copy(&self) -> bool {
+        self.settings.root.directory().is_some()
+    }
+
+    pub(super) fn failed_with(&self, kind: ProblemKind) -> bool {
+        self.log.as_ref().and_then(Log::failure).is_some_and(|failure| failure.kind == kind)
+    }
+
+    pub(super) fn lacks_quorum(&self) -> bool {
+        self.log.as_ref().is_some_and(Log::lacks_quorum)
+    }
+
+    pub(super) fn has_peers(&self) -> bool {
+        if let Some(data) = self.data() {
+            return data.members.len() > 1;
+        }
+        let entries = self.settings.list("initial-cluster");
+        let mut names = entries.iter().map(|entry| entry.split('=').next());
+        names.next().is_some_and(|first| names.any(|name| name != first))
+            || self.settings.text("initial-cluster-state") == Some("existing")
+            || ["discovery-srv", "discovery-token"].iter().any(|flag| self.settings.is_set(flag))
+    }
+
+    /// Returns the URLs at which the peers dial this member.
+    pub(super) fn peer_urls(&self) -> Vec<String> {
+        let stored = self.data().and_then(|data| data.own_facts.peer_urls.clone());
+        stored.unwrap_or_else(|| self.settings.list("initial-advertise-peer-urls"))
+    }
+
+    /// Returns whether the content, owner or mode of a file is known to have changed after `time`.
+    pub(super) fn has_changed(&self, file: &Path, time: Time) -> bool {
+        let changed = || {
+            let metadata = file.metadata().ok()?;
+            Time::from_seconds(metadata.ctime() as f64 + metadata.ctime_nsec() as f64 / 1e9)
+        };
+        !self.may_be_copy() && changed() > Some(time.end_of_whole_second())
+    }
+
+    /// Returns the certificates and keys that the settings name.
+    pub(super) fn tls_files(&self) -> Vec<PathBuf> {
+        let is_tls = |flag: &&&str| {
+            ["cert-file", "key-file", "ca-file"].iter().any(|end| flag.ends_with(end))
+        };
+        let flags = self.settings.values.keys().filter(is_tls);
+        flags.filter_map(|flag| self.settings.path(flag).ok()?).collect()
+    }
+
+    pub(super) fn wal_files(&self) -> Vec<PathBuf> {
+        let files = self.wal_dir.iter().flat_map(|wal| self.settings.root.list(wal));
+        files.filter(|(name, _)| name.ends_with(".wal")).map(|(_, file)| file).collect()
+    }
+}

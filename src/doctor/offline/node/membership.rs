@@ -1,0 +1,176 @@
+//! Compares the settings with the stored membership, and plans how a member joins again.
+
+use std::net::IpAddr;
+
+use super::Installer;
+use super::findings::Findings;
+use super::member::Member;
+use crate::client::Endpoint;
+use crate::doctor::fix::Fix;
+use crate::doctor::offline::steps::Identity;
+use crate::doctor::offline::{Start, Step};
+use crate::server_log::ProblemKind;
+use crate::shell::quote;
+
+pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
+    let Member { name, settings, .. } = member;
+    let has_wal = !member.wal_files().is_empty();
+    let entries = settings.list("initial-cluster");
+    if member.is_empty
+        && !has_wal
+        && settings.text("name").is_some()
+        && !entries.is_empty()
+        && entries.iter().all(|entry| entry.split('=').next() != Some(name))
+    {
+        let text = format!("--initial-cluster has no entry for {name}");
+        found.fault(
+            ProblemKind::WrongInitialCluster,
+            Start::Fails,
+            text,
+            correct_initial_cluster(member),
+        );
+    }
+    check_peer_urls(member, found);
+}
+
+/// etcd ignores `--initial-advertise-peer-urls` once it has a WAL, so the listeners decide.
+fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
+    let Member { name, settings, .. } = member;
+    let Some(id) = member.data().and_then(|data| data.own_id).filter(|_| member.has_peers()) else {
+        return;
+    };
+    let stored = member.peer_urls();
+    let listeners = settings.list("listen-peer-urls");
+    let advertised = settings.list("initial-advertise-peer-urls");
+    let has_moved = !advertised.is_empty() && !advertised.iter().any(|url| stored.contains(url));
+    let is_served = stored.iter().any(|url| listeners.iter().any(|it| may_serve(it, url)));
+    if stored.is_empty() || listeners.is_empty() {
+        return;
+    }
+    let [stored, listeners, advertised] =
+        [stored, listeners, advertised].map(|urls| urls.join(","));
+    let text =
+        format!("the cluster dials {name} at the peer URL {stored}, but it listens on {listeners}");
+    if has_moved && !is_served {
+        let repair = Step::new(
+            format!(
+                "If {name} has moved, tell the other members, with your TLS flags. Otherwise, correct \
+                 --listen-peer-urls and --data-dir in {}.",
+                settings.place()
+            ),
+            [format!("{} member update {id:x} --peer-urls {}", ekctl(member), quote(&advertised))],
+        );
+        // A member learns of its own update only after it has joined.
+        match found.prevent_start() {
+            true => found.warnings.push(format!(
+                "{name}'s data has its old peer URL, {stored}; `ekctl member list` must show {advertised}"
+            )),
+            false => found.fault(ProblemKind::UnreachablePeer, Start::Unknown, text, repair),
+        }
+    } else if member.lacks_quorum() && (has_moved || !is_served) {
+        // Address translation can explain either, so they matter only during an outage.
+        found.warnings.push(if has_moved {
+            format!("{text} and advertises {advertised}")
+        } else {
+            text
+        });
+    }
+}
+
+/// Returns whether a connection to `url` can arrive at `listener`. Names are not resolved.
+pub(super) fn may_serve(listener: &str, url: &str) -> bool {
+    let [listener, url] = [listener, url].map(|text| Endpoint::parse(text, false));
+    let is_same_host = match [&listener, &url].map(|it| it.name.parse::<IpAddr>()) {
+        [Ok(bound), Ok(dialed)] => bound.is_unspecified() || bound == dialed,
+        _ => true,
+    };
+    is_same_host
+        && listener.tls == url.tls
+        && listener.authority.port_u16() == url.authority.port_u16()
+}
+
+/// Judges a member without data, whose log shows no failure that explains it.
+pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
+    let Some(directory) = member.data_dir else { return };
+    let state = format!("{} has no data in {}", member.name, directory.display());
+    let has_served =
+        member.log.as_ref().is_some_and(|log| log.member.id.is_some() && !log.never_joined());
+    let has_tried = member.subject.is_some() && member.log.is_none() && found.faults.is_empty();
+    if !member.is_running() && (has_served || has_tried) {
+        let reason =
+            if has_served { "its log shows that it had some" } else { "it was started before" };
+        let text = format!("{state}, although {reason}");
+        found.fault(ProblemKind::LostEntries, Start::Unknown, text, recover_lost_data(member));
+    } else if found.faults.is_empty() {
+        found.warnings.push(match member.has_peers() {
+            true => format!("{state}, so it can join only as a new member"),
+            false => format!("{state}, so etcd would create a new, empty cluster"),
+        });
+    }
+}
+
+pub(super) fn recover_lost_data(member: &Member<'_>) -> Step {
+    let find = "If the data is on a volume that is not mounted, or in another directory, correct that \
+        and skip the rest.";
+    let otherwise = "If the others have no quorum, run `sudo ekutl doctor` on a node that still has \
+        data. Restore a backup only if no member has any.";
+    Step::new(find, [])
+        .then(replace(member, ProblemKind::LostEntries))
+        .then(Step::new(otherwise, []))
+}
+
+/// Plans how the member joins under a new ID, after a problem of this kind.
+pub(super) fn replace(member: &Member<'_>, kind: ProblemKind) -> Step {
+    let Member { name, settings, .. } = member;
+    if let Some(service) = settings.installer.and_then(Installer::supervisor) {
+        let text = format!(
+            "If the other servers have a quorum, stop {service} and its etcd, and delete this node with \
+             `kubectl delete node`. Move the directory server/db aside, and start {service} with \
+             `server` set to another server's URL."
+        );
+        return Step::new(text, []);
+    }
+    let ekctl = ekctl(member);
+    let mut urls = settings.list("initial-advertise-peer-urls");
+    if urls.is_empty() {
+        urls = member.peer_urls();
+    }
+    let identity = match (settings.text("name"), member.subject) {
+        (None, Some(subject)) => subject.identity(),
+        (name, _) => Identity::configured(name, &urls),
+    };
+    let mut step = Step::new(
+        format!(
+            "If the other members have a quorum, add {name} as a new member. Stop it, and run these \
+             commands against the others, with your TLS flags, each only if the previous one succeeded."
+        ),
+        [],
+    );
+    if kind != ProblemKind::RemovedMember {
+        // The ID in these files need not be the one that the cluster knows.
+        step.commands.push(format!("{ekctl} {}", Fix::Remove { member: identity.name.clone() }));
+    }
+    if let Some(subject) = member.subject {
+        step.description += &subject.learner_note();
+        subject.move_aside(&mut step, ".old");
+    }
+    identity.join(step, &ekctl)
+}
+
+pub(super) fn correct_initial_cluster(member: &Member<'_>) -> Step {
+    let text = format!(
+        "Set --initial-cluster in {} to NAME=PEER_URL for every member, including this one with its \
+         --name and --initial-advertise-peer-urls. A running cluster must list exactly those peer \
+         URLs. If it lacks this member, run `ekctl member add` first.",
+        member.settings.place()
+    );
+    Step::new(text, [format!("{} member list", ekctl(member))])
+}
+
+/// Returns the start of a command that connects to the other members.
+fn ekctl(member: &Member<'_>) -> String {
+    match member.subject {
+        Some(subject) => subject.ekctl(&subject.evidence.other_voters()),
+        None => "ekctl --endpoints CLIENT_URLS".to_owned(),
+    }
+}

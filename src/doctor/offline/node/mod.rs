@@ -1,0 +1,25 @@
+//! Diagnoses a member on its node, from its settings, certificates, host, data and log.
+//!
+//! The files show the present, and the log shows the past. The checks of the files therefore run
+//! first. A logged failure becomes a cause only if none of them explains it, and if nothing shows
+//! that it is over. A value that is unknown is never a fault: its checks are listed as skipped.
+
+mod certificates;
+mod diagnosis;
+mod failure;
+mod findings;
+mod flags;
+mod host;
+mod installer;
+mod log;
+mod member;
+mod membership;
+mod peers;
+mod root;
+mod settings;
+mod slowness;
+
+pub(crate) use diagnosis::{Node, NodeReport, diagnose_node};
+pub(crate) use installer::Installer;
+pub(crate) use root::Root;
+pub(crate) use settings::{Mount, Rejection, Settings, UNKNOWN};

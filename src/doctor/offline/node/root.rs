@@ -1,0 +1,64 @@
+//! Finds a node's files, on this machine or in a directory that holds its file system.
+
+use std::fs;
+use std::path::{Component, Path, PathBuf};
+
+/// Linux follows as many links in one path.
+const MAX_LINKS: usize = 40;
+
+/// The directory that stands for the node's `/`. The default is this machine.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Root(Option<PathBuf>);
+
+impl Root {
+    pub(crate) fn at(directory: &Path) -> Self {
+        Self((directory != Path::new("/")).then(|| directory.to_owned()))
+    }
+
+    /// Returns the directory of a mounted or copied node.
+    pub(crate) fn directory(&self) -> Option<&Path> {
+        self.0.as_deref()
+    }
+
+    /// Returns where a path of the node is. As after `chroot`, links and `..` stay inside the root.
+    pub(crate) fn locate(&self, path: impl AsRef<Path>) -> PathBuf {
+        let mut rest = path.as_ref().to_owned();
+        let Some(root) = &self.0 else { return rest };
+        let (mut inside, mut links) = (PathBuf::new(), 0);
+        loop {
+            let mut parts = rest.components();
+            let Some(part) = parts.next() else { return root.join(inside) };
+            let mut next = parts.as_path().to_owned();
+            match part {
+                Component::RootDir => inside.clear(),
+                Component::ParentDir => _ = inside.pop(),
+                Component::Normal(name) => match fs::read_link(root.join(&inside).join(name)) {
+                    // The link itself would be followed out of the root.
+                    Ok(_) if links == MAX_LINKS => {
+                        return root.join(inside).join("(loop of links)");
+                    }
+                    Ok(target) => (next, links) = (target.join(next), links + 1),
+                    Err(_) => inside.push(name),
+                },
+                _ => {}
+            }
+            rest = next;
+        }
+    }
+
+    /// Resolves the links in a local path below the root. Any other path is returned as it is.
+    pub(crate) fn confine(&self, local: &Path) -> PathBuf {
+        let inside = self.directory().and_then(|root| local.strip_prefix(root).ok());
+        inside.map_or_else(|| local.to_owned(), |path| self.locate(path))
+    }
+
+    /// Returns the names in a local directory, in order, each with the file that it leads to.
+    pub(crate) fn list(&self, directory: &Path) -> Vec<(String, PathBuf)> {
+        let entries = fs::read_dir(self.confine(directory)).into_iter().flatten().flatten();
+        let mut entries: Vec<_> = entries
+            .map(|it| (it.file_name().to_string_lossy().into_owned(), self.confine(&it.path())))
+            .collect();
+        entries.sort();
+        entries
+    }
+}

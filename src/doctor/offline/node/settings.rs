@@ -1,0 +1,136 @@
+//! A member's settings, in whichever form they were written.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use super::{Installer, Root};
+use crate::doctor::offline::EtcdVersion;
+
+/// Stands for a part of a value that only the running system knows. No argument can contain it.
+pub(crate) const UNKNOWN: &str = "\0";
+
+/// The values can hold passwords, so this type has no `Debug`.
+#[derive(Default)]
+pub(crate) struct Settings {
+    pub(crate) root: Root,
+    pub(crate) installer: Option<Installer>,
+    /// The files that were read, the main one first.
+    pub(crate) files: Vec<PathBuf>,
+    /// The values that apply, by flag name. A boolean is `true` or `false`.
+    pub(crate) values: BTreeMap<&'static str, String>,
+    /// Every source of settings was read, so a flag without a value has its default.
+    pub(crate) is_complete: bool,
+    /// The command line without the program, if it is known.
+    pub(crate) arguments: Option<Vec<String>>,
+    pub(crate) rejections: Vec<Rejection>,
+    /// The version in the name of the image.
+    pub(crate) version: Option<EtcdVersion>,
+    pub(crate) user_id: Option<u32>,
+    pub(crate) working_directory: Option<PathBuf>,
+    pub(crate) mounts: Vec<Mount>,
+    /// The other files in the manifest's directory that define the same Pod.
+    pub(crate) rival_manifests: Vec<PathBuf>,
+    /// The name of the systemd unit.
+    pub(crate) unit: Option<String>,
+    pub(crate) warnings: Vec<String>,
+    /// The sources that could not be read, each with the reason.
+    pub(crate) skipped: Vec<String>,
+}
+
+pub(crate) struct Mount {
+    pub(crate) container: PathBuf,
+    /// `None` unless it is a `hostPath` volume.
+    pub(crate) host: Option<PathBuf>,
+}
+
+/// A setting that keeps etcd from starting. It holds names, and never a value.
+pub(crate) enum Rejection {
+    Undefined {
+        flag: String,
+        similar: Option<&'static str>,
+    },
+    /// A flag that etcd 3.6 introduced.
+    TooNew(&'static str),
+    Conflict {
+        flag: String,
+        variable: String,
+    },
+    Invalid {
+        source: String,
+        expected: &'static str,
+    },
+    /// The argument at this position, from 1, is not a flag with a value.
+    Stray(usize),
+    MissingFile(PathBuf),
+}
+
+impl Settings {
+    pub(super) fn is_set(&self, flag: &str) -> bool {
+        self.values.contains_key(flag)
+    }
+
+    /// Returns a value that is set and known.
+    pub(crate) fn text(&self, flag: &str) -> Option<&str> {
+        self.values.get(flag).map(String::as_str).filter(|value| !value.contains(UNKNOWN))
+    }
+
+    pub(super) fn is_on(&self, flag: &str) -> bool {
+        self.text(flag) == Some("true")
+    }
+
+    pub(crate) fn list(&self, flag: &str) -> Vec<String> {
+        let items = self.text(flag).unwrap_or_default().split(',').map(str::trim);
+        items.filter(|item| !item.is_empty()).map(str::to_owned).collect()
+    }
+
+    /// Returns the local path that a flag names, or the reason why it is unknown.
+    pub(crate) fn path(&self, flag: &str) -> Result<Option<PathBuf>, String> {
+        let path = self.values.get(flag).map(|value| self.locate(value)).transpose();
+        path.map_err(|reason| format!("--{flag} {reason}"))
+    }
+
+    /// Translates a path that etcd sees. The error continues a sentence about the setting.
+    pub(crate) fn locate(&self, value: &str) -> Result<PathBuf, String> {
+        if value.contains(UNKNOWN) {
+            return Err("depends on a variable whose value is unknown".to_owned());
+        }
+        let path = self.working_directory.as_deref().unwrap_or(Path::new("")).join(value);
+        if path.is_relative() {
+            return Err(format!("is {value}, and etcd's working directory is unknown"));
+        }
+        if self.mounts.is_empty() {
+            return Ok(self.root.locate(path));
+        }
+        let mounts = self.mounts.iter();
+        let matches =
+            mounts.filter_map(|it| Some((&it.host, path.strip_prefix(&it.container).ok()?)));
+        match matches.min_by_key(|(_, rest)| rest.components().count()) {
+            // Unlike `join`, this adds no slash to a mounted file.
+            Some((Some(host), rest)) => {
+                Ok(self.root.locate(host.iter().chain(rest).collect::<PathBuf>()))
+            }
+            _ => Err(format!("is {value}, which is on no hostPath volume of the Pod")),
+        }
+    }
+
+    pub(super) fn data_dir(&self) -> Result<PathBuf, String> {
+        match self.path("data-dir")? {
+            Some(path) => Ok(path),
+            None if self.is_complete => {
+                let name = self.values.get("name").map_or("default", String::as_str);
+                self.locate(&format!("{name}.etcd"))
+                    .map_err(|reason| format!("the default --data-dir {reason}"))
+            }
+            None => Err("the configuration does not set --data-dir".to_owned()),
+        }
+    }
+
+    /// Names the files in which the user changes a setting.
+    pub(super) fn place(&self) -> String {
+        if let Some(name) = self.installer.and_then(Installer::supervisor) {
+            return format!("the etcd-arg setting of {name}");
+        }
+        let files: Vec<_> = self.files.iter().map(|file| file.display().to_string()).collect();
+        if files.is_empty() { "etcd's configuration".to_owned() } else { files.join(" or ") }
+    }
+}

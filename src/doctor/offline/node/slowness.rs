@@ -1,0 +1,66 @@
+//! Warns about the elections, slow syncs and expensive reads of the last hour.
+
+use super::log::{Log, cite, on};
+use crate::doctor::elections::many_elections;
+use crate::server_log::{LeaderChange, ProblemKind};
+use crate::text::count;
+
+const MAX_PREFIXES: usize = 3;
+/// Healthy members log an occasional slow sync and late heartbeat.
+const MANY_SLOW_SYNCS: u64 = 3;
+const MANY_STALLS: u64 = 10;
+
+pub(super) fn warnings(log: &Log<'_>, name: &str, voters: usize) -> Vec<String> {
+    let mut warnings = Vec::new();
+    let changes = log.report.leaders.iter().filter(|it| {
+        matches!(it.change, LeaderChange::Election | LeaderChange::Unknown)
+            && log.is_recent(it.time)
+    });
+    let total = changes.clone().count() as u64;
+    let last = changes.map(|it| it.time).max().filter(|_| total >= many_elections(voters));
+    if let Some(time) = last {
+        warnings.push(format!(
+            "the leader changed {total} times within an hour, last{}; `ekutl logs` on all members' \
+             logs shows what preceded the elections",
+            on(time)
+        ));
+    }
+    let recent = log.member.activity.iter().filter(|it| log.is_recent(it.time));
+    let syncs: u64 = recent.map(|it| it.slow_syncs).sum();
+    if syncs >= MANY_SLOW_SYNCS || syncs > 0 && last.is_some() {
+        warnings.push(format!(
+            "{name}'s disk was slow: {} took over a second; look for other I/O on that disk",
+            count(syncs, "WAL sync")
+        ));
+    } else if let Some(stall) =
+        log.find(ProblemKind::Stalled).filter(|it| it.span.count >= MANY_STALLS)
+    {
+        warnings.push(format!(
+            "{name} logged {} late heartbeats or other stalls, last{} {}; `ekctl doctor` tells a \
+             slow disk from a lack of CPU",
+            stall.span.count,
+            on(stall.span.last),
+            cite(stall)
+        ));
+    }
+    let reads = log.report.slow_requests.expensive.iter();
+    let reads = reads.filter(|it| it.member == log.member.name && log.is_recent(it.span.last));
+    warnings.extend(reads.take(MAX_PREFIXES).map(|read| {
+        let keys = match read.prefix.as_deref() {
+            Some("") => "all keys",
+            prefix => prefix.unwrap_or("keys that the log does not name"),
+        };
+        let clients = match &read.clients[..] {
+            [] => "the client".to_owned(),
+            clients => format!("the client at {}", clients.join(", ")),
+        };
+        format!(
+            "{name} served {} of {keys}, with up to {} and {:.1} MB, last{}; make {clients} read in pages or watch",
+            count(read.span.count, "expensive read"),
+            count(read.max_keys, "key"),
+            read.max_bytes as f64 / 1e6,
+            on(read.span.last)
+        )
+    }));
+    warnings
+}

@@ -1,0 +1,302 @@
+//! `ekutl doctor` on the file trees of nodes. Each tree is in the directory `node`.
+
+use std::fs;
+
+use serde_json::{Value, json};
+
+use super::workspace::Workspace;
+use crate::support::certificates::{Authority, Pair};
+
+const DOCTOR: &str = "ekutl doctor --root node";
+const MANIFEST: &str = "node/etc/kubernetes/manifests/etcd.yaml";
+const PKI: &str = "node/etc/kubernetes/pki/etcd";
+const POD_LOG: &str = "node/var/log/pods/kube-system_etcd-m0_1/etcd/0.log";
+const POD: &str = "kind: Pod
+metadata: {name: etcd}
+spec:
+  volumes:
+  - {name: data, hostPath: {path: /var/lib/etcd}}
+  - {name: pki, hostPath: {path: /etc/kubernetes/pki/etcd}}
+  containers:
+  - name: etcd
+    image: example:5000/etcd:3.5.21-0
+    env: [{name: ETCD_NAME, value: m0}, {name: IP, valueFrom: {}}]
+    volumeMounts: [{name: data, mountPath: /etcd}, {name: pki, mountPath: /etcd/pki}]
+    command:
+    - etcd
+    - --data-dir=/etcd
+    - --initial-cluster=ignored=https://10.9.9.9:2380
+    - --listen-client-urls=https://0.0.0.0:2379
+    - --advertise-client-urls=https://10.0.0.1:2379
+    - --cert-file=/etcd/pki/server.crt
+    - --key-file=/etcd/pki/server.key
+    - --peer-cert-file=/etcd/pki/peer.crt
+    - --peer-key-file=/etcd/pki/peer.key
+    - --peer-trusted-ca-file=/etcd/pki/ca.crt
+";
+const UNIT: &str = "[Service]
+Environment=ETCD_NAME=%H ETCD_DATA_DIR=/overridden
+EnvironmentFile=-/etc/default/%p
+ExecStart=/usr/bin/etcd \\
+  $DAEMON_ARGS
+";
+
+const START: &str =
+    r#""level":"info","msg":"starting an etcd server","etcd-version":"3.5.21","name":"m0""#;
+const READY: &str = r#""level":"info","msg":"ready to serve client requests""#;
+
+fn write(work: &Workspace, file: &str, text: &str) {
+    fs::create_dir_all(work.path(file).parent().unwrap()).unwrap();
+    fs::write(work.path(file), text).unwrap();
+}
+
+fn write_pair(work: &Workspace, role: &str, pair: &Pair) {
+    write(work, &format!("{PKI}/{role}.crt"), &pair.cert);
+    write(work, &format!("{PKI}/{role}.key"), &pair.key);
+}
+
+fn write_log(work: &Workspace, records: &[&str]) {
+    let lines = records.iter().enumerate().map(|(second, fields)| {
+        let (level, rest) = fields.split_once(',').unwrap();
+        format!("{{{level},\"ts\":\"2024-01-02T03:04:{second:02}.5Z\",\"caller\":\"etcdmain/etcd.go:1\",{rest}}}\n")
+    });
+    write(work, POD_LOG, &lines.collect::<String>());
+}
+
+fn fatal(error: &str) -> String {
+    format!(r#""level":"fatal","msg":"discovery failed","error":"{error}""#)
+}
+
+/// Returns a node with the data of the voter m0, and no configuration.
+fn bare_node() -> Workspace {
+    let work = Workspace::fixture("data-3.5");
+    work.expect(0, "mkdir -p node/var/lib; mv data node/var/lib/etcd");
+    work
+}
+
+fn kubeadm_node() -> (Workspace, Authority) {
+    let (work, authority) = (bare_node(), Authority::new());
+    write(&work, MANIFEST, POD);
+    write(&work, &format!("{PKI}/ca.crt"), &authority.pem());
+    for role in ["server", "peer"] {
+        write_pair(&work, role, &authority.issue(&["10.0.0.1"]));
+    }
+    write_log(&work, &[START, READY]);
+    (work, authority)
+}
+
+#[track_caller]
+fn assert_has(value: &Value, text: &str) {
+    assert!(value.to_string().contains(text), "{text:?} is missing from {value:#}");
+}
+
+/// Asserts that there is exactly one cause, and returns the report.
+#[track_caller]
+fn assert_cause(work: &Workspace, text: &str) -> Value {
+    let report = work.json(1, DOCTOR);
+    assert_eq!(report["causes"].as_array().unwrap().len(), 1, "{report:#}");
+    assert_has(&report["causes"], text);
+    report
+}
+
+#[test]
+fn healthy_node_has_no_findings() {
+    let (work, _) = kubeadm_node();
+    let report = work.json(0, DOCTOR);
+    assert_eq!([&report["causes"], &report["warnings"], &report["steps"]], [&json!([]); 3]);
+    assert_eq!([&report["path"], &report["node"]["logs"][0]], ["node/var/lib/etcd", POD_LOG]);
+    let alone = work.expect(0, "ekutl doctor node/var/lib/etcd").stdout;
+    assert!(alone.contains("Only the files were judged"), "{alone}");
+    work.expect(0, "rm -r node/var");
+    write(&work, MANIFEST, &POD.replace("ignored", "m0"));
+    assert_has(&work.json(0, DOCTOR)["warnings"], "would create a new, empty cluster");
+}
+
+#[test]
+fn certificate_defects_name_the_file_and_the_repair() {
+    let (work, authority) = kubeadm_node();
+    let expired = authority.issue_with(&[], |it| it.not_after = rcgen::date_time_ymd(2020, 1, 2));
+    write_pair(&work, "peer", &expired);
+    let report = assert_cause(
+        &work,
+        &format!("m0's peer certificate expired on 2020-01-02 00:00 UTC ({PKI}/peer.crt)"),
+    );
+    assert_eq!(report["steps"][0]["commands"], json!(["kubeadm certs renew etcd-peer"]));
+    let server_only = authority.issue_with(&[], |it| {
+        it.extended_key_usages = vec![rcgen::ExtendedKeyUsagePurpose::ServerAuth]
+    });
+    for (role, pair, cause) in [
+        ("peer", server_only, "lacks the extended key usage clientAuth"),
+        ("peer", Authority::new().issue(&[]), "not signed by a trusted CA"),
+        ("peer", Pair { key: expired.key, ..authority.issue(&[]) }, "does not match"),
+        ("server", authority.issue(&["10.0.0.2"]), "not for 10.0.0.1"),
+    ] {
+        write_pair(&work, role, &pair);
+        assert_cause(&work, cause);
+        write_pair(&work, role, &authority.issue(&["10.0.0.1"]));
+    }
+}
+
+#[test]
+fn wrong_settings_are_named_without_their_values() {
+    let (work, _) = kubeadm_node();
+    for (flags, cause) in [
+        ("--name=secret", "both --name and ETCD_NAME"),
+        ("--debug", "3.5 no longer accepts --debug"),
+        ("--feature-gates=secret=true", "needs 3.6"),
+        ("--pasword secret", "no flag --pasword"),
+        ("--quota-backend-bytes=8GB", "must be an integer"),
+        ("--pre-vote secret", "argument 11"),
+        ("--force-new-cluster", "removes all other members"),
+        ("--key-file=/etcd/pki/gone", "pki/etcd/gone: no such file"),
+        (
+            "--listen-peer-urls=http://10.0.0.1:1 --initial-advertise-peer-urls=http://10.0.0.1:1",
+            "but it listens on",
+        ),
+    ] {
+        write(&work, MANIFEST, &format!("{POD}    - {}\n", flags.replace(' ', "\n    - ")));
+        assert!(!assert_cause(&work, cause).to_string().contains("secret"), "{flags}");
+    }
+    write(&work, MANIFEST, &POD.replace("3.5.21", "3.7.1"));
+    assert_cause(&work, "skips a minor version");
+}
+
+#[test]
+fn second_manifest_is_moved_away() {
+    let (work, _) = kubeadm_node();
+    write(&work, &format!("{MANIFEST}.bak"), &POD.replace("3.5.21", "3.5.9"));
+    write(&work, "node/etc/kubernetes/manifests/.etcd.yaml", POD);
+    let report = assert_cause(&work, "etcd.yaml.bak defines the same Pod");
+    work.expect(0, report["steps"][0]["commands"][0].as_str().unwrap());
+    assert_eq!(work.json(0, DOCTOR)["warnings"], json!([]));
+}
+
+#[test]
+fn unknown_values_skip_their_checks() {
+    let (work, _) = kubeadm_node();
+    write(&work, MANIFEST, &POD.replace("10.0.0.1", "$(IP)"));
+    assert_has(&work.json(0, DOCTOR)["node"]["skipped"], "--advertise-client-urls depends on");
+    write(&work, MANIFEST, &POD.replace("dir=/etcd", "dir=/restored"));
+    assert_has(&work.json(2, DOCTOR)["node"]["skipped"], "on no hostPath volume");
+}
+
+#[test]
+fn each_layout_is_found_as_people_save_it() {
+    let yaml = "name: m0\r\ndata-dir: '/var/lib/etcd' # here\r\ncert-file: /ignored\r\n";
+    for (installer, file, text) in [
+        ("k3s", "var/lib/rancher/k3s/server/db/etcd/config", yaml),
+        ("rke2", "var/lib/rancher/rke2/server/db/etcd/config", yaml),
+        ("kubespray", "etc/etcd.env", "\u{feff}ETCD_DATA_DIR=/var/lib/etcd\r\nETCDCTL_KEY=/k\r\n"),
+        ("debian", "etc/default/etcd", "export ETCD_DATA_DIR='/var/lib/etcd' # it's here"),
+        (
+            "rpm",
+            "etc/etcd/etcd.conf",
+            "#[Member]\nA=\"1\n2\"\nETCD_DATA_DIR=\"/var/\\\nlib/etcd\"\n",
+        ),
+    ] {
+        let work = bare_node();
+        assert!(work.expect(2, DOCTOR).stderr.contains(file));
+        write(&work, &format!("node/{file}"), text);
+        let report = work.json(0, DOCTOR);
+        assert_eq!([&report["node"]["installer"], &report["verdict"]], [installer, "sound"]);
+    }
+}
+
+#[test]
+fn unit_is_read_with_its_drop_ins_and_nothing_is_run() {
+    let work = bare_node();
+    write(&work, "node/lib/systemd/system/etcd.service", UNIT);
+    write(&work, "node/etc/default/etcd", "ETCD_DATA_DIR=/var/lib/etcd\nDAEMON_ARGS=\"--name a\"");
+    assert_cause(&work, "both --name and ETCD_NAME");
+    let drop_in =
+        "[Service]\nExecStart=\nExecStart=/bin/bash -c \"A=$(touch ran) /usr/bin/etcd --debug\"";
+    write(&work, "node/etc/systemd/system/etcd.service.d/a.conf", drop_in);
+    assert_cause(&work, "no longer accepts --debug");
+    assert!(!work.path("ran").exists());
+}
+
+#[test]
+fn journal_of_the_unit_is_read() {
+    let work = bare_node();
+    write(&work, "node/etc/etcd.env", "ETCD_DATA_DIR=/var/lib/etcd");
+    write(&work, "node/var/log/journal/system.journal", "");
+    write_log(&work, &[START, &fatal("bind: address already in use")]);
+    write(&work, "script", &format!("#!/bin/sh\necho \"$@\" >arguments; cat {POD_LOG}"));
+    let report = work.json(1, &format!("install script journalctl; PATH=$PWD:$PATH {DOCTOR}"));
+    assert_has(&report["causes"], "address already in use");
+    work.expect(0, "grep -e '--unit=etcd.service --directory node/var/log/journal' arguments");
+}
+
+#[test]
+fn links_stay_inside_the_root() {
+    let (work, _) = kubeadm_node();
+    work.expect(0, "mv node/var/lib/etcd node/disk; ln -s /../disk node/var/lib/etcd");
+    assert_eq!(work.json(0, DOCTOR)["path"], "node/disk");
+    work.expect(0, &format!("mv {PKI}/peer.key .; ln -s $PWD/peer.key {PKI}"));
+    assert_cause(&work, "peer.key: no such file");
+}
+
+#[test]
+fn files_of_another_user_are_a_cause() {
+    let (work, _) = kubeadm_node();
+    write(&work, MANIFEST, &format!("{POD}    securityContext: {{runAsUser: 23790}}\n"));
+    work.expect(0, "chmod -R go= node/var/lib/etcd");
+    assert_has(&work.json(0, DOCTOR)["node"]["skipped"], "as in a copy");
+    write_log(&work, &[START, &fatal("open /etcd/member: permission denied")]);
+    let report = assert_cause(&work, "user 23790 lacks the permission");
+    assert_eq!(report["steps"][0]["commands"][0], "chown -RH 23790 node/var/lib/etcd");
+}
+
+#[test]
+fn failed_start_counts_until_it_is_over() {
+    let (work, _) = kubeadm_node();
+    let failure = fatal("bind: address already in use");
+    for records in [&[START, &failure][..], &[START, &failure, START]] {
+        write_log(&work, records);
+        assert_eq!(assert_cause(&work, "m0 failed to start on 2024-01-02")["start"], "fails");
+    }
+    write_log(&work, &[START, &failure, START, READY]);
+    assert_eq!(work.json(0, &format!("{DOCTOR} --log - <{POD_LOG}"))["warnings"], json!([]));
+    work.expect(
+        0,
+        &format!(
+            "printf 'flag provided but not defined: -a\\nUsage:\\n  etcd [flags]\\n' >>{POD_LOG}"
+        ),
+    );
+    assert_has(&work.json(0, DOCTOR)["warnings"], "the cause of that failure is gone");
+}
+
+#[test]
+fn member_that_lost_its_data_is_replaced() {
+    let (work, _) = kubeadm_node();
+    write(&work, MANIFEST, &POD.replace("ignored", "m0"));
+    work.expect(0, "rm -r node/var/lib/etcd/member");
+    assert_cause(&work, "its log shows that it had some");
+    write_log(&work, &[START, &fatal("member 1 has already been bootstrapped")]);
+    assert_has(&assert_cause(&work, "lost its data")["steps"], "member remove m0");
+}
+
+#[test]
+fn rejected_handshakes_count_only_without_a_quorum() {
+    let (work, _) = kubeadm_node();
+    let rejected = [r#""level":"warn","msg":"rejected connection","remote-addr":"10.0.0.2:1","error":"remote error: tls: bad certificate""#;
+        12];
+    write_log(&work, &[&[START][..], &rejected].concat());
+    assert_cause(&work, "probably has another CA");
+    write_log(&work, &[&[START, READY][..], &rejected].concat());
+    assert_eq!(work.json(0, DOCTOR)["warnings"], json!([]));
+}
+
+#[test]
+fn repeated_elections_are_a_warning() {
+    let (work, _) = kubeadm_node();
+    let changes = (2..8).map(|term| {
+        format!(r#""level":"info","msg":"raft.node: a elected leader b{term} at term {term}""#)
+    });
+    let changes: Vec<_> = changes.collect();
+    write_log(
+        &work,
+        &Vec::from_iter([START, READY].into_iter().chain(changes.iter().map(String::as_str))),
+    );
+    assert_has(&work.json(0, DOCTOR)["warnings"], "the leader changed 6 times");
+}
