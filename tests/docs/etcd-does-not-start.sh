@@ -2,3 +2,16 @@
 cp -R "$FIXTURES/data-3.6" data
 chmod -R u+w data
 dd if=/dev/zero of=data/member/snap/db bs=4096 count=2 conv=notrunc 2>/dev/null
+
+# A copy of a kubeadm node whose peer certificate has expired.
+pki=/etc/kubernetes/pki/etcd
+mkdir -p node/var/lib node/etc/kubernetes/manifests "node$pki"
+cp -R "$FIXTURES/data-3.5" node/var/lib/etcd
+chmod -R u+w node
+cp "$FIXTURES/tls/expired.crt" "node$pki/peer.crt"
+cp "$FIXTURES/tls/leaf.key" "node$pki/peer.key"
+cat >node/etc/kubernetes/manifests/etcd.yaml <<END
+spec:
+  containers:
+  - command: [etcd, --data-dir=/var/lib/etcd, --peer-cert-file=$pki/peer.crt, --peer-key-file=$pki/peer.key]
+END

@@ -71,6 +71,11 @@ fn readme_commands_run() {
 }
 
 #[test]
+fn recovery_commands_run() {
+    run_page(&root().join("docs/recovery.md"), None);
+}
+
+#[test]
 fn guide_commands_run() {
     let guides = pages("docs/guides");
     assert!(!guides.is_empty());
