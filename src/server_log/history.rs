@@ -38,6 +38,7 @@ enum State {
 struct Process {
     state: State,
     starts: u64,
+    has_served: bool,
     /// The row of the latest start.
     event: usize,
     /// The previous process logged no stop.
@@ -200,7 +201,9 @@ impl History<'_> {
         process.down_at = None;
         process.links.clear();
         (process.event, process.follows_gap) = (self.events.len(), follows_gap);
-        let start = Start { time: span.first, ready: None, stopped: None, failure: None };
+        let lost_data = self.roster.members[member].last_start.as_ref().and_then(|it| it.lost_data);
+        let start =
+            Start { time: span.first, ready: None, stopped: None, failure: None, lost_data };
         self.roster.members[member].last_start = Some(start);
         self.event(member, EventKind::Started, String::new(), span);
         self.episodes.excuse(|it| it.member == member && !it.is_problem());
@@ -230,6 +233,9 @@ impl History<'_> {
             }
             self.new_process(member, span, follows_gap);
         }
+        if step == StartStep::NewWal && self.processes[member].has_served {
+            self.update_start(member, |start| start.lost_data = Some(span.first));
+        }
         let known = &mut self.roster.members[member].version;
         *known = version.cloned().or(known.take());
         let process = &mut self.processes[member];
@@ -254,6 +260,7 @@ impl History<'_> {
             text.truncate(text.find(NOT_JOINED).unwrap_or(text.len()));
         }
         (process.state, process.is_down_on_purpose) = (State::Serving, false);
+        process.has_served = true;
         self.update_start(member, |start| _ = start.ready.get_or_insert(time));
         self.episodes.end(time, |it| {
             use ProblemKind::{LockedData, NoLeader, NotJoined};

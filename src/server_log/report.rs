@@ -108,6 +108,9 @@ pub(crate) struct Start {
     pub(crate) stopped: Option<Time>,
     /// Why it exited by itself. The problem of this kind has the details.
     pub(crate) failure: Option<ProblemKind>,
+    /// When this or an earlier start created a new WAL, although the member had served before.
+    #[serde(skip)]
+    pub(crate) lost_data: Option<Time>,
 }
 
 /// The slowness of a member in a short period.

@@ -10,8 +10,10 @@ cp -R "$FIXTURES/data-3.5" node/var/lib/etcd
 chmod -R u+w node
 cp "$FIXTURES/tls/expired.crt" "node$pki/peer.crt"
 cp "$FIXTURES/tls/leaf.key" "node$pki/peer.key"
+touch "node$pki/ca.key"
 cat >node/etc/kubernetes/manifests/etcd.yaml <<END
 spec:
   containers:
   - command: [etcd, --data-dir=/var/lib/etcd, --peer-cert-file=$pki/peer.crt, --peer-key-file=$pki/peer.key]
+    args: ["--listen-peer-urls=https://0.0.0.0:2380"]
 END

@@ -25,6 +25,19 @@ pub(in crate::cmd) fn discover(root: &Root) -> Result<Settings, Error> {
     let units =
         ["etcd.service", "etcd-events.service"].iter().filter_map(|name| unit::find(name, root));
     let found = [present(kubernetes), units.collect(), present(variables)].concat();
+    // Moving the manifest away is how kubeadm's etcd is stopped. An etcd without TLS is another one.
+    if present(kubernetes).is_empty()
+        && root.locate("/etc/kubernetes/pki/etcd/peer.crt").exists()
+        && found.first().is_none_or(|file| load(file, root).is_ok_and(|it| !it.is_set("cert-file")))
+    {
+        let text = format!(
+            "this node has kubeadm's certificates for etcd, but {} is missing",
+            places[0].display()
+        );
+        return Err(Error::with(Exit::CannotTell, text).hint(
+            "the kubelet does not run etcd without it; if you moved it, pass it with --config",
+        ));
+    }
     let Some((first, others)) = found.split_first() else {
         let places: String = places.iter().map(|it| format!("\n  {}", it.display())).collect();
         let text = format!(

@@ -3,15 +3,17 @@
 use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::io::ErrorKind;
+use std::net::IpAddr;
 
 use serde_json::Value;
 
 use super::load::{parse_yaml, read_named, unreadable};
 use super::words::Environment;
+use crate::client::Endpoint;
 use crate::cmd::Error;
 use crate::cmd::compat::go_args::GoArgs;
 use crate::cmd::compat::go_flags;
-use crate::cmd::serve::config_file::{etcd_settings, expected};
+use crate::cmd::serve::config_file::{etcd_settings, expected, flag_text};
 use crate::cmd::serve::environment::{etcd_flag, flag_name};
 use crate::cmd::serve::flags::legacy::{self, Legacy};
 use crate::cmd::serve::flags::{FLAGS, Flag, Kind, Support, Values, closest};
@@ -56,9 +58,17 @@ impl Launch {
             if given.contains(&flag) {
                 settings.rejections.push(Rejection::Conflict { flag, variable });
             } else if let Some(flag) = etcd_flag(&flag) {
-                set(flag, variable, &value, settings);
+                set(flag, &variable, &value, settings);
             }
         }
+        if settings.is_complete
+            && settings.is_set("listen-client-urls")
+            && !settings.is_set("advertise-client-urls")
+            && !given.contains("advertise-client-urls")
+        {
+            reject("--advertise-client-urls", "set if --listen-client-urls is set", settings);
+        }
+        finish(settings);
         Ok(())
     }
 }
@@ -66,8 +76,55 @@ impl Launch {
 pub(super) fn apply_yaml(document: &Value, settings: &mut Settings) {
     settings.is_complete = true;
     for (flag, value) in etcd_settings(document) {
-        set(flag, flag.name.to_owned(), value.as_deref().unwrap_or(UNKNOWN), settings);
+        let expected = match (flag.kind, value) {
+            (Kind::Urls, Value::Array(_)) => Some("one string with commas, not a list"),
+            (Kind::Duration, Value::String(_)) => Some("a number of nanoseconds"),
+            (Kind::Int | Kind::Uint, Value::String(_)) => Some("an integer without quotes"),
+            (_, Value::Number(_)) if flag.name == "auto-compaction-retention" => Some("in quotes"),
+            _ => None,
+        };
+        // An older etcd ignores the keys that it does not know.
+        if let Some(expected) = expected.filter(|_| !legacy::is_new_in_3_6(flag.name)) {
+            reject(flag.name, expected, settings);
+        }
+        let text = flag_text(flag.kind, value).filter(|_| expected.is_none());
+        set(flag, flag.name, text.as_deref().unwrap_or(UNKNOWN), settings);
     }
+    finish(settings);
+}
+
+/// Adds the defaults that the checks need, and applies the rules that go beyond a value's syntax.
+fn finish(settings: &mut Settings) {
+    const LISTENERS: [&str; 3] = ["listen-client-urls", "listen-peer-urls", "listen-metrics-urls"];
+    const TIMES: [&str; 2] = ["heartbeat-interval", "election-timeout"];
+    if settings.is_complete {
+        for flag in LISTENERS.into_iter().chain(TIMES).filter_map(etcd_flag) {
+            settings.values.entry(flag.name).or_insert_with(|| flag.default.to_owned());
+        }
+    }
+    let has_name = |url: &String| {
+        let host = Endpoint::parse(url, false).name;
+        url.starts_with("http") && host != "localhost" && host.parse::<IpAddr>().is_err()
+    };
+    for flag in LISTENERS {
+        if settings.list(flag).iter().any(has_name) {
+            reject(&format!("the host in --{flag}"), "an IP address or localhost", settings);
+        }
+    }
+    if let [Some(heartbeat), Some(election)] =
+        TIMES.map(|it| settings.text(it)?.parse::<u64>().ok())
+        && !(heartbeat.saturating_mul(5)..=50_000).contains(&election)
+    {
+        reject(
+            "--election-timeout",
+            "at least five times --heartbeat-interval, and at most 50000",
+            settings,
+        );
+    }
+}
+
+fn reject(source: &str, expected: &'static str, settings: &mut Settings) {
+    settings.rejections.push(Rejection::Invalid { source: source.to_owned(), expected });
 }
 
 /// Returns the names of the flags. Unlike etcd, this continues after an error.
@@ -101,9 +158,18 @@ fn apply_arguments(arguments: &[String], settings: &mut Settings) -> BTreeSet<St
                 settings.rejections.extend(
                     legacy::is_new_in_3_6(flag.name).then_some(Rejection::TooNew(flag.name)),
                 );
-                set(flag, format!("--{name}"), &String::from_utf8_lossy(value), settings);
+                set(flag, &format!("--{name}"), &String::from_utf8_lossy(value), settings);
             }
-            _ if kind.is_some() => {}
+            (_, Ok(value)) if kind.is_some() => {
+                let successor = match legacy::find(&name) {
+                    Some(Legacy::Renamed(flag)) => Some(format!("--{}", flag.name)),
+                    Some(Legacy::Gate(gate)) => go_flags::boolean(value)
+                        .ok()
+                        .map(|on| format!("--feature-gates={gate}={on}")),
+                    _ => None,
+                };
+                settings.successors.extend(successor.map(|it| (name.clone(), it)));
+            }
             _ => {
                 let names = FLAGS.iter().filter(|it| it.support != Support::Own).map(|it| it.name);
                 // The flag that was meant must not count as unset.
@@ -119,7 +185,7 @@ fn apply_arguments(arguments: &[String], settings: &mut Settings) -> BTreeSet<St
     given
 }
 
-fn set(flag: &'static Flag, source: String, value: &str, settings: &mut Settings) {
+fn set(flag: &'static Flag, source: &str, value: &str, settings: &mut Settings) {
     if value.is_empty() {
         settings.values.remove(flag.name);
         return;
@@ -128,6 +194,10 @@ fn set(flag: &'static Flag, source: String, value: &str, settings: &mut Settings
     let keep = |is_valid: bool| is_valid.then(|| value.to_owned());
     let checked = match flag.kind {
         _ if value.contains(UNKNOWN) => keep(true),
+        // After an unclosed quote, the value holds the next lines, which may have a password.
+        Kind::Text if ["name", "-dir", "-file"].iter().any(|end| flag.name.ends_with(end)) => {
+            keep(!value.contains('\n'))
+        }
         Kind::Bool => go_flags::boolean(bytes).ok().map(|it| it.to_string()),
         // `ekd` also accepts sizes with a unit.
         Kind::Int => keep(go_flags::int(bytes, 0).is_ok()),
@@ -142,9 +212,10 @@ fn set(flag: &'static Flag, source: String, value: &str, settings: &mut Settings
         let expected = match flag.kind {
             Kind::Urls => "a list of URLs with a scheme and a port, and without a path",
             Kind::Duration => "a duration such as 10s",
+            Kind::Text => "on one line; look for an unclosed quote",
             kind => expected(kind),
         };
-        settings.rejections.push(Rejection::Invalid { source, expected });
+        reject(source, expected, settings);
     }
     settings.values.insert(flag.name, checked.unwrap_or_else(|| UNKNOWN.to_owned()));
 }

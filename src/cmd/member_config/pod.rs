@@ -86,20 +86,29 @@ fn image_version(image: &str) -> Option<EtcdVersion> {
 }
 
 /// Finds the other files that define this Pod. The kubelet loads every name without a leading dot.
-pub(super) fn rivals(file: &Path, manifest: &Value, root: &Root) -> Vec<PathBuf> {
+pub(super) fn rivals(
+    file: &Path,
+    manifest: &Value,
+    root: &Root,
+) -> Vec<(PathBuf, Option<PathBuf>)> {
     let directory = file.parent().filter(|it| *it != Path::new("")).unwrap_or(Path::new("."));
-    let is_same_pod = |other: Value| {
-        container(&other).is_some()
-            && ["name", "namespace"]
-                .iter()
-                .all(|key| other["metadata"][key] == manifest["metadata"][key])
-    };
     let others = root.list(directory).into_iter().filter(|(name, path)| {
         !name.starts_with('.')
             && path.is_file()
             && path.canonicalize().ok() != file.canonicalize().ok()
     });
-    let defines_pod =
-        |text: String| text.contains("containers") && document(&text).is_ok_and(is_same_pod);
-    others.map(|(_, path)| path).filter(|path| read_text(path).is_ok_and(defines_pod)).collect()
+    let rival = |(_, path): (String, PathBuf)| {
+        let other =
+            document(&read_text(&path).ok().filter(|it| it.contains("containers"))?).ok()?;
+        if ["name", "namespace"]
+            .iter()
+            .any(|key| other["metadata"][key] != manifest["metadata"][key])
+        {
+            return None;
+        }
+        let mut settings = Settings { root: root.clone(), ..Settings::default() };
+        let applied = read(&other, container(&other)?, &mut settings).apply(&mut settings);
+        Some((path, applied.ok().and(settings.data_dir().ok())))
+    };
+    others.filter_map(rival).collect()
 }

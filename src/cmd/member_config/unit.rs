@@ -68,7 +68,7 @@ pub(super) fn read(file: &Path, text: &str, settings: &mut Settings) -> Result<L
     let arguments = etcd_arguments(&command, &mut environment);
     if arguments.is_none() {
         settings.skipped.push("the command line: the unit does not run etcd directly".to_owned());
-        settings.user_id = None;
+        (settings.user_id, settings.is_wrapped) = (None, true);
     }
     settings.unit = Some(name);
     Ok(Launch { arguments, environment, has_all_variables })
@@ -121,13 +121,17 @@ fn read_variables(
     let path = settings.root.locate(value.trim_start_matches('-'));
     match read_named(&path) {
         Ok(text) => {
-            let differences = env_file::read(&text, environment);
+            let differences = env_file::read_as_systemd(&text, environment);
             settings
                 .warnings
                 .extend(differences.iter().map(|it| format!("{}: {it}", path.display())));
             settings.files.push(path);
         }
         Err(error) if error.kind() != ErrorKind::NotFound => return Err(unreadable(&path, &error)),
+        Err(_) if value.trim_start_matches('-').starts_with("/run/") => {
+            settings.skipped.push(format!("{}: it is created at run time", path.display()));
+            return Ok(false);
+        }
         Err(_) if value.starts_with('-') => {}
         Err(_) => {
             settings.rejections.push(Rejection::MissingFile(path));

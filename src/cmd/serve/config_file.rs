@@ -67,8 +67,8 @@ pub(in crate::cmd) fn document(text: &str) -> Result<Value, String> {
     yaml(text, DuplicateKeyPolicy::LastWins)
 }
 
-/// Returns the flags that a real etcd takes from a file. A value of another type is `None`.
-pub(in crate::cmd) fn etcd_settings(document: &Value) -> Vec<(&'static Flag, Option<String>)> {
+/// Returns the flags that a real etcd takes from a file.
+pub(in crate::cmd) fn etcd_settings(document: &Value) -> Vec<(&'static Flag, &Value)> {
     let flags = FLAGS.iter().filter(|flag| {
         !matches!(flag.support, Support::Own | Support::Obsolete) && !FLAG_ONLY.contains(&flag.name)
     });
@@ -77,7 +77,7 @@ pub(in crate::cmd) fn etcd_settings(document: &Value) -> Vec<(&'static Flag, Opt
         let value = path.try_fold(document, |section, name| {
             Some(section.as_object()?.iter().rfind(|(key, _)| key.eq_ignore_ascii_case(name))?.1)
         })?;
-        (!value.is_null()).then(|| (flag, flag_text(flag.kind, value)))
+        (!value.is_null()).then_some((flag, value))
     };
     flags.filter_map(setting).collect()
 }
@@ -308,7 +308,7 @@ fn suggest(key: &str) -> Option<String> {
 ///
 /// A number or a boolean is not taken as a string, because YAML has lost its spelling: `name: 010`
 /// would become "8".
-fn flag_text(kind: Kind, value: &Value) -> Option<String> {
+pub(in crate::cmd) fn flag_text(kind: Kind, value: &Value) -> Option<String> {
     match (value, kind) {
         (Value::String(text), Kind::Duration) if go_flags::int(text.as_bytes(), 10).is_ok() => {
             Some(format!("{text}ns"))

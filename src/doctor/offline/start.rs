@@ -307,7 +307,8 @@ impl<'e> Boot<'e> {
                 "the cluster version is 3.{stored}, so 3.{minor} skips a minor version"
             ),
             remedy: format!(
-                "Upgrade every member to 3.{next} first. etcd upgrades by one minor version at a time."
+                "Upgrade every member to 3.{next} first. etcd upgrades by one minor version at a \
+                 time, so keep this member on 3.{stored} or 3.{next} until then."
             ),
             effect: self.blockers().iter().map(|it| it.effect).fold(Start::Unknown, Ord::max),
         })

@@ -28,6 +28,7 @@ spec:
     - --initial-cluster=ignored=https://10.9.9.9:2380
     - --listen-client-urls=https://0.0.0.0:2379
     - --advertise-client-urls=https://10.0.0.1:2379
+    - --listen-peer-urls=https://0.0.0.0:2380
     - --cert-file=/etcd/pki/server.crt
     - --key-file=/etcd/pki/server.key
     - --peer-cert-file=/etcd/pki/peer.crt
@@ -78,6 +79,7 @@ fn kubeadm_node() -> (Workspace, Authority) {
     let (work, authority) = (bare_node(), Authority::new());
     write(&work, MANIFEST, POD);
     write(&work, &format!("{PKI}/ca.crt"), &authority.pem());
+    write(&work, &format!("{PKI}/ca.key"), "");
     for role in ["server", "peer"] {
         write_pair(&work, role, &authority.issue(&["10.0.0.1"]));
     }
@@ -122,6 +124,8 @@ fn certificate_defects_name_the_file_and_the_repair() {
         &format!("m0's peer certificate expired on 2020-01-02 00:00 UTC ({PKI}/peer.crt)"),
     );
     assert_eq!(report["steps"][0]["commands"], json!(["kubeadm certs renew etcd-peer"]));
+    let external = work.json(1, &format!("rm {PKI}/ca.key; {DOCTOR}"));
+    assert_eq!(external["steps"][0]["commands"], json!([]));
     let server_only = authority.issue_with(&[], |it| {
         it.extended_key_usages = vec![rcgen::ExtendedKeyUsagePurpose::ServerAuth]
     });
@@ -142,11 +146,16 @@ fn wrong_settings_are_named_without_their_values() {
     let (work, _) = kubeadm_node();
     for (flags, cause) in [
         ("--name=secret", "both --name and ETCD_NAME"),
+        ("--heartbeat-interval=500", "five times"),
+        ("--listen-metrics-urls=http://m0:2381", "an IP address"),
+        ("--data-dir=/restored", "outside the Pod's volumes"),
+        ("--cert-file=/server.crt", "outside the Pod's volumes"),
+        ("--wal-dir=/etcd/new", "but the WAL is in node/var/lib/etcd/member/wal"),
         ("--debug", "3.5 no longer accepts --debug"),
         ("--feature-gates=secret=true", "needs 3.6"),
         ("--pasword secret", "no flag --pasword"),
         ("--quota-backend-bytes=8GB", "must be an integer"),
-        ("--pre-vote secret", "argument 11"),
+        ("--pre-vote secret", "argument 12"),
         ("--force-new-cluster", "removes all other members"),
         ("--key-file=/etcd/pki/gone", "pki/etcd/gone: no such file"),
         (
@@ -176,7 +185,7 @@ fn unknown_values_skip_their_checks() {
     let (work, _) = kubeadm_node();
     write(&work, MANIFEST, &POD.replace("10.0.0.1", "$(IP)"));
     assert_has(&work.json(0, DOCTOR)["node"]["skipped"], "--advertise-client-urls depends on");
-    write(&work, MANIFEST, &POD.replace("dir=/etcd", "dir=/restored"));
+    write(&work, MANIFEST, &POD.replace("hostPath: {path: /var/lib/etcd}", "emptyDir: {}"));
     assert_has(&work.json(2, DOCTOR)["node"]["skipped"], "on no hostPath volume");
 }
 
@@ -291,7 +300,7 @@ fn rejected_handshakes_count_only_without_a_quorum() {
 fn repeated_elections_are_a_warning() {
     let (work, _) = kubeadm_node();
     let changes = (2..8).map(|term| {
-        format!(r#""level":"info","msg":"raft.node: a elected leader b{term} at term {term}""#)
+        format!(r#""level":"info","msg":"raft.node: 15309eb48fb80c71 elected leader 4cb81874f399421{term} at term {term}""#)
     });
     let changes: Vec<_> = changes.collect();
     write_log(
@@ -299,4 +308,91 @@ fn repeated_elections_are_a_warning() {
         &Vec::from_iter([START, READY].into_iter().chain(changes.iter().map(String::as_str))),
     );
     assert_has(&work.json(0, DOCTOR)["warnings"], "the leader changed 6 times");
+}
+
+#[test]
+fn manifests_with_different_data_are_left_to_the_user() {
+    let (work, _) = kubeadm_node();
+    write(&work, &format!("{MANIFEST}.bak"), &POD.replace("/var/lib/etcd", "/old"));
+    let step = &assert_cause(&work, "the same Pod")["steps"][0];
+    assert_has(&step["description"], "node/old and node/var/lib/etcd");
+    assert_eq!(step["commands"], json!([]));
+}
+
+#[test]
+fn package_does_not_stand_in_for_a_moved_manifest() {
+    let (work, _) = kubeadm_node();
+    write(&work, "node/lib/systemd/system/etcd.service", UNIT);
+    work.expect(2, &format!("mv {MANIFEST} .; {DOCTOR}")).warns("etcd.yaml is missing");
+}
+
+#[test]
+fn environment_of_a_unit_follows_systemd() {
+    let work = bare_node();
+    write(&work, "node/lib/systemd/system/etcd.service", UNIT);
+    for (code, text, expected) in [
+        (0, "export ETCD_DATA_DIR=/var/lib/etcd", "node/overridden"),
+        (1, "ETCD_MAX_WALS=5 # more", "keeps the comment"),
+        (1, "ETCD_LISTEN_PEER_URLS=http://${IP}:2380", "does not expand"),
+        (1, "ETCD_LISTEN_CLIENT_URLS=http://[::1]:2379", "--advertise-client-urls must be set"),
+        (1, "ETCD_DATA_DIR=\"/data\nETCDCTL_USER=\"root:secret\"", "unclosed quote"),
+    ] {
+        write(&work, "node/etc/default/etcd", text);
+        let report = work.json(code, DOCTOR);
+        assert_has(&report, expected);
+        assert!(!report.to_string().contains("secret"), "{report}");
+    }
+    work.expect(0, "rm node/etc/default/etcd");
+    write(&work, "node/lib/systemd/system/etcd.service", &UNIT.replace("bin/etcd", "bin/docker"));
+    assert_has(&work.json(2, DOCTOR)["node"]["skipped"], "may be a path inside a container");
+}
+
+#[test]
+fn yaml_types_follow_etcd() {
+    let work = bare_node();
+    for line in [
+        "listen-peer-urls: ['http://[::]:1']",
+        "auto-compaction-retention: 1",
+        "grpc-keepalive-timeout: 20s",
+    ] {
+        write(&work, "etcd.yml", line);
+        assert_has(&work.json(1, "ekutl doctor --config etcd.yml")["causes"], "must be");
+    }
+}
+
+#[test]
+fn only_member_that_restarted_without_its_data_gets_a_warning() {
+    let work = Workspace::fixture("data-3.6");
+    let first = [START, r#""level":"info","msg":"starting local member""#, READY];
+    for starts in [1, 2] {
+        write_log(&work, &first.repeat(starts));
+        let report = work.json(0, &format!("ekutl doctor data --log {POD_LOG}"));
+        assert_eq!(
+            report.to_string().contains("without its earlier data"),
+            starts == 2,
+            "{report}"
+        );
+    }
+}
+
+#[test]
+fn data_of_another_member_is_not_adopted() {
+    let work = bare_node();
+    let listed =
+        etcdkit::inspect::members(&work.path("node/var/lib/etcd"), None, &Default::default());
+    let mut members = listed.unwrap().log.unwrap().members.into_values();
+    let other = members
+        .find(|it| {
+            !it.is_learner
+                && it.name.as_ref().is_some_and(|name| !["", "m0"].contains(&name.as_str()))
+        })
+        .unwrap();
+    let (name, url) = (other.name.unwrap(), other.peer_urls.unwrap().remove(0));
+    let urls = format!("ETCD_LISTEN_PEER_URLS={url}\nETCD_INITIAL_ADVERTISE_PEER_URLS={url}");
+    write(
+        &work,
+        "node/etc/etcd.env",
+        &format!("ETCD_DATA_DIR=/var/lib/etcd\nETCD_NAME={name}\n{urls}"),
+    );
+    assert_has(&assert_cause(&work, "data of another member")["steps"], &format!("remove {name}"));
 }

@@ -156,7 +156,10 @@ impl Show for Diagnosis {
         }
         section(out, "Warnings", &self.warnings)?;
         section(out, "Not checked", self.node.as_ref().map_or(&[], |node| &node.skipped))?;
-        section(out, "Before an upgrade", &first(&self.upgrade_blockers))?;
+        // The next upgrade would only distract from an incident.
+        if self.node.is_none() || self.causes.is_empty() {
+            section(out, "Before an upgrade", &first(&self.upgrade_blockers))?;
+        }
         write_steps(out, &self.steps)
     }
 

@@ -3,13 +3,12 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use super::Installer;
 use super::findings::Findings;
 use super::member::Member;
 use super::membership::may_serve;
+use super::{Installer, reissue};
 use crate::client::Endpoint;
 use crate::doctor::certificate::{Defect, Expiry, Requirements, defects};
-use crate::doctor::offline::steps::{rename, unused};
 use crate::doctor::offline::{Start, Step};
 use crate::server_log::ProblemKind;
 use crate::tls::{self, Chain, PemFile, Roots, Usage};
@@ -239,7 +238,8 @@ impl Check<'_> {
     }
 
     fn report(&mut self, text: String, defect: &Defect, file: &Path, chain: &Chain) {
-        let repair = self.repair(defect, file, chain);
+        let repair =
+            reissue::plan(self.member.settings.installer, self.role.name(), defect, file, chain);
         let is_unused = self.role != Role::Server && !self.member.has_peers();
         if !defect.is_fatal() || is_unused {
             let remedy = match &repair.commands[..] {
@@ -250,72 +250,5 @@ impl Check<'_> {
         }
         let effect = if self.role == Role::Server { Start::Starts } else { Start::Hangs };
         self.found.fault(ProblemKind::OwnCertificateRejected, effect, text, repair);
-    }
-
-    fn repair(&self, defect: &Defect, file: &Path, chain: &Chain) -> Step {
-        let role = self.role.name();
-        let installer = self.member.settings.installer;
-        let is_kubeadms =
-            installer == Some(Installer::Kubeadm) && file.ends_with(format!("etcd/{role}.crt"));
-        let supervisor = installer.and_then(|it| Some((it.name(), it.supervisor()?)));
-        match (defect, supervisor) {
-            (Defect::AuthorityExpiry(_), _) => Step::new(
-                "Renew the CA certificate with its existing key, copy it to every member and client, and restart the members.",
-                [],
-            ),
-            (Defect::NotYetValid(_), _) => Step::new(
-                "Correct this node's clock. If the clock is right, reissue the certificate.",
-                [],
-            ),
-            (Defect::Expiry(_), _) if is_kubeadms => Step::new(
-                format!(
-                    "Renew the {role} certificate. `kubeadm certs check-expiration` lists any others that are due."
-                ),
-                [format!("kubeadm certs renew etcd-{role}")],
-            ),
-            // A renewal would copy the names and usages of the old certificate.
-            _ if is_kubeadms => {
-                let old = [file.to_owned(), file.with_extension("key")]
-                    .map(|it| rename(&it, &unused(&it, ".old")));
-                Step::new(
-                    format!(
-                        "Check that ca.crt is the same as on the other nodes, and create a new {role} \
-                         certificate. Add --config if you have a kubeadm configuration."
-                    ),
-                    old.into_iter().chain([format!("kubeadm init phase certs etcd-{role}")]),
-                )
-            }
-            (_, Some((program, service))) => Step::new(
-                "Rotate etcd's certificates.",
-                [
-                    format!("systemctl stop {service}"),
-                    format!("{program} certificate rotate --service etcd"),
-                    format!("systemctl start {service}"),
-                ],
-            ),
-            _ => {
-                let mut names = chain.leaf.names();
-                if let Defect::WrongName { wanted, .. } = defect {
-                    names.extend_from_slice(wanted);
-                }
-                let names = if names.is_empty() {
-                    String::new()
-                } else {
-                    format!(" for {}", names.join(", "))
-                };
-                let check = match defect {
-                    Defect::UnknownAuthority => {
-                        "If the CA file differs from that of the other members, copy theirs. Otherwise, reissue"
-                    }
-                    _ => "Reissue",
-                };
-                // The JSON gateway presents the server certificate as a client.
-                let text = format!(
-                    "{check} {} from the cluster's CA{names}, with the usages serverAuth and clientAuth.",
-                    file.display()
-                );
-                Step::new(text, [])
-            }
-        }
     }
 }

@@ -2,20 +2,20 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use serde::Serialize;
 
+use super::directories::{find_wal, locate_data, read_data};
 use super::findings::Findings;
 use super::log::{Log, on};
 use super::member::Member;
-use super::{Installer, Settings, certificates, failure, flags, host, membership, peers, slowness};
+use super::{
+    Installer, Settings, certificates, failure, flags, host, membership, peers, pod, slowness,
+};
 use crate::doctor::offline::diagnosis::assess;
-use crate::doctor::offline::steps::Subject;
 use crate::doctor::offline::{Diagnosis, EtcdVersion, Start, Step};
 use crate::inspect::Opening;
-use crate::recovery::Input;
 use crate::server_log::{ProblemKind, Report, Time};
 use crate::shell::quote;
 
@@ -50,16 +50,16 @@ pub(crate) struct NodeReport {
 
 pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     let settings = node.settings;
-    let directories = locate_data(node);
-    let subject = directories
-        .as_ref()
-        .map_err(String::clone)
-        .and_then(|(data, wal)| read_data(node, data, wal.as_deref()));
     let mut found = Findings {
         warnings: settings.warnings.clone(),
         skipped: settings.skipped.clone(),
         ..Findings::default()
     };
+    let directories = locate_data(node, &mut found);
+    let subject = directories
+        .as_ref()
+        .map_err(String::clone)
+        .and_then(|(data, wal)| read_data(node, data, wal.as_deref()));
     found.skipped.extend(subject.as_ref().err().map(|reason| format!("the data: {reason}")));
     let is_empty =
         subject.as_ref().is_ok_and(|it| it.as_ref().is_none_or(|it| it.evidence.is_empty()));
@@ -87,6 +87,10 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     let stored = member.data().and_then(|data| data.required_version());
     let version = exact.or_else(|| logged_version(&member, stored));
     let mut diagnosis = diagnose_data(&member, version);
+    if let Some((data, Some(wal))) = directories.filter(|_| diagnosis.damaged) {
+        diagnosis.steps.splice(0..0, find_wal(data, wal));
+    }
+    pod::check(&member, &mut found);
     flags::check(&member, version.or(stored), exact.is_some(), &mut found);
     if node.archive.is_none() {
         host::check(&member, &mut found);
@@ -110,64 +114,6 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     });
     merge(&member, found, &mut diagnosis);
     diagnosis
-}
-
-/// Returns the data directory, and the WAL directory if it is elsewhere.
-fn locate_data(node: &Node<'_>) -> Result<(PathBuf, Option<PathBuf>), String> {
-    let settings = node.settings;
-    let data = match node.data_dir {
-        Some(path) => path.to_owned(),
-        None => settings
-            .data_dir()
-            .map_err(|reason| format!("{reason}; pass the data directory as an argument"))?,
-    };
-    let wal = match node.wal_dir {
-        Some(path) => Some(path.to_owned()),
-        None => settings.path("wal-dir").map_err(|reason| format!("{reason}; pass --wal-dir"))?,
-    };
-    let usual = data.join("member/wal");
-    let wal = wal.unwrap_or_else(|| settings.root.confine(&usual));
-    Ok((data, Some(wal).filter(|wal| *wal != usual)))
-}
-
-/// Returns `None` if etcd has not created its files.
-fn read_data<'a>(
-    node: &Node<'a>,
-    path: &'a Path,
-    wal_dir: Option<&'a Path>,
-) -> Result<Option<Subject<'a>>, String> {
-    let entries = |directory: PathBuf| {
-        fs::read_dir(directory).into_iter().flatten().flatten().map(|it| it.path())
-    };
-    let [member, snap] = ["member", "member/snap"].map(|name| path.join(name));
-    let wal = wal_dir.map_or_else(|| member.join("wal"), Path::to_owned);
-    // The readers of the data would follow a link on this machine.
-    if node.settings.root.directory().is_some() {
-        let files = [snap.clone(), wal.clone()].into_iter().flat_map(entries);
-        if let Some(link) =
-            [member.clone(), snap.clone()].into_iter().chain(files).find(|it| it.is_symlink())
-        {
-            return Err(format!("{} is a link, which could lead out of --root", link.display()));
-        }
-    }
-    match member.try_exists() {
-        Err(error) if error.kind() == std::io::ErrorKind::PermissionDenied => {
-            Err(format!("{}: permission denied; run the command with sudo", path.display()))
-        }
-        Ok(_) if node.data_dir.is_none() && [snap, wal].into_iter().all(is_absent) => Ok(None),
-        _ => {
-            let input = Input { path, wal_dir, opening: node.opening };
-            Subject::read(input, node.archive).map(Some).map_err(|error| error.to_string())
-        }
-    }
-}
-
-/// Returns whether a directory is missing or has no entries.
-fn is_absent(directory: PathBuf) -> bool {
-    match fs::read_dir(directory) {
-        Ok(mut entries) => entries.next().is_none(),
-        Err(error) => error.kind() == std::io::ErrorKind::NotFound,
-    }
 }
 
 /// Returns the version of the last start, unless the data shows a later upgrade.
@@ -207,6 +153,17 @@ fn check_log(member: &Member<'_>, log: &Log<'_>, data: &mut Diagnosis, found: &m
             });
         }
     }
+    // A member with peers gets its data back from them.
+    if let Some(time) = log.member.last_start.as_ref().and_then(|start| start.lost_data)
+        && member.data().is_some_and(|data| data.wal.is_full_history)
+        && !member.has_peers()
+    {
+        found.warnings.push(format!(
+            "{name} started without its earlier data{}, and created a new, empty cluster; unless you \
+             intended that, check --data-dir and its volume",
+            on(time)
+        ));
+    }
     let voters = member.data().map_or(0, |data| data.voters().len());
     found.warnings.extend(slowness::warnings(log, name, voters));
 }
@@ -231,9 +188,14 @@ fn merge(member: &Member<'_>, mut found: Findings, diagnosis: &mut Diagnosis) {
     if needs_start && !repairs.is_empty() {
         repairs.push(start(member.settings));
     }
+    let is_for_node =
+        |command: &String| ["kubeadm ", "systemctl "].iter().any(|it| command.starts_with(it));
+    if member.may_be_copy() && repairs.iter().flat_map(|it| &it.commands).any(is_for_node) {
+        repairs[0].description.insert_str(0, "Work on the node itself, with its own paths. ");
+    }
     for step in &mut diagnosis.steps {
         if step.commands.iter().any(|command| command.starts_with("ekutl snapshot restore")) {
-            step.then.extend(restore_note(member.settings));
+            adapt_restore(step, member.settings);
         }
     }
     diagnosis.has_fault |= !causes.is_empty();
@@ -262,20 +224,21 @@ fn start(settings: &Settings) -> Step {
     }
 }
 
-/// Says what a restored directory needs on this node.
-fn restore_note(settings: &Settings) -> Option<Step> {
-    let mut notes = Vec::new();
+/// Makes the start after a restore fit this node.
+fn adapt_restore(step: &mut Step, settings: &Settings) {
+    let Some(start) = step.then.first_mut() else { return };
     if !settings.mounts.is_empty() || settings.installer.and_then(Installer::supervisor).is_some() {
-        notes.push(
-            "On this node, leave --data-dir as it is: move the old `member` directory out of it, and the restored one in."
-                .to_owned(),
+        let wal = if settings.is_set("wal-dir") { " without --wal-dir" } else { "" };
+        start.description = format!(
+            "Move the old `member` directory out of the data directory, move the restored one in, \
+             and start etcd{wal}."
         );
     }
-    let user = settings.user_id.filter(|user| *user != 0);
-    notes.extend(
-        user.map(|user| format!("Before the start, run `chown -R {user}` on the restored files.")),
-    );
-    (!notes.is_empty()).then(|| Step::new(notes.join(" "), []))
+    if let Some(user) = settings.user_id.filter(|user| *user != 0) {
+        start
+            .description
+            .insert_str(0, &format!("Run `chown -R {user}` on the restored directory. "));
+    }
 }
 
 fn distinct(mut lines: Vec<String>) -> Vec<String> {

@@ -60,6 +60,10 @@ pub(super) fn check(
             let text = format!("Correct or remove that setting in {}.", member.settings.place());
             (failure.meaning, Step::new(text, []))
         }
+        UnknownFatal if member.settings.installer == Some(super::Installer::K3s) => (
+            "k3s, which embeds etcd, hit a fatal error",
+            Step::new("Read the log at that line.", []),
+        ),
         // The usual next step for these is to run the doctor.
         DamagedDatabase | MissingDatabase | DamagedWal | UnknownFatal | StorageError
             if member.data().is_some() =>
@@ -139,7 +143,7 @@ fn is_gone(
                     || log.member.cluster_id.is_some_and(|id| id.0 != writer.cluster_id)
                     || error.contains("[lastIndex(0)]")
             }
-            None => false,
+            None => member.is_empty && failure.kind == RemovedMember,
         },
         _ => false,
     }

@@ -1,12 +1,8 @@
 //! Checks the settings that etcd rejects, and those that must not be left behind.
 
-use std::fs;
-
 use super::findings::Findings;
 use super::member::Member;
 use super::{Installer, Rejection};
-use crate::disk::parent_of;
-use crate::doctor::offline::steps::{rename, unused};
 use crate::doctor::offline::{EtcdVersion, Start, Step};
 use crate::doctor::upgrade::{Release, find_flags};
 use crate::server_log::ProblemKind;
@@ -34,7 +30,10 @@ pub(super) fn check(
         settings.arguments.as_ref().zip(release).map(|(line, it)| find_flags(line, it).removed);
     let removed = removed.unwrap_or_default();
     for flag in &removed {
-        reject(format!("{etcd} no longer accepts {flag}"), format!("remove {flag}"));
+        let successor = settings.successors.get(flag.trim_start_matches('-'));
+        let repair =
+            successor.map_or(format!("remove {flag}"), |it| format!("replace {flag} with {it}"));
+        reject(format!("{etcd} no longer accepts {flag}"), repair);
     }
     for rejection in &settings.rejections {
         match rejection {
@@ -54,7 +53,9 @@ pub(super) fn check(
             Rejection::TooNew(_) => {}
             Rejection::Conflict { flag, variable } => reject(
                 format!("both --{flag} and {variable} are set, which etcd rejects"),
-                format!("remove either --{flag} or {variable}"),
+                format!(
+                    "remove either --{flag} or {variable}, and keep the value that etcd last ran with"
+                ),
             ),
             Rejection::Invalid { source, expected } => {
                 reject(format!("{source} must be {expected}"), format!("correct {source}"));
@@ -70,7 +71,6 @@ pub(super) fn check(
         }
     }
     check_forced_cluster(member, found);
-    check_manifests(member, found);
 }
 
 fn check_forced_cluster(member: &Member<'_>, found: &mut Findings) {
@@ -91,29 +91,5 @@ fn check_forced_cluster(member: &Member<'_>, found: &mut Findings) {
         found.warnings.push(format!(
             "{text}; remove it from {place}, and if former members still run, check for a split with `ekctl doctor`"
         ));
-    }
-}
-
-fn check_manifests(member: &Member<'_>, found: &mut Findings) {
-    let Some(manifest) = member.settings.files.first() else { return };
-    for rival in &member.settings.rival_manifests {
-        let text = format!(
-            "{} defines the same Pod as {}, and a kubelet that reads this directory may run either",
-            rival.display(),
-            manifest.display()
-        );
-        let directory = parent_of(rival);
-        let is_loaded = directory.to_string_lossy().ends_with("manifests");
-        if is_loaded && fs::read(rival).ok() != fs::read(manifest).ok() {
-            let outside =
-                unused(&directory.with_file_name(rival.file_name().unwrap_or_default()), ".unused");
-            let repair = Step::new(
-                "Move the second manifest out of the directory.",
-                [rename(rival, &outside)],
-            );
-            found.fault(ProblemKind::UnknownError, Start::Unknown, text, repair);
-        } else {
-            found.warnings.push(text);
-        }
     }
 }

@@ -71,7 +71,8 @@ impl<'a> Log<'a> {
             it.phase == Phase::Running
                 && it.since_last_start
                 && it.quiet_seconds <= MAX_QUIET_SECONDS
-                && self.is_recent(it.span.last)
+                && (self.is_recent(it.span.last)
+                    || self.member.last_start.as_ref().is_some_and(|start| start.ready.is_none()))
         })
     }
 
@@ -110,6 +111,10 @@ pub(super) fn on(time: Time) -> String {
 pub(super) fn cite(problem: &Problem) -> String {
     let place = format!("{}:{}", problem.span.file, problem.span.line);
     match &problem.detail {
+        // The error follows a dump of all members.
+        Some(detail) if detail.contains("RemovedMemberIDs") => {
+            format!("({place}: {})", detail.rsplit("}: ").next().unwrap_or_default())
+        }
         Some(detail) => format!("({place}: {detail})"),
         None => format!("({place})"),
     }

@@ -30,7 +30,33 @@ pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
             correct_initial_cluster(member),
         );
     }
-    check_peer_urls(member, found);
+    match other_owner(member) {
+        Some(owner) => {
+            let text = format!("{name} is configured with the data of another member, {owner}");
+            let repair = Step::new(
+                "Do not run etcd on these files. If its own data still exists, use that and skip the rest.",
+                [],
+            );
+            let kind = ProblemKind::LostEntries;
+            found.fault(kind, Start::Hangs, text, repair.then(replace(member, kind)));
+        }
+        None => check_peer_urls(member, found),
+    }
+}
+
+/// Names the member that wrote the data, if the settings advertise and serve another member's URL.
+fn other_owner(member: &Member<'_>) -> Option<String> {
+    let (data, settings) = (member.data()?, member.settings);
+    let own = data.own_id.filter(|id| data.members.contains_key(id))?;
+    let listeners = settings.list("listen-peer-urls");
+    let mut urls = settings.list("initial-advertise-peer-urls");
+    urls.retain(|url| listeners.iter().any(|it| may_serve(it, url)));
+    let others = data
+        .members
+        .iter()
+        .filter(|(id, it)| **id != own && it.name.as_deref() == Some(member.name));
+    let is_other = others.flat_map(|(_, it)| &it.peer_urls).flatten().any(|url| urls.contains(url));
+    is_other.then(|| format!("{own:x} at {}", member.peer_urls().join(",")))
 }
 
 /// etcd ignores `--initial-advertise-peer-urls` once it has a WAL, so the listeners decide.
@@ -44,6 +70,11 @@ fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
     let advertised = settings.list("initial-advertise-peer-urls");
     let has_moved = !advertised.is_empty() && !advertised.iter().any(|url| stored.contains(url));
     let is_served = stored.iter().any(|url| listeners.iter().any(|it| may_serve(it, url)));
+    let is_local = |url: &String| {
+        let host = Endpoint::parse(url, false).name;
+        host == "localhost" || host.parse::<IpAddr>().is_ok_and(|it| it.is_loopback())
+    };
+    let is_hidden = listeners.iter().all(is_local) && !stored.iter().any(is_local);
     if stored.is_empty() || listeners.is_empty() {
         return;
     }
@@ -51,7 +82,14 @@ fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
         [stored, listeners, advertised].map(|urls| urls.join(","));
     let text =
         format!("the cluster dials {name} at the peer URL {stored}, but it listens on {listeners}");
-    if has_moved && !is_served {
+    // A proxy can forward to a loopback address, so a member that serves is left alone.
+    if is_hidden && (!member.is_running() || member.lacks_quorum()) {
+        let repair = format!(
+            "Add that address to --listen-peer-urls in {}, and restart etcd.",
+            settings.place()
+        );
+        found.fault(ProblemKind::UnreachablePeer, Start::Unknown, text, Step::new(repair, []));
+    } else if has_moved && !is_served && !is_hidden {
         let repair = Step::new(
             format!(
                 "If {name} has moved, tell the other members, with your TLS flags. Otherwise, correct \
@@ -63,7 +101,8 @@ fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
         // A member learns of its own update only after it has joined.
         match found.prevent_start() {
             true => found.warnings.push(format!(
-                "{name}'s data has its old peer URL, {stored}; `ekctl member list` must show {advertised}"
+                "{name}'s data has its old peer URL, {stored}; unless `ekctl member list` shows \
+                 {advertised}, run `ekctl member update`"
             )),
             false => found.fault(ProblemKind::UnreachablePeer, Start::Unknown, text, repair),
         }
@@ -93,14 +132,22 @@ pub(super) fn may_serve(listener: &str, url: &str) -> bool {
 pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
     let Some(directory) = member.data_dir else { return };
     let state = format!("{} has no data in {}", member.name, directory.display());
-    let has_served =
-        member.log.as_ref().is_some_and(|log| log.member.id.is_some() && !log.never_joined());
+    let has_served = member.log.as_ref().is_some_and(|log| match log.failure() {
+        Some(failure) if failure.kind.concerns_data() => failure.kind != ProblemKind::RemovedMember,
+        _ => (log.member.last_start.is_some() || log.member.id.is_some()) && !log.never_joined(),
+    });
     let has_tried = member.subject.is_some() && member.log.is_none() && found.faults.is_empty();
     if !member.is_running() && (has_served || has_tried) {
         let reason =
             if has_served { "its log shows that it had some" } else { "it was started before" };
         let text = format!("{state}, although {reason}");
-        found.fault(ProblemKind::LostEntries, Start::Unknown, text, recover_lost_data(member));
+        let mut repair = recover_lost_data(member);
+        if !has_served {
+            repair =
+                Step::new("If the cluster is new, start all its members and skip the rest.", [])
+                    .then(repair);
+        }
+        found.fault(ProblemKind::LostEntries, Start::Unknown, text, repair);
     } else if found.faults.is_empty() {
         found.warnings.push(match member.has_peers() {
             true => format!("{state}, so it can join only as a new member"),
@@ -146,6 +193,9 @@ pub(super) fn replace(member: &Member<'_>, kind: ProblemKind) -> Step {
         ),
         [],
     );
+    if ekctl.contains("CLIENT_URLS") {
+        step.description += " Replace CLIENT_URLS with their client URLs.";
+    }
     if kind != ProblemKind::RemovedMember {
         // The ID in these files need not be the one that the cluster knows.
         step.commands.push(format!("{ekctl} {}", Fix::Remove { member: identity.name.clone() }));
@@ -154,7 +204,14 @@ pub(super) fn replace(member: &Member<'_>, kind: ProblemKind) -> Step {
         step.description += &subject.learner_note();
         subject.move_aside(&mut step, ".old");
     }
-    identity.join(step, &ekctl)
+    let mut step = identity.join(step, &ekctl);
+    if let Some(start) = step.then.first_mut() {
+        start.description += &format!(
+            " Put them into {} in place of the old initial-cluster and initial-cluster-state.",
+            settings.place()
+        );
+    }
+    step
 }
 
 pub(super) fn correct_initial_cluster(member: &Member<'_>) -> Step {

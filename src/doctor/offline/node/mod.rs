@@ -6,6 +6,7 @@
 
 mod certificates;
 mod diagnosis;
+mod directories;
 mod failure;
 mod findings;
 mod flags;
@@ -15,6 +16,8 @@ mod log;
 mod member;
 mod membership;
 mod peers;
+mod pod;
+mod reissue;
 mod root;
 mod settings;
 mod slowness;

@@ -28,8 +28,12 @@ pub(crate) struct Settings {
     pub(crate) user_id: Option<u32>,
     pub(crate) working_directory: Option<PathBuf>,
     pub(crate) mounts: Vec<Mount>,
-    /// The other files in the manifest's directory that define the same Pod.
-    pub(crate) rival_manifests: Vec<PathBuf>,
+    /// The other files in the manifest's directory that define the same Pod, with their data.
+    pub(crate) rival_manifests: Vec<(PathBuf, Option<PathBuf>)>,
+    /// Another program starts etcd, possibly in a container with other paths.
+    pub(crate) is_wrapped: bool,
+    /// What later versions use in place of the old flags on the command line.
+    pub(crate) successors: BTreeMap<String, String>,
     /// The name of the systemd unit.
     pub(crate) unit: Option<String>,
     pub(crate) warnings: Vec<String>,
@@ -65,7 +69,7 @@ pub(crate) enum Rejection {
 }
 
 impl Settings {
-    pub(super) fn is_set(&self, flag: &str) -> bool {
+    pub(crate) fn is_set(&self, flag: &str) -> bool {
         self.values.contains_key(flag)
     }
 
@@ -98,6 +102,9 @@ impl Settings {
         if path.is_relative() {
             return Err(format!("is {value}, and etcd's working directory is unknown"));
         }
+        if self.is_wrapped && !self.root.locate(&path).exists() {
+            return Err(format!("is {value}, which may be a path inside a container"));
+        }
         if self.mounts.is_empty() {
             return Ok(self.root.locate(path));
         }
@@ -113,7 +120,7 @@ impl Settings {
         }
     }
 
-    pub(super) fn data_dir(&self) -> Result<PathBuf, String> {
+    pub(crate) fn data_dir(&self) -> Result<PathBuf, String> {
         match self.path("data-dir")? {
             Some(path) => Ok(path),
             None if self.is_complete => {

@@ -1,0 +1,86 @@
+//! Checks a static Pod for paths outside its volumes, and for a second manifest.
+
+use std::fs;
+use std::path::Path;
+
+use super::Installer;
+use super::findings::Findings;
+use super::member::Member;
+use crate::disk::parent_of;
+use crate::doctor::offline::steps::{rename, unused};
+use crate::doctor::offline::{Start, Step};
+use crate::server_log::ProblemKind;
+
+pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
+    check_mounts(member, found);
+    check_manifests(member, found);
+}
+
+fn check_mounts(member: &Member<'_>, found: &mut Findings) {
+    let settings = member.settings;
+    let is_outside = |path: &&str| {
+        path.starts_with('/')
+            && !settings.mounts.is_empty()
+            && !settings.mounts.iter().any(|mount| Path::new(path).starts_with(&mount.container))
+    };
+    for flag in settings.values.keys() {
+        let Some(path) = settings.text(flag).filter(is_outside) else { continue };
+        let text = format!("--{flag} is {path}, which is outside the Pod's volumes");
+        let repair = format!(
+            "In {}, make --{flag} and a volume's mountPath agree, and check its hostPath.",
+            settings.place()
+        );
+        if flag.ends_with("-dir") {
+            let text = format!("{text}, so etcd loses that directory at every restart");
+            let repair =
+                format!("If etcd runs, first save its data with `ekctl snapshot save`. {repair}");
+            found.fault(
+                ProblemKind::AlreadyBootstrapped,
+                Start::Unknown,
+                text,
+                Step::new(repair, []),
+            );
+        } else if flag.ends_with("-file") && settings.installer == Some(Installer::Kubeadm) {
+            // Another installer's image could contain the file.
+            found.fault(
+                ProblemKind::UnusableCertificate,
+                Start::Fails,
+                text,
+                Step::new(repair, []),
+            );
+        }
+    }
+}
+
+fn check_manifests(member: &Member<'_>, found: &mut Findings) {
+    let Some(manifest) = member.settings.files.first() else { return };
+    for (rival, its_data) in &member.settings.rival_manifests {
+        let text = format!(
+            "{} defines the same Pod as {}, and a kubelet that reads this directory may run either",
+            rival.display(),
+            manifest.display()
+        );
+        let directory = parent_of(rival);
+        let is_loaded = directory.to_string_lossy().ends_with("manifests");
+        if !is_loaded || fs::read(rival).ok() == fs::read(manifest).ok() {
+            found.warnings.push(text);
+            continue;
+        }
+        let own_data = member.settings.data_dir().ok();
+        let repair = if *its_data == own_data {
+            let outside = directory.with_file_name(rival.file_name().unwrap_or_default());
+            let command = rename(rival, &unused(&outside, ".unused"));
+            Step::new("Move the second manifest out of the directory.", [command])
+        } else {
+            let [its, own] = [its_data, &own_data]
+                .map(|it| it.as_deref().unwrap_or(Path::new("an unknown one")).display());
+            let text = format!(
+                "The manifests use different data directories, {its} and {own}. Compare them with \
+                 `ekutl diff`. Keep the manifest whose data you want, and move the other one out of \
+                 the directory."
+            );
+            Step::new(text, [])
+        };
+        found.fault(ProblemKind::UnknownError, Start::Unknown, text, repair);
+    }
+}
