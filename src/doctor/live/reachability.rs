@@ -149,7 +149,9 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
         && let Some(last) = findings.pop()
     {
         let obstacle = match strays.is_empty() {
-            true => "cannot be started (`sudo ekutl doctor` on its node says why)",
+            true => {
+                "cannot be started after the repair that `sudo ekutl doctor` prints on its node"
+            }
             false => "cannot be started on the data directory from this cluster",
         };
         findings.push(replace(

@@ -308,7 +308,7 @@ impl<'e> Boot<'e> {
             ),
             remedy: format!(
                 "Upgrade every member to 3.{next} first. etcd upgrades by one minor version at a \
-                 time, so keep this member on 3.{stored} or 3.{next} until then."
+                 time. If this member is down, start it on 3.{stored} or 3.{next} before you stop another."
             ),
             effect: self.blockers().iter().map(|it| it.effect).fold(Start::Unknown, Ord::max),
         })

@@ -396,3 +396,31 @@ fn data_of_another_member_is_not_adopted() {
     );
     assert_has(&assert_cause(&work, "data of another member")["steps"], &format!("remove {name}"));
 }
+
+#[test]
+fn changed_configuration_leaves_the_outcome_open() {
+    let work = bare_node();
+    write_log(&work, &[START, &fatal("bind: address already in use")]);
+    write(&work, "etcd.env", "ETCD_NAME=m0");
+    let report =
+        work.json(1, &format!("ekutl doctor node/var/lib/etcd --config etcd.env --log {POD_LOG}"));
+    assert_eq!(report["start"], "unknown");
+}
+
+#[test]
+#[ignore = "needs the right to mount a file system"]
+fn manual_full_and_read_only_file_systems_are_causes() {
+    let work = Workspace::fixture("data-3.6");
+    for (code, change, expected) in [
+        (1, "fallocate -l 70M disk/other", "is full"),
+        (0, "fallocate -l 70M disk/member/wal/0.tmp", "has allocated its next WAL segment"),
+        (1, "mount -o remount,ro disk", "is read-only"),
+    ] {
+        let setup = format!(
+            "mkdir -p disk; mount -t tmpfs -o size=100M none disk; cp -R data/member disk; {change}"
+        );
+        let line =
+            format!("unshare -m sh -ec '{setup}; \"$@\"' - ekutl doctor disk --log /dev/null");
+        assert_has(&work.json(code, &line), expected);
+    }
+}

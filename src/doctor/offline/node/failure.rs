@@ -17,7 +17,7 @@ pub(super) fn check(
 ) {
     use ProblemKind::*;
     let (name, kind) = (member.name, failure.kind);
-    let (event, effect) = match failure.phase {
+    let (event, mut effect) = match failure.phase {
         Phase::FailedStart => ("failed to start", Start::Fails),
         _ if kind.concerns_data() => ("exited", Start::Fails),
         _ => ("exited", Start::Unknown),
@@ -78,6 +78,9 @@ pub(super) fn check(
         let retry = "The configuration has changed since that failure. If that was the repair, start \
             etcd and skip the rest.";
         repair = Step::new(retry, []).then(repair);
+        if !kind.concerns_data() {
+            effect = Start::Unknown;
+        }
     }
     found.fault(kind, effect, format!("{event}: {meaning} {}", cite(failure)), repair);
 }
@@ -129,9 +132,11 @@ fn is_gone(
         WrongVersion | UnknownFatal => {
             let failed = log.member.version.as_deref().and_then(EtcdVersion::parse);
             let stored = member.data().map(|data| data.written_by().minor());
-            // The image is back at the version of the data.
+            // A change of version failed, and the image now has another one, which the data allows.
             failed.is_some_and(|failed| Some(failed.minor()) != stored)
-                && settings.version.is_some_and(|image| Some(image.minor()) == stored)
+                && settings
+                    .version
+                    .is_some_and(|image| Some(image.minor()) != failed.map(EtcdVersion::minor))
         }
         DamagedDatabase | MissingDatabase | DamagedWal => {
             member.is_empty || has_new_wal && !data.is_inconclusive

@@ -15,6 +15,8 @@ use crate::text::count;
 
 /// etcd allocates each WAL segment at this size before it needs it.
 const SEGMENT_BYTES: u64 = 64_000_000;
+/// bbolt grows a large database by this much at a time.
+const GROWTH_BYTES: u64 = 16 << 20;
 
 const READ: u32 = 0o4;
 const READ_WRITE: u32 = 0o6;
@@ -59,6 +61,11 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
     let mount = quote_path(mount);
     let free = if is_root { stats.f_bfree } else { stats.f_bavail }.saturating_mul(stats.f_frsize);
     let lacks_inodes = stats.f_files > 0 && stats.f_ffree == 0;
+    let is_low = stats.f_blocks > 0 && free < SEGMENT_BYTES;
+    let mut wal = member.wal_dir.iter().flat_map(|wal| member.settings.root.list(wal));
+    let has_next_segment = wal.any(|(name, file)| {
+        name.ends_with(".tmp") && file.metadata().is_ok_and(|it| it.blocks() * 512 >= SEGMENT_BYTES)
+    });
     if stats.f_flag.contains(StatVfsMountFlags::RDONLY) && !member.may_be_copy() {
         let repair = Step::new(
             "Look for disk errors in `dmesg`, and repair the file system if there are any. Then make it writable.",
@@ -70,13 +77,12 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
             format!("{subject} is read-only"),
             repair,
         );
-    } else if lacks_inodes || stats.f_blocks > 0 && free < SEGMENT_BYTES {
+    } else if lacks_inodes || is_low && (!has_next_segment || free < GROWTH_BYTES) {
         let (state, unit) = match lacks_inodes {
             true => ("it has no free inode".to_owned(), "--inodes"),
-            false => (
-                format!("{} MB are free, and the next WAL segment needs 64 MB", free / 1_000_000),
-                "-ah",
-            ),
+            false => {
+                (format!("{} MB are free, and a WAL segment needs 64 MB", free / 1_000_000), "-ah")
+            }
         };
         let repair = Step::new(
             "Free some space there, or enlarge the file system. Delete nothing in etcd's `member` \
@@ -85,8 +91,14 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
         );
         let effect = if free == 0 || lacks_inodes { Start::Fails } else { Start::Unknown };
         found.fault(ProblemKind::DiskFull, effect, format!("{subject} is full: {state}"), repair);
-    } else if !member.may_be_copy() {
-        found.ruled_out.extend([ProblemKind::DiskFull, ProblemKind::StorageError]);
+    } else {
+        if is_low {
+            found.warnings.push(format!("{subject} has only {} MB free; etcd has allocated its next WAL segment, but the one \
+                 after it needs 64 MB", free / 1_000_000));
+        }
+        if !member.may_be_copy() {
+            found.ruled_out.extend([ProblemKind::DiskFull, ProblemKind::StorageError]);
+        }
     }
 }
 
