@@ -53,8 +53,10 @@ fn read(file: &Path, root: &Root) -> Result<Settings, Error> {
             settings.rival_manifests = pod::rivals(file, &document, root);
             pod::read(&document, container, &mut settings).apply(&mut settings)?;
         } else if etcd_settings(&document).is_empty() {
-            return Err(Error::with(Exit::CannotTell, format!("{} has no settings of etcd", file.display()))
-                .hint("--config takes a Pod manifest, a systemd unit, an environment file or etcd's YAML file"));
+            let text = format!("{} has no settings of etcd", file.display());
+            return Err(Error::with(Exit::CannotTell, text).hint(
+                "--config takes a Pod manifest, a systemd unit, an environment file or etcd's YAML",
+            ));
         } else {
             apply_yaml(&document, &mut settings);
         }

@@ -64,7 +64,8 @@ pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
             {
                 let text = format!("{name} has https in --{listeners}, but no --{flag}");
                 let repair = format!(
-                    "Set it in {}. In etcd's YAML file, it belongs in a transport-security section.",
+                    "Set it in {}. In etcd's YAML file, it belongs in a transport-security \
+                     section.",
                     settings.place()
                 );
                 found.fault(
@@ -212,7 +213,10 @@ impl Check<'_> {
         }
         if urls.is_empty() && settings.is_set(flag) {
             let role = self.role.name();
-            self.found.skipped.push(format!("the names in the {role} certificate: --{flag} depends on a variable whose value is unknown"));
+            self.found.skipped.push(format!(
+                "the names in the {role} certificate: --{flag} depends on a variable whose value \
+                 is unknown"
+            ));
         }
         let mut hosts = tls_hosts(&urls);
         hosts.retain(|host| !matches!(host.as_str(), "0.0.0.0" | "::"));

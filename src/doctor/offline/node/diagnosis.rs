@@ -144,10 +144,14 @@ fn check_log(member: &Member<'_>, log: &Log<'_>, data: &mut Diagnosis, found: &m
         peers::check(member, log, found);
         if found.faults.is_empty() && member.data().is_some() && !member.is_running() {
             found.warnings.extend(match log.stopped() {
-                Some(time) => Some(format!("{name} was stopped{}, and its log shows no later start", on(time))),
+                Some(time) => Some(format!(
+                    "{name} was stopped{}, and its log shows no later start",
+                    on(time)
+                )),
                 None if member.may_be_copy() => None,
                 None => Some(format!(
-                    "{name} is not running, and its log ends{} without an error; look for a kill or a reboot in `journalctl -k`",
+                    "{name} is not running, and its log ends{} without an error; look for a kill \
+                     or a reboot in `journalctl -k`",
                     on(log.member.last)
                 )),
             });
@@ -159,8 +163,8 @@ fn check_log(member: &Member<'_>, log: &Log<'_>, data: &mut Diagnosis, found: &m
         && !member.has_peers()
     {
         found.warnings.push(format!(
-            "{name} started without its earlier data{}, and created a new, empty cluster; unless you \
-             intended that, check --data-dir and its volume",
+            "{name} started without its earlier data{}, and created a new, empty cluster; unless \
+             you intended that, check --data-dir and its volume",
             on(time)
         ));
     }

@@ -36,8 +36,9 @@ pub(super) fn locate_data(
                         inside.display()
                     );
                     let repair = format!(
-                        "If that directory is on a volume that is not mounted, mount it. Otherwise, stop \
-                     etcd and move the WAL files there, or remove --wal-dir from {}.",
+                        "If that directory is on a volume that is not mounted, mount it. \
+                         Otherwise, stop etcd and move the WAL files there, or remove --wal-dir \
+                         from {}.",
                         settings.place()
                     );
                     found.fault(

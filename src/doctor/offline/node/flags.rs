@@ -54,7 +54,8 @@ pub(super) fn check(
             Rejection::Conflict { flag, variable } => reject(
                 format!("both --{flag} and {variable} are set, which etcd rejects"),
                 format!(
-                    "remove either --{flag} or {variable}, and keep the value that etcd last ran with"
+                    "remove either --{flag} or {variable}, and keep the value that etcd last ran \
+                     with"
                 ),
             ),
             Rejection::Invalid { source, expected } => {
@@ -84,12 +85,14 @@ fn check_forced_cluster(member: &Member<'_>, found: &mut Findings) {
     let place = settings.place();
     if member.data().is_some() && member.has_peers() {
         let repair = format!(
-            "Unless the others are lost for good, remove that setting from {place} before the next start."
+            "Unless the others are lost for good, remove that setting from {place} before the \
+             next start."
         );
         found.fault(ProblemKind::ClusterIdMismatch, Start::Starts, text, Step::new(repair, []));
     } else {
         found.warnings.push(format!(
-            "{text}; remove it from {place}, and if former members still run, check for a split with `ekctl doctor`"
+            "{text}; remove it from {place}, and if former members still run, check for a split \
+             with `ekctl doctor`"
         ));
     }
 }

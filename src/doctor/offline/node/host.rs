@@ -68,7 +68,8 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
     });
     if stats.f_flag.contains(StatVfsMountFlags::RDONLY) && !member.may_be_copy() {
         let repair = Step::new(
-            "Look for disk errors in `dmesg`, and repair the file system if there are any. Then make it writable.",
+            "Look for disk errors in `dmesg`, and repair the file system if there are any. Then \
+             make it writable.",
             [format!("mount -o remount,rw {mount}")],
         );
         found.fault(
@@ -93,8 +94,11 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
         found.fault(ProblemKind::DiskFull, effect, format!("{subject} is full: {state}"), repair);
     } else {
         if is_low {
-            found.warnings.push(format!("{subject} has only {} MB free; etcd has allocated its next WAL segment, but the one \
-                 after it needs 64 MB", free / 1_000_000));
+            found.warnings.push(format!(
+                "{subject} has only {} MB free; etcd has allocated its next WAL segment, but the \
+                 one after it needs 64 MB",
+                free / 1_000_000
+            ));
         }
         if !member.may_be_copy() {
             found.ruled_out.extend([ProblemKind::DiskFull, ProblemKind::StorageError]);

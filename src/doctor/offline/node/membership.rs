@@ -34,7 +34,8 @@ pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
         Some(owner) => {
             let text = format!("{name} is configured with the data of another member, {owner}");
             let repair = Step::new(
-                "Do not run etcd on these files. If its own data still exists, use that and skip the rest.",
+                "Do not run etcd on these files. If its own data still exists, use that and skip \
+                 the rest.",
                 [],
             );
             let kind = ProblemKind::LostEntries;
@@ -92,8 +93,8 @@ fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
     } else if has_moved && !is_served && !is_hidden {
         let repair = Step::new(
             format!(
-                "If {name} has moved, tell the other members, with your TLS flags. Otherwise, correct \
-                 --listen-peer-urls and --data-dir in {}.",
+                "If {name} has moved, tell the other members, with your TLS flags. Otherwise, \
+                 correct --listen-peer-urls and --data-dir in {}.",
                 settings.place()
             ),
             [format!("{} member update {id:x} --peer-urls {}", ekctl(member), quote(&advertised))],
@@ -171,9 +172,9 @@ pub(super) fn replace(member: &Member<'_>, kind: ProblemKind) -> Step {
     let Member { name, settings, .. } = member;
     if let Some(service) = settings.installer.and_then(Installer::supervisor) {
         let text = format!(
-            "If the other servers have a quorum, stop {service} and its etcd, and delete this node with \
-             `kubectl delete node`. Move the directory server/db aside, and start {service} with \
-             `server` set to another server's URL."
+            "If the other servers have a quorum, stop {service} and its etcd, and delete this \
+             node with `kubectl delete node`. Move the directory server/db aside, and start \
+             {service} with `server` set to another server's URL."
         );
         return Step::new(text, []);
     }
@@ -188,8 +189,9 @@ pub(super) fn replace(member: &Member<'_>, kind: ProblemKind) -> Step {
     };
     let mut step = Step::new(
         format!(
-            "If the other members have a quorum, add {name} as a new member. Stop it, and run these \
-             commands against the others, with your TLS flags, each only if the previous one succeeded."
+            "If the other members have a quorum, add {name} as a new member. Stop it, and run \
+             these commands against the others, with your TLS flags, each only if the previous \
+             one succeeded."
         ),
         [],
     );
@@ -216,9 +218,9 @@ pub(super) fn replace(member: &Member<'_>, kind: ProblemKind) -> Step {
 
 pub(super) fn correct_initial_cluster(member: &Member<'_>) -> Step {
     let text = format!(
-        "Set --initial-cluster in {} to NAME=PEER_URL for every member, including this one with its \
-         --name and --initial-advertise-peer-urls. A running cluster must list exactly those peer \
-         URLs. If it lacks this member, run `ekctl member add` first.",
+        "Set --initial-cluster in {} to NAME=PEER_URL for every member, including this one with \
+         its --name and --initial-advertise-peer-urls. A running cluster must list exactly those \
+         peer URLs. If it lacks this member, run `ekctl member add` first.",
         member.settings.place()
     );
     Step::new(text, [format!("{} member list", ekctl(member))])

@@ -37,7 +37,8 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
         }));
         found.warnings.extend(broken_links(log).into_iter().map(|(peer, problem)| {
             format!(
-                "{name} could not reach {peer} at its peer URL{} {}; run `sudo ekutl doctor` on that node",
+                "{name} could not reach {peer} at its peer URL{} {}; run `sudo ekutl doctor` on \
+                 that node",
                 on(problem.span.last),
                 cite(problem)
             )
@@ -81,9 +82,9 @@ fn other_cluster(member: &Member<'_>, problem: &Problem, is_alone: bool, found: 
     };
     let decide = Step::new(
         format!(
-            "Run `ekctl doctor` against the other members. If you restored {name} on purpose, or if \
-             they lack your data, keep {name} and replace them instead. Otherwise, stop {name} now, \
-             and keep its files, which hold any writes that it accepted."
+            "Run `ekctl doctor` against the other members. If you restored {name} on purpose, or \
+             if they lack your data, keep {name} and replace them instead. Otherwise, stop {name} \
+             now, and keep its files, which hold any writes that it accepted."
         ),
         [],
     );
@@ -98,7 +99,8 @@ fn failed_tls(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
         member.tls_files().iter().any(|file| member.has_changed(file, problem.span.last));
     if is_valid && is_renewed {
         return found.warnings.push(format!(
-            "{name}'s certificates have changed since its last failed handshake{}; restart it if it has not joined",
+            "{name}'s certificates have changed since its last failed handshake{}; restart it if \
+             it has not joined",
             on(problem.span.last)
         ));
     }
@@ -108,14 +110,14 @@ fn failed_tls(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
     let (text, repair) = match settings.path("peer-trusted-ca-file") {
         Ok(Some(ca)) if is_valid && is_distrust => (
             format!(
-                "{name} probably has another CA than its peers: its peer certificate is valid under {}, \
-                 but handshakes with {peer} fail",
+                "{name} probably has another CA than its peers: its peer certificate is valid \
+                 under {}, but handshakes with {peer} fail",
                 ca.display()
             ),
             Step::new(
-                "Compare this fingerprint on all nodes. Give the node that differs the cluster's CA \
-                 certificate, reissue its peer and server certificates from that CA, and restart \
-                 it. Keep its data. If none differs, the peers' logs have the reason.",
+                "Compare this fingerprint on all nodes. Give the node that differs the cluster's \
+                 CA certificate, reissue its peer and server certificates from that CA, and \
+                 restart it. Keep its data. If none differs, the peers' logs have the reason.",
                 [format!("openssl x509 -noout -fingerprint -sha256 -in {}", quote_path(&ca))],
             ),
         ),
@@ -141,8 +143,9 @@ fn no_quorum(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
         text += &format!("; the voter at {} was added, but has not started", urls.join(","));
     }
     let mut repair = Step::new(
-        "Keep this member's data. Start the other members; `sudo ekutl doctor` on their nodes says \
-         why they are down. If they run, open the network between the peer URLs in both directions.",
+        "Keep this member's data. Start the other members; `sudo ekutl doctor` on their nodes \
+         says why they are down. If they run, open the network between the peer URLs in both \
+         directions.",
         [],
     );
     if member.data().is_some() {

@@ -76,8 +76,8 @@ fn check_manifests(member: &Member<'_>, found: &mut Findings) {
                 .map(|it| it.as_deref().unwrap_or(Path::new("an unknown one")).display());
             let text = format!(
                 "The manifests use different data directories, {its} and {own}. Compare them with \
-                 `ekutl diff`. Keep the manifest whose data you want, and move the other one out of \
-                 the directory."
+                 `ekutl diff`. Keep the manifest whose data you want, and move the other one out \
+                 of the directory."
             );
             Step::new(text, [])
         };

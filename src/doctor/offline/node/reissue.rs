@@ -22,7 +22,8 @@ pub(super) fn plan(
     let supervisor = installer.and_then(|it| Some((it.name(), it.supervisor()?)));
     match (defect, supervisor) {
         (Defect::AuthorityExpiry(_), _) => Step::new(
-            "Renew the CA certificate with its existing key, copy it to every member and client, and restart the members.",
+            "Renew the CA certificate with its existing key, copy it to every member and client, \
+             and restart the members.",
             [],
         ),
         (Defect::NotYetValid(_), _) => Step::new(
@@ -31,7 +32,8 @@ pub(super) fn plan(
         ),
         (Defect::Expiry(_), _) if is_kubeadms => Step::new(
             format!(
-                "Renew the {role} certificate. `kubeadm certs check-expiration` lists any others that are due."
+                "Renew the {role} certificate. `kubeadm certs check-expiration` lists any others \
+                 that are due."
             ),
             [format!("kubeadm certs renew etcd-{role}")],
         ),
@@ -64,7 +66,8 @@ pub(super) fn plan(
                 if names.is_empty() { String::new() } else { format!(" for {}", names.join(", ")) };
             let check = match defect {
                 Defect::UnknownAuthority => {
-                    "If the CA file differs from that of the other members, copy theirs. Otherwise, reissue"
+                    "If the CA file differs from that of the other members, copy theirs. \
+                     Otherwise, reissue"
                 }
                 _ => "Reissue",
             };

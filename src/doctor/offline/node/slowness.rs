@@ -55,7 +55,8 @@ pub(super) fn warnings(log: &Log<'_>, name: &str, voters: usize) -> Vec<String> 
             clients => format!("the client at {}", clients.join(", ")),
         };
         format!(
-            "{name} served {} of {keys}, with up to {} and {:.1} MB, last{}; make {clients} read in pages or watch",
+            "{name} served {} of {keys}, with up to {} and {:.1} MB, last{}; make {clients} read \
+             in pages or watch",
             count(read.span.count, "expensive read"),
             count(read.max_keys, "key"),
             read.max_bytes as f64 / 1e6,

@@ -63,6 +63,7 @@ const SCRIPTS: &[(&str, &str)] = &[
     ("ekutl snap", "@ $REPO/tests/fixtures/snap/3.6.14-*"),
     ("ekutl logs", "@ $REPO/tests/fixtures/server-logs/3.5-disk"),
     ("ekutl churn", "@ $REPO/tests/fixtures/data-3.6"),
+    ("ekutl doctor", "@ a.db"),
     ("ekutl diff", "@ a.db a.db"),
     ("ekutl export", "@ a.db --out $F.export"),
     ("ekutl report", "@ a.db --out $F.html"),
