@@ -33,7 +33,7 @@
 //! # Feature flags
 //!
 //! All features are on by default. `test-util` adds a fault-injecting file system and the fuzzing
-//! entry points. `browse` and `s3` affect only the command-line tools.
+//! entry points. `browse`, `encryption` and `s3` affect only the command-line tools.
 
 #![cfg_attr(
     not(all(feature = "browse", feature = "test-util")),
