@@ -48,18 +48,19 @@ pub(super) fn find(
             || writes.between(trace.end.index, index).is_empty();
         trace.end.revision == end && trace.end.index <= index && at_index.is_some() && is_close
     };
+    let has_every_write = logs.starts_empty() && logs.run_start(logs.last_index()) == Some(1);
     // A client can set a key back to an earlier value, so one put cannot move a base.
     let stands_alone = |trace: &Trace| {
         writes.look_back(trace.end.index, trace.end.revision).is_some_and(|it| {
             let is_anchored = trace.start.index <= index || has_same_term && it.skipped == 0;
             let matches = if is_anchored { it.matched } else { it.unrepeated };
-            it.is_dense && it.matched > it.missed && (matches >= MIN_MATCHES || logs.starts_empty())
+            it.is_dense && it.matched > it.missed && (matches >= MIN_MATCHES || has_every_write)
         })
     };
     let (mut trace, mut may_be_ahead) = (None, false);
     for found in writes.traces().take(MAX_TRACES) {
         let found = found?;
-        if found.end.index > index && !base.is_rebuilt && tree.is_intact && !logs.starts_empty() {
+        if found.end.index > index && !base.is_rebuilt && tree.is_intact && !has_every_write {
             continue;
         } else if has_same_term && confirms_index(&found) || stands_alone(&found) {
             trace = Some(found);

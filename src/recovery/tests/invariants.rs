@@ -75,6 +75,11 @@ fn outdated_root_is_found_despite_repeated_alarm_requests() {
     for_each_case([449], stale_pages_never_pass_unnoticed);
 }
 
+#[test]
+fn put_that_repeats_one_from_a_gap_does_not_move_a_backup() {
+    for_each_case([111], backup_that_the_wal_reaches_repairs_everything);
+}
+
 fn for_each_case(seeds: impl IntoIterator<Item = u64>, check: fn(&mut Case<'_>, &mut Rng)) {
     let fails = |seed: &u64| {
         let mut random = Rng::with_seed(*seed);
