@@ -1,8 +1,10 @@
 //! Finds the Kubernetes client that wrote a revision, from the object's `managedFields`.
 //!
-//! The API server gives the writer's entry the current time and the fields that it set. Other
-//! entries can only lose fields, so losing one does not identify the writer. An object that is
-//! written back directly to etcd keeps its old entries, so those must not count either.
+//! The API server gives the writer's entry the current time. An entry therefore names the writer
+//! only if no earlier value has its manager, operation, subresource and time. A scale has no time.
+//! Any other entry without one is a part that the API server split from another client's entry.
+
+use std::collections::{HashMap, HashSet};
 
 use serde_json::Value;
 
@@ -11,7 +13,7 @@ use crate::kubernetes::{Decoder, Root};
 use crate::pb::mvccpb::KeyValue;
 
 /// A `managedFields` entry. A field that the entry lacks is empty.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(crate) struct KubernetesClient {
     pub(crate) manager: String,
     pub(crate) operation: String,
@@ -40,104 +42,144 @@ pub(crate) enum UnknownClient {
     Direct,
 }
 
-/// Takes the changes of one key after another, each key's oldest first.
+/// `None` if the key does not hold a Kubernetes object.
+pub(crate) type FoundClient = Option<Result<KubernetesClient, UnknownClient>>;
+
+/// How a value relates to the earlier ones that the tracker has seen.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Predecessor {
+    /// The value creates the key.
+    Absent,
+    /// It replaces the last value.
+    Last,
+    /// It was derived from one of them, or from a value that is older than all of them.
+    Logged,
+    Missing,
+}
+
+/// Takes the values of one key after another, each key's oldest first.
 pub(crate) struct ClientTracker<'a> {
     root: &'a Root,
     decoder: &'a Decoder,
     key: Vec<u8>,
+    state: KeyState,
+}
+
+#[derive(Default)]
+struct KeyState {
     is_object: bool,
-    /// The create revision, the version and the entries of the last readable revision.
-    previous: Option<(i64, i64, Vec<Value>)>,
-    /// The UIDs and the latest time in the earlier revisions of the key.
-    uids: Vec<Value>,
+    /// The create revision and the version of the last revision.
+    last: (i64, i64),
+    /// The entries of the earlier values, by UID.
+    entries: HashMap<String, HashSet<KubernetesClient>>,
+    /// The times are in UTC and have one length, so they sort as text.
     latest_time: String,
+    /// The latest time in the first logged value. That request may have lost a race against a
+    /// write that the WAL no longer has, whose entry would seem new in the next value.
+    unseen_through: String,
+    /// An object that was never seen has been deleted, so the next one may be a restored copy.
+    deleted_unseen: bool,
 }
 
 impl<'a> ClientTracker<'a> {
     pub(crate) fn new(root: &'a Root, decoder: &'a Decoder) -> Self {
-        let (key, uids, latest_time) = Default::default();
-        Self { root, decoder, key, is_object: false, previous: None, uids, latest_time }
+        Self { root, decoder, key: Vec::new(), state: KeyState::default() }
     }
 
-    /// Returns `None` if the key does not hold a Kubernetes object.
-    pub(crate) fn next(
+    /// Takes a change that is known to have happened.
+    pub(crate) fn next(&mut self, pair: &KeyValue, is_delete: bool) -> FoundClient {
+        self.select(&pair.key);
+        let predecessor = match pair.version {
+            1 => Predecessor::Absent,
+            2.. if self.state.last == (pair.create_revision, pair.version - 1) => Predecessor::Last,
+            _ => Predecessor::Missing,
+        };
+        self.state.last = (pair.create_revision, pair.version);
+        self.take((!is_delete).then_some(&pair.value[..]), predecessor)
+    }
+
+    /// Takes the value of a request that may have failed, or `None` for a delete. The caller must
+    /// pass every request for the key that may have succeeded since the first one.
+    pub(crate) fn next_logged(
         &mut self,
-        pair: &KeyValue,
-        is_delete: bool,
-    ) -> Option<Result<KubernetesClient, UnknownClient>> {
-        if pair.key != self.key {
-            *self = Self { key: pair.key.to_vec(), ..Self::new(self.root, self.decoder) };
+        key: &[u8],
+        value: Option<&[u8]>,
+        is_create: bool,
+    ) -> FoundClient {
+        self.select(key);
+        self.take(value, if is_create { Predecessor::Absent } else { Predecessor::Logged })
+    }
+
+    fn select(&mut self, key: &[u8]) {
+        if key != self.key {
+            (self.key, self.state) = (key.to_vec(), KeyState::default());
         }
-        let previous = self.previous.take();
-        if is_delete {
-            return self.is_object.then_some(Err(UnknownClient::Deleted));
-        }
-        let decoded = decode_under(self.root, self.decoder, &pair.key, &pair.value, 0).transpose();
-        self.is_object = decoded.is_some();
-        let mut metadata = match decoded? {
-            Ok(mut decoded) => {
-                decoded.object.get_mut("metadata").map(Value::take).unwrap_or_default()
-            }
-            Err(error) if error.is_encrypted() => return Some(Err(UnknownClient::Encrypted)),
-            Err(_) => return Some(Err(UnknownClient::Damaged)),
+    }
+
+    fn take(&mut self, value: Option<&[u8]>, predecessor: Predecessor) -> FoundClient {
+        let state = &mut self.state;
+        let Some(value) = value else {
+            state.deleted_unseen = state.entries.is_empty();
+            return state.is_object.then_some(Err(UnknownClient::Deleted));
         };
-        let entries = match metadata.get_mut("managedFields").map(Value::take) {
-            Some(Value::Array(entries)) => entries,
-            _ => Vec::new(),
-        };
-        let uid = &metadata["uid"];
-        let client = match previous {
-            _ if pair.version == 1 && self.uids.contains(uid) => Err(UnknownClient::WrittenBack),
-            _ if pair.version == 1 => self.find_writer(&[], &entries),
-            Some((created, version, old))
-                if version > 0
-                    && (created, version + 1) == (pair.create_revision, pair.version) =>
-            {
-                self.find_writer(&old, &entries)
+        let decoded = decode_under(self.root, self.decoder, &self.key, value, 0).transpose();
+        state.is_object = decoded.is_some();
+        Some(match decoded? {
+            Ok(decoded) => state.add(&decoded.object["metadata"], predecessor),
+            Err(error) => {
+                // The next value would seem to add the entries of this one.
+                state.entries.clear();
+                let is_encrypted = error.is_encrypted();
+                Err(if is_encrypted { UnknownClient::Encrypted } else { UnknownClient::Damaged })
             }
+        })
+    }
+}
+
+impl KeyState {
+    fn add(
+        &mut self,
+        metadata: &Value,
+        predecessor: Predecessor,
+    ) -> Result<KubernetesClient, UnknownClient> {
+        let uid = text(metadata, "uid");
+        let is_known = self.entries.contains_key(&uid);
+        let seen = self.entries.entry(uid).or_default();
+        let entries = metadata["managedFields"].as_array().into_iter().flatten().map(|entry| {
+            let [manager, operation, subresource, time] =
+                ["manager", "operation", "subresource", "time"].map(|name| text(entry, name));
+            KubernetesClient { manager, operation, subresource, time }
+        });
+        let new: Vec<_> = entries
+            .filter(|entry| !entry.time.is_empty() || entry.subresource == "scale")
+            .filter(|entry| seen.insert(entry.clone()))
+            .collect();
+        let client = match (predecessor, is_known) {
+            (Predecessor::Absent, true) => Err(UnknownClient::WrittenBack),
+            (Predecessor::Absent, false) if !self.deleted_unseen => self.choose(&new),
+            (Predecessor::Last | Predecessor::Logged, true) => self.choose(&new),
             _ => Err(UnknownClient::NoPrevious),
         };
-        if !uid.is_null() && !self.uids.contains(uid) {
-            self.uids.push(uid.clone());
+        let times = new.iter().map(|entry| &entry.time);
+        self.latest_time = times.fold(&self.latest_time, Ord::max).clone();
+        if predecessor == Predecessor::Logged && !is_known {
+            self.unseen_through.clone_from(&self.latest_time);
         }
-        // The times are in UTC and have one length, so they sort as text.
-        let times = entries.iter().map(|entry| text(entry, "time"));
-        self.latest_time = times.fold(self.latest_time.as_str(), Ord::max).to_owned();
-        self.previous = Some((pair.create_revision, pair.version, entries));
-        Some(client)
+        client
     }
 
-    fn find_writer(&self, old: &[Value], new: &[Value]) -> Result<KubernetesClient, UnknownClient> {
-        let is_writer = |entry: &&Value| {
-            let is_same = |other: &&Value| {
-                let identity = ["manager", "operation", "subresource", "apiVersion"];
-                identity.iter().all(|name| entry[name] == other[name])
-            };
-            old.iter().find(is_same).is_none_or(|before| {
-                before["time"] != entry["time"] || has_more(&entry["fieldsV1"], &before["fieldsV1"])
-            })
-        };
-        let entry = match new.iter().filter(is_writer).collect::<Vec<_>>()[..] {
-            [] => return Err(UnknownClient::NoEntry),
-            [entry] => entry,
-            _ => return Err(UnknownClient::SeveralEntries),
-        };
-        let [manager, operation, subresource, time] =
-            ["manager", "operation", "subresource", "time"]
-                .map(|name| text(entry, name).to_owned());
-        if !time.is_empty() && time < self.latest_time {
-            return Err(UnknownClient::WrittenBack);
+    fn choose(&self, new: &[KubernetesClient]) -> Result<KubernetesClient, UnknownClient> {
+        match new {
+            [] => Err(UnknownClient::NoEntry),
+            [scale] if scale.time.is_empty() => Ok(scale.clone()),
+            [entry] if entry.time < self.latest_time => Err(UnknownClient::WrittenBack),
+            [entry] if entry.time <= self.unseen_through => Err(UnknownClient::NoPrevious),
+            [entry] => Ok(entry.clone()),
+            _ => Err(UnknownClient::SeveralEntries),
         }
-        Ok(KubernetesClient { manager, operation, subresource, time })
     }
 }
 
-fn text<'v>(entry: &'v Value, name: &str) -> &'v str {
-    entry[name].as_str().unwrap_or_default()
-}
-
-/// Returns whether the field set `new` has a field that `old` lacks. The decoder bounds the depth.
-fn has_more(new: &Value, old: &Value) -> bool {
-    let mut fields = new.as_object().into_iter().flatten();
-    fields.any(|(name, below)| old.get(name).is_none_or(|before| has_more(below, before)))
+fn text(object: &Value, name: &str) -> String {
+    object[name].as_str().unwrap_or_default().to_owned()
 }

@@ -81,6 +81,15 @@ impl Receivers {
             header = HeaderOnly::decode(entry.data()).ok().and_then(|request| request.header);
             Ok(())
         })?;
+        Ok(self.identify(header, (index, request)))
+    }
+
+    /// Names the user and the member in the header of the entry at `index`.
+    pub(super) fn identify(
+        &self,
+        header: Option<RequestHeader>,
+        (index, request): (u64, RequestKind),
+    ) -> Attribution {
         // etcd puts the low 16 bits of the member's ID at the top of each request ID.
         let member = header.as_ref().and_then(|header| self.0.get(&((header.id >> 48) as u16)));
         let member = member.cloned().flatten().ok_or(Unattributed::NoSingleMember);
@@ -90,6 +99,6 @@ impl Receivers {
             (_, "") => Err(Unattributed::NoUser),
             _ => Ok(name),
         };
-        Ok(Attribution { index, request, user, member })
+        Attribution { index, request, user, member }
     }
 }

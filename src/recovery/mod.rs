@@ -18,6 +18,7 @@ mod error;
 mod input;
 mod links;
 mod log;
+mod logged_requests;
 mod requests;
 mod rows;
 mod salvage;
@@ -37,6 +38,7 @@ pub(crate) use database::read_buckets;
 pub(crate) use error::Error;
 pub(crate) use input::Input;
 pub(crate) use log::Log;
+pub(crate) use logged_requests::{LoggedRequests, RequestedWrite};
 pub(crate) use salvage::{
     KeyList, ListedKey, Revisions, SalvageOptions, SalvageReport, UncommittedWrite,
     infer_auth_flag, salvage,

@@ -9,7 +9,7 @@ use super::attribution::Receivers;
 use super::database::Distrust;
 use super::sources::Sources;
 use super::timeline::{Journal, KeyId, Origin, Outcome, Replay, ValueCache, solve, solve_strictly};
-use super::{Attribution, Error, Input, Unattributed};
+use super::{Attribution, Error, Input, LoggedRequests, Unattributed};
 use crate::analysis::{Deletion, Deletions, PastValue, Selector, SourceError};
 use crate::inspect::analysis::{DeletedKey, DeletedKeys};
 use crate::pb::mvccpb::KeyValue;
@@ -33,8 +33,9 @@ pub(crate) struct Change {
 pub(crate) struct WalHistory<'j> {
     replay: Replay<'j>,
     cache: RefCell<ValueCache>,
-    /// Present if the replay is strict enough to name the request behind a change.
-    receivers: Option<Receivers>,
+    /// The replay is strict enough to name the request behind a change.
+    is_strict: bool,
+    receivers: Receivers,
     /// Damage that may have hidden changes.
     pub(crate) warnings: Vec<String>,
 }
@@ -59,7 +60,7 @@ pub(crate) fn with_wal_history<T>(
     Sources::open(input, &[], Distrust::None, |sources| {
         let journal = Journal::read(&sources, &input.opening.temporary, None)?;
         let strict = if usage == WalUse::Attribution { solve_strictly(&journal)? } else { None };
-        let receivers = strict.is_some().then(|| Receivers::of(&sources));
+        let (is_strict, receivers) = (strict.is_some(), Receivers::of(&sources));
         let timeline = strict.map_or_else(|| solve(&journal), Ok)?;
         let disagrees = !timeline.differences()?.is_empty();
         let mut warnings = sources.problems.clone();
@@ -73,7 +74,7 @@ pub(crate) fn with_wal_history<T>(
             warnings.extend(applies.then(|| format!("{warning}, so changes may be missing")));
         }
         let cache = RefCell::default();
-        Ok(read(&WalHistory { replay: timeline.replay, cache, receivers, warnings }))
+        Ok(read(&WalHistory { replay: timeline.replay, cache, is_strict, receivers, warnings }))
     })
 }
 
@@ -103,7 +104,9 @@ impl WalHistory<'_> {
         is_delete: bool,
         change: Option<&Change>,
     ) -> Result<Result<Attribution, Unattributed>, Error> {
-        let Some(receivers) = &self.receivers else { return Ok(Err(Unattributed::Contradiction)) };
+        if !self.is_strict {
+            return Ok(Err(Unattributed::Contradiction));
+        }
         let writer = match change {
             Some(Change { is_proven: false, .. }) => Err(Unattributed::MayHaveFailed),
             Some(Change { origin: Origin::Write(write), .. }) => {
@@ -112,9 +115,17 @@ impl WalHistory<'_> {
             _ => self.replay.writer_of(pair, is_delete),
         };
         match writer {
-            Ok(writer) => receivers.attribute(self.replay.journal.sources, writer).map(Ok),
+            Ok(writer) => self.receivers.attribute(self.replay.journal.sources, writer).map(Ok),
             Err(reason) => Ok(Err(reason)),
         }
+    }
+
+    /// Returns the requests that wrote the selected keys, or may have.
+    pub(crate) fn requests<'a>(
+        &'a self,
+        selector: &'a Selector,
+    ) -> Result<LoggedRequests<'a>, Error> {
+        LoggedRequests::find(&self.replay, self.is_strict, &self.receivers, selector)
     }
 
     /// Returns the wanted keys that once existed or may have, and that are gone, in key order.

@@ -3,8 +3,9 @@
 use std::ffi::OsString;
 use std::io::{self, IsTerminal, Write};
 
+use super::who::{write_unproven_json, write_unproven_text};
 use super::{
-    KubernetesArgs, KubernetesFormat, KubernetesPrinter, Positional, SelectorArgs, Who, escape,
+    FindWho, KubernetesArgs, KubernetesFormat, KubernetesPrinter, Positional, SelectorArgs, escape,
     load_decoder,
 };
 use crate::analysis::{KeyHistory, Scope, Selector, SourceError};
@@ -113,15 +114,12 @@ pub(crate) struct Logged {
     pub(crate) outcome_unknown: bool,
 }
 
-/// Takes the index of an event, its pair and whether it is a delete. Events come in order.
-pub(crate) type FindWho<'a> = &'a dyn Fn(usize, &KeyValue, bool) -> io::Result<Who>;
-
 /// Each event is loaded as it is printed, so the values need not fit in memory.
 pub(crate) struct HistoryView<'a> {
     pub(crate) history: KeyHistory<'a>,
     /// Looks up an event by its index. `None` if the WAL was not searched.
     pub(crate) logged: Option<&'a dyn Fn(usize) -> Option<Logged>>,
-    pub(crate) who: Option<FindWho<'a>>,
+    pub(crate) who: Option<&'a dyn FindWho>,
     pub(crate) style: &'a HistoryStyle,
 }
 
@@ -178,6 +176,9 @@ impl Show for HistoryView<'_> {
             writeln!(out, "compacted at revision {compacted}: earlier changes are not available")?;
         }
         match (self.history.len, compacted) {
+            (0, _) if self.who.is_some_and(|find| find.unproven().next().is_some()) => {
+                writeln!(out, "no revision was found")?
+            }
             (0, _) if self.style.names_keys => writeln!(out, "no keys match")?,
             (0, 0) => writeln!(out, "the key was never put")?,
             (0, _) => {
@@ -213,7 +214,7 @@ impl Show for HistoryView<'_> {
             }
             writeln!(out)?;
             if let Some(find) = self.who {
-                find(item, &pair, kind == EventType::Delete)?.write_text(out)?;
+                find.of_event(item, &pair, kind == EventType::Delete)?.write_text(out)?;
             }
             match (
                 previous.filter(|old| self.style.diff && old.key == pair.key),
@@ -228,7 +229,7 @@ impl Show for HistoryView<'_> {
             }
             previous = Some(pair);
         }
-        Ok(())
+        self.who.map_or(Ok(()), |find| write_unproven_text(find, self.style.names_keys, out))
     }
 
     fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
@@ -246,12 +247,13 @@ impl Show for HistoryView<'_> {
                         object.flag("outcomeUnknown", logged.outcome_unknown)?;
                     }
                     if let Some(find) = self.who {
-                        let who = find(item, &pair, is_delete)?;
+                        let who = find.of_event(item, &pair, is_delete)?;
                         object.object("who", |object| who.write_json(object))?;
                     }
                     kv::json_pair(&pair, object.member("kv")?)
                 })
-            })
+            })?;
+            self.who.map_or(Ok(()), |find| write_unproven_json(find, object))
         })
     }
 }

@@ -1,20 +1,43 @@
-//! Prints what `history --who` adds to a revision.
+//! Prints what `history --who` adds: the facts of each revision, and the unproven requests.
 
 use std::fmt::Display;
 use std::io::{self, Write};
 
 use super::escape;
-use crate::analysis::kubernetes_client::{KubernetesClient, UnknownClient};
+use crate::analysis::kubernetes_client::FoundClient;
 use crate::backup::WritePeriod;
-use crate::cmd::output::json::Object;
+use crate::cmd::output::json::{self, Object};
+use crate::cmd::output::kv;
+use crate::pb::etcdserverpb::PutRequest;
+use crate::pb::mvccpb::KeyValue;
 use crate::recovery::{Attribution, Receiver, RequestKind, Unattributed};
+use crate::text::count;
+
+/// For a longer value of an unproven request, the text has only its size.
+const MAX_SHOWN_BYTES: usize = 80;
+
+pub(crate) trait FindWho {
+    /// Describes the event with this number. Events come in order.
+    fn of_event(&self, event: usize, pair: &KeyValue, is_delete: bool) -> io::Result<Who>;
+
+    /// Returns the requests that may have written a key, and that no event so far was matched to.
+    fn unproven(&self) -> Box<dyn Iterator<Item = io::Result<UnprovenRequest>> + '_>;
+}
+
+/// A request whose sender is known, but whose outcome is not.
+pub(crate) struct UnprovenRequest {
+    /// Empty for a range delete whose keys are unknown.
+    pub(crate) key: Vec<u8>,
+    /// `None` for a delete.
+    pub(crate) put: Option<PutRequest>,
+    pub(crate) who: Who,
+}
 
 /// Each fact about a change, or the reason why it is unknown.
 pub(crate) struct Who {
     pub(crate) entry: Result<Attribution, Unattributed>,
     pub(crate) time: Result<WritePeriod, &'static str>,
-    /// `None` if the key does not hold a Kubernetes object.
-    pub(crate) client: Option<Result<KubernetesClient, UnknownClient>>,
+    pub(crate) client: FoundClient,
 }
 
 impl Who {
@@ -27,6 +50,13 @@ impl Who {
     }
 
     pub(super) fn write_text(&self, out: &mut dyn Write) -> io::Result<()> {
+        self.write_sender(out)?;
+        let time = self.time.map(|WritePeriod { after, by }| format!("between {after} and {by}"));
+        write_line(out, "time", time)?;
+        self.write_client(out)
+    }
+
+    fn write_sender(&self, out: &mut dyn Write) -> io::Result<()> {
         write_line(out, "user", self.user().map(|user| escape(user.as_bytes())))?;
         // Without an entry, these lines would only repeat the reason.
         if let Ok(Attribution { index, request, .. }) = &self.entry {
@@ -37,8 +67,10 @@ impl Who {
             });
             write_line(out, "member", member)?;
         }
-        let time = self.time.map(|WritePeriod { after, by }| format!("between {after} and {by}"));
-        write_line(out, "time", time)?;
+        Ok(())
+    }
+
+    fn write_client(&self, out: &mut dyn Write) -> io::Result<()> {
         let Some(client) = &self.client else { return Ok(()) };
         let client = client.as_ref().map(|client| {
             let mut text = format!("{} ({}", client.manager, client.operation);
@@ -95,6 +127,60 @@ impl Who {
                 .try_for_each(|(name, why)| object.text(name, &why.unwrap_or_default()))
         })
     }
+}
+
+pub(super) fn write_unproven_text(
+    find: &dyn FindWho,
+    names_keys: bool,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    for (number, request) in find.unproven().enumerate() {
+        let UnprovenRequest { key, put, who } = request?;
+        if number == 0 {
+            writeln!(
+                out,
+                "\nThe WAL also has these requests. They may have failed or changed nothing."
+            )?;
+        }
+        let action = if put.is_some() { "put" } else { "delete" };
+        write!(out, "\noutcome not proven: request to {action}")?;
+        if names_keys && !key.is_empty() {
+            write!(out, " {}", escape(&key))?;
+        }
+        writeln!(out)?;
+        who.write_sender(out)?;
+        who.write_client(out)?;
+        let Some(PutRequest { value, ignore_value, .. }) = put else { continue };
+        let text = match value.len() {
+            _ if ignore_value => "(unchanged)".to_owned(),
+            // A Kubernetes object can be a Secret.
+            1..=MAX_SHOWN_BYTES if who.client.is_none() => escape(&value),
+            length => format!("({})", count(length as u64, "byte")),
+        };
+        writeln!(out, "  {:<9}{text}", "value:")?;
+    }
+    Ok(())
+}
+
+pub(super) fn write_unproven_json(find: &dyn FindWho, object: &mut Object<'_>) -> io::Result<()> {
+    let mut requests = find.unproven().peekable();
+    if requests.peek().is_none() {
+        return Ok(());
+    }
+    let out = object.member("unprovenRequests")?;
+    for (number, request) in requests.enumerate() {
+        let UnprovenRequest { key, put, who } = request?;
+        out.write_all(if number == 0 { b"[" } else { b"," })?;
+        json::object(out, |object| {
+            object.int("type", put.is_none().into())?;
+            let PutRequest { value, lease, ignore_value, .. } = put.unwrap_or_default();
+            object.flag("ignoreValue", ignore_value)?;
+            object.object("who", |object| who.write_json(object))?;
+            let pair = KeyValue { key: key.into(), value, lease, ..KeyValue::default() };
+            kv::json_pair(&pair, object.member("kv")?)
+        })?;
+    }
+    out.write_all(b"]")
 }
 
 fn write_line(

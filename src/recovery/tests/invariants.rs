@@ -44,6 +44,7 @@ invariants! {
     backup_of_another_history_never_gives_a_complete_wrong_result,
     wal_history_has_every_logged_put_and_proves_only_real_changes,
     attribution_names_only_the_real_entry,
+    every_logged_put_and_delete_is_a_listed_request,
 }
 
 #[test]
@@ -378,6 +379,27 @@ fn attribution_names_only_the_real_entry(case: &mut Case<'_>, random: &mut Rng) 
             if let Ok(attribution) = found {
                 assert_eq!(attribution.index, event.index, "{:?}", event.pair);
             }
+        }
+    };
+    case.with_input("data", |input| with_wal_history(input, WalUse::Attribution, check)).unwrap();
+}
+
+fn every_logged_put_and_delete_is_a_listed_request(case: &mut Case<'_>, _: &mut Rng) {
+    let events = &case.model.events;
+    let check = |history: &WalHistory<'_>| {
+        let keys = events.iter().map(|event| event.pair.key.to_vec()).collect();
+        let selector = Selector::new(Vec::new(), keys, Default::default());
+        let requests = history.requests(&selector).unwrap();
+        let listed: BTreeSet<_> = requests.all.iter().map(|it| (&it.key[..], it.index)).collect();
+        // A lease that a key got before the WAL began can end without a trace of that key.
+        let mut has_unlogged_lease = BTreeSet::new();
+        for event in events {
+            let (key, is_logged) = (&event.pair.key[..], case.logged.contains(&event.index));
+            let may_be_hidden = event.pair.version == 0 && has_unlogged_lease.remove(key);
+            if is_logged && !may_be_hidden {
+                assert!(listed.contains(&(key, event.index)), "{}: {:?}", event.index, event.pair);
+            }
+            has_unlogged_lease.extend((!is_logged && event.pair.lease != 0).then_some(key));
         }
     };
     case.with_input("data", |input| with_wal_history(input, WalUse::Attribution, check)).unwrap();

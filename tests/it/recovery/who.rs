@@ -10,6 +10,8 @@ use super::workspace::{DB, Workspace, compact, guarded};
 use crate::support::node::put;
 use crate::support::requests;
 
+const KEY: &str = "/registry/example.test/widgets/shop/a";
+
 /// Returns a member on which `registrar` and `cleaner` have written, and `guest` was denied.
 fn with_users() -> Workspace {
     let work = Workspace::serving([]);
@@ -36,8 +38,16 @@ fn with_users() -> Workspace {
 #[track_caller]
 fn facts(work: &Workspace, arguments: &str, pointer: &str) -> Value {
     let history = work.json(0, &format!("ekutl history --who {arguments}"));
-    let events = history["events"].as_array().unwrap().iter();
+    let events = history["events"].as_array().into_iter().flatten();
     events.map(|event| event["who"].pointer(pointer).cloned().unwrap_or_default()).collect()
+}
+
+/// Returns one field of each unproven request.
+#[track_caller]
+fn unproven(work: &Workspace, arguments: &str, pointer: &str) -> Value {
+    let history = work.json(0, &format!("ekutl history --who {arguments}"));
+    let requests = history["unprovenRequests"].as_array().into_iter().flatten();
+    requests.map(|request| request.pointer(pointer).cloned().unwrap_or_default()).collect()
 }
 
 #[test]
@@ -48,6 +58,7 @@ fn each_revision_has_its_user_and_request() {
         assert_eq!(facts(&work, arguments, "/user"), users);
         let requests = json!(["put", "put", "leaseEnd", "put", "rangeDelete"]);
         assert_eq!(facts(&work, arguments, "/request/type"), requests);
+        assert_eq!(unproven(&work, arguments, ""), json!([]));
     }
     let text = work.expect(0, "ekutl history /web data --who").stdout;
     for part in [
@@ -124,11 +135,11 @@ fn database_that_disagrees_with_its_wal_names_nobody() {
     fs::copy(other.path(DB), work.path(DB)).unwrap();
     let reasons = facts(&work, "other-8 data", "/unknown/request");
     assert_eq!(reasons, json!(["the database disagrees with the WAL"]));
+    assert_eq!(unproven(&work, "k data", "/who/request/type"), json!(vec!["put"; 9]));
 }
 
 #[test]
 fn kubernetes_client_is_the_entry_that_changed() {
-    const KEY: &str = "/registry/example.test/widgets/shop/a";
     let value = |entries: &[(&str, u8, &str)]| {
         let entries = entries.iter().map(|(manager, second, fields)| {
             let fields: Value =
@@ -143,9 +154,9 @@ fn kubernetes_client_is_the_entry_that_changed() {
     let write = |entries| in_txn(Request::RequestPut(requests::put(KEY, &value(entries))));
     let steps = [
         (write(&[("helm", 1, "abc")]), Some("helm")),
-        // kubectl takes a field from helm, and another one within the same second.
+        // kubectl takes a field from helm, and another one without a new time.
         (write(&[("helm", 1, "ab"), ("kubectl", 5, "c")]), Some("kubectl")),
-        (write(&[("helm", 1, "a"), ("kubectl", 5, "bc")]), Some("kubectl")),
+        (write(&[("helm", 1, "a"), ("kubectl", 5, "bc")]), None),
         // A client that only removes a field leaves no entry.
         (write(&[("helm", 1, "a"), ("kubectl", 5, "b")]), None),
         (write(&[("helm", 9, "a"), ("kubectl", 5, "b")]), Some("helm")),
@@ -163,9 +174,106 @@ fn kubernetes_client_is_the_entry_that_changed() {
     let text = work.expect(0, &format!("ekutl history --who {arguments}")).stdout;
     assert!(text.contains("  client:  kubectl (Update at 2025-03-01T14:30:05Z)\n"), "{text}");
     work.serve([compact(3)]);
-    assert_eq!(facts(&work, &arguments, "/client/manager")[0], Value::Null);
+    // The WAL still has the value before the first stored one.
+    assert_eq!(facts(&work, &arguments, "/client/manager")[0], "kubectl");
+    assert_eq!(facts(&work, &format!("{KEY} {DB}"), "/client/manager")[0], Value::Null);
     assert_eq!(
         facts(&work, &format!("{arguments} --from-wal"), "/client/manager"),
         json!(managers)
     );
+}
+
+/// Runs `script` as `cleaner`, and returns the member with only those requests left in its WAL.
+fn aged(script: &str) -> Workspace {
+    let work =
+        Workspace::serving([put("/services/web", "up"), put("/config", "good"), put(KEY, "")]);
+    let script = format!(
+        "for user in root cleaner; do ekctl user add $user:pw; ekctl user grant-role $user root; done
+        ekctl auth enable; export ETCDCTL_USER=cleaner:pw; ekctl put /start here
+        {script}"
+    );
+    fs::write(work.path("script"), script).unwrap();
+    work.expect(0, "ekd run --data-dir data --bcrypt-cost 4 -- sh -e script");
+    work.purged(facts(&work, "/start data", "/raftIndex")[0].as_u64().unwrap())
+}
+
+#[test]
+fn compacted_deletes_of_old_keys_have_their_sender() {
+    let work = aged(
+        "ekctl del /services/ --prefix; ekctl del /config --if-rev 3
+        ekctl del /registry/example.test/widgets/shop/ --prefix
+        ekctl put /end 1; ekctl compaction --physical 9; ekctl put /end 2",
+    );
+    for (selection, request) in [
+        ("/services/web", "rangeDelete"),
+        ("/services/web --from-wal", "rangeDelete"),
+        ("--prefix /services/w", "rangeDelete"),
+        ("--namespace shop", "rangeDelete"),
+        ("/config", "transaction"),
+        ("/config --from-wal", "transaction"),
+    ] {
+        let arguments = format!("{selection} data");
+        assert_eq!(unproven(&work, &arguments, "/who/user"), json!(["cleaner"]), "{selection}");
+        assert_eq!(unproven(&work, &arguments, "/who/request/type"), json!([request]));
+        assert!(facts(&work, &arguments, "/user").as_array().unwrap().iter().all(Value::is_null));
+    }
+    for selection in ["/services", "--prefix /x", "--namespace other", "--resource pods"] {
+        assert_eq!(unproven(&work, &format!("{selection} data"), ""), json!([]), "{selection}");
+    }
+    let text = work.expect(0, "ekutl history /services/web data --who").stdout;
+    let part =
+        "\noutcome not proven: request to delete\n  user:    cleaner\n  request: range delete";
+    assert!(text.contains(part) && !text.contains("DELETE"), "{text}");
+}
+
+#[test]
+fn put_before_an_auth_change_has_its_sender() {
+    let work = aged("ekctl put /config broken; ekctl user add monitor:pw");
+    assert_eq!(unproven(&work, "/config data", "/who/user"), json!(["cleaner"]));
+    let text = work.expect(0, "ekutl history /config data --who").stdout;
+    assert!(text.ends_with("  value:   broken\n"), "{text}");
+}
+
+/// Writes an object if its key has this mod revision. An entry has a manager, a subresource and
+/// the second of its time, which is 0 if it has none.
+fn swap_object(revision: i64, entries: &[(&str, &str, u8)]) -> WriteRequest {
+    let entries = entries.iter().map(|(manager, subresource, second)| {
+        let time = (*second > 0).then(|| format!("2025-03-01T14:30:{second:02}Z"));
+        json!({"manager": manager, "operation": "Update", "subresource": subresource, "time": time})
+    });
+    let metadata = json!({"name": "a", "uid": "1", "managedFields": Value::from_iter(entries)});
+    let object = json!({"apiVersion": "example.test/v1", "kind": "Widget", "metadata": metadata});
+    guarded(revision, put(KEY, &object.to_string()))
+}
+
+/// kube-apiserver 1.34 splits helm's entry when a scale keeps the number of replicas.
+#[test]
+fn scale_does_not_name_the_creator() {
+    let work = Workspace::serving([
+        swap_object(0, &[("helm", "", 1)]),
+        swap_object(2, &[("helm", "", 0), ("helm", "", 1)]),
+        swap_object(3, &[("kubectl", "scale", 0), ("helm", "", 1)]),
+    ]);
+    let managers = facts(&work, &format!("{KEY} data"), "/client/manager");
+    assert_eq!(managers, json!(["helm", null, "kubectl"]));
+}
+
+#[test]
+fn logged_value_names_its_client_only_by_a_new_entry() {
+    let [helm, rival, kubectl] = [("helm", "", 1), ("rival", "", 5), ("kubectl", "", 5)];
+    let full = Workspace::serving([swap_object(0, &[helm])]);
+    let start = full.serve([swap_object(2, &[helm, rival])]);
+    full.serve([
+        // kubectl loses the race, and tries again.
+        swap_object(2, &[helm, kubectl]),
+        swap_object(3, &[helm, rival, kubectl]),
+        swap_object(4, &[("helm", "", 9), rival, kubectl]),
+        // Some client removes kubectl's field.
+        swap_object(5, &[("helm", "", 9), rival]),
+        guarded(6, WriteRequest::DeleteRange(requests::delete(KEY, ""))),
+        put("end", "1"),
+        compact(8),
+    ]);
+    let managers = unproven(&full.purged(start), &format!("{KEY} data"), "/who/client/manager");
+    assert_eq!(managers, json!([null, null, "helm", null, null]));
 }

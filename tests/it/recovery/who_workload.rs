@@ -171,6 +171,14 @@ fn check(work: &Workspace, flag: &str, log: &BTreeMap<i64, Record>) -> BTreeMap<
     attributed
 }
 
+/// Returns the user of each request that is shown, with or without its outcome, by raft index.
+fn senders(work: &Workspace, flag: &str) -> BTreeMap<u64, Value> {
+    let history = work.json(0, &format!("ekutl history --prefix / --who {flag} data"));
+    let lists = ["events", "unprovenRequests"].map(|name| history[name].as_array());
+    let all = lists.into_iter().flatten().flatten().map(|item| &item["who"]);
+    all.filter_map(|who| Some((who["raftIndex"].as_u64()?, who["user"].clone()))).collect()
+}
+
 #[expect(clippy::print_stdout, reason = "prints its results")]
 fn assert_attributions(server: &str, data_dir: &Path, log: &BTreeMap<i64, Record>) {
     let work = Workspace::copy_of(data_dir);
@@ -186,6 +194,14 @@ fn assert_attributions(server: &str, data_dir: &Path, log: &BTreeMap<i64, Record
         for (flag, all) in [("", &stored), ("--from-wal", &indexes)] {
             let found = check(&purged, flag, log);
             assert!(found.iter().all(|(at, index)| all[at] == *index));
+            let senders = senders(&purged, flag);
+            for (revision, index) in indexes.iter().filter(|(_, index)| **index > cut) {
+                match senders.get(index) {
+                    Some(user) => assert_eq!(user.as_str(), log[revision].user),
+                    // Only the purged entries may show which keys a lease had.
+                    None => assert_eq!(log[revision].request, "leaseEnd", "{index} is missing"),
+                }
+            }
             let logged = all.values().filter(|index| **index > cut).count();
             println!("{server}, {percent}% purged {flag}: {} of {logged} in the WAL", found.len());
         }

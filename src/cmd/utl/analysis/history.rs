@@ -1,16 +1,14 @@
 //! `history`: shows every stored revision of the selected keys, and who wrote it.
 
-use std::cell::RefCell;
-use std::io;
 use std::path::Path;
 
 use super::deleted::FROM_WAL_HINT;
 use super::source::{SourceArgs, native_output, one_input};
-use crate::analysis::kubernetes_client::{ClientTracker, UnknownClient};
+use super::who::WhoFinder;
 use crate::analysis::{KeyHistory, Selector, Source};
 use crate::backup::WriteTimes;
 use crate::cmd::analysis::{
-    FindWho, HistoryFlags, HistoryStyle, HistoryView, KubernetesFormat, Logged, Who,
+    FindWho, HistoryFlags, HistoryStyle, HistoryView, KubernetesFormat, Logged,
 };
 use crate::cmd::offline::{KeyInput, Purpose, file_source};
 use crate::cmd::output::{Format, OutputOptions};
@@ -18,8 +16,8 @@ use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit, Progress};
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::Decoder;
-use crate::pb::mvccpb::{Event, KeyValue};
-use crate::recovery::{Change, RequestKind, Unattributed, WalHistory, WalUse};
+use crate::pb::mvccpb::Event;
+use crate::recovery::{Change, WalHistory, WalUse};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct HistoryArgs {
@@ -28,7 +26,7 @@ pub(in crate::cmd::utl) struct HistoryArgs {
     /// Also search the WAL for changes that were compacted
     #[arg(long)]
     from_wal: bool,
-    /// Show the user, request, member, time and Kubernetes client of each change, where proven
+    /// Show who made each change, and who sent the requests whose outcome is not proven
     #[arg(long)]
     who: bool,
     #[command(flatten)]
@@ -86,7 +84,7 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
         if history.compact_revision > 0 && first.is_none_or(|pair| pair.version != 1) {
             context.note(Diagnostic::lone_hint(FROM_WAL_HINT));
         }
-        if !args.who || !path.is_dir() || history.len == 0 {
+        if !args.who || !path.is_dir() {
             return printer.show(history, None, None, context);
         }
         // The WAL is read second, so it has these revisions even if the member is running.
@@ -127,43 +125,16 @@ impl Printer<'_> {
             Some(Logged { index: change.index?, outcome_unknown: !change.is_proven })
         };
         let who = self.decoder.as_ref().map(|decoder| {
-            let clients = RefCell::new(ClientTracker::new(self.selector.root(), decoder));
-            move |at: usize, pair: &KeyValue, is_delete: bool| {
-                let change = changes.map(|changes| &changes[at]);
-                self.who(wal, &mut clients.borrow_mut(), (pair, is_delete), change)
-            }
+            WhoFinder::new(self.selector, decoder, wal, changes, self.times.as_ref())
         });
+        let who = who.transpose()?;
         let view = HistoryView {
             history,
             logged: changes.is_some().then_some(&logged),
-            who: who.as_ref().map(|who| who as FindWho<'_>),
+            who: who.as_ref().map(|who| who as &dyn FindWho),
             style: &self.style,
         };
         self.output.show(&view, &mut context.out)?;
         Ok(Exit::Success)
-    }
-
-    fn who(
-        &self,
-        wal: Option<&WalHistory<'_>>,
-        clients: &mut ClientTracker<'_>,
-        (pair, is_delete): (&KeyValue, bool),
-        change: Option<&Change>,
-    ) -> io::Result<Who> {
-        let entry = match wal {
-            Some(wal) => wal.attribute(pair, is_delete, change).map_err(io::Error::other)?,
-            None => Err(Unattributed::NoWal),
-        };
-        let time = match &self.times {
-            Some(times) => times.of(pair.mod_revision).ok_or("the backup did not see this write"),
-            None => Err("only a continuous backup records times"),
-        };
-        let has_happened = change.is_none_or(|change| change.is_proven);
-        let mut client = has_happened.then(|| clients.next(pair, is_delete)).flatten();
-        // The API server writes every object in a transaction.
-        if entry.as_ref().is_ok_and(|entry| entry.request == RequestKind::Put) {
-            client = client.and(Some(Err(UnknownClient::Direct)));
-        }
-        Ok(Who { entry, time, client })
     }
 }

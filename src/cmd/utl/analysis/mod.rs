@@ -13,6 +13,7 @@ mod report;
 mod source;
 mod top;
 mod tree;
+mod who;
 
 pub(super) use command::{Command, run};
 pub(super) use deleted::{check_from_wal, show_deleted, show_deleted_in_wal};

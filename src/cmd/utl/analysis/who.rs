@@ -1,0 +1,149 @@
+//! Collects the facts of `history --who` from the WAL, a backup's times and Kubernetes objects.
+
+use std::cell::{Cell, RefCell};
+use std::collections::HashMap;
+use std::io;
+
+use crate::analysis::Selector;
+use crate::analysis::kubernetes_client::{ClientTracker, FoundClient, UnknownClient};
+use crate::backup::WriteTimes;
+use crate::cmd::analysis::{FindWho, UnprovenRequest, Who};
+use crate::kubernetes::{Decoder, Root};
+use crate::pb::mvccpb::KeyValue;
+use crate::recovery::{
+    Change, Error, LoggedRequests, RequestKind, RequestedWrite, Unattributed, WalHistory,
+};
+
+const NO_TIMES: &str = "only a continuous backup records times";
+
+pub(super) struct WhoFinder<'a> {
+    senders: Option<Senders<'a>>,
+    /// An item for each event, if the events come from the WAL.
+    changes: Option<&'a [Change]>,
+    times: Option<&'a WriteTimes>,
+    clients: RefCell<ClientTracker<'a>>,
+}
+
+/// The logged requests for the selected keys. A position refers to `requests.all`.
+struct Senders<'a> {
+    wal: &'a WalHistory<'a>,
+    requests: LoggedRequests<'a>,
+    /// Whether each request has been shown as the writer of an event.
+    is_matched: Vec<Cell<bool>>,
+    root: &'a Root,
+    decoder: &'a Decoder,
+    /// The tracker of the logged values, and the position that it reads next.
+    cursor: RefCell<(ClientTracker<'a>, usize)>,
+    clients: RefCell<HashMap<usize, FoundClient>>,
+}
+
+impl<'a> WhoFinder<'a> {
+    pub(super) fn new(
+        selector: &'a Selector,
+        decoder: &'a Decoder,
+        wal: Option<&'a WalHistory<'a>>,
+        changes: Option<&'a [Change]>,
+        times: Option<&'a WriteTimes>,
+    ) -> Result<Self, Error> {
+        let senders = wal.map(|wal| Senders::new(wal, selector, decoder)).transpose()?;
+        let clients = RefCell::new(ClientTracker::new(selector.root(), decoder));
+        Ok(Self { senders, changes, times, clients })
+    }
+
+    fn describe(&self, event: usize, pair: &KeyValue, is_delete: bool) -> Result<Who, Error> {
+        let change = self.changes.map(|changes| &changes[event]);
+        let time = match self.times {
+            Some(times) => times.of(pair.mod_revision).ok_or("the backup did not see this write"),
+            None => Err(NO_TIMES),
+        };
+        let has_happened = change.is_none_or(|change| change.is_proven);
+        let mut client =
+            has_happened.then(|| self.clients.borrow_mut().next(pair, is_delete)).flatten();
+        let Some(senders) = &self.senders else {
+            return Ok(Who { entry: Err(Unattributed::NoWal), time, client });
+        };
+        let entry = senders.wal.attribute(pair, is_delete, change)?;
+        if let Ok(entry) = &entry {
+            if let Some(position) = senders.position(&pair.key, entry.index) {
+                senders.is_matched[position].set(true);
+                if client == Some(Err(UnknownClient::NoPrevious)) {
+                    client = senders.client(position)?;
+                }
+            }
+            client = unless_direct(client, &entry.request);
+        }
+        Ok(Who { entry, time, client })
+    }
+}
+
+impl FindWho for WhoFinder<'_> {
+    fn of_event(&self, event: usize, pair: &KeyValue, is_delete: bool) -> io::Result<Who> {
+        self.describe(event, pair, is_delete).map_err(io::Error::other)
+    }
+
+    fn unproven(&self) -> Box<dyn Iterator<Item = io::Result<UnprovenRequest>> + '_> {
+        Box::new(self.senders.iter().flat_map(|senders| {
+            let open = (0..senders.is_matched.len()).filter(|at| !senders.is_matched[*at].get());
+            open.flat_map(|position| match senders.describe(position) {
+                Ok(requests) => requests.into_iter().map(Ok).collect(),
+                Err(error) => vec![Err(io::Error::other(error))],
+            })
+        }))
+    }
+}
+
+impl<'a> Senders<'a> {
+    fn new(
+        wal: &'a WalHistory<'a>,
+        selector: &'a Selector,
+        decoder: &'a Decoder,
+    ) -> Result<Self, Error> {
+        let (requests, root) = (wal.requests(selector)?, selector.root());
+        let is_matched = vec![Cell::new(false); requests.all.len()];
+        let cursor = RefCell::new((ClientTracker::new(root, decoder), 0));
+        Ok(Self { wal, requests, is_matched, root, decoder, cursor, clients: RefCell::default() })
+    }
+
+    fn position(&self, key: &[u8], index: u64) -> Option<usize> {
+        self.requests.all.binary_search_by_key(&(key, index), |it| (&it.key[..], it.index)).ok()
+    }
+
+    fn describe(&self, position: usize) -> Result<Vec<UnprovenRequest>, Error> {
+        let (request, client) = (&self.requests.all[position], self.client(position)?);
+        let writes = self.requests.read(request)?.into_iter();
+        let describe = |RequestedWrite { put, sender, .. }| {
+            let client = unless_direct(client.clone(), &sender.request);
+            let who = Who { entry: Ok(sender), time: Err(NO_TIMES), client };
+            UnprovenRequest { key: request.key.to_vec(), put, who }
+        };
+        Ok(writes.map(describe).collect())
+    }
+
+    /// Finds the Kubernetes client of a request, from the earlier logged values of its key.
+    fn client(&self, position: usize) -> Result<FoundClient, Error> {
+        let (all, mut clients) = (&self.requests.all, self.clients.borrow_mut());
+        if let Some(client) = clients.remove(&position) {
+            return Ok(client);
+        }
+        let (tracker, next) = &mut *self.cursor.borrow_mut();
+        let first = all.partition_point(|other| other.key < all[position].key);
+        let start = if (first..=position).contains(next) { *next } else { first };
+        for (at, request) in (start..).zip(&all[start..=position]) {
+            if at == first || !self.requests.are_connected(all[at - 1].index, request.index) {
+                *tracker = ClientTracker::new(self.root, self.decoder);
+            }
+            for write in self.requests.read(request)? {
+                let value = write.put.as_ref().map(|put| &put.value[..]);
+                clients.insert(at, tracker.next_logged(&request.key, value, write.is_create));
+            }
+        }
+        *next = position + 1;
+        Ok(clients.remove(&position).flatten())
+    }
+}
+
+/// The API server writes every object in a transaction.
+fn unless_direct(client: FoundClient, request: &RequestKind) -> FoundClient {
+    client
+        .map(|found| if *request == RequestKind::Put { Err(UnknownClient::Direct) } else { found })
+}

@@ -1,0 +1,189 @@
+//! Finds the requests in the WAL that may have written the selected keys.
+//!
+//! An entry proves who sent its request, even if nothing proves the outcome. The replay lists the
+//! possible writes of the keys that it knows. A key that is older than the WAL and was compacted
+//! away is not among those, so the entries of that period are searched too.
+
+use std::borrow::Cow;
+
+use super::attribution::Receivers;
+use super::requests::{Access, decode, each_access};
+use super::timeline::Replay;
+use super::{Attribution, Error, RequestKind};
+use crate::analysis::{Scope, Selector};
+use crate::inspect::logs::KeyFilter;
+use crate::mvcc::range_order::prefix_end;
+use crate::mvcc::{End, KeyRange};
+use crate::pb::etcdserverpb::compare::{CompareResult, TargetUnion};
+use crate::pb::etcdserverpb::{Compare, PutRequest};
+
+/// A WAL entry and a key that it may have written.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct LoggedRequest<'a> {
+    /// Empty for a range delete that covers no known key of the selection.
+    pub(crate) key: Cow<'a, [u8]>,
+    pub(crate) index: u64,
+}
+
+/// What a request asks etcd to do with a key.
+pub(crate) struct RequestedWrite {
+    /// `None` for a delete.
+    pub(crate) put: Option<PutRequest>,
+    /// The request is a transaction that expects the key to be absent.
+    pub(crate) is_create: bool,
+    pub(crate) sender: Attribution,
+}
+
+pub(crate) struct LoggedRequests<'a> {
+    replay: &'a Replay<'a>,
+    receivers: &'a Receivers,
+    selector: &'a Selector,
+    /// Sorted by key and index. It includes the requests whose outcome is proven.
+    pub(crate) all: Vec<LoggedRequest<'a>>,
+}
+
+impl<'a> LoggedRequests<'a> {
+    /// Without `is_strict`, the replay is not trusted to rule out a request.
+    pub(super) fn find(
+        replay: &'a Replay<'a>,
+        is_strict: bool,
+        receivers: &'a Receivers,
+        selector: &'a Selector,
+    ) -> Result<Self, Error> {
+        let mut this = Self { replay, receivers, selector, all: Vec::new() };
+        this.add_replayed();
+        this.add_searched(is_strict)?;
+        this.all.sort_unstable();
+        this.all.dedup();
+        Ok(this)
+    }
+
+    fn add_replayed(&mut self) {
+        let (replay, journal) = (self.replay, self.replay.journal);
+        for (number, write) in replay.writes.iter().enumerate() {
+            let key = journal.keys.name(write.key);
+            let may_be_stored = || {
+                let span = replay.span_of(write);
+                let row = replay.last_row(write.key, span.high);
+                row.is_some_and(|row| span.contains(journal.sources.table.rows[row].main))
+            };
+            if self.selector.contains(key) && (may_be_stored() || replay.may_be_unstored(number)) {
+                let index = journal.index_of(write.step);
+                self.all.push(LoggedRequest { key: key.into(), index });
+            }
+        }
+    }
+
+    /// Returns the last index at which a key may exist that the replay does not know.
+    fn unknown_keys_through(&self) -> u64 {
+        let (replay, journal) = (self.replay, self.replay.journal);
+        let horizons = replay.unlogged_revisions().map(|span| journal.coverage.horizon(span));
+        let Some(horizon) = horizons.max() else { return 0 };
+        let first = replay.writes.partition_point(|write| replay.span_of(write).low <= horizon);
+        replay.writes.get(first).map_or(u64::MAX, |write| journal.index_of(write.step) - 1)
+    }
+
+    fn add_searched(&mut self, is_strict: bool) -> Result<(), Error> {
+        let selector = self.selector;
+        let last = if is_strict { self.unknown_keys_through() } else { u64::MAX };
+        let filters = selector.scopes().iter().map(|scope| match scope {
+            Scope::Key(key) => KeyFilter::key(key),
+            Scope::Prefix(prefix) => KeyFilter::prefix(prefix),
+        });
+        let filters: Vec<_> = filters.collect();
+        let mut found = Vec::new();
+        self.replay.journal.sources.logs.each_entry(0..=last, |entry| {
+            let is_touched = filters.iter().any(|filter| filter.touched_by(entry));
+            let Some(request) = is_touched.then(|| decode(entry)).flatten() else { return Ok(()) };
+            let index = entry.index;
+            let is_listed = || self.all.binary_search_by_key(&index, |it| it.index).is_ok();
+            let mut add =
+                |key: &[u8]| found.push(LoggedRequest { key: key.to_vec().into(), index });
+            each_access(&request, &mut |access| match access {
+                // The replay records no put that keeps an unknown value.
+                Access::Put(put)
+                    if (!is_strict || put.ignore_value) && selector.contains(&put.key) =>
+                {
+                    add(&put.key);
+                }
+                Access::Delete(range) if range.end != End::One => {
+                    let named = selector.exact_keys().iter().filter(|key| range.holds(key));
+                    named.for_each(|key| add(key));
+                    if overlaps_prefix(selector, range) && !is_listed() {
+                        add(b"");
+                    }
+                }
+                Access::Delete(one) if !is_strict && selector.contains(one.start) => add(one.start),
+                _ => {}
+            });
+            Ok(())
+        })?;
+        self.all.append(&mut found);
+        Ok(())
+    }
+
+    /// Returns whether the WAL has every entry from `first` to `last`.
+    pub(crate) fn are_connected(&self, first: u64, last: u64) -> bool {
+        self.replay.journal.sources.logs.run_start(last).is_some_and(|start| start <= first)
+    }
+
+    /// Reads a request. A transaction can have a write of the key in each branch.
+    pub(crate) fn read(&self, logged: &LoggedRequest<'_>) -> Result<Vec<RequestedWrite>, Error> {
+        let key = &logged.key[..];
+        let request = self.replay.journal.sources.logs.request(logged.index)?;
+        let mut compares = request.txn.iter().flat_map(|txn| &txn.compare);
+        let is_create = compares.any(|compare| compare.key == key && expects_absence(compare));
+        let covers = |range: KeyRange<'_>| match key {
+            [] => range.end != End::One && overlaps_prefix(self.selector, range),
+            _ => range.holds(key),
+        };
+        let mut writes = Vec::new();
+        each_access(&request, &mut |access| {
+            let (put, kind) = match access {
+                Access::Put(put) if put.key == key => (Some(put.clone()), RequestKind::Put),
+                Access::Delete(range) if covers(range) => (None, kind_of_delete(range)),
+                Access::Revoke { lease } => (None, RequestKind::LeaseEnd { lease }),
+                _ => return,
+            };
+            let kind = match kind {
+                _ if request.txn.is_none() => kind,
+                RequestKind::RangeDelete { key, range_end } => {
+                    RequestKind::TransactionWithRange { key, range_end }
+                }
+                _ => RequestKind::Transaction,
+            };
+            let sender = self.receivers.identify(request.header.clone(), (logged.index, kind));
+            writes.push(RequestedWrite { put, is_create, sender });
+        });
+        Ok(writes)
+    }
+}
+
+fn expects_absence(compare: &Compare) -> bool {
+    compare.result() == CompareResult::Equal
+        && compare.target_union == Some(TargetUnion::ModRevision(0))
+}
+
+fn kind_of_delete(range: KeyRange<'_>) -> RequestKind {
+    let range_end = match range.end {
+        End::One => return RequestKind::Delete,
+        End::Before(end) => end.to_vec(),
+        End::Open => vec![0],
+    };
+    RequestKind::RangeDelete { key: range.start.to_vec(), range_end }
+}
+
+/// Returns whether a range can hold a key that a prefix, a namespace or a resource selects.
+fn overlaps_prefix(selector: &Selector, range: KeyRange<'_>) -> bool {
+    let overlaps = |scope: &Scope| {
+        let first = scope.start().max(range.start);
+        scope.contains(first) && range.holds(first)
+    };
+    // Only a range within one resource can be compared with the namespaces and resources.
+    let object = selector.root().parse(range.start).filter(|object| {
+        selector.objects().is_set()
+            && prefix_end(object.collection).is_some_and(|end| !range.holds(&end))
+    });
+    selector.scopes().iter().any(|scope| matches!(scope, Scope::Prefix(_)) && overlaps(scope))
+        && object.is_none_or(|it| selector.objects().scopes_of_resource(&it).iter().any(overlaps))
+}
