@@ -103,8 +103,10 @@ fn classify(
         return (State::Damaged, Some(warning.to_string()));
     }
     if let Some(key) = key {
-        if let Err(defect) = validate(&key, object) {
-            return (State::Damaged, Some(defect.to_string()));
+        let defects = validate(Some(&key), object);
+        if !defects.is_empty() {
+            let all: Vec<_> = defects.iter().map(ToString::to_string).collect();
+            return (State::Damaged, Some(all.join("; ")));
         }
         let api_version = object["apiVersion"].as_str().unwrap_or_default();
         if !decoder.is_configured_for(&key, api_version, [&pair.key, &pair.value]) {

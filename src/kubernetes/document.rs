@@ -34,9 +34,6 @@ pub(crate) fn parse_object(bytes: &[u8]) -> Result<Value, String> {
     documents.retain(|document| !document.is_null());
     match documents.len() {
         0 => Err("the input is empty".into()),
-        1 if documents[0]["kind"] == "List" && documents[0]["apiVersion"] == "v1" => {
-            Err("expected one object, found a List; pass each of its items separately".into())
-        }
         1 => Ok(documents.remove(0)),
         count => Err(format!("expected one object, found {count} documents")),
     }
@@ -46,7 +43,25 @@ fn starts_with_quote(text: &str) -> bool {
     text.trim_start().starts_with('"')
 }
 
+/// kubectl prints a string such as the commit ID `12e4567` without quotes, because Go does not read
+/// it as a number. The parser has no such option, so this quotes each one that it rejects.
 fn parse_yaml(text: &str) -> Result<Vec<Value>, serde_saphyr::Error> {
+    let mut text = text.to_owned();
+    loop {
+        let parsed = parse_standard_yaml(&text);
+        let Err(serde_saphyr::Error::NonFiniteFloat { value, location }) = &parsed else {
+            return parsed;
+        };
+        match text.char_indices().nth(location.span().offset() as usize) {
+            Some((at, '0'..='9')) if text[at..].starts_with(value) => {
+                text.replace_range(at..at + value.len(), &format!("'{value}'"));
+            }
+            _ => return parsed,
+        }
+    }
+}
+
+fn parse_standard_yaml(text: &str) -> Result<Vec<Value>, serde_saphyr::Error> {
     let mut budget = serde_saphyr::Budget::default();
     budget.max_depth = MAX_DEPTH;
     budget.max_nodes = MAX_NODES;

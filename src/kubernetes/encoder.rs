@@ -11,10 +11,10 @@ use chrono::DateTime;
 use prost::encoding::{WireType, encode_key, encode_varint};
 use serde_json::{Map, Value};
 
+use super::field_types::QUANTITY;
 use super::protobuf::MAGIC;
 use super::schema::{Element, Field, Rule, SCHEMA, Shape};
 use super::secret::find_masked;
-use super::validate::QUANTITY;
 
 /// The API groups and kinds in the field table that are stored as JSON. OpenShift 4 serves its ones
 /// as custom resources, whose storage cannot read protobuf.
@@ -83,9 +83,8 @@ pub(super) fn encode_protobuf(
     if let Some((parents, name)) = find_masked(object) {
         return Err(EncodeError::Masked(format!("{parents}{}", Step(name))));
     }
-    let mut members = object.as_object().cloned().unwrap_or_default();
-    members.retain(|name, _| name != "apiVersion" && name != "kind");
-    let body = Encoder { documents }.message(index, &members, &Path::Root)?;
+    let members = object.as_object().ok_or(EncodeError::NoKind)?;
+    let body = Encoder { documents }.message(index, members, &Path::Root)?;
     let mut type_meta = Vec::new();
     put_bytes(1, api_version.as_bytes(), &mut type_meta);
     put_bytes(2, kind.as_bytes(), &mut type_meta);
@@ -170,7 +169,10 @@ impl Encoder<'_> {
         members: &Map<String, Value>,
         path: &Path<'_>,
     ) -> Result<Vec<u8>, EncodeError> {
-        match members.keys().find(|name| !has_field(index, name)) {
+        // Protobuf stores the type only in the envelope. JSON also has it in an embedded object,
+        // such as a claim template.
+        let is_type = |name: &str| matches!(name, "apiVersion" | "kind") && SCHEMA.is_kind(index);
+        match members.keys().find(|name| !has_field(index, name) && !is_type(name)) {
             Some(name) => Err(EncodeError::UnknownField(path.member(name).to_string())),
             None => self.fields(index, members, path),
         }
@@ -332,7 +334,7 @@ fn put_leaf(number: u32, element: Element, value: &Value, out: &mut Vec<u8>) -> 
     Some(())
 }
 
-fn describe(element: Element) -> &'static str {
+pub(super) fn describe(element: Element) -> &'static str {
     match element {
         Element::String => "a string",
         Element::Bytes => "base64 such as dGV4dA==",

@@ -2,7 +2,8 @@
 
 use serde_json::Value;
 
-use super::{ObjectKey, cbor, encryption, protobuf};
+use super::validate::is_stored_object;
+use super::{cbor, encryption, protobuf};
 
 /// Describes a Kubernetes value that is not text.
 pub(crate) fn opaque_format(value: &[u8]) -> Option<&'static str> {
@@ -14,13 +15,9 @@ pub(crate) fn opaque_format(value: &[u8]) -> Option<&'static str> {
     formats.into_iter().find(|(magic, _)| value.starts_with(magic)).map(|(_, format)| format)
 }
 
-/// Returns the kind, namespace and name of an object that the API server stores as JSON.
-///
-/// Under a custom root, the UID distinguishes a stored object from a manifest.
-pub(crate) fn json_identity(key: &[u8], value: &[u8]) -> Option<[Value; 3]> {
+/// Parses an object that the API server stores as JSON.
+pub(crate) fn json_object(key: &[u8], value: &[u8]) -> Option<Value> {
     let object: Value = serde_json::from_slice(value).ok()?;
-    let (kind, metadata) = (&object["kind"], &object["metadata"]);
-    let is_stored = ObjectKey::parse(key).is_some() || metadata["uid"].is_string();
-    (is_stored && object["apiVersion"].is_string() && kind.is_string())
-        .then(|| [kind, &metadata["namespace"], &metadata["name"]].map(Value::clone))
+    let has_type = object["apiVersion"].is_string() && object["kind"].is_string();
+    (has_type && is_stored_object(key, &object)).then_some(object)
 }

@@ -100,7 +100,7 @@ fn take_segment<'k>(path: &mut &'k [u8]) -> Option<&'k [u8]> {
     Some(segment)
 }
 
-fn plural(stored: &[u8]) -> &[u8] {
+pub(super) fn plural(stored: &[u8]) -> &[u8] {
     match stored {
         b"minions" => b"nodes",
         b"controllers" => b"replicationcontrollers",

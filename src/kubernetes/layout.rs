@@ -1,4 +1,7 @@
-//! Finds where the root of an API server ends in a key, from the shape of the rest.
+//! Knows the shape of each built-in resource's keys, and finds where a key's root ends from it.
+
+use super::key::plural;
+use super::{ObjectKey, ResourceName};
 
 /// The namespaced built-in resources, as their keys name them.
 const NAMESPACED: &str = "configmaps controllerrevisions controllers cronjobs csistoragecapacities \
@@ -17,6 +20,25 @@ const CLUSTER_SCOPED: &str = "certificatesigningrequests clusterrolebindings clu
     volumeattributesclasses";
 /// The endings of API groups that are known to reuse the names of built-in resources.
 const GROUP_ENDINGS: [&[u8]; 2] = [b".k8s.io/", b".projectcalico.org/"];
+
+/// Returns whether the key is known to belong to a resource of the API.
+pub(super) fn is_served(key: &ObjectKey<'_>) -> bool {
+    let is_record = matches!(key.resource, b"masterleases" | b"peerserverleases" | b"ranges");
+    key.is_api_object()
+        || has(NAMESPACED, key.resource)
+        || has(CLUSTER_SCOPED, key.resource) && !is_record
+}
+
+/// Returns whether a built-in kind is known to need a namespace.
+pub(super) fn is_namespaced_kind(kind: &str) -> bool {
+    let kind = ResourceName::new(kind);
+    let mut resources = NAMESPACED.split(' ').chain(["services", "endpoints"]);
+    resources.any(|stored| kind.has_plural(plural(stored.as_bytes())))
+}
+
+fn has(list: &str, name: &[u8]) -> bool {
+    list.split(' ').any(|each| each.as_bytes() == name)
+}
 
 /// Returns the part of `path` after the root, or `None` if no part has the shape of an object.
 ///
@@ -42,7 +64,6 @@ fn segments(path: &[u8]) -> [Option<&[u8]>; 5] {
 }
 
 fn is_built_in_path(path: &[u8]) -> bool {
-    let has = |list: &str, name: &[u8]| list.split(' ').any(|each| each.as_bytes() == name);
     match segments(path) {
         [Some(b"services"), Some(b"specs" | b"endpoints"), Some(_), Some(_), None] => true,
         [Some(resource), Some(_), Some(_), None, _] => has(NAMESPACED, resource),

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::layout::skip_root;
 use super::storage::is_erased_on_release;
-use super::{Decoder, ObjectKey, Root, Storage, json_identity, opaque_format};
+use super::{Decoder, ObjectKey, Root, Storage, json_object, opaque_format};
 
 /// What a stored value reveals about its object.
 #[derive(Debug)]
@@ -41,7 +41,7 @@ impl Inspection {
         let is_json_object = || {
             value.starts_with(b"{")
                 && memchr::memmem::find(value, br#""apiVersion""#).is_some()
-                && json_identity(key, value).is_some()
+                && json_object(key, value).is_some()
         };
         if opaque_format(value).is_none() && !is_json_object() {
             return Self::Foreign;

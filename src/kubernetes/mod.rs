@@ -15,6 +15,7 @@ mod editable;
 mod encoder;
 #[warn(clippy::indexing_slicing, clippy::unwrap_used)]
 mod encryption;
+mod field_types;
 mod identity;
 #[warn(clippy::indexing_slicing, clippy::unwrap_used)]
 mod key;
@@ -40,7 +41,7 @@ pub(crate) use document::parse_object;
 pub(crate) use editable::Editable;
 pub(crate) use encoder::{EncodeError, StoredAs, encode};
 pub(crate) use encryption::{ConfigError, KeyName, Keyring};
-pub(crate) use identity::{json_identity, opaque_format};
+pub(crate) use identity::{json_object, opaque_format};
 pub(crate) use key::{ObjectKey, Root};
 pub(crate) use lifecycle::{Inspection, Lifecycle, Location};
 pub(crate) use managed_fields::hide_managed_fields;
@@ -49,4 +50,4 @@ pub(crate) use resource::ResourceName;
 pub(crate) use restore_order::in_restore_order;
 pub(crate) use secret::mask_secret;
 pub(crate) use storage::{Binding, Replicas, Storage};
-pub(crate) use validate::validate;
+pub(crate) use validate::{Defect, validate, validate_value};

@@ -102,14 +102,15 @@ impl ResourceName {
         BUILT_IN.iter().map(|(plural, _)| *plural)
     }
 
+    pub(super) fn has_plural(&self, plural: &[u8]) -> bool {
+        let name = self.name.as_bytes();
+        matches!(plural.strip_prefix(name), Some(b"" | b"s" | b"es"))
+            || name.strip_suffix(b"y").is_some_and(|stem| plural.strip_suffix(b"ies") == Some(stem))
+    }
+
     /// A name without a group matches the resources of that name in every group.
     pub(crate) fn matches(&self, key: &ObjectKey<'_>) -> bool {
-        let name = self.name.as_bytes();
-        let is_named = matches!(key.resource.strip_prefix(name), Some(b"" | b"s" | b"es"))
-            || name
-                .strip_suffix(b"y")
-                .is_some_and(|stem| key.resource.strip_suffix(b"ies") == Some(stem));
-        is_named
+        self.has_plural(key.resource)
             && match (&self.group, key.group) {
                 (None, _) => true,
                 (Some(group), Some(stored)) => group.as_bytes() == stored,

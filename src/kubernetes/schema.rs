@@ -95,6 +95,11 @@ impl Schema {
         self.kinds.get(&(api_version, kind)).copied()
     }
 
+    /// Returns whether a message is that of a kind.
+    pub(super) fn is_kind(&self, index: usize) -> bool {
+        self.kinds.values().any(|known| *known == index)
+    }
+
     /// Returns whether the table has a kind in this named API group.
     pub(super) fn has_group(&self, group: &str) -> bool {
         self.kinds.keys().any(|known| known.0.split_once('/').is_some_and(|it| it.0 == group))
@@ -105,7 +110,11 @@ impl Schema {
         fn group(api_version: &str) -> Option<&str> {
             api_version.split_once('/').map(|(group, _)| group)
         }
-        self.kinds.keys().any(|known| known.1 == kind && group(known.0) == group(api_version))
+        self.kind(api_version, kind).is_some()
+            || self
+                .kinds
+                .keys()
+                .any(|known| known.1 == kind && group(known.0) == group(api_version))
     }
 
     /// Panics on a malformed table. The table is compiled in, and every decoder test parses it.

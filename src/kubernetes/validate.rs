@@ -1,111 +1,192 @@
-//! Finds the defects that remain possible in a value that decodes.
+//! Checks an object against its key: its kind, name, namespace, UID and the types of its fields.
 //!
-//! The API server fails to list a resource if one object has the wrong kind or a field of the wrong
-//! type. It lists an object whose name differs from its key, but cannot update or delete it.
+//! `edit`, `put`, `k8s encode`, `k8s audit` and `k8s manifests` all use this check.
 
 use std::sync::LazyLock;
 
-use base64::prelude::{BASE64_STANDARD, Engine as _};
+use memchr::memmem;
 use regex::Regex;
 use serde_json::Value;
 
-use super::schema::{Element, Field, Rule, SCHEMA, Shape};
-use super::{ObjectKey, ResourceName};
+use super::encoder::Path;
+use super::field_types::check_message;
+use super::layout::{is_namespaced_kind, is_served, skip_root};
+use super::schema::SCHEMA;
+use super::{Decoder, ObjectKey, ResourceName, opaque_format};
 
 static VERSION: LazyLock<Regex> =
     LazyLock::new(|| Regex::new(r"(^|/)v[1-9][0-9]*((alpha|beta)[0-9]+)?$").expect("it is valid"));
 
-pub(super) static QUANTITY: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r"^ *[+-]?[0-9]*\.?[0-9]*([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)? *$")
-        .expect("it is valid")
-});
-
-/// Why the API server cannot use a decoded object. Messages never quote an object's data.
-#[derive(Debug, thiserror::Error)]
+/// Why the API server cannot use an object. Messages never quote a field's value.
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum Defect {
-    #[error("the object is damaged: its apiVersion or kind does not belong to this resource")]
+    #[error("the Kubernetes API server cannot read YAML from etcd")]
+    Yaml,
+    #[error("{0}")]
+    Undecodable(String),
+    #[error("the object's apiVersion does not belong to the resource of its key")]
+    ApiVersion,
+    #[error("the object's kind does not belong to the resource of its key")]
     Kind,
-    #[error("the object is damaged: its name or namespace differs from its key")]
+    #[error("the object has no metadata.name")]
+    NoName,
+    #[error("the object's name differs from its key")]
     Name,
-    #[error("the object is damaged: field {field} of {message} has an invalid value")]
-    Value { message: &'static str, field: &'static str },
+    #[error("the object has no metadata.namespace")]
+    NoNamespace,
+    #[error("the object's namespace differs from its key")]
+    Namespace,
+    #[error("the object has no metadata.uid")]
+    NoUid,
+    #[error("{path} must be {expected}")]
+    Value { path: String, expected: &'static str, is_custom: bool },
 }
 
-/// Checks a decoded object against its key and against the field table.
-pub(crate) fn validate(key: &ObjectKey<'_>, object: &Value) -> Result<(), Defect> {
-    let text = |pointer| object.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
-    let (api_version, kind) = (text("/apiVersion"), text("/kind"));
-    if key.is_api_object() {
-        let belongs = match key.group {
-            Some(group) => api_version.as_bytes().starts_with(&[group, b"/"].concat()),
-            None => ResourceName::new(kind).matches(key) && VERSION.is_match(api_version),
-        };
-        if !belongs {
-            return Err(Defect::Kind);
-        }
-        // Aggregated API servers can put more segments before the namespace.
-        let path = [b"/", key.namespace.unwrap_or_default(), b"/", key.name].concat();
-        let name = match text("/metadata/namespace") {
-            "" => format!("/{}", text("/metadata/name")),
-            namespace => format!("/{namespace}/{}", text("/metadata/name")),
-        };
-        if !path.ends_with(name.as_bytes()) {
-            return Err(Defect::Name);
-        }
-    }
-    match SCHEMA.kind(api_version, kind) {
-        Some(message) => check_message(message, object),
-        None => check_message(SCHEMA.object_meta, &object["metadata"]),
-    }
-}
-
-/// The decoder has already limited the depth of `value`.
-fn check_message(index: usize, value: &Value) -> Result<(), Defect> {
-    let message = SCHEMA.message(index);
-    for field in &message.fields {
-        let member = if field.rule == Rule::Inline { value } else { &value[field.name] };
-        if !is_valid(field, member)? {
-            return Err(Defect::Value { message: message.name, field: field.name });
-        }
-    }
-    Ok(())
-}
-
-fn is_valid(field: &Field, value: &Value) -> Result<bool, Defect> {
-    match (field.shape, value) {
-        (_, Value::Null) => Ok(true),
-        (Shape::Value | Shape::Pointer, _) => are_valid(field.element, [value]),
-        (Shape::List, Value::Array(items)) => are_valid(field.element, items),
-        (Shape::Map, Value::Object(members)) => are_valid(field.element, members.values()),
-        _ => Ok(false),
-    }
-}
-
-fn are_valid<'v>(
-    element: Element,
-    values: impl IntoIterator<Item = &'v Value>,
-) -> Result<bool, Defect> {
-    for value in values {
-        let valid = match (element, value) {
-            (Element::Json | Element::Union(_), _) | (_, Value::Null) => true,
-            (Element::Message(index), Value::Object(_)) => {
-                check_message(index, value)?;
-                true
+impl Defect {
+    /// Describes what the API server does with such an object.
+    pub(crate) fn consequence(&self) -> &'static str {
+        match self {
+            Self::NoName | Self::NoNamespace => {
+                "after its next start, the API server cannot watch or fully list this resource"
             }
-            (Element::Wrapper(index), _) => is_valid(SCHEMA.wrapped_field(index), value)?,
-            (Element::Bool, _) => value.is_boolean(),
-            (Element::Int32 | Element::Int64, _) => value.is_i64(),
-            (Element::Unsigned, _) => value.is_u64(),
-            (Element::IntOrString, _) => value.is_i64() || value.is_string(),
-            (Element::String | Element::Time | Element::MicroTime, _) => value.is_string(),
-            (Element::Bytes, Value::String(text)) => BASE64_STANDARD.decode(text).is_ok(),
-            (Element::Quantity, Value::String(text)) => QUANTITY.is_match(text),
-            (Element::Float | Element::Quantity, _) => value.is_number(),
-            (Element::Bytes | Element::Message(_), _) => false,
-        };
-        if !valid {
-            return Ok(false);
+            Self::Name | Self::Namespace => {
+                "clients cannot update the object under its listed name"
+            }
+            Self::NoUid => {
+                "`kubectl apply` and other patches of the object fail with \"not found\""
+            }
+            Self::Value { is_custom: true, .. } => {
+                "the API server drops that whole metadata field, such as all labels"
+            }
+            _ => "lists of this resource can fail",
         }
     }
-    Ok(true)
+
+    /// Returns whether the defect is in the identifying field with this JSON pointer.
+    pub(crate) fn concerns(&self, pointer: &str) -> bool {
+        matches!(
+            (self, pointer),
+            (Self::ApiVersion, "/apiVersion")
+                | (Self::Kind, "/kind")
+                | (Self::NoName | Self::Name, "/metadata/name")
+                | (Self::NoNamespace | Self::Namespace, "/metadata/namespace")
+        )
+    }
+}
+
+fn text<'v>(object: &'v Value, pointer: &str) -> &'v str {
+    object.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
+}
+
+/// Returns the defects of a decoded object. Without a key, those that it has under any key.
+pub(crate) fn validate(key: Option<&ObjectKey<'_>>, object: &Value) -> Vec<Defect> {
+    let (api_version, kind) = (text(object, "/apiVersion"), text(object, "/kind"));
+    let mut defects = Vec::new();
+    // The API server's own records, such as IP ranges, need no identity.
+    let is_object = match key {
+        Some(key) => is_served(key) || ResourceName::new(kind).matches(key),
+        None => kind != "RangeAllocation",
+    };
+    if is_object {
+        defects.extend(key.into_iter().flat_map(|key| check_type(key, api_version, kind)));
+        defects.extend(check_name(key, text(object, "/metadata/name")));
+        defects.extend(check_namespace(key, object));
+        defects.extend(text(object, "/metadata/uid").is_empty().then_some(Defect::NoUid));
+    }
+    let message = SCHEMA.kind(api_version, kind);
+    let report = &mut |path: &Path<'_>, expected| {
+        let (path, is_custom) = (path.to_string(), message.is_none());
+        defects.push(Defect::Value { path, expected, is_custom });
+    };
+    match message {
+        Some(message) => check_message(message, object, &Path::Root, report),
+        None => {
+            let path = Path::Root.member("metadata");
+            check_message(SCHEMA.object_meta, &object["metadata"], &path, report);
+        }
+    }
+    defects
+}
+
+fn check_type(key: &ObjectKey<'_>, api_version: &str, kind: &str) -> Vec<Defect> {
+    let is_named = ResourceName::new(kind).matches(key);
+    let (has_version, has_kind) = match key.group {
+        // Only its CRD knows the kind of a custom resource.
+        Some(group) => (
+            api_version.as_bytes().starts_with(&[group, b"/"].concat()),
+            is_named || !matches!(group, b"apiextensions.k8s.io" | b"apiregistration.k8s.io"),
+        ),
+        None => {
+            let is_foreign =
+                is_named && is_served(key) && !SCHEMA.group_has_kind(api_version, kind);
+            (VERSION.is_match(api_version) && !is_foreign, is_named)
+        }
+    };
+    let checks = [(has_version, Defect::ApiVersion), (has_kind, Defect::Kind)];
+    checks.into_iter().filter(|(is_right, _)| !is_right).map(|(_, defect)| defect).collect()
+}
+
+fn check_name(key: Option<&ObjectKey<'_>>, name: &str) -> Option<Defect> {
+    if name.is_empty() {
+        return Some(Defect::NoName);
+    }
+    (segments_from_end(key?).next() != Some(name.as_bytes())).then_some(Defect::Name)
+}
+
+fn check_namespace(key: Option<&ObjectKey<'_>>, object: &Value) -> Option<Defect> {
+    let [api_version, kind, namespace] =
+        ["/apiVersion", "/kind", "/metadata/namespace"].map(|pointer| text(object, pointer));
+    if namespace.is_empty() {
+        let is_namespaced = SCHEMA.kind(api_version, kind).is_some() && is_namespaced_kind(kind);
+        // Aggregated API servers can repeat their group in the key, or add other segments.
+        let names_one = |key: &ObjectKey<'_>| {
+            segments_from_end(key).count() == 2 && !key.resource.contains(&b'.')
+        };
+        return (is_namespaced || key.is_some_and(names_one)).then_some(Defect::NoNamespace);
+    }
+    (segments_from_end(key?).nth(1) != Some(namespace.as_bytes())).then_some(Defect::Namespace)
+}
+
+fn segments_from_end<'k>(key: &ObjectKey<'k>) -> impl Iterator<Item = &'k [u8]> + use<'k> {
+    key.name.rsplit(|byte| *byte == b'/').chain(key.namespace)
+}
+
+/// Returns the defects of a value for this key. A value of another application has none, and an
+/// encrypted one is not checked.
+pub(crate) fn validate_value(key: &[u8], value: &[u8]) -> Vec<Defect> {
+    let (parsed, is_binary) = (ObjectKey::parse(key), opaque_format(value).is_some());
+    if !is_binary && memmem::find(value, b"apiVersion").is_none() {
+        return Vec::new();
+    }
+    let is_yaml = || value.split(|byte| *byte == b'\n').any(|it| it.starts_with(b"apiVersion:"));
+    let decoded = match Decoder::default().decode(key, value, 0) {
+        Ok(Some(decoded)) => decoded,
+        _ if parsed.is_some() && !is_binary && is_yaml() => return vec![Defect::Yaml],
+        Err(error) if !error.is_encrypted() => return vec![Defect::Undecodable(error.to_string())],
+        _ => return Vec::new(),
+    };
+    let object = &decoded.object;
+    if !is_binary && !is_stored_object(key, object) {
+        return Vec::new();
+    }
+    if let Some(damage) = decoded.warnings.first().filter(|warning| warning.is_damage()) {
+        return vec![Defect::Undecodable(damage.to_string())];
+    }
+    let key = parsed.filter(is_served).or_else(|| under_custom_root(key, object)).or(parsed);
+    validate(key.as_ref(), object)
+}
+
+/// Under a custom root, the UID distinguishes an object that is stored as JSON from a manifest.
+pub(super) fn is_stored_object(key: &[u8], object: &Value) -> bool {
+    ObjectKey::parse(key).is_some() || object["metadata"]["uid"].is_string()
+}
+
+/// Parses a key whose root ends before the object's API group, or before a built-in resource.
+fn under_custom_root<'k>(key: &'k [u8], object: &Value) -> Option<ObjectKey<'k>> {
+    let group = text(object, "/apiVersion").split('/').next().filter(|group| group.contains('.'));
+    match group.and_then(|group| memmem::rfind(key, format!("/{group}/").as_bytes())) {
+        Some(slash) => ObjectKey::under(&key[..=slash], key),
+        None => ObjectKey::under(key.strip_suffix(skip_root(key, key.len())?)?, key)
+            .filter(|key| key.group.is_none()),
+    }
 }

@@ -2,7 +2,7 @@
 
 use super::{Action, Change, EditError, Plan, Review, Risk};
 use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Selector, Source, join};
-use crate::kubernetes::{json_identity, opaque_format};
+use crate::kubernetes::{json_object, opaque_format};
 use crate::pb::mvccpb::KeyValue;
 
 #[derive(Debug, Clone, Copy)]
@@ -77,5 +77,5 @@ pub(crate) fn plan_copy(
 /// object contains its own name, and AES-GCM encryption authenticates the etcd key.
 fn is_bound_to_key(source: &[u8], copy: &KeyValue) -> bool {
     opaque_format(&copy.value).is_some()
-        || [source, &copy.key].iter().any(|key| json_identity(key, &copy.value).is_some())
+        || [source, &copy.key].iter().any(|key| json_object(key, &copy.value).is_some())
 }

@@ -18,8 +18,18 @@ pub(super) fn field(number: u32, bytes: impl AsRef<[u8]>) -> Vec<u8> {
 
 /// A protobuf object named `a`.
 pub(super) fn object(api_version: &str, kind: &str, fields: &[u8]) -> Vec<u8> {
+    with_metadata(api_version, kind, &field(1, "a"), fields)
+}
+
+/// Like [`object`], with a namespace and a UID.
+fn object_in(namespace: &str, api_version: &str, kind: &str, fields: &[u8]) -> Vec<u8> {
+    let metadata = [field(1, "a"), field(3, namespace), field(5, "1")].concat();
+    with_metadata(api_version, kind, &metadata, fields)
+}
+
+fn with_metadata(api_version: &str, kind: &str, metadata: &[u8], fields: &[u8]) -> Vec<u8> {
     let type_meta = [field(1, api_version), field(2, kind)].concat();
-    let body = [&field(1, field(1, "a")), fields].concat();
+    let body = [&field(1, metadata), fields].concat();
     [b"k8s\0".to_vec(), field(1, type_meta), field(2, body)].concat()
 }
 
@@ -70,7 +80,7 @@ fn unknown_fields_are_numbered_and_masked_in_secrets() {
 
 #[test]
 fn every_damaged_object_is_named() {
-    let pod = |spec: &[u8]| object("v1", "Pod", &field(2, spec));
+    let pod = |spec: &[u8]| object_in("n", "v1", "Pod", &field(2, spec));
     let sandbox = serving(&[
         ("pods/n/a", pod(b"\x42\0")),
         ("pods/n/kind", object("v1", "Poe", b"")),
@@ -96,35 +106,40 @@ fn every_damaged_object_is_named() {
 /// kube-apiserver 1.34 rejects such a value, or returns an object with the wrong name.
 #[test]
 fn an_object_that_decodes_can_be_damaged() {
-    let text = |api_version: &str, kind: &str, mut object: Value| {
+    let text = |namespace: &str, api_version: &str, kind: &str, mut object: Value| {
         (object["apiVersion"], object["kind"]) = (api_version.into(), kind.into());
         object["metadata"]["name"] = "a".into();
+        object["metadata"]["namespace"] = namespace.into();
+        object["metadata"]["uid"] = "1".into();
         object.to_string().into_bytes()
     };
-    let quota = |size| {
+    let quota = |namespace, size| {
         let hard = field(1, [field(1, "memory"), field(2, field(1, size))].concat());
-        object("v1", "ResourceQuota", &field(2, hard))
+        object_in(namespace, "v1", "ResourceQuota", &field(2, hard))
     };
     let damaged = [
-        ("a.test/toys/group/a", text("b.test/v1", "Toy", json!({}))),
+        ("a.test/toys/group/a", text("group", "b.test/v1", "Toy", json!({}))),
         (
             "a.test/toys/label/a",
-            text("a.test/v1", "Toy", json!({"metadata": {"labels": {"a": 1}}})),
+            text("label", "a.test/v1", "Toy", json!({"metadata": {"labels": {"a": 1}}})),
         ),
-        ("configmaps/n/copy", object("v1", "ConfigMap", b"")),
-        ("configmaps/other/a", text("v1", "ConfigMap", json!({"metadata": {"namespace": "n"}}))),
+        ("configmaps/n/copy", object_in("n", "v1", "ConfigMap", b"")),
+        ("configmaps/other/a", text("n", "v1", "ConfigMap", json!({}))),
         ("configmaps/truncated/a", object("v1", "ConfigMap", b"")[..21].to_vec()),
-        ("configmaps/version/a", object("w1", "ConfigMap", b"")),
-        ("pods/kind/a", object("v1", "ConfigMap", b"")),
-        ("pods/type/a", text("v1", "Pod", json!({"spec": {"containers": [{"args": [1]}]}}))),
-        ("resourcequotas/quantity/a", quota("17Gj")),
-        ("secrets/masked/a", text("v1", "Secret", json!({"data": {"a": "<masked>"}}))),
+        ("configmaps/version/a", object_in("version", "w1", "ConfigMap", b"")),
+        ("pods/kind/a", object_in("kind", "v1", "ConfigMap", b"")),
+        (
+            "pods/type/a",
+            text("type", "v1", "Pod", json!({"spec": {"containers": [{"args": [1]}]}})),
+        ),
+        ("resourcequotas/quantity/a", quota("quantity", "17Gj")),
+        ("secrets/masked/a", text("masked", "v1", "Secret", json!({"data": {"a": "<masked>"}}))),
         ("secrets/provider/a", b"k8s:enc:aescbd:v1:key1:".to_vec()),
     ];
     let healthy = [
         ("masterleases/10.0.0.1", object("v1", "Endpoints", b"")),
-        ("pods/n/a", text("v1", "Pod", json!({"spec": {"containers": [{"args": ["1"]}]}}))),
-        ("resourcequotas/n/a", quota("17Gi")),
+        ("pods/n/a", text("n", "v1", "Pod", json!({"spec": {"containers": [{"args": ["1"]}]}}))),
+        ("resourcequotas/n/a", quota("n", "17Gi")),
     ];
     let sandbox = serving(&[&damaged[..], &healthy].concat());
     let audit = &json_lines(&sandbox.ctl("k8s audit -w json").exits(3).stdout)[0];
@@ -172,7 +187,7 @@ fn audit_names_the_key_of_each_secret() {
         ("secrets/n/b", encrypted(&format!("secretbox:v1:{rotated}"))),
         ("secrets/n/c", encrypted("aesgcm:v1:key1")),
         ("secrets/n/d", [b"k8s:enc:kms:v2:vault:".to_vec(), field(1, "x"), field(2, "7")].concat()),
-        ("secrets/o/a", object("v1", "Secret", b"")),
+        ("secrets/o/a", object_in("o", "v1", "Secret", b"")),
     ]);
     assert_eq!(
         column(&sandbox.ctl("k8s audit -w json").json(), "encryption"),

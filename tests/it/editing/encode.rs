@@ -75,6 +75,37 @@ fn yaml_is_read_as_kubectl_reads_it() {
     assert!(fs::read(cluster.path("out")).unwrap().starts_with(b"k8s\0"));
 }
 
+#[test]
+fn output_of_kubectl_is_accepted() {
+    let cluster = EmbeddedServer::with("");
+    let yaml = "
+apiVersion: v1
+kind: List
+items:
+- apiVersion: apps/v1
+  kind: StatefulSet
+  metadata:
+    annotations:
+      author: Zoë
+      commit: 12e4567
+      parent: 9e99999
+  spec:
+    volumeClaimTemplates:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        name: data
+";
+    for text in [yaml.to_owned(), format!("\u{feff}{}", yaml.replace('\n', "\r\n"))] {
+        let object = round_trip(&cluster, text);
+        let annotations = json!({"author": "Zoë", "commit": "12e4567", "parent": "9e99999"});
+        assert_eq!(object["metadata"]["annotations"], annotations);
+        assert_eq!(object["spec"]["volumeClaimTemplates"][0]["metadata"]["name"], "data");
+    }
+    let old = "echo '{apiVersion: batch/v2alpha1, kind: CronJob}' | ekctl k8s encode > out";
+    cluster.exits(old, 0, "has dropped batch/v2alpha1 cannot list this resource");
+}
+
 /// The expected values are what kube-apiserver 1.34 returns after `kubectl create`.
 #[test]
 fn null_in_a_map_is_the_zero_value() {
@@ -90,8 +121,10 @@ fn null_in_a_map_is_the_zero_value() {
 #[test]
 fn encoded_secret_is_reported_as_unencrypted() {
     let cluster = EmbeddedServer::with("");
-    let encode =
-        |kind| format!("echo '{{apiVersion: v1, kind: {kind}}}' | ekctl k8s encode 2>&1 > out");
+    let encode = |kind| {
+        let metadata = "metadata: {name: a, namespace: b, uid: c}";
+        format!("echo '{{apiVersion: v1, kind: {kind}, {metadata}}}' | ekctl k8s encode 2>&1 > out")
+    };
     assert!(cluster.ok(&encode("Secret")).contains("warning: the Secret is not encrypted\n"));
     assert_eq!(cluster.ok(&encode("ConfigMap")), BYPASS);
 }
@@ -120,6 +153,8 @@ fn invalid_input_is_rejected_with_its_path() {
     for (text, message) in [
         (pod("spec: {containers: [{imag: a}]}"), "spec.containers[0].imag: unknown field"),
         (pod("spec: {volumes: [{VolumeSource: {}}]}"), "spec.volumes[0].VolumeSource: unknown"),
+        (pod("spec: {kind: Pod}"), "spec.kind: unknown field"),
+        (pod("spec: {priority: .inf}"), "not a finite number"),
         (pod("'#42': 1"), "#42: unknown field"),
         (pod("spec: {priority: 2147483648}"), "spec.priority: expected a 32-bit integer"),
         (pod("spec: {hostPID: 'true'}"), "spec.hostPID: expected true or false, found a string"),

@@ -10,6 +10,7 @@ mod key_files;
 mod leases;
 mod live_keys;
 mod model;
+mod object_check;
 mod objects;
 mod prompts;
 mod prune;

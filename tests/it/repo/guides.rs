@@ -66,6 +66,16 @@ fn backup_commands_run() {
 }
 
 #[test]
+fn editing_commands_run() {
+    run_page(&root().join("docs/editing.md"), None);
+}
+
+#[test]
+fn kubernetes_commands_run() {
+    run_page(&root().join("docs/kubernetes.md"), None);
+}
+
+#[test]
 fn readme_commands_run() {
     run_page(&root().join("README.md"), None);
 }

@@ -8,6 +8,8 @@ mod task;
 
 pub(crate) use audit::AuditFlags;
 pub(crate) use decode::DecodeArgs;
-pub(crate) use encode::{EncodeArgs, bypass_warning, explain_encoding};
+pub(crate) use encode::{
+    EncodeArgs, bypass_warning, explain_defects, explain_encoding, warn_of_defects,
+};
 pub(crate) use manifests::ManifestFlags;
 pub(crate) use task::{Selected, Task, TaskError};

@@ -12,16 +12,16 @@ use serde::de::IgnoredAny;
 use serde_json::json;
 
 use self::draft::{Draft, editor, extension};
-use self::object::YamlObject;
+use self::object::{StoredObject, check_defects};
 use crate::cmd::analysis::SummaryFormat;
-use crate::cmd::analysis::k8s::bypass_warning;
+use crate::cmd::analysis::k8s::{bypass_warning, warn_of_defects};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{write_stderr, write_stderr_line};
 use crate::cmd::{Error, Exit, formats};
 use crate::diagnostic::Diagnostic;
-use crate::kubernetes::{json_identity, opaque_format};
+use crate::kubernetes::opaque_format;
 use crate::ops::edit::{Action, Change, Writer};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::KeyValue;
@@ -33,8 +33,8 @@ use crate::shell::quote_path;
     after_help = "The editor is $VISUAL, $EDITOR or vi. The key keeps its lease. If another client \
                   changes the key first, nothing is written and the exit code is 7. After any \
                   failure, your text stays in a temporary file.\n\n\
-                  A Kubernetes object in protobuf is edited as YAML. The write bypasses \
-                  validation and admission.",
+                  A Kubernetes object in protobuf is edited as YAML. An object must still match its \
+                  key, but the write bypasses validation and admission.",
     after_long_help = "  ekctl edit /app/config\n  EDITOR='code --wait' ekctl edit /app/config",
     arg = formats::report()
 )]
@@ -60,29 +60,29 @@ pub(crate) fn run(args: &EditArgs, context: &mut Context) -> Result<(), Error> {
     let client = session.client_with_timeout();
     let range = RangeRequest { key: key.clone(), ..Default::default() };
     let current = session.block_on(session.call("KV/Range", client.range(range)))?.kvs.pop();
-    let object = current.as_ref().map(YamlObject::open).transpose()?.flatten();
-    let old = match (&object, &current) {
-        (Some(object), _) => object.text.as_bytes(),
-        (None, Some(pair)) => text_of(pair)?,
-        (None, None) if args.create => &[],
+    let object = current.as_ref().map(StoredObject::open).transpose()?.flatten();
+    let (old, extension) = match (&object, &current) {
+        (Some(object), _) => object.text(),
+        (None, Some(pair)) => (text_of(pair)?, extension(&key, &pair.value)),
+        (None, None) if args.create => (&[][..], extension(&key, &[])),
         (None, None) => {
             return Err(Error::new(format!("key {} does not exist", quoted(&key)))
                 .hint("pass --create to create it"));
         }
     };
     let editor = editor()?;
-    let draft = Draft::new(if object.is_some() { "yaml" } else { extension(&key, old) }, old)?;
+    let draft = Draft::new(extension, old)?;
     let saved = draft.edit(&editor).and_then(|text| {
+        let text = if args.keep_newline { &text } else { without_added_newline(old, &text) };
         let new = match &object {
-            Some(object) => object.encode(&text).map_err(rejected)?,
-            None => {
-                let new = if args.keep_newline { &text } else { without_added_newline(old, &text) };
-                let checked = (new != old).then(|| check(&key, old, new, args.force));
-                checked.transpose().map_err(rejected)?.map(|()| new.to_vec())
-            }
+            _ if text == old => Ok(None),
+            Some(object) => object.encode(text),
+            None => check_text(old, text, args.force).map(|()| Some(text.to_vec())),
         };
-        let Some(new) = new else { return Ok(false) };
-        if object.is_some() || json_identity(&key, old).is_some() {
+        let Some(new) = new.map_err(rejected)? else { return Ok(false) };
+        let stored = current.as_ref().map_or(&[][..], |pair| &pair.value);
+        warn_of_defects(&check_defects(&key, stored, &new).map_err(rejected)?);
+        if object.is_some() {
             write_stderr_line(bypass_warning());
         }
         let lease = current.as_ref().map_or(0, |pair| pair.lease);
@@ -120,14 +120,12 @@ fn without_added_newline<'a>(old: &[u8], new: &'a [u8]) -> &'a [u8] {
     }
 }
 
-fn check(key: &[u8], old: &[u8], new: &[u8], force: bool) -> Result<(), Diagnostic> {
+fn check_text(old: &[u8], new: &[u8], force: bool) -> Result<(), Diagnostic> {
     let parse = serde_json::from_slice::<IgnoredAny>;
     // A number or a quoted string is valid JSON too, but is more likely plain text.
     let was_json = matches!(old.trim_ascii_start(), [b'{' | b'[', ..]) && parse(old).is_ok();
     let problem = if new.is_empty() {
         Diagnostic::new("the file is empty").hint("to store an empty value, pass '' to `ekctl put`")
-    } else if json_identity(key, old).is_some_and(|was| json_identity(key, new) != Some(was)) {
-        "a Kubernetes object must remain valid JSON with the same kind, namespace and name".into()
     } else if was_json
         && !force
         && let Err(error) = parse(new)

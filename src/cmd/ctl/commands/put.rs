@@ -6,14 +6,15 @@ use std::os::unix::ffi::OsStringExt;
 
 use super::lease::parse_ttl;
 use crate::client::{Client, Outcome};
+use crate::cmd::analysis::k8s::warn_of_defects;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags;
 use crate::cmd::ctl::args::report_failed_revoke;
 use crate::cmd::ctl::conditional::{self, Condition};
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::{warn, write_stderr};
+use crate::cmd::output::write_stderr;
 use crate::cmd::{Error, ErrorKind, Mode, formats};
-use crate::kubernetes::ObjectKey;
+use crate::kubernetes::validate_value;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest, PutResponse};
@@ -136,8 +137,8 @@ pub(crate) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Error> {
         Mode::Native => context.deadline_from_now(),
         Mode::Compat => context.deadline(),
     });
-    if session.behavior.warns && is_manifest(&request) {
-        warn("the Kubernetes API server cannot read YAML from etcd; use kubectl");
+    if session.behavior.warns {
+        warn_of_defects(&validate_value(&request.key, &request.value));
     }
     if let Some(ttl) = ttl {
         request.lease = grant(ttl, &client, &session)?;
@@ -152,12 +153,6 @@ pub(crate) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Error> {
         report_failed_revoke(&error);
     }
     context.show(&session.output, &response?)
-}
-
-/// Returns whether the put stores the output of `-w k8s-yaml` under a Kubernetes key.
-fn is_manifest(PutRequest { key, value, .. }: &PutRequest) -> bool {
-    let text = value.strip_prefix(b"---\n").unwrap_or(value);
-    text.starts_with(b"apiVersion:") && ObjectKey::parse(key).is_some()
 }
 
 fn grant(ttl: i64, client: &Client, session: &Session) -> Result<i64, Error> {
