@@ -80,7 +80,8 @@ fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
     file_limit::raise();
 
     let quiet = command.is_some() || log.uses_stdout() || as_etcd;
-    let plain = log.is_plain_text();
+    let has_log_flags = values.is_set("log-format") || values.is_set("log-outputs");
+    let plain = log.is_plain_text() || command.is_some() && !has_log_flags;
     // This fails only if the calling program has its own subscriber.
     let _ = tracing::subscriber::set_global_default(log);
     log_configuration(&values);

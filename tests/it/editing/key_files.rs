@@ -271,3 +271,10 @@ fn alias_expansion_is_limited() {
     cluster.exits("ekctl import file --dry-run", 3, "the aliases expand to more than 256 MiB");
     cluster.exits("ekd run --seed file -- true", 1, "the aliases expand to more than 256 MiB");
 }
+
+#[test]
+fn ekd_run_reports_a_bad_seed_as_plain_text() {
+    let cluster = EmbeddedServer::with("");
+    cluster.exits("echo '{' > bad; ekd run --seed bad -- true", 1, "ekd: bad: ");
+    cluster.exits("ekd run --seed bad --log-format json -- true", 1, r#""msg":"start failed""#);
+}
