@@ -2,7 +2,7 @@
 //!
 //! The API server gives the writer's entry the current time. An entry therefore names the writer
 //! only if no earlier value has its manager, operation, subresource and time. A scale has no time.
-//! Any other entry without one is a part that the API server split from another client's entry.
+//! Any other entry without one may be a part that the API server split from another client's entry.
 
 use std::collections::{HashMap, HashSet};
 
@@ -38,6 +38,8 @@ pub(crate) enum UnknownClient {
     SeveralEntries,
     #[error("the object was written back with its earlier managedFields")]
     WrittenBack,
+    #[error("the object may be a restored copy of the one that was deleted")]
+    MayBeRestored,
     #[error("the object was written directly to etcd, not by the API server")]
     Direct,
 }
@@ -152,12 +154,18 @@ impl KeyState {
         });
         let new: Vec<_> = entries
             .filter(|entry| !entry.time.is_empty() || entry.subresource == "scale")
+            // The API server gives this name to the fields that had no owner.
+            .filter(|entry| entry.manager != "before-first-apply")
             .filter(|entry| seen.insert(entry.clone()))
             .collect();
         let client = match (predecessor, is_known) {
             (Predecessor::Absent, true) => Err(UnknownClient::WrittenBack),
-            (Predecessor::Absent, false) if !self.deleted_unseen => self.choose(&new),
-            (Predecessor::Last | Predecessor::Logged, true) => self.choose(&new),
+            (Predecessor::Absent, false) if self.deleted_unseen => {
+                Err(UnknownClient::MayBeRestored)
+            }
+            (Predecessor::Absent, false) | (Predecessor::Last | Predecessor::Logged, true) => {
+                self.choose(&new)
+            }
             _ => Err(UnknownClient::NoPrevious),
         };
         let times = new.iter().map(|entry| &entry.time);

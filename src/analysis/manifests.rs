@@ -10,7 +10,7 @@ use super::{Fetch, ObjectFilter, OnProgress, Selector, Source, SourceError};
 use crate::kubernetes::manifest::{
     Object, Omission, Owners, clean, convert_built_in, convert_custom, is_runtime_state,
 };
-use crate::kubernetes::{Decoder, Defect, ObjectKey, Root, Warning, validate};
+use crate::kubernetes::{Decoder, Root, Warning, validate};
 use crate::pb::mvccpb::KeyValue;
 
 const DEFINITIONS: &str = "apiextensions.k8s.io/customresourcedefinitions";
@@ -111,10 +111,11 @@ impl Collector<'_> {
         match self.decoder.decode(&pair.key, &pair.value, 0) {
             Ok(Some(decoded)) => match decoded.warnings.first() {
                 first @ (None | Some(Warning::UnknownField { .. })) => {
-                    match usable_object(&key, decoded.object) {
-                        Ok(object) => {
-                            Reading::Decoded { object, has_unknown_fields: first.is_some() }
-                        }
+                    match validate(&key, &decoded.object) {
+                        Ok(()) => Reading::Decoded {
+                            object: Object(decoded.object),
+                            has_unknown_fields: first.is_some(),
+                        },
                         Err(defect) => Reading::Unreadable(defect.to_string()),
                     }
                 }
@@ -168,18 +169,4 @@ fn apply_definitions(manifests: &mut [Manifest]) {
             None => Some("its CRD was not found; install that first".to_owned()),
         });
     }
-}
-
-/// A manifest needs no UID, and can take a missing namespace from the key.
-fn usable_object(key: &ObjectKey<'_>, mut object: serde_json::Value) -> Result<Object, Defect> {
-    for defect in validate(Some(key), &object) {
-        match (defect, key.namespace) {
-            (Defect::NoUid, _) => {}
-            (Defect::NoNamespace, Some(namespace)) if object["metadata"].is_object() => {
-                object["metadata"]["namespace"] = String::from_utf8_lossy(namespace).into();
-            }
-            (defect, _) => return Err(defect),
-        }
-    }
-    Ok(Object(object))
 }

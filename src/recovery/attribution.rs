@@ -33,7 +33,7 @@ pub(crate) enum Unattributed {
     NoWal,
     #[error("this member's WAL does not have the revision")]
     NotInWal,
-    #[error("the revision may be from a part of the WAL that this member does not have")]
+    #[error("the revision is from an unproven request, or from a part of the WAL that is missing")]
     MayNotBeInWal,
     #[error("several requests in the WAL can have made this change")]
     SeveralRequests,

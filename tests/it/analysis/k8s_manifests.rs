@@ -122,7 +122,7 @@ fn unserved_versions_and_unknown_fields_are_not_printed() {
         ("a.test/toys/shop/a", toy.to_string().into()),
         ("cronjobs/shop/a", object("batch/v1beta1", "CronJob", &field(2, field(90, "new")))),
     ]);
-    let objects = json_lines(&sandbox.ctl(SHOP).warns("CronJob shop/a: lost the field .spec.#90").ok());
+    let objects = json_lines(&sandbox.ctl(SHOP).warns("CronJob a: lost the field .spec.#90").ok());
     assert_eq!(objects[1]["apiVersion"], "a.test/v2");
     assert_eq!(
         objects[2],

@@ -248,14 +248,15 @@ fn swap_object(revision: i64, entries: &[(&str, &str, u8)]) -> WriteRequest {
 
 /// kube-apiserver 1.34 splits helm's entry when a scale keeps the number of replicas.
 #[test]
-fn scale_does_not_name_the_creator() {
+fn entries_that_the_api_server_adds_name_no_client() {
     let work = Workspace::serving([
         swap_object(0, &[("helm", "", 1)]),
         swap_object(2, &[("helm", "", 0), ("helm", "", 1)]),
         swap_object(3, &[("kubectl", "scale", 0), ("helm", "", 1)]),
+        swap_object(4, &[("argo", "", 0), ("before-first-apply", "", 7)]),
     ]);
     let managers = facts(&work, &format!("{KEY} data"), "/client/manager");
-    assert_eq!(managers, json!(["helm", null, "kubectl"]));
+    assert_eq!(managers, json!(["helm", null, "kubectl", null]));
 }
 
 #[test]
@@ -276,4 +277,25 @@ fn logged_value_names_its_client_only_by_a_new_entry() {
     ]);
     let managers = unproven(&full.purged(start), &format!("{KEY} data"), "/who/client/manager");
     assert_eq!(managers, json!([null, null, "helm", null, null]));
+}
+
+#[test]
+fn restore_after_a_compaction_does_not_name_the_earlier_client() {
+    let [helm, alice] = [("helm", "", 1), ("alice", "", 5)];
+    let delete = guarded(4, WriteRequest::DeleteRange(requests::delete(KEY, "")));
+    for (removal, restore) in [
+        (swap_object(4, &[helm]), swap_object(5, &[helm, alice])),
+        (delete, swap_object(0, &[helm])),
+    ] {
+        let full = Workspace::serving([]);
+        let start = full.serve([put("start", "1")]);
+        let original = [swap_object(0, &[helm]), swap_object(3, &[helm, alice])];
+        full.serve(original.into_iter().chain([removal, put("end", "1"), compact(6), restore]));
+        for work in [&full.purged(start), &full] {
+            for flag in ["", "--from-wal"] {
+                let reasons = facts(work, &format!("{KEY} {flag} data"), "/unknown/client");
+                assert!(reasons.as_array().unwrap().last().unwrap().is_string(), "{reasons}");
+            }
+        }
+    }
 }

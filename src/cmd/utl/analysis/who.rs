@@ -30,6 +30,10 @@ struct Senders<'a> {
     requests: LoggedRequests<'a>,
     /// Whether each request has been shown as the writer of an event.
     is_matched: Vec<Cell<bool>>,
+    /// The position after the matched requests with which the current key starts.
+    matched_end: Cell<usize>,
+    /// A key, and the last position that puts each of its values, by checksum.
+    last_puts: RefCell<(Vec<u8>, HashMap<u32, usize>)>,
     root: &'a Root,
     decoder: &'a Decoder,
     /// The tracker of the logged values, and the position that it reads next.
@@ -63,13 +67,13 @@ impl<'a> WhoFinder<'a> {
             return Ok(Who { entry: Err(Unattributed::NoWal), time, client });
         };
         let entry = senders.wal.attribute(pair, is_delete, change)?;
+        let index = entry.as_ref().ok().map(|entry| entry.index);
+        let position = index.and_then(|index| senders.position(&pair.key, index));
+        let has_seen_all = position.is_some_and(|position| senders.mark_matched(position));
+        if !has_seen_all || client == Some(Err(UnknownClient::NoPrevious)) {
+            client = senders.reconsider(client, pair, position)?;
+        }
         if let Ok(entry) = &entry {
-            if let Some(position) = senders.position(&pair.key, entry.index) {
-                senders.is_matched[position].set(true);
-                if client == Some(Err(UnknownClient::NoPrevious)) {
-                    client = senders.client(position)?;
-                }
-            }
             client = unless_direct(client, &entry.request);
         }
         Ok(Who { entry, time, client })
@@ -101,7 +105,67 @@ impl<'a> Senders<'a> {
         let (requests, root) = (wal.requests(selector)?, selector.root());
         let is_matched = vec![Cell::new(false); requests.all.len()];
         let cursor = RefCell::new((ClientTracker::new(root, decoder), 0));
-        Ok(Self { wal, requests, is_matched, root, decoder, cursor, clients: RefCell::default() })
+        let (matched_end, last_puts, clients) = Default::default();
+        Ok(Self {
+            wal,
+            requests,
+            is_matched,
+            matched_end,
+            last_puts,
+            root,
+            decoder,
+            cursor,
+            clients,
+        })
+    }
+
+    /// Returns whether every earlier request of the key is matched too.
+    fn mark_matched(&self, position: usize) -> bool {
+        self.is_matched[position].set(true);
+        let all = &self.requests.all;
+        let is_complete = position == 0
+            || position == self.matched_end.get()
+            || all[position - 1].key != all[position].key;
+        if is_complete {
+            self.matched_end.set(position + 1);
+        }
+        is_complete
+    }
+
+    /// Corrects the client of an event by the logged values, which the events may lack. They can
+    /// supply its predecessor, or show that it restores an older value.
+    fn reconsider(
+        &self,
+        client: FoundClient,
+        pair: &KeyValue,
+        position: Option<usize>,
+    ) -> Result<FoundClient, Error> {
+        use UnknownClient::{MayBeRestored, NoEntry, NoPrevious, WrittenBack};
+        let position = match (&client, position) {
+            (Some(Err(NoPrevious)), Some(position)) => return self.client(position),
+            (Some(Ok(_)), Some(_)) => position,
+            (Some(Ok(_)), None) => self.last_put_of(pair)?,
+            _ => None,
+        };
+        let logged = position.map(|position| self.client(position)).transpose()?.flatten();
+        let objection =
+            logged.filter(|it| matches!(it, Err(MayBeRestored | NoEntry | WrittenBack)));
+        Ok(objection.or(client))
+    }
+
+    fn last_put_of(&self, pair: &KeyValue) -> Result<Option<usize>, Error> {
+        let (all, (key, puts)) = (&self.requests.all, &mut *self.last_puts.borrow_mut());
+        if pair.key != *key {
+            (*key, *puts) = (pair.key.to_vec(), HashMap::new());
+            let first = all.partition_point(|it| it.key[..] < key[..]);
+            for (at, request) in
+                (first..).zip(&all[first..]).take_while(|it| it.1.key[..] == key[..])
+            {
+                let logged = self.requests.read(request)?.into_iter().filter_map(|write| write.put);
+                puts.extend(logged.map(|put| (crc32fast::hash(&put.value), at)));
+            }
+        }
+        Ok(puts.get(&crc32fast::hash(&pair.value)).copied())
     }
 
     fn position(&self, key: &[u8], index: u64) -> Option<usize> {
@@ -122,8 +186,8 @@ impl<'a> Senders<'a> {
     /// Finds the Kubernetes client of a request, from the earlier logged values of its key.
     fn client(&self, position: usize) -> Result<FoundClient, Error> {
         let (all, mut clients) = (&self.requests.all, self.clients.borrow_mut());
-        if let Some(client) = clients.remove(&position) {
-            return Ok(client);
+        if let Some(client) = clients.get(&position) {
+            return Ok(client.clone());
         }
         let (tracker, next) = &mut *self.cursor.borrow_mut();
         let first = all.partition_point(|other| other.key < all[position].key);
@@ -138,7 +202,7 @@ impl<'a> Senders<'a> {
             }
         }
         *next = position + 1;
-        Ok(clients.remove(&position).flatten())
+        Ok(clients.get(&position).cloned().flatten())
     }
 }
 
