@@ -10,7 +10,7 @@ use super::{Fetch, ObjectFilter, OnProgress, Selector, Source, SourceError};
 use crate::kubernetes::manifest::{
     Object, Omission, Owners, clean, convert_built_in, convert_custom, is_runtime_state,
 };
-use crate::kubernetes::{Decoder, Root, Warning, validate};
+use crate::kubernetes::{Decoder, Defect, Root, Warning, validate};
 use crate::pb::mvccpb::KeyValue;
 
 const DEFINITIONS: &str = "apiextensions.k8s.io/customresourcedefinitions";
@@ -111,12 +111,14 @@ impl Collector<'_> {
         match self.decoder.decode(&pair.key, &pair.value, 0) {
             Ok(Some(decoded)) => match decoded.warnings.first() {
                 first @ (None | Some(Warning::UnknownField { .. })) => {
-                    match validate(&key, &decoded.object) {
-                        Ok(()) => Reading::Decoded {
+                    // A manifest needs neither a namespace nor a UID.
+                    let mut defects = validate(Some(&key), &decoded.object).into_iter();
+                    match defects.find(|it| !matches!(it, Defect::NoNamespace | Defect::NoUid)) {
+                        None => Reading::Decoded {
                             object: Object(decoded.object),
                             has_unknown_fields: first.is_some(),
                         },
-                        Err(defect) => Reading::Unreadable(defect.to_string()),
+                        Some(defect) => Reading::Unreadable(defect.to_string()),
                     }
                 }
                 Some(warning) => Reading::Unreadable(warning.to_string()),

@@ -260,9 +260,7 @@ impl Encoder<'_> {
                     match (field.shape, value) {
                         // Go sets `Allows` if `additionalProperties` is a schema.
                         (Shape::Value, Value::Object(_)) => put_int(field.number, 1, &mut body),
-                        (Shape::Value, Value::Bool(_))
-                        | (Shape::Pointer, Value::Object(_))
-                        | (Shape::List, Value::Array(_)) => {
+                        _ if field.is_alternative_for(value) => {
                             self.field(field, value, path, &mut body)?;
                         }
                         _ => {}

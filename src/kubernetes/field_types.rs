@@ -49,7 +49,13 @@ fn check_field(field: &Field, value: &Value, path: &Path<'_>, report: Report<'_>
 
 fn check_element(element: Element, value: &Value, path: &Path<'_>, report: Report<'_>) {
     let is_valid = match (element, value) {
-        (Element::Json | Element::Union(_), _) | (_, Value::Null) => true,
+        (Element::Json, _) | (_, Value::Null) => true,
+        (Element::Union(index), _) => {
+            match SCHEMA.message(index).fields.iter().find(|it| it.is_alternative_for(value)) {
+                Some(field) => return check_field(field, value, path, report),
+                None => false,
+            }
+        }
         (Element::Message(index), Value::Object(_)) => {
             return check_message(index, value, path, report);
         }

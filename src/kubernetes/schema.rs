@@ -11,6 +11,8 @@
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
+use serde_json::Value;
+
 pub(super) static SCHEMA: LazyLock<Schema> =
     LazyLock::new(|| Schema::parse(include_str!("fields.txt")));
 
@@ -141,6 +143,16 @@ impl Schema {
 }
 
 impl Field {
+    /// Returns whether this field of a union is the alternative for a JSON value.
+    pub(super) fn is_alternative_for(&self, value: &Value) -> bool {
+        matches!(
+            (self.shape, value),
+            (Shape::Value, Value::Bool(_))
+                | (Shape::Pointer, Value::Object(_))
+                | (Shape::List, Value::Array(_))
+        )
+    }
+
     fn parse(columns: [&'static str; 5], indexes: &HashMap<&str, usize>) -> Self {
         let [number, name, shape, element, rule] = columns;
         let shape = match shape {

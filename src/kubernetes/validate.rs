@@ -22,6 +22,8 @@ static VERSION: LazyLock<Regex> =
 pub(crate) enum Defect {
     #[error("the Kubernetes API server cannot read YAML from etcd")]
     Yaml,
+    #[error("the value is neither protobuf nor JSON with an apiVersion and a kind")]
+    NotAnObject,
     #[error("{0}")]
     Undecodable(String),
     #[error("the object's apiVersion does not belong to the resource of its key")]
@@ -155,15 +157,24 @@ fn segments_from_end<'k>(key: &ObjectKey<'k>) -> impl Iterator<Item = &'k [u8]> 
 /// encrypted one is not checked.
 pub(crate) fn validate_value(key: &[u8], value: &[u8]) -> Vec<Defect> {
     let (parsed, is_binary) = (ObjectKey::parse(key), opaque_format(value).is_some());
-    if !is_binary && memmem::find(value, b"apiVersion").is_none() {
+    // A shell's `$(...)` drops the zero byte of the protobuf magic number.
+    let resembles_object = is_binary
+        || value.starts_with(b"k8s\n")
+        || memmem::find(value, b"apiVersion").is_some()
+        || ["\"kind\"", "\"metadata\""]
+            .iter()
+            .all(|it| memmem::find(value, it.as_bytes()).is_some());
+    if !resembles_object {
         return Vec::new();
     }
     let is_yaml = || value.split(|byte| *byte == b'\n').any(|it| it.starts_with(b"apiVersion:"));
     let decoded = match Decoder::default().decode(key, value, 0) {
         Ok(Some(decoded)) => decoded,
-        _ if parsed.is_some() && !is_binary && is_yaml() => return vec![Defect::Yaml],
-        Err(error) if !error.is_encrypted() => return vec![Defect::Undecodable(error.to_string())],
-        _ => return Vec::new(),
+        Err(error) if error.is_encrypted() => return Vec::new(),
+        _ if !is_binary && !parsed.is_some_and(|key| is_served(&key)) => return Vec::new(),
+        _ if !is_binary && !value.starts_with(b"k8s") && is_yaml() => return vec![Defect::Yaml],
+        Err(error) => return vec![Defect::Undecodable(error.to_string())],
+        Ok(None) => return vec![Defect::NotAnObject],
     };
     let object = &decoded.object;
     if !is_binary && !is_stored_object(key, object) {

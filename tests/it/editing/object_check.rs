@@ -44,7 +44,7 @@ fn repair_can_be_partial_but_not_wrong() {
     let cluster = EmbeddedServer::with("");
     let key = "/registry/configmaps/shop/web";
     put(&cluster, key, "ConfigMap", "name: web");
-    assert!(cluster.ok("ekctl k8s manifests").contains("  namespace: shop\n"));
+    assert!(cluster.ok("ekctl k8s manifests").contains("  name: web\n"));
     cluster.exits(&sed(&cluster, r"$a\  namespace: other", key), 3, "only to match the key");
     let partial = sed(&cluster, r"$a\  namespace: shop", key);
     cluster.exits(&partial, 0, "warning: the object has no metadata.uid");
@@ -65,6 +65,9 @@ fn encode_names_the_consequence_and_etcdctl_stays_silent() {
     let compat = format!("ln -s $(command -v ekctl) etcdctl; ./etcdctl {put} < value 2>&1");
     assert_eq!(cluster.ok(&compat), "OK\n");
     cluster.exits(&format!("(cat value; echo) | ekctl {put}"), 0, "warning: invalid protobuf");
+    for value in [r#""$(cat value)""#, r#"'{"kind":"Service","metadata":{}}'"#] {
+        cluster.exits(&format!("ekctl {put} {value}"), 0, "lists of this resource can fail");
+    }
 }
 
 #[test]
@@ -77,6 +80,7 @@ fn internal_records_and_values_of_other_applications_cause_no_warning() {
         ("/registry/services/web/1", r#"{"port":80}"#),
         ("/templates/pods/shop/web", r#"{"apiVersion":"v1","kind":"Pod"}"#),
         ("/templates/pods/shop/web", "apiVersion: v1"),
+        ("/registry/templates/web", "apiVersion: v1"),
         ("/registry/a.test/widgets/web", &cluster_scoped),
         ("/registry/a.test/a.test/widgets/web", &cluster_scoped),
     ] {
@@ -118,4 +122,7 @@ fn fields_of_a_definition_are_checked() {
     let set = |value| sed(&cluster, &format!(r#"s/\("storedVersions":\)[^]]*]/\1{value}/"#), key);
     cluster.exits(&set(r#""v9""#), 3, "status.storedVersions: expected a list");
     assert_eq!(cluster.ok(&set(r#"["v9"]"#)), "OK\n");
+    let nested = r#"sed 's/"openAPIV3Schema":{/&"items":{"maxLength":"5"},/'"#;
+    let put = format!("ekctl get {key} -w raw | {nested} | ekctl put {key}");
+    cluster.exits(&put, 0, "openAPIV3Schema.items.maxLength must be a 64-bit integer");
 }

@@ -74,7 +74,8 @@ fn only_item(mut document: Value) -> Result<Value, String> {
 }
 
 pub(crate) fn warn_of_defects(defects: &[Defect]) {
-    explain_defects(defects).for_each(|it| note(it.map_text(|text| format!("warning: {text}"))));
+    explain_defects(defects)
+        .for_each(|it| note(it.map_text(|text| Diagnostic::warning(text).to_string())));
 }
 
 /// Adds the consequence and the next step to each defect.

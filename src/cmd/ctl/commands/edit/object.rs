@@ -74,7 +74,9 @@ impl<'a> StoredObject<'a> {
             let is_repaired = is_wrong(&before) && !is_wrong(&after);
             if old.pointer(field) != new.pointer(field) && !is_repaired {
                 let rule = "a Kubernetes object must keep its apiVersion, kind, namespace and name";
-                return Err(Diagnostic::new(rule).note("one can change only to match the key"));
+                return Err(Diagnostic::new(rule)
+                    .note("these fields can change only to match the key")
+                    .hint("to replace the whole object, pipe `ekctl k8s encode` to `ekctl put`"));
             }
         }
         // Under a custom root, JSON without a UID would pass as another application's value.
