@@ -49,7 +49,7 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
         arity.check(args.len()).map_err(DumpError::Message)?;
     }
     let form = match globals.write_out.as_str() {
-        "" | "text" => Form::Text,
+        "" | "text" | "simple" => Form::Text,
         "json" => Form::Json,
         other => return Err(failure(format!("unsupported output format {other:?}: text or json"))),
     };

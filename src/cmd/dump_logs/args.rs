@@ -122,6 +122,7 @@ fn boolean(text: &str) -> Result<bool, String> {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, ValueEnum)]
 pub(super) enum Format {
     #[default]
+    #[value(alias = "text")]
     Simple,
     Json,
 }
@@ -456,7 +457,6 @@ fn check_go_args(options: &mut Options, rest: &[OsString]) -> Result<(), String>
 
 /// Sets a flag that takes a value. The error uses Go's text.
 fn set(options: &mut Options, flag: &str, value: &OsStr) -> Result<(), &'static str> {
-    let text = || value.to_string_lossy().into_owned();
     let number = || {
         go_flags::magnitude(value.as_bytes(), 0).map_err(|error| match error {
             NumError::Range => "value out of range",
@@ -478,7 +478,9 @@ fn set(options: &mut Options, flag: &str, value: &OsStr) -> Result<(), &'static 
         "to" => options.to = Some(number()?),
         "key" => options.key = Some(value.to_owned()),
         "prefix" => options.prefix = Some(value.to_owned()),
-        _ => options.format = Format::from_str(&text(), false).map_err(|_| "parse error")?,
+        _ if value == "simple" => options.format = Format::Simple,
+        _ if value == "json" => options.format = Format::Json,
+        _ => return Err("parse error"),
     }
     Ok(())
 }

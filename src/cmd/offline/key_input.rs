@@ -9,7 +9,7 @@ use crate::analysis::Source;
 use crate::analysis::export::ReadError;
 use crate::analysis::seed::{KeyFile, Verify};
 use crate::cmd::analysis::{key_file_hint, may_be_error_message, misnamed_map};
-use crate::cmd::input::{IdentityArgs, identities};
+use crate::cmd::input::InputArgs;
 use crate::cmd::output::escape_controls;
 use crate::cmd::{Error, Exit, Mode};
 use crate::input::Options;
@@ -118,13 +118,12 @@ pub(crate) fn read_backup<T>(
     argument: &OsStr,
     revision: i64,
     verify: Verify,
-    keys: &IdentityArgs,
+    flags: &InputArgs,
     read: impl FnOnce(StoredKeys<'_>) -> Result<T, Error>,
 ) -> Result<T, Error> {
     crate::signals::exit_on_sigbus(Exit::CannotTell.code());
     let opening = Opening { temporary: std::env::temp_dir(), ..Opening::default() };
-    let options = Options { identities: identities(&keys.identity), ..Options::default() };
-    let mut reader = Reader::new(Mode::Native, opening, options);
+    let mut reader = Reader::new(Mode::Native, opening, flags.options());
     let opened = KeyInput::open(argument, verify, &reader).and_then(|input| {
         let replay = input.is_data_dir().then_some(Purpose::Complete);
         input.read(replay, None, revision, &mut reader, |keys, _| Ok(read(keys)))

@@ -177,6 +177,11 @@ impl<'c> Flag<'c> {
         }
     }
 
+    fn has_alias(&self, name: &[u8]) -> bool {
+        let Help::Of(arg) = &self.help else { return false };
+        arg.get_all_aliases().into_iter().flatten().any(|alias| alias.as_bytes() == name)
+    }
+
     /// Returns the flag's description.
     pub(super) fn help(&self) -> String {
         match &self.help {
@@ -328,7 +333,7 @@ impl<'c> Flags<'c> {
     }
 
     pub(super) fn find(&self, name: &[u8]) -> Option<&Flag<'c>> {
-        self.0.iter().find(|flag| flag.name.as_bytes() == name)
+        self.0.iter().find(|flag| flag.name.as_bytes() == name || flag.has_alias(name))
     }
 
     pub(super) fn find_short(&self, byte: u8) -> Option<&Flag<'c>> {

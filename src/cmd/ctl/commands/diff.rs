@@ -5,7 +5,7 @@ use std::ffi::OsString;
 use crate::analysis::Source;
 use crate::cmd::analysis::{DiffFlags, SummaryFormat};
 use crate::cmd::ctl::session::{Context, verdict};
-use crate::cmd::input::IdentityArgs;
+use crate::cmd::input::InputArgs;
 use crate::cmd::offline::read_backup;
 use crate::cmd::{Error, Exit, Progress, formats};
 
@@ -25,7 +25,7 @@ pub struct DiffArgs {
     #[command(flatten)]
     flags: DiffFlags,
     #[command(flatten)]
-    identity: IdentityArgs,
+    input: InputArgs,
     #[arg(hide = true)]
     args: Vec<OsString>,
 }
@@ -35,7 +35,7 @@ pub(in crate::cmd::ctl) fn run(args: &DiffArgs, context: &mut Context) -> Result
 }
 
 fn compare(
-    DiffArgs { flags, identity, args }: &DiffArgs,
+    DiffArgs { flags, input, args }: &DiffArgs,
     context: &mut Context,
 ) -> Result<Exit, Error> {
     let (selector, files) =
@@ -54,9 +54,7 @@ fn compare(
         Ok(printer.compare([a, &b], &selector, &update, format, &mut context.out)?)
     };
     match files.first() {
-        Some(file) => {
-            read_backup(file, rev_a, flags.verify(), identity, |keys| show(keys.source()))
-        }
+        Some(file) => read_backup(file, rev_a, flags.verify(), input, |keys| show(keys.source())),
         None => show(&session.source(&selector, rev_a)?),
     }
 }

@@ -9,7 +9,7 @@ use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{ChecksumArgs, Positional, SelectorArgs, SummaryFormat, count, escape};
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, explain, is_compacted, name_permission};
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::input::IdentityArgs;
+use crate::cmd::input::InputArgs;
 use crate::cmd::offline::{StoredKeys, read_backup};
 use crate::cmd::output::warn;
 use crate::cmd::{Error, Progress, formats};
@@ -29,7 +29,7 @@ use crate::ops::edit::{Coverage, Mismatch, Revert, find_mismatch, plan_revert};
 )]
 pub struct RevertArgs {
     /// Revision to return to
-    #[arg(long, value_name = "int")]
+    #[arg(long, value_name = "int", visible_alias = "to-rev")]
     rev: Option<i64>,
     /// Snapshot, data directory, continuous backup (LOCATION@TIME) or key file to return to
     #[arg(long, value_name = "file")]
@@ -44,7 +44,7 @@ pub struct RevertArgs {
     #[command(flatten)]
     checksum: ChecksumArgs,
     #[command(flatten)]
-    identity: IdentityArgs,
+    input: InputArgs,
     /// Accept another cluster's backup, a doubtful key file, or a state without any selected key
     #[arg(long)]
     force: bool,
@@ -100,7 +100,7 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
     };
     let verify = args.checksum.verify(Verify::Always);
     let Revert { plan, newest, missing, .. } = match &args.from {
-        Some(path) => read_backup(path, revision, verify, &args.identity, |keys| {
+        Some(path) => read_backup(path, revision, verify, &args.input, |keys| {
             let file = match keys {
                 StoredKeys::Database(file) => file,
                 StoredKeys::File(file) => {

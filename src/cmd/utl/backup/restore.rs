@@ -21,7 +21,7 @@ pub(super) struct RestoreArgs {
     #[arg(long, value_name = "path")]
     out: Option<PathBuf>,
     /// Restore this revision
-    #[arg(long, value_name = "int")]
+    #[arg(long, value_name = "int", visible_alias = "rev")]
     to_rev: Option<i64>,
     /// Restore the last revision by this time: RFC 3339, or an age such as "2m ago"
     #[arg(long, value_name = "time")]

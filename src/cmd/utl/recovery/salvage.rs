@@ -31,7 +31,7 @@ pub(in crate::cmd::utl) struct SalvageArgs {
     #[arg(long)]
     include_uncommitted: bool,
     /// Recover the keys as they were at this revision
-    #[arg(long, value_name = "revision")]
+    #[arg(long, value_name = "revision", visible_alias = "rev")]
     to_rev: Option<String>,
     /// etcd release that wrote the WAL, such as 3.6.14; a few permission checks depend on it
     #[arg(long, value_name = "string")]

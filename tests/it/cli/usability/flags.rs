@@ -98,3 +98,54 @@ fn password_file_is_global() {
         assert!(got.code == 128 && got.stderr.contains(error), "{got:?}");
     }
 }
+
+#[test]
+fn rev_and_to_rev_name_the_same_target() {
+    let home = Home::with_server(&[]);
+    home.ok("ekctl put /app/port 9090; ekctl snapshot save a.db");
+    home.ok("ekctl backup run backup --once; ekctl put /app/port 7070");
+    home.ok("ekctl backup run backup --once");
+    for flag in ["rev", "to-rev"] {
+        let value = |command: &str, out: &str| {
+            home.ok(&format!("ekutl {command} --out {flag}-{out}"));
+            home.ok(&format!("ekutl get /app/port {flag}-{out} --print-value-only"))
+        };
+        assert_eq!(value(&format!("salvage a.db --{flag} 2"), "salvaged.db"), "8080\n");
+        assert_eq!(value(&format!("backup restore backup --{flag}=3"), "restored.db"), "9090\n");
+        home.ok(&format!("ekctl put /app/port 1; ekctl revert /app/port --{flag} 2 --yes"));
+        assert_eq!(home.ok("ekctl get /app/port --print-value-only"), "8080\n");
+    }
+}
+
+#[test]
+fn dump_tools_accept_both_names_of_the_plain_format() {
+    let home = Home::new();
+    home.ok("cp -r $REPO/tests/fixtures/data-3.6 d");
+    for command in ["ek-dump-db list-bucket", "ek-dump-logs"] {
+        let expected = home.ok(&format!("{command} d"));
+        for format in ["simple", "text"] {
+            assert_eq!(home.ok(&format!("{command} -w {format} d")), expected);
+        }
+    }
+    home.run("exec -a etcd-dump-logs ek-dump-logs -w text d").exits(2).warns("parse error");
+    home.run("exec -a etcd-dump-db ek-dump-db list-bucket -w simple d").warns("unknown shorthand");
+}
+
+#[test]
+fn diff_and_revert_accept_the_archive_flags_that_hints_name() {
+    let home = Home::with_server(&[]);
+    home.ok("ekctl snapshot save old.db; ekctl put /app/port 9090; ekctl snapshot save new.db");
+    home.ok("tar -czf both.tgz old.db new.db");
+    let revert = "ekctl revert /app/port --yes --from both.tgz";
+    for (command, code) in [("ekctl diff both.tgz", 2), (revert, 1)] {
+        home.run(command).exits(code).warns("choose one with --archive-path");
+        for limit in ["--max-unpacked-size", "--max-archive-entries"] {
+            let limited = home.run(&format!("{command} --archive-path new.db {limit} 1"));
+            limited.exits(code).warns(&format!("raise the limit with {limit}"));
+        }
+    }
+    home.ok("ekctl diff both.tgz --archive-path new.db");
+    home.run("ekctl diff both.tgz --archive-path old.db").exits(1);
+    home.ok(&format!("{revert} --archive-path old.db"));
+    assert_eq!(home.ok("ekctl get /app/port --print-value-only"), "8080\n");
+}
