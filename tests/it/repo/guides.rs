@@ -71,6 +71,11 @@ fn editing_commands_run() {
 }
 
 #[test]
+fn export_commands_run() {
+    run_page(&root().join("docs/export.md"), None);
+}
+
+#[test]
 fn kubernetes_commands_run() {
     run_page(&root().join("docs/kubernetes.md"), None);
 }
