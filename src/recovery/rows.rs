@@ -7,9 +7,11 @@ use std::sync::Arc;
 use prost::encoding::encoded_len_varint;
 
 use super::Error;
+use super::requests::{Access, each_access};
 use crate::disk::{Image, Window};
 use crate::inspect::verify::Zeros;
 use crate::mvcc::{KeyValue, Revision, RowKey};
+use crate::pb::etcdserverpb::InternalRaftRequest;
 
 /// A revision below all rows.
 pub(super) const START: Revision = Revision { main: 0, sub: 0 };
@@ -199,6 +201,27 @@ impl Table<'_> {
 
     pub(super) fn has_zeroed_sectors(&self, row: &Row) -> Result<bool, Error> {
         self.read(row, |kv| row.zeros(&kv).is_suspect())
+    }
+
+    /// Returns whether a request can have written a row.
+    pub(super) fn is_written_by(&self, row: &Row, by: &InternalRaftRequest) -> Result<bool, Error> {
+        let mut matches = false;
+        self.read(row, |kv| {
+            each_access(by, &mut |access| match (access, row.tombstone) {
+                (Access::Put(put), false) => {
+                    matches |= put.key == kv.key && (put.ignore_value || put.value == kv.value)
+                }
+                (Access::Delete(range), true) => matches |= range.holds(kv.key),
+                (Access::Revoke { .. }, true) => matches = true,
+                _ => {}
+            });
+            matches
+        })
+    }
+
+    /// Returns the row with the same revision as a row of another table.
+    pub(super) fn copy_of(&self, row: &Row) -> Option<&Row> {
+        self.rows.get(self.rows.binary_search_by_key(&row.revision(), Row::revision).ok()?)
     }
 
     /// Returns the number of rows with a revision of at most `main`.

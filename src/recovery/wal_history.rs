@@ -57,7 +57,7 @@ pub(crate) fn with_wal_history<T>(
     if input.directory()?.is_none() {
         return Err(Error::NoWal(input.path.to_owned()));
     }
-    Sources::open(input, &[], Distrust::None, |sources| {
+    Sources::open(input, &[], Distrust::None, None, |sources| {
         let journal = Journal::read(&sources, &input.opening.temporary, None)?;
         let strict = if usage == WalUse::Attribution { solve_strictly(&journal)? } else { None };
         let (is_strict, receivers) = (strict.is_some(), Receivers::of(&sources));

@@ -78,7 +78,7 @@ fn check_last_commit(image: &dyn Image, facts: &DatabaseFacts) -> Vec<(Finding, 
 
 /// Reads the input as salvage does, and adds every difference between the database and the WAL.
 fn replay(input: Input<'_>, result: &mut Examination) -> Result<(), Error> {
-    Sources::open(input, &[], Distrust::None, |sources| {
+    Sources::open(input, &[], Distrust::None, None, |sources| {
         let journal = Journal::read(&sources, &input.opening.temporary, None)?;
         let timeline = solve(&journal)?;
         if result.causes.iter().any(|cause| matches!(cause, Cause::ZeroedValue(_))) {

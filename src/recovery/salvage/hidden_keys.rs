@@ -31,7 +31,7 @@ pub(super) struct ShortTree {
 impl ShortTree {
     /// Returns `None` if the input agrees with its WAL.
     pub(super) fn find(input: Input<'_>, scratch: &Path) -> Result<Option<Self>, Error> {
-        Sources::open(input, &[], Distrust::None, |sources| {
+        Sources::open(input, &[], Distrust::None, None, |sources| {
             let journal = Journal::read(&sources, scratch, None)?;
             let timeline = solve(&journal)?;
             if !timeline.finds_lost_rows() {
@@ -60,9 +60,7 @@ impl ShortTree {
             Distrust::Rows => {
                 let has_base = sources.table.files.len() > 1;
                 let start = sources.logs.run_start(sources.logs.last_index());
-                let is_reached = |tree: &Tree| {
-                    tree.file > 0 && start.is_some() && tree.index.map(|index| index + 1) >= start
-                };
+                let is_reached = |tree: &Tree| tree.file > 0 && sources.logs.continues(tree);
                 agrees
                     && (start == Some(1) && (has_base || sources.logs.starts_empty())
                         || sources.trees.iter().any(is_reached))

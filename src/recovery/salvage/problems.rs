@@ -96,7 +96,7 @@ pub(super) fn of_bases(sources: &Sources<'_>, wanted: Option<i64>, report: &mut 
         && report.corrected_keys.count == 0
         && sources.suffices(&sources.trees[0], wanted);
     for base in &sources.unproven_bases {
-        let (weight, text) = match base.proof.through {
+        let (weight, text) = match base.proven {
             0 => (
                 Weight::Unrelated,
                 "has no write in common with the input, apart from any repeated ones, so it".into(),
@@ -164,12 +164,7 @@ pub(super) fn of_unconfirmed(
         let mut text = format!("{cause}, and no checksum covers all of the result");
         // If only the end of the WAL is in doubt, an older backup cannot help.
         report.needs_base = !sources.logs.starts_empty()
-            && sources.trees.iter().all(|tree| {
-                let reached = sources.logs.run_start(sources.logs.last_index());
-                !tree.checksummed
-                    || reached.is_none()
-                    || tree.index.map(|index| index + 1) < reached
-            });
+            && !sources.trees.iter().any(|tree| tree.checksummed && sources.logs.continues(tree));
         if let Some(advice) = describe_needed_base(sources).filter(|_| report.needs_base) {
             text = format!("{text}; {advice} (--base)");
         }

@@ -65,7 +65,7 @@ pub(in crate::recovery) fn salvage_with(
         output::check_destination(out, source.directory()?.as_ref())?;
     }
     let attempt = |distrust, accept: Accept<'_>| {
-        Sources::open_for(input, &options.bases, distrust, options.to_revision, |sources| {
+        Sources::open(input, &options.bases, distrust, options.to_revision, |sources| {
             salvage_sources(input, sources, out, options, accept, &edit)
         })
     };

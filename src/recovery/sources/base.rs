@@ -4,7 +4,8 @@ use std::path::{Path, PathBuf};
 
 use super::combine::Opened;
 use super::position::Position;
-use super::trust::{Proof, Trust, judge};
+use super::trust::{Trust, judge};
+use super::writes::Match;
 use super::{Coverage, Logs, Sources, overlap};
 use crate::bolt::{Metas, trailer};
 use crate::recovery::Error;
@@ -22,7 +23,7 @@ pub(super) struct Base<'i> {
     pub(super) trees: Vec<Tree>,
     pub(super) buckets: Buckets,
     pub(super) logs: Logs,
-    /// A tool wrote the file in one transaction. If etcd wrote it, its index is exact.
+    /// A tool wrote the file in one transaction, so it may be from a continuous backup.
     pub(super) is_rebuilt: bool,
     damaged: bool,
 }
@@ -32,7 +33,8 @@ pub(in crate::recovery) struct UnprovenBase {
     pub(in crate::recovery) path: PathBuf,
     /// The number of its file, or `None` if it was left out.
     pub(in crate::recovery) file: Option<u8>,
-    pub(in crate::recovery) proof: Proof,
+    /// The last proven revision, or 0 if the base shares no write.
+    pub(in crate::recovery) proven: i64,
     pub(in crate::recovery) is_newer: bool,
 }
 
@@ -57,6 +59,15 @@ impl<'i> Base<'i> {
         let table = Table { rows, files: vec![image], spill: None };
         let is_rebuilt = Metas::read(image)?.pages.iter().flatten().all(|meta| meta.txid <= 2);
         Ok(Self { path, table, trees, buckets, logs, is_rebuilt, damaged })
+    }
+
+    pub(super) fn index(&self) -> u64 {
+        self.trees.first().and_then(|tree| tree.index).unwrap_or(0)
+    }
+
+    /// A continuous backup keeps the index of its snapshot, which is only a lower bound.
+    pub(super) fn highest_index(&self) -> u64 {
+        if self.is_rebuilt { u64::MAX } else { self.index() }
     }
 
     pub(super) fn revision(&self) -> i64 {
@@ -89,8 +100,13 @@ impl<'i> Sources<'i> {
         let mut waiting = bases.collect::<Result<Vec<_>, _>>()?;
         // The result must not depend on the order of the arguments.
         waiting.sort_by_key(|base| {
-            let index = base.buckets.meta().consistent_index;
-            (base.logs.all.is_empty(), base.revision(), index, base.table.rows.len(), base.path)
+            (
+                base.logs.all.is_empty(),
+                base.revision(),
+                base.index(),
+                base.table.rows.len(),
+                base.path,
+            )
         });
         let mut verdicts = Vec::new();
         while let Some(base) = waiting.get(verdicts.len()) {
@@ -99,7 +115,7 @@ impl<'i> Sources<'i> {
                     self.add_base(waiting.remove(verdicts.len()), position)?;
                     verdicts.clear();
                 }
-                Trust::Unknown(position, proof) => verdicts.push(Ok((position, proof))),
+                Trust::Unknown(position, proven) => verdicts.push(Ok((position, proven))),
                 Trust::Contradicted(reason) => {
                     verdicts.push(Err(Error::OtherHistory { base: base.path.into(), reason }))
                 }
@@ -110,21 +126,20 @@ impl<'i> Sources<'i> {
         let is_healthy = !self.damaged && self.suffices(&self.trees[0], wanted);
         let (last_index, last_row) = (self.last_index, self.table.rows.last().map(|row| row.main));
         for (base, verdict) in waiting.into_iter().zip(verdicts) {
-            let ((position, proof), path) = (verdict?, base.path.to_owned());
-            let index = base.trees.first().and_then(|tree| tree.index);
-            let is_inside = matches!(position, Position::Stored) && index <= Some(last_index);
+            let ((position, proven), path) = (verdict?, base.path.to_owned());
+            let is_inside = matches!(position, Position::Stored) && base.index() <= last_index;
             let mut is_newer = !is_inside && wanted.is_none() && Some(base.revision()) > last_row;
             // An unproven backup must not replace a whole result. Its checksum can still expose a
             // changed byte in a database that looks healthy.
             let is_needed = !(has_backup || is_healthy && !is_inside)
-                || is_newer && (proof.is_logged || self.end_problem.is_some())
+                || is_newer && self.end_problem.is_some()
                 || !base.logs.all.is_empty();
             let file = is_needed.then_some(self.table.files.len() as u8);
             if is_needed {
                 self.add_base(base, position)?;
                 is_newer |= self.last_index > last_index;
             }
-            self.unproven_bases.push(UnprovenBase { path, file, proof, is_newer });
+            self.unproven_bases.push(UnprovenBase { path, file, proven, is_newer });
         }
         Ok(())
     }
@@ -134,7 +149,7 @@ impl<'i> Sources<'i> {
         self.problems.extend(base.damaged.then(|| format!("the base {name} is damaged")));
         match position {
             Position::Stored => {}
-            Position::Found(index, revision) => {
+            Position::Found(Match { index, revision }) => {
                 self.update_rules(&mut base.trees[0], index)?;
                 base.move_to(Some(index), revision);
             }

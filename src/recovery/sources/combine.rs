@@ -6,11 +6,12 @@ use std::path::{Path, PathBuf};
 
 use super::Logs;
 use super::base::UnprovenBase;
+use super::writes::Match;
 use crate::disk::Image;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::database::{Database, Distrust, Loss, MAX_TREES, Tree};
 use crate::recovery::log::{Log, Tail};
-use crate::recovery::requests::{Access, each_access};
+use crate::recovery::requests::each_access;
 use crate::recovery::rows::{Row, Table};
 use crate::recovery::span::Span;
 use crate::recovery::{Error, Input};
@@ -61,18 +62,8 @@ pub(super) type Opened<'i> = (&'i Path, &'i dyn Image, Option<Log>);
 type Reader<'r, T> = Box<dyn for<'i> FnOnce(Vec<Opened<'i>>) -> Result<T, Error> + 'r>;
 
 impl<'i> Sources<'i> {
-    /// Calls `read` while all files are open.
+    /// Calls `read` while all files are open. The bases need proof up to the `wanted` revision.
     pub(in crate::recovery) fn open<T>(
-        input: Input<'_>,
-        bases: &[PathBuf],
-        distrust: Distrust,
-        read: impl FnOnce(Sources<'_>) -> Result<T, Error>,
-    ) -> Result<T, Error> {
-        Self::open_for(input, bases, distrust, None, read)
-    }
-
-    /// Like [`Self::open`], but the bases need proof only up to the `wanted` revision.
-    pub(in crate::recovery) fn open_for<T>(
         input: Input<'_>,
         bases: &[PathBuf],
         distrust: Distrust,
@@ -124,10 +115,10 @@ impl<'i> Sources<'i> {
         (0..self.trees.len()).rev().max_by_key(rank)
     }
 
-    /// Returns the newest tree with its index and its revision, if both are known.
-    pub(super) fn last_state(&self) -> Option<(&Tree, u64, i64)> {
+    /// Returns the index and the revision of the newest tree, if both are known.
+    pub(super) fn last_state(&self) -> Option<Match> {
         let tree = &self.trees[self.newest_tree()?];
-        Some((tree, tree.index?, tree.revision.exact()?))
+        Some(Match { index: tree.index?, revision: tree.revision.exact()? })
     }
 
     fn new(image: &'i dyn Image, mut log: Option<Log>, distrust: Distrust) -> Result<Self, Error> {
@@ -211,23 +202,11 @@ impl<'i> Sources<'i> {
     /// stores no term, so nothing else shows that a database continues this log.
     fn ends_like(&self, log: &Log) -> Result<bool, Error> {
         let Some(row) = self.table.rows.last() else { return Ok(true) };
-        let (mut writes, mut matches) = (false, false);
-        self.table.read(row, |kv| {
-            log.each_request(self.last_index..=self.last_index, |_, request| {
-                each_access(request, &mut |access| {
-                    writes = true;
-                    matches |= match access {
-                        Access::Put(put) => {
-                            put.key == kv.key && (put.ignore_value || put.value == kv.value)
-                        }
-                        Access::Delete(range) => row.tombstone && range.holds(kv.key),
-                        Access::Revoke { .. } => row.tombstone,
-                        Access::Grant { .. } => false,
-                    };
-                });
-            })
-        })??;
-        Ok(matches || !writes)
+        let mut matches = Ok(true);
+        log.each_request(self.last_index..=self.last_index, |_, request| {
+            each_access(request, &mut |_| matches = self.table.is_written_by(row, request));
+        })?;
+        matches
     }
 
     /// Finds the entries after `last_index` in the log that raft would prefer in an election.

@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::recovery::buckets::Buckets;
+use crate::recovery::database::Tree;
 use crate::recovery::log::Log;
 use crate::recovery::{Error, requests};
 use crate::wal::Entry;
@@ -87,6 +88,21 @@ impl Logs {
         (start <= index).then_some(start)
     }
 
+    /// Returns false if the entry at the index of a tree has another term than the tree.
+    pub(super) fn has_term_of(&self, tree: &Tree) -> Result<bool, Error> {
+        let (index, mut agrees) = (tree.index.unwrap_or(0), true);
+        self.each_entry(index..=index, |entry| {
+            agrees = tree.index_may_lag() || tree.buckets.meta().term == Some(entry.term);
+            Ok(())
+        })?;
+        Ok(agrees)
+    }
+
+    /// Returns whether the last run of entries continues a tree.
+    pub(in crate::recovery) fn continues(&self, tree: &Tree) -> bool {
+        self.run_start(self.last_index()).is_some_and(|start| tree.index >= Some(start - 1))
+    }
+
     /// Returns whether entry 1 was applied to an empty key space.
     pub(in crate::recovery) fn starts_empty(&self) -> bool {
         self.all.iter().any(|log| log.initial_run_end().is_some())
@@ -108,14 +124,18 @@ impl Logs {
             .try_for_each(|(part, number)| self.all[number].each_entry(part, &mut visit))
     }
 
+    /// Includes the uncommitted entries, because a backup can already hold their writes.
     pub(super) fn each_request(
         &self,
         range: RangeInclusive<u64>,
         mut visit: impl FnMut(u64, &InternalRaftRequest) -> Result<(), Error>,
     ) -> Result<(), Error> {
-        self.each_entry(range, |entry| {
+        let mut decode = |entry: &Entry<'_>| {
             requests::decode(entry).map_or(Ok(()), |request| visit(entry.index, &request))
-        })
+        };
+        let rest = intersect(&range, &(self.last_index() + 1..=u64::MAX));
+        self.each_entry(range, &mut decode)?;
+        self.newest().map_or(Ok(()), |(_, log)| log.each_entry(rest, decode))
     }
 
     /// Reads a request again that an earlier pass found at `index`.

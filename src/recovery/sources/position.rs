@@ -1,120 +1,108 @@
 //! Finds the WAL entry after which the replay continues a base.
-//!
-//! The stored index can be wrong. A restore restarts the numbering, and a continuous backup keeps
-//! the index of its snapshot.
 
 use super::Sources;
 use super::base::Base;
-use super::writes::{Trace, Writes};
+use super::writes::{Match, Writes};
 use crate::recovery::Error;
 use crate::recovery::database::Tree;
 
-/// The number of matching revisions that place a base without the help of its index.
-const MIN_MATCHES: usize = 3;
-/// Fewer puts than this can all have failed.
-const MIN_MISSES: usize = 8;
-/// The newest shared puts can be coincidences, so this many are tried.
-const MAX_TRACES: usize = 8;
+/// Fewer puts than this can match, or fail, by chance.
+const MIN_PUTS: usize = 3;
+/// The number of entries before a shared put that are compared too.
+const LOOKBACK: u64 = 1000;
 
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Position {
     /// The base is at its consistent index.
     Stored,
-    /// At this index, the base has this revision.
-    Found(u64, i64),
+    /// The base is at this entry, without its later revisions.
+    Found(Match),
     /// The base is from before the restore with which the WAL starts.
     BeforeWal,
     /// Only the rows up to this revision are usable.
     Unplaced(i64),
 }
 
-/// Also returns the logged writes that the base shares, unless they may just repeat its writes.
+/// The newest unrepeated put that a base shares with the WAL, and the last match after it.
+type Trace = Option<(Match, Match)>;
+
+pub(super) fn trace(input: &Sources, base: &Base, writes: &Writes) -> Result<Trace, Error> {
+    let (logs, index) = (&input.logs, base.index());
+    let puts: Vec<_> = writes.shared(0..=base.highest_index()).take(MIN_PUTS).collect();
+    let put = puts.iter().find(|put| puts.iter().all(|other| put.can_follow(other)));
+    let Some(&put) = put else { return Ok(None) };
+    let last = writes.follow(put, base.highest_index())?;
+    let is_whole = last.revision == base.revision();
+    if is_whole && !base.is_rebuilt && !logs.has_term_of(&base.trees[0])? {
+        return Ok(None);
+    }
+    // A client can set a key back to an earlier value. The index must therefore confirm the match,
+    // or else the puts around it.
+    let is_at_index = is_whole && index <= logs.last_index() && writes.is_last(last, index);
+    let has_enough = puts.len() == MIN_PUTS || logs.starts_empty() && input.reaches(0);
+    let around = put.index.saturating_sub(LOOKBACK)..=if has_enough { put.index } else { index };
+    let is_confirmed = is_at_index || around.contains(&put.index) && writes.has_most_puts(around);
+    Ok(is_confirmed.then_some((put, last)))
+}
+
 pub(super) fn find(
     input: &Sources<'_>,
     base: &Base<'_>,
     writes: &Writes<'_>,
-) -> Result<(Position, Option<Trace>), Error> {
-    let tree = &base.trees[0];
-    let (logs, index, end) = (&input.logs, tree.index.unwrap_or(0), tree.revision.low);
-    let mut has_same_term = false;
-    logs.each_entry(index..=index, |entry| {
-        has_same_term = tree.index_may_lag() || tree.buckets.meta().term == Some(entry.term);
-        Ok(())
-    })?;
-    let at_index = writes.look_back(index, end);
-    let confirms_index = |trace: &Trace| {
-        let is_close = !base.is_rebuilt
-            || tree.compacted > trace.start.revision
-            || writes.between(trace.end.index, index).is_empty();
-        trace.end.revision == end && trace.end.index <= index && at_index.is_some() && is_close
+    trace: Trace,
+) -> Result<Position, Error> {
+    let (logs, tree, index, end) = (&input.logs, &base.trees[0], base.index(), base.revision());
+    let has_term = logs.has_term_of(tree)?;
+    let is_past_wal = |known: Match| {
+        known.revision < end && writes.count(known.index + 1..=u64::MAX).0 < MIN_PUTS
     };
-    let has_every_write = logs.starts_empty() && logs.run_start(logs.last_index()) == Some(1);
-    // A client can set a key back to an earlier value, so one put cannot move a base.
-    let stands_alone = |trace: &Trace| {
-        writes.look_back(trace.end.index, trace.end.revision).is_some_and(|it| {
-            let is_anchored = trace.start.index <= index || has_same_term && it.skipped == 0;
-            let matches = if is_anchored { it.matched } else { it.unrepeated };
-            it.is_dense && it.matched > it.missed && (matches >= MIN_MATCHES || has_every_write)
-        })
+    let wrote_last_row = |after: u64, last: u64| {
+        let revision = base.table.rows.last().map_or(0, |row| row.main - 1);
+        writes.follow(Match { index: after, revision }, last).map(|it| it.index > after)
     };
-    let (mut trace, mut may_be_ahead) = (None, false);
-    for found in writes.traces().take(MAX_TRACES) {
-        let found = found?;
-        if found.end.index > index && !base.is_rebuilt && tree.is_intact && !has_every_write {
-            continue;
-        } else if has_same_term && confirms_index(&found) || stands_alone(&found) {
-            trace = Some(found);
-            break;
+    let mut known = input.last_state();
+    if let Some((put, last)) = trace {
+        known = known.filter(|it| it.revision == last.revision).or(Some(last));
+        let is_whole = last.revision == end;
+        let is_exact = !base.is_rebuilt && (is_whole || index <= input.last_index);
+        let is_logged = is_whole || input.reaches(put.index) && !known.is_some_and(is_past_wal);
+        if has_term && (is_exact || is_whole && writes.is_last(last, index)) {
+            return Ok(Position::Stored);
+        } else if is_logged && tree.is_intact && tree.compacted <= put.revision {
+            // The replay repeats the writes after the put, whose entries are less certain.
+            return Ok(Position::Found(put));
         }
-        may_be_ahead |= found.end.revision == end && found.end.index > index;
+    } else if input.trees.iter().all(|own| end <= own.revision.high) {
+        // A restore restarts the indexes. Only a restored database has more revisions than entries.
+        let (puts, _) = writes.count(logs.run_start(index).unwrap_or(u64::MAX)..=index);
+        let is_fresh = puts == 0 && end > index.cast_signed();
+        let fits = index <= logs.last_index() && (is_fresh || wrote_last_row(0, index)?);
+        if !fits && logs.starts_restored() {
+            return Ok(Position::BeforeWal);
+        } else if !fits && !input.damaged && puts >= MIN_PUTS {
+            return Ok(Position::Unplaced(end));
+        }
     }
-
-    let is_in_wal = logs.run_start(index + 1).or(logs.run_start(index)).is_some();
-    // An entry adds at most one revision.
-    let is_reachable = |other: &Tree| {
-        other.index.filter(|_| other.is_intact || !is_in_wal).is_none_or(|at| {
-            let (from, to) = if at < index { (other, tree) } else { (tree, other) };
-            let added = to.revision.minus(from.revision);
-            added.high >= 0 && added.low <= index.abs_diff(at).cast_signed()
-        })
-    };
-    let has_plausible_index = input.trees.iter().all(is_reachable)
-        && at_index.is_some_and(|it| match &trace {
-            Some(trace) => trace.end.index <= index,
-            // An intact input does not need the index, so a doubtful one can only do harm.
-            None if is_in_wal && !input.damaged && !it.is_dense && it.skipped >= MIN_MISSES => {
-                false
-            }
-            // Only a restored database has more revisions than entries.
-            None if logs.starts_restored() => {
-                is_in_wal && (it.matched > 0 || it.missed == 0 && end > index.cast_signed())
-            }
-            None if may_be_ahead => is_in_wal && it.missed <= it.matched,
-            None => has_same_term || it.missed < MIN_MISSES * (it.matched + 1),
-        });
-    // Each revision after the end of the input took at least one entry.
+    // No shared put places the base, so its index stands unless the input refutes it.
+    let may_lag = writes.shared(index + 1..=base.highest_index()).next().is_some()
+        || wrote_last_row(index, base.highest_index())?;
+    let mut trusted = input.trees.iter().filter(|own| own.is_intact || index > input.last_index);
+    if has_term && !may_lag && trusted.all(|own| is_reachable(own, tree)) {
+        return Ok(Position::Stored);
+    }
+    // Each revision after the end of the WAL took at least one entry.
     let last = logs.newest().map_or(0, |(_, log)| log.last_index()).max(input.last_index);
-    let after_wal = |known: i64| Position::Found(last + (end - known).cast_unsigned(), end);
-    let position = match (&trace, input.last_state()) {
-        (Some(trace), _) if confirms_index(trace) => Position::Stored,
-        _ if !tree.is_intact && (trace.is_some() || !logs.starts_restored()) => Position::Stored,
-        (Some(trace), _) if trace.end.revision == end => {
-            // The replay repeats the writes after the unrepeated put, if the base can go back there.
-            let at = if tree.compacted <= trace.start.revision { trace.start } else { trace.end };
-            Position::Found(at.index, at.revision)
-        }
-        _ if has_plausible_index => Position::Stored,
-        (Some(trace), _)
-            if input.reaches(trace.end.index)
-                && writes.count_puts(trace.end.index, last) < MIN_MISSES =>
-        {
-            after_wal(trace.start.revision)
-        }
-        (_, Some((_, at, revision))) if end - revision > writes.between(at, last).len() as i64 => {
-            after_wal(revision)
-        }
-        (None, _) if logs.starts_restored() => Position::BeforeWal,
-        _ => Position::Unplaced(end),
-    };
-    Ok((position, trace))
+    let known = known.filter(|it| input.reaches(it.index) && is_past_wal(*it));
+    let index = known.map(|known| last + end.abs_diff(trace.map_or(known, |it| it.0).revision));
+    Ok(index
+        .map_or(Position::Unplaced(end), |index| Position::Found(Match { index, revision: end })))
+}
+
+/// Returns whether the entries between two trees can account for their revisions.
+fn is_reachable(own: &Tree, base: &Tree) -> bool {
+    own.index.zip(base.index).is_none_or(|(at, index)| {
+        let (from, to) = if at < index { (own, base) } else { (base, own) };
+        let added = to.revision.minus(from.revision);
+        added.high >= 0 && added.low <= index.abs_diff(at).cast_signed()
+    })
 }

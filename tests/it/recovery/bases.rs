@@ -102,7 +102,7 @@ fn backup_of_writes_that_a_restore_abandoned_is_not_trusted() {
     work.expect(0, "ekutl salvage data --out good.db");
     work.serve([delete("pods/1", "")]);
     work.expect(0, "ekutl salvage data --out latest.db");
-    for (flags, code) in [("", 1), ("--bump-revision 1000 --mark-compacted", 2)] {
+    for (flags, code) in [("", 1), ("--bump-revision 1000 --mark-compacted", 0)] {
         work.expect(
             0,
             &format!("rm -r data; ekutl snapshot restore good.db --data-dir data {flags}"),
@@ -110,7 +110,7 @@ fn backup_of_writes_that_a_restore_abandoned_is_not_trusted() {
         let ran =
             work.expect(code, &format!("ekutl salvage data --base latest.db --out {code}.db 2>&1"));
         assert!(ran.stdout.contains("another history"), "{ran:?}");
-        assert_eq!(work.keys("1.db"), work.keys("good.db"));
+        assert_eq!(work.keys(&format!("{code}.db")), work.keys("good.db"));
         work.salvage(0, "data --base good.db");
         assert_eq!(work.keys("out.db"), work.keys("good.db"));
         fs::remove_file(work.path("out.db")).unwrap();
@@ -177,8 +177,9 @@ fn full_wal_rules_out_abandoned_writes() {
     let beats = (0..20).map(|beat| put("beat", &beat.to_string()));
     let work = Workspace::serving(puts("config", 4, "x").into_iter().chain(beats.clone().take(8)));
     // A snapshot that is built from a continuous backup has an outdated index.
-    fs::copy(work.path(DB), work.path("backup.db")).unwrap();
-    set(&work.path("backup.db"), "meta", b"consistent_index", Some(&5_u64.to_be_bytes()));
+    fs::copy(work.path(DB), work.path("copy")).unwrap();
+    set(&work.path("copy"), "meta", b"consistent_index", Some(&5_u64.to_be_bytes()));
+    work.expect(0, "ekutl salvage copy --out backup.db");
     work.serve(beats.skip(8).chain([compact(24)]));
     work.salvage(0, "data --base backup.db --to-rev 9");
     assert_eq!(work.expect(0, "ekutl get beat out.db --print-value-only").stdout, "3\n");
@@ -321,8 +322,13 @@ fn other_range_delete_does_not_prove_an_abandoned_one() {
     work.serve([delete("app/", "app0")]);
     work.expect(0, "ekutl salvage data --out bad.db; rm -r data; mv disk data");
     work.serve([delete("tmp/", "tmp0"), put("last", "x")]);
-    let ran = work.expect(2, &format!("rm {DB}; ekutl salvage data --base bad.db --out out.db"));
+    let ran = work.expect(2, "ekutl salvage data --base bad.db --out out.db");
     assert!(ran.stderr.contains("differ from revision 8 on"), "{ran:?}");
+    let keys = work.keys("data");
+    fs::remove_file(work.path(DB)).unwrap();
+    let report = work.salvage(1, "data --base bad.db");
+    assert!(report["problems"][0].as_str().unwrap().contains("only up to revision 7"), "{report}");
+    assert_eq!(work.keys("out.db"), keys);
 }
 
 #[test]
@@ -337,4 +343,28 @@ fn unrelated_newer_backup_does_not_replace_a_whole_result() {
         assert!(report["problems"][0].as_str().unwrap().contains("it was left out"), "{report}");
         assert_eq!(work.keys("out.db"), full.keys("data"));
     }
+}
+
+#[test]
+fn put_that_is_repeated_after_a_restore_does_not_prove_the_abandoned_revisions() {
+    let beats = |name: &'static str| (0..9).map(move |n| put("beat", &format!("{name}-{n}")));
+    let work = Workspace::serving(puts("config", 40, "x"));
+    work.expect(0, "ekutl salvage data --out good.db");
+    work.serve(beats("abandoned").chain([put("mode", "on"), put("beat", "last")]));
+    work.expect(0, &format!("mv {DB} bad.db; rm -r data"));
+    work.expect(0, "ekutl snapshot restore good.db --data-dir data");
+    work.serve([put("mode", "on")].into_iter().chain(beats("kept")));
+    fs::remove_file(work.path(DB)).unwrap();
+    let report = work.salvage(1, "data --base bad.db --to-rev 45");
+    assert!(report["problems"][0].as_str().unwrap().contains("no write in common"), "{report}");
+}
+
+#[test]
+fn failed_requests_at_the_end_of_the_input_do_not_hide_a_newer_backup() {
+    let rejected = (0..5).map(|n| guarded(1, put("lock", &n.to_string())));
+    let full = Workspace::serving(puts("config", 9, "x").into_iter().chain(rejected));
+    let work = Workspace::copy_of(&full.path("data"));
+    full.serve([put("newer", "x")]);
+    work.salvage(0, &format!("data --base '{}'", full.path(DB).display()));
+    assert_eq!(work.keys("out.db"), full.keys("data"));
 }
