@@ -97,6 +97,7 @@ pub(in crate::recovery) fn salvage_with(
     // that shows no damage.
     let is_undisputed =
         |found: &Timeline<'_>| found.disputed_entries.is_none() && !found.may_waste_a_backup();
+    let is_exact = |found: &Timeline<'_>| is_undisputed(found) && found.replay.checksummed;
     for (distrust, accept) in
         [(Distrust::Damaged, Accept::If(&is_undisputed)), (Distrust::All, Accept::If(&is_exact))]
     {
@@ -105,10 +106,6 @@ pub(in crate::recovery) fn salvage_with(
         }
     }
     Ok(attempt(Distrust::None, Accept::If(&|_| true))?.expect("every timeline is accepted"))
-}
-
-fn is_exact(found: &Timeline<'_>) -> bool {
-    found.disputed_entries.is_none() && found.replay.checksummed
 }
 
 /// Treats a reading that finds no keys, or that rejects a base, as one that was not accepted.

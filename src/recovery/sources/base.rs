@@ -100,13 +100,8 @@ impl<'i> Sources<'i> {
         let mut waiting = bases.collect::<Result<Vec<_>, _>>()?;
         // The result must not depend on the order of the arguments.
         waiting.sort_by_key(|base| {
-            (
-                base.logs.all.is_empty(),
-                base.revision(),
-                base.index(),
-                base.table.rows.len(),
-                base.path,
-            )
+            let content = (base.revision(), base.index(), base.table.rows.len());
+            (base.logs.all.is_empty(), content, base.path)
         });
         let mut verdicts = Vec::new();
         while let Some(base) = waiting.get(verdicts.len()) {
@@ -243,21 +238,5 @@ impl<'i> Sources<'i> {
             self.end_problem = None;
             self.is_open_ended = false;
         }
-    }
-
-    /// Returns the number of entries that `log` shares with the others, or how it differs.
-    pub(super) fn compare_log(
-        &self,
-        log: &Log,
-        buckets: &Buckets,
-    ) -> Result<Result<u64, String>, Error> {
-        let cluster = |log: &Log| log.summary.metadata.map(|metadata| metadata.cluster_id);
-        if let Some((own, other)) = self.logs.all.iter().find_map(cluster).zip(cluster(log))
-            && own != other
-        {
-            return Ok(Err(format!("its cluster ID is {other:x}, not {own:x}")));
-        }
-        let shared = self.logs.compare(log, 0..=log.committed(buckets))?;
-        Ok(shared.map_err(|index| format!("WAL entry {index} differs")))
     }
 }

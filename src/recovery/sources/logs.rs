@@ -66,11 +66,8 @@ impl Logs {
 
     /// Returns the log that raft would prefer in an election, and its number.
     pub(super) fn newest(&self) -> Option<(usize, &Log)> {
-        self.all
-            .iter()
-            .enumerate()
-            .rev()
-            .max_by_key(|(_, log)| (log.summary.term, log.last_index()))
+        let logs = self.all.iter().enumerate().rev();
+        logs.max_by_key(|(_, log)| (log.summary.term, log.last_index()))
     }
 
     pub(in crate::recovery) fn last_index(&self) -> u64 {

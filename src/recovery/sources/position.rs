@@ -8,7 +8,7 @@ use crate::recovery::database::Tree;
 
 /// Fewer puts than this can match, or fail, by chance.
 const MIN_PUTS: usize = 3;
-/// The number of entries before a shared put that are compared too.
+/// The number of entries before a shared put that are compared too, unless they are compacted.
 const LOOKBACK: u64 = 1000;
 
 #[derive(Debug, Clone, Copy)]
@@ -40,7 +40,9 @@ pub(super) fn trace(input: &Sources, base: &Base, writes: &Writes) -> Result<Tra
     // or else the puts around it.
     let is_at_index = is_whole && index <= logs.last_index() && writes.is_last(last, index);
     let has_enough = puts.len() == MIN_PUTS || logs.starts_empty() && input.reaches(0);
-    let around = put.index.saturating_sub(LOOKBACK)..=if has_enough { put.index } else { index };
+    let retained = (put.revision - base.trees[0].compacted).max(0).cast_unsigned();
+    let distance = retained.max(put.index.saturating_sub(index)).min(LOOKBACK);
+    let around = put.index.saturating_sub(distance)..=if has_enough { put.index } else { index };
     let is_confirmed = is_at_index || around.contains(&put.index) && writes.has_most_puts(around);
     Ok(is_confirmed.then_some((put, last)))
 }
@@ -53,28 +55,24 @@ pub(super) fn find(
 ) -> Result<Position, Error> {
     let (logs, tree, index, end) = (&input.logs, &base.trees[0], base.index(), base.revision());
     let has_term = logs.has_term_of(tree)?;
-    let is_past_wal = |known: Match| {
-        known.revision < end && writes.count(known.index + 1..=u64::MAX).0 < MIN_PUTS
-    };
     let wrote_last_row = |after: u64, last: u64| {
         let revision = base.table.rows.last().map_or(0, |row| row.main - 1);
         writes.follow(Match { index: after, revision }, last).map(|it| it.index > after)
     };
     let mut known = input.last_state();
     if let Some((put, last)) = trace {
-        known = known.filter(|it| it.revision == last.revision).or(Some(last));
+        known = known.filter(|it| it.revision >= last.revision).or(Some(last));
         let is_whole = last.revision == end;
         let is_exact = !base.is_rebuilt && (is_whole || index <= input.last_index);
-        let is_logged = is_whole || input.reaches(put.index) && !known.is_some_and(is_past_wal);
         if has_term && (is_exact || is_whole && writes.is_last(last, index)) {
             return Ok(Position::Stored);
-        } else if is_logged && tree.is_intact && tree.compacted <= put.revision {
+        } else if is_whole && tree.is_intact && tree.compacted <= put.revision {
             // The replay repeats the writes after the put, whose entries are less certain.
             return Ok(Position::Found(put));
         }
     } else if input.trees.iter().all(|own| end <= own.revision.high) {
         // A restore restarts the indexes. Only a restored database has more revisions than entries.
-        let (puts, _) = writes.count(logs.run_start(index).unwrap_or(u64::MAX)..=index);
+        let puts = writes.count_puts(logs.run_start(index).unwrap_or(u64::MAX)..=index);
         let is_fresh = puts == 0 && end > index.cast_signed();
         let fits = index <= logs.last_index() && (is_fresh || wrote_last_row(0, index)?);
         if !fits && logs.starts_restored() {
@@ -92,10 +90,13 @@ pub(super) fn find(
     }
     // Each revision after the end of the WAL took at least one entry.
     let last = logs.newest().map_or(0, |(_, log)| log.last_index()).max(input.last_index);
-    let known = known.filter(|it| input.reaches(it.index) && is_past_wal(*it));
-    let index = known.map(|known| last + end.abs_diff(trace.map_or(known, |it| it.0).revision));
-    Ok(index
-        .map_or(Position::Unplaced(end), |index| Position::Found(Match { index, revision: end })))
+    Ok(match known.filter(|it| it.revision < end && input.reaches(it.index)) {
+        Some(known) if writes.count_puts(known.index + 1..=input.last_index) < MIN_PUTS => {
+            let index = last + end.abs_diff(trace.map_or(known, |it| it.0).revision);
+            Position::Found(Match { index, revision: end })
+        }
+        _ => Position::Unplaced(end),
+    })
 }
 
 /// Returns whether the entries between two trees can account for their revisions.

@@ -9,6 +9,7 @@ use super::base::Base;
 use super::position::{self, Position};
 use super::writes::{Match, Writes};
 use crate::recovery::Error;
+use crate::recovery::log::Log;
 use crate::recovery::rows::Table;
 
 pub(super) enum Trust {
@@ -21,22 +22,39 @@ pub(super) enum Trust {
 
 /// Compares a base with the input and the bases that are proven so far.
 pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result<Trust, Error> {
-    match base.logs.all.first().map(|log| input.compare_log(log, &base.buckets)).transpose()? {
-        Some(Err(reason)) => return Ok(Trust::Contradicted(reason)),
-        Some(Ok(1..)) => return Ok(Trust::Proven(Position::Stored)),
-        _ if base.trees.is_empty() => return Ok(Trust::Unknown(Position::Stored, 0)),
-        _ => {}
+    if let Some(log) = base.logs.all.first() {
+        let cluster = |log: &Log| log.summary.metadata.map(|metadata| metadata.cluster_id);
+        let ids = input.logs.all.iter().find_map(cluster).zip(cluster(log));
+        if let Some((own, other)) = ids.filter(|(own, other)| own != other) {
+            return Ok(Trust::Contradicted(format!("its cluster ID is {other:x}, not {own:x}")));
+        }
+        match input.logs.compare(log, 0..=log.committed(&base.buckets))? {
+            Err(index) => return Ok(Trust::Contradicted(format!("WAL entry {index} differs"))),
+            Ok(1..) => return Ok(Trust::Proven(Position::Stored)),
+            Ok(0) => {}
+        }
     }
+    let Some(tree) = base.trees.first() else { return Ok(Trust::Unknown(Position::Stored, 0)) };
     let writes = Writes::read(&base.table, &input.table, &input.logs)?;
     let trace = position::trace(input, base, &writes)?;
-    let (position, logged) = (position::find(input, base, &writes, trace)?, trace.map(|it| it.1));
+    let position = position::find(input, base, &writes, trace)?;
+    let index = match position {
+        Position::Stored => base.index(),
+        Position::Found(at) => at.index,
+        Position::BeforeWal | Position::Unplaced(_) => 0,
+    };
+    let is_older = index <= input.last_index && base.logs.last_index() <= base.index();
+    // A request between two matches must have failed, which only a replay from the put can check.
+    let logged = trace.map(|(put, last)| {
+        let is_replayed =
+            is_older && last.revision == base.revision() && tree.compacted <= put.revision;
+        if is_replayed || writes.is_unbroken(put, last) { last } else { put }
+    });
     let through = logged.map_or(0, |it| it.revision);
     let (through, difference) = compare_rows(&input.table, &base.table, &writes, through)?;
-    let is_older = base.logs.last_index() <= base.index()
-        && (base.index() <= input.last_index || !matches!(position, Position::Stored));
     if is_older && through >= base.revision() || continues(input, base, &writes, logged, through)? {
         return Ok(Trust::Proven(position));
-    } else if wanted.is_some_and(|wanted| (base.trees[0].compacted..=through).contains(&wanted)) {
+    } else if wanted.is_some_and(|wanted| (tree.compacted..=through).contains(&wanted)) {
         return Ok(Trust::Proven(Position::Unplaced(through)));
     }
     Ok(match difference {
@@ -54,11 +72,8 @@ fn continues(
     through: i64,
 ) -> Result<bool, Error> {
     let has_rows = input.table.rows.last().is_none_or(|row| row.main <= through);
-    // Later deletes may have had no effect. The replay checks that, unless they are compacted.
-    let is_last = |at: &Match| {
-        let (puts, deletes) = writes.count(at.index + 1..=input.last_index);
-        input.reaches(at.index) && puts == 0 && (deletes == 0 || base.trees[0].compacted <= through)
-    };
+    let is_last =
+        |at: &Match| input.reaches(at.index) && writes.count_after(*at, input.last_index) == 0;
     // A restored cluster shares its initial rows with the history that it abandoned.
     let has_own_write = logged.is_some() || !input.logs.starts_restored();
     let stored = input.last_state().filter(|it| has_own_write && is_last(it));
@@ -68,7 +83,8 @@ fn continues(
     let Some(last) = stored.filter(|_| !base.logs.all.is_empty()) else { return Ok(false) };
     let writes = Writes::read(&input.table, &base.table, &base.logs)?;
     let Some(put) = writes.shared(0..=last.index).next() else { return Ok(false) };
-    Ok(writes.follow(put, last.index)?.revision == last.revision)
+    let end = writes.follow(put, last.index)?;
+    Ok(end.revision == last.revision && writes.is_unbroken(put, end))
 }
 
 /// Extends the `proven` revision by identical rows. Also returns the first later one that differs.

@@ -93,16 +93,26 @@ impl<'a> Writes<'a> {
         })
     }
 
-    /// Returns the numbers of puts and of deletes in some entries.
-    pub(super) fn count(&self, entries: RangeInclusive<u64>) -> (usize, usize) {
-        let writes = self.logged.iter().filter(|it| entries.contains(&it.1));
-        let deletes = writes.clone().filter(|it| it.0[1] == 0).count();
-        (writes.count() - deletes, deletes)
+    /// Returns the number of requests after `at`, up to entry `last`, that can write.
+    pub(super) fn count_after(&self, at: Match, last: u64) -> usize {
+        let indexes = self.logged.iter().map(|it| it.1);
+        indexes.filter(|index| (at.index + 1..=last).contains(index)).collect::<HashSet<_>>().len()
+    }
+
+    /// Returns the number of different puts in some entries.
+    pub(super) fn count_puts(&self, entries: RangeInclusive<u64>) -> usize {
+        let puts = self.logged.chunk_by(|a, b| a.0 == b.0).filter(|same| same[0].0[1] != 0);
+        puts.filter(|same| same.iter().any(|it| entries.contains(&it.1))).count()
     }
 
     /// Returns whether a match is the last write up to entry `index`.
     pub(super) fn is_last(&self, at: Match, index: u64) -> bool {
-        at.index <= index && self.count(at.index + 1..=index) == (0, 0)
+        at.index <= index && self.count_after(at, index) == 0
+    }
+
+    /// Returns whether every request between two matches added a revision.
+    pub(super) fn is_unbroken(&self, from: Match, to: Match) -> bool {
+        self.count_after(from, to.index) as i64 == to.revision - from.revision
     }
 
     /// Returns whether the rows reflect most puts in some entries. A key needs only one of its

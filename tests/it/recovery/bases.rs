@@ -214,7 +214,7 @@ fn newer_backup_must_hold_the_last_writes_of_a_damaged_input() {
     let start = own.serve([]);
     let other = Workspace::copy_of(&own.path("data"));
     let beat = || put("beat", "alive");
-    own.serve([put("owner", "own"), guarded(1, put("owner", "rejected")), beat(), beat()]);
+    own.serve([guarded(1, put("owner", "rejected")), put("owner", "own"), beat(), beat()]);
     let work = own.purged(start);
     work.expect(0, "ekutl defrag --data-dir data");
     work.zero_pages_with(b"owner");
@@ -367,4 +367,62 @@ fn failed_requests_at_the_end_of_the_input_do_not_hide_a_newer_backup() {
     full.serve([put("newer", "x")]);
     work.salvage(0, &format!("data --base '{}'", full.path(DB).display()));
     assert_eq!(work.keys("out.db"), full.keys("data"));
+}
+
+/// Saves the database with the older index that a continuous backup has.
+fn record(work: &Workspace, snapshot_index: u64, name: &str) -> String {
+    fs::copy(work.path(DB), work.path("copy")).unwrap();
+    set(&work.path("copy"), "meta", b"consistent_index", Some(&snapshot_index.to_be_bytes()));
+    work.expect(0, &format!("ekutl salvage copy --out {name}"));
+    format!("--base '{}'", work.path(name).display())
+}
+
+#[test]
+fn two_newer_continuous_backups_give_the_latest_state() {
+    let full = Workspace::serving(puts("own", 9, "x"));
+    let work = Workspace::copy_of(&full.path("data"));
+    let bases = ["first", "second"].map(|name| {
+        full.serve(puts(name, 9, "x"));
+        record(&full, 4, name)
+    });
+    work.salvage(0, &format!("data {}", bases.join(" ")));
+    assert_eq!(work.keys("out.db"), full.keys("data"));
+}
+
+#[test]
+fn compacted_prefix_delete_does_not_hide_the_shared_puts() {
+    let full = Workspace::serving([put("old", "x")]);
+    let start = full.serve([]);
+    full.serve(puts("batch", 40, "x"));
+    let snapshot = full.serve([delete("batch/", "batch0"), put("done", "x"), compact(44)]);
+    full.serve(puts("recorded", 5, "x"));
+    let base = record(&full, snapshot, "backup.db");
+    full.serve([put("last", "x")]);
+    let work = full.purged(start);
+    fs::remove_file(work.path(DB)).unwrap();
+    work.salvage(0, &format!("data {base}"));
+    assert_eq!(work.keys("out.db"), full.keys("data"));
+}
+
+#[test]
+fn proof_does_not_skip_a_write_of_the_input() {
+    let own = Workspace::serving([put("old", "x"), put("session", "x")]);
+    let start = own.serve([]);
+    own.serve(puts("shared", 5, "x"));
+    let other = Workspace::copy_of(&own.path("data"));
+    other.serve([delete("session", "")].into_iter().chain(puts("abandoned", 9, "x")));
+    other.expect(0, "ekutl salvage data --out backup.db");
+    own.serve([delete("old", ""), delete("session", "")]);
+    let work = own.purged(start);
+    fs::remove_file(work.path(DB)).unwrap();
+    let report = work.salvage(1, &format!("data --base '{}'", other.path("backup.db").display()));
+    assert!(report["problems"].to_string().contains("proven only up to revision 8"), "{report}");
+}
+
+/// etcd 3.6.14 wrote `data` as a leader that lost its peers with four puts in flight.
+#[test]
+fn discarded_puts_of_a_former_leader_do_not_hide_a_newer_backup() {
+    let work = Workspace::archived("former-leader-3.6.14");
+    assert_eq!(work.salvage(0, "data --base backup.db")["revision"], 46);
+    assert_eq!(work.keys("out.db"), work.keys("backup.db"));
 }
