@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
 use prost_types::field_descriptor_proto::{Label, Type};
-use prost_types::{DescriptorProto, EnumDescriptorProto, FileDescriptorSet};
+use prost_types::{DescriptorProto, EnumDescriptorProto, FieldDescriptorProto, FileDescriptorSet};
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     println!("cargo:rerun-if-changed=proto");
@@ -20,12 +20,30 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     std::fs::write(out.join("fields.rs"), tables(&set))?;
     std::fs::write(out.join("descriptors.bin"), prost::Message::encode_to_vec(&set))?;
     generate_clients(set.clone(), &out.join("clients"))?;
-    prost_build::Config::new().bytes(["."]).compile_fds(set)?;
+    prost_build::Config::new()
+        .bytes(["."])
+        .skip_debug(messages_with_secrets(&set))
+        .compile_fds(set)?;
     assert!(
         Path::new(&out).join("etcdserverpb.rs").exists(),
         "generated code is where pb expects it"
     );
     Ok(())
+}
+
+/// Returns the messages that hold a password or a token. `pb::redact` implements their `Debug`.
+fn messages_with_secrets(set: &FileDescriptorSet) -> Vec<String> {
+    let is_secret = |field: &FieldDescriptorProto| {
+        let name = field.name().to_lowercase();
+        matches!(field.r#type(), Type::String | Type::Bytes)
+            && (name.contains("password") || name.contains("token"))
+    };
+    let mut names = Vec::new();
+    for file in &set.file {
+        let found = file.message_type.iter().filter(|message| message.field.iter().any(is_secret));
+        names.extend(found.map(|message| format!(".{}.{}", file.package(), message.name())));
+    }
+    names
 }
 
 /// Generates the tonic clients apart from the messages, which keeps tonic out of the public API.

@@ -15,7 +15,6 @@
 //! Start a temporary server, write a key and read it back:
 //!
 //! ```
-//! use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest};
 //! use etcdkit::server::embedded::Server;
 //!
 //! # #[tokio::main(flavor = "current_thread")]
@@ -23,9 +22,8 @@
 //! let server = Server::start()?;
 //! let client = server.client();
 //!
-//! client.put(PutRequest { key: "color".into(), value: "blue".into(), ..Default::default() }).await?;
-//! let reply = client.range(RangeRequest { key: "color".into(), ..Default::default() }).await?;
-//! assert_eq!(reply.kvs[0].value, "blue");
+//! client.set("color", "blue").await?;
+//! assert_eq!(client.get("color").await?.unwrap().value, "blue");
 //! # Ok(())
 //! # }
 //! ```
@@ -80,3 +78,8 @@ pub mod store;
 mod text;
 mod tls;
 pub mod wal;
+
+/// Compiles and runs the guide's code.
+#[cfg(doctest)]
+#[doc = include_str!("../docs/guides/rust.md")]
+struct RustGuide;

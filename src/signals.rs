@@ -128,7 +128,8 @@ impl Drop for TerminationHook {
     }
 }
 
-fn is_default(signal: Signal) -> bool {
+/// Returns whether `signal` is neither ignored nor handled.
+pub(crate) fn is_default(signal: Signal) -> bool {
     let defaults = [libc::SIG_DFL, terminate as *const () as libc::sighandler_t];
     current_handler(signal as libc::c_int).is_some_and(|handler| defaults.contains(&handler))
 }

@@ -7,6 +7,8 @@ use std::time::Duration;
 
 use super::error::{ConfigError, Error};
 use super::transport::dial::Peer;
+use super::transport::endpoint::without_credentials;
+use crate::pb::redact::Redacted;
 
 /// The settings of a [`Client`](super::Client).
 ///
@@ -23,7 +25,7 @@ use super::transport::dial::Peer;
 /// };
 /// assert!(config.tls.is_set());
 /// ```
-#[derive(Debug, Clone)]
+#[derive(Clone)]
 pub struct Config {
     /// The servers, in the forms that [`Endpoint`](super::Endpoint) lists. Defaults to
     /// `127.0.0.1:2379`.
@@ -70,6 +72,32 @@ pub struct Config {
     pub patience: Duration,
     /// A callback that runs when a unary call reached a server and failed with a retryable error.
     pub retried: Option<RetryCallback>,
+}
+
+impl fmt::Debug for Config {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let endpoints: Vec<_> =
+            self.endpoints.iter().map(|text| without_credentials(text)).collect();
+        f.debug_struct("Config")
+            .field("endpoints", &endpoints)
+            .field("tls", &self.tls)
+            .field("identity", &self.identity)
+            .field("connect_timeout", &self.connect_timeout)
+            .field("call_timeout", &self.call_timeout)
+            .field("login_timeout", &self.login_timeout)
+            .field("keepalive", &self.keepalive)
+            .field("max_request", &self.max_request)
+            .field("max_reply", &self.max_reply)
+            .field("max_attempts", &self.max_attempts)
+            .field("backoff", &self.backoff)
+            .field("jitter", &self.jitter)
+            .field("wait_for_ready", &self.wait_for_ready)
+            .field("require_leader", &self.require_leader)
+            .field("auto_sync", &self.auto_sync)
+            .field("patience", &self.patience)
+            .field("retried", &self.retried)
+            .finish()
+    }
 }
 
 /// The callback in [`Config::retried`].
@@ -120,6 +148,8 @@ impl Default for Config {
 }
 
 /// TLS settings. Each new connection rereads the files, so certificates can be rotated.
+///
+/// For certificates in memory, see [`ClientBuilder::ca_pem`](super::ClientBuilder::ca_pem).
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Tls {
     /// A PEM file of trusted certificates, used instead of the system's.
@@ -154,8 +184,8 @@ impl Tls {
     }
 }
 
-/// The credentials that the client presents.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+/// The credentials that the client presents. `Debug` hides the password and the token.
+#[derive(Clone, Default, PartialEq, Eq)]
 pub enum Identity {
     /// No token. The server may take the user from the client certificate.
     #[default]
@@ -165,6 +195,18 @@ pub enum Identity {
     Password { user: String, password: String },
     /// A token issued elsewhere, such as a JWT. The client never renews it.
     Token(String),
+}
+
+impl fmt::Debug for Identity {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::None => f.write_str("None"),
+            Self::Password { user, .. } => {
+                f.debug_struct("Password").field("user", user).field("password", &Redacted).finish()
+            }
+            Self::Token(_) => f.debug_tuple("Token").field(&Redacted).finish(),
+        }
+    }
 }
 
 /// Settings for the HTTP/2 pings that detect dead connections.

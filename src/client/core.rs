@@ -34,17 +34,18 @@ use super::transport::conn::Times;
 use super::transport::endpoint::Endpoint;
 use super::transport::tls::Trust;
 use super::watch::Hubs;
+use crate::pb::redact::debug_only;
 
 /// The timeout of the client's background calls: member syncs and learner checks.
 const BACKGROUND_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The state that a `Client` shares with its clones, which are called handles.
-#[derive(Debug)]
 pub(super) struct Core {
     pub(super) config: Arc<Config>,
     pub(super) balancer: Arc<Balancer>,
     pub(super) login: Login,
     pub(super) pin: Arc<ClusterPin>,
+    pub(super) detects_restores: bool,
     pub(super) read_only: Option<Arc<str>>,
     /// The channels created after startup, by [`Client::at`] or a change of the endpoint list.
     named: Mutex<Vec<Arc<Channel>>>,
@@ -53,6 +54,9 @@ pub(super) struct Core {
     /// Whether the member sync task is running.
     sync_started: AtomicBool,
 }
+
+// A program logs this with each `Client`, so it omits the state of the connections.
+debug_only!(Core: config);
 
 /// The settings of one handle.
 #[derive(Debug, Clone, Default)]
@@ -72,7 +76,19 @@ pub(super) struct Options {
 
 impl Core {
     pub(super) fn new(builder: ClientBuilder) -> Result<Arc<Self>, ConfigError> {
-        let ClientBuilder { mut config, proxy, pin, read_only } = builder;
+        let ClientBuilder {
+            mut config,
+            proxy,
+            pem,
+            checks_members,
+            detects_restores,
+            pin,
+            read_only,
+        } = builder;
+        let pin = match checks_members {
+            true => pin.unwrap_or_else(ClusterPin::logging),
+            false => Arc::default(),
+        };
         let texts = config.endpoints.iter().map(|text| text.trim()).filter(|text| !text.is_empty());
         let mut endpoints: Vec<Endpoint> = Vec::new();
         for text in texts {
@@ -87,7 +103,7 @@ impl Core {
             return Err(ConfigError::NoEndpoints);
         }
         let login = Login::new(&config.identity, config.login_timeout)?;
-        let trust = Trust::new(config.tls.clone());
+        let trust = Trust::with_pem(config.tls.clone(), pem);
         if endpoints.iter().any(|endpoint| endpoint.tls) {
             // Report a bad file once, instead of as the failure of every endpoint.
             trust.settings()?;
@@ -111,6 +127,7 @@ impl Core {
             balancer,
             login,
             pin,
+            detects_restores,
             read_only,
             named: Mutex::new(Vec::new()),
             hubs: Hubs::default(),
@@ -203,13 +220,18 @@ impl Core {
                     && (method.leader
                         || matches!(method.path, method::RANGE | method::RANGE_STREAM))
             }
-            None => method.leader && self.config.require_leader,
+            None => method.leader && self.requires_leader(),
         };
         let wait = options.wait_for_ready.unwrap_or(self.config.wait_for_ready);
         let route = self.balancer.route(options.endpoint.as_ref(), method.learner, wait);
         let mut call = Call::new(method, route, require_leader, started, deadline);
         call.is_part_of_vote = options.is_part_of_vote;
         Arc::new(call)
+    }
+
+    fn requires_leader(&self) -> bool {
+        // With one endpoint there is nowhere to move, and the member may find a leader in time.
+        self.config.require_leader || self.pin.is_enabled() && self.balancer.channels().len() > 1
     }
 
     /// Passes a request through the layers, which run `attempt` once per attempt.

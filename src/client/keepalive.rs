@@ -446,6 +446,7 @@ impl Task {
         let timeout = STALL_TIMEOUT * (1 << self.stalls.saturating_sub(2).min(8));
         if now - sent >= timeout && self.core.upgrade().is_some_and(|core| core.pin.is_enabled()) {
             demote_unfit(&stream.stub.channel);
+            stream.log_interruption(Some(&AttemptError::Unresponsive(Cause::Pending(now - sent))));
             self.stalls += 1;
             self.stream = None;
         }
@@ -541,6 +542,7 @@ impl Task {
 
     fn broke(&mut self, ended: Option<AttemptError>) {
         let Some(stream) = self.stream.take() else { return };
+        stream.log_interruption(ended.as_ref());
         self.breaks = self.breaks.saturating_add(1);
         match ended {
             Some(AttemptError::Status(status)) => {

@@ -15,7 +15,7 @@ use crate::pb::etcdserverpb::RangeRequest;
 /// assert_eq!(prefix_end(b""), "\0");
 /// ```
 pub fn prefix_end(prefix: &[u8]) -> Bytes {
-    crate::mvcc::range_order::prefix_end(prefix).map_or(Bytes::from_static(b"\0"), Bytes::from)
+    RangeRequest::prefix(prefix).range_end
 }
 
 /// Returns the smallest key that is greater than `key`.
@@ -25,12 +25,6 @@ pub fn next_key(key: &[u8]) -> Bytes {
 
 pub(super) fn key_of(parts: &[&[u8]]) -> Bytes {
     parts.concat().into()
-}
-
-/// Returns a request for all keys with a prefix. The empty prefix selects every key.
-pub(crate) fn range_of_prefix(prefix: &[u8]) -> RangeRequest {
-    let key = if prefix.is_empty() { Bytes::from_static(b"\0") } else { key_of(&[prefix]) };
-    RangeRequest { key, range_end: prefix_end(prefix), ..Default::default() }
 }
 
 #[cfg(test)]
@@ -48,7 +42,7 @@ mod tests {
         ] {
             assert_eq!(prefix_end(prefix), end);
         }
-        let all = range_of_prefix(b"");
+        let all = RangeRequest::prefix(b"");
         assert_eq!((&all.key[..], &all.range_end[..]), (&b"\0"[..], &b"\0"[..]));
     }
 }

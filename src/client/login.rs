@@ -13,6 +13,7 @@ use crate::client::layers::auth::TokenSource;
 use crate::client::layers::call::TokenChoice;
 use crate::client::rpc_errors;
 use crate::pb::etcdserverpb::AuthenticateRequest;
+use crate::pb::redact::debug_only;
 
 /// How many new tokens in a row a server may reject before the client gives up.
 pub(crate) const MAX_LOGIN_ATTEMPTS: u32 = 3;
@@ -53,7 +54,6 @@ pub enum LoggedIn {
     NoCredentials,
 }
 
-#[derive(Debug)]
 pub(crate) struct Login {
     credentials: Option<(String, String)>,
     token: Mutex<Token>,
@@ -62,6 +62,9 @@ pub(crate) struct Login {
     gate: tokio::sync::Mutex<Option<(Instant, Error)>>,
     timeout: Option<Duration>,
 }
+
+// The credentials include the password.
+debug_only!(Login: timeout);
 
 impl Login {
     pub(crate) fn new(identity: &Identity, timeout: Option<Duration>) -> Result<Self, ConfigError> {
@@ -208,7 +211,7 @@ impl Core {
     /// A simple token holds a raft index, and a member blocks a request until it has applied that
     /// index. A restored cluster starts a new log, so it would block instead of rejecting the token.
     fn may_have_outlived_cluster(&self, token: &Token) -> bool {
-        self.pin.is_enabled()
+        self.detects_restores
             && token.value.is_some()
             && !token.is_jwt()
             && token

@@ -7,7 +7,6 @@
 //! use std::time::Duration;
 //!
 //! use etcdkit::client::{Client, Config};
-//! use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest};
 //!
 //! # async fn example() -> Result<(), etcdkit::client::Error> {
 //! let client = Client::new(Config {
@@ -16,9 +15,8 @@
 //!     ..Config::default()
 //! })?;
 //!
-//! client.put(PutRequest { key: "color".into(), value: "red".into(), ..Default::default() }).await?;
-//! let reply = client.range(RangeRequest { key: "color".into(), ..Default::default() }).await?;
-//! assert_eq!(reply.kvs[0].value, "red");
+//! client.set("color", "red").await?;
+//! assert_eq!(client.get("color").await?.unwrap().value, "red");
 //! # Ok(()) }
 //! ```
 //!
@@ -26,12 +24,15 @@
 //!
 //! | task | API |
 //! |---|---|
+//! | Read or write one key | [`Client::get`], [`Client::set`], [`Client::delete`] |
+//! | Compare and swap | [`TxnRequest::new`](crate::pb::etcdserverpb::TxnRequest::new) |
 //! | Read a large range | [`Client::pages`] |
 //! | Follow changes | [`Client::watch`], [`Syncer`] |
 //! | Keep a lease alive | [`Client::keep_alive`], [`Session`] |
 //! | Coordinate processes | [`Mutex`], [`Election`], [`transact`] |
 //! | Back up a member | [`Client::save_snapshot`] |
 //! | Find and reach a cluster | [`discover()`], [`Tls`], [`Identity`], [`Proxy`] |
+//! | Handle partitions and restores | [`ClientBuilder::check_members`], [`ClientBuilder::detect_restores`] |
 //!
 //! # Retries
 //!
@@ -41,6 +42,12 @@
 //!
 //! If no endpoint accepts a connection, a call fails with [`Error::Unreachable`] after trying each
 //! once. Use [`Client::wait_for_ready`] to keep trying, as clientv3 does.
+//!
+//! # Logging
+//!
+//! The client emits [`tracing`] events with targets under `etcdkit::client`. A lost connection or
+//! a stray endpoint is a `WARN` event, and a reconnection is `INFO`. Each retry, failed connection
+//! attempt and interrupted stream is `DEBUG`. Events hold no keys, values or credentials.
 //!
 //! # Cancellation
 //!
@@ -72,6 +79,7 @@ pub(crate) mod reconfigure;
 mod rpc;
 mod rpc_errors;
 mod segments;
+mod single_key;
 pub(crate) mod snapshot;
 mod stream;
 mod syncer;
@@ -82,6 +90,7 @@ mod watch;
 pub use crate::pb::status::Code;
 pub use builder::ClientBuilder;
 pub use concurrency::election::{Election, Observer, leader};
+pub use concurrency::loss::LockLost;
 pub use concurrency::mutex::Mutex;
 pub use concurrency::session::{RecipeError, Session};
 pub use concurrency::stm::{Commit, Isolation, Stm, transact};
@@ -90,7 +99,6 @@ pub use discover::{DiscoverError, Resolver, Srv, discover};
 pub use error::{Cause, ConfigError, Error, Failure, Outcome, Status};
 pub(crate) use history::History;
 pub use keepalive::{KeepAlive, KeepAliveError};
-pub(crate) use keys::range_of_prefix;
 pub use keys::{next_key, prefix_end};
 pub use login::LoggedIn;
 pub use pages::Pages;

@@ -43,12 +43,10 @@ impl Client {
     /// # Examples
     ///
     /// ```no_run
-    /// use etcdkit::client::prefix_end;
     /// use etcdkit::pb::etcdserverpb::RangeRequest;
     ///
     /// # async fn example(client: etcdkit::client::Client) -> Result<(), etcdkit::client::Error> {
-    /// let range = RangeRequest { key: "app/".into(), range_end: prefix_end(b"app/"), ..Default::default() };
-    /// let mut pages = client.pages(range, None).expect("sorted by key");
+    /// let mut pages = client.pages(RangeRequest::prefix("app/"), None).expect("sorted by key");
     /// while let Some(page) = pages.next().await? {
     ///     println!("{} keys", page.kvs.len());
     /// }

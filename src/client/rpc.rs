@@ -264,7 +264,7 @@ macro_rules! rpcs {
 rpcs! {
     /// Reads a key or a range of keys.
     range(request: RangeRequest) -> RangeResponse;
-    /// Sets the value of a key.
+    /// Sets the value of a key. [`Client::set`] is the short form.
     put(request: PutRequest) -> PutResponse;
     /// Deletes a key or a range of keys.
     delete_range(request: DeleteRangeRequest) -> DeleteRangeResponse;

@@ -1,7 +1,7 @@
 //! Lists the children of a key prefix, treating `/` as a directory separator.
 
 use super::error::Error;
-use super::keys::{next_key, prefix_end, range_of_prefix};
+use super::keys::{next_key, prefix_end};
 use super::rpc::Client;
 use crate::pb::etcdserverpb::RangeRequest;
 
@@ -28,7 +28,7 @@ impl Client {
             keys_only: true,
             serializable: true,
             limit: PAGE_KEYS,
-            ..range_of_prefix(prefix)
+            ..RangeRequest::prefix(prefix)
         };
         let mut names: Vec<Vec<u8>> = Vec::new();
         while names.len() < limit {

@@ -1,7 +1,6 @@
 //! Reads a prefix at one revision, and then follows its changes.
 
 use crate::client::error::Error;
-use crate::client::keys::range_of_prefix;
 use crate::client::pages::Pages;
 use crate::client::rpc::Client;
 use crate::client::watch::{WatchError, Watcher};
@@ -31,7 +30,7 @@ impl Syncer {
     pub async fn new(client: &Client, prefix: &[u8], revision: i64) -> Result<Self, Error> {
         let mut revision = revision;
         if revision == 0 {
-            let count = RangeRequest { count_only: true, ..range_of_prefix(prefix) };
+            let count = RangeRequest { count_only: true, ..RangeRequest::prefix(prefix) };
             let reply = client.range(count).await?;
             revision = reply.header.map_or(0, |header| header.revision);
         }
@@ -50,7 +49,8 @@ impl Syncer {
 
     /// Like `base`, but starts at `key`, which usually comes from [`Pages::position`].
     pub fn base_from(&self, key: &[u8]) -> Pages {
-        let mut request = RangeRequest { revision: self.revision, ..range_of_prefix(&self.prefix) };
+        let mut request =
+            RangeRequest { revision: self.revision, ..RangeRequest::prefix(&self.prefix) };
         if !key.is_empty() {
             request.key = bytes::Bytes::copy_from_slice(key);
         }
@@ -74,12 +74,6 @@ impl Syncer {
     }
 
     fn watch_request(&self, after: i64) -> WatchCreateRequest {
-        let range = range_of_prefix(&self.prefix);
-        WatchCreateRequest {
-            key: range.key,
-            range_end: range.range_end,
-            start_revision: after + 1,
-            ..Default::default()
-        }
+        WatchCreateRequest { start_revision: after + 1, ..WatchCreateRequest::prefix(&self.prefix) }
     }
 }

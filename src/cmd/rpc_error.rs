@@ -96,6 +96,11 @@ fn hint(error: &client::Error) -> Option<&'static str> {
                 "the write may still have been applied; `ekctl doctor` prints the `defrag` command that frees space and clears the alarm",
             );
         }
+        errors::NOT_FOR_LEARNER if matches!(error, client::Error::Login(_)) => {
+            return Some(
+                "a learner rejects password logins; to see its state, run `endpoint status --cluster` with a voter in --endpoints",
+            );
+        }
         errors::NOT_FOR_LEARNER => {
             return Some(
                 "a learner serves only `get --consistency=s` and `endpoint status`; use another endpoint, or run `member promote`",

@@ -4,13 +4,7 @@
 
 use std::cmp::Ordering;
 
-/// Returns the first key after all keys with this prefix, or `None` if no such key exists.
-pub(crate) fn prefix_end(prefix: &[u8]) -> Option<Vec<u8>> {
-    let last = prefix.iter().rposition(|byte| *byte < 0xff)?;
-    let mut end = prefix[..=last].to_vec();
-    end[last] += 1;
-    Some(end)
-}
+pub(crate) use crate::pb::requests::prefix_end;
 
 /// Returns whether a revision passes a filter. Both bounds are inclusive, and 0 means unbounded.
 pub(crate) fn within(revision: i64, min: i64, max: i64) -> bool {

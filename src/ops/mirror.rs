@@ -1,22 +1,28 @@
 //! Copies a prefix to another cluster, and then forwards every later change.
 
+mod destination;
+
 use std::cell::Cell;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
+use tokio::time::{Instant, timeout};
 
-use crate::client::{Cause, Client, Code, Error, History, Syncer, WatchError};
+use self::destination::Destination;
+use crate::client::{Cause, Client, Code, Error, Syncer, WatchError, Watcher};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::request_op::Request;
-use crate::pb::etcdserverpb::{
-    DeleteRangeRequest, PutRequest, RequestOp, ResponseHeader, TxnRequest,
-};
+use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest, WatchResponse};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
 /// The size limit of a batch during the initial copy. Servers accept 1.5 MiB by default.
 const BATCH_BYTES: usize = 1 << 20;
 const RECONNECT_DELAY: Duration = Duration::from_secs(1);
+/// How long the prefix may be quiet before the mirror asks the source for its progress.
+const CHECKPOINT_INTERVAL: Duration = Duration::from_millis(500);
+/// The interval and the timeout of the destination's check while the prefix is quiet.
+const VERIFY_INTERVAL: Duration = Duration::from_secs(5);
 
 #[derive(Debug)]
 pub(crate) struct MirrorOptions<'a> {
@@ -32,7 +38,7 @@ pub(crate) struct MirrorOptions<'a> {
     /// Whether existing keys are copied in transactions, instead of one put per key.
     pub(crate) batch_existing: bool,
     /// Whether to wait for an unavailable destination, to split a batch that the destination
-    /// rejects as too large, and to stop if the destination was restored.
+    /// rejects as too large, to stop if the destination was restored, and to request progress.
     pub(crate) retry: bool,
 }
 
@@ -53,22 +59,22 @@ pub(crate) struct Mirror<'a> {
     source: &'a Client,
     destination: &'a Client,
     options: MirrorOptions<'a>,
-    on_outage: &'a dyn Fn(&Error),
+    note: &'a dyn Fn(&str),
     /// Starts as `options.max_txn_ops`, and shrinks when the destination rejects a transaction for
     /// having too many operations.
     max_txn_ops: Cell<usize>,
     copied: Cell<u64>,
+    last_verified: Cell<Instant>,
     resume_revision: &'a AtomicI64,
-    destination_history: Cell<History>,
 }
 
 impl<'a> Mirror<'a> {
-    /// Creates a mirror. It calls `on_outage` whenever it starts to wait for the destination.
+    /// Creates a mirror. It calls `note` with each problem that does not end it.
     pub(crate) fn new(
         source: &'a Client,
         destination: &'a Client,
         options: MirrorOptions<'a>,
-        on_outage: &'a dyn Fn(&Error),
+        note: &'a dyn Fn(&str),
         resume_revision: &'a AtomicI64,
     ) -> Self {
         let max_txn_ops = Cell::new(options.max_txn_ops);
@@ -76,11 +82,11 @@ impl<'a> Mirror<'a> {
             source,
             destination,
             options,
-            on_outage,
+            note,
             max_txn_ops,
             copied: Cell::new(0),
+            last_verified: Cell::new(Instant::now()),
             resume_revision,
-            destination_history: Cell::default(),
         }
     }
 
@@ -97,15 +103,17 @@ impl<'a> Mirror<'a> {
         let syncer = Syncer::new(self.source, self.options.prefix, after)
             .await
             .map_err(MirrorError::Read)?;
+        let destination = &mut Destination::new(self.destination, self.note);
         if after == 0 {
-            self.copy_existing(&syncer).await?;
+            self.copy_existing(&syncer, destination).await?;
         }
         self.resume_revision.store(syncer.revision() + 1, Ordering::Relaxed);
         // Without progress notifications, a compaction would overtake an idle prefix.
         let mut watcher = syncer.updates_with_progress().await?;
-        while let Some(response) = watcher.next().await? {
+        while let Some(response) = self.next(&mut watcher, destination).await? {
             for events in batches(&response.events, self.max_txn_ops.get()) {
-                self.apply(events.iter().map(|event| self.operation(event)).collect()).await?;
+                self.apply(destination, events.iter().map(|event| self.operation(event)).collect())
+                    .await?;
             }
             let applied = match response.events.last() {
                 Some(event) => event.kv.as_ref().map_or(0, |kv| kv.mod_revision),
@@ -116,7 +124,36 @@ impl<'a> Mirror<'a> {
         Ok(())
     }
 
-    async fn copy_existing(&self, syncer: &Syncer) -> Result<(), MirrorError> {
+    /// Waits for the next response, and checks on both clusters meanwhile.
+    async fn next(
+        &self,
+        watcher: &mut Watcher,
+        destination: &mut Destination<'_>,
+    ) -> Result<Option<WatchResponse>, MirrorError> {
+        if !self.options.retry {
+            return Ok(watcher.next().await?);
+        }
+        loop {
+            if let Ok(response) = timeout(CHECKPOINT_INTERVAL, watcher.next()).await {
+                return Ok(response?);
+            }
+            watcher.request_checkpoint();
+            if self.last_verified.get().elapsed() >= VERIFY_INTERVAL {
+                // The next write deals with any other error.
+                let result = timeout(VERIFY_INTERVAL, destination.verify()).await;
+                if let Ok(Err(error @ Error::HistoryChanged { .. })) = result {
+                    return Err(MirrorError::Txn(error));
+                }
+                self.last_verified.set(Instant::now());
+            }
+        }
+    }
+
+    async fn copy_existing(
+        &self,
+        syncer: &Syncer,
+        destination: &mut Destination<'_>,
+    ) -> Result<(), MirrorError> {
         let mut pages = syncer.base();
         while let Some(page) = pages.next().await.map_err(MirrorError::Read)? {
             let mut batch = Vec::new();
@@ -126,13 +163,13 @@ impl<'a> Mirror<'a> {
                     pair.key.len() + self.options.destination_prefix.len() + pair.value.len();
                 let full = batch.len() >= self.max_txn_ops.get() || bytes + size > BATCH_BYTES;
                 if full || !self.options.batch_existing {
-                    self.apply(std::mem::take(&mut batch)).await?;
+                    self.apply(destination, std::mem::take(&mut batch)).await?;
                     bytes = 0;
                 }
                 bytes += size;
                 batch.push(self.put(pair));
             }
-            self.apply(batch).await?;
+            self.apply(destination, batch).await?;
         }
         Ok(())
     }
@@ -143,7 +180,7 @@ impl<'a> Mirror<'a> {
             EventType::Put => self.put(pair),
             EventType::Delete => {
                 let key = self.destination_key(&pair.key);
-                Request::RequestDeleteRange(DeleteRangeRequest { key, ..Default::default() })
+                Request::RequestDeleteRange(DeleteRangeRequest::new(key))
             }
         }
     }
@@ -158,10 +195,14 @@ impl<'a> Mirror<'a> {
     }
 
     /// Applies `ops` in order. With `retry`, halves any batch that the destination finds too large.
-    async fn apply(&self, ops: Vec<Request>) -> Result<(), MirrorError> {
+    async fn apply(
+        &self,
+        destination: &mut Destination<'_>,
+        ops: Vec<Request>,
+    ) -> Result<(), MirrorError> {
         let mut pending = if ops.is_empty() { Vec::new() } else { vec![&ops[..]] };
         while let Some(batch) = pending.pop() {
-            let Err(source) = self.send_with_retry(batch).await else {
+            let Err(source) = self.send_with_retry(destination, batch).await else {
                 self.copied.set(self.copied.get() + batch.len() as u64);
                 continue;
             };
@@ -187,37 +228,25 @@ impl<'a> Mirror<'a> {
 
     /// Sends a batch. With `retry`, resends it until an outage ends. That is safe even if the
     /// outcome is unknown, because applying a batch twice leaves the same keys and values.
-    async fn send_with_retry(&self, ops: &[Request]) -> Result<(), Error> {
+    async fn send_with_retry(
+        &self,
+        destination: &mut Destination<'_>,
+        ops: &[Request],
+    ) -> Result<(), Error> {
+        if !self.options.retry {
+            return destination.write_unchecked(ops).await.map(drop);
+        }
         let mut reported = false;
-        while let Err(error) = self.send(ops).await {
-            if !self.options.retry || !is_outage(&error) {
+        while let Err(error) = destination.write(ops).await {
+            if !is_outage(&error) {
                 return Err(error);
             }
             if !std::mem::replace(&mut reported, true) {
-                (self.on_outage)(&error);
+                (self.note)(&format!("waiting for the destination: {error}"));
             }
             tokio::time::sleep(RECONNECT_DELAY).await;
         }
         Ok(())
-    }
-
-    async fn send(&self, ops: &[Request]) -> Result<(), Error> {
-        let header = self.write(ops).await?;
-        if self.options.retry {
-            // A restored destination lacks changes that were already sent.
-            let mut history = self.destination_history.get();
-            history.confirm(header)?;
-            self.destination_history.set(history);
-        }
-        Ok(())
-    }
-
-    async fn write(&self, ops: &[Request]) -> Result<Option<ResponseHeader>, Error> {
-        if let [Request::RequestPut(put)] = ops {
-            return Ok(self.destination.put(put.clone()).await?.header);
-        }
-        let success = ops.iter().map(|op| RequestOp { request: Some(op.clone()) }).collect();
-        Ok(self.destination.txn(TxnRequest { success, ..Default::default() }).await?.header)
     }
 }
 

@@ -1,6 +1,16 @@
 //! etcd's protobuf messages, with one module per package.
 //!
-//! The requests and responses of the API are in [`etcdserverpb`].
+//! The requests and responses of the API are in [`etcdserverpb`]. The common requests have
+//! constructors, which copy their keys and values. Set any other field with struct update syntax:
+//!
+//! ```
+//! use etcdkit::pb::etcdserverpb::RangeRequest;
+//!
+//! let first_ten = RangeRequest { limit: 10, ..RangeRequest::prefix("app/") };
+//! assert_eq!(first_ten.range_end, "app0");
+//! ```
+//!
+//! `Debug` omits the passwords, password hashes and tokens of the authentication messages.
 
 #![cfg_attr(
     not(test),
@@ -19,6 +29,8 @@ pub(crate) mod json_escape;
 pub mod nested;
 #[doc(hidden)]
 pub mod quote;
+pub(crate) mod redact;
+pub(crate) mod requests;
 pub(crate) mod status;
 #[doc(hidden)]
 pub mod text;

@@ -40,6 +40,11 @@ pub(crate) fn read_certificates(path: &Path) -> Result<Vec<CertificateDer<'stati
 }
 
 impl PemFile {
+    /// Wraps data that has no file. Errors show `name` in place of a path.
+    pub(crate) fn in_memory(name: &str, bytes: &[u8]) -> Self {
+        Self { path: name.into(), bytes: bytes.to_vec() }
+    }
+
     /// Reads a file. A pipe, such as `<(command)`, returns its first contents on every call.
     pub(crate) fn read(path: &Path) -> Result<Self, Error> {
         let metadata = path.metadata().map_err(Error::io(path))?;

@@ -81,6 +81,12 @@ impl ClusterPin {
         Arc::new(Self { policy: Policy::Strict(Box::new(warn)), ..Self::default() })
     }
 
+    /// Returns a strict pin that emits its warnings as `tracing` events. It omits their hints,
+    /// which name flags of `ekctl`.
+    pub(in crate::client) fn logging() -> Arc<Self> {
+        Self::strict(|warning| tracing::warn!("{}", warning.text))
+    }
+
     /// Returns a pin that neither warns nor fails, for a caller that reports on every endpoint.
     pub(crate) fn lenient() -> Arc<Self> {
         Arc::new(Self { policy: Policy::Lenient, ..Self::default() })
@@ -248,14 +254,15 @@ impl ClusterPin {
     }
 
     pub(super) fn warn_about_delay(&self, slow: &Candidate, waited: Duration) {
-        let problem = match slow.standing {
-            Standing::Silent | Standing::Unreachable(_) => "did not respond",
-            _ => "responded late",
-        };
+        let is_down = matches!(slow.standing, Standing::Silent | Standing::Unreachable(_));
+        let problem = if is_down { "did not respond" } else { "responded late" };
+        // A member that is only slow is still needed for failover.
+        let hint =
+            is_down.then_some("if that is normal on this machine, leave it out of --endpoints");
         let (endpoint, seconds) = (&slow.endpoint, waited.as_secs_f64());
         let warning =
             Diagnostic::new(format!("waited {seconds:.1} s for {endpoint}, which {problem}"))
-                .hint("if that is normal on this machine, leave it out of --endpoints");
+                .hints(hint);
         self.warn_once(endpoint.clone(), &warning);
     }
 

@@ -2,12 +2,11 @@
 
 use bytes::Bytes;
 
+use super::loss::LockLost;
 use super::session::{RecipeError, Session, created_at, first_created, queue};
 use crate::client::error::{Error, Outcome};
-use crate::client::keys::range_of_prefix;
 use crate::client::rpc::Client;
 use crate::client::watch::Watcher;
-use crate::pb::etcdserverpb::request_op::Request as Op;
 use crate::pb::etcdserverpb::{
     DeleteRangeRequest, PutRequest, RangeResponse, RequestOp, ResponseHeader, TxnRequest,
     WatchCreateRequest,
@@ -23,6 +22,8 @@ pub struct Election {
     revision: i64,
     /// Whether the candidate's key may exist.
     entered: bool,
+    /// Whether the key reached the front of the queue, and has not been given up.
+    is_held: bool,
 }
 
 impl Election {
@@ -30,7 +31,7 @@ impl Election {
     pub fn new(session: &Session, name: &[u8]) -> Self {
         let prefix = queue(name);
         let key = session.key(&prefix);
-        Self { session: session.clone(), prefix, key, revision: 0, entered: false }
+        Self { session: session.clone(), prefix, key, revision: 0, entered: false, is_held: false }
     }
 
     /// Returns this candidate's key.
@@ -52,6 +53,7 @@ impl Election {
     /// Fails if a call fails or the session expires. The candidate then leaves the queue.
     pub async fn campaign(&mut self, value: &[u8]) -> Result<ResponseHeader, RecipeError> {
         let result = self.wait(value).await;
+        self.is_held = result.is_ok();
         if result.is_err() {
             let _ = self.resign().await;
         }
@@ -60,7 +62,7 @@ impl Election {
 
     async fn wait(&mut self, value: &[u8]) -> Result<ResponseHeader, RecipeError> {
         let value = Bytes::copy_from_slice(value);
-        (self.entered, self.revision) = (true, 0);
+        (self.entered, self.is_held, self.revision) = (true, false, 0);
         let entered = self.session.enter(&self.key, &value, None).await?;
         self.revision = entered.revision;
         if entered.existing.is_some_and(|own| own.value != value) {
@@ -76,26 +78,30 @@ impl Election {
     ///
     /// Returns [`RecipeError::NotLeader`] if this candidate's key no longer exists.
     pub async fn proclaim(&mut self, value: &[u8]) -> Result<ResponseHeader, RecipeError> {
-        let put = PutRequest {
-            key: self.key.clone(),
-            value: Bytes::copy_from_slice(value),
-            lease: self.session.lease(),
-            ..Default::default()
-        };
-        match self.if_ours(Op::RequestPut(put)).await? {
+        let put = PutRequest { lease: self.session.lease(), ..PutRequest::new(&self.key, value) };
+        match self.if_ours(put.into()).await? {
             Some(header) => Ok(header),
             None => {
                 // If `revision` is 0, an interrupted campaign may have created the key. Keep
                 // `entered` in that case, so that `resign` deletes the key.
                 self.entered &= self.revision == 0;
-                self.revision = 0;
+                (self.is_held, self.revision) = (false, 0);
                 Err(RecipeError::NotLeader)
             }
         }
     }
 
+    /// Completes when the leader must stop its work, or at once if this candidate does not lead.
+    ///
+    /// It has the guarantees and limits of [`Mutex::lost`](crate::client::Mutex::lost). Call
+    /// [`resign`](Self::resign) or drop the session once the work has stopped.
+    pub async fn lost(&self) -> LockLost {
+        self.session.loss(&self.key, self.is_held.then_some(self.revision)).await
+    }
+
     /// Steps down, or leaves the queue.
     pub async fn resign(&mut self) -> Result<(), RecipeError> {
+        self.is_held = false;
         if !self.entered {
             return Ok(());
         }
@@ -103,8 +109,7 @@ impl Election {
             // An interrupted campaign may still have created the key.
             self.session.delete(&self.key, 0).await?;
         } else {
-            let delete = DeleteRangeRequest { key: self.key.clone(), ..Default::default() };
-            self.if_ours(Op::RequestDeleteRange(delete)).await?;
+            self.if_ours(DeleteRangeRequest::new(&self.key).into()).await?;
         }
         (self.entered, self.revision) = (false, 0);
         Ok(())
@@ -112,15 +117,11 @@ impl Election {
 
     /// Runs `op` if the key still belongs to this campaign. `op` must be idempotent, because it is
     /// retried once if the connection is lost.
-    async fn if_ours(&self, op: Op) -> Result<Option<ResponseHeader>, RecipeError> {
+    async fn if_ours(&self, op: RequestOp) -> Result<Option<ResponseHeader>, RecipeError> {
         if self.revision == 0 {
             return Ok(None);
         }
-        let txn = TxnRequest {
-            compare: vec![created_at(&self.key, self.revision)],
-            success: vec![RequestOp { request: Some(op) }],
-            failure: Vec::new(),
-        };
+        let txn = TxnRequest::new().when(created_at(&self.key, self.revision)).then(op);
         let call = || self.session.client().txn(txn.clone());
         let reply = match call().await {
             Err(error @ Error::Lost { .. }) if error.outcome() == Outcome::Unknown => {
@@ -226,12 +227,9 @@ impl Observer {
             if let Some(kv) = reply.kvs.into_iter().next() {
                 return Ok((header, kv));
             }
-            let range = range_of_prefix(&self.prefix);
             let request = WatchCreateRequest {
-                key: range.key,
-                range_end: range.range_end,
                 start_revision: header.revision + 1,
-                ..Default::default()
+                ..WatchCreateRequest::prefix(&self.prefix)
             };
             let mut watcher = self.client.watch(request).await?;
             loop {

@@ -2,14 +2,16 @@
 
 use bytes::Bytes;
 
+use super::loss::LockLost;
 use super::session::{RecipeError, Session, created_at, first_created, queue};
 use crate::pb::etcdserverpb::{Compare, ResponseHeader};
 
 /// A distributed lock. It is compatible with clientv3's `Mutex` and `etcdctl lock`.
 ///
-/// A partitioned holder may not know that its lease has expired. Protect writes to etcd with
-/// [`guard`](Self::guard), and pass [`revision`](Self::revision) to other systems as a fencing
-/// token. Dropping a `Mutex` does not unlock it.
+/// Stop working when [`lost`](Self::lost) completes. A holder that is paused cannot do that in time,
+/// so also protect writes to etcd with [`guard`](Self::guard), and pass
+/// [`revision`](Self::revision) to other systems as a fencing token. Dropping a `Mutex` does not
+/// unlock it.
 ///
 /// # Examples
 ///
@@ -32,6 +34,8 @@ pub struct Mutex {
     revision: i64,
     /// Whether this handle's key may exist.
     entered: bool,
+    /// Whether the key reached the front of the queue, and has not been given up.
+    is_held: bool,
 }
 
 impl Mutex {
@@ -39,7 +43,7 @@ impl Mutex {
     pub fn new(session: &Session, name: &[u8]) -> Self {
         let prefix = queue(name);
         let key = session.key(&prefix);
-        Self { session: session.clone(), prefix, key, revision: 0, entered: false }
+        Self { session: session.clone(), prefix, key, revision: 0, entered: false, is_held: false }
     }
 
     /// Returns this session's key in the lock's queue.
@@ -69,6 +73,7 @@ impl Mutex {
     /// Fails if a call fails or the session expires. The session then leaves the queue.
     pub async fn lock(&mut self) -> Result<ResponseHeader, RecipeError> {
         let result = self.wait().await;
+        self.is_held = result.is_ok();
         if result.is_err() {
             // If the unlock fails too, the key is deleted when the lease ends.
             let _ = self.unlock().await;
@@ -93,6 +98,7 @@ impl Mutex {
     pub async fn try_lock(&mut self) -> Result<ResponseHeader, RecipeError> {
         let (holds, header) = self.enter().await?;
         if holds {
+            self.is_held = true;
             return Ok(header);
         }
         self.unlock().await?;
@@ -100,7 +106,7 @@ impl Mutex {
     }
 
     async fn enter(&mut self) -> Result<(bool, ResponseHeader), RecipeError> {
-        (self.entered, self.revision) = (true, 0);
+        (self.entered, self.is_held, self.revision) = (true, false, 0);
         let first = Some(first_created(&self.prefix));
         let entered = self.session.enter(&self.key, &Bytes::new(), first).await?;
         self.revision = entered.revision;
@@ -108,9 +114,47 @@ impl Mutex {
         Ok((holder.is_none_or(|holder| holder == self.revision), entered.header))
     }
 
-    /// Waits until the key of the acquired lock is deleted.
-    pub(crate) async fn deleted(&self) {
-        self.session.wait_for_deletion(&self.key, self.revision).await;
+    /// Completes when the holder must stop its work.
+    ///
+    /// If renewals fail, it completes a third of the TTL before the lease can expire, and so before
+    /// another holder can start. There is no such notice if someone deletes the key or revokes the
+    /// lease, or if this process is paused. It completes at once if the lock is not held.
+    ///
+    /// The session may still own the lock afterwards, so call [`unlock`](Self::unlock) or drop the
+    /// session once the work has stopped.
+    ///
+    /// While the future is polled, the lease is renewed every tenth of its TTL. With
+    /// [`check_members`](crate::client::ClientBuilder::check_members), a TTL of 10 s outlasts a
+    /// leader election in the cluster.
+    ///
+    /// # Cancel safety
+    ///
+    /// This method is cancel safe. Each call reads the key and starts a watch, so create the future
+    /// outside a loop.
+    ///
+    /// # Examples
+    ///
+    /// ```
+    /// use etcdkit::client::{Mutex, Session};
+    ///
+    /// # async fn migrate() {}
+    /// # #[tokio::main(flavor = "current_thread")]
+    /// # async fn main() -> Result<(), Box<dyn std::error::Error>> {
+    /// # let server = etcdkit::server::embedded::Server::start()?;
+    /// # let client = server.client();
+    /// let session = Session::new(&client, 10).await?;
+    /// let mut mutex = Mutex::new(&session, b"migrations");
+    /// mutex.lock().await?;
+    /// tokio::select! {
+    ///     biased;
+    ///     lost = mutex.lost() => eprintln!("lost the lock: {lost}"),
+    ///     () = migrate() => {}
+    /// }
+    /// mutex.unlock().await?;
+    /// # Ok(()) }
+    /// ```
+    pub async fn lost(&self) -> LockLost {
+        self.session.loss(&self.key, self.is_held.then_some(self.revision)).await
     }
 
     /// Releases the lock, or leaves its queue.
@@ -119,6 +163,7 @@ impl Mutex {
     ///
     /// Returns [`RecipeError::Released`] if this handle neither holds nor awaits the lock.
     pub async fn unlock(&mut self) -> Result<ResponseHeader, RecipeError> {
+        self.is_held = false;
         if !self.entered {
             return Err(RecipeError::Released);
         }

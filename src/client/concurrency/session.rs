@@ -11,15 +11,14 @@ use tokio::time::{Instant, sleep};
 
 use crate::client::error::{Code, Error, Outcome};
 use crate::client::keepalive::{KeepAlive, KeepAliveError};
-use crate::client::keys::{key_of, range_of_prefix};
+use crate::client::keys::key_of;
 use crate::client::layers::retry::backoff;
 use crate::client::rpc::Client;
 use crate::client::watch::WatchError;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
-use crate::pb::etcdserverpb::request_op::Request as Op;
 use crate::pb::etcdserverpb::response_op::Response as Reply;
 use crate::pb::etcdserverpb::{
-    Compare, DeleteRangeRequest, LeaseGrantRequest, LeaseRevokeRequest, RangeRequest, RequestOp,
+    Compare, DeleteRangeRequest, LeaseGrantRequest, LeaseRevokeRequest, PutRequest, RangeRequest,
     ResponseHeader, TxnRequest, TxnResponse, WatchCreateRequest, compare,
 };
 use crate::pb::mvccpb::{KeyValue, event::EventType};
@@ -95,7 +94,7 @@ impl Session {
     }
 
     /// Waits until the lease is lost. Another session may acquire this session's locks shortly
-    /// before this returns.
+    /// before this returns. To stop in time, use [`Mutex::lost`](crate::client::Mutex::lost).
     pub async fn gone(&self) -> KeepAliveError {
         self.0.kept.gone().await
     }
@@ -111,7 +110,7 @@ impl Session {
     }
 
     /// Sends a renewal ahead of its schedule.
-    pub(crate) fn renew_now(&self) {
+    pub(super) fn renew_now(&self) {
         self.0.kept.renew_now();
     }
 
@@ -133,20 +132,12 @@ impl Session {
         value: &Bytes,
         also: Option<RangeRequest>,
     ) -> Result<Entered, RecipeError> {
-        let read = |range: RangeRequest| RequestOp { request: Some(Op::RequestRange(range)) };
-        let put = crate::pb::etcdserverpb::PutRequest {
-            key: key.clone(),
-            value: value.clone(),
-            lease: self.0.lease,
-            ..Default::default()
-        };
-        let put = RequestOp { request: Some(Op::RequestPut(put)) };
-        let own = RangeRequest { key: key.clone(), ..Default::default() };
-        let txn = TxnRequest {
-            compare: vec![created_at(key, 0)],
-            success: [put].into_iter().chain(also.clone().map(read)).collect(),
-            failure: [read(own)].into_iter().chain(also.map(read)).collect(),
-        };
+        let put = PutRequest { lease: self.0.lease, ..PutRequest::new(key, value) };
+        let mut txn =
+            TxnRequest::new().when(created_at(key, 0)).then(put).otherwise(RangeRequest::new(key));
+        if let Some(also) = also {
+            txn = txn.then(also.clone()).otherwise(also);
+        }
         let core = &self.0.client.core;
         let mut attempts = 0;
         let reply = loop {
@@ -180,16 +171,11 @@ impl Session {
         key: &Bytes,
         revision: i64,
     ) -> Result<ResponseHeader, RecipeError> {
-        let request = DeleteRangeRequest { key: key.clone(), ..Default::default() };
+        let request = DeleteRangeRequest::new(key);
         let header = match self.0.client.delete_range(request.clone()).await {
             // The retry checks the create revision, so that it does not delete a recreated key.
             Err(error) if error.outcome() == Outcome::Unknown && revision != 0 => {
-                let delete = RequestOp { request: Some(Op::RequestDeleteRange(request)) };
-                let txn = TxnRequest {
-                    compare: vec![created_at(key, revision)],
-                    success: vec![delete],
-                    failure: Vec::new(),
-                };
+                let txn = TxnRequest::new().when(created_at(key, revision)).then(request);
                 self.0.client.txn(txn).await?.header
             }
             Err(error) if error.outcome() == Outcome::Unknown => {
@@ -207,8 +193,7 @@ impl Session {
         key: &Bytes,
         revision: i64,
     ) -> Result<ResponseHeader, RecipeError> {
-        let own = RangeRequest { key: key.clone(), ..Default::default() };
-        let reply = self.0.client.range(own).await?;
+        let reply = self.0.client.range(RangeRequest::new(key)).await?;
         if !reply.kvs.iter().any(|kv| kv.create_revision == revision) {
             return Err(RecipeError::SessionExpired);
         }
@@ -264,7 +249,7 @@ impl Session {
                 sort_order: SortOrder::Descend.into(),
                 sort_target: SortTarget::Create.into(),
                 limit: 1,
-                ..range_of_prefix(prefix)
+                ..RangeRequest::prefix(prefix)
             };
             let reply = client.range(last).await?;
             let header = reply.header.ok_or(RecipeError::Reply("no header"))?;
@@ -314,13 +299,7 @@ impl Entered {
 
 /// Returns a comparison that succeeds if `key` was created at `revision`. 0 matches a missing key.
 pub(crate) fn created_at(key: &Bytes, revision: i64) -> Compare {
-    Compare {
-        result: compare::CompareResult::Equal.into(),
-        target: compare::CompareTarget::Create.into(),
-        key: key.clone(),
-        target_union: Some(compare::TargetUnion::CreateRevision(revision)),
-        ..Default::default()
-    }
+    Compare::create_revision(key, compare::CompareResult::Equal, revision)
 }
 
 /// Returns a request for the oldest key under a prefix, which is the lock holder or the leader.
@@ -329,7 +308,7 @@ pub(crate) fn first_created(prefix: &[u8]) -> RangeRequest {
         sort_order: SortOrder::Ascend.into(),
         sort_target: SortTarget::Create.into(),
         limit: 1,
-        ..range_of_prefix(prefix)
+        ..RangeRequest::prefix(prefix)
     }
 }
 

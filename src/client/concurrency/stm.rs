@@ -10,11 +10,9 @@ use bytes::Bytes;
 use crate::client::error::Error;
 use crate::client::rpc::Client;
 use crate::client::rpc_errors;
-use crate::pb::etcdserverpb::request_op::Request as Op;
 use crate::pb::etcdserverpb::response_op::Response as Reply;
 use crate::pb::etcdserverpb::{
-    Compare, DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest, TxnResponse,
-    compare,
+    Compare, DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest, TxnResponse, compare,
 };
 use crate::pb::mvccpb::KeyValue;
 
@@ -185,32 +183,27 @@ impl Stm {
         if self.isolation != Isolation::ReadCommitted {
             compare.extend(self.reads.iter().map(|(key, kv)| {
                 let revision = kv.as_ref().map_or(0, |kv| kv.mod_revision);
-                modified(key, compare::CompareResult::Equal, revision)
+                Compare::mod_revision(key, compare::CompareResult::Equal, revision)
             }));
         }
         if self.isolation == Isolation::SerializableSnapshot && self.pinned != 0 {
             compare.extend(self.writes.keys().filter(|key| !self.reads.contains_key(*key)).map(
-                |key| modified(key, compare::CompareResult::Less, self.pinned.saturating_add(1)),
+                |key| {
+                    Compare::mod_revision(
+                        key,
+                        compare::CompareResult::Less,
+                        self.pinned.saturating_add(1),
+                    )
+                },
             ));
         }
-        let op = |request| RequestOp { request: Some(request) };
-        let success = self.writes.iter().map(|(key, written)| {
-            op(match written {
-                Some((value, lease)) => Op::RequestPut(PutRequest {
-                    key: key.clone(),
-                    value: value.clone(),
-                    lease: *lease,
-                    ..Default::default()
-                }),
-                None => Op::RequestDeleteRange(DeleteRangeRequest {
-                    key: key.clone(),
-                    ..Default::default()
-                }),
-            })
+        let success = self.writes.iter().map(|(key, written)| match written {
+            Some((value, lease)) => {
+                PutRequest { lease: *lease, ..PutRequest::new(key, value) }.into()
+            }
+            None => DeleteRangeRequest::new(key).into(),
         });
-        let failure = self.reads.keys().map(|key| {
-            op(Op::RequestRange(RangeRequest { key: key.clone(), ..Default::default() }))
-        });
+        let failure = self.reads.keys().map(|key| RangeRequest::new(key).into());
         TxnRequest { success: success.collect(), failure: failure.collect(), compare }
     }
 
@@ -228,15 +221,5 @@ impl Stm {
             }
         }
         Ok(Commit::Conflict(next))
-    }
-}
-
-fn modified(key: &Bytes, result: compare::CompareResult, revision: i64) -> Compare {
-    Compare {
-        result: result.into(),
-        target: compare::CompareTarget::Mod.into(),
-        key: key.clone(),
-        target_union: Some(compare::TargetUnion::ModRevision(revision)),
-        ..Default::default()
     }
 }

@@ -17,6 +17,7 @@ use crate::client::grpc::method::Shape;
 use crate::client::login::MAX_LOGIN_ATTEMPTS;
 use crate::client::rpc_errors;
 use crate::client::transport::conn::Broken;
+use crate::client::transport::endpoint::without_credentials;
 
 /// A write is retried only if this much time remains between the end of the backoff delay and the
 /// deadline. With less time, the retry would probably time out and leave the outcome unknown. If
@@ -74,6 +75,13 @@ where
                 if !counts.admit(decision, &failed.endpoint, &config, facts.endpoints) {
                     return Err(failed.error.into_error(&failed.endpoint, call.outcome(outcome)));
                 }
+                tracing::debug!(
+                    method = call.method.path,
+                    endpoint = without_credentials(&failed.endpoint),
+                    attempt = counts.attempts + counts.logins,
+                    cause = %failed.error,
+                    "retrying call"
+                );
                 if decision == Decision::LogIn {
                     request.token = TokenChoice::NewerThan(failed.token);
                 } else if let Some(delay) = counts.delay(&failed.error, &config, facts.endpoints) {

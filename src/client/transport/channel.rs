@@ -22,7 +22,7 @@ use tokio::time::Instant;
 
 use super::conn::{self, Conn, Health, Times};
 use super::dial::{Peer, answers_to_tls, dial};
-use super::endpoint::Endpoint;
+use super::endpoint::{Endpoint, without_credentials};
 use super::proxy::Proxy;
 use super::tls::{CLOSED_AFTER_CERTIFICATE, NO_CLIENT_CERTIFICATE, Trust};
 use crate::client::error::{Cause, Failure};
@@ -337,11 +337,22 @@ impl Channel {
     }
 
     fn change(&self, to: State) {
-        let has_failed = matches!(to, State::Failed { .. });
+        let failure =
+            if let State::Failed { cause, .. } = &to { Some(cause.clone()) } else { None };
+        let is_ready = matches!(to, State::Ready(_));
         let before = std::mem::replace(&mut *self.state(), to);
-        if has_failed && matches!(&before, State::Ready(conn) if conn.is_established()) {
-            let loss = self.shared.last_loss.lock();
-            *loss.expect("no panic while it is held") = Some(Instant::now());
+        let endpoint = without_credentials(&self.endpoint.text);
+        match (&before, failure) {
+            (State::Ready(conn), Some(cause)) if conn.is_established() => {
+                *self.shared.last_loss.lock().expect("no panic while it is held") =
+                    Some(Instant::now());
+                tracing::warn!(endpoint, %cause, "connection lost");
+            }
+            (_, Some(cause)) => tracing::debug!(endpoint, %cause, "cannot connect"),
+            (State::Connecting { first: false, .. }, None) if is_ready => {
+                tracing::info!(endpoint, "reconnected")
+            }
+            _ => {}
         }
         self.shared.changed.notify_waiters();
     }

@@ -1,5 +1,6 @@
 //! Parses endpoint strings.
 
+use std::fmt;
 use std::net::IpAddr;
 use std::path::PathBuf;
 
@@ -17,7 +18,7 @@ use http::uri::{Authority, Scheme, Uri};
 ///
 /// There is no default port. A URL's user and path are ignored. Unlike in clientv3, one client can
 /// mix TLS and plaintext endpoints.
-#[derive(Debug, Clone)]
+#[derive(Clone)]
 pub struct Endpoint {
     /// The original string, without surrounding whitespace.
     pub text: String,
@@ -28,6 +29,25 @@ pub struct Endpoint {
     pub(crate) authority: Authority,
     /// The scheme and authority of requests.
     pub(crate) origin: Uri,
+}
+
+impl fmt::Debug for Endpoint {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let text = without_credentials(&self.text);
+        f.debug_struct("Endpoint")
+            .field("text", &text)
+            .field("tls", &self.tls)
+            .finish_non_exhaustive()
+    }
+}
+
+/// Removes `user:password@` from an endpoint, for logs.
+pub(crate) fn without_credentials(text: &str) -> String {
+    let (scheme, rest) = split(text);
+    match rest.rsplit_once('@').filter(|_| !scheme.starts_with("unix")) {
+        Some((_, address)) => [&text[..text.len() - rest.len()], address].concat(),
+        None => text.to_owned(),
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]

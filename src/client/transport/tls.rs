@@ -4,7 +4,6 @@
 //! certificate or CA. The configuration is rebuilt only if the files have changed.
 
 use std::io;
-use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -17,6 +16,7 @@ use tokio_rustls::rustls::{
 use crate::calendar::utc_minute;
 use crate::client::config::Tls;
 use crate::client::error::{Cause, ConfigError};
+use crate::pb::redact::debug_only;
 pub(crate) use crate::tls::io_text;
 use crate::tls::{self, PemFile, Roots, ServerVerifier};
 
@@ -27,22 +27,30 @@ pub(crate) const CLOSED_AFTER_CERTIFICATE: &str =
     "the server closed the connection after receiving it";
 
 /// One client's TLS configuration, cached while its files are unchanged.
-#[derive(Debug)]
 pub(crate) struct Trust {
     options: Tls,
+    /// The PEM data for which `options` names no file.
+    in_memory: Files,
     cache: Mutex<Option<(Files, Arc<ClientConfig>)>>,
 }
 
-#[derive(Debug, PartialEq, Eq)]
-struct Files {
-    ca: Option<PemFile>,
-    cert: Option<PemFile>,
-    key: Option<PemFile>,
+// The cached configuration holds the private key and session tickets.
+debug_only!(Trust: options);
+
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Files {
+    pub(crate) ca: Option<PemFile>,
+    pub(crate) cert: Option<PemFile>,
+    pub(crate) key: Option<PemFile>,
 }
 
 impl Trust {
     pub(crate) fn new(options: Tls) -> Self {
-        Self { options, cache: Mutex::new(None) }
+        Self::with_pem(options, Files::default())
+    }
+
+    pub(crate) fn with_pem(options: Tls, in_memory: Files) -> Self {
+        Self { options, in_memory, cache: Mutex::new(None) }
     }
 
     /// Returns a configuration for one handshake, and a flag that is set if the server requests a
@@ -58,7 +66,7 @@ impl Trust {
     }
 
     pub(crate) fn has_certificate(&self) -> bool {
-        self.options.cert.is_some()
+        self.options.cert.is_some() || self.in_memory.cert.is_some()
     }
 
     /// The name to verify instead of the endpoint's host.
@@ -75,10 +83,12 @@ impl Trust {
                 None => "the certificate is missing",
             }));
         }
-        let read = |path: &Option<PathBuf>| {
-            path.as_deref().map(PemFile::read).transpose().map_err(config_error)
-        };
-        let files = Files { ca: read(ca)?, cert: read(cert)?, key: read(key)? };
+        let mut files = self.in_memory.clone();
+        for (file, path) in [(&mut files.ca, ca), (&mut files.cert, cert), (&mut files.key, key)] {
+            if let Some(path) = path {
+                *file = Some(PemFile::read(path).map_err(config_error)?);
+            }
+        }
         let mut cache = self.cache.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some((cached, config)) = &*cache
             && *cached == files

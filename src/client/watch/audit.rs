@@ -18,7 +18,7 @@ use crate::pb::etcdserverpb::{RangeRequest, WatchResponse};
 const INTERVAL: Duration = Duration::from_secs(10);
 const READ_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The check for one stream. It does nothing unless the client's pin is enabled.
+/// The check for one stream. It does nothing unless `detect_restores` is on.
 pub(super) struct Audit {
     /// `None` if the check is off.
     core: Option<Weak<Core>>,
@@ -31,7 +31,7 @@ pub(super) struct Audit {
 
 impl Audit {
     pub(super) fn new(core: &Weak<Core>, options: &Options) -> Self {
-        let is_enabled = core.upgrade().is_some_and(|core| core.pin.is_enabled());
+        let is_enabled = core.upgrade().is_some_and(|core| core.detects_restores);
         Self {
             core: is_enabled.then(|| core.clone()),
             options: Options { timeout: Some(READ_TIMEOUT), ..options.clone() },

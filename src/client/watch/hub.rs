@@ -25,6 +25,7 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::time::sleep;
 
 use super::audit::Audit;
+use super::progress::ProgressOrder;
 use super::track::Track;
 use super::{Gauge, WatchError};
 use crate::client::core::{Core, Options};
@@ -55,6 +56,7 @@ pub(super) enum Command {
     Cancel(u64),
     Unpark(u64),
     Progress,
+    Checkpoint,
 }
 
 struct Watch {
@@ -105,6 +107,7 @@ pub(super) struct Hub {
     /// The watches to create, in order.
     waiting: VecDeque<u64>,
     audit: Audit,
+    progress_order: ProgressOrder,
 }
 
 enum Step {
@@ -140,6 +143,7 @@ impl Hub {
             log_in: false,
             used: Token::default(),
             waiting: VecDeque::new(),
+            progress_order: ProgressOrder::Unknown,
         }
     }
 
@@ -258,7 +262,31 @@ impl Hub {
             Command::Progress => {
                 self.send(RequestUnion::ProgressRequest(WatchProgressRequest {}));
             }
+            Command::Checkpoint => self.request_checkpoint(),
         }
+    }
+
+    fn request_checkpoint(&mut self) {
+        // The servers that assign their own watch IDs do not support progress requests.
+        if self.echoes == Some(true)
+            && let Some((stream, core)) = self.stream.as_ref().zip(self.core.upgrade())
+            && let Some(watch) = self.watches.values().next()
+        {
+            self.progress_order.update(
+                &stream.stub,
+                watch.track.key(),
+                &core.balancer.shared.tasks,
+            );
+        }
+        if self.trusts_progress() {
+            self.command(Command::Progress);
+        }
+    }
+
+    /// Returns whether a notification to the whole stream proves that no earlier event is pending.
+    /// With several watches, it could be older than one of them.
+    fn trusts_progress(&self) -> bool {
+        matches!(self.progress_order, ProgressOrder::AfterEvents) && self.last_requested_id == 1
     }
 
     /// Cancels a watch on the server.
@@ -311,6 +339,7 @@ impl Hub {
         self.log_in = false;
         self.stream = Some(stream);
         (self.last_requested_id, self.echoes) = (0, None);
+        self.progress_order = ProgressOrder::Unknown;
         // The previous stream may have been closed while a create request was unanswered.
         self.creating.clear();
         self.ids.clear();
@@ -334,6 +363,7 @@ impl Hub {
     /// Handles a failed stream. Each watch resumes from its last revision on the next stream.
     fn broke(&mut self, ended: Option<AttemptError>) {
         let Some(stream) = self.stream.take() else { return };
+        stream.log_interruption(ended.as_ref());
         self.creating.clear();
         self.ids.clear();
         self.waiting.clear();
@@ -426,7 +456,7 @@ impl Hub {
         } else if reply.watch_id == -1 && reply.events.is_empty() {
             let live: Vec<_> = self.ids.values().copied().collect();
             for id in live {
-                self.deliver(id, reply.clone(), size, false);
+                self.deliver(id, reply.clone(), size, self.trusts_progress());
             }
         }
         // Any other reply is for a watch that was just canceled.

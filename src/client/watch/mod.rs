@@ -7,6 +7,7 @@
 mod audit;
 mod hub;
 mod pinned;
+mod progress;
 mod track;
 mod watcher;
 

@@ -7,7 +7,8 @@
 //!   progress notifications that are addressed to this watcher.
 //!
 //! A progress notification to the whole stream advances neither, because it can overtake events in
-//! etcd releases older than 3.4.25 and 3.5.8.
+//! etcd releases older than 3.4.25 and 3.5.8. If the hub has ruled that out, it passes the
+//! notification on as one that is addressed to this watcher.
 
 use crate::pb::etcdserverpb::{WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::Event;

@@ -1,10 +1,14 @@
 //! [`Watcher`] and the methods that create one.
 
 use std::collections::HashMap;
+use std::future::poll_fn;
+use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
+use std::task::{Context, Poll, ready};
 
 use bytes::Bytes;
+use futures_util::Stream;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, timeout_at};
 
@@ -52,6 +56,12 @@ impl WatchError {
 /// Events arrive once each and in revision order, even across reconnects. The events of one
 /// revision arrive together. If 32 MiB of events are unread, the watch pauses until the reader
 /// catches up.
+///
+/// If the cluster is restored from a backup, a watch can miss events without an error. See
+/// [`ClientBuilder::detect_restores`](crate::client::ClientBuilder::detect_restores).
+///
+/// A `Watcher` is also a [`Stream`], which ends after its first error. [`Watcher::next`] takes
+/// precedence over `StreamExt::next`, and behaves like `TryStreamExt::try_next`.
 #[derive(Debug)]
 pub struct Watcher {
     id: u64,
@@ -101,8 +111,7 @@ impl Client {
     /// use etcdkit::pb::etcdserverpb::WatchCreateRequest;
     ///
     /// # async fn example(client: etcdkit::client::Client) -> Result<(), etcdkit::client::WatchError> {
-    /// let request = WatchCreateRequest { key: "config".into(), ..Default::default() };
-    /// let mut watcher = client.watch(request).await?;
+    /// let mut watcher = client.watch(WatchCreateRequest::prefix("config/")).await?;
     /// while let Some(response) = watcher.next().await? {
     ///     println!("{:?}", response.events);
     /// }
@@ -231,15 +240,7 @@ impl Watcher {
     ///
     /// Fails if the watch cannot continue. Later calls return `None`.
     pub async fn next(&mut self) -> Result<Option<WatchResponse>, WatchError> {
-        let Some((message, bytes)) = self.queue.recv().await else { return Ok(None) };
-        let left = self.gauge.bytes.fetch_sub(bytes, Ordering::SeqCst) - bytes;
-        if left == 0 && self.gauge.parked.swap(false, Ordering::SeqCst) {
-            let _ = self.hub.send(Command::Unpark(self.id));
-        }
-        if message.is_err() {
-            self.queue.close();
-        }
-        message.map(Some)
+        poll_fn(|cx| Pin::new(&mut *self).poll_next(cx)).await.transpose()
     }
 
     /// Requests a progress notification for all watches on this stream.
@@ -247,6 +248,32 @@ impl Watcher {
     /// The server sends the notification only if all of those watches are up to date.
     pub fn request_progress(&self) {
         let _ = self.hub.send(Command::Progress);
+    }
+
+    /// Requests a progress notification that also advances the revision at which the watch resumes.
+    ///
+    /// Call this periodically. It has no effect unless the watch is alone on its stream, and the
+    /// server is known to send such notifications in order.
+    pub(crate) fn request_checkpoint(&self) {
+        let _ = self.hub.send(Command::Checkpoint);
+    }
+}
+
+impl Stream for Watcher {
+    type Item = Result<WatchResponse, WatchError>;
+
+    fn poll_next(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Self::Item>> {
+        let Some((message, bytes)) = ready!(self.queue.poll_recv(cx)) else {
+            return Poll::Ready(None);
+        };
+        let left = self.gauge.bytes.fetch_sub(bytes, Ordering::SeqCst) - bytes;
+        if left == 0 && self.gauge.parked.swap(false, Ordering::SeqCst) {
+            let _ = self.hub.send(Command::Unpark(self.id));
+        }
+        if message.is_err() {
+            self.queue.close();
+        }
+        Poll::Ready(Some(message))
     }
 }
 

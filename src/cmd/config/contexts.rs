@@ -30,6 +30,7 @@ use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::output::yaml;
 use crate::diagnostic::Diagnostic;
 use crate::maintain::AtomicFile;
+use crate::pb::redact::debug_only;
 
 const MAX_FILE_SIZE: u64 = 1 << 20;
 
@@ -91,7 +92,7 @@ pub(crate) struct Contexts {
 }
 
 /// The connection settings of one cluster.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, Serialize)]
+#[derive(Clone, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub(crate) struct ClusterContext {
     pub(crate) endpoints: Vec<String>,
@@ -120,6 +121,9 @@ pub(crate) struct ClusterContext {
     pub(crate) password_command: Option<String>,
     pub(crate) password: Option<String>,
 }
+
+// A context can store a password or a token.
+debug_only!(ClusterContext: endpoints);
 
 /// Returns `$XDG_CONFIG_HOME/ekctl/config.yaml`, or by default `~/.config/ekctl/config.yaml`.
 pub(crate) fn config_path() -> Result<PathBuf, ContextError> {

@@ -96,6 +96,11 @@ fn ordered_lease_id(since: Duration, random: u64) -> i64 {
     id.max(1).cast_signed()
 }
 
+/// Installs a handler, so that the signal no longer ends the process.
+pub(crate) fn listen(kind: SignalKind) -> Result<Signal, Error> {
+    signal(kind).map_err(|error| Error::new(format!("cannot listen for signals: {error}")))
+}
+
 /// Catches SIGINT and SIGTERM, so that a command can clean up before it exits.
 pub(crate) struct Stop {
     interrupt: Signal,
@@ -105,9 +110,6 @@ pub(crate) struct Stop {
 impl Stop {
     /// Installs the handlers. The signals then no longer end the process.
     pub(crate) fn listen() -> Result<Self, Error> {
-        let listen = |kind| {
-            signal(kind).map_err(|error| Error::new(format!("cannot listen for signals: {error}")))
-        };
         let interrupt = listen(SignalKind::interrupt())?;
         let terminate = listen(SignalKind::terminate())?;
         Ok(Self { interrupt, terminate })
@@ -115,9 +117,14 @@ impl Stop {
 
     /// Waits for either signal.
     pub(crate) async fn wanted(&mut self) {
+        self.next().await;
+    }
+
+    /// Waits for either signal, and returns it.
+    pub(crate) async fn next(&mut self) -> SignalKind {
         tokio::select! {
-            _ = self.interrupt.recv() => {}
-            _ = self.terminate.recv() => {}
+            _ = self.interrupt.recv() => SignalKind::interrupt(),
+            _ = self.terminate.recv() => SignalKind::terminate(),
         }
     }
 

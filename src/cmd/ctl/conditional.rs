@@ -6,12 +6,10 @@ use super::session::Session;
 use crate::client::Client;
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::{Error, ErrorKind, Exit};
-use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
+use crate::pb::etcdserverpb::compare::CompareResult::Equal;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
-use crate::pb::etcdserverpb::{
-    Compare, RangeRequest, RequestOp, ResponseHeader, TxnRequest, TxnResponse,
-};
+use crate::pb::etcdserverpb::{Compare, RangeRequest, ResponseHeader, TxnRequest, TxnResponse};
 
 /// The condition that a key must meet.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -42,17 +40,10 @@ impl Condition {
     }
 
     fn compare(&self, key: &Bytes) -> Compare {
-        let (target, union) = match self {
-            Self::Revision(revision) => (CompareTarget::Mod, TargetUnion::ModRevision(*revision)),
-            Self::Absent => (CompareTarget::Version, TargetUnion::Version(0)),
-            Self::Value(value) => (CompareTarget::Value, TargetUnion::Value(value.clone())),
-        };
-        Compare {
-            result: CompareResult::Equal as i32,
-            target: target as i32,
-            key: key.clone(),
-            target_union: Some(union),
-            ..Default::default()
+        match self {
+            Self::Revision(revision) => Compare::mod_revision(key, Equal, *revision),
+            Self::Absent => Compare::version(key, Equal, 0),
+            Self::Value(value) => Compare::value(key, Equal, value),
         }
     }
 
@@ -74,14 +65,9 @@ pub(super) async fn apply(
     client: &Client,
     session: &Session,
 ) -> Result<(Option<Response>, Option<ResponseHeader>), Error> {
-    let op = |request| RequestOp { request: Some(request) };
     // Omit the value, which may be large.
-    let output = RangeRequest { key: key.clone(), keys_only: true, ..Default::default() };
-    let txn = TxnRequest {
-        compare: vec![condition.compare(key)],
-        success: vec![op(request)],
-        failure: vec![op(Request::RequestRange(output))],
-    };
+    let output = RangeRequest { keys_only: true, ..RangeRequest::new(key) };
+    let txn = TxnRequest::new().when(condition.compare(key)).then(request).otherwise(output);
     let reply = session.call("KV/Txn", client.txn(txn)).await?;
     let answer = reply.responses.first().and_then(|first| first.response.clone());
     if reply.succeeded {

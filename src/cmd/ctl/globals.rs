@@ -4,9 +4,10 @@ use std::ffi::OsString;
 
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::GoDuration;
+use crate::pb::redact::debug_only;
 
 /// Connection, authentication and output flags.
-#[derive(Debug, Clone, clap::Args)]
+#[derive(Clone, clap::Args)]
 pub struct Globals {
     /// Comma-separated client addresses
     #[arg(long, global = true, value_name = "strings", default_value = "127.0.0.1:2379")]
@@ -183,6 +184,9 @@ pub struct Globals {
     #[arg(long, global = true, help_heading = NATIVE_ONLY, hide_short_help = true)]
     pub wait_for_ready: bool,
 }
+
+// Several flags hold a password or a token.
+debug_only!(Globals: context, write_out);
 
 impl Globals {
     /// Restores an empty endpoint list, which reaches clap as one empty string.

@@ -138,7 +138,11 @@ impl Log {
 
 impl Subscriber for Log {
     fn enabled(&self, metadata: &Metadata<'_>) -> bool {
-        *metadata.level() <= self.min_level && metadata.target().starts_with("etcdkit")
+        // `ekd cluster` polls members that it has stopped, so the client's events would be noise.
+        let target = metadata.target();
+        *metadata.level() <= self.min_level
+            && target.starts_with("etcdkit")
+            && !target.starts_with("etcdkit::client")
     }
 
     fn new_span(&self, _: &span::Attributes<'_>) -> span::Id {

@@ -16,15 +16,13 @@ pub(crate) async fn check_access(
     selector: &Selector,
 ) -> Result<Selector, crate::client::Error> {
     use super::scan::{range_of, readable_scopes};
-    use crate::pb::etcdserverpb::request_op::Request;
-    use crate::pb::etcdserverpb::{RequestOp, TxnRequest};
+    use crate::pb::etcdserverpb::TxnRequest;
 
     let scopes = readable_scopes(client, selector).await?;
     for scope in &scopes {
         // A transaction without comparisons never runs its `failure` branch. etcd checks the
         // permission for a read in that branch, but reads no keys.
-        let failure = vec![RequestOp { request: Some(Request::RequestRange(range_of(scope))) }];
-        client.txn(TxnRequest { failure, ..TxnRequest::default() }).await?;
+        client.txn(TxnRequest::new().otherwise(range_of(scope))).await?;
     }
     Ok(selector.restricted_to(scopes))
 }

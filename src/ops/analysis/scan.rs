@@ -3,7 +3,7 @@
 use prost::Message;
 
 use crate::analysis::{OnProgress, Scope, Selector};
-use crate::client::{Client, Code, Error, RangeCursor, range_of_prefix};
+use crate::client::{Client, Code, Error, RangeCursor};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::KeyValue;
 
@@ -19,8 +19,8 @@ const DISCOVERY_KEYS: i64 = 250;
 
 pub(super) fn range_of(scope: &Scope) -> RangeRequest {
     match scope {
-        Scope::Key(key) => RangeRequest { key: key.clone().into(), ..RangeRequest::default() },
-        Scope::Prefix(prefix) => range_of_prefix(prefix),
+        Scope::Key(key) => RangeRequest::new(key),
+        Scope::Prefix(prefix) => RangeRequest::prefix(prefix),
     }
 }
 
@@ -59,7 +59,7 @@ pub(crate) async fn enclosing_range(
     selector: &Selector,
 ) -> Result<RangeRequest, Error> {
     let scopes = readable_scopes(client, selector).await?;
-    let range = |scope: Option<&Scope>| scope.map_or_else(|| range_of_prefix(b""), range_of);
+    let range = |scope: Option<&Scope>| scope.map_or_else(|| RangeRequest::prefix(b""), range_of);
     Ok(RangeRequest { range_end: range(scopes.last()).range_end, ..range(scopes.first()) })
 }
 

@@ -5,11 +5,10 @@ use std::rc::Rc;
 use bytes::Bytes;
 use prost::Message as _;
 
-use crate::pb::etcdserverpb::compare::{CompareTarget, TargetUnion};
-use crate::pb::etcdserverpb::request_op::Request;
+use crate::pb::etcdserverpb::compare::CompareResult::Equal;
 use crate::pb::etcdserverpb::{
     Compare, DeleteRangeRequest, LeaseGrantRequest, PutRequest, RangeRequest, RangeResponse,
-    RequestOp, ResponseHeader, TxnRequest, TxnResponse,
+    ResponseHeader, TxnRequest, TxnResponse,
 };
 use crate::pb::nested::Deep;
 use crate::server::error::Refused;
@@ -37,7 +36,7 @@ impl KvClient {
     }
 
     pub(super) async fn delete(&self, key: Bytes) -> Result<Option<ResponseHeader>, Refused> {
-        let request = DeleteRangeRequest { key, ..Default::default() };
+        let request = DeleteRangeRequest::new(key);
         Ok(self.send(kv::delete_range, request).await?.header)
     }
 
@@ -65,23 +64,14 @@ pub(super) fn put_if_created_at(
     value: Bytes,
     lease: i64,
 ) -> TxnRequest {
-    let put = PutRequest { key: key.clone(), value, lease, ..Default::default() };
-    if_created_at(key, revision, Request::RequestPut(put))
+    if_created_at(key, revision).then(PutRequest { lease, ..PutRequest::new(key, value) })
 }
 
 /// Builds a delete that runs only if `key` has the given create revision.
 pub(super) fn delete_if_created_at(key: &Bytes, revision: i64) -> TxnRequest {
-    let delete = DeleteRangeRequest { key: key.clone(), ..Default::default() };
-    if_created_at(key, revision, Request::RequestDeleteRange(delete))
+    if_created_at(key, revision).then(DeleteRangeRequest::new(key))
 }
 
-fn if_created_at(key: &Bytes, revision: i64, request: Request) -> TxnRequest {
-    let compare = Compare {
-        key: key.clone(),
-        target: CompareTarget::Create.into(),
-        target_union: Some(TargetUnion::CreateRevision(revision)),
-        ..Default::default()
-    };
-    let success = vec![RequestOp { request: Some(request) }];
-    TxnRequest { compare: vec![compare], success, failure: Vec::new() }
+fn if_created_at(key: &Bytes, revision: i64) -> TxnRequest {
+    TxnRequest::new().when(Compare::create_revision(key, Equal, revision))
 }

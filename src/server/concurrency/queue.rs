@@ -7,10 +7,9 @@ use tokio::sync::oneshot;
 
 use super::kv_client::{KvClient, delete_if_created_at, put_if_created_at};
 use super::watcher::Watcher;
+use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
-use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
-use crate::pb::etcdserverpb::{RangeRequest, RequestOp};
 use crate::pb::status::Code;
 use crate::server::error::{Refused, texts};
 use crate::server::grpc::transport::router::Interrupt;
@@ -98,11 +97,9 @@ impl Contender {
         // Go formats a negative number with a sign, not as two's complement.
         let suffix = format!("/{}{:x}", if lease < 0 { "-" } else { "" }, lease.unsigned_abs());
         let key = Bytes::from([&self.name[..], suffix.as_bytes()].concat());
-        let mut txn = put_if_created_at(&key, 0, self.value.clone().unwrap_or_default(), lease);
+        let txn = put_if_created_at(&key, 0, self.value.clone().unwrap_or_default(), lease);
         // The second read is there to require read permission for the whole queue.
-        let reads = [RangeRequest { key: key.clone(), ..Default::default() }, front(&self.name)];
-        txn.failure =
-            reads.map(|read| RequestOp { request: Some(Request::RequestRange(read)) }).into();
+        let txn = txn.otherwise(RangeRequest::new(&key)).otherwise(front(&self.name));
         let reply = client.txn(txn).await?;
         let joined_at = reply.header.unwrap_or_default().revision;
         let existing = match reply.responses.into_iter().next().and_then(|op| op.response) {
@@ -122,7 +119,7 @@ impl Contender {
     /// Waits until `ticket` is first in the queue. Watches only the key just ahead of the ticket,
     /// so that each release wakes only one waiter.
     async fn wait_until_first(&self, local: &Local, ticket: &Ticket) -> Result<i64, Refused> {
-        let own = RangeRequest { key: ticket.key.clone(), ..Default::default() };
+        let own = RangeRequest::new(&ticket.key);
         let ahead = RangeRequest {
             sort_order: SortOrder::Descend.into(),
             max_create_revision: ticket.create_revision - 1,

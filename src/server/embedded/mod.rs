@@ -4,7 +4,6 @@
 //! Dropping the server stops it and removes the directory, so each test can have its own.
 //!
 //! ```
-//! use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest};
 //! use etcdkit::server::embedded::Server;
 //!
 //! # #[tokio::main(flavor = "current_thread")]
@@ -12,9 +11,8 @@
 //! let server = Server::start()?;
 //! let client = server.client();
 //!
-//! client.put(PutRequest { key: "color".into(), value: "green".into(), ..Default::default() }).await?;
-//! let reply = client.range(RangeRequest { key: "color".into(), ..Default::default() }).await?;
-//! assert_eq!(reply.kvs[0].value, "green");
+//! client.set("color", "green").await?;
+//! assert_eq!(client.get("color").await?.unwrap().value, "green");
 //! # Ok(())
 //! # }
 //! ```

@@ -17,6 +17,7 @@ use crate::pb::etcdserverpb::{
 use crate::pb::membershippb::{
     Attributes, ClusterMemberAttrSetRequest, ClusterVersionSetRequest, DowngradeInfoSetRequest,
 };
+use crate::pb::redact::debug_only;
 use crate::pb::write::{self, Release};
 use crate::schema::{Member, Version};
 use crate::store::auth::{AuthChange, AuthError, Identity};
@@ -390,7 +391,6 @@ impl Waiter {
 }
 
 /// A command that is encoded and ready for the WAL.
-#[derive(Debug)]
 pub struct Proposal {
     pub(crate) command: Command,
     pub(crate) identity: Option<Identity>,
@@ -399,6 +399,9 @@ pub struct Proposal {
     /// `None` if no caller waits for the outcome.
     pub(crate) waiter: Option<Waiter>,
 }
+
+// The encoded entry can hold a password hash.
+debug_only!(Proposal: command, identity);
 
 impl Proposal {
     pub fn new(request: WriteRequest, id: u64, release: Release, waiter: Option<Waiter>) -> Self {

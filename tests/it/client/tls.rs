@@ -1,6 +1,6 @@
 //! Tests of TLS connections and their failure causes, with generated certificates.
 
-use etcdkit::client::{Cause, Client, ConfigError, Error, Tls};
+use etcdkit::client::{Cause, Client, Config, ConfigError, Error, Tls};
 use rcgen::{BasicConstraints, CertificateParams, IsCa, KeyPair};
 
 use crate::client::retry::put;
@@ -211,4 +211,23 @@ async fn invalid_files_are_reported_before_connecting() {
     let error = Client::new(config).unwrap_err();
     assert!(matches!(&error, Error::Config(ConfigError::NoPem { file, .. }) if *file == empty));
     assert!(error.to_string().ends_with("empty.crt: no certificate in PEM form"), "{error}");
+}
+
+#[tokio::test]
+async fn certificates_in_memory_replace_the_files() {
+    let ca = Authority::new();
+    let (server, own) = (ca.issue(&["127.0.0.1"]), ca.issue(&["app"]));
+    let fake = FakeServer::start_with(Some(acceptor(&server, Some(&ca))), reply_ok).await;
+    let tls = Tls { ca: Some("missing.crt".into()), ..Tls::default() };
+    let config = Config { endpoints: vec![fake.endpoint()], tls, ..Config::default() };
+    let builder =
+        || Client::builder(config.clone()).ca_pem(ca.pem()).client_cert_pem(&own.cert, &own.key);
+    builder().build().unwrap().set("k", "v").await.unwrap();
+
+    let distrustful = builder().ca_pem(Authority::new().pem()).build().unwrap();
+    assert_eq!(cause(&distrustful).await, Cause::UnknownAuthority);
+    let error = builder().client_cert_pem(&own.cert, &server.key).build().unwrap_err();
+    assert!(matches!(error, Error::Config(ConfigError::KeyMismatch { .. })), "{error}");
+    let error = builder().ca_pem("").build().unwrap_err().to_string();
+    assert!(error.contains("<CA in memory>"), "{error}");
 }

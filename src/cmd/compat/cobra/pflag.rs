@@ -11,6 +11,7 @@ use clap::{Arg, ArgAction, Command, ValueHint};
 
 use super::{FlagError, annotation};
 use crate::cmd::compat::go_flags::{self, GoDuration, NumError, quoted};
+use crate::pb::redact::debug_only;
 
 /// The help heading of the flags and commands that exist only in native mode.
 pub const NATIVE_ONLY: &str = "Beyond etcd";
@@ -261,7 +262,7 @@ impl<'c> Flag<'c> {
 pub(super) struct Flags<'c>(pub(super) Vec<Flag<'c>>);
 
 /// A flag given on a command line (or through a variable), with its checked values.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub struct Given {
     pub name: String,
     /// One value, or the items of a list.
@@ -270,6 +271,9 @@ pub struct Given {
     pub inherited: bool,
     is_switch: bool,
 }
+
+// The value can be a password.
+debug_only!(Given: name, inherited);
 
 impl Given {
     /// Returns the arguments for clap: one `--name=value` per value.
@@ -291,7 +295,7 @@ impl Given {
 }
 
 /// A parsed command line.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Clone, Default, PartialEq, Eq)]
 pub struct Parsed {
     /// The flags in order of first use. A repeated flag replaces its value, unless it is a list.
     pub given: Vec<Given>,
@@ -300,6 +304,9 @@ pub struct Parsed {
     pub dash: Option<usize>,
     pub help: bool,
 }
+
+// An argument can hold a password.
+debug_only!(Parsed: given, dash, help);
 
 impl Parsed {
     /// Returns the command line for clap, without a program name.

@@ -110,7 +110,7 @@ async fn lead(
             return Err(Error::new(format_args!("lost the place in the election: {gone}")));
         }
     }
-    let request = RangeRequest { key: election.key().clone(), ..Default::default() };
+    let request = RangeRequest::new(election.key());
     let own = session.call("KV/Range", session.client.range(request)).await?;
     context.show(&session.output, &own)?;
     context.out.flush()?;

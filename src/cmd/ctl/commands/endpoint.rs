@@ -15,7 +15,7 @@ use crate::cmd::output::{Format, write_stderr};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
-    AlarmResponse, AlarmType, HashKvRequest, RangeRequest, ResponseHeader,
+    AlarmResponse, AlarmType, HashKvRequest, RangeRequest, ResponseHeader, StatusResponse,
 };
 
 #[derive(Debug, clap::Args)]
@@ -90,7 +90,7 @@ struct Checked {
 /// Sends a linearizable read, and lists the alarms if the endpoint is healthy.
 async fn check(at: usize, client: Client) -> Checked {
     let began = Instant::now();
-    let key = RangeRequest { key: b"health"[..].into(), ..RangeRequest::default() };
+    let key = RangeRequest::new("health");
     let commit = client.range(key).await.map(|reply| reply.header);
     let took = began.elapsed().into();
     let alarms = if is_healthy(&commit) { Some(client.alarm(alarm::every()).await) } else { None };
@@ -215,8 +215,7 @@ fn status(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
         let endpoint = target.endpoint.clone();
         let session = setup.anonymous(std::slice::from_ref(&endpoint), &runtime, "etcd-client")?;
         session.log_in()?;
-        let client = session.client.within(session.timeout());
-        let call = session.call("Maintenance/Status", client.status());
+        let call = session.call("Maintenance/Status", member_status(setup, &session, &endpoint));
         match ask(&session, &target, call, |response| response.header) {
             Ok(response) => list.push(output::Status { endpoint, response }),
             Err(failure) => {
@@ -228,6 +227,23 @@ fn status(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
     }
     context.show(&setup.output, &Statuses(list))?;
     if failed { Err(Error::reported(Exit::Error)) } else { Ok(()) }
+}
+
+/// A learner rejects logins, but accepts a token from a voter. Native mode then logs in through the
+/// configured endpoints. It does not start with them, because they may belong to different clusters.
+async fn member_status(
+    setup: &Setup,
+    session: &Session,
+    endpoint: &str,
+) -> Result<StatusResponse, client::Error> {
+    let result = session.client.within(session.timeout()).status().await;
+    if setup.mode == Mode::Native
+        && result.as_ref().is_err_and(|error| error.is(errors::NOT_FOR_LEARNER))
+        && let Ok(cluster) = setup.client(&setup.configured_endpoints)
+    {
+        return cluster.at(endpoint).within(session.timeout()).status().await;
+    }
+    result
 }
 
 fn hashkv(

@@ -188,7 +188,7 @@ fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Erro
 
 fn lease_of_key(key: &[u8], session: &Session) -> Result<i64, Error> {
     // A read of only the key would omit the lease in etcd 3.7.
-    let request = RangeRequest { key: key.to_vec().into(), ..RangeRequest::default() };
+    let request = RangeRequest::new(key);
     let name = go_flags::quoted(key);
     let unknown = format!("bad lease ID arg {name}, expecting ID in Hex or an existing key");
     let reply =

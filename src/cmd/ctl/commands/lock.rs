@@ -3,6 +3,7 @@
 mod guard;
 pub(crate) mod list;
 mod process_tree;
+mod signals;
 
 use std::ffi::{OsStr, OsString};
 use std::io::Write;
@@ -54,7 +55,8 @@ pub struct LockArgs {
     ///
     /// With stop, the command and its children get SIGTERM when no renewal has been confirmed for two
     /// thirds of the TTL, and SIGKILL before the TTL ends. They get SIGTERM at once if the lock's key
-    /// is deleted.
+    /// is deleted. If ekctl or the command is ended by a signal, they get SIGTERM, and SIGKILL one
+    /// TTL later. The lock is then released after all of them have exited.
     #[arg(long, value_name = "action", default_value = "warn", value_parser = ["warn", "stop"], help_heading = NATIVE_ONLY)]
     on_loss: String,
     #[arg(hide = true)]
@@ -191,7 +193,7 @@ async fn with_lease(
         ];
         context.out.flush()?;
         let ended = match args.stops_on_loss() {
-            true => guard::run(command, &variables, lease, &mutex).await?,
+            true => guard::run(command, &variables, lease, &mutex, stop).await?,
             false => run_watching(command, &variables, lease, session).await,
         };
         // Discard earlier signals, which were meant for the command. Yielding lets the runtime
@@ -207,7 +209,7 @@ async fn with_lease(
             Ok(()) => unlocked,
         };
     }
-    let request = RangeRequest { key, ..Default::default() };
+    let request = RangeRequest::new(key);
     let own = session.call("KV/Range", session.client.range(request)).await?;
     if own.kvs.is_empty() {
         return Err(Error::new("lock lost on init"));
@@ -217,7 +219,7 @@ async fn with_lease(
     tokio::select! {
         biased;
         () = stop.wanted() => stop.clean_up(unlock(&mut mutex, session)).await?,
-        cause = guard::loss(lease, &mutex), if args.stops_on_loss() => {
+        cause = mutex.lost(), if args.stops_on_loss() => {
             Err(Error::with(Exit::Conflict, format!("lost the lock: {cause}")))
         }
         gone = lease.gone() => {

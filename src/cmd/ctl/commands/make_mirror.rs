@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use crate::client::choice::revision_read;
 use crate::client::members::same_address;
-use crate::client::{self, Identity, Tls, WatchError, range_of_prefix};
+use crate::client::{self, Identity, Tls, WatchError};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::session::{Context, Session, Setup, monitor_leader, runtime};
 use crate::cmd::output::{write_stderr, write_stderr_line};
@@ -18,9 +18,10 @@ use crate::diagnostic::Diagnostic;
 use crate::ops::mirror::{Mirror, MirrorError, MirrorOptions};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::RangeRequest;
+use crate::pb::redact::debug_only;
 use crate::signals::TerminationHook;
 
-#[derive(Debug, clap::Args)]
+#[derive(clap::Args)]
 #[command(
     override_usage = "make-mirror [options] <destination>",
     after_help = "The destination is a comma-separated list of the endpoints of one cluster.",
@@ -64,6 +65,9 @@ pub struct MirrorArgs {
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
+
+// `--dest-user` can hold a password too.
+debug_only!(MirrorArgs: prefix, dest_prefix, rev);
 
 const REPORT_INTERVAL: Duration = Duration::from_secs(30);
 
@@ -122,11 +126,8 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Error>
         batch_existing: native,
         retry: native,
     };
-    let on_outage = |error: &client::Error| {
-        write_stderr(&format!("note: waiting for the destination: {error}\n"))
-    };
-    let mirror =
-        Mirror::new(&source.client, &destination.client, options, &on_outage, &RESUME_REVISION);
+    let note = |text: &str| write_stderr(&format!("note: {text}\n"));
+    let mirror = Mirror::new(&source.client, &destination.client, options, &note, &RESUME_REVISION);
     let _hook = native.then(|| TerminationHook::install(note_resume_revision));
     source.block_on(async {
         if native && args.rev > 1 {
@@ -176,7 +177,8 @@ fn note_resume_revision() {
 
 /// etcd accepts a watch at a future revision, and sends none of the changes before it.
 async fn warn_if_ahead_of_source(args: &MirrorArgs, source: &Session) {
-    let read = RangeRequest { key: range_of_prefix(args.prefix.as_bytes()).key, ..revision_read() };
+    let read =
+        RangeRequest { key: RangeRequest::prefix(args.prefix.as_bytes()).key, ..revision_read() };
     // The mirror itself reports an unreachable source.
     let reply = source.client_with_timeout().range(read).await;
     let Some(current) = reply.ok().and_then(|reply| Some(reply.header?.revision)) else { return };

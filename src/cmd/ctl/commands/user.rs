@@ -17,6 +17,7 @@ use crate::pb::etcdserverpb::{
     AuthUserGetRequest, AuthUserGrantRoleRequest, AuthUserGrantRoleResponse, AuthUserListResponse,
     AuthUserRevokeRoleRequest, AuthUserRevokeRoleResponse,
 };
+use crate::pb::redact::debug_only;
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::response())]
@@ -59,7 +60,7 @@ pub enum UserCommand {
     RevokeRole(UserArgs),
 }
 
-#[derive(Debug, clap::Args)]
+#[derive(clap::Args)]
 pub struct UserAddArgs {
     /// Prompt twice for the password; if false, use the first word of stdin
     #[arg(long, value_name = "bool", num_args = 0..=1, default_value = "true", default_missing_value = "true", action = clap::ArgAction::Set)]
@@ -73,6 +74,9 @@ pub struct UserAddArgs {
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
+
+// The argument can be `NAME:PASSWORD`.
+debug_only!(UserAddArgs: interactive, no_password);
 
 #[derive(Debug, clap::Args)]
 pub struct UserArgs {

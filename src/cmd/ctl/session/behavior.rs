@@ -17,7 +17,7 @@ pub(crate) struct Behavior {
     pub(crate) validates_as_clientv3: bool,
     /// Commands avoid a member without a leader, and say so when one causes a stall.
     pub(crate) checks_leader: bool,
-    /// All calls of a command must reach the same cluster.
+    /// All calls of a command must reach the same cluster, and watches notice a restore.
     pub(crate) pins_cluster: bool,
     /// Saved contexts and `--password-file` apply, and `--debug` hides the secrets.
     pub(crate) uses_saved_settings: bool,

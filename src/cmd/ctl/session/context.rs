@@ -3,7 +3,6 @@
 use std::ffi::OsString;
 use std::io;
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::time::Instant;
 
 use clap::{Args, FromArgMatches};
@@ -19,11 +18,11 @@ use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::output::{Format, Output, OutputOptions, Show, stderr, warn, write_stderr};
 use crate::cmd::{Error, Exit, Mode, password};
+use crate::pb::redact::debug_only;
 
 const PREFIX: &str = "ETCDCTL";
 
 /// What every command receives: the mode, the global flags and stdout.
-#[derive(Debug)]
 pub(crate) struct Context {
     pub(crate) mode: Mode,
     pub(crate) behavior: Behavior,
@@ -43,6 +42,9 @@ pub(crate) struct Context {
     /// Arguments beyond the usage line that have not been reported yet.
     surplus: Vec<OsString>,
 }
+
+// The command line can hold a password.
+debug_only!(Context: mode, globals);
 
 impl Context {
     pub(crate) fn new(
@@ -179,10 +181,11 @@ impl Context {
         let format = named(if decodes { "simple" } else { &globals.write_out })
             .ok_or_else(Error::unknown_format)?;
         let output = OutputOptions { hex: globals.hex, ..OutputOptions::of(format) };
-        let pin = self.cluster_pin();
+        let pin = ClusterPin::strict(|message| warn(message));
         let mut setup = Setup {
             mode: self.mode,
             behavior: self.behavior,
+            configured_endpoints: globals.endpoints.clone(),
             globals,
             inherited,
             output,
@@ -298,22 +301,14 @@ impl Context {
         Setup {
             mode: self.mode,
             behavior: self.behavior,
+            configured_endpoints: endpoints.clone(),
             globals: Globals { endpoints, context: String::new(), ..self.globals.clone() },
             inherited: self.inherited.clone(),
             output: OutputOptions::of(Format::Simple),
             tls,
             identity,
-            pin: self.cluster_pin(),
+            pin: ClusterPin::strict(|message| warn(message)),
             read_only: None,
-        }
-    }
-
-    /// In native mode, returns the state that keeps a command's calls within one cluster.
-    fn cluster_pin(&self) -> Arc<ClusterPin> {
-        if self.behavior.pins_cluster {
-            ClusterPin::strict(|message| warn(message))
-        } else {
-            Arc::default()
         }
     }
 

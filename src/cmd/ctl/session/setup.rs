@@ -27,6 +27,8 @@ pub(crate) struct Setup {
     /// The inherited flags, including those that variables set.
     pub(crate) inherited: Inherited,
     pub(crate) output: OutputOptions,
+    /// The endpoints before `--member` replaced them.
+    pub(crate) configured_endpoints: Vec<String>,
     pub(super) tls: Tls,
     pub(super) identity: Identity,
     /// Shared by all clients of the command.
@@ -100,6 +102,8 @@ impl Setup {
         let proxy = Proxy::new(&variable("HTTPS_PROXY"), &variable("NO_PROXY"));
         Client::builder(settings)
             .proxy(proxy)
+            .check_members(self.behavior.pins_cluster)
+            .detect_restores(self.behavior.pins_cluster)
             .pin(self.pin.clone())
             .read_only(self.read_only.as_deref())
             .build()
@@ -165,8 +169,6 @@ impl Setup {
             max_request,
             max_reply,
             wait_for_ready: self.behavior.waits_for_ready || globals.wait_for_ready,
-            // With one endpoint there is nowhere to move, and the member may find a leader in time.
-            require_leader: self.behavior.checks_leader && endpoints.len() > 1,
             ..Config::default()
         })
     }

@@ -40,7 +40,7 @@ impl Store for ClusterStore<'_> {
     }
 
     fn get(&self, key: &[u8]) -> Result<Option<KeyValue>, SourceError> {
-        let request = RangeRequest { key: key.to_vec().into(), ..RangeRequest::default() };
+        let request = RangeRequest::new(key);
         Ok(self.runtime.block_on(self.client.range(request))?.kvs.pop())
     }
 

@@ -9,6 +9,7 @@ use hyper::header::{AUTHORIZATION, HeaderMap, HeaderName, HeaderValue};
 use tokio::time::Instant;
 
 use super::frame::Encoding;
+use crate::pb::redact::debug_only;
 use crate::pb::status::Code;
 use crate::server::error::Refused;
 
@@ -23,7 +24,7 @@ pub(crate) struct Peer {
 }
 
 /// Everything a handler knows about a call except its messages.
-#[derive(Debug, Clone)]
+#[derive(Clone)]
 pub struct Call {
     /// The method's full path: `/etcdserverpb.KV/Put`.
     pub method: &'static str,
@@ -38,6 +39,9 @@ pub struct Call {
     pub(crate) common_name: Option<Arc<str>>,
     pub(crate) via_gateway: bool,
 }
+
+// The headers hold the caller's token.
+debug_only!(Call: method, streams, deadline, peer);
 
 impl Call {
     /// Returns the first value of a metadata key.

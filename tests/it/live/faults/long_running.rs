@@ -288,3 +288,14 @@ fn watch_and_mirror_notice_a_restore() {
         resync.resumes(deadline, |job| job.output().contains("k\nrestored"));
     }
 }
+
+/// The reply of 3.5.1 to a progress request can overtake events, so it must not move the mirror.
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn mirror_does_not_trust_the_progress_of_an_old_release() {
+    let cluster = Cluster::launch(&binary("3.5.1", "etcd"), 1, &["--unsafe-no-fsync"]);
+    let script = "{ ekctl put a/1 v; ekctl put other v; } >/dev/null
+        ekctl make-mirror $ETCDCTL_ENDPOINTS --prefix a/ --dest-prefix b/ --rev 2 2>&1 &
+        ekctl watch b/1 --initial --count 1 >/dev/null; sleep 3; kill $!; wait";
+    assert_eq!(direct(&cluster).run(script).ok(), "note: --rev 3 resumes the mirror from here\n");
+}

@@ -113,3 +113,22 @@ fn grpc_proxy_is_not_a_member() {
         assert_eq!(first("endpoint status --cluster").ok().lines().count(), 3);
     }
 }
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn status_of_a_learner_uses_the_login_of_a_voter() {
+    let mut cluster = Cluster::launch(&newest(), 1, &["--unsafe-no-fsync", "--bcrypt-cost=4"]);
+    cluster.add_member(true);
+    let (voter, learner) = (cluster.url(0), cluster.url(1));
+    run_at(&cluster, &voter, "ekctl user add root:pw; ekctl auth enable").ok();
+    let status = |endpoints: &str, flags| {
+        run_at(&cluster, endpoints, &format!("ekctl endpoint status --user root:pw {flags}"))
+    };
+    for (endpoints, flags) in
+        [(&voter, "--cluster"), (&voter, "--member m1"), (&format!("{learner},{voter}"), "")]
+    {
+        let lines = status(endpoints, flags).ok();
+        assert!(lines.contains(&learner), "{lines}");
+    }
+    status(&learner, "").exits(1).warns("a learner rejects password logins");
+}

@@ -79,7 +79,7 @@ async fn compact(harness: &Harness, every: Duration, delta: i64) -> Error {
     let client = client.within(Duration::from_secs(5));
     loop {
         tokio::time::sleep(every).await;
-        let request = RangeRequest { key: "foo".into(), ..Default::default() };
+        let request = RangeRequest::new("foo");
         let revision = match harness.session.call("KV/Range", client.range(request)).await {
             Ok(reply) => reply.header.unwrap_or_default().revision - delta,
             Err(failure) => return failure,

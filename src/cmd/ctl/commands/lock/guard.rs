@@ -1,7 +1,7 @@
-//! `lock --on-loss stop`: ends the command before its lease can expire.
+//! `lock --on-loss stop`: keeps the command and its descendants from outliving the lock.
 //!
-//! A server restarts the lease's timer after it receives a renewal. The lease therefore lasts for at
-//! least one TTL from the moment when the last acknowledged renewal was sent.
+//! After a signal, the lock is held until they have all exited. If renewals fail, they are stopped
+//! on this schedule, which starts when the last acknowledged renewal was sent:
 //!
 //! ```text
 //! sent                       2/3 TTL    9/10 TTL   TTL
@@ -10,15 +10,21 @@
 //! ```
 
 use std::ffi::OsString;
+use std::io;
 use std::pin::pin;
+use std::process::ExitStatus;
 use std::time::Duration;
 
+use futures_util::future::maybe_done;
 use rustix::process::Signal;
-use tokio::time::{Instant, sleep, sleep_until};
+use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use super::process_tree::ProcessTree;
-use crate::client::{Mutex, Session as Lease};
+use super::signals::{Interruption, Signals};
+use crate::client::{Mutex, Session as Lease, run_on_thread};
+use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::exec::{self, Ended};
+use crate::cmd::output::warn;
 use crate::cmd::{Error, Exit};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -27,26 +33,20 @@ const DELETED_GRACE: Duration = Duration::from_secs(1);
 /// The longest wait for processes to disappear after SIGKILL.
 const KILL_TIMEOUT: Duration = Duration::from_secs(2);
 
-fn term_after(lease: &Lease) -> Duration {
-    lease.ttl() * 2 / 3
-}
-
-fn kill_after(lease: &Lease) -> Duration {
-    lease.ttl() * 9 / 10
-}
-
 /// Runs the command, and returns how it ended. Fails if the lock was lost, after stopping it.
 pub(super) async fn run(
     words: &[OsString],
     variables: &[(&str, OsString)],
     lease: &Lease,
     mutex: &Mutex,
+    listener: &mut Stop,
 ) -> Result<Result<(), Ended>, Error> {
     let lost =
         |outcome, cause| Error::with(Exit::Conflict, format!("lost the lock, {outcome}: {cause}"));
-    if lease.confirmed_at().elapsed() >= term_after(lease) {
-        return Err(lost("so the command was not started", overdue(lease).await));
+    if lease.is_overdue() {
+        return Err(lost("so the command was not started", mutex.lost().await));
     }
+    let mut signals = Signals::listen(listener)?;
     let not_started = |error| Ended::NotStarted { name: words[0].clone(), error };
     let mut tree = match ProcessTree::spawn(exec::command(words, variables, true)) {
         Ok(tree) => tree,
@@ -54,60 +54,81 @@ pub(super) async fn run(
     };
     let cause = tokio::select! {
         biased;
-        cause = loss(lease, mutex) => cause,
-        status = tree.wait() => return Ok(match status {
+        cause = mutex.lost() => cause,
+        status = supervise(&mut tree, &mut signals, lease.ttl()) => return Ok(match status {
             Ok(status) if status.success() => Ok(()),
             Ok(status) => Err(Ended::Status(status)),
-            Err(error) => {
-                // Nothing would notice the end of the command.
-                stop(&mut tree, Instant::now()).await;
-                Err(not_started(error))
-            }
+            Err(error) => Err(not_started(error)),
         }),
     };
     // Nothing is printed before the command has ended, because a full pipe would delay the signals.
-    let latest = lease.confirmed_at() + kill_after(lease);
-    let is_overdue = lease.confirmed_at().elapsed() >= term_after(lease);
-    let kill_at = if is_overdue { latest } else { latest.min(Instant::now() + DELETED_GRACE) };
+    let latest = lease.confirmed_at() + lease.ttl() * 9 / 10;
+    let kill_at =
+        if lease.is_overdue() { latest } else { latest.min(Instant::now() + DELETED_GRACE) };
     let survivors = stop(&mut tree, kill_at).await;
     if survivors.is_empty() {
         return Err(lost("so the command was stopped", cause));
     }
-    let pids: Vec<_> = survivors.iter().map(i32::to_string).collect();
     Err(lost("but the command could not be stopped", cause)
-        .hint(format!("end these processes yourself: {}", pids.join(" "))))
+        .hint(format!("end these processes yourself: {}", listed(&survivors))))
 }
 
-/// Waits until the lock is lost or about to be, and returns the cause.
-pub(super) async fn loss(lease: &Lease, mutex: &Mutex) -> String {
-    tokio::select! {
-        biased;
-        gone = lease.gone() => gone.to_string(),
-        () = mutex.deleted() => "its key was deleted".to_owned(),
-        cause = overdue(lease) => cause,
-    }
-}
-
-/// Waits until it is time for SIGTERM.
+/// Returns the command's status once the lock may be released.
 ///
-/// Meanwhile it renews every tenth of the TTL. At the usual third, an election could start with only
-/// another third left.
-async fn overdue(lease: &Lease) -> String {
-    let mut renewal = pin!(sleep(Duration::ZERO));
-    loop {
-        let term_at = lease.confirmed_at() + term_after(lease);
-        if Instant::now() >= term_at {
-            let seconds = lease.confirmed_at().elapsed().as_secs_f64();
-            return format!("no renewal of its lease was confirmed for {seconds:.1} s");
-        }
+/// A command that exits by itself may have started a daemon on purpose, which is left running.
+async fn supervise(
+    tree: &mut ProcessTree,
+    signals: &mut Signals<'_>,
+    grace: Duration,
+) -> io::Result<ExitStatus> {
+    let mut command = pin!(maybe_done(tree.wait()));
+    let interruption = tokio::select! {
+        biased;
+        interruption = signals.next() => Some(interruption),
+        () = &mut command => None,
+    };
+    if interruption == Some(Interruption::CtrlC) {
+        // SIGTERM would abort the cleanup that the command has just started.
         tokio::select! {
-            () = sleep_until(term_at) => {}
-            () = &mut renewal => {
-                lease.renew_now();
-                renewal.as_mut().reset(Instant::now() + lease.ttl() / 10);
-            }
+            _ = timeout(grace, &mut command) => {}
+            _ = signals.next() => {}
         }
     }
+    let has_exited =
+        matches!(command.as_mut().output_mut(), Some(Ok(status)) if !is_from_signal(*status));
+    // A command that handles a signal to the whole group can exit before this process sees it.
+    if interruption.is_some() || !has_exited || timeout(POLL_INTERVAL, signals.next()).await.is_ok()
+    {
+        stop_and_wait(tree, grace).await;
+    }
+    command.as_mut().await;
+    command.take_output().expect("the future has completed")
+}
+
+/// A shell exits with 128 plus the number of the signal that ended its last command.
+fn is_from_signal(status: ExitStatus) -> bool {
+    matches!(status.code(), None | Some(129..=192))
+}
+
+/// Stops the tree, and waits for any process that cannot be killed, such as another user's.
+async fn stop_and_wait(tree: &mut ProcessTree, grace: Duration) {
+    let survivors = stop(tree, Instant::now() + grace).await;
+    if survivors.is_empty() {
+        return;
+    }
+    let text = format!(
+        "holding the lock until these processes exit, because they cannot be killed: {}",
+        listed(&survivors)
+    );
+    // A full pipe must not block the renewals.
+    let _ = run_on_thread(move || warn(text)).await;
+    while !tree.signal(Signal::KILL).is_empty() {
+        sleep(KILL_TIMEOUT).await;
+    }
+}
+
+fn listed(pids: &[i32]) -> String {
+    pids.iter().map(i32::to_string).collect::<Vec<_>>().join(" ")
 }
 
 /// Sends SIGTERM, and SIGKILL at `kill_at`. Returns the IDs of the processes that outlive both.

@@ -41,7 +41,7 @@ impl ProcessTree {
     }
 
     /// Waits for the command itself. Adopted orphans that exit meanwhile are reaped too.
-    pub(super) async fn wait(&self) -> io::Result<ExitStatus> {
+    pub(super) fn wait(&self) -> impl Future<Output = io::Result<ExitStatus>> + use<> {
         let root = self.root;
         let reap = move || loop {
             match rustix::process::wait(WaitOptions::empty()) {
@@ -52,7 +52,7 @@ impl ProcessTree {
                 Err(error) => return Err(error.into()),
             }
         };
-        run_on_thread(reap).await?
+        async move { run_on_thread(reap).await? }
     }
 
     /// Returns the IDs of the processes that have not exited.

@@ -159,3 +159,47 @@ ekctl lease revoke ${key#*/} >/dev/null; wait $!; echo "exit $?""#,
     assert!(output.starts_with("Error: lost the place in the queue: lease "), "{output}");
     assert!(output.ends_with("exit 1\n"), "{output}");
 }
+
+/// The worker sends the signal, and counts the lock's keys at the end of its slow shutdown.
+#[test]
+#[cfg(target_os = "linux")]
+fn on_loss_stop_holds_the_lock_until_the_worker_has_shut_down() {
+    let output = with_server(
+        r#"cat >worker <<'END'
+sleep 600 &
+trap 'trap "" TERM; sleep 0.3; ekctl lock ls | grep -c job; exit' TERM
+eval "$1"
+while :; do wait; done
+END
+run() {
+    setsid -w env --default-signal ekctl lock job --ttl 60 --on-loss stop -- \
+        sh -c "$2"'export ekctl=$PPID wrapper=$$; sh worker "$0" & wait' "$1" 2>/dev/null
+    echo "exit $?"; ekctl lock ls
+}
+for signal in TERM INT HUP; do run "kill -$signal \$ekctl"; done
+run 'kill -TERM 0'
+run 'kill -KILL $wrapper'
+run 'kill -TERM $wrapper' 'trap "exit 143" TERM; '
+run 'kill -TERM 0' 'trap "exit 0" TERM; '"#,
+    );
+    assert_eq!(output, "1\nexit 255\n".repeat(5) + "1\nexit 143\n1\nexit 0\n");
+}
+
+#[test]
+fn on_loss_stop_kills_a_command_that_ignores_sigterm() {
+    let output = with_server(
+        r#"ekctl lock job --ttl 5 --on-loss stop -- sh -c 'trap "" TERM; kill $PPID; exec sleep 600'
+ekctl lock ls"#,
+    );
+    assert_eq!(output, "Error: signal: killed\n");
+}
+
+#[test]
+fn on_loss_stop_respects_nohup_and_leaves_the_daemon_of_a_finished_command() {
+    let output = with_server(
+        r#"trap '' HUP; mkfifo pipe
+ekctl lock job --on-loss stop -- sh -c 'echo alive >pipe & kill -HUP $PPID; sleep 0.3'
+echo "exit $?"; timeout 60 cat pipe"#,
+    );
+    assert_eq!(output, "exit 0\nalive\n");
+}

@@ -1,5 +1,11 @@
-//! Resuming `make-mirror`.
+//! Resuming `make-mirror`, and restores of its destination.
 
+use std::path::Path;
+
+use etcdkit::server::embedded::Server as Embedded;
+
+use crate::support::process::{Server, wait_until};
+use crate::support::sandbox;
 use crate::support::shell::bash;
 
 /// Runs a script next to `ekd`, and returns its stdout. `mirror` starts a mirror from `a/` to `b/`.
@@ -13,15 +19,15 @@ await() { ekctl watch $1 --initial --count 1 >/dev/null; }
 "#;
     let home = tempfile::tempdir().unwrap();
     std::fs::write(home.path().join("script"), format!("{functions}{script}")).unwrap();
-    bash(home.path(), "ekd run --watch-progress-notify-interval 100ms -- timeout 120 bash script")
+    bash(home.path(), "ekd run -- timeout 120 bash script")
 }
 
-/// Only a progress notification can move the mirror past revision 4, which is outside its prefix.
+/// Only a requested progress notification can move the mirror past revision 4, which is outside its prefix.
 #[test]
 fn stopped_mirror_resumes_after_a_compaction_of_other_keys() {
     let output = with_server(
         r#"put a/1; mirror; await b/1; put other; stop >/dev/null
-for pause in 0.5 1 2 4 8 16; do
+for pause in 2 4 8 16; do
     mirror --rev 3; sleep $pause; stop >stopped
     grep -q 'rev 5' stopped && break
 done
@@ -40,4 +46,75 @@ fn revision_ahead_of_the_source_causes_a_warning() {
     let warning = "warning: the source is only at revision 2, so the mirror skips every change \
                    before revision 4\nhint: if the source was restored, run the mirror without --rev";
     assert!(output.contains(warning), "{output}");
+}
+
+#[test]
+fn changes_by_another_client_are_not_a_restore() {
+    let output = with_server(
+        r#"compact() { ekctl compaction $(ekctl get x -w fields | sed -n 's/"Revision" : //p') >/dev/null; }
+put a/1; mirror; await b/1
+ekctl del b/1 >/dev/null; put a/2; await b/2
+put b/2; compact; put a/3; await b/3; stop"#,
+    );
+    assert!(output.starts_with("exit 143\n"), "{output}");
+}
+
+#[test]
+fn destination_user_needs_no_read_permission() {
+    let output = with_server(
+        r#"{ ekctl user add root:pw; ekctl user add copy:pw; ekctl role add copy; ekctl user grant-role copy copy
+ekctl role grant-permission copy write b/ --prefix; ekctl auth enable; } >/dev/null
+export ETCDCTL_USER=root:pw ETCDCTL_DIAL_TIMEOUT=30s
+mirror --dest-user copy:pw; for n in 1 2 3; do put a/$n; await b/$n; done; stop"#,
+    );
+    assert!(output.starts_with("exit 143\nnote: the user cannot read the destination"), "{output}");
+}
+
+/// Restores `backup.db` with a revision bump. Every restore has the same cluster ID.
+fn restored(home: &Path, name: &str, port: u16) -> Embedded {
+    bash(
+        home,
+        &format!(
+            "ekutl snapshot restore backup.db --data-dir {name} --bump-revision 1000 --mark-compacted"
+        ),
+    );
+    Embedded::builder().data_dir(home.join(name)).port(port).start().unwrap()
+}
+
+#[test]
+fn destination_that_lost_a_write_ends_the_mirror() {
+    for (lost, later, key) in [
+        ("ekctl put new 1", ":", "new"),
+        ("ekctl put old 2", "ekctl put old 3", "old"),
+        ("ekctl del old", "ekctl put other 1", "old"),
+        ("ekctl put new 1; ekctl put brief 1; ekctl del brief", "ekctl put other 1", "new"),
+    ] {
+        let scratch = tempfile::tempdir().unwrap();
+        let home = scratch.path();
+        let run = |server: &Embedded, script: &str| {
+            bash(home, &format!("export ETCDCTL_ENDPOINTS={}; {script}", server.endpoint()))
+        };
+        let source = Embedded::start().unwrap();
+        run(&source, "ekctl snapshot save backup.db; ekctl put old 1");
+        let destination = restored(home, "first", 0);
+        let port = destination.endpoint().rsplit(':').next().unwrap().parse().unwrap();
+        let mut command = sandbox::tool(home, "ekctl");
+        command.args(["--endpoints", source.endpoint(), "make-mirror", destination.endpoint()]);
+        let mut mirror = Server::spawn(&mut command, String::new(), home.join("log"));
+        run(
+            &destination,
+            "ekctl watch old --initial --count 1; rm backup.db; ekctl snapshot save backup.db",
+        );
+
+        // Once the marker arrives, the mirror has seen the replies to the earlier writes.
+        run(&source, &format!("{lost}; ekctl put marker 1; ekctl del marker"));
+        run(&destination, "ekctl watch marker --rev 1002 --count 2");
+        destination.stop().unwrap();
+        let _destination = restored(home, "second", port);
+        run(&source, later);
+        let status = wait_until("the mirror exits", || mirror.child.try_wait().unwrap());
+        let log = mirror.read_log();
+        assert!(log.contains(&format!("it has lost the mirror's last change to {key:?}")), "{log}");
+        assert_eq!(status.code(), Some(1));
+    }
 }

@@ -1,0 +1,52 @@
+//! The signals that make `lock --on-loss stop` end its command.
+
+use std::fs::File;
+use std::future::poll_fn;
+use std::task::Poll;
+
+use nix::sys::signal::Signal::{SIGHUP, SIGQUIT};
+use rustix::process::getpgrp;
+use rustix::termios::tcgetpgrp;
+use tokio::signal::unix::{Signal, SignalKind};
+
+use crate::cmd::Error;
+use crate::cmd::ctl::args::{Stop, listen};
+use crate::signals::is_default;
+
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Interruption {
+    /// SIGINT in the foreground of a terminal, which sends it to the command too.
+    CtrlC,
+    Other,
+}
+
+pub(super) struct Signals<'a> {
+    stop: &'a mut Stop,
+    others: Vec<Signal>,
+}
+
+impl<'a> Signals<'a> {
+    /// Adds SIGHUP and SIGQUIT to the signals of `stop`, unless they are ignored, as under `nohup`.
+    pub(super) fn listen(stop: &'a mut Stop) -> Result<Self, Error> {
+        let fatal = [SIGHUP, SIGQUIT].into_iter().filter(|signal| is_default(*signal));
+        let others = fatal.map(|signal| listen(SignalKind::from_raw(signal as i32)));
+        Ok(Self { stop, others: others.collect::<Result<_, _>>()? })
+    }
+
+    /// Waits for a signal. This method is cancel safe.
+    pub(super) async fn next(&mut self) -> Interruption {
+        let other = poll_fn(|cx| {
+            let has_arrived = self.others.iter_mut().any(|signal| signal.poll_recv(cx).is_ready());
+            if has_arrived { Poll::Ready(()) } else { Poll::Pending }
+        });
+        let is_sigint = tokio::select! {
+            kind = self.stop.next() => kind == SignalKind::interrupt(),
+            () = other => false,
+        };
+        if is_sigint && is_in_foreground() { Interruption::CtrlC } else { Interruption::Other }
+    }
+}
+
+fn is_in_foreground() -> bool {
+    File::open("/dev/tty").is_ok_and(|terminal| tcgetpgrp(terminal) == Ok(getpgrp()))
+}
