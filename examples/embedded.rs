@@ -7,7 +7,7 @@
 
 use std::io::Write as _;
 
-use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest};
+use etcdkit::pb::etcdserverpb::RangeRequest;
 use etcdkit::server::embedded::Server;
 
 #[tokio::main(flavor = "current_thread")]
@@ -20,12 +20,8 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     writeln!(out, "serving on {}", server.endpoint())?;
 
     let client = server.client();
-    let put = PutRequest { key: "greeting".into(), value: "hello".into(), ..Default::default() };
-    client.put(put).await?;
-
-    // In etcd's API, the range from "\0" to "\0" is every key.
-    let all = RangeRequest { key: "\0".into(), range_end: "\0".into(), ..Default::default() };
-    for pair in client.range(all).await?.kvs {
+    client.set("greeting", "hello").await?;
+    for pair in client.range(RangeRequest::prefix("")).await?.kvs {
         writeln!(out, "{} ({} bytes)", pair.key.escape_ascii(), pair.value.len())?;
     }
     Ok(server.stop()?)
