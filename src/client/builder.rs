@@ -96,8 +96,8 @@ impl ClientBuilder {
     /// [`Error::SplitCluster`]. A stray endpoint goes unnoticed if it alone responds.
     ///
     /// Calls require a leader, as with [`Config::require_leader`]. A read or a lease renewal in
-    /// flight leaves a member that loses its leader. A write in flight fails with an unknown
-    /// [outcome](Error::outcome).
+    /// flight leaves a member that loses its leader. A write in flight can time out with an
+    /// unknown [outcome](Error::outcome).
     pub fn check_members(self, enable: bool) -> Self {
         Self { checks_members: enable, ..self }
     }

@@ -47,7 +47,8 @@
 //!
 //! The client emits [`tracing`] events with targets under `etcdkit::client`. A lost connection or
 //! a stray endpoint is a `WARN` event, and a reconnection is `INFO`. Each retry, failed connection
-//! attempt and interrupted stream is `DEBUG`. Events hold no keys, values or credentials.
+//! attempt and interrupted stream is `DEBUG`. Events hold no keys or values, and nothing from
+//! the [`Identity`].
 //!
 //! # Cancellation
 //!

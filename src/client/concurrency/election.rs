@@ -94,9 +94,9 @@ impl Election {
     /// Completes when the leader must stop its work, or at once if this candidate does not lead.
     ///
     /// It has the guarantees and limits of [`Mutex::lost`](crate::client::Mutex::lost). Call
-    /// [`resign`](Self::resign) or drop the session once the work has stopped.
-    pub async fn lost(&self) -> LockLost {
-        self.session.loss(&self.key, self.is_held.then_some(self.revision)).await
+    /// [`resign`](Self::resign) or [`Session::close`] once the work has stopped.
+    pub fn lost(&self) -> impl Future<Output = LockLost> + Send + use<> {
+        self.session.clone().loss(self.key.clone(), self.is_held.then_some(self.revision))
     }
 
     /// Steps down, or leaves the queue.

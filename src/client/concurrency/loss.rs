@@ -16,7 +16,7 @@ use crate::client::KeepAliveError;
 /// Returned by [`Mutex::lost`](crate::client::Mutex::lost) and
 /// [`Election::lost`](crate::client::Election::lost).
 #[derive(Debug, Clone, thiserror::Error)]
-#[error("{reason}")]
+#[error("lost the lock: {reason}")]
 #[non_exhaustive]
 pub struct LockLost {
     reason: Reason,
@@ -37,6 +37,10 @@ enum Reason {
 }
 
 impl LockLost {
+    pub(crate) fn reason(&self) -> String {
+        self.reason.to_string()
+    }
+
     /// Returns the time from now until the lease can expire, which is the time left to stop.
     ///
     /// It is zero if another holder may already be running.
@@ -47,13 +51,13 @@ impl LockLost {
 
 impl Session {
     /// Waits until `key` is lost or about to be. `held` is its create revision, if it is the holder.
-    pub(super) async fn loss(&self, key: &Bytes, held: Option<i64>) -> LockLost {
+    pub(super) async fn loss(self, key: Bytes, held: Option<i64>) -> LockLost {
         let reason = match held {
             None => Reason::NotHeld,
             Some(revision) => tokio::select! {
                 biased;
                 gone = self.gone() => Reason::Lease(gone),
-                () = self.wait_for_deletion(key, revision) => Reason::Deleted,
+                () = self.wait_for_deletion(&key, revision) => Reason::Deleted,
                 () = self.renew_until_overdue() => Reason::Overdue(self.confirmed_at().elapsed()),
             },
         };

@@ -118,10 +118,14 @@ impl Mutex {
     ///
     /// If renewals fail, it completes a third of the TTL before the lease can expire, and so before
     /// another holder can start. There is no such notice if someone deletes the key or revokes the
-    /// lease, or if this process is paused. It completes at once if the lock is not held.
+    /// lease, if the cluster is restored from a backup, or if this process is paused. It completes at
+    /// once if the lock is not held when you call this method.
     ///
-    /// The session may still own the lock afterwards, so call [`unlock`](Self::unlock) or drop the
-    /// session once the work has stopped.
+    /// The session may still own the lock afterwards, so call [`unlock`](Self::unlock) or
+    /// [`Session::close`] once the work has stopped.
+    ///
+    /// The future does not borrow the lock, so you can spawn it. It keeps the session alive, and
+    /// also completes after an unlock.
     ///
     /// While the future is polled, the lease is renewed every tenth of its TTL. With
     /// [`check_members`](crate::client::ClientBuilder::check_members), a TTL of 10 s outlasts a
@@ -147,14 +151,14 @@ impl Mutex {
     /// mutex.lock().await?;
     /// tokio::select! {
     ///     biased;
-    ///     lost = mutex.lost() => eprintln!("lost the lock: {lost}"),
+    ///     lost = mutex.lost() => eprintln!("{lost}"),
     ///     () = migrate() => {}
     /// }
     /// mutex.unlock().await?;
     /// # Ok(()) }
     /// ```
-    pub async fn lost(&self) -> LockLost {
-        self.session.loss(&self.key, self.is_held.then_some(self.revision)).await
+    pub fn lost(&self) -> impl Future<Output = LockLost> + Send + use<> {
+        self.session.clone().loss(self.key.clone(), self.is_held.then_some(self.revision))
     }
 
     /// Releases the lock, or leaves its queue.

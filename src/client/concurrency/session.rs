@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
 use crate::client::error::{Code, Error, Outcome};
 use crate::client::keepalive::{KeepAlive, KeepAliveError};
@@ -207,7 +207,8 @@ impl Session {
                 let header = self.is_ours(key, revision).await?;
                 self.watch_for_deletion(key.clone(), header.revision).await
             };
-            match watched.await {
+            // After a restore, the key can be gone without an event, so read it again now and then.
+            match timeout(self.ttl(), watched).await.unwrap_or(Ok(false)) {
                 Err(RecipeError::SessionExpired) | Ok(true) => return,
                 Err(_) | Ok(false) => sleep(RETRY_DELAY).await,
             }

@@ -60,8 +60,8 @@ impl WatchError {
 /// If the cluster is restored from a backup, a watch can miss events without an error. See
 /// [`ClientBuilder::detect_restores`](crate::client::ClientBuilder::detect_restores).
 ///
-/// A `Watcher` is also a [`Stream`], which ends after its first error. [`Watcher::next`] takes
-/// precedence over `StreamExt::next`, and behaves like `TryStreamExt::try_next`.
+/// A `Watcher` is also a [`Stream`], which ends after its first error. [`Watcher::next`] behaves
+/// like `TryStreamExt::try_next`. It hides `StreamExt::next`, unless the watcher is boxed or pinned.
 #[derive(Debug)]
 pub struct Watcher {
     id: u64,

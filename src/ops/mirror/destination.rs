@@ -2,7 +2,7 @@
 //!
 //! A restore with a revision bump can keep the cluster ID and raises the revision, so only the keys
 //! show it. A restore loses the newest writes first. Each write is therefore a transaction that
-//! checks the last put whose key should still exist, and the last deletions after that put.
+//! checks the last put whose key should still exist, and some deletions after that put.
 
 use std::collections::VecDeque;
 
@@ -26,13 +26,15 @@ struct Write {
     revision: i64,
     /// The key's mod revision after the write, which is 0 for a deletion.
     mod_revision: i64,
+    /// The revision of the first remembered put of the key, or 0 if there is none.
+    since: i64,
 }
 
 pub(super) struct Destination<'a> {
     client: &'a Client,
     note: &'a dyn Fn(&str),
     history: History,
-    /// The last write of each remembered key is in one of these two lists, oldest first.
+    /// The last write of each remembered key is in one of these two lists. The newest put is last.
     puts: VecDeque<Write>,
     deletions: VecDeque<Write>,
     /// The destination's revision when it last passed a check.
@@ -106,8 +108,12 @@ impl<'a> Destination<'a> {
             self.history.confirm(header)?;
             if found != write.mod_revision {
                 if self.is_lost(&write, found).await? {
+                    // A deletion and a compaction between two checks look the same.
+                    let doubt =
+                        if found == 0 { ", unless another client deleted that key" } else { "" };
                     let key = write.key.escape_ascii();
-                    let evidence = format!("it has lost the mirror's last change to \"{key}\"");
+                    let evidence =
+                        format!("it has lost the mirror's last change to \"{key}\"{doubt}");
                     return Err(Error::HistoryChanged { evidence });
                 }
                 self.forget(&write.key);
@@ -155,15 +161,30 @@ impl<'a> Destination<'a> {
             Request::RequestDeleteRange(delete) => (&delete.key, 0),
             Request::RequestRange(_) | Request::RequestTxn(_) => return,
         };
+        let since =
+            self.puts.iter().find(|put| put.key == key).map_or(mod_revision, |put| put.since);
+        let write = Write { key: key.clone(), revision, mod_revision, since };
         self.forget(key);
-        let (list, limit) = match mod_revision {
-            0 => (&mut self.deletions, MAX_DELETIONS),
-            _ => (&mut self.puts, MAX_PUTS),
-        };
-        if list.len() == limit {
-            list.pop_front();
+        if mod_revision == 0 {
+            self.make_room_for_deletion();
+            self.deletions.push_back(write);
+        } else {
+            if self.puts.len() == MAX_PUTS {
+                self.puts.pop_front();
+            }
+            self.puts.push_back(write);
         }
-        list.push_back(Write { key: key.clone(), revision, mod_revision });
+    }
+
+    /// Keeps the deletions of long-lived keys. A short-lived key, such as a lock, is unlikely to be
+    /// in a backup, so its absence shows little.
+    fn make_room_for_deletion(&mut self) {
+        if self.deletions.len() == MAX_DELETIONS {
+            let last_put = self.puts.back().map_or(0, |put| put.revision);
+            let worth = |write: &Write| (write.revision > last_put, write.revision - write.since);
+            self.deletions.make_contiguous().sort_by_key(worth);
+            self.deletions.pop_front();
+        }
     }
 
     fn forget(&mut self, key: &Bytes) {

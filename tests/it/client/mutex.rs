@@ -35,16 +35,21 @@ async fn lost_completes_without_notice_if_the_key_is_not_held() {
     let session = Session::new(&client, 600).await.unwrap();
     let (mut mutex, mut election) =
         (Mutex::new(&session, b"lock"), Election::new(&session, b"race"));
-    assert_eq!(mutex.lost().await.to_string(), "it is not held");
-    assert_eq!(election.lost().await.to_string(), "it is not held");
+    assert_eq!(mutex.lost().await.to_string(), "lost the lock: it is not held");
+    assert_eq!(election.lost().await.to_string(), "lost the lock: it is not held");
     mutex.try_lock().await.unwrap();
     election.campaign(b"me").await.unwrap();
     assert!(mutex.lost().now_or_never().or(election.lost().now_or_never()).is_none());
+    let deposed = tokio::spawn(election.lost());
+    election.proclaim(b"still me").await.unwrap();
     for key in [mutex.key(), election.key()] {
         client.delete(key).await.unwrap();
     }
-    for lost in [mutex.lost().await, election.lost().await] {
-        assert_eq!((&*lost.to_string(), lost.time_left()), ("its key was deleted", Duration::ZERO));
+    for lost in [mutex.lost().await, deposed.await.unwrap()] {
+        assert_eq!(
+            (&*lost.to_string(), lost.time_left()),
+            ("lost the lock: its key was deleted", Duration::ZERO)
+        );
     }
 }
 
@@ -60,7 +65,7 @@ async fn holder_that_is_cut_off_has_a_third_of_the_ttl_to_stop() {
     let cut_off_at = tokio::time::Instant::now();
     tokio::time::pause();
     let lost = mutex.lost().await;
-    assert_eq!(lost.to_string(), "no renewal of its lease was confirmed for 40.0 s");
+    assert_eq!(lost.to_string(), "lost the lock: no renewal of its lease was confirmed for 40.0 s");
     assert_eq!(lost.time_left().as_secs_f64().round(), 20.0);
     assert!(cut_off_at.elapsed() + lost.time_left() <= Duration::from_secs(60));
 }

@@ -219,8 +219,8 @@ async fn with_lease(
     tokio::select! {
         biased;
         () = stop.wanted() => stop.clean_up(unlock(&mut mutex, session)).await?,
-        cause = mutex.lost(), if args.stops_on_loss() => {
-            Err(Error::with(Exit::Conflict, format!("lost the lock: {cause}")))
+        lost = mutex.lost(), if args.stops_on_loss() => {
+            Err(Error::with(Exit::Conflict, lost.to_string()))
         }
         gone = lease.gone() => {
             let error = Error::new(format_args!("lost the lock: {gone}"));

@@ -44,7 +44,7 @@ pub(super) async fn run(
     let lost =
         |outcome, cause| Error::with(Exit::Conflict, format!("lost the lock, {outcome}: {cause}"));
     if lease.is_overdue() {
-        return Err(lost("so the command was not started", mutex.lost().await));
+        return Err(lost("so the command was not started", mutex.lost().await.reason()));
     }
     let mut signals = Signals::listen(listener)?;
     let not_started = |error| Ended::NotStarted { name: words[0].clone(), error };
@@ -54,7 +54,7 @@ pub(super) async fn run(
     };
     let cause = tokio::select! {
         biased;
-        cause = mutex.lost() => cause,
+        loss = mutex.lost() => loss.reason(),
         status = supervise(&mut tree, &mut signals, lease.ttl()) => return Ok(match status {
             Ok(status) if status.success() => Ok(()),
             Ok(status) => Err(Ended::Status(status)),

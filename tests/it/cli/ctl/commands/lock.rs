@@ -203,3 +203,22 @@ echo "exit $?"; timeout 60 cat pipe"#,
     );
     assert_eq!(output, "exit 0\nalive\n");
 }
+
+/// `setsid -c` puts `ekctl` in the foreground of the terminal, and `kill -INT 0` acts as Ctrl-C.
+#[test]
+#[cfg(target_os = "linux")]
+fn on_loss_stop_does_not_interrupt_the_cleanup_after_ctrl_c() {
+    let home = tempfile::tempdir().unwrap();
+    let server = etcdkit::server::embedded::Server::start().unwrap();
+    let (_screen, device) = crate::support::terminal::terminal();
+    let script = r#"setsid -wc ekctl lock job --ttl 60 --on-loss stop -- \
+        sh -c 'trap "sleep 0.5 && echo cleaned" INT; kill -INT 0; exit 3'"#;
+    let mut command = crate::support::shell::bash_command(home.path(), script);
+    let output =
+        command.env("ETCDCTL_ENDPOINTS", server.endpoint()).stdin(device).output().unwrap();
+    assert_eq!(
+        (&output.stdout[..], output.status.code()),
+        (&b"cleaned\n"[..], Some(3)),
+        "{output:?}"
+    );
+}

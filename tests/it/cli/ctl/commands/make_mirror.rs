@@ -86,7 +86,11 @@ fn destination_that_lost_a_write_ends_the_mirror() {
     for (lost, later, key) in [
         ("ekctl put new 1", ":", "new"),
         ("ekctl put old 2", "ekctl put old 3", "old"),
-        ("ekctl del old", "ekctl put other 1", "old"),
+        (
+            "ekctl del old; for n in {1..9}; do ekctl lock job true; done",
+            "ekctl put other 1",
+            "old",
+        ),
         ("ekctl put new 1; ekctl put brief 1; ekctl del brief", "ekctl put other 1", "new"),
     ] {
         let scratch = tempfile::tempdir().unwrap();
