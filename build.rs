@@ -54,7 +54,10 @@ fn generate_clients(set: FileDescriptorSet, out: &Path) -> std::io::Result<()> {
     for package in packages {
         config.extern_path(format!(".{package}"), format!("crate::pb::{package}"));
     }
-    let clients = tonic_prost_build::configure().build_server(false).build_transport(false);
+    let clients = tonic_prost_build::configure()
+        .build_server(false)
+        .build_transport(false)
+        .codec_path("crate::client::grpc::codec::SmallBufferCodec");
     config.service_generator(clients.service_generator()).out_dir(out).compile_fds(set)
 }
 

@@ -135,6 +135,12 @@ impl Balancer {
         &self,
         route: &Route,
     ) -> Result<(Arc<Channel>, Arc<Conn>), Vec<Failure>> {
+        // With one connected endpoint, there is nothing to choose or to wait for.
+        if let [channel] = &*route.channels
+            && let View::Ready(conn) = channel.view()
+        {
+            return Ok((channel.clone(), conn));
+        }
         let ticket = self.next.fetch_add(1, Ordering::Relaxed);
         let mut turn_ends = Instant::now() + STAGGER;
         loop {

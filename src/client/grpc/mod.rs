@@ -2,6 +2,7 @@
 //!
 //! Nothing here retries or chooses an endpoint. That is the job of the layers above.
 
+mod codec;
 pub(crate) mod duplex;
 pub(crate) mod error;
 mod generated;

@@ -1,17 +1,17 @@
 //! The two layers that keep balanced calls on connected members of one cluster.
 //!
-//! Both do nothing unless the client's [`ClusterPin`] is enabled and the call has several endpoints.
+//! Both do nothing unless the client's `ClusterPin` is enabled and the call has several endpoints.
 
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
-use futures_util::future::BoxFuture;
+use futures_util::future::{BoxFuture, Either};
 use tokio::time::{sleep, timeout};
 use tower::{Service, ServiceExt};
 
 use super::call::{Call, LayerError, Request, Routed};
 use super::invoke::Invoke;
-use crate::client::choice::{ClusterPin, Scope, ask_leader, ask_view};
+use crate::client::choice::{Scope, ask_leader, ask_view};
 use crate::client::core::{Core, Options};
 use crate::client::error::{Code, Status};
 use crate::client::grpc::error::AttemptError;
@@ -20,8 +20,8 @@ use crate::client::grpc::stub::Stub;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::StatusRequest;
 
-fn pin_for<'c>(core: &'c Core, call: &Call) -> Option<&'c ClusterPin> {
-    Some(&*core.pin).filter(|pin| pin.is_enabled() && call.route.len() > 1)
+fn is_checked(core: &Core, call: &Call) -> bool {
+    core.pin.is_enabled() && call.route.len() > 1
 }
 
 /// Lets the endpoints vote on the cluster before the client's first call, and again if the pin
@@ -38,33 +38,32 @@ where
 {
     type Response = S::Response;
     type Error = LayerError;
-    type Future = BoxFuture<'static, Result<S::Response, LayerError>>;
+    type Future = Either<S::Future, BoxFuture<'static, Result<S::Response, LayerError>>>;
 
-    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), LayerError>> {
-        Poll::Ready(Ok(()))
+    fn poll_ready(&mut self, cx: &mut Context<'_>) -> Poll<Result<(), LayerError>> {
+        self.inner.poll_ready(cx)
     }
 
     fn call(&mut self, request: Request) -> Self::Future {
+        let call = request.call.clone();
+        // A stream outlives its member, so it needs every endpoint checked.
+        let scope = if call.method.shape == Shape::Duplex {
+            Scope::AllEndpoints
+        } else {
+            Scope::OneEndpoint
+        };
+        if !is_checked(&self.core, &call)
+            || call.is_part_of_vote
+            || !self.core.pin.needs_vote(scope)
+        {
+            return Either::Left(self.inner.call(request));
+        }
         let Self { inner, core } = self.clone();
-        Box::pin(async move {
-            let call = &request.call;
-            // A stream outlives its member, so it needs every endpoint checked.
-            let scope = if call.method.shape == Shape::Duplex {
-                Scope::AllEndpoints
-            } else {
-                Scope::OneEndpoint
-            };
-            if let Some(pin) =
-                pin_for(&core, call).filter(|pin| !call.is_part_of_vote && pin.needs_vote(scope))
-            {
-                // Boxed to keep the future of the common case small.
-                Box::pin(pin.vote(&core, call.deadline, scope))
-                    .await
-                    .map_err(LayerError::Aborted)?;
-                call.route.avoid_demoted();
-            }
+        Either::Right(Box::pin(async move {
+            core.pin.vote(&core, call.deadline, scope).await.map_err(LayerError::Aborted)?;
+            call.route.avoid_demoted();
             inner.oneshot(request).await
-        })
+        }))
     }
 }
 
@@ -81,24 +80,24 @@ where
 {
     type Response = S::Response;
     type Error = AttemptError;
-    type Future = BoxFuture<'static, Result<S::Response, AttemptError>>;
+    type Future = Either<S::Future, BoxFuture<'static, Result<S::Response, AttemptError>>>;
 
-    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), AttemptError>> {
-        Poll::Ready(Ok(()))
+    fn poll_ready(&mut self, cx: &mut Context<'_>) -> Poll<Result<(), AttemptError>> {
+        self.inner.poll_ready(cx)
     }
 
     fn call(&mut self, request: Routed) -> Self::Future {
+        if !is_checked(&self.core, &request.call) {
+            return Either::Left(self.inner.call(request));
+        }
         let Self { inner, core } = self.clone();
-        Box::pin(async move {
-            let Some(pin) = pin_for(&core, &request.call) else {
-                return inner.oneshot(request).await;
-            };
+        Either::Right(Box::pin(async move {
             if request.conn.cluster().is_none() {
                 let asked = probe(&core, &request, ask_view).await;
                 asked.map_err(|error| AttemptError::unsent(error.cause()))?;
             }
             let admitted =
-                pin.admit(&request.channel.endpoint.text, request.conn.cluster().flatten());
+                core.pin.admit(&request.channel.endpoint.text, request.conn.cluster().flatten());
             admitted.map_err(AttemptError::Excluded)?;
             // Only its reply shows whether a write was applied, so a write keeps waiting.
             if !(request.call.require_leader && request.call.method.repeatable) {
@@ -109,7 +108,7 @@ where
                 reply = inner.oneshot(request.clone()) => reply,
                 error = leader_lost(&core, &request) => Err(error),
             }
-        })
+        }))
     }
 }
 
