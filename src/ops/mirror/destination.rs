@@ -5,6 +5,7 @@
 //! checks the last put whose key should still exist, and some deletions after that put.
 
 use std::collections::VecDeque;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
@@ -26,8 +27,9 @@ struct Write {
     revision: i64,
     /// The key's mod revision after the write, which is 0 for a deletion.
     mod_revision: i64,
-    /// The revision of the first remembered put of the key, or 0 if there is none.
-    since: i64,
+    at: Instant,
+    /// How long the key had existed. It is the maximum if the put of a deleted key was forgotten.
+    age: Duration,
 }
 
 pub(super) struct Destination<'a> {
@@ -161,9 +163,12 @@ impl<'a> Destination<'a> {
             Request::RequestDeleteRange(delete) => (&delete.key, 0),
             Request::RequestRange(_) | Request::RequestTxn(_) => return,
         };
-        let since =
-            self.puts.iter().find(|put| put.key == key).map_or(mod_revision, |put| put.since);
-        let write = Write { key: key.clone(), revision, mod_revision, since };
+        let age = match self.puts.iter().find(|put| put.key == key) {
+            Some(put) => put.age + put.at.elapsed(),
+            None if mod_revision == 0 => Duration::MAX,
+            None => Duration::ZERO,
+        };
+        let write = Write { key: key.clone(), revision, mod_revision, at: Instant::now(), age };
         self.forget(key);
         if mod_revision == 0 {
             self.make_room_for_deletion();
@@ -181,7 +186,7 @@ impl<'a> Destination<'a> {
     fn make_room_for_deletion(&mut self) {
         if self.deletions.len() == MAX_DELETIONS {
             let last_put = self.puts.back().map_or(0, |put| put.revision);
-            let worth = |write: &Write| (write.revision > last_put, write.revision - write.since);
+            let worth = |write: &Write| (write.revision > last_put, write.age);
             self.deletions.make_contiguous().sort_by_key(worth);
             self.deletions.pop_front();
         }
