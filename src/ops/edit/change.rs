@@ -3,8 +3,7 @@
 use bytes::Bytes;
 
 use super::{Risk, Unreadable};
-use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
-use crate::pb::etcdserverpb::request_op::Request;
+use crate::pb::etcdserverpb::compare::CompareResult::Equal;
 use crate::pb::etcdserverpb::{Compare, DeleteRangeRequest, PutRequest, RequestOp, TxnRequest};
 use crate::pb::mvccpb::KeyValue;
 
@@ -131,23 +130,16 @@ impl Change {
     }
 
     pub(super) fn add_to(&self, txn: &mut TxnRequest) {
-        txn.compare.extend(self.guards().map(|(key, revision)| Compare {
-            key: key.clone(),
-            result: CompareResult::Equal.into(),
-            target: CompareTarget::Mod.into(),
-            target_union: Some(TargetUnion::ModRevision(revision)),
-            ..Compare::default()
-        }));
-        let delete = |key: &Bytes| {
-            let request = DeleteRangeRequest { key: key.clone(), ..DeleteRangeRequest::default() };
-            Request::RequestDeleteRange(request)
-        };
+        txn.compare.extend(
+            self.guards().map(|(key, revision)| Compare::mod_revision(key, Equal, revision)),
+        );
+        let delete = |key: &Bytes| RequestOp::from(DeleteRangeRequest::new(key));
         let write = match self.action() {
-            Action::Create | Action::Overwrite => Some(Request::RequestPut(self.to_put())),
+            Action::Create | Action::Overwrite => Some(self.to_put().into()),
             Action::Delete => Some(delete(&self.key)),
             _ => None,
         };
         let requests = write.into_iter().chain(self.source.iter().map(|from| delete(&from.key)));
-        txn.success.extend(requests.map(|request| RequestOp { request: Some(request) }));
+        txn.success.extend(requests);
     }
 }

@@ -12,9 +12,7 @@ use bytes::Bytes;
 use super::{Action, Change};
 use crate::client::{Client, Code, Error};
 use crate::pb::errors;
-use crate::pb::etcdserverpb::{
-    RangeRequest, RequestOp, TxnRequest, request_op::Request, response_op::Response,
-};
+use crate::pb::etcdserverpb::{RangeRequest, TxnRequest, response_op::Response};
 use crate::pb::mvccpb::KeyValue;
 
 // The initial limits of a transaction. Both are within etcd's default limits.
@@ -206,7 +204,7 @@ impl<'a> Writer<'a> {
 
     /// Returns the current state of each key.
     pub(super) async fn read(&mut self, keys: Vec<Bytes>) -> Result<Vec<Option<KeyValue>>, Error> {
-        let ranges = keys.into_iter().map(|key| RangeRequest { key, ..RangeRequest::default() });
+        let ranges = keys.into_iter().map(RangeRequest::new);
         self.ranges(ranges.collect()).await
     }
 
@@ -216,9 +214,8 @@ impl<'a> Writer<'a> {
         let mut length = self.max_operations;
         while !rest.is_empty() {
             length = length.min(rest.len());
-            let requests = rest[..length].iter().cloned().map(Request::RequestRange);
-            let success = requests.map(|request| RequestOp { request: Some(request) }).collect();
-            match self.client.txn(TxnRequest { success, ..TxnRequest::default() }).await {
+            let txn = rest[..length].iter().cloned().fold(TxnRequest::new(), TxnRequest::then);
+            match self.client.txn(txn).await {
                 Ok(reply) => {
                     self.revision = reply.header.unwrap_or_default().revision;
                     pairs.extend(reply.responses.into_iter().map(|op| match op.response {
