@@ -70,15 +70,11 @@ pub(super) fn find(
             // The replay repeats the writes after the put, whose entries are less certain.
             return Ok(Position::Found(put));
         }
-    } else if input.trees.iter().all(|own| end <= own.revision.high) {
+    } else if logs.starts_restored() && input.trees.iter().all(|own| end <= own.revision.high) {
         // A restore restarts the indexes. Only a restored database has more revisions than entries.
-        let puts = writes.count_puts(logs.run_start(index).unwrap_or(u64::MAX)..=index);
-        let is_fresh = puts == 0 && end > index.cast_signed();
-        let fits = index <= logs.last_index() && (is_fresh || wrote_last_row(0, index)?);
-        if !fits && logs.starts_restored() {
+        let is_fresh = writes.count_puts(0..=index) == 0 && end > index.cast_signed();
+        if index > logs.last_index() || !(is_fresh || wrote_last_row(0, index)?) {
             return Ok(Position::BeforeWal);
-        } else if !fits && !input.damaged && puts >= MIN_PUTS {
-            return Ok(Position::Unplaced(end));
         }
     }
     // No shared put places the base, so its index stands unless the input refutes it.

@@ -81,6 +81,11 @@ fn put_that_repeats_one_from_a_gap_does_not_move_a_backup() {
     for_each_case([111], backup_that_the_wal_reaches_repairs_everything);
 }
 
+#[test]
+fn backup_without_a_shared_put_keeps_its_index() {
+    for_each_case([121, 350, 380, 433, 438], backup_that_the_wal_reaches_repairs_everything);
+}
+
 fn for_each_case(seeds: impl IntoIterator<Item = u64>, check: fn(&mut Case<'_>, &mut Rng)) {
     let fails = |seed: &u64| {
         let mut random = Rng::with_seed(*seed);
