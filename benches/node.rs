@@ -159,8 +159,8 @@ fn main() {
     println!("taken up: {took:.2} s, {grown:.0} bytes of anonymous memory, {keys:?} keys");
     drop(parts);
     if let Some(live) = std::env::var_os("ETCDKIT_LIVE") {
-        let (took, anonymous_memory) = start_etcd(&Path::new(&live).join("3.7.1/etcd"), &dir);
-        println!("by etcd 3.7.1: {took:.2} s, {anonymous_memory:.0} bytes of anonymous memory");
+        let (took, anonymous_memory) = start_etcd(&Path::new(&live).join("3.7/etcd"), &dir);
+        println!("by etcd 3.7: {took:.2} s, {anonymous_memory:.0} bytes of anonymous memory");
     }
     std::fs::remove_dir_all(dir).expect("the folder is ours");
 }

@@ -284,7 +284,7 @@ fn restricted_user_on_ekd() {
 #[test]
 #[ignore = "needs real etcd in ETCDKIT_LIVE"]
 fn restricted_user_on_etcd() {
-    for (_, program) in servers(&["3.4", "3.5.1", "3.7.1"]) {
+    for (_, program) in servers() {
         follows_the_prefix_of_a_restricted_user(KubernetesSandbox::with_etcd(&program));
     }
 }

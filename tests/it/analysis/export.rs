@@ -35,7 +35,7 @@ fn import_adapts_to_small_server_limits() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn export_round_trips_through_etcd() {
-    for (_, program) in etcd::servers(&["3.4", "3.7.1"]) {
+    for (_, program) in etcd::servers_where(|version| version != "3.5.1") {
         check_round_trip(&KubernetesSandbox::with_etcd(&program));
     }
 }

@@ -43,7 +43,7 @@ fn ekd_and_its_snapshot_have_the_same_history() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn etcd_and_its_snapshot_have_the_same_history() {
-    for (_, program) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
+    for (_, program) in etcd::servers() {
         check_history(&KubernetesSandbox::with_etcd(&program));
     }
 }

@@ -165,7 +165,7 @@ fn get_watch_and_del_select_objects() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn get_watch_and_del_select_objects_in_etcd() {
-    for (_, program) in etcd::servers(&["3.4", "3.7.1"]) {
+    for (_, program) in etcd::servers_where(|version| version != "3.5.1") {
         check_get_watch_and_del(&KubernetesSandbox::with_etcd(&program));
     }
 }

@@ -136,7 +136,7 @@ fn ekd_and_its_snapshot_match_the_model() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn etcd_and_its_snapshot_match_the_model() {
-    for (_, program) in etcd::servers(&["3.4", "3.7.1"]) {
+    for (_, program) in etcd::servers_where(|version| version != "3.5.1") {
         check_selections(&KubernetesSandbox::with_etcd(&program));
     }
 }

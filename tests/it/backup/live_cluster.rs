@@ -14,7 +14,7 @@ use serde_json::Value;
 
 use super::harness::{QUICK, Recorder, delete, put, wait_for_backup};
 use super::s3::Minio;
-use crate::support::etcd::{binary, servers};
+use crate::support::etcd::{binary, newest_version};
 use crate::support::process::{Server, eventually};
 use crate::support::requests::txn;
 use crate::support::tracked_cluster::TrackedCluster;
@@ -81,7 +81,8 @@ impl Load {
 #[test]
 #[ignore = "needs real etcd and MinIO"]
 fn restores_equal_the_cluster_after_failures() {
-    let (version, etcd) = servers(&["3.7.1", "3.6.14", "3.5.1"]).remove(0);
+    let version = newest_version();
+    let etcd = binary(version, "etcd");
     let (mut cluster, mut minio) = (TrackedCluster::new(version, etcd), Minio::new());
     cluster.launch(&[]);
     let endpoints: Vec<_> = (0..3).map(|at| cluster.url(at)).collect();

@@ -6,7 +6,7 @@ use super::harness::{Monitor, QUICK, Recorder, wait_for_backup};
 use super::s3::Minio;
 use crate::support::assertions::assert_has;
 use crate::support::cluster::Cluster;
-use crate::support::etcd::{binary, servers};
+use crate::support::etcd::{binary, newest_version};
 use crate::support::process::{Server, eventually};
 use crate::support::shell::bash;
 
@@ -23,7 +23,8 @@ struct Production {
 
 impl Production {
     fn start() -> Self {
-        let (version, etcd) = servers(&["3.7.1", "3.6.14", "3.5.1"]).remove(0);
+        let version = newest_version();
+        let etcd = binary(version, "etcd");
         let cluster = Cluster::launch(&etcd, 3, &[]);
         Self { version, cluster, minio: Minio::new(), monitor: Monitor::new(), states: Vec::new() }
     }

@@ -3,7 +3,7 @@
 use rustix::process::Signal;
 
 use super::harness::{Setup, delete, now, put};
-use crate::support::etcd::servers;
+use crate::support::etcd::{newest, servers};
 use crate::support::process::eventually;
 
 macro_rules! scenarios {
@@ -34,7 +34,7 @@ scenarios!(
 
 fn on_each_etcd(scenario: fn(&mut Setup)) {
     std::thread::scope(|threads| {
-        for (version, binary) in servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
+        for (version, binary) in servers() {
             let thread = std::thread::Builder::new().name(format!("etcd {version}"));
             thread.spawn_scoped(threads, move || scenario(&mut Setup::on(binary))).unwrap();
         }
@@ -81,7 +81,7 @@ fn oversized_responses(setup: &mut Setup) {
 #[test]
 #[ignore = "needs real etcd"]
 fn many_small_events_do_not_stall_the_watch() {
-    let setup = Setup::on(servers(&["3.7.1", "3.6.14", "3.5.1"]).remove(0).1);
+    let setup = Setup::on(newest());
     setup.run("once");
     for batch in 0..1000 {
         setup.write((0..128).map(|key| put(&format!("{batch}/{key}"), "", 0)).collect());

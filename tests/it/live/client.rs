@@ -26,7 +26,7 @@ pub(crate) const JUST_BEFORE_RENEWAL: Duration = Duration::from_millis(2500);
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn basic_calls_work_on_every_version() {
-    for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
+    for (version, binary) in etcd::servers() {
         let cluster = Cluster::start(&binary, 1, &[]).await;
         let client = cluster.client().within(Duration::from_secs(5));
         client.put(put("a", "b")).await.unwrap();
@@ -34,7 +34,7 @@ async fn basic_calls_work_on_every_version() {
         assert_eq!(reply.kvs[0].value, "b");
         assert_eq!(reply.kvs[0].version, 1);
         let status = client.at(&cluster.endpoint(0)).status().await.unwrap();
-        assert!(status.version.starts_with(&version[..3]), "{}", status.version);
+        assert!(status.version.starts_with(etcd::minor(version)), "{}", status.version);
         let members = client.member_list(MemberListRequest::default()).await.unwrap();
         assert_eq!(members.members.len(), 1);
         let lease = client.lease_grant(LeaseGrantRequest { ttl: 60, id: 0 }).await.unwrap();
@@ -53,7 +53,7 @@ async fn basic_calls_work_on_every_version() {
             Ok(None) => panic!("an empty stream"),
             Err(Error::Status { status, .. }) => {
                 assert_eq!(status.code, etcdkit::client::Code::Unimplemented);
-                assert_ne!(version, "3.7.1");
+                assert_ne!(version, "3.7");
             }
             Err(other) => panic!("{other}"),
         }
@@ -79,7 +79,7 @@ fn numbers(range: std::ops::RangeInclusive<u32>) -> Vec<String> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn watch_sees_every_put_once_while_members_restart() {
-    for (version, binary) in etcd::servers(&["3.5.1", "3.7.1"]) {
+    for (version, binary) in etcd::servers_where(|version| version >= "3.5") {
         let cluster = Cluster::start(&binary, 3, &[]).await;
         let client = cluster.client().within(Duration::from_secs(20)).require_leader(true);
         let mut watcher = client.watch(watch("w", 0)).await.unwrap();
@@ -146,7 +146,8 @@ async fn each_watch_through_a_grpc_proxy_gets_its_own_events() {
     let address = format!("127.0.0.1:{}", free_ports(1)[0]);
     let mut command = sandbox::command(cluster.directory(), &binary);
     command.args(["grpc-proxy", "start", "--endpoints", &cluster.endpoint(0)]);
-    command.args(["--listen-addr", &address]);
+    // The proxy of a recent 3.5 exits if it cannot connect to its advertised URL.
+    command.args(["--listen-addr", &address, "--advertise-client-url", &address]);
     let proxy = Server::spawn(&mut command, address, cluster.directory().join("proxy.log"));
     let client = cluster.client_with(|config| {
         config.endpoints = vec![proxy.endpoint.clone()];
@@ -262,9 +263,9 @@ async fn puts_and_reads_through(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs etcd 3.6 or 3.7 in ETCDKIT_LIVE"]
+#[ignore = "needs etcd 3.5, 3.6 or 3.7 in ETCDKIT_LIVE"]
 async fn manual_calls_survive_a_killed_or_frozen_member() {
-    for (_, binary) in etcd::servers(&["3.6.14", "3.7.1"]) {
+    for (_, binary) in etcd::servers_where(|version| !matches!(version, "3.4" | "3.5.1")) {
         let cluster = Cluster::start(&binary, 3, &[]).await;
         let counts = puts_and_reads_through(&cluster, "killed", async |cluster| {
             // Each outage must outlast etcd's election timeout, which runs on the real clock.

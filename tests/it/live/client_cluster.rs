@@ -127,7 +127,8 @@ impl Workload {
                 (Some(Outcome::Applied), _) => panic!("{key}: {:?}", result.error),
             }
             if let Some(error) = &result.error {
-                assert!(result.began < recovered_at, "{key} began after the recovery: {error}");
+                let delay = result.began.saturating_duration_since(recovered_at);
+                assert!(delay.is_zero(), "{key} began {delay:?} after the recovery: {error}");
             }
         }
         assert!(stored.is_empty(), "keys that nobody wrote");
@@ -183,7 +184,7 @@ fn print_counts(what: &str, counts: [usize; 3]) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn put_outcomes_are_accurate_while_a_member_is_killed_or_frozen() {
-    for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
+    for (version, binary) in etcd::servers() {
         let cluster = Cluster::start(&binary, 3, &[]).await;
         let client = client_requiring_leader(&cluster);
         for (prefix, leader, killed) in [
@@ -227,7 +228,7 @@ async fn put_outcomes_are_accurate_while_a_member_is_killed_or_frozen() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn put_outcomes_are_accurate_while_the_leader_moves() {
-    for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
+    for (version, binary) in etcd::servers() {
         let cluster = Cluster::start(&binary, 3, &[]).await;
         let client = client_requiring_leader(&cluster);
         let workload = Workload::begin(&client, "moved");
@@ -249,7 +250,7 @@ async fn put_outcomes_are_accurate_while_the_leader_moves() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn partitioned_member_is_avoided() {
-    for (version, binary) in etcd::servers(&["3.5.1", "3.7.1"]) {
+    for (version, binary) in etcd::servers_where(|version| version >= "3.5") {
         let cluster = Cluster::start(&binary, 3, &[]).await;
         let client = client_requiring_leader(&cluster);
         for (prefix, leader) in [("cut-follower", false), ("cut-leader", true)] {
@@ -268,9 +269,9 @@ async fn partitioned_member_is_avoided() {
             cluster.inject("isolate", victim);
             leader_of(&cluster, &others(victim)).await;
             // The isolated member notices the loss of its leader after an election timeout or two.
-            let alone = cluster.client().at(&cluster.endpoint(victim)).require_leader(true);
-            let alone = alone.within(Duration::from_secs(1));
-            while alone.range(RangeRequest { serializable: true, ..get("ready") }).await.is_ok() {
+            let alone = cluster.client().at(&cluster.endpoint(victim));
+            let alone = alone.within(Duration::from_secs(30));
+            while alone.status().await.unwrap().leader != 0 {
                 tokio::time::sleep(Duration::from_millis(50)).await;
             }
             let recovered_at = Instant::now();
@@ -298,7 +299,7 @@ async fn partitioned_member_is_avoided() {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn reads_are_spread_evenly_and_survive_a_dead_member() {
-    for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
+    for (_, binary) in etcd::servers() {
         let cluster = Cluster::start(&binary, 3, &[]).await;
         // A member that is still starting, or that seems silent under load, would lose its turn.
         let client = cluster.client_with(|config| config.patience = Duration::from_secs(20));
@@ -336,7 +337,7 @@ async fn reads_are_spread_evenly_and_survive_a_dead_member() {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn lost_quorum_errors_name_every_endpoint() {
-    for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
+    for (_, binary) in etcd::servers() {
         let cluster = Cluster::start(&binary, 3, &[]).await;
         cluster.kill_all([0, 1]);
         let left = cluster.client().at(&cluster.endpoint(2)).within(Duration::from_secs(5));
@@ -409,7 +410,7 @@ async fn watch_moves_away_from_a_frozen_member() {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn compaction_during_a_disconnect_reports_the_missing_revisions() {
-    for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
+    for (_, binary) in etcd::servers() {
         let cluster = Cluster::start(&binary, 1, &[]).await;
         let proxy = Proxy::start(cluster.endpoint(0).parse().unwrap()).await;
         let direct = cluster.client().within(Duration::from_secs(20));
@@ -439,7 +440,7 @@ async fn compaction_during_a_disconnect_reports_the_missing_revisions() {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn events_of_one_revision_arrive_together_above_the_message_limit() {
-    for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
+    for (_, binary) in etcd::servers() {
         let cluster = Cluster::start(&binary, 1, &[]).await;
         let client = cluster.client().within(Duration::from_secs(20));
         let value = "v".repeat(11_000);
@@ -473,7 +474,7 @@ async fn events_of_one_revision_arrive_together_above_the_message_limit() {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn short_lease_survives_its_leader_but_not_the_quorum() {
-    for (version, binary) in etcd::servers(&["3.5.1", "3.7.1"]) {
+    for (version, binary) in etcd::servers_where(|version| version >= "3.5") {
         let cluster = Cluster::start(&binary, 3, &[]).await;
         let client = cluster.client().within(Duration::from_secs(10));
         // The TTL must outlast an election with a split vote.
@@ -501,7 +502,7 @@ async fn short_lease_survives_its_leader_but_not_the_quorum() {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn lock_and_election_services_work() {
-    for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
+    for (_, binary) in etcd::servers() {
         let cluster = Cluster::start(&binary, 1, &[]).await;
         let client = cluster.client().within(Duration::from_secs(20));
         let grant = || client.lease_grant(LeaseGrantRequest { ttl: 60, id: 0 });

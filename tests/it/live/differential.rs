@@ -4,7 +4,8 @@
 //! A difference is shrunk to a short list of requests, and written to the temporary directory with
 //! etcd's responses. Moved to `tests/differences`, that file becomes a test that needs no etcd.
 //!
-//! By default, a few fixed seeds use the features that all versions share. With
+//! By default, a few fixed seeds run on each installed etcd. They use every feature on 3.7, which
+//! `ekd` follows, and only the features that all versions share on older ones. With
 //! `ETCDKIT_FUZZ=SECONDS`, `ekd_answers_as_etcd_does` tries new seeds on the newest installed etcd.
 //!
 //! The file format is:
@@ -508,9 +509,11 @@ fn fuzz_duration() -> Option<Duration> {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn ekd_answers_as_etcd_does() {
     let Some(time) = fuzz_duration() else {
-        for (_, etcd) in etcd::servers(&["3.4", "3.5.1"]) {
+        for (version, etcd) in etcd::servers() {
             for seed in 1..=3 {
-                if let (steps, Some(first)) = explore(&etcd, seed, 250, false, false).await {
+                if let (steps, Some(first)) =
+                    explore(&etcd, seed, 250, version == "3.7", false).await
+                {
                     fail(&etcd, seed, steps, first).await;
                 }
             }
@@ -518,7 +521,7 @@ async fn ekd_answers_as_etcd_does() {
         return;
     };
     let etcd = etcd::newest();
-    let all = etcd.parent().is_some_and(|dir| dir.ends_with("3.7.1"));
+    let all = etcd::newest_version() == "3.7";
     let given = std::env::var("ETCDKIT_SEED").ok();
     let mut seed = given.map_or_else(
         || std::time::UNIX_EPOCH.elapsed().unwrap().as_secs() * 1000,
@@ -544,10 +547,9 @@ async fn ekd_answers_as_etcd_does() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn ekd_enforces_auth_as_etcd_does() {
-    for (version, etcd) in etcd::servers(&["3.7.1", "3.4"]) {
+    for (version, etcd) in etcd::servers_where(|version| version != "3.5.1") {
         for seed in 1..=2 {
-            if let (steps, Some(first)) = explore(&etcd, seed, 900, version == "3.7.1", true).await
-            {
+            if let (steps, Some(first)) = explore(&etcd, seed, 900, version == "3.7", true).await {
                 fail(&etcd, seed, steps, first).await;
             }
         }

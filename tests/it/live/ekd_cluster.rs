@@ -16,8 +16,6 @@ use crate::support::process::{Server, eventually, start_command};
 use crate::support::sandbox::{self, EKD, Outcome};
 use crate::support::shell::bash_command;
 
-const VERSIONS: [&str; 4] = ["3.4", "3.5.1", "3.6.14", "3.7.1"];
-
 /// Shell functions. `field NAME FIELD` prints a field of a member's status, and `on NAME ...` runs
 /// `ekctl` against that member.
 const PRELUDE: &str = r#"
@@ -75,7 +73,7 @@ impl<'a> User<'a> {
 /// Runs `test` concurrently for each installed version.
 fn each_version(test: impl Fn(&str, User<'_>) + Sync) {
     std::thread::scope(|threads| {
-        for (version, etcd) in servers(&VERSIONS) {
+        for (version, etcd) in servers() {
             let test = &test;
             let thread = std::thread::Builder::new().name(format!("etcd {version}"));
             thread.spawn_scoped(threads, move || test(version, User::new(&etcd))).unwrap();

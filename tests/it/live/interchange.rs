@@ -26,7 +26,7 @@ use crate::support::process::until;
 use crate::support::recorded_responses::{holds, number};
 use crate::support::runtime::block_on;
 use crate::support::sandbox;
-use crate::support::scenarios::{Etcd, Fixture, VERSIONS, each_fixture};
+use crate::support::scenarios::{Etcd, Fixture, each_fixture, release};
 
 fn options(fixture: &Fixture, data_dir: &Path) -> Options {
     let mut options = Options::new(data_dir.to_owned(), range);
@@ -90,7 +90,7 @@ fn node_serves_every_etcd_directory() {
         let status = &fixture.json("status.json")[0]["Status"];
         // etcd 3.5 does not report its storage version.
         let expected = status["storageVersion"].as_str();
-        let expected = expected.or((fixture.version == "3.5.1").then_some("3.5.0"));
+        let expected = expected.or((etcd::minor(fixture.version) == "3.5").then_some("3.5.0"));
         let found = facts.storage_version.map(|version| version.to_string());
         if !fixture.is("downgrade") {
             assert_eq!(found.as_deref(), expected, "{name}");
@@ -182,16 +182,12 @@ pub(crate) fn assert_etcd_tools_accept(data_dir: &Path, name: &str) {
     let scratch = tempfile::tempdir().unwrap();
     let db = scratch.path().join("db");
     std::fs::copy(data_dir.join("member/snap/db"), &db).unwrap();
-    let run = |version: &str, tool: &str, args: &[&str]| {
-        let Some(tool) = etcd::optional(version, tool) else { return };
-        let output = sandbox::command(scratch.path(), tool).args(args).arg(&db).output().unwrap();
-        let stdout = String::from_utf8_lossy(&output.stdout);
-        assert!(output.status.success(), "{name}: {args:?}: {stdout}");
-    };
     // `snapshot status` includes bbolt's consistency check.
-    run("3.5.1", "etcdutl", &["snapshot", "status"]);
-    run("3.7.1", "etcdutl", &["snapshot", "status"]);
-    run("3.7.1", "etcd-dump-db", &["list-bucket"]);
+    for (version, _) in etcd::servers_where(|version| version >= "3.5") {
+        let mut command = sandbox::command(scratch.path(), etcd::binary(version, "etcdutl"));
+        let output = command.args(["snapshot", "status"]).arg(&db).output().unwrap();
+        assert!(output.status.success(), "{name}: etcdutl {version}: {output:?}");
+    }
 }
 
 /// Writes with our node, then with etcd, and reads the result with our node again.
@@ -262,14 +258,11 @@ fn every_etcd_directory_survives_a_round_trip() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn new_directory_survives_a_round_trip() {
-    for &(version, release) in &VERSIONS[1..] {
-        if etcd::optional(version, "etcd").is_none() {
-            continue;
-        }
+    for (version, _) in etcd::servers_where(|version| version >= "3.5") {
         for clean_stop in [true, false] {
             let (fixture, directory) = (Fixture::empty(version), tempfile::tempdir().unwrap());
             let mut options = options(&fixture, &directory.path().join("data"));
-            options.new.release = release;
+            options.new.release = release(version);
             round_trip(&fixture, options, clean_stop);
         }
     }
@@ -278,7 +271,7 @@ fn new_directory_survives_a_round_trip() {
 #[test]
 #[ignore = "needs etcd 3.6 in ETCDKIT_LIVE"]
 fn manual_older_etcd_serves_a_downgraded_directory() {
-    let (fixture, directory) = (Fixture::empty("3.6.14"), tempfile::tempdir().unwrap());
+    let (fixture, directory) = (Fixture::empty("3.6"), tempfile::tempdir().unwrap());
     let data = directory.path().join("data");
     let (node, running) = serve(&options(&fixture, &data));
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();

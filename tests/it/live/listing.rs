@@ -1,4 +1,4 @@
-//! Benchmarks a paged listing at an old revision under concurrent writes, on `ekd` and etcd 3.7.1.
+//! Benchmarks a paged listing at an old revision under concurrent writes, on `ekd` and etcd 3.7.
 //!
 //! ```text
 //!  ETCDKIT_LIVE=.. cargo test --release --test it -- --ignored --nocapture listing_beside_writers
@@ -114,10 +114,10 @@ async fn measure(binary: &Path, keys: u64, limit: i64) -> (f64, f64) {
 }
 
 #[tokio::test]
-#[ignore = "a benchmark; needs etcd 3.7.1 in ETCDKIT_LIVE"]
+#[ignore = "a benchmark; needs etcd 3.7 in ETCDKIT_LIVE"]
 #[expect(clippy::print_stderr, reason = "prints its results")]
 async fn manual_listing_beside_writers() {
-    let etcd = etcd::binary("3.7.1", "etcd");
+    let etcd = etcd::binary("3.7", "etcd");
     let ekd = Path::new(EKD);
     let number = |name: &str, default: u64| {
         std::env::var(name).map_or(default, |text| text.parse().unwrap())

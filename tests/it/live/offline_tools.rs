@@ -188,8 +188,8 @@ fn check_restore(fixture: &Fixture, directory: &Path) {
     };
     assert_success(&call(Path::new(EKUTL), "ours"), &fixture.name());
     let part = |at: &str, part: &str| directory.join(at).join("member").join(part);
-    // Our restore follows etcdutl 3.7.1, so every file must match.
-    if let Some(etcdutl) = etcd::optional("3.7.1", "etcdutl") {
+    // Our restore follows etcdutl 3.7, so every file must match.
+    if let Some(etcdutl) = etcd::optional("3.7", "etcdutl") {
         assert_success(&call(&etcdutl, "theirs"), &fixture.name());
         assert_same_rows(
             &part("ours", "snap/db"),
@@ -216,7 +216,7 @@ fn check_restore(fixture: &Fixture, directory: &Path) {
         }
     }
     // Older tools write different metadata, but the same user data.
-    if fixture.version != "3.7.1" {
+    if fixture.version != "3.7" {
         assert_success(&call(&offline_tool(fixture.version), "own"), &fixture.name());
         assert_same_rows(
             &part("ours", "snap/db"),
@@ -274,7 +274,7 @@ fn defrag_matches_etcd_for_every_directory() {
     });
 }
 
-/// The comparison with etcdutl needs 3.7.1, and serving an upgraded directory needs the newer etcd.
+/// The comparison with etcdutl needs 3.7, and serving an upgraded directory needs the newer etcd.
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn migrate_keeps_the_user_data_of_every_directory() {
@@ -290,16 +290,15 @@ fn migrate_keeps_the_user_data_of_every_directory() {
             let ours = migrate(Path::new(EKUTL), &our_dir);
             assert_same_rows(&db(&our_dir), &db("data"), is_user_data, &context);
             assert_etcd_tools_accept(&directory.join(&our_dir), &context);
-            if let Some(etcdutl) = etcd::optional("3.7.1", "etcdutl") {
+            if let Some(etcdutl) = etcd::optional("3.7", "etcdutl") {
                 let theirs = migrate(&etcdutl, &their_dir);
                 let both = || format!("{context}: ours {ours:?} theirs {theirs:?}");
                 assert_eq!(ours.status.success(), theirs.status.success(), "{}", both());
                 assert_same_rows(&db(&our_dir), &db(&their_dir), |_| true, &context);
             }
-            let next = match (fixture.version, target) {
-                ("3.5.1", "3.6") => "3.6.14",
-                ("3.6.14", "3.7") => "3.7.1",
-                _ => continue,
+            let next = etcd::next_minor(fixture.version);
+            let Some(next) = next.filter(|next| *next == target && target >= "3.6") else {
+                continue;
             };
             if fixture.is("basic") {
                 assert_success(&ours, &context);

@@ -27,7 +27,7 @@ use crate::support::etcd;
 use crate::support::fixtures::read_fixture;
 use crate::support::process::Server;
 use crate::support::sandbox::{self, Outcome};
-use crate::support::scenarios::VERSIONS;
+use crate::support::scenarios::release;
 
 const ID: u64 = 0x1234;
 
@@ -63,8 +63,8 @@ fn create(storage: &Arc<dyn Storage>, data_dir: &Path, release: Release) -> Writ
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn etcd_and_our_writer_continue_each_others_wal() {
-    for (version, release) in VERSIONS {
-        let Some(binary) = etcd::optional(version, "etcd") else { continue };
+    for (version, binary) in etcd::servers() {
+        let release = release(version);
         let temp = tempfile::tempdir().unwrap();
         let data_dir = temp.path().join("data");
         let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
@@ -113,8 +113,8 @@ async fn etcd_and_our_writer_continue_each_others_wal() {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn etcd_serves_a_directory_built_by_our_writers() {
-    for (version, release) in VERSIONS {
-        let Some(binary) = etcd::optional(version, "etcd") else { continue };
+    for (version, binary) in etcd::servers() {
+        let release = release(version);
         let temp = tempfile::tempdir().unwrap();
         let data_dir = temp.path().join("data");
         let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
@@ -181,7 +181,7 @@ async fn etcd_serves_a_directory_built_by_our_writers() {
 #[tokio::test]
 #[ignore = "needs etcd 3.6 or 3.7 in ETCDKIT_LIVE"]
 async fn manual_etcd_serves_a_restore_at_the_bumped_revision() {
-    for (version, binary) in etcd::servers(&["3.6.14", "3.7.1"]) {
+    for (version, binary) in etcd::servers_where(|version| version >= "3.6") {
         let temp = tempfile::tempdir().unwrap();
         let data_dir = temp.path().join("data");
         let done = restored(&data_dir, "http://127.0.0.1:2380");
@@ -220,8 +220,7 @@ fn ekutl(arguments: &[&str], data_dir: &Path) {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn etcd_serves_the_same_data_after_defrag_and_migrate() {
-    for (number, (version, _)) in VERSIONS.into_iter().enumerate() {
-        let Some(binary) = etcd::optional(version, "etcd") else { continue };
+    for (version, binary) in etcd::servers() {
         let temp = tempfile::tempdir().unwrap();
         let data_dir = temp.path().join("data");
         let extra = ["--snapshot-count", "100"];
@@ -249,8 +248,8 @@ async fn etcd_serves_the_same_data_after_defrag_and_migrate() {
         let long = length();
         ekutl(&["defrag"], &data_dir);
         assert!(length() < long, "{version}: {} of {long}", length());
-        let next = VERSIONS.get(number + 1).filter(|(next, _)| *next >= "3.6");
-        let steps = [Some((version, None)), next.map(|(next, _)| (*next, Some(&next[..3])))];
+        let next = etcd::next_minor(version).filter(|next| *next >= "3.6");
+        let steps = [Some((version, None)), next.map(|next| (next, Some(next)))];
         for (version, target) in steps.into_iter().flatten() {
             let Some(binary) = etcd::optional(version, "etcd") else { continue };
             if let Some(target) = target {

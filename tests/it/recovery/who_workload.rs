@@ -223,7 +223,7 @@ fn no_attribution_is_wrong_on_ekd() {
 #[test]
 #[ignore = "needs etcd"]
 fn no_attribution_is_wrong_on_three_etcd_members() {
-    for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
+    for (version, binary) in etcd::servers() {
         let cluster = block_on(Cluster::start(&binary, 3, &["--bcrypt-cost=4"]));
         let endpoints = cluster.endpoints();
         bash(cluster.directory(), &format!("export ETCDCTL_ENDPOINTS={}{ACCOUNTS}", endpoints[0]));

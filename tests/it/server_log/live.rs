@@ -19,7 +19,7 @@ fn ekd_logs_are_understood() {
 #[tokio::test]
 #[ignore = "needs etcd"]
 async fn each_version_logs_a_kill_and_a_handover() {
-    for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
+    for (version, binary) in etcd::servers() {
         let cluster = Cluster::start(&binary, 3, &[]).await;
         let name = |at| cluster.member(at)["name"].as_str().unwrap().to_owned();
         let leader = || (0..100).find_map(|_| cluster.leader()).expect("a leader");

@@ -458,9 +458,9 @@ fn stored_freelist_is_dropped_and_its_page_freed() {
 }
 
 #[test]
-#[ignore = "needs bbolt in ETCDKIT_LIVE/3.7.1"]
+#[ignore = "needs bbolt in ETCDKIT_LIVE/3.7"]
 fn manual_bbolt_check_accepts_every_commit() {
-    let bbolt = etcd::binary("3.7.1", "bbolt");
+    let bbolt = etcd::binary("3.7", "bbolt");
     let dir = tempfile::tempdir().unwrap();
     let check = |path: &Path| {
         let copy = dir.path().join("copy");

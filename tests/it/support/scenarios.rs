@@ -27,18 +27,21 @@ use super::etcd;
 use super::process::{Server, eventually};
 use super::sandbox;
 
-pub(crate) const VERSIONS: [(&str, Release); 4] = [
-    ("3.4", Release::V3_4),
-    ("3.5.1", Release::V3_5),
-    ("3.6.14", Release::V3_6),
-    ("3.7.1", Release::V3_7),
-];
-
 /// The root credentials in the `auth` scenario.
 const ROOT: &str = "root:rootpw";
 
 /// The flags of `snapshot restore` in the `bumped` scenario.
 pub(crate) const BUMP_FLAGS: [&str; 3] = ["--bump-revision", "1000000", "--mark-compacted"];
+
+/// Returns the encoding that a version writes.
+pub(crate) fn release(version: &str) -> Release {
+    match etcd::minor(version) {
+        "3.4" => Release::V3_4,
+        "3.5" => Release::V3_5,
+        "3.6" => Release::V3_6,
+        _ => Release::V3_7,
+    }
+}
 
 /// Returns the path of etcd's offline tool, which is `etcdctl` in 3.4.
 pub(crate) fn offline_tool(version: &str) -> PathBuf {
@@ -84,10 +87,10 @@ impl Fixture {
         self.scenario == scenario
     }
 
-    /// Returns `false` if etcd cannot start on its own directory or snapshot. That happens to 3.5.1
+    /// Returns `false` if etcd cannot start on its own directory or snapshot. That happens to 3.5
     /// after it has enabled a downgrade.
     pub(crate) fn etcd_can_restart(&self) -> bool {
-        !(self.version == "3.5.1" && self.is("downgrade"))
+        !(etcd::minor(self.version) == "3.5" && self.is("downgrade"))
     }
 
     pub(crate) fn response(&self, file: &str) -> Option<String> {
@@ -104,7 +107,7 @@ impl Fixture {
 /// The second argument of `test` is a temporary directory with the fixture unpacked in `data`.
 pub(crate) fn each_fixture(test: impl Fn(&Fixture, &Path) + Sync) {
     static FIXTURES: LazyLock<Vec<Vec<Fixture>>> = LazyLock::new(|| {
-        let installed = etcd::servers(&VERSIONS.map(|(version, _)| version));
+        let installed = etcd::servers();
         let threads: Vec<_> =
             installed.iter().map(|&(each, _)| std::thread::spawn(move || generate(each))).collect();
         threads.into_iter().map(|thread| thread.join().unwrap()).collect()
@@ -193,7 +196,7 @@ impl Etcd {
 
     /// Waits until the cluster version, and the storage version if there is one, reach `version`.
     fn wait_for_version(&self, version: &str) {
-        let expected = format!("{}.0", &version[..3]);
+        let expected = format!("{}.0", etcd::minor(version));
         eventually("the cluster version is set", || {
             let response = self.server.http("/version");
             let body = response.split_once("\r\n\r\n").unwrap().1;

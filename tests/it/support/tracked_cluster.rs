@@ -20,7 +20,7 @@ use super::shell::bash;
 /// for etcd's timers, so the versions run concurrently.
 pub(crate) fn each_version(test: impl Fn(&mut TrackedCluster) + Sync) {
     std::thread::scope(|threads| {
-        for (version, binary) in servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
+        for (version, binary) in servers() {
             let thread = std::thread::Builder::new().name(format!("etcd {version}"));
             let test = &test;
             thread

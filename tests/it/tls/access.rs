@@ -73,8 +73,10 @@ fn certificate_without_common_name_can_monitor_but_not_read() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn etcd_admits_the_same_clients() {
-    check_admitted(&etcd::binary("3.5.1", "etcd"), &GO_FIELDS);
-    if let Some(etcd) = etcd::optional("3.7.1", "etcd") {
+    for (_, etcd) in etcd::servers_where(|version| ("3.5".."3.7").contains(&version)) {
+        check_admitted(&etcd, &GO_FIELDS);
+    }
+    if let Some(etcd) = etcd::optional("3.7", "etcd") {
         check_admitted(&etcd, &[&GO_FIELDS[..], &LISTS].concat());
         check_certificate_without_common_name(&etcd);
     }

@@ -147,8 +147,8 @@ fn ekd_verifies_client_certificates() {
 fn etcdctl_connects_with_mutual_tls() {
     let certs = CertificateDir::new();
     let server = certs.serve(&[MUTUAL]);
-    for version in ["3.4", "3.5.1", "3.6.14", "3.7.1"] {
-        let Some(etcdctl) = etcd::optional(version, "etcdctl") else { continue };
+    for (version, _) in etcd::servers() {
+        let etcdctl = etcd::binary(version, "etcdctl");
         for name in ["leaf", "v1", "p521", "rsa4224"] {
             let result = put(&mut certs.client(&etcdctl, &server.endpoint, Some(name)));
             assert_eq!(result, Ok(()), "{version} {name}");
@@ -160,7 +160,7 @@ fn etcdctl_connects_with_mutual_tls() {
 #[test]
 #[ignore = "needs etcd 3.7 in ETCDKIT_LIVE"]
 fn manual_etcdctl_agrees_on_server_certificates() {
-    let (certs, etcdctl) = (CertificateDir::new(), etcd::binary("3.7.1", "etcdctl"));
+    let (certs, etcdctl) = (CertificateDir::new(), etcd::binary("3.7", "etcdctl"));
     let server = certs.serve(&[]);
     let wrong = cases().filter_map(|(name, reason)| {
         certs.present(name);
@@ -177,10 +177,10 @@ fn manual_etcdctl_agrees_on_server_certificates() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn etcd_agrees_on_client_certificates() {
-    for (version, etcd) in etcd::servers(&["3.7.1", "3.5.1", "3.4"]) {
+    for (version, etcd) in etcd::servers() {
         let certs = CertificateDir::new();
         let (real, ours) = (certs.serve_config(&etcd, ""), certs.serve(&[MUTUAL]));
-        let skipped = if version == "3.7.1" { &[][..] } else { &NEWER_GO_RULES };
+        let skipped = if version == "3.7" { &[][..] } else { &NEWER_GO_RULES };
         check_client_certificates(&certs, &real.endpoint, skipped);
         for (name, accepted) in DIFFERENCES {
             let results = [&real, &ours].map(|it| certs.put(&it.endpoint, Some(name)).is_ok());

@@ -12,8 +12,6 @@ use crate::support::etcd::servers;
 use crate::support::fake_server::{Exchange, FakeServer};
 use crate::support::files::write_file;
 
-const VERSIONS: [&str; 3] = ["3.4", "3.5.1", "3.7.1"];
-
 /// Returns the exit code and the JSON report.
 async fn doctor(flags: &str) -> (i32, Value) {
     let directory = tempfile::tempdir().unwrap();
@@ -65,7 +63,7 @@ fn expect<'a>(report: &'a Value, check: &str, status: &str, text: &str) -> &'a V
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn dead_members_do_not_hide_the_rest() {
-    for (_, binary) in servers(&VERSIONS) {
+    for (_, binary) in servers() {
         let cluster = start(&binary, &[]).await;
         let (code, report) = doctor(&format!("--endpoints={}", cluster.endpoint(0))).await;
         assert_eq!(code, 0, "{report:#}");
@@ -110,7 +108,7 @@ async fn dead_members_do_not_hide_the_rest() {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn suggested_commands_clear_nospace() {
-    for (version, binary) in servers(&VERSIONS) {
+    for (version, binary) in servers() {
         let cluster = start(&binary, &["--quota-backend-bytes=2000000"]).await;
         let client = cluster.client().within(Duration::from_secs(30));
         let put =

@@ -343,7 +343,7 @@ async fn record_all(binary: &Path) {
 #[tokio::test]
 async fn requests_and_output_match_etcdctl() {
     if std::env::var_os("RECORD").is_some() {
-        let binary = etcd::optional("3.7.1", "etcd").expect("a real etcd to record");
+        let binary = etcd::optional("3.7", "etcd").expect("a real etcd to record");
         record_all(&binary).await;
     }
     let mut wrong = String::new();

@@ -206,7 +206,7 @@ fn etcd_name_logs_json_on_a_terminal() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn old_etcdctl_connects() {
-    for version in ["3.4", "3.5.1"] {
+    for (version, _) in etcd::servers_where(|version| version < "3.6") {
         let ctl = etcd::binary(version, "etcdctl");
         let dir = tempfile::tempdir().unwrap();
         let tcp = format!("http://127.0.0.1:{}", free_ports(1)[0]);

@@ -306,7 +306,7 @@ async fn learner_does_not_end_a_replay_until_it_is_promoted() {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn readers_agree_on_directories_of_etcd() {
-    for (_, etcd) in etcd::servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
+    for (_, etcd) in etcd::servers() {
         rejected_member(&etcd).await;
         running_server(&etcd).await;
     }

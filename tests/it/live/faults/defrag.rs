@@ -30,7 +30,7 @@ fn start(etcd: &std::path::Path) -> Cluster {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn full_cluster_becomes_writable_and_no_leader_is_defragmented() {
-    for (version, etcd) in servers(&["3.4", "3.5.1", "3.7.1"]) {
+    for (version, etcd) in servers() {
         let cluster = start(&etcd);
         let run = |script: &str| run_at(&cluster, &cluster.url(0), script);
         run(FILL).ok();

@@ -13,7 +13,7 @@ use rustix::termios::{Winsize, tcsetwinsize};
 use super::scene::{grpc_proxy, run_at, upgrade, wait_for_cluster_version};
 use crate::support::cluster::Cluster;
 use crate::support::ekd::start_ekd;
-use crate::support::etcd::{binary, newest};
+use crate::support::etcd::{binary, newest, newest_version, previous_minor};
 use crate::support::process::{eventually, send_signal};
 use crate::support::sandbox::Outcome;
 use crate::support::shell::bash_command;
@@ -222,10 +222,11 @@ fn restart_each(cluster: &Cluster) -> bool {
 #[ignore = "needs etcd in ETCDKIT_LIVE, and takes minutes"]
 fn manual_commands_survive_changes_to_the_cluster() {
     let rolling_upgrade = || {
-        let cluster = launch(&binary("3.4", "etcd"), &[]);
-        wait_for_cluster_version(&cluster, "3.4");
+        let old = previous_minor(newest_version()).unwrap();
+        let cluster = launch(&binary(old, "etcd"), &[]);
+        wait_for_cluster_version(&cluster, old);
         cross(&direct(&cluster), || {
-            [0, 2, 1].into_iter().for_each(|at| upgrade(&cluster, at, &binary("3.5.1", "etcd")));
+            [0, 2, 1].into_iter().for_each(|at| upgrade(&cluster, at, &newest()));
             false
         });
     };

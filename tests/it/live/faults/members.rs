@@ -2,7 +2,7 @@
 
 use super::scene::{grpc_proxy, run_at};
 use crate::support::cluster::Cluster;
-use crate::support::etcd::{binary, newest};
+use crate::support::etcd::{newest, newest_version};
 use crate::support::process::{eventually, free_ports};
 
 /// Restarts `m1` with other advertised client URLs.
@@ -34,7 +34,7 @@ fn cluster_flag_reaches_each_member_once_or_names_it() {
     let listener = r#"$(grep -om1 '"listen-peer-urls":[^]]*' m0.log | cut -d'"' -f4)"#;
     let at_peer_port = run(&format!("get k --endpoints {listener}"));
     // etcd 3.5 serves gRPC on its peer port too.
-    if newest() == binary("3.5.1", "etcd") {
+    if newest_version() < "3.6" {
         at_peer_port.ok();
     } else {
         at_peer_port.exits(1).warns("may be a peer port");

@@ -4,7 +4,7 @@ use std::thread;
 
 use super::scene::{grpc_proxy, run_at, upgrade, wait_for_cluster_version};
 use crate::support::cluster::Cluster;
-use crate::support::etcd::{binary, optional};
+use crate::support::etcd::{binary, minor};
 
 /// Read-only commands that every release supports.
 const READS: [&str; 26] = [
@@ -37,13 +37,13 @@ const READS: [&str; 26] = [
 ];
 
 /// Upgrades `m0`, and sends the commands to each member.
-fn half_upgraded(old: &str, new: &str) -> Option<Cluster> {
-    let (old_etcd, new_etcd) = (optional(old, "etcd")?, optional(new, "etcd")?);
+fn half_upgraded(old: &str, new: &str) -> Cluster {
+    let (old_etcd, new_etcd) = (binary(old, "etcd"), binary(new, "etcd"));
     let cluster = Cluster::launch(&old_etcd, 3, &["--unsafe-no-fsync", "--bcrypt-cost=4"]);
     let setup = "ekctl put /app/color green; ekctl put /app/session 1 --ttl 600
                  ekctl user add alice:pw; ekctl role add editors";
     run_at(&cluster, &cluster.url(0), setup).ok();
-    wait_for_cluster_version(&cluster, &old[..3]);
+    wait_for_cluster_version(&cluster, minor(old));
     upgrade(&cluster, 0, &new_etcd);
     thread::scope(|scope| {
         for at in 0..3 {
@@ -63,7 +63,7 @@ fn half_upgraded(old: &str, new: &str) -> Option<Cluster> {
         }
     });
     assert_all_serve(&cluster);
-    Some(cluster)
+    cluster
 }
 
 /// A linearizable read shows that the member has applied every earlier entry.
@@ -74,11 +74,9 @@ fn assert_all_serve(cluster: &Cluster) {
     }
 }
 
-#[test]
-#[ignore = "needs etcd in ETCDKIT_LIVE"]
-fn from_3_4_to_3_5() {
-    let cluster = half_upgraded("3.4", "3.5.1").unwrap();
-    let new = binary("3.5.1", "etcd");
+fn check_upgrade_from_3_4(version: &str) {
+    let cluster = half_upgraded("3.4", version);
+    let new = binary(version, "etcd");
     let proxy = grpc_proxy(&new, &cluster);
     let passwd = "user passwd alice --interactive=false <<<new";
     for command in
@@ -108,13 +106,25 @@ fn from_3_4_to_3_5() {
 }
 
 #[test]
-#[ignore = "needs etcd 3.6.14 in ETCDKIT_LIVE"]
-fn manual_from_3_5_to_3_6() {
-    half_upgraded("3.5.1", "3.6.14").expect("etcd 3.6.14 is missing");
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn from_3_4_to_3_5_1() {
+    check_upgrade_from_3_4("3.5.1");
 }
 
 #[test]
-#[ignore = "needs etcd 3.6.14 and 3.7.1 in ETCDKIT_LIVE"]
+#[ignore = "needs etcd 3.5 in ETCDKIT_LIVE"]
+fn manual_from_3_4_to_3_5() {
+    check_upgrade_from_3_4("3.5");
+}
+
+#[test]
+#[ignore = "needs etcd 3.5 and 3.6 in ETCDKIT_LIVE"]
+fn manual_from_3_5_to_3_6() {
+    half_upgraded("3.5", "3.6");
+}
+
+#[test]
+#[ignore = "needs etcd 3.6 and 3.7 in ETCDKIT_LIVE"]
 fn manual_from_3_6_to_3_7() {
-    half_upgraded("3.6.14", "3.7.1").expect("etcd 3.6.14 or 3.7.1 is missing");
+    half_upgraded("3.6", "3.7");
 }

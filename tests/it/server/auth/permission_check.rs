@@ -197,9 +197,7 @@ fn every_rpc_enforces_its_rule() {
 #[test]
 #[ignore = "needs etcd 3.7 in ETCDKIT_LIVE"]
 fn manual_etcd_enforces_the_same_rules() {
-    check_every_rpc(
-        &AuthHarness::start(etcd::binary("3.7.1", "etcd"), None, &[HS256]).enable_auth(),
-    );
+    check_every_rpc(&AuthHarness::start(etcd::binary("3.7", "etcd"), None, &[HS256]).enable_auth());
 }
 
 #[test]

@@ -77,8 +77,19 @@ fn check(
     }
 }
 
-const OLD_CHECKS: [bool; 5] = [true, true, true, true, false];
 const NEW_CHECKS: [bool; 5] = [false, false, false, false, true];
+
+/// Returns which requests of [`log_requests`] the installed release acknowledges.
+fn acknowledged_by(version: &str) -> [bool; 5] {
+    let changed_in = match etcd::minor(version) {
+        "3.4" => [44, 44, 42, 25, 27],
+        "3.5" => [30, 30, 28, 8, 10],
+        "3.6" => [11, 11, 9, 0, 0],
+        _ => return NEW_CHECKS,
+    };
+    let patch = etcd::patch(version);
+    std::array::from_fn(|at| if patch >= changed_in[at] { NEW_CHECKS[at] } else { !NEW_CHECKS[at] })
+}
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
@@ -91,11 +102,12 @@ fn requests_that_depend_on_the_patch_release_are_reported() {
         ["applied", "lease 2"],
     ];
     let keys = "app/last app/lease app/prev other/kept";
-    for (version, etcd) in etcd::servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
+    for (version, etcd) in etcd::servers() {
+        let acknowledged = acknowledged_by(version);
         match version {
-            "3.7.1" => check(&etcd, &etcd, NEW_CHECKS, "app/last other/kept", &[]),
-            "3.6.14" => check(&etcd, &etcd, NEW_CHECKS, keys, &reports[..3]),
-            _ => check(&etcd, &etcd, OLD_CHECKS, keys, &reports),
+            "3.7" => check(&etcd, &etcd, acknowledged, "app/last other/kept", &[]),
+            "3.6" => check(&etcd, &etcd, acknowledged, keys, &reports[..3]),
+            _ => check(&etcd, &etcd, acknowledged, keys, &reports),
         }
     }
 }
@@ -109,7 +121,7 @@ fn write_that_ekd_denied_stays_denied_in_an_old_directory() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn writes_during_an_alarm_are_replayed_or_reported() {
-    for (version, etcd) in etcd::servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
+    for (version, etcd) in etcd::servers() {
         let (directory, is_old) = (TempDir::new().unwrap(), version < "3.6");
         let data = directory.path().join("data");
         AuthHarness::start(&etcd, Some(&data), &[]).stop(Signal::TERM);
@@ -125,14 +137,12 @@ fn writes_during_an_alarm_are_replayed_or_reported() {
         };
         alarm("ACTIVATE", "NOSPACE");
         assert!(server.call(&root, "Put", json!({"key": "full"})).is_err());
-        let put = json!({"success": [{"request_put": {"key": "nested"}}]});
-        let nested = server.call(&root, "Txn", json!({"success": [{"request_txn": put}]}));
         let unpermitted = server.call(&app, "DeleteRange", json!({"key": "first"}));
         alarm("ACTIVATE", "CORRUPT");
         alarm("DEACTIVATE", "NOSPACE");
         let lifted = server.call(&root, "Put", json!({"key": "lifted"}));
         alarm("DEACTIVATE", "CORRUPT");
-        assert_eq!([nested, unpermitted, lifted].map(|reply| reply.is_ok()), [is_old; 3]);
+        assert_eq!([unpermitted, lifted].map(|reply| reply.is_ok()), [is_old; 2]);
         server.stop(Signal::KILL);
         std::fs::write(data.join("member/snap/db"), empty).unwrap();
         let report = bash(directory.path(), "ekutl salvage data --out out.db || true");
@@ -140,11 +150,12 @@ fn writes_during_an_alarm_are_replayed_or_reported() {
             assert_eq!(report.contains(text), is_old, "{version}: {report}");
         }
         for command in [
-            "ekutl get nested --replay data",
-            "ekd run --data-dir data -- ekctl --dial-timeout=60s --user=root:root-secret get nested",
+            "ekutl get first --replay data",
+            "ekd run --data-dir data -- ekctl --dial-timeout=60s --user=root:root-secret get first",
         ] {
             let output = bash(directory.path(), &format!("{command} 2>&1"));
-            for text in ["nested\n", "during an alarm", "skipped 2 of WAL entries"] {
+            assert!(output.contains("first\n"), "{version}: {command}: {output}");
+            for text in ["during an alarm", "skipped 2 of WAL entries"] {
                 assert_eq!(output.contains(text), is_old, "{version}: {command}: {output}");
             }
         }

@@ -14,7 +14,8 @@ use crate::support::fixtures::read_fixture;
 use crate::support::process::wait_until;
 use crate::support::sandbox::{self, Outcome};
 
-const VERSIONS: [&str; 4] = ["3.4", "3.5.1", "3.6.14", "3.7.1"];
+/// The releases that wrote the directories in `tests/fixtures/auth`.
+const FIXTURES: [&str; 4] = ["3.4", "3.5.1", "3.6.14", "3.7.1"];
 
 fn unpack(version: &str) -> TempDir {
     let (data, archive) =
@@ -88,17 +89,18 @@ fn hand_over(version: &str, programs: &[&Path], signal: Signal) -> TempDir {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn directory_moves_between_etcd_and_ekd() {
-    for (version, etcd) in etcd::servers(&VERSIONS) {
+    for (version, etcd) in etcd::servers() {
+        let fixture = FIXTURES.into_iter().find(|each| each.starts_with(version)).unwrap();
         let (etcd, ekd) = (etcd.as_path(), Path::new(EKD));
-        hand_over(version, &[etcd, ekd, etcd], Signal::TERM);
-        hand_over(version, &[etcd, ekd, etcd], Signal::KILL);
-        hand_over(version, &[ekd, etcd, ekd], Signal::KILL);
+        hand_over(fixture, &[etcd, ekd, etcd], Signal::TERM);
+        hand_over(fixture, &[etcd, ekd, etcd], Signal::KILL);
+        hand_over(fixture, &[ekd, etcd, ekd], Signal::KILL);
     }
 }
 
 #[test]
 fn fixtures_are_served_and_replayed_after_a_crash() {
-    for version in VERSIONS {
+    for version in FIXTURES {
         let data = hand_over(version, &[Path::new(EKD); 2], Signal::KILL);
         let stdout = |name, args: &[&str]| {
             let Outcome { stdout, stderr, code } = sandbox::run(data.path(), name, args);

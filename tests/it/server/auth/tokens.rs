@@ -129,9 +129,9 @@ fn every_key_type_signs_and_verifies() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn etcd_and_ekd_accept_each_others_jwts() {
-    let (version, etcd) = etcd::servers(&["3.7.1", "3.5.1"]).remove(0);
+    let (version, etcd) = (etcd::newest_version(), etcd::newest());
     // etcd 3.5 has no EdDSA.
-    let methods = &KEYS[usize::from(version == "3.5.1")..];
+    let methods = &KEYS[usize::from(version < "3.6")..];
     exchange_jwts(&etcd, EKD.as_ref(), methods);
     exchange_jwts(EKD.as_ref(), &etcd, methods);
 }

@@ -11,7 +11,7 @@ use etcdkit::wal;
 use prost::Message;
 use serde_json::Value;
 
-use super::{BUMP_FLAGS, Etcd, Fixture, ROOT, VERSIONS, assert_success, offline_tool, run};
+use super::{BUMP_FLAGS, Etcd, Fixture, ROOT, assert_success, offline_tool, release, run};
 use crate::support::archive::Archive;
 use crate::support::etcd;
 use crate::support::files::open_wal;
@@ -31,7 +31,8 @@ pub(super) fn generate(version: &'static str) -> Vec<Fixture> {
     let segments = add(&|data| Some(segments(version, data))).unwrap();
     add(&|data| Some(purged(&segments, data)));
     add(&|data| Some(restored(&basic, "restored", &[], data)));
-    add(&|data| (version >= "3.6").then(|| restored(&basic, "bumped", &BUMP_FLAGS, data)));
+    let can_bump = version >= "3.6" || version == "3.5" && etcd::patch(version) >= 10;
+    add(&|data| can_bump.then(|| restored(&basic, "bumped", &BUMP_FLAGS, data)));
     for scenario in [killed, compacted, auth, alarm, members] {
         add(&|data| Some(scenario(version, data)));
     }
@@ -94,7 +95,7 @@ fn basic(version: &'static str, data_dir: &Path) -> Fixture {
 ///
 /// etcd itself writes the first checkpoint after five minutes, and has no flag to shorten that.
 fn append_checkpoint(version: &str, data_dir: &Path) {
-    let release = VERSIONS.iter().find(|(each, _)| *each == version).unwrap().1;
+    let release = release(version);
     let checkpoints = vec![LeaseCheckpoint { id: 1, remaining_ttl: 3300 }];
     let request = InternalRaftRequest {
         header: Some(RequestHeader { id: 1, ..Default::default() }),
@@ -288,13 +289,13 @@ fn restored(source: &Fixture, scenario: &'static str, flags: &[&str], data_dir: 
 
 /// A downgrade to the previous minor version is enabled.
 fn downgrade(version: &'static str, data_dir: &Path) -> Option<Fixture> {
-    let target = VERSIONS.iter().rfind(|(each, _)| *each < version)?.0;
+    let target = etcd::previous_minor(version)?;
     let etcd = start_cluster(version, data_dir, &[]);
     write_keys(&etcd, "key");
     let action = downgrade_request::DowngradeAction::Enable.into();
-    let request = DowngradeRequest { action, version: target[..3].into() };
-    if version == "3.5.1" {
-        // etcd 3.5.1 stores the target, but never responds and keeps its cluster version.
+    let request = DowngradeRequest { action, version: target.into() };
+    if etcd::minor(version) == "3.5" {
+        // etcd 3.5 stores the target, but never responds and keeps its cluster version.
         let applied =
             || etcd.with_client(async |client| client.status().await.unwrap().raft_applied_index);
         let before = applied();
@@ -315,9 +316,10 @@ fn downgrade(version: &'static str, data_dir: &Path) -> Option<Fixture> {
 fn upgraded(version: &'static str, data_dir: &Path) -> Option<Fixture> {
     let earlier: &[_] = match version {
         "3.4" => return None,
-        "3.5.1" => &["3.4"],
-        "3.6.14" => &["3.5.1"],
-        _ => etcd::optional("3.6.14", "etcd").map(|_| &["3.5.1", "3.6.14"])?,
+        "3.5.1" | "3.5" => &["3.4"],
+        "3.6" if etcd::optional("3.5", "etcd").is_some() => &["3.5"],
+        "3.6" => &["3.5.1"],
+        _ => etcd::optional("3.6", "etcd").map(|_| &["3.5.1", "3.6"])?,
     };
     let write = |version| {
         let etcd = start_cluster(version, data_dir, &["--snapshot-count=30"]);
