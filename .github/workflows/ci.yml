@@ -35,21 +35,13 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      # .ci/run covers every version that it finds in this directory.
-      - name: Download etcd 3.6 and 3.7
+      - run: .ci/install-etcd
         if: matrix.part == 'live'
-        run: |
-          for version in 3.6.14 3.7.1; do
-            archive=etcd-v$version-linux-amd64.tar.gz
-            mkdir -p "target/ci/etcd/$version"
-            (
-              cd "target/ci/etcd/$version"
-              curl -fsSL --remote-name-all "https://github.com/etcd-io/etcd/releases/download/v$version/{$archive,SHA256SUMS}"
-              sha256sum --check --ignore-missing SHA256SUMS
-              tar -xzf "$archive" --strip-components 1 --no-same-owner
-            )
-          done
       - run: .ci/run ${{ matrix.part }}
+        env:
+          ETCDKIT_REQUIRE_ALL: 1
+          # A live test can run three members of each of the five versions at once.
+          RUST_TEST_THREADS: ${{ matrix.part == 'live' && '4' || '' }}
 
   macos:
     runs-on: macos-15

@@ -1,0 +1,29 @@
+name: Slow tests on etcd and Kubernetes
+
+on:
+  schedule:
+    - cron: "13 3 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  manual:
+    runs-on: ubuntu-24.04
+    # The tests use Debian 12's etcd 3.4.
+    container:
+      image: rust:1.95-bookworm
+      options: --init
+    timeout-minutes: 90
+    steps:
+      - run: apt-get update && apt-get install -y jq python3-pip
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: Swatinem/rust-cache@v2
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: .ci/manual
