@@ -73,7 +73,7 @@ const SCRIPTS: &[(&str, &str)] = &[
 
 const FUNCTIONS: &str = r#"
 quiet() { ekctl "$@" >/dev/null; }
-object() { echo '{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"a"}}'; }
+object() { echo '{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"a","uid":"1"}}'; }
 lease() { ekctl lease grant 600 | cut -d' ' -f2; }
 learner() { ekctl member list | grep unstarted | cut -d, -f1; }
 follow() { : >log; timeout 60 "$@" >log & until [ -s log ]; do kill -0 $!; sleep 0.01; done; kill $!; wait; cat log; }
