@@ -230,7 +230,7 @@ pub fn apply(
 }
 
 /// Returns whether either branch contains a put. Searches nested transactions only if `nested` is
-/// set, because the NOSPACE check of etcd 3.5 and earlier does not look inside them.
+/// set, because the NOSPACE check of older etcd releases does not look inside them.
 fn contains_put(txn: &TxnRequest, nested: bool) -> bool {
     // The request decoder bounds the recursion.
     txn.success.iter().chain(&txn.failure).any(|op| match &op.request {

@@ -244,7 +244,7 @@ fn replay_onto(
     })?;
     replayer.commit()?;
     let Replayer { mut loaded, applied, refused, ambiguous, alarm_doubts, .. } = replayer;
-    loaded.warnings.extend(alarm_doubts.warning());
+    loaded.warnings.extend(alarm_doubts.warnings());
     for (index, ambiguity) in ambiguous {
         loaded.warnings.push(format!("WAL entry {index}: {ambiguity}"));
     }

@@ -324,7 +324,7 @@ impl Walker<'_, '_> {
             || any_in(changes, position..self.journal.run_end(position))
     }
 
-    /// Returns whether an old etcd may have applied a request that the rules reject.
+    /// Returns whether etcd may have departed from the rules for a request during an alarm.
     fn may_evade_checks(
         &mut self,
         request: &InternalRaftRequest,

@@ -436,7 +436,7 @@ impl Recovery<'_> {
             }
             Ok(())
         })?;
-        if let Some(warning) = doubts.warning() {
+        for warning in doubts.warnings() {
             tracing::warn!("{warning}");
         }
         let force_snapshot = downgrade::lacks_snapshot(&wal, &summary, base.start.index, &applier)?;

@@ -161,3 +161,51 @@ fn writes_during_an_alarm_are_replayed_or_reported() {
         }
     }
 }
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn nested_put_during_nospace_is_reported() {
+    for (version, etcd) in etcd::servers() {
+        let rejected_since = match etcd::minor(version) {
+            "3.4" => None,
+            "3.5" => Some(33),
+            "3.6" => Some(14),
+            _ => Some(1),
+        };
+        let directory = TempDir::new().unwrap();
+        let data = directory.path().join("data");
+        AuthHarness::start(&etcd, Some(&data), &[]).stop(Signal::TERM);
+        let empty = std::fs::read(data.join("member/snap/db")).unwrap();
+        let server = AuthHarness::start(&etcd, Some(&data), &[]);
+        let alarm = |action| {
+            server.ok(
+                ANONYMOUS,
+                "Alarm",
+                json!({"action": action, "memberID": 1, "alarm": "NOSPACE"}),
+            );
+        };
+        server.ok(ANONYMOUS, "Put", json!({"key": "first"}));
+        alarm("ACTIVATE");
+        let put = json!({"success": [{"request_put": {"key": "inner"}}]});
+        let reply = server.call(ANONYMOUS, "Txn", json!({"success": [{"request_txn": put}]}));
+        let is_rejected = rejected_since.is_some_and(|since| etcd::patch(version) >= since);
+        assert_eq!(reply.is_err(), is_rejected, "{version}");
+        alarm("DEACTIVATE");
+        server.stop(Signal::KILL);
+        std::fs::write(data.join("member/snap/db"), empty).unwrap();
+
+        let is_unknown = rejected_since.is_some();
+        let report = bash(directory.path(), "ekutl salvage data --out out.db || echo exit $?");
+        for text in ["exit 1", "inner"] {
+            assert_eq!(report.contains(text), is_unknown, "{version}: {report}");
+        }
+        for command in [
+            "ekutl get inner --replay data",
+            "ekd run --data-dir data -- ekctl --dial-timeout=60s get inner",
+        ] {
+            let output = bash(directory.path(), &format!("{command} 2>&1"));
+            let found = ["inner\n", "in a nested transaction"].map(|text| output.contains(text));
+            assert_eq!(found, [version < "3.6", is_unknown], "{version}: {command}: {output}");
+        }
+    }
+}
