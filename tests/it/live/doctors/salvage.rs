@@ -149,6 +149,7 @@ fn forced_member_is_unchanged_and_rejects_the_old_cluster() {
         let with_base = "ekutl salvage m2 --base late.db --out no.db";
         assert_has(&cluster.expect(2, with_base), "another history");
         cluster.shell("rm m2/member/snap/db");
-        assert_has(&cluster.expect(2, with_base), "another history");
+        // Only a row can contradict a backup, so without the database its verdict is unknown.
+        assert_has(&cluster.expect(1, with_base), "late.db is proven only up to revision");
     });
 }
