@@ -40,7 +40,8 @@ pub(crate) fn servers() -> Vec<(&'static str, PathBuf)> {
     servers_where(|_| true)
 }
 
-/// Like [`servers`], but only for the versions that `filter` accepts. Panics if there is none.
+/// Like [`servers`], but only for the versions that `filter` accepts.
+/// Panics if no such version is installed.
 pub(crate) fn servers_where(filter: impl Fn(&str) -> bool) -> Vec<(&'static str, PathBuf)> {
     let versions: Vec<_> = VERSIONS.into_iter().filter(|version| filter(version)).collect();
     let found: Vec<_> =
