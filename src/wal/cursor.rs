@@ -140,7 +140,9 @@ struct Window<'a> {
     bytes: Cow<'a, [u8]>,
 }
 
-const WINDOW_BYTES: u64 = 256 * 1024;
+/// A window doubles between these sizes, so a cursor that reads one record copies little.
+const MIN_WINDOW_BYTES: u64 = 8 * 1024;
+const MAX_WINDOW_BYTES: u64 = 256 * 1024;
 
 impl<'a> Window<'a> {
     const EMPTY: Self = Self { segment: None, start: 0, bytes: Cow::Borrowed(&[]) };
@@ -169,7 +171,8 @@ impl<'a> Window<'a> {
     ) -> Result<&[u8], disk::Error> {
         if !self.covers(offset, length) {
             let left = segment.image().len().saturating_sub(offset);
-            let wanted = usize::try_from(length.max(WINDOW_BYTES.min(left))).unwrap_or(usize::MAX);
+            let size = (2 * self.bytes.len() as u64).clamp(MIN_WINDOW_BYTES, MAX_WINDOW_BYTES);
+            let wanted = usize::try_from(length.max(size.min(left))).unwrap_or(usize::MAX);
             // Free the old buffer first, so that only one is allocated at a time.
             self.release();
             self.bytes = segment.image().bytes(offset, wanted)?;
@@ -331,7 +334,7 @@ impl<'a> Cursor<'a> {
         while at < length {
             let Some(data) = segment.image().data_from(at) else { return Ok(None) };
             at = data;
-            let part = WINDOW_BYTES.min(length.saturating_sub(at));
+            let part = MAX_WINDOW_BYTES.min(length.saturating_sub(at));
             let bytes = self.window.get(segment, at, part)?;
             if let Some(index) = first_not_zero(bytes) {
                 return Ok(Some(at + index as u64));
@@ -370,7 +373,7 @@ impl<'a> Cursor<'a> {
                 // Skip holes, which contain no frames.
                 let Some(data) = segment.image().data_from(at) else { break };
                 at = at.max(data - data % 8);
-                next_hole_check = at.saturating_add(WINDOW_BYTES);
+                next_hole_check = at.saturating_add(MAX_WINDOW_BYTES);
                 continue;
             }
             let prefix = self.window.get(segment, at, peek_len(at))?;
