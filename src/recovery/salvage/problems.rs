@@ -107,6 +107,7 @@ pub(super) fn of_bases(sources: &Sources<'_>, wanted: Option<i64>, report: &mut 
             ),
         };
         let usage = match (base.file, base.is_newer) {
+            (Some(_), _) if base.is_rewound => "; they were left out, and the WAL was used instead",
             (Some(_), _) => "",
             (None, false) => "; it was not needed",
             (None, true) => {
@@ -121,11 +122,7 @@ pub(super) fn of_bases(sources: &Sources<'_>, wanted: Option<i64>, report: &mut 
             continue;
         }
         report.add_problem(weight, text);
-        let mut trees =
-            sources.trees.iter().filter(|tree| Some(tree.file) == base.file && tree.is_intact);
-        if wanted
-            .is_some_and(|it| trees.any(|tree| (tree.compacted..=tree.revision.low).contains(&it)))
-        {
+        if base.has_wanted {
             report.base_with_revision = Some(base.path.clone());
         }
     }

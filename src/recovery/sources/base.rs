@@ -36,6 +36,10 @@ pub(in crate::recovery) struct UnprovenBase {
     /// The last proven revision, or 0 if the base shares no write.
     pub(in crate::recovery) proven: i64,
     pub(in crate::recovery) is_newer: bool,
+    /// The WAL supplies the writes after the shared put instead.
+    pub(in crate::recovery) is_rewound: bool,
+    /// It holds the requested revision on its own.
+    pub(in crate::recovery) has_wanted: bool,
 }
 
 impl<'i> Base<'i> {
@@ -74,6 +78,12 @@ impl<'i> Base<'i> {
         self.trees.first().map_or(0, |tree| tree.revision.low)
     }
 
+    /// Returns whether the rows show every key as of `revision`.
+    pub(super) fn holds(&self, revision: i64) -> bool {
+        let intact = self.trees.first().filter(|tree| tree.is_intact);
+        intact.is_some_and(|tree| (tree.compacted..=tree.revision.low).contains(&revision))
+    }
+
     /// Forgets the writes after `revision`, and replaces the index.
     fn move_to(&mut self, index: Option<u64>, revision: i64) {
         if revision < self.revision() {
@@ -110,7 +120,7 @@ impl<'i> Sources<'i> {
                     self.add_base(waiting.remove(verdicts.len()), position)?;
                     verdicts.clear();
                 }
-                Trust::Unknown(position, proven) => verdicts.push(Ok((position, proven))),
+                Trust::Unknown(at, proven, fork) => verdicts.push(Ok((at, proven, fork))),
                 Trust::Contradicted(reason) => {
                     verdicts.push(Err(Error::OtherHistory { base: base.path.into(), reason }))
                 }
@@ -121,7 +131,7 @@ impl<'i> Sources<'i> {
         let is_healthy = !self.damaged && self.suffices(&self.trees[0], wanted);
         let (last_index, last_row) = (self.last_index, self.table.rows.last().map(|row| row.main));
         for (base, verdict) in waiting.into_iter().zip(verdicts) {
-            let ((position, proven), path) = (verdict?, base.path.to_owned());
+            let ((position, proven, fork), path) = (verdict?, base.path.to_owned());
             let is_inside = matches!(position, Position::Stored) && base.index() <= last_index;
             let mut is_newer = !is_inside && wanted.is_none() && Some(base.revision()) > last_row;
             // An unproven backup must not replace a whole result. Its checksum can still expose a
@@ -130,11 +140,14 @@ impl<'i> Sources<'i> {
                 || is_newer && self.end_problem.is_some()
                 || !base.logs.all.is_empty();
             let file = is_needed.then_some(self.table.files.len() as u8);
+            let is_rewound = fork.is_some_and(|put| put.revision < base.revision());
+            let has_wanted = wanted.is_some_and(|wanted| base.holds(wanted));
             if is_needed {
-                self.add_base(base, position)?;
+                self.add_base(base, fork.map_or(position, Position::Found))?;
                 is_newer |= self.last_index > last_index;
             }
-            self.unproven_bases.push(UnprovenBase { path, file, proven, is_newer });
+            let base = UnprovenBase { path, file, proven, is_newer, is_rewound, has_wanted };
+            self.unproven_bases.push(base);
         }
         Ok(())
     }

@@ -7,7 +7,7 @@ use crate::recovery::Error;
 use crate::recovery::database::Tree;
 
 /// Fewer puts than this can match, or fail, by chance.
-const MIN_PUTS: usize = 3;
+pub(super) const MIN_PUTS: usize = 3;
 /// The number of entries before a shared put that are compared too, unless they are compacted.
 const LOOKBACK: u64 = 1000;
 
@@ -66,7 +66,7 @@ pub(super) fn find(
         let is_exact = !base.is_rebuilt && (is_whole || index <= input.last_index);
         if has_term && (is_exact || is_whole && writes.is_last(last, index)) {
             return Ok(Position::Stored);
-        } else if is_whole && tree.is_intact && tree.compacted <= put.revision {
+        } else if is_whole && base.holds(put.revision) {
             // The replay repeats the writes after the put, whose entries are less certain.
             return Ok(Position::Found(put));
         }

@@ -6,7 +6,7 @@
 
 use super::Sources;
 use super::base::Base;
-use super::position::{self, Position};
+use super::position::{self, MIN_PUTS, Position};
 use super::writes::{Match, Writes};
 use crate::recovery::Error;
 use crate::recovery::log::Log;
@@ -14,8 +14,9 @@ use crate::recovery::rows::Table;
 
 pub(super) enum Trust {
     Proven(Position),
-    /// The base is proven only up to this revision, which is 0 if it shares no write.
-    Unknown(Position, i64),
+    /// The base is proven only up to this revision, which is 0 if it shares no write. If the
+    /// WAL has other writes after a shared put, that put is the last field.
+    Unknown(Position, i64, Option<Match>),
     /// The base is from another history, for this reason.
     Contradicted(String),
 }
@@ -34,7 +35,9 @@ pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result
             Ok(0) => {}
         }
     }
-    let Some(tree) = base.trees.first() else { return Ok(Trust::Unknown(Position::Stored, 0)) };
+    let Some(tree) = base.trees.first() else {
+        return Ok(Trust::Unknown(Position::Stored, 0, None));
+    };
     let writes = Writes::read(&base.table, &input.table, &input.logs)?;
     let trace = position::trace(input, base, &writes)?;
     let position = position::find(input, base, &writes, trace)?;
@@ -57,9 +60,14 @@ pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result
     } else if wanted.is_some_and(|wanted| (tree.compacted..=through).contains(&wanted)) {
         return Ok(Trust::Proven(Position::Unplaced(through)));
     }
+    // Unproven writes must not replace those that the WAL has after the shared put.
+    let fork = trace.filter(|(put, last)| {
+        let goes_on = is_older || writes.count_puts(last.index + 1..=input.last_index) >= MIN_PUTS;
+        goes_on && input.reaches(put.index) && base.holds(put.revision) && base.logs.all.is_empty()
+    });
     Ok(match difference {
         Some(at) => Trust::Contradicted(format!("their writes differ from revision {at} on")),
-        None => Trust::Unknown(position, through),
+        None => Trust::Unknown(position, through, fork.map(|(put, _)| put)),
     })
 }
 

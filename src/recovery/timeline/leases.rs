@@ -23,6 +23,7 @@ struct State {
     record: Option<Lease>,
 }
 
+#[derive(Default)]
 pub(super) struct Leases {
     states: HashMap<i64, State>,
     /// No other lease exists, and all records are right.
@@ -36,12 +37,7 @@ impl Leases {
     pub(super) fn new(sources: &Sources<'_>) -> Self {
         let stores_checkpoints =
             matches!(sources.buckets.meta().version(), StorageVersion::Stored(_));
-        let mut leases = Self {
-            states: HashMap::new(),
-            is_complete: true,
-            is_filled: false,
-            stores_checkpoints,
-        };
+        let mut leases = Self { is_complete: true, stores_checkpoints, ..Self::default() };
         if !sources.logs.starts_empty() && sources.trees.iter().all(|tree| tree.index.is_none()) {
             leases.assume(&sources.buckets);
         }

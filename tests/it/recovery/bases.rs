@@ -369,39 +369,21 @@ fn failed_requests_at_the_end_of_the_input_do_not_hide_a_newer_backup() {
     assert_eq!(work.keys("out.db"), full.keys("data"));
 }
 
-/// Saves the database with the older index that a continuous backup has.
-fn record(work: &Workspace, snapshot_index: u64, name: &str) -> String {
-    fs::copy(work.path(DB), work.path("copy")).unwrap();
-    set(&work.path("copy"), "meta", b"consistent_index", Some(&snapshot_index.to_be_bytes()));
-    work.expect(0, &format!("ekutl salvage copy --out {name}"));
-    format!("--base '{}'", work.path(name).display())
-}
-
 #[test]
-fn two_newer_continuous_backups_give_the_latest_state() {
-    let full = Workspace::serving(puts("own", 9, "x"));
-    let work = Workspace::copy_of(&full.path("data"));
-    let bases = ["first", "second"].map(|name| {
-        full.serve(puts(name, 9, "x"));
-        record(&full, 4, name)
-    });
-    work.salvage(0, &format!("data {}", bases.join(" ")));
-    assert_eq!(work.keys("out.db"), full.keys("data"));
-}
-
-#[test]
-fn compacted_prefix_delete_does_not_hide_the_shared_puts() {
-    let full = Workspace::serving([put("old", "x")]);
-    let start = full.serve([]);
-    full.serve(puts("batch", 40, "x"));
-    let snapshot = full.serve([delete("batch/", "batch0"), put("done", "x"), compact(44)]);
-    full.serve(puts("recorded", 5, "x"));
-    let base = record(&full, snapshot, "backup.db");
-    full.serve([put("last", "x")]);
-    let work = full.purged(start);
-    fs::remove_file(work.path(DB)).unwrap();
-    work.salvage(0, &format!("data {base}"));
-    assert_eq!(work.keys("out.db"), full.keys("data"));
+fn unproven_writes_do_not_replace_those_of_the_wal() {
+    for (abandoned, kept) in [(1, 2), (2, 9), (9, 3)] {
+        let own = Workspace::serving([put("old", "x")]);
+        let start = own.serve([]);
+        own.serve(puts("shared", 20, "x"));
+        let other = Workspace::copy_of(&own.path("data"));
+        other.serve(puts("abandoned", abandoned, "x"));
+        own.serve(puts("kept", kept, "x"));
+        let work = own.purged(start);
+        fs::remove_file(work.path(DB)).unwrap();
+        let report = work.salvage(1, &format!("data --base '{}'", other.path(DB).display()));
+        assert!(report["problems"].to_string().contains("they were left out"), "{report}");
+        assert_eq!(work.keys("out.db"), own.keys("data"));
+    }
 }
 
 #[test]

@@ -11,6 +11,7 @@ mod from_wal;
 mod hidden_keys;
 mod random_bases;
 mod random_damage;
+mod recorded_bases;
 mod report;
 mod salvage;
 mod upgrade;

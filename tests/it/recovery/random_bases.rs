@@ -157,6 +157,10 @@ fn check(seed: u64) {
             orders.iter().map(|bases| salvage(&format!("{input} {bases}"))).collect();
         let label = format!("seed {seed}, {input} {}", orders[0]);
         assert!(results.iter().all(|result| *result == results[0]), "{label}: {results:?}");
+        let is_reached = names[..count].contains(&"reached") && !input.contains("--to-rev");
+        if is_reached && !names[..count].iter().any(|name| ["abandoned", "newer"].contains(name)) {
+            assert_eq!(results[0].0, 0, "{label}");
+        }
         if let (0, keys) = &results[0] {
             assert_eq!(*keys, history.listing(revision), "{label}");
         }
