@@ -106,7 +106,7 @@ fn compare_rows(
     for (number, row) in base.rows.iter().enumerate().skip(base.count_through(proven)) {
         let Some(copy) = input.copy_of(row) else { continue };
         if input.bytes(copy)? == base.bytes(row)? {
-            if first.is_none() && row.main == proven + 1 || writes.is_unrepeated(number) {
+            if first.is_none() && row.main == proven + 1 || writes.is_unrepeated[number] {
                 (proven, first, diverges) = (row.main, None, false);
             }
         } else if row.is_evidence()

@@ -21,6 +21,11 @@ fn digest_row(table: &Table<'_>, row: &Row) -> Result<Digest, Error> {
     table.read(row, |kv| digest(kv.key, (!row.tombstone).then_some(kv.value)))
 }
 
+fn entries_with(logged: &[(Digest, u64)], digest: Digest) -> impl Iterator<Item = u64> {
+    let rest = &logged[logged.partition_point(|it| it.0 < digest)..];
+    rest.iter().take_while(move |it| it.0 == digest).map(|it| it.1)
+}
+
 /// An entry, and the revision that it wrote.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Match {
@@ -40,8 +45,10 @@ pub(super) struct Writes<'a> {
     logs: &'a Logs,
     /// The digest of each row.
     digests: Vec<Digest>,
-    /// The sorted digests of the rows on both sides.
-    stored: Vec<Digest>,
+    /// Whether each row is a put that no other row and no second request repeats.
+    pub(super) is_unrepeated: Vec<bool>,
+    /// Those of these rows that a request has too, in order, each with its index.
+    shared: Vec<(usize, u64)>,
     /// The sorted digests of the requests, each with its index.
     logged: Vec<(Digest, u64)>,
 }
@@ -61,36 +68,30 @@ impl<'a> Writes<'a> {
         })?;
         let digests: Vec<_> =
             table.rows.iter().map(|row| digest_row(table, row)).collect::<Result<_, _>>()?;
-        let mut stored = digests.clone();
+        let mut stored: Vec<_> = digests.iter().copied().zip(0..).collect();
         for row in other.rows.iter().filter(|row| table.copy_of(row).is_none()) {
-            stored.push(digest_row(other, row)?);
+            stored.push((digest_row(other, row)?, usize::MAX));
         }
-        stored.sort_unstable();
+        stored.sort_unstable_by_key(|it| it.0);
         logged.sort_unstable();
-        Ok(Self { table, logs, digests, stored, logged })
-    }
-
-    fn entries_with(&self, digest: Digest) -> impl Iterator<Item = u64> {
-        let rest = &self.logged[self.logged.partition_point(|it| it.0 < digest)..];
-        rest.iter().take_while(move |it| it.0 == digest).map(|it| it.1)
-    }
-
-    /// Returns whether a row is a put that no other row and no second request repeats.
-    pub(super) fn is_unrepeated(&self, number: usize) -> bool {
-        let (row, digest) = (&self.table.rows[number], self.digests[number]);
-        row.is_evidence()
-            && !row.tombstone
-            && self.stored.get(self.stored.partition_point(|it| *it < digest) + 1) != Some(&digest)
-            && self.entries_with(digest).nth(1).is_none()
+        let (mut is_unrepeated, mut shared) = (vec![false; digests.len()], Vec::new());
+        for same in stored.chunk_by(|a, b| a.0 == b.0) {
+            if let [(digest, number)] = *same
+                && table.rows.get(number).is_some_and(|row| row.is_evidence() && !row.tombstone)
+                && entries_with(&logged, digest).nth(1).is_none()
+            {
+                is_unrepeated[number] = true;
+                shared.extend(entries_with(&logged, digest).map(|index| (number, index)));
+            }
+        }
+        shared.sort_unstable();
+        Ok(Self { table, logs, digests, is_unrepeated, shared, logged })
     }
 
     /// Returns the unrepeated puts that both sides have in some entries, the newest first.
     pub(super) fn shared(&self, entries: RangeInclusive<u64>) -> impl Iterator<Item = Match> {
-        self.table.rows.iter().enumerate().rev().filter_map(move |(number, row)| {
-            let index = self.entries_with(self.digests[number]).next()?;
-            (entries.contains(&index) && self.is_unrepeated(number))
-                .then_some(Match { index, revision: row.main })
-        })
+        let inside = self.shared.iter().rev().filter(move |it| entries.contains(&it.1));
+        inside.map(|&(row, index)| Match { index, revision: self.table.rows[row].main })
     }
 
     /// Returns the number of requests after `at`, up to entry `last`, that can write.
@@ -120,9 +121,11 @@ impl<'a> Writes<'a> {
     pub(super) fn has_most_puts(&self, entries: RangeInclusive<u64>) -> bool {
         let writes: Vec<_> = self.logged.iter().filter(|it| entries.contains(&it.1)).collect();
         let mut lacking: HashSet<_> = writes.iter().map(|it| it.0[0]).collect();
-        let rows = self.digests.iter().filter(|it| self.entries_with(**it).next().is_some());
-        for [key, _] in rows.chain(writes.iter().map(|it| &it.0).filter(|it| it[1] == 0)) {
-            lacking.remove(key);
+        let deletes = writes.iter().map(|it| &it.0).filter(|it| it[1] == 0);
+        for &digest in self.digests.iter().chain(deletes) {
+            if lacking.contains(&digest[0]) && entries_with(&self.logged, digest).next().is_some() {
+                lacking.remove(&digest[0]);
+            }
         }
         writes.iter().filter(|it| lacking.contains(&it.0[0])).count() < self.shared(entries).count()
     }
