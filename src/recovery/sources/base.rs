@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::combine::Opened;
 use super::position::Position;
-use super::trust::{Trust, judge};
+use super::trust::{PartialProof, Trust, judge};
 use super::writes::Match;
 use super::{Coverage, Logs, Sources, overlap};
 use crate::bolt::{Metas, trailer};
@@ -120,7 +120,7 @@ impl<'i> Sources<'i> {
                     self.add_base(waiting.remove(verdicts.len()), position)?;
                     verdicts.clear();
                 }
-                Trust::Unknown(at, proven, fork) => verdicts.push(Ok((at, proven, fork))),
+                Trust::Unknown(proof) => verdicts.push(Ok(proof)),
                 Trust::Contradicted(reason) => {
                     verdicts.push(Err(Error::OtherHistory { base: base.path.into(), reason }))
                 }
@@ -131,7 +131,8 @@ impl<'i> Sources<'i> {
         let is_healthy = !self.damaged && self.suffices(&self.trees[0], wanted);
         let (last_index, last_row) = (self.last_index, self.table.rows.last().map(|row| row.main));
         for (base, verdict) in waiting.into_iter().zip(verdicts) {
-            let ((position, proven, fork), path) = (verdict?, base.path.to_owned());
+            let PartialProof { position, through: proven, fork } = verdict?;
+            let path = base.path.to_owned();
             let is_inside = matches!(position, Position::Stored) && base.index() <= last_index;
             let mut is_newer = !is_inside && wanted.is_none() && Some(base.revision()) > last_row;
             // An unproven backup must not replace a whole result. Its checksum can still expose a

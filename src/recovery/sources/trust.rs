@@ -14,11 +14,17 @@ use crate::recovery::rows::Table;
 
 pub(super) enum Trust {
     Proven(Position),
-    /// The base is proven only up to this revision, which is 0 if it shares no write. If the
-    /// WAL has other writes after a shared put, that put is the last field.
-    Unknown(Position, i64, Option<Match>),
+    Unknown(PartialProof),
     /// The base is from another history, for this reason.
     Contradicted(String),
+}
+
+pub(super) struct PartialProof {
+    pub(super) position: Position,
+    /// The last proven revision, or 0 if the base shares no write.
+    pub(super) through: i64,
+    /// The newest shared put, if the WAL has other writes after it.
+    pub(super) fork: Option<Match>,
 }
 
 /// Compares a base with the input and the bases that are proven so far.
@@ -36,7 +42,8 @@ pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result
         }
     }
     let Some(tree) = base.trees.first() else {
-        return Ok(Trust::Unknown(Position::Stored, 0, None));
+        let position = Position::Stored;
+        return Ok(Trust::Unknown(PartialProof { position, through: 0, fork: None }));
     };
     let writes = Writes::read(&base.table, &input.table, &input.logs)?;
     let trace = position::trace(input, base, &writes)?;
@@ -67,7 +74,7 @@ pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result
     });
     Ok(match difference {
         Some(at) => Trust::Contradicted(format!("their writes differ from revision {at} on")),
-        None => Trust::Unknown(position, through, fork.map(|(put, _)| put)),
+        None => Trust::Unknown(PartialProof { position, through, fork: fork.map(|(put, _)| put) }),
     })
 }
 

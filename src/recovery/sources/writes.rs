@@ -21,11 +21,6 @@ fn digest_row(table: &Table<'_>, row: &Row) -> Result<Digest, Error> {
     table.read(row, |kv| digest(kv.key, (!row.tombstone).then_some(kv.value)))
 }
 
-fn entries_with(logged: &[(Digest, u64)], digest: Digest) -> impl Iterator<Item = u64> {
-    let rest = &logged[logged.partition_point(|it| it.0 < digest)..];
-    rest.iter().take_while(move |it| it.0 == digest).map(|it| it.1)
-}
-
 /// An entry, and the revision that it wrote.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Match {
@@ -47,7 +42,7 @@ pub(super) struct Writes<'a> {
     digests: Vec<Digest>,
     /// Whether each row is a put that no other row and no second request repeats.
     pub(super) is_unrepeated: Vec<bool>,
-    /// Those of these rows that a request has too, in order, each with its index.
+    /// The number of each unrepeated row that the WAL has too, with the index of its entry.
     shared: Vec<(usize, u64)>,
     /// The sorted digests of the requests, each with its index.
     logged: Vec<(Digest, u64)>,
@@ -69,19 +64,22 @@ impl<'a> Writes<'a> {
         let digests: Vec<_> =
             table.rows.iter().map(|row| digest_row(table, row)).collect::<Result<_, _>>()?;
         let mut stored: Vec<_> = digests.iter().copied().zip(0..).collect();
+        // The rows that only the other side has count as repetitions, and get no valid number.
         for row in other.rows.iter().filter(|row| table.copy_of(row).is_none()) {
             stored.push((digest_row(other, row)?, usize::MAX));
         }
         stored.sort_unstable_by_key(|it| it.0);
         logged.sort_unstable();
         let (mut is_unrepeated, mut shared) = (vec![false; digests.len()], Vec::new());
+        let mut requests = logged.chunk_by(|a, b| a.0 == b.0).peekable();
         for same in stored.chunk_by(|a, b| a.0 == b.0) {
-            if let [(digest, number)] = *same
-                && table.rows.get(number).is_some_and(|row| row.is_evidence() && !row.tombstone)
-                && entries_with(&logged, digest).nth(1).is_none()
-            {
+            let [(digest, number)] = *same else { continue };
+            while requests.next_if(|it| it[0].0 < digest).is_some() {}
+            let entries = requests.next_if(|it| it[0].0 == digest).unwrap_or_default();
+            let is_put = |row: &Row| row.is_evidence() && !row.tombstone;
+            if entries.len() <= 1 && table.rows.get(number).is_some_and(is_put) {
                 is_unrepeated[number] = true;
-                shared.extend(entries_with(&logged, digest).map(|index| (number, index)));
+                shared.extend(entries.first().map(|it| (number, it.1)));
             }
         }
         shared.sort_unstable();
@@ -122,8 +120,9 @@ impl<'a> Writes<'a> {
         let writes: Vec<_> = self.logged.iter().filter(|it| entries.contains(&it.1)).collect();
         let mut lacking: HashSet<_> = writes.iter().map(|it| it.0[0]).collect();
         let deletes = writes.iter().map(|it| &it.0).filter(|it| it[1] == 0);
-        for &digest in self.digests.iter().chain(deletes) {
-            if lacking.contains(&digest[0]) && entries_with(&self.logged, digest).next().is_some() {
+        let is_logged = |digest| self.logged.binary_search_by_key(digest, |it| it.0).is_ok();
+        for digest in self.digests.iter().chain(deletes) {
+            if lacking.contains(&digest[0]) && is_logged(digest) {
                 lacking.remove(&digest[0]);
             }
         }
