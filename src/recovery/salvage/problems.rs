@@ -16,7 +16,9 @@ pub(super) fn of_timeline(timeline: &Timeline<'_>, report: &mut SalvageReport) {
     let (sources, findings) = (replay.journal.sources, &replay.findings);
     for tree in timeline.misplaced_trees.iter().map(|tree| &sources.trees[*tree]) {
         // The root of an old commit can name pages that were reused since.
-        let is_expected = replay.checksummed && !tree.is_intact;
+        let is_reused = replay.checksummed && !tree.is_intact;
+        // A purged WAL can hide a restore, which restarts the indexes.
+        let is_old_base = tree.file > 0 && tree.index.is_some_and(|at| !sources.reaches(at));
         let text = format!(
             "{} claims revision {} at WAL entry {}, which contradicts the other sources, so that \
              index was ignored",
@@ -24,7 +26,7 @@ pub(super) fn of_timeline(timeline: &Timeline<'_>, report: &mut SalvageReport) {
             tree.revision.low,
             tree.index.unwrap_or(0)
         );
-        if is_expected {
+        if is_reused || is_old_base && timeline.disputed_entries.is_none() {
             report.notes.push(text)
         } else {
             report.add_problem(Weight::Conflict, text)

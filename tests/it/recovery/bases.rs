@@ -3,6 +3,7 @@
 use std::fs;
 
 use super::aged::puts;
+use super::recorded_bases::record;
 use super::workspace::{DB, PAGE, Workspace, compact, delete, guarded, listed, pairs};
 use crate::support::database::set;
 use crate::support::node::put;
@@ -176,10 +177,7 @@ fn wal_from_before_a_restore_does_not_confirm_abandoned_writes() {
 fn full_wal_rules_out_abandoned_writes() {
     let beats = (0..20).map(|beat| put("beat", &beat.to_string()));
     let work = Workspace::serving(puts("config", 4, "x").into_iter().chain(beats.clone().take(8)));
-    // A snapshot that is built from a continuous backup has an outdated index.
-    fs::copy(work.path(DB), work.path("copy")).unwrap();
-    set(&work.path("copy"), "meta", b"consistent_index", Some(&5_u64.to_be_bytes()));
-    work.expect(0, "ekutl salvage copy --out backup.db");
+    record(&work, 5, "backup.db");
     work.serve(beats.skip(8).chain([compact(24)]));
     work.salvage(0, "data --base backup.db --to-rev 9");
     assert_eq!(work.expect(0, "ekutl get beat out.db --print-value-only").stdout, "3\n");

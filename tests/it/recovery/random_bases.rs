@@ -1,13 +1,12 @@
 //! `ekutl salvage --base` on seeded histories with a restore or a rollback.
 
 use std::collections::BTreeMap;
-use std::fs;
 
 use etcdkit::server::WriteRequest;
 use fastrand::Rng;
 
+use super::recorded_bases::record;
 use super::workspace::{DB, Workspace, compact, guarded};
-use crate::support::database::set;
 use crate::support::effort::seeds;
 use crate::support::node::put;
 use crate::support::requests;
@@ -74,14 +73,8 @@ impl History {
 
 /// Saves `NAME.db`, and `NAME-recorded.db` with the older index of a continuous backup.
 fn back_up(work: &Workspace, name: &str, snapshot_index: u64) {
-    fs::copy(work.path(DB), work.path("copy")).unwrap();
-    set(&work.path("copy"), "meta", b"consistent_index", Some(&snapshot_index.to_be_bytes()));
-    work.expect(
-        0,
-        &format!(
-            "ekutl salvage {DB} --out {name}.db && ekutl salvage copy --out {name}-recorded.db"
-        ),
-    );
+    work.expect(0, &format!("ekutl salvage {DB} --out {name}.db"));
+    record(work, snapshot_index, &format!("{name}-recorded.db"));
 }
 
 fn orders(bases: &[String]) -> Vec<String> {
@@ -170,4 +163,9 @@ fn check(seed: u64) {
 #[test]
 fn complete_result_is_right_and_valid_bases_are_accepted_in_any_order() {
     (0..seeds(4)).for_each(check);
+}
+
+#[test]
+fn index_from_before_a_restore_raises_no_alarm_after_a_wal_purge() {
+    check(92);
 }

@@ -8,7 +8,7 @@ use crate::support::database::set;
 use crate::support::node::put;
 
 /// Saves the database with the older index that a continuous backup has.
-fn record(work: &Workspace, snapshot_index: u64, name: &str) -> String {
+pub(super) fn record(work: &Workspace, snapshot_index: u64, name: &str) -> String {
     fs::copy(work.path(DB), work.path("copy")).unwrap();
     set(&work.path("copy"), "meta", b"consistent_index", Some(&snapshot_index.to_be_bytes()));
     work.expect(0, &format!("ekutl salvage copy --out {name}"));
