@@ -101,7 +101,7 @@ pub(super) fn of_bases(sources: &Sources<'_>, wanted: Option<i64>, report: &mut 
         let (weight, text) = match base.proven {
             0 => (
                 Weight::Unrelated,
-                "has no write in common with the input, apart from any repeated ones, so it".into(),
+                "has no write in common with the input that counts as proof, so it".into(),
             ),
             last => (
                 Weight::Conflict,
@@ -109,7 +109,10 @@ pub(super) fn of_bases(sources: &Sources<'_>, wanted: Option<i64>, report: &mut 
             ),
         };
         let usage = match (base.file, base.is_newer) {
-            (Some(_), _) if base.is_rewound => "; they were left out, and the WAL was used instead",
+            (Some(_), _) if base.is_rewound => {
+                "; they were left out, and the WAL was used instead, so salvage the base \
+                 separately if you need them"
+            }
             (Some(_), _) => "",
             (None, false) => "; it was not needed",
             (None, true) => {

@@ -84,6 +84,17 @@ impl<'i> Base<'i> {
         intact.is_some_and(|tree| (tree.compacted..=tree.revision.low).contains(&revision))
     }
 
+    /// Users, roles and leases have no history, so they cannot be rewound to a shared put.
+    fn distrust_buckets(&mut self) {
+        for Tree { buckets, .. } in &mut self.trees {
+            for bucket in [Bucket::AuthUsers, Bucket::AuthRoles, Bucket::Lease] {
+                if !buckets.get(bucket).is_empty() {
+                    buckets.damaged.insert(bucket);
+                }
+            }
+        }
+    }
+
     /// Forgets the writes after `revision`, and replaces the index.
     fn move_to(&mut self, index: Option<u64>, revision: i64) {
         if revision < self.revision() {
@@ -130,7 +141,7 @@ impl<'i> Sources<'i> {
         let has_backup = self.trees.iter().filter(suffices).any(|tree| tree.checksummed);
         let is_healthy = !self.damaged && self.suffices(&self.trees[0], wanted);
         let (last_index, last_row) = (self.last_index, self.table.rows.last().map(|row| row.main));
-        for (base, verdict) in waiting.into_iter().zip(verdicts) {
+        for (mut base, verdict) in waiting.into_iter().zip(verdicts) {
             let PartialProof { position, through: proven, fork } = verdict?;
             let path = base.path.to_owned();
             let is_inside = matches!(position, Position::Stored) && base.index() <= last_index;
@@ -143,6 +154,9 @@ impl<'i> Sources<'i> {
             let file = is_needed.then_some(self.table.files.len() as u8);
             let is_rewound = fork.is_some_and(|put| put.revision < base.revision());
             let has_wanted = wanted.is_some_and(|wanted| base.holds(wanted));
+            if fork.is_some() {
+                base.distrust_buckets();
+            }
             if is_needed {
                 self.add_base(base, fork.map_or(position, Position::Found))?;
                 is_newer |= self.last_index > last_index;

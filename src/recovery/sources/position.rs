@@ -24,7 +24,7 @@ pub(super) enum Position {
 }
 
 /// The newest unrepeated put that a base shares with the WAL, and the last match after it.
-type Trace = Option<(Match, Match)>;
+pub(super) type Trace = Option<(Match, Match)>;
 
 pub(super) fn trace(input: &Sources, base: &Base, writes: &Writes) -> Result<Trace, Error> {
     let (logs, index) = (&input.logs, base.index());

@@ -6,10 +6,11 @@
 
 use super::Sources;
 use super::base::Base;
-use super::position::{self, MIN_PUTS, Position};
+use super::position::{self, MIN_PUTS, Position, Trace};
 use super::writes::{Match, Writes};
 use crate::recovery::Error;
 use crate::recovery::log::Log;
+use crate::recovery::requests::changes_auth;
 use crate::recovery::rows::Table;
 
 pub(super) enum Trust {
@@ -62,7 +63,10 @@ pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result
     });
     let through = logged.map_or(0, |it| it.revision);
     let (through, difference) = compare_rows(&input.table, &base.table, &writes, through)?;
-    if is_older && through >= base.revision() || continues(input, base, &writes, logged, through)? {
+    let is_whole = is_older && through >= base.revision();
+    if is_whole && !has_other_auth(input, base, &writes, trace)?
+        || continues(input, base, &writes, logged, through)?
+    {
         return Ok(Trust::Proven(position));
     } else if wanted.is_some_and(|wanted| (tree.compacted..=through).contains(&wanted)) {
         return Ok(Trust::Proven(Position::Unplaced(through)));
@@ -76,6 +80,26 @@ pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result
         Some(at) => Trust::Contradicted(format!("their writes differ from revision {at} on")),
         None => Trust::Unknown(PartialProof { position, through, fork: fork.map(|(put, _)| put) }),
     })
+}
+
+/// Returns whether a base has an auth change after the shared put that the WAL lacks. A replay
+/// from that base would deny every later write.
+fn has_other_auth(
+    input: &Sources,
+    base: &Base,
+    writes: &Writes,
+    trace: Trace,
+) -> Result<bool, Error> {
+    let Some((put, last)) = trace.filter(|_| base.buckets.auth_enabled()) else { return Ok(false) };
+    // The auth data of etcd 3.4 can be ahead of its index, until the next write.
+    let Some(end) = writes.next_after(base.index().max(last.index)) else { return Ok(false) };
+    let (known, mut is_logged) = (base.buckets.auth_revision(), false);
+    input.logs.each_request(put.index..=end, |_, request| {
+        is_logged |= changes_auth(request)
+            || request.header.as_ref().is_some_and(|it| it.auth_revision >= known);
+        Ok(())
+    })?;
+    Ok(!is_logged)
 }
 
 /// Returns whether a base has the last writes of the input, in its rows or in its WAL.

@@ -98,6 +98,11 @@ impl<'a> Writes<'a> {
         indexes.filter(|index| (at.index + 1..=last).contains(index)).collect::<HashSet<_>>().len()
     }
 
+    /// Returns the first entry after `index` that can write.
+    pub(super) fn next_after(&self, index: u64) -> Option<u64> {
+        self.logged.iter().map(|it| it.1).filter(|it| *it > index).min()
+    }
+
     /// Returns the number of different puts in some entries.
     pub(super) fn count_puts(&self, entries: RangeInclusive<u64>) -> usize {
         let puts = self.logged.chunk_by(|a, b| a.0 == b.0).filter(|same| same[0].0[1] != 0);

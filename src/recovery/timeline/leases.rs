@@ -58,13 +58,16 @@ impl Leases {
 
     /// Takes the leases about which the WAL proves nothing from a continuous backup.
     pub(super) fn fill(&mut self, buckets: &Buckets) {
-        if !self.is_complete {
-            self.states.retain(|_, state| state.exists.is_proven());
-            self.assume(buckets);
+        if self.is_complete {
+            return;
+        }
+        self.states.retain(|_, state| state.exists.is_proven());
+        self.assume(buckets);
+        self.is_filled = buckets.are_intact(&[Bucket::Lease]);
+        if self.is_filled {
             for state in self.states.values_mut() {
                 state.exists = Belief::proven(state.exists.likely);
             }
-            self.is_filled = true;
         }
     }
 

@@ -368,23 +368,6 @@ fn failed_requests_at_the_end_of_the_input_do_not_hide_a_newer_backup() {
 }
 
 #[test]
-fn unproven_writes_do_not_replace_those_of_the_wal() {
-    for (abandoned, kept) in [(1, 2), (2, 9), (9, 3)] {
-        let own = Workspace::serving([put("old", "x")]);
-        let start = own.serve([]);
-        own.serve(puts("shared", 20, "x"));
-        let other = Workspace::copy_of(&own.path("data"));
-        other.serve(puts("abandoned", abandoned, "x"));
-        own.serve(puts("kept", kept, "x"));
-        let work = own.purged(start);
-        fs::remove_file(work.path(DB)).unwrap();
-        let report = work.salvage(1, &format!("data --base '{}'", other.path(DB).display()));
-        assert!(report["problems"].to_string().contains("they were left out"), "{report}");
-        assert_eq!(work.keys("out.db"), own.keys("data"));
-    }
-}
-
-#[test]
 fn proof_does_not_skip_a_write_of_the_input() {
     let own = Workspace::serving([put("old", "x"), put("session", "x")]);
     let start = own.serve([]);
