@@ -101,7 +101,7 @@ pub(super) fn of_bases(sources: &Sources<'_>, wanted: Option<i64>, report: &mut 
         let (weight, text) = match base.proven {
             0 => (
                 Weight::Unrelated,
-                "has no write in common with the input that counts as proof, so it".into(),
+                "has no write in common with the input, as far as salvage can prove, so it".into(),
             ),
             last => (
                 Weight::Conflict,

@@ -84,7 +84,7 @@ impl<'i> Base<'i> {
         intact.is_some_and(|tree| (tree.compacted..=tree.revision.low).contains(&revision))
     }
 
-    /// Users, roles and leases have no history, so they cannot be rewound to a shared put.
+    /// Marks the users, roles and leases as damaged, because they cannot be rewound like the keys.
     fn distrust_buckets(&mut self) {
         for Tree { buckets, .. } in &mut self.trees {
             for bucket in [Bucket::AuthUsers, Bucket::AuthRoles, Bucket::Lease] {

@@ -82,7 +82,7 @@ pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result
     })
 }
 
-/// Returns whether a base has an auth change after the shared put that the WAL lacks. A replay
+/// Returns whether the WAL lacks an auth change that the base made after the shared put. A replay
 /// from that base would deny every later write.
 fn has_other_auth(
     input: &Sources,

@@ -64,7 +64,7 @@ impl<'a> Writes<'a> {
         let digests: Vec<_> =
             table.rows.iter().map(|row| digest_row(table, row)).collect::<Result<_, _>>()?;
         let mut stored: Vec<_> = digests.iter().copied().zip(0..).collect();
-        // The rows that only the other side has count as repetitions, and get no valid number.
+        // A row of `other` can repeat a put too. `usize::MAX` marks it as absent from `table`.
         for row in other.rows.iter().filter(|row| table.copy_of(row).is_none()) {
             stored.push((digest_row(other, row)?, usize::MAX));
         }
