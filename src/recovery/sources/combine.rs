@@ -97,6 +97,11 @@ impl<'i> Sources<'i> {
         self.logs.run_start(self.last_index).map_or(self.last_index, |start| start - 1) <= index
     }
 
+    /// Returns whether the WALs have every entry since the key space was empty.
+    pub(super) fn has_whole_wal(&self) -> bool {
+        self.logs.starts_empty() && self.reaches(0)
+    }
+
     /// Returns whether a tree and the WAL after it hold the `wanted` revision, or else the last one.
     pub(in crate::recovery) fn suffices(&self, tree: &Tree, wanted: Option<i64>) -> bool {
         tree.index.is_some_and(|index| self.reaches(index))

@@ -39,12 +39,21 @@ pub(super) fn trace(input: &Sources, base: &Base, writes: &Writes) -> Result<Tra
     // A client can set a key back to an earlier value. The index must therefore confirm the match,
     // or else the puts around it.
     let is_at_index = is_whole && index <= logs.last_index() && writes.is_last(last, index);
-    let has_enough = puts.len() == MIN_PUTS || logs.starts_empty() && input.reaches(0);
+    let has_enough = puts.len() == MIN_PUTS || input.has_whole_wal();
     let retained = (put.revision - base.trees[0].compacted).max(0).cast_unsigned();
     let distance = retained.max(put.index.saturating_sub(index)).min(LOOKBACK);
     let around = put.index.saturating_sub(distance)..=if has_enough { put.index } else { index };
     let is_confirmed = is_at_index || around.contains(&put.index) && writes.has_most_puts(around);
     Ok(is_confirmed.then_some((put, last)))
+}
+
+/// Returns whether the newest shared puts place a base without the help of its index.
+///
+/// One put is not enough, because a failed request can repeat a row from before the WAL.
+pub(super) fn is_certain(input: &Sources, base: &Base, writes: &Writes) -> bool {
+    let puts: Vec<_> = writes.shared(0..=base.highest_index()).take(MIN_PUTS).collect();
+    let is_unbroken = puts.get(MIN_PUTS - 1).is_some_and(|put| input.reaches(put.index));
+    (is_unbroken || input.has_whole_wal()) && puts.is_sorted_by(Match::can_follow)
 }
 
 pub(super) fn find(

@@ -74,7 +74,8 @@ pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result
     // Unproven writes must not replace those that the WAL has after the shared put.
     let fork = trace.filter(|(put, last)| {
         let goes_on = is_older || writes.count_puts(last.index + 1..=input.last_index) >= MIN_PUTS;
-        goes_on && input.reaches(put.index) && base.holds(put.revision) && base.logs.all.is_empty()
+        let can_rewind = base.holds(put.revision) && base.logs.all.is_empty();
+        goes_on && can_rewind && position::is_certain(input, base, &writes)
     });
     Ok(match difference {
         Some(at) => Trust::Contradicted(format!("their writes differ from revision {at} on")),

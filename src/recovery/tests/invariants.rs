@@ -86,6 +86,14 @@ fn backup_without_a_shared_put_keeps_its_index() {
     for_each_case([121, 350, 380, 433, 438], backup_that_the_wal_reaches_repairs_everything);
 }
 
+#[test]
+fn failed_put_that_repeats_an_old_row_does_not_rewind_a_backup() {
+    for_each_case([128, 419, 598], backup_that_the_wal_reaches_repairs_everything);
+    for_each_case([95, 482], disagreement_is_reported);
+    for_each_case([440], healthy_input_comes_out_unchanged);
+    for_each_case([33, 482], every_wrong_key_is_reported);
+}
+
 fn for_each_case(seeds: impl IntoIterator<Item = u64>, check: fn(&mut Case<'_>, &mut Rng)) {
     let fails = |seed: &u64| {
         let mut random = Rng::with_seed(*seed);
