@@ -116,6 +116,7 @@ impl<C: Cluster> Machine<C> {
         recorder.status.set_role(Role::Starting, None);
         let decision = Survey { recorder, cluster, memory }.run().await?;
         memory.has_rival = false;
+        memory.overtaken_surveys.set(0);
         match decision {
             Decision::Repeat => Ok(None),
             Decision::StandBy(member) => {

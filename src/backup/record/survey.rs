@@ -1,5 +1,7 @@
 //! Chooses a member, and decides whether to extend a chain, begin one or stand by.
 
+use std::cell::Cell;
+
 use super::compare::{Comparison, Match};
 use super::full::{Plan, Predecessor};
 use super::peers::is_outvoted;
@@ -13,8 +15,12 @@ use super::tip::{Patience, Tip};
 use super::writes::has_conditional_writes;
 use crate::backup::chain::Chain;
 use crate::backup::format::{Header, reason};
-use crate::backup::{Backup, Error};
+use crate::backup::monitor::MAX_READER_SKEW;
+use crate::backup::{Backup, Error, Time};
 use crate::diagnostic::Diagnostic;
+
+/// A compaction can overtake a writer of the same cluster, but not this many times in a row.
+const MAX_OVERTAKEN_SURVEYS: u32 = 10;
 
 pub(super) enum Decision<M> {
     Record(M, Start),
@@ -32,6 +38,8 @@ pub(super) struct Memory {
     pub(super) compacted: Option<i64>,
     /// The last attempt met another writer.
     pub(super) has_rival: bool,
+    /// The consecutive surveys in which our cluster had compacted a live writer's current revision.
+    pub(super) overtaken_surveys: Cell<u32>,
 }
 
 pub(super) struct Survey<'a, C> {
@@ -64,6 +72,8 @@ impl<C: Cluster> Survey<'_, C> {
         let Some(Tip { newest, furthest: Some(furthest), end: Some(end) }) = tip else {
             return self.begin_without_history(vote, tip).await;
         };
+        // The other writer may have moved the end during the wait.
+        recorder.status.found(&end);
         let mut comparison = Comparison::new(recorder, &furthest, furthest.head()?);
         let (member, verdict) = self.choose(vote, &mut comparison).await?;
         if has_writer {
@@ -188,7 +198,12 @@ impl<C: Cluster> Survey<'_, C> {
         end: Header,
     ) -> Result<Decision<C::Member>, Error> {
         let recorder = self.recorder;
-        if verdict == Match::Different {
+        // A writer that drains its spool stores old revisions, but it does not call them current.
+        let is_current = recorder.now().since(Time(end.state.confirmed.time)) < MAX_READER_SKEW;
+        let is_overtaken = is_current && matches!(verdict, Match::Plausible | Match::Compacted);
+        let overtaken = &self.memory.overtaken_surveys;
+        overtaken.set(if is_overtaken { overtaken.get() + 1 } else { 0 });
+        if verdict == Match::Different || overtaken.get() >= MAX_OVERTAKEN_SURVEYS {
             // A writer whose cluster was replaced stores its last changes, and then falls silent.
             if !recorder.has_live_writer(&end, Patience::Full).await? {
                 return Ok(Decision::Repeat);

@@ -45,6 +45,16 @@ fn a_later_snapshot_has_other_data_at_a_recorded_revision() {
 }
 
 #[test]
+fn a_busy_copy_stays_behind_the_compactions_of_production() {
+    simulate(4889, Faults::of(4889));
+}
+
+#[test]
+fn the_stored_revision_moves_during_a_survey() {
+    simulate(6546, Faults::of(6546));
+}
+
+#[test]
 fn a_run_depends_only_on_its_seed() {
     let faults = Faults::all();
     assert_eq!(simulate(1, faults), simulate(1, faults));

@@ -230,6 +230,24 @@ pub(super) fn assert_complete(run: &Run, service: usize) {
 }
 
 #[test]
+fn a_takeover_is_reported_after_production_has_compacted_the_copied_revision() {
+    with_recorder(async |run| {
+        write(run, 10);
+        pass(5).await;
+        run.services[0].process.abort();
+        let copy = run.add_history(run.production().restored(5));
+        run.world.serve(1, Some(copy));
+        run.add_service("drill", vec![1]);
+        until(run, 1, |report| report.role == Role::Active).await;
+        write_and_compact(run);
+        run.add_service("first", vec![0]);
+        pass(300).await;
+        assert!(run.services[2].process.is_finished());
+        assert!(load(run).list().unwrap().displaced.is_some());
+    });
+}
+
+#[test]
 fn buffered_changes_outlast_an_outage_and_the_member() {
     with_settings(
         |settings| settings.file_size = 100,
