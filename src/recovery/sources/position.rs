@@ -47,13 +47,15 @@ pub(super) fn trace(input: &Sources, base: &Base, writes: &Writes) -> Result<Tra
     Ok(is_confirmed.then_some((put, last)))
 }
 
-/// Returns whether the newest shared puts place a base without the help of its index.
+/// Returns whether the newest shared puts fit each other and the end of the base.
 ///
 /// One put is not enough, because a failed request can repeat a row from before the WAL.
 pub(super) fn is_certain(input: &Sources, base: &Base, writes: &Writes) -> bool {
     let puts: Vec<_> = writes.shared(0..=base.highest_index()).take(MIN_PUTS).collect();
     let is_unbroken = puts.get(MIN_PUTS - 1).is_some_and(|put| input.reaches(put.index));
-    (is_unbroken || input.has_whole_wal()) && puts.is_sorted_by(Match::can_follow)
+    let end = (!base.is_rebuilt).then(|| Match { index: base.index(), revision: base.revision() });
+    (is_unbroken || input.has_whole_wal())
+        && end.into_iter().chain(puts).is_sorted_by(Match::can_follow)
 }
 
 pub(super) fn find(

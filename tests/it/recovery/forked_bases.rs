@@ -4,7 +4,7 @@ use std::fs;
 
 use super::aged::puts;
 use super::recorded_bases::record;
-use super::workspace::{DB, Workspace, compact};
+use super::workspace::{DB, Workspace, compact, guarded};
 use crate::support::node::put;
 
 const ENABLE_AUTH: &str = "ekctl user add root:pw; ekctl auth enable";
@@ -39,6 +39,18 @@ fn unproven_writes_do_not_replace_those_of_the_wal() {
         assert!(report["problems"].to_string().contains("they were left out"), "{report}");
         assert_eq!(work.keys("out.db"), own.keys("data"));
     }
+}
+
+#[test]
+fn failed_repetition_of_a_startup_script_is_not_a_fork() {
+    let own = Workspace::serving(puts("startup", 5, "x"));
+    let start = own.serve(puts("later", 15, "x"));
+    own.serve(puts("startup", 5, "x").into_iter().map(|put| guarded(9999, put)));
+    run(&own, "ekctl snapshot save backup.db");
+    own.serve(puts("kept", 5, "x"));
+    let work = without_database(&own, start);
+    work.salvage(1, &format!("data --base '{}'", own.path("backup.db").display()));
+    assert_eq!(work.keys("out.db"), own.keys("data"));
 }
 
 #[test]
