@@ -5,6 +5,7 @@ use serde::Serialize;
 use super::chain::{Chain, Extent};
 use super::format::{Header, Incident, Period, State, reason};
 use super::leftovers::Unfinished;
+use super::monitor::displacement;
 use super::{Backup, Error, IncidentSummary, Time};
 
 #[derive(Debug, Serialize)]
@@ -82,7 +83,7 @@ impl Backup {
                 listing.add(chain, extent, None);
             }
         }
-        listing.displaced = self.displacement(&listing)?;
+        listing.displaced = displacement(&*self.chains[0].store, &listing.incidents)?;
         Ok(listing)
     }
 }

@@ -5,7 +5,8 @@ use std::time::Duration;
 use super::chain::{Chain, Extent};
 use super::error::finding;
 use super::format::{self, DISPLACED, changes_name};
-use super::incident::kind;
+use super::incident::{IncidentSummary, kind};
+use super::storage::Store;
 use super::{Backup, Error, Listing, Time};
 
 /// How far a reader's clock may differ from the writer's before the reader reports a problem.
@@ -21,26 +22,29 @@ impl Backup {
             _ => chain.survey(),
         })
     }
+}
 
-    /// Describes the cluster that lost this location to another one, if a recorder reported that.
-    pub(super) fn displacement(&self, listing: &Listing) -> Result<Option<String>, Error> {
-        let Some(content) = self.chains[0].store.read(DISPLACED)? else { return Ok(None) };
-        let note = match finding(format::decode(DISPLACED, &content))? {
-            Ok((note, _)) => note,
-            Err(problem) => return Ok(Some(problem)),
-        };
-        let is_settled = listing.incidents.iter().any(|incident| {
-            incident.kind == kind::HISTORY_CHANGED
-                && format::chain_number(&incident.chain) > format::chain_number(&note.origin.name)
-        });
-        Ok((!is_settled).then(|| {
-            format!(
-                "another cluster is recorded here, although the original one was still running at \
-                 {}; stop the wrong recorder, or remove {DISPLACED} if the change is intended",
-                Time(note.origin.time)
-            )
-        }))
-    }
+/// Describes the cluster that lost this location to another one, if a recorder reported that.
+pub(super) fn displacement(
+    store: &dyn Store,
+    incidents: &[IncidentSummary],
+) -> Result<Option<String>, Error> {
+    let Some(content) = store.read(DISPLACED)? else { return Ok(None) };
+    let note = match finding(format::decode(DISPLACED, &content))? {
+        Ok((note, _)) => note,
+        Err(problem) => return Ok(Some(problem)),
+    };
+    let is_settled = incidents.iter().any(|incident| {
+        incident.kind == kind::HISTORY_CHANGED
+            && format::chain_number(&incident.chain) > format::chain_number(&note.origin.name)
+    });
+    Ok((!is_settled).then(|| {
+        format!(
+            "another cluster is recorded here, although the original one was still running at \
+             {}; stop the wrong recorder, or remove {DISPLACED} if the change is intended",
+            Time(note.origin.time)
+        )
+    }))
 }
 
 /// Checks only that the snapshot, the first change file and the last one are present.

@@ -31,6 +31,12 @@ pub(super) enum Match {
     Different,
 }
 
+impl Match {
+    pub(super) fn is_compacted(self) -> bool {
+        matches!(self, Self::Plausible | Self::Compacted)
+    }
+}
+
 /// What a member had at the revision after which it continues a watch.
 ///
 /// The receiver collects this at once, because the member may have compacted the revision by the

@@ -15,7 +15,7 @@ use super::tip::{Patience, Tip};
 use super::writes::has_conditional_writes;
 use crate::backup::chain::Chain;
 use crate::backup::format::{Header, reason};
-use crate::backup::monitor::MAX_READER_SKEW;
+use crate::backup::monitor::{MAX_READER_SKEW, displacement};
 use crate::backup::{Backup, Error, Time};
 use crate::diagnostic::Diagnostic;
 
@@ -75,7 +75,10 @@ impl<C: Cluster> Survey<'_, C> {
         // The other writer may have moved the end during the wait.
         recorder.status.found(&end);
         let mut comparison = Comparison::new(recorder, &furthest, furthest.head()?);
-        let (member, verdict) = self.choose(vote, &mut comparison).await?;
+        let (member, mut verdict) = self.choose(vote, &mut comparison).await?;
+        if verdict.is_compacted() && self.has_reported_takeover(&end).await? {
+            verdict = Match::Different;
+        }
         if has_writer {
             return self.join(member, verdict, &newest, end).await;
         }
@@ -200,9 +203,8 @@ impl<C: Cluster> Survey<'_, C> {
         let recorder = self.recorder;
         // A writer that drains its spool stores old revisions, but it does not call them current.
         let is_current = recorder.now().since(Time(end.state.confirmed.time)) < MAX_READER_SKEW;
-        let is_overtaken = is_current && matches!(verdict, Match::Plausible | Match::Compacted);
         let overtaken = &self.memory.overtaken_surveys;
-        overtaken.set(if is_overtaken { overtaken.get() + 1 } else { 0 });
+        overtaken.set(if is_current && verdict.is_compacted() { overtaken.get() + 1 } else { 0 });
         if verdict == Match::Different || overtaken.get() >= MAX_OVERTAKEN_SURVEYS {
             // A writer whose cluster was replaced stores its last changes, and then falls silent.
             if !recorder.has_live_writer(&end, Patience::Full).await? {
@@ -257,6 +259,16 @@ impl<C: Cluster> Survey<'_, C> {
         let Some(chain) = unlocked else { return Ok(false) };
         let mut comparison = Comparison::new(self.recorder, &chain, chain.head()?);
         Ok(comparison.compare(member).await? <= Match::Plausible)
+    }
+
+    /// Returns whether the location already says that the writer of `end` displaced our cluster.
+    async fn has_reported_takeover(&self, end: &Header) -> Result<bool, Error> {
+        if !has_lost_location(self.cluster, end) {
+            return Ok(false);
+        }
+        let incidents: Vec<_> = end.incidents().collect();
+        let note = self.recorder.request(move |store| displacement(&**store, &incidents));
+        Ok(note.await?.is_some())
     }
 
     fn accept_new_history(

@@ -244,6 +244,12 @@ fn a_takeover_is_reported_after_production_has_compacted_the_copied_revision() {
         pass(300).await;
         assert!(run.services[2].process.is_finished());
         assert!(load(run).list().unwrap().displaced.is_some());
+
+        run.services[1].process.abort();
+        run.add_service("first", vec![0]);
+        until(run, 3, |report| report.role == Role::Active).await;
+        assert_eq!(reasons(run), ["first", "history-changed", "history-changed"]);
+        assert_eq!(load(run).list().unwrap().displaced, None);
     });
 }
 
