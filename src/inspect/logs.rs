@@ -34,12 +34,12 @@ use crate::wal::{self, Access, Wal};
 
 pub use crate::disk::Error as DiskError;
 pub use crate::snap::{Error as SnapError, Snap};
+pub(crate) use crate::wal::Listing;
 pub use crate::wal::{
     Break, BreakKind, ConfChange, ConfChangeType, Entry, EntryKind, Error as OpenError, Fault,
     Finding, Live, Located, Metadata, Position, ReadAllError, Record, RecordKind, Report, Segment,
     SegmentName, Severity, SnapshotRecord, Start, Summary, describe,
 };
-pub(crate) use crate::wal::{Listing, Payload};
 pub use blocks::each_entry;
 pub(crate) use blocks::{try_each_entry, workers};
 pub(crate) use superseded::Superseded;

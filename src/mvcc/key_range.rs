@@ -1,5 +1,7 @@
 //! Key ranges in etcd's encoding of `key` and `range_end`.
 
+use crate::pb::etcdserverpb::DeleteRangeRequest;
+
 /// A range of keys that begins at `start`, inclusive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct KeyRange<'a> {
@@ -54,6 +56,12 @@ impl<'a> KeyRange<'a> {
     pub(crate) fn overlaps(&self, other: KeyRange<'_>) -> bool {
         let first = self.start.max(other.start);
         self.holds(first) && other.holds(first)
+    }
+}
+
+impl DeleteRangeRequest {
+    pub(crate) fn range(&self) -> KeyRange<'_> {
+        KeyRange::new(&self.key, &self.range_end)
     }
 }
 

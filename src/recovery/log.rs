@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
+use super::Error;
 use super::buckets::Buckets;
-use super::{Error, requests};
 use crate::data_dir::DataDir;
 use crate::inspect::verify::LostEnd;
 use crate::pb::etcdserverpb::InternalRaftRequest;
@@ -255,7 +255,7 @@ impl Log {
         let (runs, mut found) = (self.summary.discarded.iter(), Vec::new());
         for &at in runs.filter(|run| run.first == index).flat_map(|run| &run.positions) {
             read_on(&mut Cursor::unchecked(&self.wal, at), at, &mut |entry| {
-                found.push(requests::decode(entry));
+                found.push(entry.request());
                 Ok(())
             })?;
         }
@@ -273,7 +273,7 @@ impl Log {
         mut visit: impl FnMut(u64, &InternalRaftRequest),
     ) -> Result<(), Error> {
         self.each_entry(range, |entry| {
-            if let Some(request) = requests::decode(entry) {
+            if let Some(request) = entry.request() {
                 visit(entry.index, &request);
             }
             Ok(())

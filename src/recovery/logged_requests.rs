@@ -7,7 +7,6 @@
 use std::borrow::Cow;
 
 use super::attribution::Receivers;
-use super::requests::{Access, decode, each_access};
 use super::timeline::Replay;
 use super::{Attribution, Error, RequestKind};
 use crate::analysis::{Scope, Selector};
@@ -15,7 +14,8 @@ use crate::inspect::logs::KeyFilter;
 use crate::mvcc::range_order::prefix_end;
 use crate::mvcc::{End, KeyRange};
 use crate::pb::etcdserverpb::compare::{CompareResult, TargetUnion};
-use crate::pb::etcdserverpb::{Compare, PutRequest};
+use crate::pb::etcdserverpb::{Compare, DeleteRangeRequest, PutRequest};
+use crate::store::Op;
 
 /// A WAL entry and a key that it may have written.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -94,26 +94,27 @@ impl<'a> LoggedRequests<'a> {
         let mut found = Vec::new();
         self.replay.journal.sources.logs.each_entry(0..=last, |entry| {
             let is_touched = filters.iter().any(|filter| filter.touched_by(entry));
-            let Some(request) = is_touched.then(|| decode(entry)).flatten() else { return Ok(()) };
+            let Some(request) = is_touched.then(|| entry.request()).flatten() else {
+                return Ok(());
+            };
             let index = entry.index;
             let is_listed = || self.all.binary_search_by_key(&index, |it| it.index).is_ok();
             let mut add =
                 |key: &[u8]| found.push(LoggedRequest { key: key.to_vec().into(), index });
-            each_access(&request, &mut |access| match access {
+            Op::of(&request).each_write(&mut |op| match op {
                 // The replay records no put that keeps an unknown value.
-                Access::Put(put)
-                    if (!is_strict || put.ignore_value) && selector.contains(&put.key) =>
-                {
+                Op::Put(put) if (!is_strict || put.ignore_value) && selector.contains(&put.key) => {
                     add(&put.key);
                 }
-                Access::Delete(range) if range.end != End::One => {
+                Op::DeleteRange(delete) if !delete.range_end.is_empty() => {
+                    let range = delete.range();
                     let named = selector.exact_keys().iter().filter(|key| range.holds(key));
                     named.for_each(|key| add(key));
                     if overlaps_prefix(selector, range) && !is_listed() {
                         add(b"");
                     }
                 }
-                Access::Delete(one) if !is_strict && selector.contains(one.start) => add(one.start),
+                Op::DeleteRange(one) if !is_strict && selector.contains(&one.key) => add(&one.key),
                 _ => {}
             });
             Ok(())
@@ -138,11 +139,11 @@ impl<'a> LoggedRequests<'a> {
             _ => range.holds(key),
         };
         let mut writes = Vec::new();
-        each_access(&request, &mut |access| {
-            let (put, kind) = match access {
-                Access::Put(put) if put.key == key => (Some(put.clone()), RequestKind::Put),
-                Access::Delete(range) if covers(range) => (None, kind_of_delete(range)),
-                Access::Revoke { lease } => (None, RequestKind::LeaseEnd { lease }),
+        Op::of(&request).each_write(&mut |op| {
+            let (put, kind) = match op {
+                Op::Put(put) if put.key == key => (Some(put.clone()), RequestKind::Put),
+                Op::DeleteRange(delete) if covers(delete.range()) => (None, kind_of_delete(delete)),
+                Op::LeaseRevoke(revoke) => (None, RequestKind::LeaseEnd { lease: revoke.id }),
                 _ => return,
             };
             let kind = match kind {
@@ -164,13 +165,11 @@ fn expects_absence(compare: &Compare) -> bool {
         && compare.target_union == Some(TargetUnion::ModRevision(0))
 }
 
-fn kind_of_delete(range: KeyRange<'_>) -> RequestKind {
-    let range_end = match range.end {
-        End::One => return RequestKind::Delete,
-        End::Before(end) => end.to_vec(),
-        End::Open => vec![0],
-    };
-    RequestKind::RangeDelete { key: range.start.to_vec(), range_end }
+fn kind_of_delete(delete: &DeleteRangeRequest) -> RequestKind {
+    match &delete.range_end[..] {
+        [] => RequestKind::Delete,
+        end => RequestKind::RangeDelete { key: delete.key.to_vec(), range_end: end.to_vec() },
+    }
 }
 
 /// Returns whether a range can hold a key that a prefix, a namespace or a resource selects.

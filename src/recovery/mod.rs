@@ -19,7 +19,6 @@ mod input;
 mod links;
 mod log;
 mod logged_requests;
-mod requests;
 mod rows;
 mod salvage;
 mod scratch;

@@ -7,11 +7,11 @@ use std::sync::Arc;
 use prost::encoding::encoded_len_varint;
 
 use super::Error;
-use super::requests::{Access, each_access};
 use crate::disk::{Image, Window};
 use crate::inspect::verify::Zeros;
 use crate::mvcc::{KeyValue, Revision, RowKey};
 use crate::pb::etcdserverpb::InternalRaftRequest;
+use crate::store::Op;
 
 /// A revision below all rows.
 pub(super) const START: Revision = Revision { main: 0, sub: 0 };
@@ -207,12 +207,12 @@ impl Table<'_> {
     pub(super) fn is_written_by(&self, row: &Row, by: &InternalRaftRequest) -> Result<bool, Error> {
         let mut matches = false;
         self.read(row, |kv| {
-            each_access(by, &mut |access| match (access, row.tombstone) {
-                (Access::Put(put), false) => {
+            Op::of(by).each_write(&mut |op| match (op, row.tombstone) {
+                (Op::Put(put), false) => {
                     matches |= put.key == kv.key && (put.ignore_value || put.value == kv.value)
                 }
-                (Access::Delete(range), true) => matches |= range.holds(kv.key),
-                (Access::Revoke { .. }, true) => matches = true,
+                (Op::DeleteRange(delete), true) => matches |= delete.range().holds(kv.key),
+                (Op::LeaseRevoke(_), true) => matches = true,
                 _ => {}
             });
             matches

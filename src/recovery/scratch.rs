@@ -6,14 +6,15 @@ use std::sync::Arc;
 
 use tempfile::TempPath;
 
+use super::Error;
 use super::buckets::{AUTH, Buckets};
 use super::log::Log;
 use super::rows::{Row, SPILL, Source, Status, Table};
-use super::{Error, requests};
 use crate::bolt::{self, Bulk, Db};
 use crate::disk::{Handle, OnDisk, Open, Storage, Unsynced, Window};
 use crate::mvcc::{KeyValue, Revision};
 use crate::schema::Bucket;
+use crate::store::auth::AuthChange;
 use crate::store::{self, Replayer};
 use crate::wal::Entry;
 
@@ -149,8 +150,8 @@ pub(super) fn replay_without_keys(
     let check_permissions = !buckets.auth_is_damaged();
     let mut store = ScratchStore::new(directory, buckets, check_permissions)?;
     log.each_entry(range, |entry| {
-        let relevant = requests::decode(entry).is_some_and(|request| {
-            requests::changes_auth(&request)
+        let relevant = entry.request().is_some_and(|request| {
+            AuthChange::is_in(&request)
                 || request.lease_grant.is_some()
                 || request.lease_revoke.is_some()
         });

@@ -101,6 +101,30 @@ impl<'r> Op<'r> {
             .or(request.alarm.as_ref().map(Self::Alarm))
             .unwrap_or(Self::Elsewhere)
     }
+
+    /// Visits each put, delete, grant and revocation, whether or not it would run.
+    ///
+    /// A transaction's success branch comes first. The request decoder bounds the recursion.
+    pub(crate) fn each_write(self, visit: &mut impl FnMut(Self)) {
+        match self {
+            Self::Put(_) | Self::DeleteRange(_) | Self::LeaseGrant(_) | Self::LeaseRevoke(_) => {
+                visit(self)
+            }
+            Self::Txn(txn) => {
+                for op in txn.success.iter().chain(&txn.failure) {
+                    match &op.request {
+                        Some(Request::RequestPut(put)) => visit(Self::Put(put)),
+                        Some(Request::RequestDeleteRange(delete)) => {
+                            visit(Self::DeleteRange(delete))
+                        }
+                        Some(Request::RequestTxn(nested)) => Self::Txn(nested).each_write(visit),
+                        Some(Request::RequestRange(_)) | None => {}
+                    }
+                }
+            }
+            Self::Compact(_) | Self::LeaseCheckpoint(_) | Self::Alarm(_) | Self::Elsewhere => {}
+        }
+    }
 }
 
 /// A callback that serves the range operations of a transaction. It need not set response headers.
@@ -497,9 +521,7 @@ fn check<'r>(
                     return Err(Refusal::KeyNotFound.into());
                 }
             }
-            Some(Request::RequestDeleteRange(delete))
-                if KeyRange::new(&delete.key, &delete.range_end).end == End::Open =>
-            {
+            Some(Request::RequestDeleteRange(delete)) if delete.range().end == End::Open => {
                 *deleted_from =
                     Some(deleted_from.map_or(&delete.key[..], |from| from.min(&delete.key)));
             }

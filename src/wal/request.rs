@@ -29,6 +29,16 @@ pub(crate) enum PayloadError {
     Decode(prost::DecodeError),
 }
 
+impl Entry<'_> {
+    /// Decodes the v3 request in the entry, if it has a valid one.
+    pub(crate) fn request(&self) -> Option<InternalRaftRequest> {
+        match Payload::decode(self) {
+            Ok(Payload::V3(request)) => Some(request),
+            _ => None,
+        }
+    }
+}
+
 impl Payload {
     pub(crate) fn decode(entry: &Entry<'_>) -> Result<Self, PayloadError> {
         match entry.kind {

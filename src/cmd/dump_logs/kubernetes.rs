@@ -6,7 +6,7 @@ use serde_json::Value;
 use super::args::{Format, Options};
 use crate::cmd::analysis::KubernetesPrinter;
 use crate::cmd::dump_db::kubernetes::append;
-use crate::inspect::logs::{Entry, Payload};
+use crate::inspect::logs::Entry;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{PutRequest, TxnRequest};
 
@@ -25,7 +25,7 @@ pub(super) fn write_entry(
 
 /// Returns the request without its Kubernetes values, and those values as objects.
 fn split_entry(printer: &KubernetesPrinter, entry: &Entry<'_>) -> Option<(Vec<u8>, Value)> {
-    let Ok(Payload::V3(mut request)) = Payload::decode(entry) else { return None };
+    let mut request = entry.request()?;
     let mut objects = Vec::new();
     let mut take = |put: &mut PutRequest| {
         if let Some(object) = printer.object(&put.key, &put.value, 0) {

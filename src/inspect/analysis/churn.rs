@@ -9,7 +9,7 @@ use crate::analysis::{Churn, ChurnCounter, OnProgress};
 use crate::data_dir::{self, DataDir, Kind};
 use crate::inspect::logs::{Content, Fault, Log, Severity};
 use crate::pb::etcdserverpb::{InternalRaftRequest, RequestOp, TxnRequest, request_op::Request};
-use crate::wal::{self, Listing, Payload, SegmentName};
+use crate::wal::{self, Listing, SegmentName};
 
 #[derive(Debug, Serialize)]
 pub(crate) struct WalChurn {
@@ -64,7 +64,7 @@ pub(crate) fn churn(
         {
             first_index.get_or_insert(entry.index);
             (last_index, entries) = (entry.index, entries + 1);
-            if let Ok(Payload::V3(request)) = Payload::decode(&entry) {
+            if let Some(request) = entry.request() {
                 count_request(&request, &mut counter);
             }
         }

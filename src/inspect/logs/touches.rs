@@ -10,7 +10,7 @@ use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{PutRequest, TxnRequest};
 use crate::pb::fields::{self, Kind, Message};
 use crate::pb::wire::{MAX_DEPTH, Wire};
-use crate::wal::{Entry, EntryKind, Payload};
+use crate::wal::{Entry, EntryKind};
 
 /// Matches the entries that refer to a key or a prefix.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -38,7 +38,7 @@ impl KeyFilter {
             if let Ok(located) = event
                 && let Ok(Content::Entry(entry)) = Content::of(&located.record)
                 && self.touched_by(&entry)
-                && let Ok(Payload::V3(request)) = Payload::decode(&entry)
+                && let Some(request) = entry.request()
             {
                 let mut add = |put: &PutRequest| {
                     if put.lease != 0 && self.overlaps(&put.key, &[]) {
@@ -66,7 +66,7 @@ impl KeyFilter {
         if self.leases.is_empty() {
             return false;
         }
-        let Ok(Payload::V3(request)) = Payload::decode(entry) else { return false };
+        let Some(request) = entry.request() else { return false };
         let first_put = request.lease_revoke.and_then(|revoke| self.leases.get(&revoke.id));
         first_put.is_some_and(|index| *index < entry.index)
     }

@@ -7,9 +7,9 @@ use serde::Serialize;
 
 use super::report::{MAX_LISTED_KEYS, as_base64};
 use crate::recovery::Error;
-use crate::recovery::requests::{Access, changes_auth, each_access};
 use crate::recovery::sources::Sources;
-use crate::store::End;
+use crate::store::Op;
+use crate::store::auth::AuthChange;
 
 #[derive(Debug, Default, Serialize)]
 pub(crate) struct UncommittedWrites {
@@ -46,21 +46,15 @@ pub(super) fn list(sources: &Sources<'_>) -> Result<UncommittedWrites, Error> {
                 list.writes.push(UncommittedWrite { index, operation, key, range_end, lease });
             }
         };
-        if changes_auth(request) {
+        if AuthChange::is_in(request) {
             add("auth", &[], &[], None);
         }
-        each_access(request, &mut |access| match access {
-            Access::Put(put) => add("put", &put.key, &[], None),
-            Access::Delete(range) => {
-                let end = match range.end {
-                    End::One => &[][..],
-                    End::Before(end) => end,
-                    End::Open => &[0],
-                };
-                add("delete", range.start, end, None);
-            }
-            Access::Grant { lease } => add("lease-grant", &[], &[], Some(lease)),
-            Access::Revoke { lease } => add("lease-revoke", &[], &[], Some(lease)),
+        Op::of(request).each_write(&mut |op| match op {
+            Op::Put(put) => add("put", &put.key, &[], None),
+            Op::DeleteRange(delete) => add("delete", &delete.key, &delete.range_end, None),
+            Op::LeaseGrant(grant) => add("lease-grant", &[], &[], Some(grant.id)),
+            Op::LeaseRevoke(revoke) => add("lease-revoke", &[], &[], Some(revoke.id)),
+            _ => {}
         });
     })?;
     Ok(list)

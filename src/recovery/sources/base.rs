@@ -12,10 +12,10 @@ use crate::recovery::Error;
 use crate::recovery::buckets::{AUTH, Buckets};
 use crate::recovery::database::{Database, Distrust, Tree};
 use crate::recovery::log::Log;
-use crate::recovery::requests::changes_auth;
 use crate::recovery::rows::{Source, Table};
 use crate::recovery::span::{Span, union};
 use crate::schema::{Bucket, quorum};
+use crate::store::auth::AuthChange;
 
 pub(super) struct Base<'i> {
     path: &'i Path,
@@ -234,7 +234,7 @@ impl<'i> Sources<'i> {
         // An alarm would have rejected the put that placed the backup.
         buckets.get_mut(Bucket::Alarm).clear();
         self.logs.each_request(stored.min(index) + 1..=stored.max(index), |_, request| {
-            if changes_auth(request)
+            if AuthChange::is_in(request)
                 || request.header.as_ref().is_some_and(|it| it.auth_revision > known)
             {
                 buckets.damaged.extend(AUTH);

@@ -11,11 +11,11 @@ use crate::disk::Image;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::database::{Database, Distrust, Loss, MAX_TREES, Tree};
 use crate::recovery::log::{Log, Tail};
-use crate::recovery::requests::each_access;
 use crate::recovery::rows::{Row, Table};
 use crate::recovery::span::Span;
 use crate::recovery::{Error, Input};
 use crate::schema::Bucket;
+use crate::store::Op;
 
 /// A row has one bit for each tree.
 pub(crate) const MAX_BASES: usize = u32::BITS as usize / MAX_TREES - 1;
@@ -209,7 +209,7 @@ impl<'i> Sources<'i> {
         let Some(row) = self.table.rows.last() else { return Ok(true) };
         let mut matches = Ok(true);
         log.each_request(self.last_index..=self.last_index, |_, request| {
-            each_access(request, &mut |_| matches = self.table.is_written_by(row, request));
+            Op::of(request).each_write(&mut |_| matches = self.table.is_written_by(row, request));
         })?;
         matches
     }

@@ -4,10 +4,10 @@ use std::collections::HashMap;
 use std::ops::RangeInclusive;
 
 use crate::pb::etcdserverpb::InternalRaftRequest;
+use crate::recovery::Error;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::database::Tree;
 use crate::recovery::log::Log;
-use crate::recovery::{Error, requests};
 use crate::wal::Entry;
 
 #[derive(Default)]
@@ -128,7 +128,7 @@ impl Logs {
         mut visit: impl FnMut(u64, &InternalRaftRequest) -> Result<(), Error>,
     ) -> Result<(), Error> {
         let mut decode = |entry: &Entry<'_>| {
-            requests::decode(entry).map_or(Ok(()), |request| visit(entry.index, &request))
+            entry.request().map_or(Ok(()), |request| visit(entry.index, &request))
         };
         let rest = intersect(&range, &(self.last_index() + 1..=u64::MAX));
         self.each_entry(range, &mut decode)?;
@@ -139,7 +139,7 @@ impl Logs {
     pub(in crate::recovery) fn request(&self, index: u64) -> Result<InternalRaftRequest, Error> {
         let mut found = None;
         self.each_entry(index..=index, |entry| {
-            found = requests::decode(entry);
+            found = entry.request();
             Ok(())
         })?;
         found.ok_or_else(|| Error::Changed("the WAL".into()))

@@ -10,8 +10,8 @@ use super::position::{self, MIN_PUTS, Position, Trace};
 use super::writes::{Match, Writes};
 use crate::recovery::Error;
 use crate::recovery::log::Log;
-use crate::recovery::requests::changes_auth;
 use crate::recovery::rows::Table;
+use crate::store::auth::AuthChange;
 
 pub(super) enum Trust {
     Proven(Position),
@@ -96,7 +96,7 @@ fn has_other_auth(
     let Some(end) = writes.next_after(base.index().max(last.index)) else { return Ok(false) };
     let (known, mut is_logged) = (base.buckets.auth_revision(), false);
     input.logs.each_request(put.index..=end, |_, request| {
-        is_logged |= changes_auth(request)
+        is_logged |= AuthChange::is_in(request)
             || request.header.as_ref().is_some_and(|it| it.auth_revision >= known);
         Ok(())
     })?;

@@ -6,8 +6,8 @@ use std::ops::RangeInclusive;
 
 use super::Logs;
 use crate::recovery::Error;
-use crate::recovery::requests::{Access, each_access};
 use crate::recovery::rows::{Row, Table};
+use crate::store::Op;
 
 /// The hashes of a key and its value. A delete has the value 0.
 type Digest = [u64; 2];
@@ -53,11 +53,11 @@ impl<'a> Writes<'a> {
     pub(super) fn read(table: &'a Table, other: &Table, logs: &'a Logs) -> Result<Self, Error> {
         let mut logged = Vec::new();
         logs.each_request(0..=u64::MAX, |index, request| {
-            each_access(request, &mut |access| match access {
-                Access::Put(put) => logged.push((digest(&put.key, Some(&put.value)), index)),
-                Access::Delete(range) => logged.push((digest(range.start, None), index)),
-                Access::Revoke { .. } => logged.push(([0, 0], index)),
-                Access::Grant { .. } => {}
+            Op::of(request).each_write(&mut |op| match op {
+                Op::Put(put) => logged.push((digest(&put.key, Some(&put.value)), index)),
+                Op::DeleteRange(delete) => logged.push((digest(&delete.key, None), index)),
+                Op::LeaseRevoke(_) => logged.push(([0, 0], index)),
+                _ => {}
             });
             Ok(())
         })?;

@@ -12,9 +12,9 @@ use super::belief::{Belief, Doubt};
 use super::journal::{Checkpoint, Journal, Step};
 use super::request::Action;
 use crate::pb::etcdserverpb::InternalRaftRequest;
+use crate::recovery::Error;
 use crate::recovery::buckets::{AUTH, Buckets};
 use crate::recovery::scratch::ScratchStore;
-use crate::recovery::{Error, requests};
 use crate::schema::{Bucket, Version};
 use crate::store::auth::{Access, Ambiguity, AuthState, Identity, ROOT, Verdict};
 use crate::store::{AlarmDoubts, KeyRange, Op};
@@ -200,7 +200,7 @@ impl Walker<'_, '_> {
             }
             (Action::Auth { .. } | Action::Alarm(_), Some(entry)) => {
                 self.shared_auth = None;
-                if let Some(request) = requests::decode(entry) {
+                if let Some(request) = entry.request() {
                     self.may_evade_checks(&request, &Verdict::Allowed)?;
                 }
                 let release = self.journal.release.as_ref();
@@ -293,7 +293,7 @@ impl Walker<'_, '_> {
         if is_known && !replayer.auth().enabled() && !replayer.has_alarms() {
             return Ok(Belief::TRUE);
         }
-        let Some(request) = requests::decode(entry) else { return Ok(Belief::FALSE) };
+        let Some(request) = entry.request() else { return Ok(Belief::FALSE) };
         let (allowed, has_alarms) =
             (replayer.alarms_allow(Op::of(&request)), replayer.has_alarms());
         let alarms = if self.alarms.known {
@@ -349,8 +349,8 @@ impl Walker<'_, '_> {
         let is_restricted =
             auth.check_range(identity.as_ref(), Access::Write, KeyRange::all()).is_err();
         let mut uses_lease = request.lease_revoke.is_some();
-        requests::each_access(request, &mut |access| {
-            uses_lease |= matches!(access, requests::Access::Put(put) if put.lease != 0);
+        Op::of(request).each_write(&mut |op| {
+            uses_lease |= matches!(op, Op::Put(put) if put.lease != 0);
         });
         if self.auth.known {
             if is_restricted && uses_lease {

@@ -13,7 +13,6 @@ use super::bounds::Bounds;
 use super::deduce::pin_swapped_revisions;
 use super::journal::Journal;
 use super::request::{Action, Op, Target};
-use crate::recovery::requests::expected_revision;
 use crate::recovery::span::Span;
 
 /// The number of consecutive rows that must match before a row counts as written by the WAL.
@@ -214,7 +213,7 @@ impl<'j, 's> Aligner<'j, 's> {
         let is_strong = match &self.journal.steps[step].action {
             _ if self.journal.sources.table.rows[row].tombstone => return false,
             Action::Write(Op::Txn(txn)) => {
-                txn.compares.iter().any(|compare| expected_revision(&compare.message()).is_some())
+                txn.compares.iter().any(|compare| compare.expected_revision().is_some())
             }
             Action::Write(_) => false,
             _ => return false,

@@ -10,7 +10,6 @@ use crate::mvcc::KeyValue;
 use crate::pb::etcdserverpb as pb;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use crate::recovery::Error;
-use crate::recovery::requests::expected_revision;
 use crate::recovery::span::Span;
 use crate::store::{compare_missing_key, compare_record};
 
@@ -62,7 +61,7 @@ impl Replay<'_> {
         let mut result = self.holds_for(key, &state, &test)?;
         if !result.is_proven() {
             self.slots[key.index()].questioned = step as u32;
-            if let Some(expected) = expected_revision(&test) {
+            if let Some(expected) = compare.expected_revision() {
                 result = self.guess_swap(step, key, &state, expected, result);
             }
         }

@@ -5,7 +5,6 @@ use std::collections::{HashMap, HashSet};
 use super::bounds::Bounds;
 use super::request::{Action, Op, Target};
 use super::{Journal, KeyId, KeyState, Origin, Replay};
-use crate::recovery::requests::expected_revision;
 use crate::recovery::span::{Span, UNBOUNDED};
 
 /// A revision with more possible writers than this is left open, which keeps the pass linear.
@@ -81,7 +80,7 @@ pub(super) fn pin_swapped_revisions(journal: &Journal<'_>, bounds: &mut Bounds) 
         {
             for compare in &txn.compares {
                 if let (Target::Key(key), Some(revision)) =
-                    (compare.target, expected_revision(&compare.message()))
+                    (compare.target, compare.expected_revision())
                     && let Some(writer) = only_writer(journal, bounds, number, key, revision)
                 {
                     pinned.insert(writer, revision);

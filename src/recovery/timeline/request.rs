@@ -7,8 +7,8 @@ use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{self as pb, InternalRaftRequest};
-use crate::recovery::requests::changes_auth;
 use crate::store;
+use crate::store::auth::AuthChange;
 
 /// Returns a checksum of a value. The two CRCs use different polynomials.
 pub(super) fn digest(value: &[u8]) -> u64 {
@@ -82,6 +82,16 @@ impl Compare {
         let (result, target, target_union) = self.test.clone();
         pb::Compare { result, target, target_union, ..pb::Compare::default() }
     }
+
+    /// Returns the mod revision that a compare-and-swap expects of an existing key.
+    pub(super) fn expected_revision(&self) -> Option<i64> {
+        let test = self.message();
+        let is_swap = test.target() == CompareTarget::Mod && test.result() == CompareResult::Equal;
+        match test.target_union {
+            Some(TargetUnion::ModRevision(revision @ 1..)) if is_swap => Some(revision),
+            _ => None,
+        }
+    }
 }
 
 /// Returns whether a comparison needs only the digest of a value.
@@ -142,7 +152,7 @@ impl Converter {
             store::Op::LeaseCheckpoint(all) => Action::Checkpoint(all.checkpoints[..].into()),
             store::Op::Compact(compaction) => Action::Compact(compaction.revision),
             store::Op::Alarm(alarm) if alarm.action() != AlarmAction::Get => Action::Alarm(*alarm),
-            _ if changes_auth(request) => Action::Auth {
+            _ if AuthChange::is_in(request) => Action::Auth {
                 toggles: request.auth_enable.is_some() || request.auth_disable.is_some(),
             },
             _ => return None,

@@ -7,8 +7,8 @@ use bytes::Bytes;
 
 use super::{KeyId, Outcome, Replay, Write};
 use crate::recovery::Error;
-use crate::recovery::requests::{Access, each_access};
 use crate::recovery::span::{Span, UNBOUNDED};
+use crate::store::Op;
 
 /// What the replay has recorded about a key. Writes are indexes into [`Replay::writes`].
 #[derive(Debug, Clone, Copy, Default)]
@@ -241,8 +241,8 @@ impl Replay<'_> {
         };
         if cache.step != step {
             *cache = ValueCache { step, values: Vec::new() };
-            each_access(&sources.logs.request(self.journal.index_of(step))?, &mut |access| {
-                if let Access::Put(put) = access {
+            Op::of(&sources.logs.request(self.journal.index_of(step))?).each_write(&mut |op| {
+                if let Op::Put(put) = op {
                     cache.values.push(put.value.clone());
                 }
             });

@@ -7,7 +7,6 @@
 use std::collections::HashMap;
 use std::sync::Mutex;
 
-use crate::pb::etcdserverpb::request_op::Request;
 use crate::server::sync::lock;
 use crate::store::Op;
 use crate::store::auth::Identity;
@@ -31,19 +30,10 @@ impl Renewals {
 
     /// Drops the approval of each lease that `op` revokes or may attach a key to.
     pub(crate) fn invalidate(&self, op: Op<'_>) {
-        match op {
+        op.each_write(&mut |write| match write {
             Op::Put(put) if put.lease != 0 => drop(lock(&self.0).remove(&put.lease)),
             Op::LeaseRevoke(revoke) => drop(lock(&self.0).remove(&revoke.id)),
-            Op::Txn(txn) => {
-                for op in txn.success.iter().chain(&txn.failure) {
-                    match &op.request {
-                        Some(Request::RequestPut(put)) => self.invalidate(Op::Put(put)),
-                        Some(Request::RequestTxn(nested)) => self.invalidate(Op::Txn(nested)),
-                        _ => {}
-                    }
-                }
-            }
             _ => {}
-        }
+        });
     }
 }

@@ -38,7 +38,7 @@ macro_rules! auth_changes {
             }
 
             /// Returns whether a WAL request holds an auth change.
-            pub(super) fn is_in(request: &InternalRaftRequest) -> bool {
+            pub(crate) fn is_in(request: &InternalRaftRequest) -> bool {
                 $(request.$field.is_some())||*
             }
 

@@ -9,10 +9,9 @@ use std::fmt;
 use super::change::{AuthChange, is_valid_range};
 use super::permission_check::{Access, Identity, TxnChecks};
 use super::state::AuthState;
-use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{InternalRaftRequest, TxnRequest};
 use crate::schema::Version;
-use crate::store::{End, KeyRange, Leases, Op};
+use crate::store::{End, Leases, Op};
 
 /// The part of a request ID that holds the top 24 bits of etcd's 40-bit start timestamp.
 const ID_TIME_BITS: u64 = 0xff_ffff << 24;
@@ -179,24 +178,21 @@ impl AuthState {
     }
 }
 
-/// Quotes the keys and ranges that either branch writes. The decoder bounds the recursion.
+/// Quotes the keys and ranges that either branch writes.
 fn written_keys(txn: &TxnRequest) -> Vec<String> {
     let quote = |key: &[u8]| format!("\"{}\"", key.escape_ascii());
     let mut keys = Vec::new();
-    for op in txn.success.iter().chain(&txn.failure) {
-        match &op.request {
-            Some(Request::RequestPut(put)) => keys.push(quote(&put.key)),
-            Some(Request::RequestDeleteRange(delete)) => {
-                let start = quote(&delete.key);
-                keys.push(match KeyRange::new(&delete.key, &delete.range_end).end {
-                    End::One => start,
-                    End::Open => format!("{start} and all later keys"),
-                    End::Before(end) => format!("{start} to {}", quote(end)),
-                });
-            }
-            Some(Request::RequestTxn(nested)) => keys.extend(written_keys(nested)),
-            Some(Request::RequestRange(_)) | None => {}
+    Op::Txn(txn).each_write(&mut |write| match write {
+        Op::Put(put) => keys.push(quote(&put.key)),
+        Op::DeleteRange(delete) => {
+            let start = quote(&delete.key);
+            keys.push(match delete.range().end {
+                End::One => start,
+                End::Open => format!("{start} and all later keys"),
+                End::Before(end) => format!("{start} to {}", quote(end)),
+            });
         }
-    }
+        _ => {}
+    });
     keys
 }

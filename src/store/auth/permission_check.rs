@@ -124,7 +124,7 @@ impl AuthState {
         who: Option<&Identity>,
         delete: &DeleteRangeRequest,
     ) -> Result<(), AuthError> {
-        let range = KeyRange::new(&delete.key, &delete.range_end);
+        let range = delete.range();
         self.check_range(who, Access::Write, range)?;
         if delete.prev_kv { self.check_range(who, Access::Read, range) } else { Ok(()) }
     }
