@@ -8,9 +8,12 @@
 //!
 //! Decoding borrows from the row, because commands that scan a database decode millions of rows.
 
+use bytes::Bytes;
+use prost::encoding::encoded_len_varint;
+
 use crate::disk::Fields;
 use crate::pb::wire::Wire;
-use crate::pb::write;
+use crate::pb::{mvccpb, write};
 
 /// A version of a key, borrowed from the row it was stored in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -211,6 +214,28 @@ impl<'a> KeyValue<'a> {
         bytes(out, 0x2a, self.value);
         number(out, 0x30, self.lease);
     }
+
+    /// Returns the number of bytes that [`Self::encode`] appends.
+    #[inline]
+    pub(crate) fn encoded_len(&self) -> usize {
+        let field = |number: u64| if number == 0 { 0 } else { 1 + encoded_len_varint(number) };
+        let numbers = [self.create, self.modified, self.version, self.lease]
+            .map(|number| field(number.cast_unsigned()));
+        let bytes = [self.key, self.value].map(|bytes| field(bytes.len() as u64) + bytes.len());
+        numbers.iter().chain(&bytes).sum()
+    }
+
+    /// Copies the row into the message that the API returns.
+    pub(crate) fn to_message(self) -> mvccpb::KeyValue {
+        mvccpb::KeyValue {
+            key: Bytes::copy_from_slice(self.key),
+            create_revision: self.create,
+            mod_revision: self.modified,
+            version: self.version,
+            value: Bytes::copy_from_slice(self.value),
+            lease: self.lease,
+        }
+    }
 }
 
 #[cfg(test)]
@@ -282,6 +307,7 @@ mod tests {
             };
             let bytes = message.encode_to_vec();
             let kv = KeyValue::decode(&bytes).unwrap();
+            prop_assert_eq!((kv.encoded_len(), kv.to_message()), (bytes.len(), message));
             let want = KeyValue {
                 key: &key, create: create_revision, modified: mod_revision, version,
                 value: &value, lease,

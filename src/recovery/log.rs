@@ -13,8 +13,8 @@ use crate::pb::raftpb::ConfState;
 use crate::schema::{Bucket, LoggedChange, Roster};
 use crate::snap::{self, FileKind, Snap, SnapName};
 use crate::wal::{
-    self, Access, Break, BreakKind, Cursor, Entry, EntryKind, Listing, Located, Metadata, Position,
-    RecordKind, SegmentName, SnapshotRecord, Wal,
+    self, Access, Cursor, Entry, EntryKind, Listing, Located, Metadata, Position, RecordKind,
+    SegmentName, SnapshotRecord, Wal,
 };
 
 /// The waits before the end of a running member's WAL is read again.
@@ -338,7 +338,7 @@ impl Summary {
                         return summary;
                     }
                 }
-                Err(stop) if stop.at.segment + 1 == count && is_torn(&stop) => {
+                Err(stop) if stop.at.segment + 1 == count && stop.is_torn() => {
                     summary.mark(Tail::Torn)
                 }
                 Err(_) => summary.mark(Tail::Damaged),
@@ -450,15 +450,4 @@ impl Summary {
             run.positions.truncate((last - run.first + 1) as usize);
         }
     }
-}
-
-/// Returns whether a crash can leave this break in the last segment.
-fn is_torn(stop: &Break) -> bool {
-    matches!(
-        stop.kind,
-        BreakKind::CutLength { .. }
-            | BreakKind::CutRecord { canonical: true, next_frame: None, .. }
-            | BreakKind::NotARecord { torn: Some(_), next_frame: None, .. }
-            | BreakKind::Crc { torn: Some(_), .. }
-    )
 }

@@ -4,8 +4,6 @@ use std::borrow::Cow;
 use std::ops::Range;
 use std::sync::Arc;
 
-use prost::encoding::encoded_len_varint;
-
 use super::Error;
 use crate::disk::{Image, Window};
 use crate::inspect::verify::Zeros;
@@ -85,8 +83,9 @@ impl Row {
         };
         let sub = i32::try_from(sub).ok()?.cast_unsigned();
         let length = u32::try_from(value.len()).ok()?;
+        // A row of another size than etcd would write has a corrupt field tag.
         // Half of the range leaves room for the revisions that replay adds.
-        (valid && (1..Revision::LAST / 2).contains(&main) && encoded_length(&kv) == value.len())
+        (valid && (1..Revision::LAST / 2).contains(&main) && kv.encoded_len() == value.len())
             .then_some(Self {
                 main,
                 sub,
@@ -123,14 +122,6 @@ impl Row {
     pub(super) fn successor(&self) -> Revision {
         Revision::new(self.main, i64::from(self.sub) + 1)
     }
-}
-
-/// Returns the size of a row as etcd encodes it. Any other size means a corrupt field tag.
-fn encoded_length(kv: &KeyValue<'_>) -> usize {
-    let field = |number: u64| if number == 0 { 0 } else { 1 + encoded_len_varint(number) };
-    let numbers = [kv.create, kv.modified, kv.version, kv.lease].map(|n| field(n.cast_unsigned()));
-    let bytes = [kv.key, kv.value].map(|bytes| field(bytes.len() as u64) + bytes.len());
-    numbers.iter().chain(&bytes).sum()
 }
 
 /// Sorted, disjoint revision ranges whose true set of rows is unknown.

@@ -121,23 +121,16 @@ impl ScratchStore {
         let view = writer.shared().view();
         for bucket in AUTH.into_iter().chain([Bucket::Lease, Bucket::Alarm]) {
             self.buckets.get_mut(bucket).clear();
-            copy_bucket(&view.base().tx(), bucket, &mut self.buckets)
-                .map_err(store::Error::from)?;
+            store::load::each(view.base().tx(), bucket, |key, value| {
+                self.buckets.set(bucket, key, value);
+                Ok(())
+            })?;
         }
         if self.auth_suspended {
             self.buckets.set_auth_enabled(true);
         }
         Ok(self.buckets)
     }
-}
-
-fn copy_bucket(tx: &bolt::Tx<'_>, bucket: Bucket, into: &mut Buckets) -> Result<(), bolt::Error> {
-    let Some(source) = tx.bucket(bucket.name().as_bytes())? else { return Ok(()) };
-    let parts = source.parts()?;
-    parts.each(0..parts.len(), |entry| {
-        into.set(bucket, entry.key, entry.value);
-        Ok(())
-    })
 }
 
 /// Applies only the auth and lease entries in `range`, which need no keys.

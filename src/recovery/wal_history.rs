@@ -218,11 +218,9 @@ impl WalHistory<'_> {
         let mut pair = KeyValue { mod_revision, ..KeyValue::default() };
         match change.origin {
             Origin::Row(row) => {
-                journal.sources.table.read(&journal.sources.table.rows[row], |kv| {
-                    [pair.key, pair.value] = [kv.key, kv.value].map(Bytes::copy_from_slice);
-                    (pair.create_revision, pair.version, pair.lease) =
-                        (kv.create, kv.version, kv.lease);
-                })?
+                let table = &journal.sources.table;
+                pair = table
+                    .read(&table.rows[row], |kv| KeyValue { mod_revision, ..kv.to_message() })?;
             }
             Origin::Write(write) => {
                 let write = &self.replay.writes[write];

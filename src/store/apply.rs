@@ -10,8 +10,6 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
-use bytes::Bytes;
-
 use super::view::{View, WalkOutcome};
 use super::writer::{Txn, Writer};
 use super::{Error, load};
@@ -26,7 +24,6 @@ use crate::pb::etcdserverpb::{
     LeaseRevokeRequest, PutRequest, PutResponse, RangeRequest, RangeResponse, RequestOp,
     ResponseHeader, ResponseOp, TxnRequest, TxnResponse,
 };
-use crate::pb::mvccpb;
 use crate::schema::{Bucket, Row};
 
 /// The reason for which a request is rejected. The messages are etcd's.
@@ -288,17 +285,6 @@ pub fn put(writer: &mut Writer, request: &PutRequest) -> Result<PutResponse, Fai
     Ok(response)
 }
 
-fn to_message(record: &KeyValue<'_>) -> mvccpb::KeyValue {
-    mvccpb::KeyValue {
-        key: Bytes::copy_from_slice(record.key),
-        create_revision: record.create,
-        mod_revision: record.modified,
-        version: record.version,
-        value: Bytes::copy_from_slice(record.value),
-        lease: record.lease,
-    }
-}
-
 /// Applies a put within `txn`. The caller must check that the lease exists.
 fn put_in_txn(txn: &mut Txn<'_>, request: &PutRequest) -> Result<PutResponse, Failure> {
     let reuses_previous = request.ignore_value || request.ignore_lease;
@@ -306,7 +292,7 @@ fn put_in_txn(txn: &mut Txn<'_>, request: &PutRequest) -> Result<PutResponse, Fa
         txn.put(&request.key, &request.value, request.lease);
         return Ok(PutResponse::default());
     }
-    let before = txn.record(&request.key, |record| to_message(&record))?;
+    let before = txn.record(&request.key, |record| record.to_message())?;
     let (mut value, mut lease) = (&request.value, request.lease);
     match &before {
         None if reuses_previous => return Err(Refusal::KeyNotFound.into()),
@@ -332,7 +318,7 @@ fn delete_range(
     let mut prev_kvs = Vec::new();
     if request.prev_kv {
         txn.now().range(range, 0, 0, |found| {
-            prev_kvs.push(found.record(|record| to_message(&record))?);
+            prev_kvs.push(found.record(|record| record.to_message())?);
             Ok(ControlFlow::Continue(()))
         })?;
     }

@@ -134,7 +134,7 @@ pub fn read_meta(tx: Tx<'_>) -> Result<schema::Meta, Error> {
 }
 
 /// Calls `visit` with each key and value of a bucket. A missing bucket counts as empty.
-pub(super) fn each(
+pub(crate) fn each(
     tx: Tx<'_>,
     bucket: Bucket,
     mut visit: impl FnMut(&[u8], &[u8]) -> Result<(), Error>,

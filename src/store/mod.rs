@@ -51,7 +51,7 @@ mod error;
 mod history;
 mod index;
 mod leases;
-mod load;
+pub(crate) mod load;
 mod overlay;
 mod overlay_fs;
 mod pace;

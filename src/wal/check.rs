@@ -208,20 +208,16 @@ impl<'a> Walk<'a> {
     fn stop(&mut self, stop: &Break) {
         self.enter_segment(stop.at.segment);
         let last_segment = stop.at.segment + 1 == self.wal.segments().len();
-        let severity = |torn: bool| if torn { Severity::Torn } else { Severity::Damaged };
-        let (severity, fault) = match &stop.kind {
-            BreakKind::CutLength { .. } => {
-                (severity(last_segment), Fault::Cut { sentence: describe(&stop.kind) })
+        let is_torn = last_segment && stop.is_torn()
+            || matches!(stop.kind, BreakKind::Hidden { torn: true, .. });
+        let severity = if is_torn { Severity::Torn } else { Severity::Damaged };
+        let fault = match &stop.kind {
+            BreakKind::CutRecord { record, file_length, next_frame, .. } if !is_torn => {
+                let left = file_length.saturating_sub(stop.at.offset + 8);
+                Fault::Length { record: *record, left, next_frame: *next_frame }
             }
-            BreakKind::CutRecord { record, file_length, canonical, next_frame, .. } => {
-                let torn = last_segment && *canonical && next_frame.is_none();
-                if torn {
-                    (Severity::Torn, Fault::Cut { sentence: describe(&stop.kind) })
-                } else {
-                    let left = file_length.saturating_sub(stop.at.offset + 8);
-                    let (record, next_frame) = (*record, *next_frame);
-                    (Severity::Damaged, Fault::Length { record, left, next_frame })
-                }
+            BreakKind::CutLength { .. } | BreakKind::CutRecord { .. } => {
+                Fault::Cut { sentence: describe(&stop.kind) }
             }
             BreakKind::NotARecord { torn, next_frame, .. } => {
                 let mut sentence = describe(&stop.kind);
@@ -235,8 +231,7 @@ impl<'a> Walk<'a> {
                     }
                     (None, None) => {}
                 }
-                let torn = torn.is_some() && next_frame.is_none();
-                (severity(torn), Fault::NotARecord { sentence })
+                Fault::NotARecord { sentence }
             }
             BreakKind::Crc { kind, stored, computed, torn } => {
                 let entry = if *kind == RecordKind::Entry { self.next_index() } else { None };
@@ -245,26 +240,21 @@ impl<'a> Walk<'a> {
                     self.crc_findings.push((self.report.findings.len(), self.valid_records));
                 }
                 let (whole_after, empty) = (0, *torn);
-                let fault = Fault::Crc { stored, computed, kind, entry, whole_after, empty };
-                (severity(torn.is_some()), fault)
+                Fault::Crc { stored, computed, kind, entry, whole_after, empty }
             }
             BreakKind::Chain { stored, computed } => {
                 // A mismatch is expected after lost records, which are already reported.
                 if self.lost {
                     return;
                 }
-                (Severity::Damaged, Fault::Chain { stored: *stored, computed: *computed })
+                Fault::Chain { stored: *stored, computed: *computed }
             }
-            BreakKind::Hidden { next_frame, torn } => {
+            BreakKind::Hidden { next_frame, .. } => {
                 self.hidden_finding = Some(self.report.findings.len());
-                let next_frame = *next_frame;
-                let last_entry = None;
-                (severity(*torn), Fault::Hidden { next_frame, records: 0, last_entry })
+                Fault::Hidden { next_frame: *next_frame, records: 0, last_entry: None }
             }
-            BreakKind::Hollow { .. } => {
-                (Severity::Damaged, Fault::Hollow { sentence: describe(&stop.kind) })
-            }
-            BreakKind::Disk(error) => (Severity::Damaged, Fault::Disk { sentence: error.reason() }),
+            BreakKind::Hollow { .. } => Fault::Hollow { sentence: describe(&stop.kind) },
+            BreakKind::Disk(error) => Fault::Disk { sentence: error.reason() },
         };
         self.lost |= !matches!(stop.kind, BreakKind::Crc { .. } | BreakKind::Chain { .. });
         self.ended |= stop.ends_reading();

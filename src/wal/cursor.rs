@@ -108,9 +108,18 @@ impl Break {
             BreakKind::Chain { .. } | BreakKind::Hollow { .. } | BreakKind::Disk(_) => false,
         }
     }
-}
 
-impl Break {
+    /// Returns whether a crash can leave this break in the last record of the last segment.
+    pub(crate) fn is_torn(&self) -> bool {
+        matches!(
+            self.kind,
+            BreakKind::CutLength { .. }
+                | BreakKind::CutRecord { canonical: true, next_frame: None, .. }
+                | BreakKind::NotARecord { torn: Some(_), next_frame: None, .. }
+                | BreakKind::Crc { torn: Some(_), .. }
+        )
+    }
+
     /// Returns whether etcd, in read-only mode, treats this break as the end of the whole log.
     ///
     /// This is false for a length field of 0, which only ends its segment, and for a break that

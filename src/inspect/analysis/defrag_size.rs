@@ -4,8 +4,6 @@
 //! If those rows exceed one page, the leaf uses overflow pages. The overhead therefore depends on
 //! the row sizes, and this module simulates the packing instead of applying a fixed factor.
 
-use prost::encoding::encoded_len_varint;
-
 use crate::bolt::{self, Tx};
 use crate::inspect::keyspace::history::Row;
 use crate::mvcc::Revision;
@@ -72,12 +70,7 @@ impl Packer {
 
 /// Returns the stored size of a row: its revision and its encoded `KeyValue`.
 pub(super) fn stored_size(row: &Row<'_>) -> u64 {
-    let kv = &row.kv;
-    let field = |number: u64| if number == 0 { 0 } else { 1 + encoded_len_varint(number) };
-    let ints = [kv.create, kv.modified, kv.version, kv.lease].map(|int| field(int.cast_unsigned()));
-    let bytes = [kv.key, kv.value].map(|bytes| field(bytes.len() as u64) + bytes.len());
-    let revision = Revision::LENGTH + usize::from(row.bucket_key.tombstone);
-    (revision + ints.iter().sum::<usize>() + bytes.iter().sum::<usize>()) as u64
+    (Revision::LENGTH + usize::from(row.bucket_key.tombstone) + row.kv.encoded_len()) as u64
 }
 
 /// Returns the defragmented size of everything except the `key` bucket, and the number of leases.

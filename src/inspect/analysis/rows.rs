@@ -2,8 +2,6 @@
 
 use std::num::NonZeroU64;
 
-use bytes::Bytes;
-
 use crate::analysis::OnProgress;
 use crate::bolt::Page;
 use crate::disk;
@@ -160,13 +158,6 @@ pub(super) fn is_put(row: &Row<'_>) -> bool {
 }
 
 fn to_pair(row: &Row<'_>) -> KeyValue {
-    KeyValue {
-        key: Bytes::copy_from_slice(row.kv.key),
-        create_revision: row.kv.create,
-        // Use the row's revision, because a tombstone's `KeyValue` holds only the key.
-        mod_revision: row.bucket_key.revision.main,
-        version: row.kv.version,
-        value: Bytes::copy_from_slice(row.kv.value),
-        lease: row.kv.lease,
-    }
+    // Use the row's revision, because a tombstone's `KeyValue` holds only the key.
+    KeyValue { mod_revision: row.bucket_key.revision.main, ..row.kv.to_message() }
 }

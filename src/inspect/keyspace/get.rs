@@ -9,7 +9,7 @@
 
 use super::history::{History, HistoryError, Place, Row};
 use crate::inspect::Database;
-use crate::mvcc::{End, KeyRange, range_order};
+use crate::mvcc::{End, KeyRange, KeyValue, range_order};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::mvccpb;
@@ -280,15 +280,8 @@ impl Found<'_> {
     ) -> Result<(), E> {
         for &place in &self.places {
             let pair = self.history.at(Place::unpacked(place), |row| {
-                let (kv, value) = (&row.kv, if self.keys_only { &[][..] } else { row.kv.value });
-                mvccpb::KeyValue {
-                    key: kv.key.to_vec().into(),
-                    create_revision: kv.create,
-                    mod_revision: kv.modified,
-                    version: kv.version,
-                    value: value.to_vec().into(),
-                    lease: kv.lease,
-                }
+                let value = if self.keys_only { &[][..] } else { row.kv.value };
+                KeyValue { value, ..row.kv }.to_message()
             })?;
             visit(&pair)?;
         }

@@ -64,15 +64,7 @@ impl Sink for Encoded {
 
 impl Sink for Vec<mvccpb::KeyValue> {
     fn record(&mut self, record: &[u8], projection: Projection) -> Result<usize, NotKeyValue> {
-        let kv = projection.apply(KeyValue::decode(record)?);
-        self.push(mvccpb::KeyValue {
-            key: kv.key.to_vec().into(),
-            create_revision: kv.create,
-            mod_revision: kv.modified,
-            version: kv.version,
-            value: kv.value.to_vec().into(),
-            lease: kv.lease,
-        });
+        self.push(projection.apply(KeyValue::decode(record)?).to_message());
         Ok(record.len())
     }
 }
