@@ -124,39 +124,6 @@ impl Row {
     }
 }
 
-/// Sorted, disjoint revision ranges whose true set of rows is unknown.
-#[derive(Debug, Clone, Default)]
-pub(super) struct Holes(pub(super) Vec<Range<Revision>>);
-
-impl Holes {
-    pub(super) fn add(&mut self, holes: impl IntoIterator<Item = Range<Revision>>) {
-        self.0.extend(holes.into_iter().filter(|hole| !hole.is_empty()));
-        self.0.sort_by_key(|hole| hole.start);
-        self.0.dedup_by(|next, kept| {
-            let overlaps = next.start <= kept.end;
-            if overlaps {
-                kept.end = kept.end.max(next.end);
-            }
-            overlaps
-        });
-    }
-
-    /// Adds a hole for all revisions above `main`.
-    pub(super) fn add_after(&mut self, main: i64) {
-        self.add(Some(Revision::new(main + 1, 0)..END));
-    }
-
-    pub(super) fn contains(&self, row: &Row) -> bool {
-        let next = self.0.partition_point(|hole| hole.end <= row.revision());
-        self.0.get(next).is_some_and(|hole| hole.start <= row.revision())
-    }
-
-    /// Returns whether the last revision is unknown.
-    pub(super) fn is_open_ended(&self) -> bool {
-        self.0.last().is_some_and(|hole| hole.end == END)
-    }
-}
-
 /// The recovered rows in revision order, and the files that hold their values.
 pub(super) struct Table<'i> {
     pub(super) rows: Vec<Row>,

@@ -2,14 +2,17 @@
 
 use std::cmp::Reverse;
 
+use rangemap::RangeSet;
+
 use super::orphans::Orphans;
 use super::pages::Pages;
 use super::roots::{orphaned_commits, read_commits};
 use super::stale::newest_revision;
 use super::tree::{Loss, Tree, Walk};
 use crate::disk::Image;
+use crate::mvcc::Revision;
 use crate::recovery::buckets::Buckets;
-use crate::recovery::rows::{Holes, Row, Source, merge};
+use crate::recovery::rows::{END, Row, Source, merge};
 use crate::recovery::span::Span;
 use crate::schema::Bucket;
 
@@ -69,7 +72,7 @@ impl Database {
             }
         }
         let mut found = Self { buckets, ..Self::lost() };
-        let mut holes = Holes::default();
+        let mut holes = RangeSet::new();
         if let Some(newest) = walks.first_mut() {
             found.buckets = newest.tree.buckets.clone();
             found.is_current = newest.is_last && newest.tree.index.is_some();
@@ -81,12 +84,12 @@ impl Database {
             found.losses = std::mem::take(&mut newest.losses);
             holes = newest.holes.clone();
             if !found.is_current {
-                holes.add_after(newest.tree.revision.low);
+                holes.insert(Revision::new(newest.tree.revision.low + 1, 0)..END);
             }
         } else {
             found.buckets.damaged.extend(Bucket::ALL);
             found.losses.push(Loss::ALL);
-            holes.add_after(0);
+            holes.insert(Revision::new(1, 0)..END);
         }
         let mut used = vec![false; pages.count() as usize];
         for (number, mut walk) in walks.into_iter().enumerate() {
@@ -98,7 +101,7 @@ impl Database {
             used.iter_mut().zip(walk.used).for_each(|(used, now)| *used |= now);
             found.trees.push(walk.tree);
         }
-        if !holes.0.is_empty() && distrust != Distrust::Rows {
+        if !holes.is_empty() && distrust != Distrust::Rows {
             let doubted = if distrust == Distrust::Compaction { &found.rows[..] } else { &[] };
             found.add_orphans(Orphans::scan(&pages, &used, doubted), &holes);
         }
@@ -106,9 +109,9 @@ impl Database {
     }
 
     /// Adds the orphaned rows of the ranges that no tree covers.
-    fn add_orphans(&mut self, mut orphans: Orphans, holes: &Holes) {
+    fn add_orphans(&mut self, mut orphans: Orphans, holes: &RangeSet<Revision>) {
         let is_covered = |row: &mut Row| {
-            !holes.contains(row) || self.trees.iter().any(|tree| tree.covers(row.main))
+            !holes.contains(&row.revision()) || self.trees.iter().any(|tree| tree.covers(row.main))
         };
         let is_compacted = |row: &Row| {
             row.is_evidence()

@@ -2,13 +2,15 @@
 
 use std::ops::Range;
 
+use rangemap::RangeSet;
+
 use super::pages::{Pages, Step};
 use super::roots::Commit;
 use super::stale::{Reach, RootState, Signs, may_be_subtree, root_state};
 use crate::bolt::{Page, Root};
 use crate::mvcc::{Revision, RowKey};
 use crate::recovery::buckets::Buckets;
-use crate::recovery::rows::{END, Holes, Row, START, Source, gaps};
+use crate::recovery::rows::{END, Row, START, Source, gaps};
 use crate::recovery::span::{Span, union};
 use crate::schema::Bucket;
 
@@ -67,7 +69,8 @@ impl Loss {
 pub(super) struct Walk {
     pub(super) tree: Tree,
     pub(super) rows: Vec<Row>,
-    pub(super) holes: Holes,
+    /// The ranges whose true set of rows is unknown.
+    pub(super) holes: RangeSet<Revision>,
     pub(super) losses: Vec<Loss>,
     /// This is the last commit of the file.
     pub(super) is_last: bool,
@@ -118,11 +121,11 @@ impl Walk {
             true => RootState::Unknown,
             false => root_state(pages, commit, &buckets, reach),
         };
-        let mut holes = Holes::default();
-        holes.add(losses.iter().map(|loss| loss.rows.clone()));
+        let mut holes: Vec<_> = losses.iter().map(|loss| loss.rows.clone()).collect();
         let gaps = gaps(&rows, compacted);
         // The row after a gap is suspect too, because its own revision may be corrupt.
-        holes.add(gaps.iter().map(|gap| gap.start..Revision::new(gap.end.main, gap.end.sub + 1)));
+        holes
+            .extend(gaps.iter().map(|gap| gap.start..Revision::new(gap.end.main, gap.end.sub + 1)));
         let signs = Signs {
             may_be_stale,
             has_gap: !gaps.is_empty(),
@@ -132,8 +135,10 @@ impl Walk {
         };
         if may_be_subtree(pages, root, &rows, reach, &state, signs) {
             let first = rows.first().map_or(END, Row::revision);
-            holes.add([START..first, rows.last().map_or(END, Row::successor)..END]);
+            holes.extend([START..first, rows.last().map_or(END, Row::successor)..END]);
         }
+        let holes: RangeSet<_> = holes.into_iter().filter(|hole| !hole.is_empty()).collect();
+        let is_open_ended = holes.last().is_some_and(|hole| hole.end == END);
         let last = rows.last().map_or(1, |row| row.main).max(compacted);
         if !meta_is_intact && let Some(gap) = gaps.last() {
             compacted = gap.end.main;
@@ -141,12 +146,12 @@ impl Walk {
         // etcd 3.4 stores no index before the first write.
         let unused = rows.is_empty() && losses.is_empty();
         let index = meta.consistent_index.or(unused.then_some(0)).filter(|_| meta_is_intact);
-        let damaged = commit.damaged || !buckets.damaged.is_empty() || !holes.0.is_empty();
+        let damaged = commit.damaged || !buckets.damaged.is_empty() || !holes.is_empty();
         let tree = Tree {
             buckets,
             index,
-            revision: if holes.is_open_ended() { Span::at_least(last) } else { Span::one(last) },
-            lost: union(holes.0.iter().map(Span::overlapping).chain([Span::at_least(last + 1)])),
+            revision: if is_open_ended { Span::at_least(last) } else { Span::one(last) },
+            lost: union(holes.iter().map(Span::overlapping).chain([Span::at_least(last + 1)])),
             compacted,
             finished,
             is_intact: commit.is_last && !damaged,
@@ -164,7 +169,7 @@ impl Walk {
     /// Forgets bucket `key`, as if its root were zeroed. A scan then finds the leaves again.
     pub(super) fn discard(&mut self) {
         self.rows = Vec::new();
-        self.holes = Holes(vec![START..END]);
+        self.holes.insert(START..END);
         self.losses = vec![Loss::ALL];
         self.used.fill(false);
         self.damaged = true;
@@ -177,7 +182,7 @@ impl Walk {
     pub(super) fn doubt_compacted_revisions(&mut self) {
         let rows = START..Revision::new(self.tree.compacted + 1, 0);
         self.tree.lost = union(self.tree.lost.iter().copied().chain([Span::overlapping(&rows)]));
-        self.holes.add([rows.clone()]);
+        self.holes.insert(rows.clone());
         self.losses.retain(|loss| loss.rows.start >= rows.end);
         self.losses.insert(0, Loss { rows, ..Loss::ALL });
         self.damaged = true;

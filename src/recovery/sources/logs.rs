@@ -3,6 +3,8 @@
 use std::collections::HashMap;
 use std::ops::RangeInclusive;
 
+use rangemap::RangeInclusiveMap;
+
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::recovery::Error;
 use crate::recovery::buckets::Buckets;
@@ -13,8 +15,8 @@ use crate::wal::Entry;
 #[derive(Default)]
 pub(in crate::recovery) struct Logs {
     pub(in crate::recovery) all: Vec<Log>,
-    /// Sorted, disjoint index ranges, each with the log that supplies it.
-    pieces: Vec<(RangeInclusive<u64>, usize)>,
+    /// The number of the log that supplies each entry.
+    pieces: RangeInclusiveMap<u64, usize>,
 }
 
 impl Logs {
@@ -27,18 +29,11 @@ impl Logs {
 
     /// Takes the missing entries in `range` from one log.
     pub(super) fn extend(&mut self, number: usize, range: RangeInclusive<u64>) {
-        let mut added = Vec::new();
-        for run in self.all[number].runs() {
-            let (mut next, last) = intersect(&run, &range).into_inner();
-            for (taken, _) in &self.pieces {
-                added.push((next..=last.min(taken.start() - 1), number));
-                next = next.max(taken.end() + 1);
-            }
-            added.push((next..=last, number));
-            added.retain(|(range, _)| !range.is_empty());
+        let runs = self.all[number].runs().map(|run| intersect(&run, &range));
+        for run in runs.filter(|run| !run.is_empty()) {
+            let added: Vec<_> = self.pieces.gaps(&run).map(|gap| (gap, number)).collect();
+            self.pieces.extend(added);
         }
-        self.pieces.append(&mut added);
-        self.pieces.sort_by_key(|(range, _)| *range.start());
     }
 
     /// Returns the first index in `range` at which `other` has a different entry, or else the
@@ -71,16 +66,14 @@ impl Logs {
     }
 
     pub(in crate::recovery) fn last_index(&self) -> u64 {
-        self.pieces.last().map_or(0, |(range, _)| *range.end())
+        self.pieces.last_range_value().map_or(0, |(range, _)| *range.end())
     }
 
     /// Returns the first index of the consecutive entries that end at `index`.
     pub(in crate::recovery) fn run_start(&self, index: u64) -> Option<u64> {
         let mut start = index + 1;
-        for (range, _) in self.pieces.iter().rev() {
-            if range.contains(&(start - 1)) {
-                start = *range.start();
-            }
+        while let Some((range, _)) = self.pieces.get_key_value(&(start - 1)) {
+            start = *range.start();
         }
         (start <= index).then_some(start)
     }
