@@ -125,6 +125,7 @@ impl Row {
 }
 
 /// The recovered rows in revision order, and the files that hold their values.
+#[derive(Default)]
 pub(super) struct Table<'i> {
     pub(super) rows: Vec<Row>,
     pub(super) files: Vec<&'i dyn Image>,

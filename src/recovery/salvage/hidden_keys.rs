@@ -11,9 +11,9 @@ use std::path::Path;
 
 use super::SalvageReport;
 use crate::recovery::database::{Distrust, Tree};
-use crate::recovery::links::{NEVER, link};
 use crate::recovery::sources::Sources;
-use crate::recovery::timeline::{Journal, Origin, Timeline, ValueCache, solve};
+use crate::recovery::span::UNBOUNDED;
+use crate::recovery::timeline::{Journal, Timeline, solve};
 use crate::recovery::{Error, Input};
 
 /// The readings that can find hidden keys, the most exact first.
@@ -22,8 +22,8 @@ pub(super) const READINGS: [Distrust; 3] = [Distrust::Rows, Distrust::All, Distr
 /// A tree that lacks writes of its WAL.
 pub(super) struct ShortTree {
     keys: usize,
-    /// The revision and the value's checksum of each logged key's last row. A tombstone has none.
-    last_rows: HashMap<Vec<u8>, (i64, Option<u32>)>,
+    /// The revision and the value's digest of each logged key's last row. A tombstone has none.
+    last_rows: HashMap<Vec<u8>, (i64, Option<u64>)>,
     /// It has no row from after the damage, so the file's leaves are all from one history.
     ends_before_compaction: bool,
 }
@@ -40,12 +40,11 @@ impl ShortTree {
             let last = sources.table.rows.last().map_or(0, |row| row.main);
             let ends_before_compaction = last < sources.buckets.compacted();
             let mut last_rows = HashMap::new();
-            for number in journal.keys.all().filter_map(|key| journal.keys.rows(key).last()) {
-                let row = &sources.table.rows[*number as usize];
-                sources.table.read(row, |kv| {
-                    let checksum = (!row.tombstone).then(|| crc32c::crc32c(kv.value));
-                    last_rows.insert(kv.key.to_vec(), (row.main, checksum));
-                })?;
+            for key in journal.keys.all() {
+                let Some(&number) = journal.keys.rows(key).last() else { continue };
+                let row = &sources.table.rows[number as usize];
+                let digest = (!row.tombstone).then(|| journal.keys.digest(number as usize));
+                last_rows.insert(journal.keys.name(key).to_vec(), (row.main, digest));
             }
             Ok(Some(Self { keys: count_keys(&timeline)?, last_rows, ends_before_compaction }))
         })
@@ -79,23 +78,10 @@ impl ShortTree {
     ) -> Result<(), Error> {
         let replay = &found.replay;
         let keys = &replay.journal.keys;
-        let table = &replay.journal.sources.table;
-        let mut cache = ValueCache::default();
         for key in keys.all() {
             let Some(&(revision, served)) = self.last_rows.get(keys.name(key)) else { continue };
-            let state = replay.state(key);
-            let checksum = match state.origin {
-                Origin::Row(row) if state.exists => {
-                    Some(table.read(&table.rows[row], |kv| crc32c::crc32c(kv.value))?)
-                }
-                Origin::Write(write) if state.exists => match &replay.writes[write].record {
-                    Some(record) => Some(crc32c::crc32c(&replay.value(record, &mut cache)?)),
-                    None => None,
-                },
-                _ => None,
-            };
-            match checksum {
-                _ if checksum == served => {}
+            match replay.record(&replay.state(key))?.map(|record| record.digest) {
+                digest if digest == served => {}
                 Some(_) => report.uncertain_keys.add(keys.name(key), revision),
                 None => report.missing_keys.add(keys.name(key), revision),
             }
@@ -118,11 +104,6 @@ pub(super) fn describe(reading: Distrust) -> String {
 
 fn count_keys(timeline: &Timeline<'_>) -> Result<usize, Error> {
     let replay = &timeline.replay;
-    let keys = &replay.journal.keys;
-    let table = &replay.journal.sources.table;
-    let next = link(table, &table.rows)?.next;
-    let unlogged = (0..next.len()).filter(|row| {
-        next[*row] == NEVER && !table.rows[*row].tombstone && keys.key_of_row(*row).is_none()
-    });
-    Ok(unlogged.count() + keys.all().filter(|key| replay.state(*key).exists).count())
+    let logged = replay.journal.keys.all().filter(|key| replay.state(*key).exists);
+    Ok(logged.count() + replay.journal.unlogged_puts(UNBOUNDED)?.count())
 }

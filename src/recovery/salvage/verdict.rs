@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, HashSet};
 
 use super::SalvageReport;
 use crate::recovery::Error;
-use crate::recovery::links::{NEVER, link};
 use crate::recovery::rows::{Source, gaps};
 use crate::recovery::span::{Span, UNBOUNDED};
 use crate::recovery::timeline::{KeyId, KeyState, Origin, Replay, Timeline};
@@ -47,8 +46,7 @@ pub(super) fn decide(replay: &Replay<'_>) -> Result<Vec<Verdict>, Error> {
                 || replay.journal.coverage.superseded_by(row) <= replay.now.low)
     };
     if (0..rows.len()).any(needs_verdict) {
-        let links = link(&sources.table, rows)?;
-        let last = (0..rows.len()).filter(|row| links.next[*row] == NEVER && needs_verdict(*row));
+        let last = replay.journal.unlogged_puts(replay.now.low)?.filter(|row| needs_verdict(*row));
         verdicts.extend(last.map(|row| Verdict {
             key: None,
             state: replay.state_of_row(row),
@@ -217,16 +215,11 @@ pub(super) fn count_unproven(
             _ => {}
         }
     }
-    let rows = &table.rows[..table.count_through(replay.now.low)];
-    for (number, next) in link(table, rows)?.next.into_iter().enumerate() {
-        let is_last_unlogged_row = next == NEVER && keys.key_of_row(number).is_none();
-        if is_last_unlogged_row
-            && rows[number].length > 0
-            && !left_out.contains(&number)
-            && is_unproven(replay.state_of_row(number))
+    for number in replay.journal.unlogged_puts(replay.now.low)? {
+        let row = &table.rows[number];
+        if row.length > 0 && !left_out.contains(&number) && is_unproven(replay.state_of_row(number))
         {
-            count +=
-                u64::from(!table.read(&rows[number], |kv| report.uncertain_keys.contains(kv.key))?);
+            count += u64::from(!table.read(row, |kv| report.uncertain_keys.contains(kv.key))?);
         }
     }
     Ok(count)

@@ -21,6 +21,7 @@ use crate::store::Op;
 pub(crate) const MAX_BASES: usize = u32::BITS as usize / MAX_TREES - 1;
 
 /// Everything that the input and its bases hold.
+#[derive(Default)]
 pub(in crate::recovery) struct Sources<'i> {
     pub(in crate::recovery) table: Table<'i>,
     /// The trees of the input, newest first, and then those of the bases.
@@ -153,7 +154,6 @@ impl<'i> Sources<'i> {
         let mut sources = Self {
             table: Table { rows, files: vec![image], spill: None },
             trees,
-            logs: Logs::default(),
             buckets: buckets.clone(),
             first_revision: 1,
             last_index: index.unwrap_or(0),
@@ -163,18 +163,14 @@ impl<'i> Sources<'i> {
                     .to_owned()
             }),
             is_open_ended: !is_current,
-            uncommitted: None,
-            conflicts: Vec::new(),
             damaged,
             losses,
             free_rows,
             spanned,
             omits_database,
             problems,
-            notes: Vec::new(),
-            unproven_bases: Vec::new(),
             members: member_ids(&buckets),
-            whole_logs: BTreeSet::new(),
+            ..Self::default()
         };
         if let Some(log) = log {
             if let voters @ 2.. = log.voters(&buckets).len() {

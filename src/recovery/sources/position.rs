@@ -23,10 +23,19 @@ pub(super) enum Position {
     Unplaced(i64),
 }
 
-/// The newest unrepeated put that a base shares with the WAL, and the last match after it.
-pub(super) type Trace = Option<(Match, Match)>;
+/// The writes that a base shares with the WAL.
+#[derive(Clone, Copy)]
+pub(super) struct Trace {
+    /// The newest unrepeated put.
+    pub(super) put: Match,
+    /// The last match after that put.
+    pub(super) last: Match,
+    /// The newest shared puts fit each other and the end of the base. One put is not enough,
+    /// because a failed request can repeat a row from before the WAL.
+    pub(super) is_certain: bool,
+}
 
-pub(super) fn trace(input: &Sources, base: &Base, writes: &Writes) -> Result<Trace, Error> {
+pub(super) fn trace(input: &Sources, base: &Base, writes: &Writes) -> Result<Option<Trace>, Error> {
     let (logs, index) = (&input.logs, base.index());
     let puts: Vec<_> = writes.shared(0..=base.highest_index()).take(MIN_PUTS).collect();
     let put = puts.iter().find(|put| puts.iter().all(|other| put.can_follow(other)));
@@ -44,25 +53,18 @@ pub(super) fn trace(input: &Sources, base: &Base, writes: &Writes) -> Result<Tra
     let distance = retained.max(put.index.saturating_sub(index)).min(LOOKBACK);
     let around = put.index.saturating_sub(distance)..=if has_enough { put.index } else { index };
     let is_confirmed = is_at_index || around.contains(&put.index) && writes.has_most_puts(around);
-    Ok(is_confirmed.then_some((put, last)))
-}
-
-/// Returns whether the newest shared puts fit each other and the end of the base.
-///
-/// One put is not enough, because a failed request can repeat a row from before the WAL.
-pub(super) fn is_certain(input: &Sources, base: &Base, writes: &Writes) -> bool {
-    let puts: Vec<_> = writes.shared(0..=base.highest_index()).take(MIN_PUTS).collect();
     let is_unbroken = puts.get(MIN_PUTS - 1).is_some_and(|put| input.reaches(put.index));
-    let end = (!base.is_rebuilt).then(|| Match { index: base.index(), revision: base.revision() });
-    (is_unbroken || input.has_whole_wal())
-        && end.into_iter().chain(puts).is_sorted_by(Match::can_follow)
+    let end = (!base.is_rebuilt).then(|| Match { index, revision: base.revision() });
+    let is_certain = (is_unbroken || input.has_whole_wal())
+        && end.into_iter().chain(puts).is_sorted_by(Match::can_follow);
+    Ok(is_confirmed.then_some(Trace { put, last, is_certain }))
 }
 
 pub(super) fn find(
     input: &Sources<'_>,
     base: &Base<'_>,
     writes: &Writes<'_>,
-    trace: Trace,
+    trace: Option<Trace>,
 ) -> Result<Position, Error> {
     let (logs, tree, index, end) = (&input.logs, &base.trees[0], base.index(), base.revision());
     let has_term = logs.has_term_of(tree)?;
@@ -71,7 +73,7 @@ pub(super) fn find(
         writes.follow(Match { index: after, revision }, last).map(|it| it.index > after)
     };
     let mut known = input.last_state();
-    if let Some((put, last)) = trace {
+    if let Some(Trace { put, last, .. }) = trace {
         known = known.filter(|it| it.revision >= last.revision).or(Some(last));
         let is_whole = last.revision == end;
         let is_exact = !base.is_rebuilt && (is_whole || index <= input.last_index);
@@ -99,7 +101,7 @@ pub(super) fn find(
     let last = logs.newest().map_or(0, |(_, log)| log.last_index()).max(input.last_index);
     Ok(match known.filter(|it| it.revision < end && input.reaches(it.index)) {
         Some(known) if writes.count_puts(known.index + 1..=input.last_index) < MIN_PUTS => {
-            let index = last + end.abs_diff(trace.map_or(known, |it| it.0).revision);
+            let index = last + end.abs_diff(trace.map_or(known, |it| it.put).revision);
             Position::Found(Match { index, revision: end })
         }
         _ => Position::Unplaced(end),

@@ -56,7 +56,7 @@ pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result
     };
     let is_older = index <= input.last_index && base.logs.last_index() <= base.index();
     // A request between two matches must have failed, which only a replay from the put can check.
-    let logged = trace.map(|(put, last)| {
+    let logged = trace.map(|Trace { put, last, .. }| {
         let is_replayed =
             is_older && last.revision == base.revision() && tree.compacted <= put.revision;
         if is_replayed || writes.is_unbroken(put, last) { last } else { put }
@@ -72,14 +72,14 @@ pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result
         return Ok(Trust::Proven(Position::Unplaced(through)));
     }
     // Unproven writes must not replace those that the WAL has after the shared put.
-    let fork = trace.filter(|(put, last)| {
+    let fork = trace.filter(|Trace { put, last, is_certain }| {
         let goes_on = is_older || writes.count_puts(last.index + 1..=input.last_index) >= MIN_PUTS;
         let can_rewind = base.holds(put.revision) && base.logs.all.is_empty();
-        goes_on && can_rewind && position::is_certain(input, base, &writes)
+        goes_on && can_rewind && *is_certain
     });
     Ok(match difference {
         Some(at) => Trust::Contradicted(format!("their writes differ from revision {at} on")),
-        None => Trust::Unknown(PartialProof { position, through, fork: fork.map(|(put, _)| put) }),
+        None => Trust::Unknown(PartialProof { position, through, fork: fork.map(|it| it.put) }),
     })
 }
 
@@ -89,13 +89,13 @@ fn has_other_auth(
     input: &Sources,
     base: &Base,
     writes: &Writes,
-    trace: Trace,
+    trace: Option<Trace>,
 ) -> Result<bool, Error> {
-    let Some((put, last)) = trace.filter(|_| base.buckets.auth_enabled()) else { return Ok(false) };
+    let Some(trace) = trace.filter(|_| base.buckets.auth_enabled()) else { return Ok(false) };
     // The auth data of etcd 3.4 can be ahead of its index, until the next write.
-    let Some(end) = writes.next_after(base.index().max(last.index)) else { return Ok(false) };
+    let Some(end) = writes.next_after(base.index().max(trace.last.index)) else { return Ok(false) };
     let (known, mut is_logged) = (base.buckets.auth_revision(), false);
-    input.logs.each_request(put.index..=end, |_, request| {
+    input.logs.each_request(trace.put.index..=end, |_, request| {
         is_logged |= AuthChange::is_in(request)
             || request.header.as_ref().is_some_and(|it| it.auth_revision >= known);
         Ok(())

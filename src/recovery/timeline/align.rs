@@ -125,16 +125,12 @@ impl<'j, 's> Aligner<'j, 's> {
         if exact.is_none() && !self.journal.sources.table.rows[row].tombstone {
             return None;
         }
-        let (first, last) = enclose([exact, loose])?;
+        let entries = enclose([exact, loose])?;
         let gaps = &self.journal.gaps;
         let gaps = &gaps[gaps.partition_point(|gap| *gap < steps.start)
             ..gaps.partition_point(|gap| *gap < steps.end)];
         let mut open = gaps.iter().copied().filter(|gap| bounds.adds[*gap].high > 0);
-        let (earliest, latest) = (open.clone().next(), open.next_back());
-        Some((
-            earliest.map_or(first, |gap| gap.min(first)),
-            latest.map_or(last, |gap| gap.max(last)),
-        ))
+        enclose([Some(entries), open.clone().next().zip(open.next_back())])
     }
 
     /// Returns the first row of each revision that an entry can have written.

@@ -12,6 +12,7 @@ use super::keys::{KeyId, Keys};
 use super::request::{Action, Converter, Op, Target};
 use crate::recovery::Error;
 use crate::recovery::database::Tree;
+use crate::recovery::links::{NEVER, link};
 use crate::recovery::sources::{Coverage, Sources};
 use crate::recovery::span::UNBOUNDED;
 use crate::schema::Version;
@@ -126,6 +127,17 @@ impl<'s> Journal<'s> {
 
     pub(super) fn checkpoints_at(&self, position: usize) -> impl Iterator<Item = &Checkpoint<'s>> {
         self.checkpoints.iter().filter(move |point| point.position == position)
+    }
+
+    /// Returns the row of each key that no request affects, if the key exists at revision `at`.
+    pub(in crate::recovery) fn unlogged_puts(
+        &self,
+        at: i64,
+    ) -> Result<impl Iterator<Item = usize>, Error> {
+        let table = &self.sources.table;
+        let next = link(table, &table.rows[..table.count_through(at)])?.next;
+        let last = (0..next.len()).filter(move |row| next[*row] == NEVER);
+        Ok(last.filter(|row| !table.rows[*row].tombstone && self.keys.key_of_row(*row).is_none()))
     }
 
     pub(in crate::recovery) fn index_of(&self, step: u32) -> u64 {

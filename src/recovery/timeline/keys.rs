@@ -71,7 +71,7 @@ impl Keys {
         &self.rows[self.starts[key.index()] as usize..self.starts[key.index() + 1] as usize]
     }
 
-    pub(super) fn digest(&self, row: usize) -> u64 {
+    pub(in crate::recovery) fn digest(&self, row: usize) -> u64 {
         self.digests[row]
     }
 

@@ -299,12 +299,12 @@ impl<'j> Replay<'j> {
             if self.settings.ignored_tree == Some(point.number) {
                 continue;
             }
+            self.checksummed |= point.tree.checksummed && !self.settings.prefer_trees;
             if point.tree.is_recorded {
                 self.leases.fill(&point.tree.buckets);
                 if !self.compacted_is_known {
                     self.compacted = self.compacted.max(point.tree.compacted);
                 }
-                self.checksummed |= point.tree.checksummed && !self.settings.prefer_trees;
                 continue;
             }
             let stored = &point.tree.buckets;
@@ -328,7 +328,6 @@ impl<'j> Replay<'j> {
                     (self.compacted, self.compacted_is_known) = (stored.compacted(), true);
                 }
             }
-            self.checksummed |= point.tree.checksummed && !self.settings.prefer_trees;
         }
     }
 

@@ -33,7 +33,7 @@ pub(super) enum Value {
 #[derive(Debug, Clone, Copy)]
 pub(in crate::recovery) struct Record {
     pub(super) value: Value,
-    pub(super) digest: u64,
+    pub(in crate::recovery) digest: u64,
     pub(in crate::recovery) lease: i64,
     pub(in crate::recovery) create: i64,
     pub(in crate::recovery) version: i64,
@@ -208,7 +208,7 @@ impl Replay<'_> {
     }
 
     /// Returns the content of a key in this state.
-    pub(super) fn record(&self, state: &KeyState) -> Result<Option<Record>, Error> {
+    pub(in crate::recovery) fn record(&self, state: &KeyState) -> Result<Option<Record>, Error> {
         let table = &self.journal.sources.table;
         match state.origin {
             Origin::Write(write) if state.exists => Ok(self.writes[write].record),
