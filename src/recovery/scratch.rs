@@ -90,14 +90,9 @@ pub(super) struct ScratchStore {
 }
 
 impl ScratchStore {
-    /// Without `check_permissions`, every request counts as permitted. That is the best guess when
-    /// the users and roles at the time of a request are unknown.
-    pub(super) fn new(
-        directory: &Path,
-        mut buckets: Buckets,
-        check_permissions: bool,
-    ) -> Result<Self, Error> {
-        let auth_suspended = buckets.auth_enabled() && !check_permissions;
+    /// If the auth data is damaged, every request counts as permitted, which is the best guess.
+    pub(super) fn new(directory: &Path, mut buckets: Buckets) -> Result<Self, Error> {
+        let auth_suspended = buckets.auth_enabled() && buckets.auth_is_damaged();
         if auth_suspended {
             buckets.set_auth_enabled(false);
         }
@@ -140,8 +135,7 @@ pub(super) fn replay_without_keys(
     log: &Log,
     range: RangeInclusive<u64>,
 ) -> Result<Buckets, Error> {
-    let check_permissions = !buckets.auth_is_damaged();
-    let mut store = ScratchStore::new(directory, buckets, check_permissions)?;
+    let mut store = ScratchStore::new(directory, buckets)?;
     log.each_entry(range, |entry| {
         let relevant = entry.request().is_some_and(|request| {
             AuthChange::is_in(&request)

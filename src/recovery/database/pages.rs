@@ -10,7 +10,7 @@ use crate::recovery::rows::{Row, Table};
 
 const USUAL_PAGE_SIZE: u32 = 4096;
 /// Deeper than any tree that fits in a file.
-const MAX_DEPTH: usize = 64;
+pub(super) const MAX_DEPTH: usize = 64;
 
 /// What a walk finds next, in key order.
 pub(super) enum Step<'p, 'i> {

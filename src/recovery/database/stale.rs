@@ -4,7 +4,7 @@
 //! expose that. Nothing describes the root, so the tree just seems smaller. Only compaction removes
 //! rows, however, and it never removes the newest put.
 
-use super::pages::Pages;
+use super::pages::{MAX_DEPTH, Pages};
 use super::roots::{Commit, orphaned_commits};
 use super::tree::leaf_rows;
 use crate::bolt::{Page, Pgid, Root};
@@ -17,8 +17,6 @@ use crate::schema::Bucket;
 
 /// An interrupted commit can leave this many later revisions in a small database.
 const MIN_LATER_REVISIONS: u64 = 64;
-/// Deeper than any tree that fits in a file.
-const MAX_HEIGHT: usize = 64;
 
 /// What a walk from the root reached.
 #[derive(Clone, Copy)]
@@ -322,7 +320,7 @@ fn compare_with_previous<'i>(
 /// Returns the revision of the last row of a tree, if the path to it is intact.
 fn last_revision(pages: &Pages<'_>, root: Pgid) -> Option<i64> {
     let mut page = pages.get(root)?;
-    for _ in 0..MAX_HEIGHT {
+    for _ in 0..MAX_DEPTH {
         if page.is_leaf() {
             let mut rows = Vec::new();
             leaf_rows(&page, Source::Tree, START, &mut rows)?;
@@ -342,7 +340,7 @@ fn has_many_leaves<'i>(pages: &Pages<'i>, root: Page<'i>) -> bool {
         let element = page.branch(0).ok().filter(|_| !page.is_leaf())?;
         pages.get(element.child).filter(|child| child.key(0) == Some(element.key))
     };
-    let mut path = std::iter::successors(Some(root), first_child).take(MAX_HEIGHT);
+    let mut path = std::iter::successors(Some(root), first_child).take(MAX_DEPTH);
     path.any(|page| !page.is_leaf() && page.count() >= MANY)
 }
 

@@ -89,12 +89,10 @@ pub(super) fn repair_auth(
         report.add_problem(weight, if buckets.auth_enabled() {
             "the auth data is damaged; auth is enabled in the snapshot, but users and roles may be \
              missing or outdated, so review them with `ekutl auth show`"
-                .to_owned()
         } else {
             "the auth data is damaged, and auth is DISABLED in the snapshot: anyone who can \
              connect has full access; if the cluster used auth, block client access until you have \
              set it up again"
-                .to_owned()
         });
     }
     let is_root = |user: &User| user.name == ROOT && user.roles.iter().any(|role| role == ROOT);
@@ -103,8 +101,7 @@ pub(super) fn repair_auth(
         report.add_problem(
             Weight::Metadata,
             "the root user was damaged and has been recreated; set its password with `ekutl auth \
-             reset-root`"
-                .to_owned(),
+             reset-root`",
         );
     }
     if buckets.auth_enabled() && buckets.auth_revision() == 0 {

@@ -126,22 +126,22 @@ fn salvage_sources(
     edit: &impl Fn(&mut Buckets, &SalvageReport) -> Result<(), Error>,
 ) -> Result<Option<SalvageReport>, Error> {
     let mut report = start_report(input, &mut sources, options)?;
-    let Recovered { assembly, mut buckets, checksummed } = {
-        let scratch = parent_of(out);
-        let journal = Journal::read(&sources, scratch, options.etcd_version.clone())?;
-        let timeline = solve(&journal)?;
-        match accept {
-            Accept::If(accepts) if accepts(&timeline) => {}
-            Accept::Over(tree, reading) if tree.yields_to(reading, &timeline)? => {
-                report.add_problem(Weight::Loss, hidden_keys::describe(reading));
-                tree.name_differences(&timeline, &mut report)?;
-                report.needs_bump = true;
-            }
-            _ => return Ok(None),
+    let scratch = parent_of(out);
+    let journal = Journal::read(&sources, scratch, options.etcd_version.clone())?;
+    let timeline = solve(&journal)?;
+    match accept {
+        Accept::If(accepts) if accepts(&timeline) => {}
+        Accept::Over(tree, reading) if tree.yields_to(reading, &timeline)? => {
+            report.add_problem(Weight::Loss, hidden_keys::describe(reading));
+            tree.name_differences(&timeline, &mut report)?;
+            report.needs_bump = true;
         }
-        report.lacks_rows = sources.omits_database || timeline.finds_lost_rows();
-        recover(timeline, options, scratch, &mut report)?
-    };
+        _ => return Ok(None),
+    }
+    report.lacks_rows = sources.omits_database || timeline.finds_lost_rows();
+    let (mut buckets, checksummed) = (timeline.replay.buckets(), timeline.replay.checksummed);
+    let assembly = recover(timeline, options, scratch, &mut report)?;
+    drop(journal);
     let inexact_through = assembly.inexact_through;
     assembly.apply(&mut sources.table);
     let leases =
@@ -221,22 +221,14 @@ fn start_report(
     Ok(report)
 }
 
-struct Recovered {
-    assembly: Assembly,
-    buckets: Buckets,
-    /// Checksummed input reproduces the whole result.
-    checksummed: bool,
-}
-
 /// Decides the state of every key.
 fn recover(
     mut timeline: Timeline<'_>,
     options: &SalvageOptions,
     scratch: &Path,
     report: &mut SalvageReport,
-) -> Result<Recovered, Error> {
+) -> Result<Assembly, Error> {
     let sources = timeline.replay.journal.sources;
-    let (buckets, checksummed) = (timeline.replay.buckets(), timeline.replay.checksummed);
     let left_out = report.uncommitted_writes.count > 0 && !options.include_uncommitted;
     if options.to_revision.is_some()
         || left_out
@@ -250,7 +242,7 @@ fn recover(
                 .into(),
         );
     }
-    report.compacted = buckets.compacted().min(timeline.replay.revision());
+    report.compacted = timeline.replay.compacted.min(timeline.replay.revision());
     match options.to_revision {
         Some(revision) => {
             let oldest = check_revision(&timeline.replay, revision)?;
@@ -273,8 +265,7 @@ fn recover(
     let verdicts = verdict::decide(replay)?;
     verdict::name_keys(&timeline, &verdicts, report)?;
     report.possibly_outdated_keys = verdict::count_unproven(replay, &verdicts, report)?;
-    let assembly = Assembly::new(replay, &verdicts, report.compacted, scratch)?;
-    Ok(Recovered { assembly, buckets, checksummed })
+    Assembly::new(replay, &verdicts, report.compacted, scratch)
 }
 
 /// Fails unless the sources hold `revision`. Returns how far back their history goes from there.

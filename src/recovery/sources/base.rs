@@ -8,6 +8,7 @@ use super::trust::{PartialProof, Trust, judge};
 use super::writes::Match;
 use super::{Coverage, Logs, Sources, overlap};
 use crate::bolt::{Metas, trailer};
+use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::recovery::Error;
 use crate::recovery::buckets::{AUTH, Buckets};
 use crate::recovery::database::{Database, Distrust, Tree};
@@ -239,10 +240,9 @@ impl<'i> Sources<'i> {
             {
                 buckets.damaged.extend(AUTH);
             }
-            // Action 1 raises an alarm, and action 2 clears it.
-            match request.alarm.map(|alarm| alarm.action) {
-                Some(1) => _ = buckets.damaged.insert(Bucket::Alarm),
-                Some(2) => _ = buckets.damaged.remove(&Bucket::Alarm),
+            match request.alarm.map(|alarm| alarm.action()) {
+                Some(AlarmAction::Activate) => _ = buckets.damaged.insert(Bucket::Alarm),
+                Some(AlarmAction::Deactivate) => _ = buckets.damaged.remove(&Bucket::Alarm),
                 _ => {}
             }
             Ok(())

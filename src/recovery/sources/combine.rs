@@ -60,7 +60,6 @@ pub(in crate::recovery) struct Sources<'i> {
 
 /// The path, database and WAL of one source.
 pub(super) type Opened<'i> = (&'i Path, &'i dyn Image, Option<Log>);
-type Reader<'r, T> = Box<dyn for<'i> FnOnce(Vec<Opened<'i>>) -> Result<T, Error> + 'r>;
 
 impl<'i> Sources<'i> {
     /// Calls `read` while all files are open. The bases need proof up to the `wanted` revision.
@@ -75,13 +74,12 @@ impl<'i> Sources<'i> {
             return Err(Error::TooManyBases);
         }
         input.open(|image, log| {
-            let combine: Reader<'_, T> = Box::new(|bases| {
+            open_bases(input, bases, Vec::new(), |bases| {
                 let mut sources = Sources::new(image, log, distrust)?;
                 sources.add_bases(bases, distrust, wanted)?;
                 sources.find_uncommitted()?;
                 read(sources)
-            });
-            open_bases(input, bases, Vec::new(), combine)
+            })
         })
     }
 
@@ -235,7 +233,7 @@ fn open_bases<T>(
     input: Input<'_>,
     paths: &[PathBuf],
     opened: Vec<Opened<'_>>,
-    read: Reader<'_, T>,
+    read: impl FnOnce(Vec<Opened<'_>>) -> Result<T, Error>,
 ) -> Result<T, Error> {
     let Some((path, rest)) = paths.split_first() else { return read(opened) };
     Input { path, wal_dir: None, ..input }.open(|image, log| {

@@ -165,14 +165,9 @@ impl Walker<'_, '_> {
     }
 
     fn store(&mut self) -> Result<&mut ScratchStore, Error> {
-        let buckets = &self.result.buckets;
         Ok(match &mut self.store {
             Some(store) => store,
-            empty => empty.insert(ScratchStore::new(
-                self.scratch,
-                buckets.clone(),
-                !buckets.auth_is_damaged(),
-            )?),
+            empty => empty.insert(ScratchStore::new(self.scratch, self.result.buckets.clone())?),
         })
     }
 

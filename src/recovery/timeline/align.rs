@@ -11,7 +11,7 @@ use super::KeyId;
 use super::admission::any_in;
 use super::bounds::Bounds;
 use super::deduce::pin_swapped_revisions;
-use super::journal::Journal;
+use super::journal::{Journal, Step};
 use super::request::{Action, Op, Target};
 use crate::recovery::span::Span;
 
@@ -46,32 +46,27 @@ pub(super) enum Anchors {
     Strict,
 }
 
-pub(super) struct Aligner<'j, 's> {
-    journal: &'j Journal<'s>,
-    /// Sorted pairs of a pattern code and a step.
-    patterns: Vec<(u32, u32)>,
+/// Returns sorted pairs of a pattern code and a step that can write such a row.
+pub(super) fn index_patterns(steps: &[Step]) -> Vec<(u32, u32)> {
+    let mut patterns = Vec::new();
+    for (step, number) in steps.iter().zip(0..) {
+        let Action::Write(op) = &step.action else { continue };
+        op.each_leaf(&mut |leaf| {
+            let pattern = match leaf {
+                Op::Put(put) if put.ignore_value => Pattern::AnyPut(put.key),
+                Op::Put(put) => Pattern::Put(put.key, put.digest),
+                Op::Delete(Target::Key(key)) => Pattern::Delete(*key),
+                Op::Delete(_) => Pattern::AnyDelete,
+                Op::Read(_) | Op::Txn(_) => return,
+            };
+            patterns.push((pattern.code(), number));
+        });
+    }
+    patterns.sort_unstable();
+    patterns
 }
 
-impl<'j, 's> Aligner<'j, 's> {
-    pub(super) fn new(journal: &'j Journal<'s>) -> Self {
-        let mut patterns = Vec::new();
-        for (step, number) in journal.steps.iter().zip(0..) {
-            let Action::Write(op) = &step.action else { continue };
-            op.each_leaf(&mut |leaf| {
-                let pattern = match leaf {
-                    Op::Put(put) if put.ignore_value => Pattern::AnyPut(put.key),
-                    Op::Put(put) => Pattern::Put(put.key, put.digest),
-                    Op::Delete(Target::Key(key)) => Pattern::Delete(*key),
-                    Op::Delete(_) => Pattern::AnyDelete,
-                    Op::Read(_) | Op::Txn(_) => return,
-                };
-                patterns.push((pattern.code(), number));
-            });
-        }
-        patterns.sort_unstable();
-        Self { journal, patterns }
-    }
-
+impl Journal<'_> {
     /// Returns the first and the last entry among `steps` that can have written a row.
     pub(super) fn writers(
         &self,
@@ -85,8 +80,8 @@ impl<'j, 's> Aligner<'j, 's> {
 
     /// Returns the exact pattern of a row, and the looser one.
     fn patterns_of(&self, row: usize) -> [Option<Pattern>; 2] {
-        let keys = &self.journal.keys;
-        match (keys.key_of_row(row), self.journal.sources.table.rows[row].tombstone) {
+        let keys = &self.keys;
+        match (keys.key_of_row(row), self.sources.table.rows[row].tombstone) {
             (key, true) => [key.map(Pattern::Delete), Some(Pattern::AnyDelete)],
             (key, false) => {
                 [key.map(|key| Pattern::Put(key, keys.digest(row))), key.map(Pattern::AnyPut)]
@@ -122,11 +117,11 @@ impl<'j, 's> Aligner<'j, 's> {
     ) -> Option<(usize, usize)> {
         let [exact, loose] =
             self.patterns_of(row).map(|pattern| self.matches(&pattern?, steps.clone(), bounds));
-        if exact.is_none() && !self.journal.sources.table.rows[row].tombstone {
+        if exact.is_none() && !self.sources.table.rows[row].tombstone {
             return None;
         }
         let entries = enclose([exact, loose])?;
-        let gaps = &self.journal.gaps;
+        let gaps = &self.gaps;
         let gaps = &gaps[gaps.partition_point(|gap| *gap < steps.start)
             ..gaps.partition_point(|gap| *gap < steps.end)];
         let mut open = gaps.iter().copied().filter(|gap| bounds.adds[*gap].high > 0);
@@ -134,13 +129,9 @@ impl<'j, 's> Aligner<'j, 's> {
     }
 
     /// Returns the first row of each revision that an entry can have written.
-    fn samples(
-        &self,
-        bounds: &Bounds,
-    ) -> impl DoubleEndedIterator<Item = (usize, i64)> + use<'j, 's> {
-        let rows = &self.journal.sources.table.rows;
-        let first =
-            self.journal.steps.iter().position(|step| matches!(step.action, Action::Write(_)));
+    fn samples(&self, bounds: &Bounds) -> impl DoubleEndedIterator<Item = (usize, i64)> + use<'_> {
+        let rows = &self.sources.table.rows;
+        let first = self.steps.iter().position(|step| matches!(step.action, Action::Write(_)));
         let start = first
             .map_or(rows.len(), |step| rows.partition_point(|row| row.main <= bounds.at[step].low));
         let is_first = |row: &usize| *row == 0 || rows[row - 1].main < rows[*row].main;
@@ -156,7 +147,7 @@ impl<'j, 's> Aligner<'j, 's> {
             bounds.restrict(position, Span::at_most(revision - 1));
         }
         self.lower(bounds);
-        pin_swapped_revisions(self.journal, bounds);
+        pin_swapped_revisions(self, bounds);
     }
 
     /// Raises the lower bounds, from the newest row to the oldest.
@@ -189,7 +180,7 @@ impl<'j, 's> Aligner<'j, 's> {
                 bounds.at[position].low = bounds.at[position].low.max(revision);
             }
             end = last + 1;
-            let start = self.journal.run_start(last + 1);
+            let start = self.run_start(last + 1);
             if std::mem::replace(&mut run, start) != start || start > last {
                 streak.clear();
             }
@@ -206,8 +197,8 @@ impl<'j, 's> Aligner<'j, 's> {
     }
 
     fn is_anchor(&self, row: usize, step: usize, anchors: Anchors) -> bool {
-        let is_strong = match &self.journal.steps[step].action {
-            _ if self.journal.sources.table.rows[row].tombstone => return false,
+        let is_strong = match &self.steps[step].action {
+            _ if self.sources.table.rows[row].tombstone => return false,
             Action::Write(Op::Txn(txn)) => {
                 txn.compares.iter().any(|compare| compare.expected_revision().is_some())
             }
@@ -241,7 +232,7 @@ impl<'j, 's> Aligner<'j, 's> {
 
     /// Returns whether an entry that can have the revision of a row has its content.
     fn has_writer(&self, row: usize, bounds: &Bounds) -> bool {
-        let steps = bounds.writers(self.journal.sources.table.rows[row].main);
+        let steps = bounds.writers(self.sources.table.rows[row].main);
         self.writers(row, steps, bounds).is_some()
     }
 
@@ -253,18 +244,18 @@ impl<'j, 's> Aligner<'j, 's> {
     /// Returns whether the puts just before a row match their entries, so that the WAL has
     /// certainly begun by then. A few of them may be corrupt too.
     pub(super) fn follows_matches(&self, row: usize, bounds: &Bounds) -> bool {
-        let rows = &self.journal.sources.table.rows;
+        let rows = &self.sources.table.rows;
         let puts = (0..row).rev().filter(|row| !rows[*row].tombstone).take(MIN_MATCHES * 3 / 2);
         puts.filter(|row| self.has_writer(*row, bounds)).count() >= MIN_MATCHES
     }
 
     /// Returns whether the WAL covers the revision of a row, but no entry can have written it.
     pub(super) fn is_unexplained(&self, row: usize, bounds: &Bounds) -> bool {
-        let steps = bounds.writers(self.journal.sources.table.rows[row].main);
+        let steps = bounds.writers(self.sources.table.rows[row].main);
         let entries = steps.start..steps.end.min(bounds.adds.len() - 1);
         let at_open_end = entries.end < steps.end && bounds.adds[entries.end].high > 0;
         !at_open_end
-            && !any_in(&self.journal.gaps, entries.clone())
+            && !any_in(&self.gaps, entries.clone())
             && self.writers(row, entries, bounds).is_none()
     }
 }

@@ -8,6 +8,7 @@ use std::ops::Range;
 use std::path::Path;
 
 use super::admission::{self, Admission};
+use super::align::index_patterns;
 use super::keys::{KeyId, Keys};
 use super::request::{Action, Converter, Op, Target};
 use crate::recovery::Error;
@@ -48,6 +49,8 @@ pub(in crate::recovery) struct Journal<'s> {
     pub(in crate::recovery) coverage: Coverage<'s>,
     pub(in crate::recovery) keys: Keys,
     pub(super) steps: Vec<Step>,
+    /// See [`index_patterns`].
+    pub(super) patterns: Vec<(u32, u32)>,
     /// The steps that are gaps.
     pub(super) gaps: Vec<usize>,
     /// Sorted by position.
@@ -84,6 +87,7 @@ impl<'s> Journal<'s> {
             sources,
             coverage: Coverage::new(&sources.trees),
             keys: converter.keys,
+            patterns: index_patterns(&steps),
             steps,
             gaps,
             checkpoints: Vec::new(),

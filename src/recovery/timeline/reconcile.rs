@@ -5,7 +5,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::align::Aligner;
 use super::state::ValueCache;
 use super::{Replay, Write};
 use crate::recovery::Error;
@@ -45,7 +44,6 @@ impl Replay<'_> {
         first: usize,
         revision: i64,
         is_whole: bool,
-        aligner: &Aligner<'_, '_>,
     ) -> Result<(), Error> {
         let (table, keys) = (&self.journal.sources.table, &self.journal.keys);
         let stored = table.rows_of(revision);
@@ -66,7 +64,7 @@ impl Replay<'_> {
                 })
             };
             match row {
-                Some(row) => self.check_row(number, row, aligner)?,
+                Some(row) => self.check_row(number, row)?,
                 None if is_complete && write.has_row && self.checksummed => {
                     self.findings.omitted.push(number)
                 }
@@ -88,12 +86,7 @@ impl Replay<'_> {
         Ok(())
     }
 
-    fn check_row(
-        &mut self,
-        number: usize,
-        row: usize,
-        aligner: &Aligner<'_, '_>,
-    ) -> Result<(), Error> {
+    fn check_row(&mut self, number: usize, row: usize) -> Result<(), Error> {
         let (table, keys) = (&self.journal.sources.table, &self.journal.keys);
         let (stored, write) = (&table.rows[row], self.writes[number]);
         let (lease, counters) = table.read(stored, |kv| (kv.lease, (kv.create, kv.version)))?;
@@ -110,8 +103,7 @@ impl Replay<'_> {
             self.findings.disputed_rows.extend((!same_counters).then_some(row));
             return Ok(());
         }
-        let is_overwritten =
-            !self.settings.prefer_trees && self.is_overwritten(&write, row, aligner)?;
+        let is_overwritten = !self.settings.prefer_trees && self.is_overwritten(&write, row)?;
         if !is_overwritten && !must_yield {
             self.findings.disputed_steps.push(write.step as usize);
             self.findings.disputed_rows.insert(row);
@@ -132,12 +124,7 @@ impl Replay<'_> {
     }
 
     /// Returns whether a row looks like the row of `write` with some bytes overwritten.
-    fn is_overwritten(
-        &self,
-        write: &Write,
-        row: usize,
-        aligner: &Aligner<'_, '_>,
-    ) -> Result<bool, Error> {
+    fn is_overwritten(&self, write: &Write, row: usize) -> Result<bool, Error> {
         let table = &self.journal.sources.table;
         let (stored, key) = (&table.rows[row], self.journal.keys.name(write.key));
         let value = write
@@ -151,7 +138,7 @@ impl Replay<'_> {
                 && (kv.key == key || kv.value == bytes)
         })?;
         let step = write.step as usize;
-        let writers = aligner.writers(row, 0..self.journal.steps.len(), &self.bounds);
+        let writers = self.journal.writers(row, 0..self.journal.steps.len(), &self.bounds);
         Ok(is_similar
             && writers.is_none_or(|writers| {
                 writers == (step, step) || self.checksummed && stored.tombstone

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use super::KeyId;
-use super::align::Aligner;
 use super::belief::Belief;
 use super::bounds::Bounds;
 use super::compare::Estimates;
@@ -101,7 +100,6 @@ pub(in crate::recovery) struct Replay<'j> {
 impl<'j> Replay<'j> {
     pub(super) fn run(
         journal: &'j Journal<'j>,
-        aligner: &Aligner<'_, '_>,
         bounds: Bounds,
         settings: Settings,
     ) -> Result<Self, Error> {
@@ -132,7 +130,7 @@ impl<'j> Replay<'j> {
                 break;
             }
             replay.consult_trees(step);
-            let estimate = replay.step(step, aligner)?;
+            let estimate = replay.step(step)?;
             replay.bounds.forward(step);
             replay.now = replay.bounds.at[step + 1];
             replay.estimated.push(replay.now.nearest(estimate));
@@ -227,7 +225,7 @@ impl<'j> Replay<'j> {
     }
 
     /// Evaluates a step, and returns the most likely revision after it.
-    fn step(&mut self, step: usize, aligner: &Aligner<'_, '_>) -> Result<i64, Error> {
+    fn step(&mut self, step: usize) -> Result<i64, Error> {
         let gate = self.journal.admission.gates[step];
         match &self.journal.steps[step].action {
             Action::Gap(entries) => {
@@ -238,7 +236,7 @@ impl<'j> Replay<'j> {
             }
             Action::Write(op) => {
                 self.admit_rows()?;
-                let wrote = self.write(step, op, aligner)?;
+                let wrote = self.write(step, op)?;
                 return Ok(self.revision() + i64::from(wrote));
             }
             Action::Grant { lease, ttl } => {

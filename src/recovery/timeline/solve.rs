@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use super::align::{Aligner, Anchors, MIN_MATCHES};
+use super::align::{Anchors, MIN_MATCHES};
 use super::bounds::{Bounds, Open};
 use super::deduce::use_final_states;
 use super::journal::Checkpoint;
@@ -63,7 +63,7 @@ impl<'j> Timeline<'j> {
     pub(in crate::recovery) fn rewind(self, revision: i64) -> Result<Self, Error> {
         let Replay { journal, bounds, settings, findings, .. } = { self.replay };
         let settings = Settings { limit: Some(revision), ..settings };
-        let mut replay = Replay::run(journal, &Aligner::new(journal), bounds, settings)?;
+        let mut replay = Replay::run(journal, bounds, settings)?;
         replay.findings.disputed_rows.extend(findings.disputed_rows);
         replay.findings.buckets = findings.buckets;
         Ok(Self { replay, ..self })
@@ -71,18 +71,18 @@ impl<'j> Timeline<'j> {
 }
 
 pub(in crate::recovery) fn solve<'j>(journal: &'j Journal<'j>) -> Result<Timeline<'j>, Error> {
-    let solver = Solver { journal, aligner: Aligner::new(journal) };
-    let mut timeline = solver.search()?;
+    let mut timeline = journal.search()?;
     if timeline.replay.estimates.are_off() {
         let Replay { bounds, settings, findings, .. } = { timeline.replay };
-        timeline.replay = solver.pass(bounds, Settings { distrust_estimates: true, ..settings })?;
+        let settings = Settings { distrust_estimates: true, ..settings };
+        timeline.replay = Replay::run(journal, bounds, settings)?;
         // The second pass proves less, so it may miss a row that the first one disputed.
         timeline.replay.findings.disputed_rows.extend(findings.disputed_rows);
-        solver.find_unexplained(&mut timeline.replay);
+        journal.find_unexplained(&mut timeline.replay);
     }
     timeline.replay.findings.buckets.extend(&journal.admission.differences);
     let is_misplaced =
-        || !timeline.misplaced_trees.is_empty() || solver.damaged_tree_is_ahead(&timeline.replay);
+        || !timeline.misplaced_trees.is_empty() || journal.damaged_tree_is_ahead(&timeline.replay);
     timeline.doubts_damaged_trees = journal.sources.trees.iter().any(|tree| !tree.is_intact)
         && (timeline.disputed_entries.is_some() || !timeline.replay.checksummed && is_misplaced());
     Ok(timeline)
@@ -94,30 +94,24 @@ pub(in crate::recovery) fn solve<'j>(journal: &'j Journal<'j>) -> Result<Timelin
 pub(in crate::recovery) fn solve_strictly<'j>(
     journal: &'j Journal<'j>,
 ) -> Result<Option<Timeline<'j>>, Error> {
-    let solver = Solver { journal, aligner: Aligner::new(journal) };
-    let (bounds, misplaced) = solver.initial_bounds(&|_| false, Open::default());
+    let (bounds, misplaced) = journal.initial_bounds(&|_| false, Open::default());
     if !misplaced.is_empty() {
         return Ok(None);
     }
-    let replay = solver.converge(bounds, Settings::default(), Anchors::Strict)?;
+    let replay = journal.converge(bounds, Settings::default(), Anchors::Strict)?;
     let is_consistent = agrees(&replay) && replay.findings.rewritten == 0;
-    Ok(is_consistent.then(|| solver.finish(replay, misplaced, [])))
+    Ok(is_consistent.then(|| journal.finish(replay, misplaced, [])))
 }
 
-struct Solver<'j> {
-    journal: &'j Journal<'j>,
-    aligner: Aligner<'j, 'j>,
-}
-
-impl<'j> Solver<'j> {
-    fn search(&self) -> Result<Timeline<'j>, Error> {
+impl Journal<'_> {
+    fn search(&self) -> Result<Timeline<'_>, Error> {
         if let Some(timeline) = self.with_all_trees()? {
             return Ok(timeline);
         }
-        for point in self.journal.checkpoints.iter().rev() {
+        for point in self.checkpoints.iter().rev() {
             let (mut bounds, mut misplaced) =
                 self.initial_bounds(&|other| other.number == point.number, Open::default());
-            self.aligner.align(&mut bounds, Anchors::Any);
+            self.align(&mut bounds, Anchors::Any);
             let settings = Settings { ignored_tree: Some(point.number), ..Settings::default() };
             let replay = self.converge(bounds, settings, Anchors::Any)?;
             let (at, revision) = (&replay.bounds.at, point.tree.revision);
@@ -136,7 +130,7 @@ impl<'j> Solver<'j> {
         }
         // The rows may go on after the WAL has ended.
         let (bounds, misplaced) = self.initial_bounds(&|_| false, Open { start: false, end: true });
-        if self.journal.sources.damaged {
+        if self.sources.damaged {
             let replay = self.converge(bounds, Settings::default(), Anchors::Strong)?;
             if agrees(&replay) {
                 return Ok(self.finish(replay, misplaced, []));
@@ -146,14 +140,14 @@ impl<'j> Solver<'j> {
     }
 
     /// Looks for a reading in which every tree is where its index says.
-    fn with_all_trees(&self) -> Result<Option<Timeline<'j>>, Error> {
-        let rows = &self.journal.sources.table.rows;
+    fn with_all_trees(&self) -> Result<Option<Timeline<'_>>, Error> {
+        let rows = &self.sources.table.rows;
         let mut established = BTreeSet::<usize>::new();
         for anchors in [Anchors::Any, Anchors::Strong] {
             let (bounds, misplaced) = self.initial_bounds(&|_| false, Open::default());
             let mut replay = self.converge(bounds, Settings::default(), anchors)?;
             // `Anchors::Any` can mistake a failed repetition of a request for the original.
-            let is_established = |row: &usize| self.aligner.follows_matches(*row, &replay.bounds);
+            let is_established = |row: &usize| self.follows_matches(*row, &replay.bounds);
             let is_trusted = anchors == Anchors::Strong
                 || replay
                     .findings
@@ -176,7 +170,7 @@ impl<'j> Solver<'j> {
                 return Ok(Some(timeline));
             }
             let differing = replay.findings.overruled.union(&replay.findings.disputed_rows);
-            let is_unlogged = |row: &usize| self.aligner.is_unexplained(*row, &replay.bounds);
+            let is_unlogged = |row: &usize| self.is_unexplained(*row, &replay.bounds);
             established = differing.copied().filter(is_unlogged).filter(is_established).collect();
         }
         Ok(None)
@@ -185,11 +179,11 @@ impl<'j> Solver<'j> {
     /// Returns the keys that can have got the value of a row at its revision. If the key of the row
     /// is corrupt, one of these is the real one.
     fn keys_with_value_of(&self, row: usize, bounds: &Bounds) -> Result<Vec<KeyId>, Error> {
-        let table = &self.journal.sources.table;
+        let table = &self.sources.table;
         let value = table.read(&table.rows[row], |kv| digest(kv.value))?;
         let mut keys = Vec::new();
         for step in bounds.writers(table.rows[row].main) {
-            let Action::Write(op) = &self.journal.steps[step].action else { continue };
+            let Action::Write(op) = &self.steps[step].action else { continue };
             op.each_leaf(&mut |leaf| match leaf {
                 Op::Put(put) if put.digest == value => keys.push(put.key),
                 _ => {}
@@ -203,9 +197,9 @@ impl<'j> Solver<'j> {
     /// An old root can lead to pages that now hold later rows. Its index then places those rows
     /// before their own entries. Nothing disagrees, because the entries just seem to repeat them.
     fn damaged_tree_is_ahead(&self, replay: &Replay<'_>) -> bool {
-        let points = &self.journal.checkpoints;
+        let points = &self.checkpoints;
         let is_damaged = |point: &Checkpoint<'_>| !point.tree.is_intact;
-        let last = self.journal.steps.len() - 1;
+        let last = self.steps.len() - 1;
         if !points.iter().any(|point| is_damaged(point) && point.position < last) {
             return false;
         }
@@ -215,19 +209,18 @@ impl<'j> Solver<'j> {
         for point in points.iter().filter(|point| is_damaged(point)) {
             bounds.restrict(last, Span::at_least(point.tree.revision.low));
         }
-        self.aligner.align(&mut bounds, Anchors::Any);
+        self.align(&mut bounds, Anchors::Any);
         let is_ahead =
             |point: &Checkpoint<'_>| point.tree.revision.low > bounds.at[point.position].high;
         points.iter().any(|point| is_damaged(point) && is_ahead(point))
-            && self.aligner.count_matches(&bounds)
-                >= self.aligner.count_matches(&replay.bounds) + MIN_MATCHES
+            && self.count_matches(&bounds) >= self.count_matches(&replay.bounds) + MIN_MATCHES
     }
 
     /// Aligns the rows first, and distrusts every step that contradicts them.
-    fn prefer_rows(&self) -> Result<Timeline<'j>, Error> {
+    fn prefer_rows(&self) -> Result<Timeline<'_>, Error> {
         let (mut bounds, misplaced) =
             self.initial_bounds(&|_| false, Open { start: true, end: false });
-        self.aligner.align(&mut bounds, Anchors::Any);
+        self.align(&mut bounds, Anchors::Any);
         let mut settings = Settings { prefer_trees: true, ..Settings::default() };
         let (mut reported, mut round) = (BTreeSet::new(), 0);
         loop {
@@ -236,8 +229,7 @@ impl<'j> Solver<'j> {
             if replay.findings.disputed_steps.is_empty() || round > MAX_DISPUTE_ROUNDS {
                 reported.extend(&replay.findings.disputed_steps);
                 for row in &replay.findings.disputed_rows {
-                    reported
-                        .extend(replay.bounds.writers(self.journal.sources.table.rows[*row].main));
+                    reported.extend(replay.bounds.writers(self.sources.table.rows[*row].main));
                 }
                 return Ok(self.finish(replay, misplaced, reported));
             }
@@ -251,8 +243,8 @@ impl<'j> Solver<'j> {
             }
             settings.disputed.extend(&reported);
             if round == MAX_DISPUTE_ROUNDS {
-                let last_row = self.journal.sources.table.rows.last().map_or(0, |row| row.main);
-                let last_tree = self.journal.checkpoints.last().map_or(0, |point| point.position);
+                let last_row = self.sources.table.rows.last().map_or(0, |row| row.main);
+                let last_tree = self.checkpoints.last().map_or(0, |point| point.position);
                 reported.extend(reported.first().map_or(0..0, |first| *first..last_tree));
                 settings.disputed.extend(0..last_tree.max(bounds.writers(last_row).end));
             }
@@ -265,15 +257,13 @@ impl<'j> Solver<'j> {
         ignored: &dyn Fn(&Checkpoint<'_>) -> bool,
         open: Open,
     ) -> (Bounds, Vec<usize>) {
-        let (journal, sources) = (self.journal, self.journal.sources);
-        let (mut bounds, mut misplaced) = (Bounds::new(journal, open), Vec::new());
+        let sources = self.sources;
+        let (mut bounds, mut misplaced) = (Bounds::new(self, open), Vec::new());
         let last_row = sources.table.rows.iter().rfind(|row| row.is_evidence() || row.length == 0);
-        if !bounds.restrict(journal.steps.len(), Span::at_least(last_row.map_or(1, |row| row.main)))
-        {
+        if !bounds.restrict(self.steps.len(), Span::at_least(last_row.map_or(1, |row| row.main))) {
             return self.initial_bounds(ignored, Open { end: true, ..open });
         }
-        let mut points: Vec<_> =
-            journal.checkpoints.iter().filter(|point| !ignored(point)).collect();
+        let mut points: Vec<_> = self.checkpoints.iter().filter(|point| !ignored(point)).collect();
         points.sort_by_key(|point| (!point.tree.checksummed, point.number));
         for point in points {
             if !bounds.restrict(point.position, point.tree.revision) {
@@ -288,13 +278,9 @@ impl<'j> Solver<'j> {
         }
         bounds.restrict(1, Span::at_least(sources.first_revision));
         for tree in sources.trees.iter().filter(|tree| tree.index.is_none()) {
-            bounds.restrict(journal.steps.len(), Span::at_least(tree.revision.low));
+            bounds.restrict(self.steps.len(), Span::at_least(tree.revision.low));
         }
         (bounds, misplaced)
-    }
-
-    fn pass(&self, bounds: Bounds, settings: Settings) -> Result<Replay<'j>, Error> {
-        Replay::run(self.journal, &self.aligner, bounds, settings)
     }
 
     /// Alternates between replay and alignment until neither learns anything.
@@ -303,11 +289,11 @@ impl<'j> Solver<'j> {
         bounds: Bounds,
         settings: Settings,
         anchors: Anchors,
-    ) -> Result<Replay<'j>, Error> {
+    ) -> Result<Replay<'_>, Error> {
         let mut before = bounds.clone();
-        let mut replay = self.pass(bounds, settings.clone())?;
+        let mut replay = Replay::run(self, bounds, settings.clone())?;
         for _ in 1..MAX_PASSES {
-            let is_gap = |step: &usize| matches!(self.journal.steps[*step].action, Action::Gap(_));
+            let is_gap = |step: &usize| matches!(self.steps[*step].action, Action::Gap(_));
             if !replay.findings.disputed_steps.is_empty()
                 || replay.unproven.iter().all(is_gap) && replay.checksummed
             {
@@ -315,13 +301,13 @@ impl<'j> Solver<'j> {
             }
             let mut bounds = replay.bounds.clone();
             use_final_states(&replay, &mut bounds);
-            self.aligner.align(&mut bounds, anchors);
+            self.align(&mut bounds, anchors);
             if bounds.at == before.at && bounds.adds == replay.bounds.adds {
                 break;
             }
             before = bounds.clone();
             drop(replay);
-            replay = self.pass(bounds, settings.clone())?;
+            replay = Replay::run(self, bounds, settings.clone())?;
         }
         self.find_unexplained(&mut replay);
         Ok(replay)
@@ -329,18 +315,15 @@ impl<'j> Solver<'j> {
 
     fn find_unexplained(&self, replay: &mut Replay<'_>) {
         let findings = &mut replay.findings;
-        for (number, row) in self.journal.sources.table.rows.iter().enumerate() {
+        for (number, row) in self.sources.table.rows.iter().enumerate() {
             let is_settled = findings.confirmed[number] || findings.overruled.contains(&number);
-            if !is_settled
-                && row.is_evidence()
-                && self.aligner.is_unexplained(number, &replay.bounds)
-            {
+            if !is_settled && row.is_evidence() && self.is_unexplained(number, &replay.bounds) {
                 findings.disputed_rows.insert(number);
             }
         }
     }
 
-    fn finish(
+    fn finish<'j>(
         &self,
         replay: Replay<'j>,
         misplaced_trees: Vec<usize>,
@@ -348,7 +331,7 @@ impl<'j> Solver<'j> {
     ) -> Timeline<'j> {
         let (mut disputed_keys, mut disputed_entries) = (BTreeSet::new(), None);
         for number in disputed {
-            let step = &self.journal.steps[number];
+            let step = &self.steps[number];
             let Action::Write(_) = &step.action else { continue };
             disputed_entries.get_or_insert((step.index, step.index)).1 = step.index;
             disputed_keys.extend(step.action.written_keys());

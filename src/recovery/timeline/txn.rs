@@ -6,7 +6,6 @@
 use std::num::NonZeroU32;
 
 use super::admission::belief_in;
-use super::align::Aligner;
 use super::belief::{Belief, Doubt};
 use super::request::{Op, Put, Target};
 use super::state::{Record, Value};
@@ -29,12 +28,7 @@ struct Leaf<'o> {
 
 impl Replay<'_> {
     /// Records the writes of a step, and returns whether it probably added a revision.
-    pub(super) fn write(
-        &mut self,
-        step: usize,
-        op: &Op,
-        aligner: &Aligner<'_, '_>,
-    ) -> Result<bool, Error> {
+    pub(super) fn write(&mut self, step: usize, op: &Op) -> Result<bool, Error> {
         // A step that contradicted the rows in an earlier pass proves nothing in this one.
         let is_disputed = self.settings.disputed.contains(&step);
         let distrust = if is_disputed { Doubt::Unknown } else { Doubt::None };
@@ -56,7 +50,7 @@ impl Replay<'_> {
         if adds.intersect(room).is_empty() {
             self.findings.disputed_steps.push(step);
             self.settings.disputed.insert(step);
-            return self.write(step, op, aligner);
+            return self.write(step, op);
         }
         self.bounds.adds[step] = adds;
         self.bounds.forward(step);
@@ -98,7 +92,7 @@ impl Replay<'_> {
         let revision = self.bounds.written(step, step).exact().filter(|_| adds.low > 0);
         self.checksummed &= !is_disputed && (adds.high == 0 || is_whole && revision.is_some());
         match revision.filter(|_| all_proven) {
-            Some(revision) => self.reconcile(first, revision, is_whole, aligner)?,
+            Some(revision) => self.reconcile(first, revision, is_whole)?,
             None if adds.high > 0 => self.unproven.push(step),
             None => {}
         }
