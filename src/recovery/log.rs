@@ -338,7 +338,7 @@ impl Summary {
                         return summary;
                     }
                 }
-                Err(stop) if stop.at.segment + 1 == count && stop.is_torn() => {
+                Err(stop) if stop.at.segment + 1 == count && stop.is_partial_record() => {
                     summary.mark(Tail::Torn)
                 }
                 Err(_) => summary.mark(Tail::Damaged),

@@ -83,8 +83,8 @@ impl Row {
         };
         let sub = i32::try_from(sub).ok()?.cast_unsigned();
         let length = u32::try_from(value.len()).ok()?;
-        // A row of another size than etcd would write has a corrupt field tag.
         // Half of the range leaves room for the revisions that replay adds.
+        // A size that differs from etcd's encoding means that a field tag is corrupt.
         (valid && (1..Revision::LAST / 2).contains(&main) && kv.encoded_len() == value.len())
             .then_some(Self {
                 main,

@@ -116,7 +116,7 @@ impl ScratchStore {
         let view = writer.shared().view();
         for bucket in AUTH.into_iter().chain([Bucket::Lease, Bucket::Alarm]) {
             self.buckets.get_mut(bucket).clear();
-            store::load::each(view.base().tx(), bucket, |key, value| {
+            store::each_in_bucket(view.base().tx(), bucket, |key, value| {
                 self.buckets.set(bucket, key, value);
                 Ok(())
             })?;

@@ -314,7 +314,7 @@ fn delete_range(
     txn: &mut Txn<'_>,
     request: &DeleteRangeRequest,
 ) -> Result<DeleteRangeResponse, Error> {
-    let range = KeyRange::new(&request.key, &request.range_end);
+    let range = request.range();
     let mut prev_kvs = Vec::new();
     if request.prev_kv {
         txn.now().range(range, 0, 0, |found| {

@@ -208,7 +208,8 @@ impl<'a> Walk<'a> {
     fn stop(&mut self, stop: &Break) {
         self.enter_segment(stop.at.segment);
         let last_segment = stop.at.segment + 1 == self.wal.segments().len();
-        let is_torn = last_segment && stop.is_torn()
+        // A crash can also lose the sector with a length field, and keep later ones.
+        let is_torn = last_segment && stop.is_partial_record()
             || matches!(stop.kind, BreakKind::Hidden { torn: true, .. });
         let severity = if is_torn { Severity::Torn } else { Severity::Damaged };
         let fault = match &stop.kind {

@@ -109,8 +109,8 @@ impl Break {
         }
     }
 
-    /// Returns whether a crash can leave this break in the last record of the last segment.
-    pub(crate) fn is_torn(&self) -> bool {
+    /// Returns whether the record looks partly written. A crash explains that only in the last segment.
+    pub(crate) fn is_partial_record(&self) -> bool {
         matches!(
             self.kind,
             BreakKind::CutLength { .. }

@@ -137,6 +137,7 @@ impl Walk {
             let first = rows.first().map_or(END, Row::revision);
             holes.extend([START..first, rows.last().map_or(END, Row::successor)..END]);
         }
+        // `RangeSet` panics on an empty range.
         let holes: RangeSet<_> = holes.into_iter().filter(|hole| !hole.is_empty()).collect();
         let is_open_ended = holes.last().is_some_and(|hole| hole.end == END);
         let last = rows.last().map_or(1, |row| row.main).max(compacted);

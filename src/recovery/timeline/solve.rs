@@ -71,7 +71,7 @@ impl<'j> Timeline<'j> {
 }
 
 pub(in crate::recovery) fn solve<'j>(journal: &'j Journal<'j>) -> Result<Timeline<'j>, Error> {
-    let mut timeline = journal.search()?;
+    let mut timeline = journal.find_timeline()?;
     if timeline.replay.estimates.are_off() {
         let Replay { bounds, settings, findings, .. } = { timeline.replay };
         let settings = Settings { distrust_estimates: true, ..settings };
@@ -100,11 +100,11 @@ pub(in crate::recovery) fn solve_strictly<'j>(
     }
     let replay = journal.converge(bounds, Settings::default(), Anchors::Strict)?;
     let is_consistent = agrees(&replay) && replay.findings.rewritten == 0;
-    Ok(is_consistent.then(|| journal.finish(replay, misplaced, [])))
+    Ok(is_consistent.then(|| journal.build_timeline(replay, misplaced, [])))
 }
 
 impl Journal<'_> {
-    fn search(&self) -> Result<Timeline<'_>, Error> {
+    fn find_timeline(&self) -> Result<Timeline<'_>, Error> {
         if let Some(timeline) = self.with_all_trees()? {
             return Ok(timeline);
         }
@@ -125,7 +125,7 @@ impl Journal<'_> {
                 let is_in_doubt = point.tree.is_intact || !replay.checksummed;
                 let skipped = skipped.filter(|_| is_in_doubt);
                 misplaced.push(point.number);
-                return Ok(self.finish(replay, misplaced, skipped));
+                return Ok(self.build_timeline(replay, misplaced, skipped));
             }
         }
         // The rows may go on after the WAL has ended.
@@ -133,7 +133,7 @@ impl Journal<'_> {
         if self.sources.damaged {
             let replay = self.converge(bounds, Settings::default(), Anchors::Strong)?;
             if agrees(&replay) {
-                return Ok(self.finish(replay, misplaced, []));
+                return Ok(self.build_timeline(replay, misplaced, []));
             }
         }
         self.prefer_rows()
@@ -161,7 +161,7 @@ impl Journal<'_> {
                 established
                     .retain(|row| !findings.confirmed[*row] && !findings.overruled.contains(row));
                 findings.disputed_rows.extend(&established);
-                let mut timeline = self.finish(replay, misplaced, []);
+                let mut timeline = self.build_timeline(replay, misplaced, []);
                 for row in established {
                     timeline
                         .disputed_keys
@@ -231,7 +231,7 @@ impl Journal<'_> {
                 for row in &replay.findings.disputed_rows {
                     reported.extend(replay.bounds.writers(self.sources.table.rows[*row].main));
                 }
-                return Ok(self.finish(replay, misplaced, reported));
+                return Ok(self.build_timeline(replay, misplaced, reported));
             }
             for &step in &replay.findings.disputed_steps {
                 // The mistake can be in any step since the last revision that the rows fix.
@@ -323,7 +323,7 @@ impl Journal<'_> {
         }
     }
 
-    fn finish<'j>(
+    fn build_timeline<'j>(
         &self,
         replay: Replay<'j>,
         misplaced_trees: Vec<usize>,
