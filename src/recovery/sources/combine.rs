@@ -203,7 +203,11 @@ impl<'i> Sources<'i> {
         let Some(row) = self.table.rows.last() else { return Ok(true) };
         let mut matches = Ok(true);
         log.each_request(self.last_index..=self.last_index, |_, request| {
-            Op::of(request).each_write(&mut |_| matches = self.table.is_written_by(row, request));
+            let mut has_write = false;
+            Op::of(request).each_write(&mut |_| has_write = true);
+            if has_write {
+                matches = self.table.is_written_by(row, request);
+            }
         })?;
         matches
     }
