@@ -208,7 +208,7 @@ impl<'a> Walk<'a> {
     fn stop(&mut self, stop: &Break) {
         self.enter_segment(stop.at.segment);
         let last_segment = stop.at.segment + 1 == self.wal.segments().len();
-        // A crash can also lose the sector with a length field, and keep later ones.
+        // A crash can leave a partial record, or zeros that hide the records after them.
         let is_torn = last_segment && stop.is_partial_record()
             || matches!(stop.kind, BreakKind::Hidden { torn: true, .. });
         let severity = if is_torn { Severity::Torn } else { Severity::Damaged };

@@ -49,7 +49,7 @@ pub(in crate::recovery) struct Journal<'s> {
     pub(in crate::recovery) coverage: Coverage<'s>,
     pub(in crate::recovery) keys: Keys,
     pub(super) steps: Vec<Step>,
-    /// See [`index_patterns`].
+    /// An index that finds the steps that can have written a row.
     pub(super) patterns: Vec<(u32, u32)>,
     /// The steps that are gaps.
     pub(super) gaps: Vec<usize>,
