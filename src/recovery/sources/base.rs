@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 use super::combine::Opened;
 use super::position::Position;
 use super::trust::{PartialProof, Trust, judge};
-use super::writes::Match;
 use super::{Coverage, Logs, Sources, overlap};
 use crate::bolt::{Metas, trailer};
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
@@ -173,14 +172,13 @@ impl<'i> Sources<'i> {
         self.problems.extend(base.damaged.then(|| format!("the base {name} is damaged")));
         match position {
             Position::Stored => {}
-            Position::Found(Match { index, revision }) => {
-                self.update_rules(&mut base.trees[0], index)?;
-                base.move_to(Some(index), revision);
+            Position::Found(at) | Position::Assumed(at) => {
+                self.update_rules(&mut base.trees[0], at.index)?;
+                base.move_to(Some(at.index), at.revision);
             }
-            Position::Unplaced(revision) => base.move_to(None, revision),
-            Position::BeforeWal => {
-                self.first_revision = self.first_revision.max(base.revision());
-                base.move_to(None, base.revision());
+            Position::Unplaced(at) => {
+                base.move_to(None, at.revision);
+                self.lowest_revisions.push((at.index, base.revision()));
             }
         }
         let index = base.trees.iter().filter_map(|tree| tree.index).max();
@@ -199,7 +197,12 @@ impl<'i> Sources<'i> {
             }
             self.add_log(log, &base.buckets);
         }
-        if matches!(position, Position::BeforeWal | Position::Unplaced(_)) {
+        if let Position::Assumed(_) = position {
+            self.end_problem = Some(format!(
+                "{name} may already have every write in the WAL, so it was treated as newer than \
+                 the input; if it is older, the later writes may be missing"
+            ));
+        } else if let Position::Unplaced(_) = position {
             self.notes.push(format!(
                 "the raft index of {name} was ignored, because the input does not confirm it"
             ));

@@ -29,8 +29,8 @@ pub(in crate::recovery) struct Sources<'i> {
     pub(in crate::recovery) logs: Logs,
     /// The buckets of the newest source.
     pub(in crate::recovery) buckets: Buckets,
-    /// The lowest revision at which the WAL can start.
-    pub(in crate::recovery) first_revision: i64,
+    /// For each base without an index, an entry and the lowest possible revision after it.
+    pub(in crate::recovery) lowest_revisions: Vec<(u64, i64)>,
     /// The last entry that any source reflects.
     pub(in crate::recovery) last_index: u64,
     /// Why there may have been writes after that entry.
@@ -101,6 +101,11 @@ impl<'i> Sources<'i> {
         self.logs.starts_empty() && self.reaches(0)
     }
 
+    /// Returns whether no row is newer than `revision`.
+    pub(super) fn ends_by(&self, revision: i64) -> bool {
+        self.table.rows.last().is_none_or(|row| row.main <= revision)
+    }
+
     /// Returns whether a tree and the WAL after it hold the `wanted` revision, or else the last one.
     pub(in crate::recovery) fn suffices(&self, tree: &Tree, wanted: Option<i64>) -> bool {
         tree.index.is_some_and(|index| self.reaches(index))
@@ -153,7 +158,6 @@ impl<'i> Sources<'i> {
             table: Table { rows, files: vec![image], spill: None },
             trees,
             buckets: buckets.clone(),
-            first_revision: 1,
             last_index: index.unwrap_or(0),
             end_problem: (!is_current).then(|| {
                 "the last commit of the database cannot be identified, so the last writes may be \

@@ -17,10 +17,10 @@ pub(super) enum Position {
     Stored,
     /// The base is at this entry, without its later revisions.
     Found(Match),
-    /// The base is from before the restore with which the WAL starts.
-    BeforeWal,
-    /// Only the rows up to this revision are usable.
-    Unplaced(i64),
+    /// The base may have every write of the WAL, so it is treated as the newer one.
+    Assumed(Match),
+    /// Only the rows up to this revision are usable. No later entry than this one wrote them.
+    Unplaced(Match),
 }
 
 /// The writes that a base shares with the WAL.
@@ -69,6 +69,7 @@ pub(super) fn find(
     let (logs, tree, index, end) = (&input.logs, &base.trees[0], base.index(), base.revision());
     let has_term = logs.has_term_of(tree)?;
     let wrote_last_row = |after: u64, last: u64| {
+        let after = writes.next_after(after).map_or(after, |next| next - 1);
         let revision = base.table.rows.last().map_or(0, |row| row.main - 1);
         writes.follow(Match { index: after, revision }, last).map(|it| it.index > after)
     };
@@ -86,12 +87,15 @@ pub(super) fn find(
     } else if logs.starts_restored() && input.trees.iter().all(|own| end <= own.revision.high) {
         // A restore restarts the indexes. Only a restored database has more revisions than entries.
         let is_fresh = writes.count_puts(0..=index) == 0 && end > index.cast_signed();
-        if index > logs.last_index() || !(is_fresh || wrote_last_row(0, index)?) {
-            return Ok(Position::BeforeWal);
+        if index > logs.last_index() || !(is_fresh || wrote_last_row(0, base.highest_index())?) {
+            return Ok(Position::Unplaced(Match { index: 0, revision: end }));
         }
     }
+    let may_have_more = writes.count_puts(index + 1..=base.highest_index()) > 0;
+    let latest = if may_have_more { writes.latest_end(tree)? } else { Some(u64::MAX) };
     // No shared put places the base, so its index stands unless the input refutes it.
-    let may_lag = writes.shared(index + 1..=base.highest_index()).next().is_some()
+    let may_lag = latest.is_none()
+        || writes.shared(index + 1..=base.highest_index()).next().is_some()
         || wrote_last_row(index, base.highest_index())?;
     let mut trusted = input.trees.iter().filter(|own| own.is_intact || index > input.last_index);
     if has_term && !may_lag && trusted.all(|own| is_reachable(own, tree)) {
@@ -99,13 +103,22 @@ pub(super) fn find(
     }
     // Each revision after the end of the WAL took at least one entry.
     let last = logs.newest().map_or(0, |(_, log)| log.last_index()).max(input.last_index);
-    Ok(match known.filter(|it| it.revision < end && input.reaches(it.index)) {
-        Some(known) if writes.count_puts(known.index + 1..=input.last_index) < MIN_PUTS => {
-            let index = last + end.abs_diff(trace.map_or(known, |it| it.put).revision);
-            Position::Found(Match { index, revision: end })
-        }
-        _ => Position::Unplaced(end),
-    })
+    let from = trace.map(|it| it.put).or(known).map_or(0, |it| it.revision);
+    let after_wal = Match { index: last + end.abs_diff(from), revision: end };
+    if let Some(known) = known.filter(|it| it.revision < end && input.reaches(it.index))
+        && writes.count_puts(known.index + 1..=input.last_index) < MIN_PUTS
+        && !wrote_last_row(known.index, input.last_index)?
+    {
+        return Ok(Position::Found(after_wal));
+    }
+    // An input that knows the revision of each entry needs no estimate.
+    let has_revisions =
+        input.has_whole_wal() || input.last_state().is_some_and(|it| input.reaches(it.index));
+    if latest.is_none() && !has_revisions && input.ends_by(end) {
+        return Ok(Position::Assumed(after_wal));
+    }
+    let index = latest.filter(|_| !has_revisions && trace.is_none()).unwrap_or(u64::MAX);
+    Ok(Position::Unplaced(Match { index, revision: end }))
 }
 
 /// Returns whether the entries between two trees can account for their revisions.

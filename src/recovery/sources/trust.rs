@@ -51,8 +51,8 @@ pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result
     let position = position::find(input, base, &writes, trace)?;
     let index = match position {
         Position::Stored => base.index(),
-        Position::Found(at) => at.index,
-        Position::BeforeWal | Position::Unplaced(_) => 0,
+        Position::Found(at) | Position::Assumed(at) => at.index,
+        Position::Unplaced(_) => 0,
     };
     let is_older = index <= input.last_index && base.logs.last_index() <= base.index();
     // A request between two matches must have failed, which only a replay from the put can check.
@@ -69,7 +69,7 @@ pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result
     {
         return Ok(Trust::Proven(position));
     } else if wanted.is_some_and(|wanted| (tree.compacted..=through).contains(&wanted)) {
-        return Ok(Trust::Proven(Position::Unplaced(through)));
+        return Ok(Trust::Proven(Position::Unplaced(Match { index: u64::MAX, revision: through })));
     }
     // Unproven writes must not replace those that the WAL has after the shared put.
     let fork = trace.filter(|Trace { put, last, is_certain }| {
@@ -111,7 +111,7 @@ fn continues(
     logged: Option<Match>,
     through: i64,
 ) -> Result<bool, Error> {
-    let has_rows = input.table.rows.last().is_none_or(|row| row.main <= through);
+    let has_rows = input.ends_by(through);
     let is_last =
         |at: &Match| input.reaches(at.index) && writes.count_after(*at, input.last_index) == 0;
     // A restored cluster shares its initial rows with the history that it abandoned.

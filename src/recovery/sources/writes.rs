@@ -5,7 +5,10 @@ use std::hash::BuildHasher;
 use std::ops::RangeInclusive;
 
 use super::Logs;
+use crate::pb::etcdserverpb::InternalRaftRequest;
+use crate::pb::etcdserverpb::compare::TargetUnion;
 use crate::recovery::Error;
+use crate::recovery::database::Tree;
 use crate::recovery::rows::{Row, Table};
 use crate::store::Op;
 
@@ -19,6 +22,13 @@ fn digest(key: &[u8], value: Option<&[u8]>) -> Digest {
 
 fn digest_row(table: &Table<'_>, row: &Row) -> Result<Digest, Error> {
     table.read(row, |kv| digest(kv.key, (!row.tombstone).then_some(kv.value)))
+}
+
+/// Returns whether the client of a request had seen a later revision than `revision`.
+fn is_after(request: &InternalRaftRequest, revision: i64) -> bool {
+    let mut operands = request.txn.iter().flat_map(|txn| &txn.compare).map(|it| &it.target_union);
+    request.compaction.is_some_and(|it| it.revision > revision)
+        || operands.any(|it| matches!(it, Some(TargetUnion::ModRevision(seen)) if *seen > revision))
 }
 
 /// An entry, and the revision that it wrote.
@@ -107,6 +117,31 @@ impl<'a> Writes<'a> {
     pub(super) fn count_puts(&self, entries: RangeInclusive<u64>) -> usize {
         let puts = self.logged.chunk_by(|a, b| a.0 == b.0).filter(|same| same[0].0[1] != 0);
         puts.filter(|same| same.iter().any(|it| entries.contains(&it.1))).count()
+    }
+
+    /// Returns the last entry that the rows can reflect, or `None` if they may go on after the WAL.
+    pub(super) fn latest_end(&self, tree: &Tree) -> Result<Option<u64>, Error> {
+        let (row, shared) = self.shared.last().map_or((0, 0), |it| (it.0 + 1, it.1));
+        let (after, end) = (shared.max(tree.index.unwrap_or(0)), tree.revision.low);
+        let (mut rows, has_history) = (self.digests[row..].iter(), tree.compacted < end);
+        let mut lacking = None;
+        // Without a history, a put from after the WAL can have replaced any other.
+        if has_history || !self.is_unrepeated[row..].contains(&true) {
+            let stored: HashSet<_> = rows.clone().collect();
+            let once = self.logged.chunk_by(|a, b| a.0 == b.0).filter(|same| same.len() == 1);
+            let puts = once.flatten().filter(|it| it.1 > after && it.0[1] != 0);
+            lacking = puts.filter(|it| !stored.contains(&it.0)).map(|it| it.1).min();
+        }
+        self.logs.each_request(after + 1..=lacking.unwrap_or(u64::MAX), |index, request| {
+            // Each repetition of a put needs its own row, unless a comparison can have failed.
+            let put = request.put.as_ref().filter(|put| has_history && !put.ignore_value);
+            let put = put.map(|put| digest(&put.key, Some(&put.value)));
+            if put.is_some_and(|put| rows.all(|row| *row != put)) || is_after(request, end) {
+                lacking = Some(lacking.unwrap_or(index).min(index));
+            }
+            Ok(())
+        })?;
+        Ok(lacking.map(|index| index - 1))
     }
 
     /// Returns whether a match is the last write up to entry `index`.

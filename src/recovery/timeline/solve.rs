@@ -276,9 +276,11 @@ impl Journal<'_> {
                 misplaced.push(point.number);
             }
         }
-        bounds.restrict(1, Span::at_least(sources.first_revision));
-        for tree in sources.trees.iter().filter(|tree| tree.index.is_none()) {
-            bounds.restrict(self.steps.len(), Span::at_least(tree.revision.low));
+        let unplaced = sources.trees.iter().filter(|tree| tree.index.is_none());
+        let ends = unplaced.map(|tree| (u64::MAX, tree.revision.low));
+        for (index, revision) in sources.lowest_revisions.iter().copied().chain(ends) {
+            let position = self.steps.partition_point(|step| step.index <= index);
+            bounds.restrict(position, Span::at_least(revision));
         }
         (bounds, misplaced)
     }

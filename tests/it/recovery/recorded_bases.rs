@@ -2,9 +2,14 @@
 
 use std::fs;
 
+use etcdkit::server::WriteRequest;
+use fastrand::Rng;
+use serde_json::Value;
+
 use super::aged::puts;
-use super::workspace::{DB, Workspace, compact, delete};
+use super::workspace::{DB, Workspace, compact, delete, guarded, pairs};
 use crate::support::database::set;
+use crate::support::effort::seeds;
 use crate::support::node::put;
 
 /// Saves the database with the older index that a continuous backup has.
@@ -40,4 +45,86 @@ fn compacted_prefix_delete_does_not_hide_the_shared_puts() {
     fs::remove_file(work.path(DB)).unwrap();
     work.salvage(0, &format!("data {base}"));
     assert_eq!(work.keys("out.db"), full.keys("data"));
+}
+
+fn beats(count: usize) -> impl Iterator<Item = WriteRequest> {
+    (0..count).map(|beat| put(&format!("node/{}", beat % 4), "alive"))
+}
+
+/// Salvages a copy of `own` that has no database, and whose WAL starts after entry `start`.
+/// Returns the problems and the keys.
+fn salvage_wal(own: &Workspace, start: u64, base: &str) -> (String, Value) {
+    let work = own.purged(start);
+    fs::remove_file(work.path(DB)).unwrap();
+    (work.salvage(1, &format!("data {base}"))["problems"].to_string(), work.keys("out.db"))
+}
+
+#[test]
+fn repeated_puts_are_applied_once_wherever_the_backup_ends() {
+    for seed in 0..seeds(2) {
+        let (mut random, full) = (Rng::with_seed(seed), Workspace::serving([]));
+        let mut write = |count| {
+            let mut flip = || put(&format!("flag/{}", random.u8(..3)), &random.bool().to_string());
+            full.serve((0..count).map(|_| flip()))
+        };
+        let snapshot = write(5);
+        let start = write(5);
+        write(150);
+        let older = record(&full, snapshot, "older.db");
+        write(100);
+        let own = Workspace::copy_of(&full.path("data"));
+        write(20);
+        let newer = record(&full, snapshot, "newer.db");
+        assert_eq!(salvage_wal(&own, start, &older).1, own.keys("data"), "seed {seed}");
+        let (problems, keys) = salvage_wal(&own, start, &newer);
+        assert_eq!(keys, full.keys("data"), "seed {seed}");
+        assert!(problems.contains("may already have every write in the WAL"), "{problems}");
+    }
+}
+
+#[test]
+fn backup_of_heartbeats_does_not_overrule_a_healthy_database() {
+    let full = Workspace::serving([put("config", "x")]);
+    let snapshot = full.serve(beats(8));
+    let start = full.serve(beats(8));
+    full.serve(beats(40));
+    let base = record(&full, snapshot, "backup.db");
+    full.serve(beats(8));
+    let work = full.purged(start);
+    work.salvage(0, &format!("data {base}"));
+    assert_eq!(work.keys("out.db"), full.keys("data"));
+}
+
+#[test]
+fn one_new_value_among_heartbeats_shows_where_the_backup_ends() {
+    for change in [put("config", "new"), guarded(42, put("config", "new"))] {
+        let full = Workspace::serving([]);
+        let snapshot = full.serve(beats(40));
+        let start = full.serve([put("config", "old")]);
+        full.serve(beats(20));
+        let base = record(&full, snapshot, "backup.db");
+        full.serve([change].into_iter().chain(beats(8)));
+        assert_eq!(salvage_wal(&full, start, &base).1, full.keys("data"));
+    }
+}
+
+#[test]
+fn newer_backup_without_history_keeps_its_deletes() {
+    let full = Workspace::serving([put("config", "x")]);
+    let start = full.serve([]);
+    full.serve(puts("job", 10, "x"));
+    let own = Workspace::copy_of(&full.path("data"));
+    full.serve([delete("job/", "job0"), put("done", "x"), compact(14)]);
+    assert_eq!(salvage_wal(&own, start, &record(&full, start, "backup.db")).1, full.keys("data"));
+}
+
+#[test]
+fn later_revision_in_a_request_shows_that_a_backup_without_history_is_older() {
+    for request in [compact(5), guarded(5, put("last", "new"))] {
+        let full = Workspace::serving([put("config", "x")]);
+        let start = full.serve([compact(2)]);
+        let base = record(&full, start, "backup.db");
+        full.serve(puts("job", 2, "x").into_iter().chain([put("last", "old"), request]));
+        assert_eq!(pairs(&salvage_wal(&full, start, &base).1), pairs(&full.keys("data")));
+    }
 }
