@@ -34,9 +34,9 @@ pub(crate) struct User {
 
 /// Reads the auth configuration, including changes that are only in the WAL.
 pub(crate) fn list(input: Input<'_>) -> Result<AuthListing, Error> {
-    input.open(|image, log| {
+    input.open(|image, mut log| {
         let (mut buckets, mut partial) = (read_buckets(image), false);
-        if let Some(mut log) = log {
+        if let Some(log) = &mut log {
             log.drop_uncommitted(&buckets);
             let (mut applied, last) =
                 (buckets.meta().consistent_index.unwrap_or(0), log.last_index());
@@ -45,17 +45,11 @@ pub(crate) fn list(input: Input<'_>) -> Result<AuthListing, Error> {
             }
             if applied < last {
                 partial = log.run_end(applied + 1) != Some(last);
-                buckets = replay_without_keys(
-                    &input.opening.temporary,
-                    buckets,
-                    &log,
-                    applied + 1..=last,
-                )?;
+                buckets = replay_without_keys(&input.opening.temporary, buckets, log, applied)?;
             }
             partial |= log.summary.tail == Tail::Damaged;
-            infer_auth_flag(&mut buckets, &[log])?;
         }
-        infer_auth_flag(&mut buckets, &[])?;
+        infer_auth_flag(&mut buckets, log.as_slice())?;
         if buckets.auth_is_damaged() && buckets.get(Bucket::Auth).is_empty() {
             return Err(Error::NoAuthData(input.path.to_owned()));
         }

@@ -75,7 +75,7 @@ pub(crate) struct Summary {
     /// The segment and the offset of the first unreadable record in the last segment.
     first_break: Option<(SegmentName, u64)>,
     snapshots: Vec<SnapshotRecord>,
-    changes: Vec<LoggedChange>,
+    pub(crate) changes: Vec<LoggedChange>,
     /// The entries that `--force-new-cluster` overwrote.
     discarded: Vec<Run>,
     /// A segment that another member wrote.
@@ -260,10 +260,6 @@ impl Log {
             })?;
         }
         Ok(found)
-    }
-
-    pub(crate) fn changes(&self) -> &[LoggedChange] {
-        &self.summary.changes
     }
 
     /// Visits the v3 requests with an index in `range`, in order.

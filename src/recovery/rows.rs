@@ -118,6 +118,11 @@ impl Row {
         }
     }
 
+    /// Returns the row with the same revision among the sorted `rows`.
+    pub(super) fn copy_in<'r>(&self, rows: &'r [Self]) -> Option<&'r Self> {
+        rows.get(rows.binary_search_by_key(&self.revision(), Self::revision).ok()?)
+    }
+
     /// Returns the lowest revision after this row.
     pub(super) fn successor(&self) -> Revision {
         Revision::new(self.main, i64::from(self.sub) + 1)
@@ -176,11 +181,6 @@ impl Table<'_> {
             });
             matches
         })
-    }
-
-    /// Returns the row with the same revision as a row of another table.
-    pub(super) fn copy_of(&self, row: &Row) -> Option<&Row> {
-        self.rows.get(self.rows.binary_search_by_key(&row.revision(), Row::revision).ok()?)
     }
 
     /// Returns the number of rows with a revision of at most `main`.

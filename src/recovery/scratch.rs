@@ -1,6 +1,5 @@
 //! Temporary files and stores for WAL replay. They have no name, so nothing is left behind.
 
-use std::ops::RangeInclusive;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -128,15 +127,15 @@ impl ScratchStore {
     }
 }
 
-/// Applies only the auth and lease entries in `range`, which need no keys.
+/// Applies only the auth and lease entries after index `applied`, which need no keys.
 pub(super) fn replay_without_keys(
     directory: &Path,
     buckets: Buckets,
     log: &Log,
-    range: RangeInclusive<u64>,
+    applied: u64,
 ) -> Result<Buckets, Error> {
     let mut store = ScratchStore::new(directory, buckets)?;
-    log.each_entry(range, |entry| {
+    log.each_entry(applied + 1..=u64::MAX, |entry| {
         let relevant = entry.request().is_some_and(|request| {
             AuthChange::is_in(&request)
                 || request.lease_grant.is_some()

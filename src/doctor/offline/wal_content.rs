@@ -70,7 +70,7 @@ impl WalContent {
         let stored = log.v2_store().and_then(|store| Version::parse(&store.version?));
         content.cluster_version = stored.filter(|version| version.major == 2);
         let settled = log.summary.commit.min(applied.unwrap_or(0));
-        let late = log.changes().iter().filter(|change| change.index > settled);
+        let late = log.summary.changes.iter().filter(|change| change.index > settled);
         content.late_changes = late.map(|change| change.node).collect();
         content.highest_committed = content.committed.max(log.summary.newest_snap_file);
         log.each_entry(0..=last, |entry| {

@@ -64,10 +64,7 @@ impl Orphans {
                 && leaf_rows(&page, Source::OrphanPage, START, &mut leaf).is_some()
             {
                 count = 1 + u64::from(page.header().overflow);
-                let is_doubted = |row: &Row| {
-                    doubted.binary_search_by_key(&row.revision(), Row::revision).is_ok()
-                };
-                if leaf.first().is_some_and(is_doubted) {
+                if leaf.first().is_some_and(|row| row.copy_in(doubted).is_some()) {
                     leaf.clear();
                 }
                 firsts.extend(leaf.first().map(Row::revision));

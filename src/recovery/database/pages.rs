@@ -81,6 +81,17 @@ impl<'i> Pages<'i> {
         std::iter::successors(Some(2), next).take_while(move |id| *id < self.count()).map(Pgid)
     }
 
+    /// Returns every branch and leaf, including the free ones.
+    pub(super) fn all(&self) -> impl Iterator<Item = Page<'i>> {
+        self.ids().filter_map(|id| self.get(id))
+    }
+
+    /// Returns a child of a branch, if it starts with the key that the branch has for it.
+    pub(super) fn child(&self, page: &Page<'_>, index: usize) -> Option<Page<'i>> {
+        let element = page.branch(index).ok().filter(|_| !page.is_leaf())?;
+        self.get(element.child).filter(|child| child.key(0) == Some(element.key))
+    }
+
     /// Links each of this file's rows to the next row of its key.
     pub(super) fn links(&self, rows: &[Row]) -> Option<Links> {
         let table = Table { rows: Vec::new(), files: vec![self.tx.reader().image()], spill: None };

@@ -113,10 +113,7 @@ impl Database {
         let is_covered = |row: &mut Row| {
             !holes.contains(&row.revision()) || self.trees.iter().any(|tree| tree.covers(row.main))
         };
-        let is_compacted = |row: &Row| {
-            row.is_evidence()
-                && self.rows.binary_search_by_key(&row.revision(), Row::revision).is_err()
-        };
+        let is_compacted = |row: &Row| row.is_evidence() && row.copy_in(&self.rows).is_none();
         self.free_rows = orphans.rows.extract_if(.., is_covered).filter(is_compacted).collect();
         self.free_rows.append(&mut orphans.compacted);
         for loss in self.losses.iter_mut().filter(|loss| loss.leaves.is_none()) {

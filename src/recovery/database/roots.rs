@@ -143,7 +143,6 @@ pub(super) fn read_commits<'i>(pages: &Pages<'i>) -> (Vec<Commit<'i>>, Buckets) 
             return (commits, buckets);
         }
     }
-    let all_pages = || pages.ids().filter_map(|id| pages.get(id));
     commits.extend(orphaned_commits(pages));
     commits.split_at_mut(ordered).1.sort_by_cached_key(|commit| Reverse(commit.recency(pages)));
     let (mut buckets, lost) = combine(pages, &commits);
@@ -155,7 +154,7 @@ pub(super) fn read_commits<'i>(pages: &Pages<'i>) -> (Vec<Commit<'i>>, Buckets) 
                     |index| page.leaf(index).is_ok_and(|row| is_valid(bucket, row.key, row.value));
                 page.is_leaf() && (0..page.count()).all(valid)
             };
-            for page in all_pages().filter(belongs) {
+            for page in pages.all().filter(belongs) {
                 copy_rows(&page, bucket, &mut buckets);
             }
         }
@@ -183,10 +182,7 @@ fn combine<'i>(pages: &Pages<'i>, commits: &[Commit<'i>]) -> (Buckets, Vec<Bucke
             commits.iter().position(|commit| commit.copy_bucket(pages, bucket, &mut buckets));
         if intact != Some(0) {
             buckets.damaged.insert(bucket);
-            if intact
-                .and_then(|number| commits.get(number))
-                .is_none_or(|commit| !commit.has_meta_page)
-            {
+            if intact.is_none_or(|number| !commits[number].has_meta_page) {
                 lost.push(bucket);
             }
         }

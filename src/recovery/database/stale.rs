@@ -4,6 +4,8 @@
 //! expose that. Nothing describes the root, so the tree just seems smaller. Only compaction removes
 //! rows, however, and it never removes the newest put.
 
+use std::iter::successors;
+
 use super::pages::{MAX_DEPTH, Pages};
 use super::roots::{Commit, orphaned_commits};
 use super::tree::leaf_rows;
@@ -124,7 +126,7 @@ pub(super) fn may_be_subtree(
 fn is_subtree(pages: &Pages<'_>, root: &Root<'_>) -> bool {
     let Root::Page(id) = root else { return false };
     let Some(root) = pages.get(*id) else { return false };
-    let mut branches = pages.ids().filter_map(|id| pages.get(id)).filter(|page| !page.is_leaf());
+    let mut branches = pages.all().filter(|page| !page.is_leaf());
     let contains_root = |page: &Page<'_>| {
         (0..page.count()).any(|index| {
             page.branch(index)
@@ -167,7 +169,7 @@ fn lacks_newest_rows(
             let covers = |index| newest.cast_unsigned() <= index && !has_later_commit(pages, index);
             *newest > compacted && (!is_last || index.is_some_and(covers))
         };
-        let kept = newest_row(pages, compacted, |main, tombstone| main == compacted && !tombstone)
+        let kept = newest_row(pages, compacted, |row| row.main == compacted && !row.tombstone)
             .filter(|_| !(may_be_restored && is_last))
             .or_else(|| newest_revision(pages).filter(is_covered))
             .or_else(missing_row)?;
@@ -225,7 +227,7 @@ fn missing_row_in_later_page(
         (names_later_row || leads_to_later_row()) && page.is_well_formed()
     };
     let is_missing = |row: &Revision| row.main <= end && (*row < first || row.main > last);
-    let mut later = pages.ids().filter_map(|id| pages.get(id)).filter(is_later);
+    let mut later = pages.all().filter(is_later);
     later
         .find_map(|page| (0..page.count()).filter_map(|at| row_at(&page, at)).find(is_missing))
         .map(|row| row.main)
@@ -250,23 +252,19 @@ fn has_later_commit(pages: &Pages<'_>, index: u64) -> bool {
 
 /// Returns the highest revision in any leaf of the file.
 pub(super) fn newest_revision(pages: &Pages<'_>) -> Option<i64> {
-    newest_row(pages, 0, |_, _| true)
+    newest_row(pages, 0, |_| true)
 }
 
 /// Returns the highest revision of a wanted row in the leaves that reach revision `lowest`.
-fn newest_row(
-    pages: &Pages<'_>,
-    lowest: i64,
-    is_wanted: impl Fn(i64, bool) -> bool,
-) -> Option<i64> {
+fn newest_row(pages: &Pages<'_>, lowest: i64, is_wanted: impl Fn(&Row) -> bool) -> Option<i64> {
     let mut newest = None;
     let mut rows = Vec::new();
-    for page in pages.ids().filter_map(|id| pages.get(id)).filter(Page::is_leaf) {
+    for page in pages.all().filter(Page::is_leaf) {
         let last = row_at(&page, page.count().saturating_sub(1));
         if last.is_some_and(|last| Some(last.main) > newest && last.main >= lowest)
             && leaf_rows(&page, Source::OrphanPage, START, &mut rows).is_some()
         {
-            let wanted = rows.iter().filter(|row| is_wanted(row.main, row.tombstone));
+            let wanted = rows.iter().filter(|row| is_wanted(row));
             newest = newest.max(wanted.map(|row| row.main).max());
         }
     }
@@ -319,28 +317,17 @@ fn compare_with_previous<'i>(
 
 /// Returns the revision of the last row of a tree, if the path to it is intact.
 fn last_revision(pages: &Pages<'_>, root: Pgid) -> Option<i64> {
-    let mut page = pages.get(root)?;
-    for _ in 0..MAX_DEPTH {
-        if page.is_leaf() {
-            let mut rows = Vec::new();
-            leaf_rows(&page, Source::Tree, START, &mut rows)?;
-            return rows.last().map(|row| row.main);
-        }
-        let element = page.branch(page.count().checked_sub(1)?).ok()?;
-        let child = pages.get(element.child).filter(|child| child.key(0) == Some(element.key))?;
-        page = child;
-    }
-    None
+    let last_child = |page: &Page<'_>| pages.child(page, page.count().checked_sub(1)?);
+    let leaf = successors(pages.get(root), last_child).take(MAX_DEPTH).find(Page::is_leaf)?;
+    let mut rows = Vec::new();
+    leaf_rows(&leaf, Source::Tree, START, &mut rows)?;
+    rows.last().map(|row| row.main)
 }
 
 /// Returns whether a tree is too large for an interrupted commit to have grown it from one leaf.
 fn has_many_leaves<'i>(pages: &Pages<'i>, root: Page<'i>) -> bool {
     const MANY: usize = 8;
-    let first_child = |page: &Page<'i>| {
-        let element = page.branch(0).ok().filter(|_| !page.is_leaf())?;
-        pages.get(element.child).filter(|child| child.key(0) == Some(element.key))
-    };
-    let mut path = std::iter::successors(Some(root), first_child).take(MAX_DEPTH);
+    let mut path = successors(Some(root), |page| pages.child(page, 0)).take(MAX_DEPTH);
     path.any(|page| !page.is_leaf() && page.count() >= MANY)
 }
 

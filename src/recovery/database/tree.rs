@@ -249,15 +249,9 @@ pub(super) fn leaf_rows(
     rows.clear();
     for index in 0..page.count() {
         let (_, start, middle, end) = page.leaf_range(index).ok()?;
-        let key = RowKey::decode(page.bytes().get(start..middle)?)
-            .ok()
-            .filter(|key| key.revision >= next)?;
-        let row = Row::validate(
-            key,
-            page.bytes().get(middle..end)?,
-            page.offset() + middle as u64,
-            source,
-        )?;
+        let (key, value) = (page.bytes().get(start..middle)?, page.bytes().get(middle..end)?);
+        let key = RowKey::decode(key).ok().filter(|key| key.revision >= next)?;
+        let row = Row::validate(key, value, page.offset() + middle as u64, source)?;
         next = row.successor();
         rows.push(row);
     }

@@ -218,12 +218,8 @@ impl<'i> Sources<'i> {
         }
         self.table.files.append(&mut base.table.files);
         let coverage = Coverage::new(&self.trees);
-        self.conflicts.extend(overlap::merge(
-            &mut self.table,
-            &coverage,
-            base.table.rows,
-            u32::MAX << first,
-        )?);
+        let trees = u32::MAX << first;
+        self.conflicts.extend(overlap::merge(&mut self.table, &coverage, base.table.rows, trees)?);
         self.conflicts.sort_by_key(|(kept, _)| kept.revision());
         if let Some(newest) = self.newest_tree() {
             self.buckets = self.trees[newest].buckets.clone();

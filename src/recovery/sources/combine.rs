@@ -195,7 +195,7 @@ impl<'i> Sources<'i> {
     pub(super) fn add_log(&mut self, log: Log, buckets: &Buckets) {
         self.members.extend(log.summary.metadata.map(|metadata| metadata.node_id));
         self.members.extend(log.voters(buckets));
-        self.members.extend(log.changes().iter().map(|change| change.node));
+        self.members.extend(log.summary.changes.iter().map(|change| change.node));
         let snapshot = log.snapshot_index();
         self.logs.add(log, buckets);
         self.last_index = self.last_index.max(self.logs.last_index()).max(snapshot);

@@ -72,10 +72,6 @@ impl<'s> Coverage<'s> {
     }
 
     pub(in crate::recovery) fn select(&self, bits: u32) -> impl Iterator<Item = &Tree> {
-        self.trees
-            .iter()
-            .zip(0..)
-            .filter(move |(_, bit)| bits >> bit & 1 == 1)
-            .map(|(tree, _)| tree)
+        (0..self.trees.len()).filter(move |bit| bits >> bit & 1 == 1).map(|bit| &self.trees[bit])
     }
 }

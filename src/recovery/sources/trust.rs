@@ -136,7 +136,7 @@ fn compare_rows(
 ) -> Result<(i64, Option<i64>), Error> {
     let (mut first, mut diverges) = (None, false);
     for (number, row) in base.rows.iter().enumerate().skip(base.count_through(proven)) {
-        let Some(copy) = input.copy_of(row) else { continue };
+        let Some(copy) = row.copy_in(&input.rows) else { continue };
         if input.bytes(copy)? == base.bytes(row)? {
             if first.is_none() && row.main == proven + 1 || writes.is_unrepeated[number] {
                 (proven, first, diverges) = (row.main, None, false);

@@ -75,7 +75,7 @@ impl<'a> Writes<'a> {
             table.rows.iter().map(|row| digest_row(table, row)).collect::<Result<_, _>>()?;
         let mut stored: Vec<_> = digests.iter().copied().zip(0..).collect();
         // A row of `other` can repeat a put too. `usize::MAX` marks it as absent from `table`.
-        for row in other.rows.iter().filter(|row| table.copy_of(row).is_none()) {
+        for row in other.rows.iter().filter(|row| row.copy_in(&table.rows).is_none()) {
             stored.push((digest_row(other, row)?, usize::MAX));
         }
         stored.sort_unstable_by_key(|it| it.0);

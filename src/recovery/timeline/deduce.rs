@@ -41,10 +41,8 @@ pub(super) fn use_final_states(replay: &Replay<'_>, bounds: &mut Bounds) {
             && replay.is_put(state.origin)
             && !replay.has_gap_after(&replay.writes[put])
         {
-            deletes
-                .entry(write.key)
-                .and_modify(|step| *step = None)
-                .or_insert(Some(write.step as usize));
+            let step = Some(write.step as usize);
+            deletes.entry(write.key).and_modify(|only| *only = None).or_insert(step);
         }
     }
     let needed: HashSet<_> = deletes.into_values().flatten().collect();

@@ -1,5 +1,7 @@
 //! Describes where the input's database contradicts its WAL.
 
+use std::collections::BTreeSet;
+
 use super::Timeline;
 use crate::recovery::Error;
 
@@ -24,7 +26,7 @@ impl Timeline<'_> {
                 format!("the database disagrees with WAL entries between {first} and {last}");
             found.push((None, what));
         }
-        let mut differing = Vec::new();
+        let mut differing = BTreeSet::new();
         for &number in findings.overruled.union(&findings.disputed_rows) {
             let row = &sources.table.rows[number];
             let key = sources.table.read(row, |kv| kv.key.escape_ascii().to_string())?;
@@ -35,18 +37,12 @@ impl Timeline<'_> {
             found.push((Some(row.offset), what));
             differing.extend(keys.key_of_row(number));
         }
-        differing.sort_unstable();
         let omitted = findings.omitted.iter().map(|write| replay.writes[*write].key);
-        let mut lacking: Vec<_> =
-            omitted.chain(keys.all().filter(|key| replay.state(*key).is_disputed)).collect();
-        lacking.sort_unstable();
-        lacking.dedup();
-        for key in lacking.into_iter().filter(|key| differing.binary_search(key).is_err()) {
-            let key = keys.name(key).escape_ascii();
-            found.push((
-                None,
-                format!("bucket key lacks a write of key \"{key}\" that the WAL has"),
-            ));
+        let disputed = keys.all().filter(|key| replay.state(*key).is_disputed);
+        for key in BTreeSet::from_iter(omitted.chain(disputed)).difference(&differing) {
+            let key = keys.name(*key).escape_ascii();
+            let what = format!("bucket key lacks a write of key \"{key}\" that the WAL has");
+            found.push((None, what));
         }
         for name in &findings.buckets {
             found.push((None, format!("the database disagrees with the WAL about {name}")));

@@ -48,11 +48,8 @@ impl Leases {
     fn assume(&mut self, buckets: &Buckets) {
         for lease in buckets.leases() {
             let exists = Belief::guess(true, Doubt::LostWrite);
-            self.states
-                .entry(lease.id)
-                .or_insert(State { exists, record: None })
-                .record
-                .get_or_insert(lease);
+            let state = self.states.entry(lease.id).or_insert(State { exists, record: None });
+            state.record.get_or_insert(lease);
         }
     }
 
@@ -157,10 +154,9 @@ impl Leases {
             };
         let all_agree = self.states.keys().chain(stored.keys()).all(agrees);
         if all_agree || !keep_own {
-            stored.retain(|id, _| !(self.is_complete && may_be_ahead(*id)));
-            stored.extend(
-                self.states.drain().filter(|(id, _)| self.is_complete && may_be_ahead(*id)),
-            );
+            let is_kept = |id: &i64| self.is_complete && may_be_ahead(*id);
+            stored.retain(|id, _| !is_kept(id));
+            stored.extend(self.states.drain().filter(|(id, _)| is_kept(id)));
             (self.states, self.is_complete) = (stored, true);
         }
         all_agree
@@ -169,12 +165,8 @@ impl Leases {
     /// Replaces bucket `lease`, and marks it if it may be wrong.
     pub(super) fn store(&self, buckets: &mut Buckets) {
         buckets.get_mut(Bucket::Lease).clear();
-        for lease in self
-            .states
-            .values()
-            .filter(|state| state.exists.likely)
-            .filter_map(|state| state.record)
-        {
+        let existing = self.states.values().filter(|state| state.exists.likely);
+        for lease in existing.filter_map(|state| state.record) {
             buckets.set(Bucket::Lease, &lease.id.to_be_bytes(), lease.encode_to_vec());
         }
         buckets.damaged.remove(&Bucket::Lease);

@@ -337,13 +337,9 @@ impl Journal<'_> {
             let Action::Write(_) = &step.action else { continue };
             disputed_entries.get_or_insert((step.index, step.index)).1 = step.index;
             disputed_keys.extend(step.action.written_keys());
-            let rest = &replay.writes
-                [replay.writes.partition_point(|write| (write.step as usize) < number)..];
-            disputed_keys.extend(
-                rest.iter()
-                    .take_while(|write| write.step as usize == number)
-                    .map(|write| write.key),
-            );
+            let start = |step| replay.writes.partition_point(|write| (write.step as usize) < step);
+            let writes = &replay.writes[start(number)..start(number + 1)];
+            disputed_keys.extend(writes.iter().map(|write| write.key));
         }
         Timeline {
             replay,

@@ -42,13 +42,10 @@ impl Replay<'_> {
         let steps = steps.filter(|step| self.bounds.adds[*step].high > 0);
         let is_gap = |step: usize| matches!(self.journal.steps[step].action, Action::Gap(_));
         for step in steps.clone() {
-            let Action::Write(op) = &self.journal.steps[step].action else {
-                let is_certain = steps.clone().all(is_gap);
-                return Err(if is_certain {
-                    Unattributed::NotInWal
-                } else {
-                    Unattributed::MayNotBeInWal
-                });
+            let op = match &self.journal.steps[step].action {
+                Action::Write(op) => op,
+                _ if steps.clone().all(is_gap) => return Err(Unattributed::NotInWal),
+                _ => return Err(Unattributed::MayNotBeInWal),
             };
             if let Some(kind) = self.describe(op, &pair.key, value) {
                 if found.is_ok() {
