@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, HashSet};
 
 use super::SalvageReport;
 use crate::recovery::Error;
-use crate::recovery::rows::{Source, gaps};
+use crate::recovery::database::Tree;
+use crate::recovery::rows::{Row, Source, gaps};
 use crate::recovery::span::{Span, UNBOUNDED};
 use crate::recovery::timeline::{KeyId, KeyState, Origin, Replay, Timeline};
 use crate::schema::Bucket;
@@ -63,8 +64,10 @@ pub(super) fn decide(replay: &Replay<'_>) -> Result<Vec<Verdict>, Error> {
 /// That put was either in a lost page, or it was deleted and compacted long before.
 fn drop_implausible(replay: &Replay<'_>, verdicts: &mut [Verdict]) -> Result<(), Error> {
     let buckets = replay.buckets();
-    let sources = replay.journal.sources;
+    let (sources, coverage) = (replay.journal.sources, &replay.journal.coverage);
     let last = sources.table.rows.iter().rfind(|row| row.file == 0).map_or(0, |row| row.main);
+    let is_current = |tree: &Tree| tree.checksummed && tree.revision.low >= replay.revision();
+    let is_old = |row: &Row| row.file != 0 && !coverage.select(row.trees).any(is_current);
     let (mut dropped, mut by_loss) = (Vec::new(), BTreeMap::<usize, (Vec<usize>, u64)>::new());
     for (number, Verdict { state, .. }) in verdicts.iter().enumerate() {
         let span = match state.origin {
@@ -72,7 +75,7 @@ fn drop_implausible(replay: &Replay<'_>, verdicts: &mut [Verdict]) -> Result<(),
             Origin::Write(write) if !replay.findings.replaced.contains_key(&write) => {
                 replay.span_of(&replay.writes[write])
             }
-            Origin::Row(row) if sources.table.rows[row].file != 0 && !sources.has_conflict(row) => {
+            Origin::Row(row) if is_old(&sources.table.rows[row]) && !sources.has_conflict(row) => {
                 Span::one(sources.table.rows[row].main)
             }
             _ => continue,
@@ -81,7 +84,7 @@ fn drop_implausible(replay: &Replay<'_>, verdicts: &mut [Verdict]) -> Result<(),
             continue;
         }
         let size = |span: Span| span.high - span.low + 1;
-        let pieces = replay.journal.coverage.pieces(span).filter(|piece| piece.1 > replay.now.low);
+        let pieces = coverage.pieces(span).filter(|piece| piece.1 > replay.now.low);
         let loss =
             sources.losses.partition_point(|loss| Span::overlapping(&loss.rows).high < span.low);
         let (lease, length) = match state.origin {

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use super::combine::Opened;
 use super::position::Position;
 use super::trust::{PartialProof, Trust, judge};
+use super::writes::AFTER_WAL;
 use super::{Coverage, Logs, Sources, overlap};
 use crate::bolt::{Metas, trailer};
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
@@ -164,6 +165,11 @@ impl<'i> Sources<'i> {
             let base = UnprovenBase { path, file, proven, is_newer, is_rewound, has_wanted };
             self.unproven_bases.push(base);
         }
+        if self.has_whole_wal() || self.last_state().is_some_and(|it| self.reaches(it.index)) {
+            // The replay finds the revision of each entry, so it needs no estimate.
+            self.lowest_revisions.retain(|(index, _)| *index == 0);
+        }
+        self.is_open_ended |= self.lowest_revisions.iter().any(|(index, _)| *index == AFTER_WAL);
         Ok(())
     }
 
@@ -172,13 +178,13 @@ impl<'i> Sources<'i> {
         self.problems.extend(base.damaged.then(|| format!("the base {name} is damaged")));
         match position {
             Position::Stored => {}
-            Position::Found(at) | Position::Assumed(at) => {
+            Position::Found(at) => {
                 self.update_rules(&mut base.trees[0], at.index)?;
                 base.move_to(Some(at.index), at.revision);
             }
-            Position::Unplaced(at) => {
-                base.move_to(None, at.revision);
-                self.lowest_revisions.push((at.index, base.revision()));
+            Position::Unplaced { revision, latest } => {
+                base.move_to(None, revision);
+                self.lowest_revisions.extend(latest.map(|index| (index, revision)));
             }
         }
         let index = base.trees.iter().filter_map(|tree| tree.index).max();
@@ -197,12 +203,7 @@ impl<'i> Sources<'i> {
             }
             self.add_log(log, &base.buckets);
         }
-        if let Position::Assumed(_) = position {
-            self.end_problem = Some(format!(
-                "{name} may already have every write in the WAL, so it was treated as newer than \
-                 the input; if it is older, the later writes may be missing"
-            ));
-        } else if let Position::Unplaced(_) = position {
+        if let Position::Unplaced { .. } = position {
             self.notes.push(format!(
                 "the raft index of {name} was ignored, because the input does not confirm it"
             ));

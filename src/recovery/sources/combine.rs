@@ -29,7 +29,7 @@ pub(in crate::recovery) struct Sources<'i> {
     pub(in crate::recovery) logs: Logs,
     /// The buckets of the newest source.
     pub(in crate::recovery) buckets: Buckets,
-    /// For each base without an index, an entry and the lowest possible revision after it.
+    /// Entries, each with the revision that a base without an index had reached by then.
     pub(in crate::recovery) lowest_revisions: Vec<(u64, i64)>,
     /// The last entry that any source reflects.
     pub(in crate::recovery) last_index: u64,

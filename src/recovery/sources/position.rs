@@ -2,7 +2,7 @@
 
 use super::Sources;
 use super::base::Base;
-use super::writes::{Match, Writes};
+use super::writes::{AFTER_WAL, Match, Writes};
 use crate::recovery::Error;
 use crate::recovery::database::Tree;
 
@@ -17,10 +17,8 @@ pub(super) enum Position {
     Stored,
     /// The base is at this entry, without its later revisions.
     Found(Match),
-    /// The base may have every write of the WAL, so it is treated as the newer one.
-    Assumed(Match),
-    /// Only the rows up to this revision are usable. No later entry than this one wrote them.
-    Unplaced(Match),
+    /// Only the rows up to `revision` are usable. No entry after `latest` wrote them.
+    Unplaced { revision: i64, latest: Option<u64> },
 }
 
 /// The writes that a base shares with the WAL.
@@ -88,37 +86,33 @@ pub(super) fn find(
         // A restore restarts the indexes. Only a restored database has more revisions than entries.
         let is_fresh = writes.count_puts(0..=index) == 0 && end > index.cast_signed();
         if index > logs.last_index() || !(is_fresh || wrote_last_row(0, base.highest_index())?) {
-            return Ok(Position::Unplaced(Match { index: 0, revision: end }));
+            return Ok(Position::Unplaced { revision: end, latest: Some(0) });
         }
     }
     let may_have_more = writes.count_puts(index + 1..=base.highest_index()) > 0;
-    let latest = if may_have_more { writes.latest_end(tree)? } else { Some(u64::MAX) };
+    let latest = may_have_more.then(|| writes.latest_end(tree)).transpose()?;
+    let may_have_all = latest == Some(AFTER_WAL);
     // No shared put places the base, so its index stands unless the input refutes it.
-    let may_lag = latest.is_none()
+    let may_lag = may_have_all
         || writes.shared(index + 1..=base.highest_index()).next().is_some()
         || wrote_last_row(index, base.highest_index())?;
     let mut trusted = input.trees.iter().filter(|own| own.is_intact || index > input.last_index);
     if has_term && !may_lag && trusted.all(|own| is_reachable(own, tree)) {
         return Ok(Position::Stored);
     }
-    // Each revision after the end of the WAL took at least one entry.
-    let last = logs.newest().map_or(0, |(_, log)| log.last_index()).max(input.last_index);
-    let from = trace.map(|it| it.put).or(known).map_or(0, |it| it.revision);
-    let after_wal = Match { index: last + end.abs_diff(from), revision: end };
-    if let Some(known) = known.filter(|it| it.revision < end && input.reaches(it.index))
-        && writes.count_puts(known.index + 1..=input.last_index) < MIN_PUTS
+    let known = known.filter(|it| input.reaches(it.index));
+    if let Some(known) = known.filter(|it| it.revision < end)
+        && (may_have_all || writes.count_puts(known.index + 1..=input.last_index) < MIN_PUTS)
         && !wrote_last_row(known.index, input.last_index)?
     {
-        return Ok(Position::Found(after_wal));
+        // Each revision after the end of the WAL took at least one entry.
+        let last = logs.newest().map_or(0, |(_, log)| log.last_index()).max(input.last_index);
+        let index = last + end.abs_diff(trace.map_or(known, |it| it.put).revision);
+        return Ok(Position::Found(Match { index, revision: end }));
     }
-    // An input that knows the revision of each entry needs no estimate.
-    let has_revisions =
-        input.has_whole_wal() || input.last_state().is_some_and(|it| input.reaches(it.index));
-    if latest.is_none() && !has_revisions && input.ends_by(end) {
-        return Ok(Position::Assumed(after_wal));
-    }
-    let index = latest.filter(|_| !has_revisions && trace.is_none()).unwrap_or(u64::MAX);
-    Ok(Position::Unplaced(Match { index, revision: end }))
+    // A failed request makes `latest` too early, so a known revision is the better guide.
+    let latest = latest.filter(|_| if may_have_all { input.ends_by(end) } else { known.is_none() });
+    Ok(Position::Unplaced { revision: end, latest })
 }
 
 /// Returns whether the entries between two trees can account for their revisions.

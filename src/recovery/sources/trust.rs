@@ -51,8 +51,8 @@ pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result
     let position = position::find(input, base, &writes, trace)?;
     let index = match position {
         Position::Stored => base.index(),
-        Position::Found(at) | Position::Assumed(at) => at.index,
-        Position::Unplaced(_) => 0,
+        Position::Found(at) => at.index,
+        Position::Unplaced { .. } => 0,
     };
     let is_older = index <= input.last_index && base.logs.last_index() <= base.index();
     // A request between two matches must have failed, which only a replay from the put can check.
@@ -69,7 +69,7 @@ pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result
     {
         return Ok(Trust::Proven(position));
     } else if wanted.is_some_and(|wanted| (tree.compacted..=through).contains(&wanted)) {
-        return Ok(Trust::Proven(Position::Unplaced(Match { index: u64::MAX, revision: through })));
+        return Ok(Trust::Proven(Position::Unplaced { revision: through, latest: None }));
     }
     // Unproven writes must not replace those that the WAL has after the shared put.
     let fork = trace.filter(|Trace { put, last, is_certain }| {

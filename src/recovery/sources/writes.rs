@@ -1,6 +1,6 @@
 //! Finds the writes that a database shares with the WAL of another source.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 use std::hash::BuildHasher;
 use std::ops::RangeInclusive;
 
@@ -11,6 +11,9 @@ use crate::recovery::Error;
 use crate::recovery::database::Tree;
 use crate::recovery::rows::{Row, Table};
 use crate::store::Op;
+
+/// Stands for any entry after the end of the WAL.
+pub(super) const AFTER_WAL: u64 = u64::MAX;
 
 /// The hashes of a key and its value. A delete has the value 0.
 type Digest = [u64; 2];
@@ -119,29 +122,41 @@ impl<'a> Writes<'a> {
         puts.filter(|same| same.iter().any(|it| entries.contains(&it.1))).count()
     }
 
-    /// Returns the last entry that the rows can reflect, or `None` if they may go on after the WAL.
-    pub(super) fn latest_end(&self, tree: &Tree) -> Result<Option<u64>, Error> {
+    /// Returns the entry before the first request that the rows lack, or else [`AFTER_WAL`].
+    pub(super) fn latest_end(&self, tree: &Tree) -> Result<u64, Error> {
         let (row, shared) = self.shared.last().map_or((0, 0), |it| (it.0 + 1, it.1));
         let (after, end) = (shared.max(tree.index.unwrap_or(0)), tree.revision.low);
         let (mut rows, has_history) = (self.digests[row..].iter(), tree.compacted < end);
-        let mut lacking = None;
         // Without a history, a put from after the WAL can have replaced any other.
-        if has_history || !self.is_unrepeated[row..].contains(&true) {
-            let stored: HashSet<_> = rows.clone().collect();
-            let once = self.logged.chunk_by(|a, b| a.0 == b.0).filter(|same| same.len() == 1);
-            let puts = once.flatten().filter(|it| it.1 > after && it.0[1] != 0);
-            lacking = puts.filter(|it| !stored.contains(&it.0)).map(|it| it.1).min();
-        }
-        self.logs.each_request(after + 1..=lacking.unwrap_or(u64::MAX), |index, request| {
-            // Each repetition of a put needs its own row, unless a comparison can have failed.
-            let put = request.put.as_ref().filter(|put| has_history && !put.ignore_value);
-            let put = put.map(|put| digest(&put.key, Some(&put.value)));
-            if put.is_some_and(|put| rows.all(|row| *row != put)) || is_after(request, end) {
-                lacking = Some(lacking.unwrap_or(index).min(index));
+        let may_be_replaced = !has_history && self.is_unrepeated[row..].contains(&true);
+        let (stored, mut latest) = (rows.clone().collect::<HashSet<_>>(), AFTER_WAL);
+        let tombstones = self.table.rows[row..].iter().filter(|row| row.tombstone);
+        let deleted = tombstones.map(|row| self.table.read(row, |kv| kv.key.to_vec()));
+        let deleted = deleted.collect::<Result<BTreeSet<_>, _>>()?;
+        self.logs.each_request(after + 1..=u64::MAX, |index, request| {
+            // Only one branch of a transaction runs, so one write with a row is enough.
+            let mut has_row = None;
+            Op::of(request).each_write(&mut |op| {
+                has_row = has_row.max(Some(match op {
+                    Op::Put(put) if !put.ignore_value => match digest(&put.key, Some(&put.value)) {
+                        // Outside a transaction, each repetition needs its own row.
+                        it if has_history && request.put.is_some() => rows.any(|row| *row == it),
+                        it => may_be_replaced || stored.contains(&it),
+                    },
+                    Op::DeleteRange(delete) if !may_be_replaced => {
+                        let next = deleted.range(delete.key.to_vec()..).next();
+                        next.is_some_and(|key| delete.range().holds(key))
+                    }
+                    Op::LeaseRevoke(revoke) => !tree.buckets.has_lease(revoke.id),
+                    _ => true,
+                }));
+            });
+            if has_row == Some(false) || is_after(request, end) {
+                latest = latest.min(index - 1);
             }
             Ok(())
         })?;
-        Ok(lacking.map(|index| index - 1))
+        Ok(latest)
     }
 
     /// Returns whether a match is the last write up to entry `index`.

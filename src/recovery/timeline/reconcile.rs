@@ -31,12 +31,6 @@ pub(in crate::recovery) struct Findings {
     pub(in crate::recovery) buckets: BTreeSet<&'static str>,
 }
 
-impl Findings {
-    pub(super) fn new(rows: usize) -> Self {
-        Self { confirmed: vec![false; rows], ..Self::default() }
-    }
-}
-
 impl Replay<'_> {
     /// Checks the writes from `first` on. With `is_whole`, they are all writes of `revision`.
     pub(super) fn reconcile(

@@ -103,10 +103,11 @@ impl<'j> Replay<'j> {
         bounds: Bounds,
         settings: Settings,
     ) -> Result<Self, Error> {
+        let confirmed = vec![false; journal.sources.table.rows.len()];
         let mut replay = Self {
             journal,
             writes: Vec::new(),
-            findings: Findings::new(journal.sources.table.rows.len()),
+            findings: Findings { confirmed, ..Findings::default() },
             now: Span::one(1),
             compacted: 0,
             checksummed: true,

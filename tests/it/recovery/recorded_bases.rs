@@ -2,12 +2,13 @@
 
 use std::fs;
 
+use etcdkit::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest};
 use etcdkit::server::WriteRequest;
 use fastrand::Rng;
 use serde_json::Value;
 
 use super::aged::puts;
-use super::workspace::{DB, Workspace, compact, delete, guarded, pairs};
+use super::workspace::{DB, Workspace, compact, delete, guarded, listed, pairs};
 use crate::support::database::set;
 use crate::support::effort::seeds;
 use crate::support::node::put;
@@ -52,11 +53,11 @@ fn beats(count: usize) -> impl Iterator<Item = WriteRequest> {
 }
 
 /// Salvages a copy of `own` that has no database, and whose WAL starts after entry `start`.
-/// Returns the problems and the keys.
-fn salvage_wal(own: &Workspace, start: u64, base: &str) -> (String, Value) {
+/// Returns the uncertain keys and all keys.
+fn salvage_wal(own: &Workspace, start: u64, base: &str) -> (Vec<String>, Value) {
     let work = own.purged(start);
     fs::remove_file(work.path(DB)).unwrap();
-    (work.salvage(1, &format!("data {base}"))["problems"].to_string(), work.keys("out.db"))
+    (listed(&work.salvage(1, &format!("data {base}"))["uncertainKeys"]), work.keys("out.db"))
 }
 
 #[test]
@@ -76,9 +77,9 @@ fn repeated_puts_are_applied_once_wherever_the_backup_ends() {
         write(20);
         let newer = record(&full, snapshot, "newer.db");
         assert_eq!(salvage_wal(&own, start, &older).1, own.keys("data"), "seed {seed}");
-        let (problems, keys) = salvage_wal(&own, start, &newer);
+        let (uncertain, keys) = salvage_wal(&own, start, &newer);
         assert_eq!(keys, full.keys("data"), "seed {seed}");
-        assert!(problems.contains("may already have every write in the WAL"), "{problems}");
+        assert_eq!(uncertain, ["flag/0", "flag/1", "flag/2"], "seed {seed}");
     }
 }
 
@@ -96,11 +97,15 @@ fn backup_of_heartbeats_does_not_overrule_a_healthy_database() {
 }
 
 #[test]
-fn one_new_value_among_heartbeats_shows_where_the_backup_ends() {
-    for change in [put("config", "new"), guarded(42, put("config", "new"))] {
-        let full = Workspace::serving([]);
+fn one_change_among_heartbeats_shows_where_the_backup_ends() {
+    let new = || put("config", "new");
+    let revoke = WriteRequest::LeaseRevoke(LeaseRevokeRequest { id: 7 });
+    for change in [new(), guarded(42, new()), delete("config", ""), delete("c", "d"), revoke] {
+        let grant = WriteRequest::LeaseGrant(LeaseGrantRequest { id: 7, ttl: 9000 });
+        let full = Workspace::serving([grant]);
         let snapshot = full.serve(beats(40));
-        let start = full.serve([put("config", "old")]);
+        let old = PutRequest { key: "config".into(), lease: 7, ..PutRequest::default() };
+        let start = full.serve([WriteRequest::Put(old)]);
         full.serve(beats(20));
         let base = record(&full, snapshot, "backup.db");
         full.serve([change].into_iter().chain(beats(8)));
@@ -109,12 +114,23 @@ fn one_new_value_among_heartbeats_shows_where_the_backup_ends() {
 }
 
 #[test]
+fn old_backup_of_heartbeats_does_not_overrule_a_snapshot() {
+    let full = Workspace::serving([]);
+    let base = record(&full, full.serve(beats(80)), "backup.db");
+    let start = full.serve(beats(20));
+    full.expect(0, "ekd run --data-dir data -- ekctl snapshot save snapshot.db");
+    full.serve(beats(20));
+    let bases = format!("{base} --base '{}'", full.path("snapshot.db").display());
+    assert_eq!(salvage_wal(&full, start, &bases).1, full.keys("data"));
+}
+
+#[test]
 fn newer_backup_without_history_keeps_its_deletes() {
     let full = Workspace::serving([put("config", "x")]);
     let start = full.serve([]);
-    full.serve(puts("job", 10, "x"));
+    full.serve(puts("kept", 5, "x").into_iter().chain(puts("job", 10, "x")));
     let own = Workspace::copy_of(&full.path("data"));
-    full.serve([delete("job/", "job0"), put("done", "x"), compact(14)]);
+    full.serve([delete("job/", "job0"), put("done", "x"), compact(19)]);
     assert_eq!(salvage_wal(&own, start, &record(&full, start, "backup.db")).1, full.keys("data"));
 }
 
