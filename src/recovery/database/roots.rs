@@ -182,7 +182,8 @@ fn combine<'i>(pages: &Pages<'i>, commits: &[Commit<'i>]) -> (Buckets, Vec<Bucke
             commits.iter().position(|commit| commit.copy_bucket(pages, bucket, &mut buckets));
         if intact != Some(0) {
             buckets.damaged.insert(bucket);
-            if intact.is_none_or(|number| !commits[number].has_meta_page) {
+            let source = intact.and_then(|number| commits.get(number));
+            if source.is_none_or(|commit| !commit.has_meta_page) {
                 lost.push(bucket);
             }
         }

@@ -8,7 +8,7 @@ use fastrand::Rng;
 use serde_json::Value;
 
 use super::aged::puts;
-use super::workspace::{DB, Workspace, compact, delete, guarded, listed, pairs};
+use super::workspace::{DB, PAGE, Workspace, compact, delete, guarded, listed, pairs};
 use crate::support::database::set;
 use crate::support::effort::seeds;
 use crate::support::node::put;
@@ -122,6 +122,19 @@ fn old_backup_of_heartbeats_does_not_overrule_a_snapshot() {
     full.serve(beats(20));
     let bases = format!("{base} --base '{}'", full.path("snapshot.db").display());
     assert_eq!(salvage_wal(&full, start, &bases).1, full.keys("data"));
+}
+
+#[test]
+fn current_backup_of_heartbeats_fills_lost_pages() {
+    let full = Workspace::serving(puts("config", 10, "x"));
+    let start = full.serve(beats(200));
+    full.serve(beats(40));
+    let (base, work) = (record(&full, start, "backup.db"), full.purged(start));
+    work.zero_pages_with(b"config/");
+    let is_branch = |page: &&mut [u8]| page[8..10] == [1, 0];
+    work.edit(DB, |db| db.chunks_mut(PAGE).filter(is_branch).for_each(|page| page.fill(0)));
+    work.salvage(1, &format!("data {base}"));
+    assert_eq!(work.keys("out.db"), full.keys("data"));
 }
 
 #[test]
