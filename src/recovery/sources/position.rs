@@ -82,10 +82,17 @@ pub(super) fn find(
             // The replay repeats the writes after the put, whose entries are less certain.
             return Ok(Position::Found(put));
         }
-    } else if logs.starts_restored() && input.trees.iter().all(|own| end <= own.revision.high) {
+    } else if input.trees.iter().all(|own| end <= own.revision.high) {
         // A restore restarts the indexes. Only a restored database has more revisions than entries.
         let is_fresh = writes.count_puts(0..=index) == 0 && end > index.cast_signed();
-        if index > logs.last_index() || !(is_fresh || wrote_last_row(0, base.highest_index())?) {
+        let is_before_wal = if logs.starts_restored() {
+            index > logs.last_index() || !(is_fresh || wrote_last_row(0, base.highest_index())?)
+        } else {
+            !logs.starts_empty()
+                && writes.shared(0..=index).count() < MIN_PUTS
+                && writes.postdate(Match { index, revision: tree.revision.high })?
+        };
+        if is_before_wal {
             return Ok(Position::Unplaced { revision: end, latest: Some(0) });
         }
     }

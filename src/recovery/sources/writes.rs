@@ -159,6 +159,18 @@ impl<'a> Writes<'a> {
         Ok(latest)
     }
 
+    /// Returns whether most requests that name a revision, up to the index of `at`, name a later
+    /// one than `at`. A few can come from clients that remember an abandoned history.
+    pub(super) fn postdate(&self, at: Match) -> Result<bool, Error> {
+        let (mut named, mut later) = (0, 0);
+        self.logs.each_request(0..=at.index, |_, request| {
+            named += u64::from(is_after(request, 0));
+            later += u64::from(is_after(request, at.revision));
+            Ok(())
+        })?;
+        Ok(later > named / 2)
+    }
+
     /// Returns whether a match is the last write up to entry `index`.
     pub(super) fn is_last(&self, at: Match, index: u64) -> bool {
         at.index <= index && self.count_after(at, index) == 0

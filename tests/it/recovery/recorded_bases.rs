@@ -157,3 +157,26 @@ fn later_revision_in_a_request_shows_that_a_backup_without_history_is_older() {
         assert_eq!(pairs(&salvage_wal(&full, start, &base).1), pairs(&full.keys("data")));
     }
 }
+
+#[test]
+fn restored_backup_with_a_higher_index_does_not_replace_a_purged_wal() {
+    // The restored backup is at revision 61.
+    for request in [compact(63), guarded(62, put("first", "changed"))] {
+        let full = Workspace::serving(puts("old", 60, "x"));
+        let base = record(&full, full.serve([]), "backup.db");
+        full.expect(0, "rm -r data; ekutl snapshot restore backup.db --data-dir data");
+        let start = full.serve([]);
+        full.serve([put("first", "x")].into_iter().chain(puts("new", 5, "x")).chain([request]));
+        assert_eq!(pairs(&salvage_wal(&full, start, &base).1), pairs(&full.keys("data")));
+    }
+}
+
+#[test]
+fn one_stale_comparison_does_not_misdate_a_newer_backup() {
+    let full = Workspace::serving([put("config", "x")]);
+    let start = full.serve([]);
+    full.serve([guarded(900, put("config", "stale")), guarded(2, put("config", "old"))]);
+    let own = Workspace::copy_of(&full.path("data"));
+    let base = record(&full, full.serve([put("config", "new"), compact(4)]), "backup.db");
+    assert_eq!(salvage_wal(&own, start, &base).1, full.keys("data"));
+}
