@@ -2,10 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use prost::Message;
-
+use super::RequestKind;
 use super::sources::Sources;
-use super::{Error, RequestKind};
 use crate::pb::etcdserverpb::RequestHeader;
 use crate::store::auth::ROOT;
 
@@ -49,13 +47,6 @@ pub(crate) enum Unattributed {
     NoSingleMember,
 }
 
-/// The part of an `InternalRaftRequest` that is needed here. Decoding it skips the values.
-#[derive(Message)]
-struct HeaderOnly {
-    #[prost(message, optional, tag = "100")]
-    header: Option<RequestHeader>,
-}
-
 /// The current and former members by the low 16 bits of their ID. `None` if several share them.
 pub(super) struct Receivers(BTreeMap<u16, Option<Receiver>>);
 
@@ -70,25 +61,12 @@ impl Receivers {
         Self(receivers)
     }
 
-    /// Reads the header of the entry at `index`.
-    pub(super) fn attribute(
-        &self,
-        sources: &Sources<'_>,
-        (index, request): (u64, RequestKind),
-    ) -> Result<Attribution, Error> {
-        let mut header = None;
-        sources.logs.each_entry(index..=index, |entry| {
-            header = HeaderOnly::decode(entry.data()).ok().and_then(|request| request.header);
-            Ok(())
-        })?;
-        Ok(self.identify(header, (index, request)))
-    }
-
     /// Names the user and the member in the header of the entry at `index`.
     pub(super) fn identify(
         &self,
         header: Option<RequestHeader>,
-        (index, request): (u64, RequestKind),
+        index: u64,
+        request: RequestKind,
     ) -> Attribution {
         // etcd puts the low 16 bits of the member's ID at the top of each request ID.
         let member = header.as_ref().and_then(|header| self.0.get(&((header.id >> 48) as u16)));

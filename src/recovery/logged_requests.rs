@@ -153,7 +153,7 @@ impl<'a> LoggedRequests<'a> {
                 }
                 _ => RequestKind::Transaction,
             };
-            let sender = self.receivers.identify(request.header.clone(), (logged.index, kind));
+            let sender = self.receivers.identify(request.header.clone(), logged.index, kind);
             writes.push(RequestedWrite { put, is_create, sender });
         });
         Ok(writes)

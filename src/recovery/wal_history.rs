@@ -115,7 +115,10 @@ impl WalHistory<'_> {
             _ => self.replay.writer_of(pair, is_delete),
         };
         match writer {
-            Ok(writer) => self.receivers.attribute(self.replay.journal.sources, writer).map(Ok),
+            Ok((index, kind)) => {
+                let request = self.replay.journal.sources.logs.request(index)?;
+                Ok(Ok(self.receivers.identify(request.header, index, kind)))
+            }
             Err(reason) => Ok(Err(reason)),
         }
     }
