@@ -83,14 +83,16 @@ pub(super) fn find(
             return Ok(Position::Found(put));
         }
     } else if input.trees.iter().all(|own| end <= own.revision.high) {
-        // A restore restarts the indexes. Only a restored database has more revisions than entries.
-        let is_fresh = writes.count_puts(0..=index) == 0 && end > index.cast_signed();
+        // A restore restarts the indexes, so a base from before it can have any index.
         let is_before_wal = if logs.starts_restored() {
+            // Only a restored database has more revisions than entries.
+            let is_fresh = writes.count_puts(0..=index) == 0 && end > index.cast_signed();
             index > logs.last_index() || !(is_fresh || wrote_last_row(0, base.highest_index())?)
         } else {
+            // A purge can hide a restore.
             !logs.starts_empty()
                 && writes.shared(0..=index).count() < MIN_PUTS
-                && writes.postdate(Match { index, revision: tree.revision.high })?
+                && writes.names_later_revisions(tree)?
         };
         if is_before_wal {
             return Ok(Position::Unplaced { revision: end, latest: Some(0) });

@@ -159,13 +159,13 @@ impl<'a> Writes<'a> {
         Ok(latest)
     }
 
-    /// Returns whether most requests that name a revision, up to the index of `at`, name a later
-    /// one than `at`. A few can come from clients that remember an abandoned history.
-    pub(super) fn postdate(&self, at: Match) -> Result<bool, Error> {
+    /// Returns whether most requests that name a revision, up to the index of a tree, name a later
+    /// one than it has. A few can come from clients that remember an abandoned history.
+    pub(super) fn names_later_revisions(&self, tree: &Tree) -> Result<bool, Error> {
         let (mut named, mut later) = (0, 0);
-        self.logs.each_request(0..=at.index, |_, request| {
+        self.logs.each_request(0..=tree.index.unwrap_or(0), |_, request| {
             named += u64::from(is_after(request, 0));
-            later += u64::from(is_after(request, at.revision));
+            later += u64::from(is_after(request, tree.revision.high));
             Ok(())
         })?;
         Ok(later > named / 2)

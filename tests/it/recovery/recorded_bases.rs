@@ -172,7 +172,7 @@ fn restored_backup_with_a_higher_index_does_not_replace_a_purged_wal() {
 }
 
 #[test]
-fn one_stale_comparison_does_not_misdate_a_newer_backup() {
+fn stale_comparison_without_a_majority_is_ignored() {
     let full = Workspace::serving([put("config", "x")]);
     let start = full.serve([]);
     full.serve([guarded(900, put("config", "stale")), guarded(2, put("config", "old"))]);
