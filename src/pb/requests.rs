@@ -121,6 +121,13 @@ impl Compare {
         Self::of(copy(key), result, TargetUnion::Lease(lease))
     }
 
+    /// Returns the mod revision that a compare-and-swap expects, which is 0 for a missing key.
+    pub(crate) fn expected_revision(&self) -> Option<i64> {
+        let Some(TargetUnion::ModRevision(revision)) = self.target_union else { return None };
+        let is_swap = self.target() == CompareTarget::Mod && self.result() == CompareResult::Equal;
+        is_swap.then_some(revision)
+    }
+
     fn of(key: Bytes, result: CompareResult, operand: TargetUnion) -> Self {
         let target = match operand {
             TargetUnion::Version(_) => CompareTarget::Version,

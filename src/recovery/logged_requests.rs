@@ -13,8 +13,7 @@ use crate::analysis::{Scope, Selector};
 use crate::inspect::logs::KeyFilter;
 use crate::mvcc::range_order::prefix_end;
 use crate::mvcc::{End, KeyRange};
-use crate::pb::etcdserverpb::compare::{CompareResult, TargetUnion};
-use crate::pb::etcdserverpb::{Compare, DeleteRangeRequest, PutRequest};
+use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest};
 use crate::store::Op;
 
 /// A WAL entry and a key that it may have written.
@@ -133,7 +132,7 @@ impl<'a> LoggedRequests<'a> {
         let key = &logged.key[..];
         let request = self.replay.journal.sources.logs.request(logged.index)?;
         let mut compares = request.txn.iter().flat_map(|txn| &txn.compare);
-        let is_create = compares.any(|compare| compare.key == key && expects_absence(compare));
+        let is_create = compares.any(|it| it.key == key && it.expected_revision() == Some(0));
         let covers = |range: KeyRange<'_>| match key {
             [] => range.end != End::One && overlaps_prefix(self.selector, range),
             _ => range.holds(key),
@@ -158,11 +157,6 @@ impl<'a> LoggedRequests<'a> {
         });
         Ok(writes)
     }
-}
-
-fn expects_absence(compare: &Compare) -> bool {
-    compare.result() == CompareResult::Equal
-        && compare.target_union == Some(TargetUnion::ModRevision(0))
 }
 
 fn kind_of_delete(delete: &DeleteRangeRequest) -> RequestKind {

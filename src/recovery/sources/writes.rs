@@ -6,7 +6,6 @@ use std::ops::RangeInclusive;
 
 use super::Logs;
 use crate::pb::etcdserverpb::InternalRaftRequest;
-use crate::pb::etcdserverpb::compare::TargetUnion;
 use crate::recovery::Error;
 use crate::recovery::database::Tree;
 use crate::recovery::rows::{Row, Table};
@@ -29,9 +28,9 @@ fn digest_row(table: &Table<'_>, row: &Row) -> Result<Digest, Error> {
 
 /// Returns whether the client of a request had seen a later revision than `revision`.
 fn is_after(request: &InternalRaftRequest, revision: i64) -> bool {
-    let mut operands = request.txn.iter().flat_map(|txn| &txn.compare).map(|it| &it.target_union);
+    let mut compares = request.txn.iter().flat_map(|txn| &txn.compare);
     request.compaction.is_some_and(|it| it.revision > revision)
-        || operands.any(|it| matches!(it, Some(TargetUnion::ModRevision(seen)) if *seen > revision))
+        || compares.any(|it| it.expected_revision() > Some(revision))
 }
 
 /// An entry, and the revision that it wrote.
@@ -159,13 +158,15 @@ impl<'a> Writes<'a> {
         Ok(latest)
     }
 
-    /// Returns whether most requests that name a revision, up to the index of a tree, name a later
-    /// one than it has. A few can come from clients that remember an abandoned history.
+    /// Returns whether most requests that name a revision name a later one than `tree` allows at
+    /// their entry. A few can come from clients that remember an abandoned history.
     pub(super) fn names_later_revisions(&self, tree: &Tree) -> Result<bool, Error> {
         let (mut named, mut later) = (0, 0);
-        self.logs.each_request(0..=tree.index.unwrap_or(0), |_, request| {
+        self.logs.each_request(0..=u64::MAX, |index, request| {
+            let added = index.saturating_sub(tree.index.unwrap_or(0));
+            let highest = tree.revision.high.saturating_add_unsigned(added);
             named += u64::from(is_after(request, 0));
-            later += u64::from(is_after(request, tree.revision.high));
+            later += u64::from(is_after(request, highest));
             Ok(())
         })?;
         Ok(later > named / 2)

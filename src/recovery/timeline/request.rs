@@ -85,12 +85,7 @@ impl Compare {
 
     /// Returns the mod revision that a compare-and-swap expects of an existing key.
     pub(super) fn expected_revision(&self) -> Option<i64> {
-        let test = self.message();
-        let is_swap = test.target() == CompareTarget::Mod && test.result() == CompareResult::Equal;
-        match test.target_union {
-            Some(TargetUnion::ModRevision(revision @ 1..)) if is_swap => Some(revision),
-            _ => None,
-        }
+        self.message().expected_revision().filter(|revision| *revision > 0)
     }
 }
 

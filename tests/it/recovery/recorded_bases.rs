@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use etcdkit::pb::etcdserverpb::compare::CompareResult;
 use etcdkit::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest};
 use etcdkit::server::WriteRequest;
 use fastrand::Rng;
@@ -179,4 +180,30 @@ fn stale_comparison_without_a_majority_is_ignored() {
     let own = Workspace::copy_of(&full.path("data"));
     let base = record(&full, full.serve([put("config", "new"), compact(4)]), "backup.db");
     assert_eq!(salvage_wal(&own, start, &base).1, full.keys("data"));
+}
+
+#[test]
+fn upper_limit_in_a_comparison_does_not_date_a_backup() {
+    let full = Workspace::serving([put("config", "x")]);
+    let start = full.serve([]);
+    // The STM of etcd's Go client sends this comparison if a transaction reads nothing.
+    let WriteRequest::Txn(mut txn) = guarded(i64::MAX, put("config", "old")) else {
+        unreachable!()
+    };
+    txn.compare[0].set_result(CompareResult::Less);
+    full.serve([WriteRequest::Txn(txn)]);
+    let own = Workspace::copy_of(&full.path("data"));
+    let base = record(&full, full.serve([put("config", "new"), compact(4)]), "backup.db");
+    assert_eq!(salvage_wal(&own, start, &base).1, full.keys("data"));
+}
+
+#[test]
+fn restored_backup_with_a_lower_index_does_not_limit_the_revisions() {
+    let full = Workspace::serving(puts("old", 60, "x").into_iter().chain([put("lock", "old")]));
+    let base = record(&full, full.serve([]), "backup.db");
+    full.expect(0, "rm -r data; ekutl snapshot restore backup.db --data-dir data");
+    let swap = |revision: i64| guarded(revision, put("lock", &format!("after-{revision}")));
+    let start = full.serve((62..140).map(swap));
+    full.serve((140..150).map(swap));
+    assert_eq!(pairs(&salvage_wal(&full, start, &base).1), pairs(&full.keys("data")));
 }
