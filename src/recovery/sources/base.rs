@@ -209,7 +209,7 @@ impl<'i> Sources<'i> {
             ));
         } else if self.last_index > before {
             self.notes
-                .push(format!("{name} is newer than the input, and its later writes are included"));
+                .push(format!("{name} was taken as newer, so its keys replace those of the input"));
         }
         let (first, file) = (self.trees.len(), self.table.files.len() as u8);
         self.trees.extend(base.trees.into_iter().map(|tree| Tree { file, ..tree }));

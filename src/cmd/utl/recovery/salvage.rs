@@ -25,7 +25,7 @@ pub(in crate::cmd::utl) struct SalvageArgs {
     #[arg(long, value_name = "string")]
     out: Option<PathBuf>,
     /// Add a snapshot, a continuous backup or another member's data (repeatable)
-    #[arg(long, value_name = "file")]
+    #[arg(long, value_name = "path")]
     base: Vec<PathBuf>,
     /// Include the WAL writes that the cluster is not known to have committed
     #[arg(long)]
