@@ -46,6 +46,7 @@ pub mod calendar;
 pub mod client;
 #[doc(hidden)]
 pub mod cmd;
+mod container;
 pub mod data_dir;
 mod diagnostic;
 pub mod disk;
@@ -56,6 +57,7 @@ pub mod framing;
 #[cfg(feature = "test-util")]
 #[doc(hidden)]
 pub mod fuzzing;
+mod host;
 mod input;
 pub mod inspect;
 mod kubernetes;

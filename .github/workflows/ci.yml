@@ -19,7 +19,8 @@ jobs:
     # The live tests use Debian 12's etcd 3.4. The Rust version is fixed because new lints are errors.
     container:
       image: rust:1.95-bookworm
-      options: --init
+      # The scripts in tests/hosts create namespaces and cgroups.
+      options: --init --privileged
     timeout-minutes: 90
     steps:
       - run: apt-get update && apt-get install -y python3-pip python3-venv

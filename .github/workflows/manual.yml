@@ -14,7 +14,8 @@ jobs:
     # The tests use Debian 12's etcd 3.4.
     container:
       image: rust:1.95-bookworm
-      options: --init
+      # The scripts in tests/hosts create namespaces and cgroups.
+      options: --init --privileged
     timeout-minutes: 90
     steps:
       - run: apt-get update && apt-get install -y jq python3-pip

@@ -1,11 +1,13 @@
 //! Creates a client with settings that are not in `Config`.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::choice::ClusterPin;
 use super::core::{Core, Options};
 use super::transport::tls::Files;
 use super::{Client, Config, Error, Proxy, Tls};
+use crate::container::Routes;
 use crate::tls::PemFile;
 
 /// Adds settings to a [`Config`]. Returned by [`Client::builder`].
@@ -35,6 +37,8 @@ pub struct ClientBuilder {
     pub(super) detects_restores: bool,
     pub(super) pin: Option<Arc<ClusterPin>>,
     pub(super) read_only: Option<Arc<str>>,
+    pub(super) routes: Routes,
+    pub(super) expected_members: BTreeMap<String, u64>,
 }
 
 impl Client {
@@ -48,6 +52,8 @@ impl Client {
             detects_restores: false,
             pin: None,
             read_only: None,
+            routes: Routes::default(),
+            expected_members: BTreeMap::new(),
         }
     }
 }
@@ -125,6 +131,16 @@ impl ClientBuilder {
     /// Rejects every change. Errors name `source`, such as `context prod`.
     pub(crate) fn read_only(self, source: Option<&str>) -> Self {
         Self { read_only: source.map(Arc::from), ..self }
+    }
+
+    /// Reaches the endpoints of containers and Pods through `routes`.
+    pub(crate) fn routes(self, routes: Routes) -> Self {
+        Self { routes, ..self }
+    }
+
+    /// Uses a connection to one of these endpoints only if the member with that ID answers on it.
+    pub(crate) fn expect_members(self, expected_members: BTreeMap<String, u64>) -> Self {
+        Self { expected_members, ..self }
     }
 
     /// Creates the client without connecting.

@@ -1,5 +1,6 @@
 //! The state that all clones of a client share, and the stack of layers that runs their calls.
 
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -47,6 +48,8 @@ pub(super) struct Core {
     pub(super) pin: Arc<ClusterPin>,
     pub(super) detects_restores: bool,
     pub(super) read_only: Option<Arc<str>>,
+    /// The ID of the member that must answer at an endpoint.
+    pub(super) expected_members: BTreeMap<String, u64>,
     /// The channels created after startup, by [`Client::at`] or a change of the endpoint list.
     named: Mutex<Vec<Arc<Channel>>>,
     pub(super) hubs: Hubs,
@@ -84,6 +87,8 @@ impl Core {
             detects_restores,
             pin,
             read_only,
+            routes,
+            expected_members,
         } = builder;
         let pin = match checks_members {
             true => pin.unwrap_or_else(ClusterPin::logging),
@@ -110,6 +115,7 @@ impl Core {
         }
         let shared = Arc::new(Dialing {
             trust,
+            routes,
             proxy,
             times: Times {
                 connect: config.connect_timeout,
@@ -129,6 +135,7 @@ impl Core {
             pin,
             detects_restores,
             read_only,
+            expected_members,
             named: Mutex::new(Vec::new()),
             hubs: Hubs::default(),
             keeper: Keeper::default(),

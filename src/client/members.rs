@@ -200,13 +200,18 @@ impl Topology {
         // expose credentials and data.
         let is_tls = |url: &str| Endpoint::parse(url, client.core.config.tls.is_set()).tls;
         let allows_plaintext = self.seeds.iter().any(|(seed, _)| !is_tls(seed));
-        let urls = member.client_ur_ls.iter().filter(|url| allows_plaintext || is_tls(url));
+        // The URLs that a container or a Pod advertises mean something else on this machine.
+        let service = client.core.balancer.shared.routes.service_of(member);
+        let urls = service.map_or_else(|| member.client_ur_ls.clone(), |it| vec![it.endpoint()]);
+        let urls = urls.iter().filter(|url| allows_plaintext || is_tls(url));
         let (own, shared): (Vec<_>, Vec<_>) = urls.partition(|url| {
             self.members.iter().all(|other| other.id == member.id || !advertises(other, url))
         });
         let works = |probe: &&Probe| self.reaches(probe, member);
         let is_own = |(seed, _): &&Probe| {
-            self.members.len() == 1 || own.iter().any(|url| same_address(url, seed))
+            self.members.len() == 1
+                || client.service_at(seed).is_some()
+                || own.iter().any(|url| same_address(url, seed))
         };
         let seeds = || self.seeds.iter().filter(works);
         let mut tried = Vec::from_iter(seeds().find(is_own).cloned());

@@ -10,12 +10,18 @@ use super::metrics::exchange;
 use super::rpc::Client;
 use super::transport::dial::{dial_http1, socket};
 use super::transport::endpoint::Endpoint;
+use crate::container::Service;
 use crate::tls::{Handshake, observe_handshake};
 
 /// Firewalls often drop connections to peer ports, and that must not delay a report for long.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Client {
+    /// Returns the container or Pod that an endpoint stands for.
+    pub(crate) fn service_at(&self, endpoint: &str) -> Option<&Service> {
+        Some(&self.core.balancer.shared.route(&Endpoint::parse(endpoint, false))?.service)
+    }
+
     /// Connects to a port, and returns its TLS handshake if it makes one before `deadline`.
     ///
     /// The server gets no client certificate and no request.
@@ -25,12 +31,13 @@ impl Client {
         deadline: Instant,
     ) -> Result<Option<Handshake>, Cause> {
         let limit = CONNECT_TIMEOUT.min(deadline - Instant::now());
-        let proxy = &self.core.balancer.shared.proxy;
-        let stream = socket(port, proxy, Instant::now() + limit, limit).await?;
+        let dialing = &self.core.balancer.shared;
+        let stream = socket(port, dialing, Instant::now() + limit, limit).await?;
         if !port.tls {
             return Ok(None);
         }
-        Ok(timeout_at(deadline, observe_handshake(stream, &port.name)).await.ok().flatten())
+        let name = dialing.route(port).map_or(&port.name, |it| &it.service.server_name);
+        Ok(timeout_at(deadline, observe_handshake(stream, name)).await.ok().flatten())
     }
 
     /// Fetches a page from a peer port. With TLS, the client's CA must vouch for that port, even

@@ -29,6 +29,7 @@ pub mod serve;
 mod systemd;
 pub mod utl;
 mod voice;
+mod workload;
 
 pub use crate::pb::quote::{self, printable, quote, quote_open};
 pub use compat::{cobra, go_flags};

@@ -150,7 +150,7 @@ fn hint(error: &client::Error) -> Option<&'static str> {
         }
         Cause::SpeaksPlaintext => Some("use an http:// endpoint"),
         Cause::UnknownAuthority => Some("pass the server's CA certificate with --cacert FILE"),
-        Cause::WrongName { .. } => Some("use one of the certificate's names in --endpoints"),
+        Cause::WrongName { .. } => Some("use one of the certificate's names in --endpoints, or pass it with --tls-server-name"),
         Cause::ClientCertificate(text) if text == NO_CLIENT_CERTIFICATE => {
             Some("pass a client certificate with --cert and --key")
         }

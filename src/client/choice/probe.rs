@@ -147,6 +147,13 @@ pub(in crate::client) async fn ask_leader(stub: Stub) -> Result<LeaderReply, ton
     Ok(reply)
 }
 
+/// Returns whether the member serves a linearizable read, or would do so after a login.
+async fn ask_for_read(stub: Stub) -> Result<bool, tonic::Status> {
+    let stub = Stub { require_leader: true, ..stub };
+    let reply = RangeRequest::invoke(&stub, revision_read()).await;
+    Ok(reply.err().is_none_or(|status| is_auth_rejection(&stub.error(&status))))
+}
+
 /// Returns the IDs in the member's own list, or `None` if it rejects the request or is a proxy.
 pub(super) async fn ask_member_ids(stub: Stub) -> Result<Option<Vec<u64>>, tonic::Status> {
     let list = MemberListRequest::invoke(&stub, MemberListRequest { linearizable: false }).await;
@@ -189,6 +196,11 @@ impl Client {
     /// Returns whether the member chosen with [`Client::at`] reports that it has no leader.
     pub(crate) async fn is_leaderless(&self) -> bool {
         matches!(self.ask(Token::default(), ask_leader).await, Ok(LeaderReply::Leader(0)))
+    }
+
+    /// Returns whether the client's only endpoint is a voter that has a leader.
+    pub(crate) async fn serves_reads(&self) -> bool {
+        matches!(self.ask(Token::default(), ask_for_read).await, Ok(true))
     }
 
     pub(super) async fn ask<T, F>(&self, token: Token, ask: fn(Stub) -> F) -> Result<T, Error>

@@ -1,6 +1,7 @@
 //! The two layers that keep balanced calls on connected members of one cluster.
 //!
-//! Both do nothing unless the client's `ClusterPin` is enabled and the call has several endpoints.
+//! They check the cluster only if the client's `ClusterPin` is enabled and the call has several
+//! endpoints. They check the member only at an endpoint that must lead to a certain one.
 
 use std::sync::Arc;
 use std::task::{Context, Poll};
@@ -13,7 +14,7 @@ use super::call::{Call, LayerError, Request, Routed};
 use super::invoke::Invoke;
 use crate::client::choice::{Scope, ask_leader, ask_view};
 use crate::client::core::{Core, Options};
-use crate::client::error::{Code, Status};
+use crate::client::error::{Cause, Code, Status};
 use crate::client::grpc::error::AttemptError;
 use crate::client::grpc::method::{Shape, UnaryRpc};
 use crate::client::grpc::stub::Stub;
@@ -87,11 +88,19 @@ where
     }
 
     fn call(&mut self, request: Routed) -> Self::Future {
-        if !is_checked(&self.core, &request.call) {
+        let checks_cluster = is_checked(&self.core, &request.call);
+        let expected = self.core.expected_members.get(&request.channel.endpoint.text).copied();
+        if !checks_cluster && expected.is_none() {
             return Either::Left(self.inner.call(request));
         }
         let Self { inner, core } = self.clone();
         Either::Right(Box::pin(async move {
+            if let Some(id) = expected {
+                expect_member(&core, &request, id).await?;
+            }
+            if !checks_cluster {
+                return inner.oneshot(request).await;
+            }
             if request.conn.cluster().is_none() {
                 let asked = probe(&core, &request, ask_view).await;
                 asked.map_err(|error| AttemptError::unsent(error.cause()))?;
@@ -110,6 +119,25 @@ where
             }
         }))
     }
+}
+
+/// Fails if the connection leads to another member. The client then dials again, and a load balancer
+/// may choose the right one.
+async fn expect_member(core: &Core, request: &Routed, expected: u64) -> Result<(), AttemptError> {
+    let id = match request.conn.member_id.get() {
+        Some(id) => *id,
+        None => {
+            let view = probe(core, request, ask_view).await;
+            let view = view.map_err(|error| AttemptError::unsent(error.cause()))?;
+            *request.conn.member_id.get_or_init(|| view.member_id)
+        }
+    };
+    // A learner that requires a login reports no ID.
+    if id == expected || id == 0 {
+        return Ok(());
+    }
+    let text = format!("the endpoint leads to member {id:x} instead of {expected:x}");
+    Err(AttemptError::unsent(Cause::Unprocessed(text)))
 }
 
 /// Completes when the member reports no leader, or a new one.

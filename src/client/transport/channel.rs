@@ -27,6 +27,7 @@ use super::proxy::Proxy;
 use super::tls::{CLOSED_AFTER_CERTIFICATE, NO_CLIENT_CERTIFICATE, Trust};
 use crate::client::error::{Cause, Failure};
 use crate::client::tasks::Tasks;
+use crate::container::{Route, Routes};
 use crate::tls::Chain;
 
 /// The base of the redial backoff. grpc-go waits 1 s to 120 s, which is too long for a client that
@@ -60,6 +61,7 @@ pub(crate) struct Channel {
 pub(crate) struct Dialing {
     pub(crate) trust: Trust,
     pub(crate) proxy: Proxy,
+    pub(crate) routes: Routes,
     pub(crate) times: Times,
     /// Notified whenever a channel changes its state.
     pub(crate) changed: Notify,
@@ -69,6 +71,11 @@ pub(crate) struct Dialing {
 }
 
 impl Dialing {
+    /// Returns the route of an endpoint that stands for a container or a Pod.
+    pub(crate) fn route(&self, endpoint: &Endpoint) -> Option<&Arc<Route>> {
+        self.routes.find(&endpoint.name, endpoint.port()?)
+    }
+
     pub(crate) fn has_lost_a_connection_since(&self, time: Instant) -> bool {
         self.last_loss.lock().expect("no panic while it is held").is_some_and(|at| at > time)
     }
@@ -301,7 +308,7 @@ impl Channel {
             };
         }
         let limit = self.shared.times.connect.min(TLS_PROBE_TIMEOUT);
-        if answers_to_tls(&self.endpoint, &self.shared.proxy, limit).await {
+        if answers_to_tls(&self.endpoint, &self.shared, limit).await {
             Cause::SpeaksTls
         } else {
             cause
@@ -310,6 +317,9 @@ impl Channel {
 
     /// Records a failed dial and schedules the next one.
     fn failed(&self, cause: Cause, failures: u32) {
+        if let Some(route) = self.shared.route(&self.endpoint).filter(|_| !cause.is_tls_failure()) {
+            route.discard_forward();
+        }
         self.failed_dials.fetch_add(1, Ordering::Release);
         let again = Instant::now() + pause(failures);
         self.change(State::Failed { cause, failures, again, at: Some(Instant::now()) });

@@ -68,6 +68,8 @@ pub(crate) struct Conn {
     pub(crate) certificates: Vec<CertificateDer<'static>>,
     /// The server's cluster ID, once it was asked. The inner value is `None` if it reported none.
     cluster: OnceLock<Option<u64>>,
+    /// The server's member ID, once it was asked. The value is 0 if it reported none.
+    pub(crate) member_id: OnceLock<u64>,
     /// The leader that the server last reported, or 0.
     leader: AtomicU64,
     /// A minor version that the cluster is known to have reached, or 0.
@@ -140,6 +142,7 @@ pub(crate) async fn open(stream: Stream, times: Times) -> Result<(Conn, Driver),
         peer,
         certificates,
         cluster: OnceLock::new(),
+        member_id: OnceLock::new(),
         leader: AtomicU64::new(0),
         cluster_minor: AtomicU64::new(0),
     };

@@ -22,12 +22,16 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, ServerName};
 use super::blocking::run_on_thread;
 use super::channel::Dialing;
 use super::endpoint::{Endpoint, Target};
-use super::proxy::Proxy;
 use super::tls::{self, io_text};
 use crate::client::error::Cause;
+use crate::container::Route;
 
 /// How long to wait for one of a host's addresses before also dialing the next.
 const NEXT_ADDRESS_DELAY: Duration = Duration::from_millis(300);
+
+/// An engine in a virtual machine drops the packets for its containers' addresses. This timeout
+/// reports that before a command's default deadline.
+const ROUTED_CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
 #[derive(Debug)]
 pub(crate) enum Stream {
@@ -84,15 +88,16 @@ pub(crate) async fn dial(
     dialing: &Dialing,
     on_accept: impl FnOnce(),
 ) -> Result<Stream, Cause> {
-    let (trust, proxy, limit) = (&dialing.trust, &dialing.proxy, dialing.times.connect);
+    let (trust, limit) = (&dialing.trust, dialing.times.connect);
     let by = Instant::now() + limit;
-    let stream = socket(endpoint, proxy, by, limit).await?;
+    let stream = socket(endpoint, dialing, by, limit).await?;
     on_accept();
     if !endpoint.tls {
         return Ok(stream);
     }
     let (settings, asked) = trust.noting()?;
-    let name = trust.server_name().unwrap_or(&endpoint.name).to_owned();
+    let own_name = dialing.route(endpoint).map_or(&endpoint.name, |it| &it.service.server_name);
+    let name = trust.server_name().unwrap_or(own_name).to_owned();
     let name = ServerName::try_from(name.clone())
         .map_err(|_| Cause::Tls(format!("{name:?} is not a valid server name")))?;
     let handshake = TlsConnector::from(settings).connect(name, stream);
@@ -103,7 +108,7 @@ pub(crate) async fn dial(
             // A plaintext etcd closes the connection when it receives a TLS hello.
             cause if cause.is_closed_handshake() => {
                 let by = by.min(Instant::now() + Duration::from_secs(2));
-                let plain = answers_to_plaintext(endpoint, proxy, by, limit).await;
+                let plain = answers_to_plaintext(endpoint, dialing, by, limit).await;
                 Err(if plain { Cause::SpeaksPlaintext } else { cause })
             }
             cause => Err(cause),
@@ -118,7 +123,7 @@ pub(crate) async fn dial(
 /// Like [`dial`], for a port that does not speak HTTP/2. The caller must limit the handshake's time.
 pub(crate) async fn dial_http1(endpoint: &Endpoint, dialing: &Dialing) -> Option<Stream> {
     let limit = dialing.times.connect;
-    let stream = socket(endpoint, &dialing.proxy, Instant::now() + limit, limit).await.ok()?;
+    let stream = socket(endpoint, dialing, Instant::now() + limit, limit).await.ok()?;
     if !endpoint.tls {
         return Some(stream);
     }
@@ -132,14 +137,17 @@ pub(crate) async fn dial_http1(endpoint: &Endpoint, dialing: &Dialing) -> Option
 /// Opens a connection without a TLS handshake. `limit` is the timeout that an error reports.
 pub(crate) async fn socket(
     endpoint: &Endpoint,
-    proxy: &Proxy,
+    dialing: &Dialing,
     by: Instant,
     limit: Duration,
 ) -> Result<Stream, Cause> {
+    if let Some(route) = dialing.route(endpoint) {
+        return routed(route.clone(), by, limit).await.map(Stream::Tcp);
+    }
     match &endpoint.target {
         Target::Bad(why) => Err(Cause::BadAddress(why.clone())),
         Target::Tcp { host, port } => {
-            let Some(tunnel) = proxy.tunnel_to(host, *port)? else {
+            let Some(tunnel) = dialing.proxy.tunnel_to(host, *port)? else {
                 return tcp(host, *port, by, limit).await.map(Stream::Tcp);
             };
             let socket = tcp(&tunnel.host, tunnel.port, by, limit).await;
@@ -154,6 +162,23 @@ pub(crate) async fn socket(
             socket.map(Stream::Unix).map_err(|error| socket_cause(&error))
         }
     }
+}
+
+/// Connects to a container or a Pod.
+async fn routed(route: Arc<Route>, by: Instant, limit: Duration) -> Result<TcpStream, Cause> {
+    let address = timeout_at(by, run_on_thread(move || route.address())).await;
+    let (host, port) = address
+        .map_err(|_| Cause::ConnectTimedOut(limit))?
+        .map_err(|error| socket_cause(&error))?
+        .map_err(|error| Cause::Socket(error.to_string()))?;
+    let limit = limit.min(ROUTED_CONNECT_TIMEOUT);
+    tcp(&host, port, by.min(Instant::now() + limit), limit).await.map_err(|cause| match cause {
+        Cause::Refused => cause,
+        _ => Cause::Socket(format!(
+            "cannot reach port {port} of {host} ({cause}); publish the port on an address that \
+             this machine can reach"
+        )),
+    })
 }
 
 /// The message for a server that closes the connection without a TLS alert.
@@ -171,12 +196,12 @@ impl Cause {
 /// Returns whether an endpoint answers a plaintext HTTP/2 preface with a SETTINGS frame.
 async fn answers_to_plaintext(
     endpoint: &Endpoint,
-    proxy: &Proxy,
+    dialing: &Dialing,
     by: Instant,
     limit: Duration,
 ) -> bool {
     let ask = async {
-        let mut stream = socket(endpoint, proxy, by, limit).await.ok()?;
+        let mut stream = socket(endpoint, dialing, by, limit).await.ok()?;
         stream.write_all(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n").await.ok()?;
         stream.write_all(&[0, 0, 0, 4, 0, 0, 0, 0, 0]).await.ok()?;
         let mut head = [0; 9];
@@ -188,11 +213,15 @@ async fn answers_to_plaintext(
 
 /// Returns whether the endpoint answers a TLS hello. This probe is needed because Go's TLS servers
 /// close plaintext connections without an alert.
-pub(crate) async fn answers_to_tls(endpoint: &Endpoint, proxy: &Proxy, limit: Duration) -> bool {
+pub(crate) async fn answers_to_tls(
+    endpoint: &Endpoint,
+    dialing: &Dialing,
+    limit: Duration,
+) -> bool {
     let Ok(settings) = tls::probing() else { return false };
     let Ok(name) = ServerName::try_from("localhost") else { return false };
     let by = Instant::now() + limit;
-    let Ok(stream) = socket(endpoint, proxy, by, limit).await else { return false };
+    let Ok(stream) = socket(endpoint, dialing, by, limit).await else { return false };
     match timeout_at(by, TlsConnector::from(settings).connect(name, stream)).await {
         Ok(Ok(_)) => true,
         // An alert shows that the server understood the TLS hello.

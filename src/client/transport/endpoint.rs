@@ -1,10 +1,11 @@
 //! Parses endpoint strings.
 
 use std::fmt;
-use std::net::IpAddr;
 use std::path::PathBuf;
 
 use http::uri::{Authority, Scheme, Uri};
+
+use crate::host::{is_loopback, is_wildcard};
 
 /// A parsed endpoint.
 ///
@@ -110,13 +111,12 @@ impl Endpoint {
     /// Returns whether the address means the machine on which it is used.
     pub(crate) fn is_local(&self) -> bool {
         let Target::Tcp { host, .. } = &self.target else { return true };
-        is_loopback(host) || host.parse::<IpAddr>().is_ok_and(|ip| ip.is_unspecified())
+        is_loopback(host) || is_wildcard(host)
     }
-}
 
-pub(super) fn is_loopback(host: &str) -> bool {
-    host.eq_ignore_ascii_case("localhost")
-        || host.parse::<IpAddr>().is_ok_and(|ip| ip.to_canonical().is_loopback())
+    pub(crate) fn port(&self) -> Option<u16> {
+        if let Target::Tcp { port, .. } = self.target { Some(port) } else { None }
+    }
 }
 
 /// Splits off the scheme, which ends in `://`. `unix:` and `unixs:` need no slashes.

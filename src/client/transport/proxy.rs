@@ -11,8 +11,8 @@ use hyper_util::client::proxy::matcher::Matcher;
 use hyper_util::rt::TokioIo;
 use tokio::net::TcpStream;
 
-use super::endpoint::is_loopback;
 use crate::client::error::Cause;
+use crate::host::is_loopback;
 
 const ERROR_PREFIX: &str = "proxy ";
 

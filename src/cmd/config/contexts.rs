@@ -96,6 +96,11 @@ pub(crate) struct Contexts {
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub(crate) struct ClusterContext {
     pub(crate) endpoints: Vec<String>,
+    pub(crate) container: Option<String>,
+    /// `NAMESPACE/NAME`.
+    pub(crate) pod: Option<String>,
+    pub(crate) kube_context: Option<String>,
+    pub(crate) tls_server_name: Option<String>,
     pub(crate) cacert: Option<String>,
     pub(crate) cert: Option<String>,
     pub(crate) key: Option<String>,
@@ -255,6 +260,27 @@ fn resolve_symlinks(file: &Path) -> PathBuf {
 }
 
 impl ClusterContext {
+    pub(crate) fn selects_cluster(&self) -> bool {
+        !self.endpoints.is_empty() || self.discovery_srv.is_some() || self.workload().is_some()
+    }
+
+    /// Describes the saved container or Pod.
+    pub(crate) fn workload(&self) -> Option<String> {
+        let container = self.container.as_ref().map(|name| format!("container {name}"));
+        container.or_else(|| self.pod.as_ref().map(|name| format!("pod {name}")))
+    }
+
+    /// Returns whether `value` of one of the [`CLUSTER_FLAGS`] repeats a saved one.
+    fn has_target(&self, flag: &str, value: &String) -> bool {
+        match flag {
+            "endpoints" => self.endpoints.contains(value),
+            "container" => self.container.as_ref() == Some(value),
+            "pod" => self.pod.as_ref() == Some(value),
+            "kube-context" => self.kube_context.as_ref() == Some(value),
+            _ => false,
+        }
+    }
+
     /// Returns the settings that have a value, by flag name.
     pub(crate) fn settings(&self) -> Map<String, Value> {
         let Ok(Value::Object(mut settings)) = serde_json::to_value(self) else {
@@ -327,7 +353,9 @@ fn csv(item: &str) -> String {
     }
 }
 
-const CLUSTER_FLAGS: [&str; 2] = ["endpoints", "discovery-srv"];
+/// The flags that decide which cluster a command reaches.
+pub(crate) const CLUSTER_FLAGS: [&str; 5] =
+    ["endpoints", "discovery-srv", "container", "pod", "kube-context"];
 
 fn values(flags: &Inherited, flag: &str) -> Vec<String> {
     let given = flags.given.iter().filter(|given| given.name == flag);
@@ -366,7 +394,7 @@ pub(crate) fn apply(
     {
         inherited.given.retain(|given| given.name != "context");
         let overridden = |name| format!("--{flag} overrides context {name}");
-        let read_only = guard_for(named.as_deref(), &values(inherited, "endpoints"));
+        let read_only = guard_for(named.as_deref(), inherited);
         return Ok(Applied { notes: Vec::from_iter(named.map(overridden)), read_only });
     }
     let file = match config_path() {
@@ -380,17 +408,14 @@ pub(crate) fn apply(
         return Ok(Applied::default());
     };
     let mut notes = Vec::new();
-    let selects_cluster = !context.endpoints.is_empty() || context.discovery_srv.is_some();
     for flag in CLUSTER_FLAGS {
-        if !selects_cluster || !inherited.is_given(flag) {
+        if !context.selects_cluster() || !inherited.is_given(flag) {
             continue;
         }
         if !line.is_given(flag) {
             inherited.given.retain(|given| given.name != flag);
             notes.push(format!("context {name} overrides the environment variable for --{flag}"));
-        } else if flag != "endpoints"
-            || !values(line, flag).iter().all(|each| context.endpoints.contains(each))
-        {
+        } else if !values(line, flag).iter().all(|each| context.has_target(flag, each)) {
             return Err(ContextError::ClusterConflict { context: name.to_owned(), flag });
         }
     }
@@ -409,15 +434,23 @@ pub(crate) fn apply(
     Ok(Applied { notes, read_only: (context.read_only == Some(true)).then(|| name.to_owned()) })
 }
 
-/// Returns the name of the selected context if it is read-only and has one of `endpoints`.
+/// Returns the name of the selected context if it is read-only and `flags` name one of its targets.
 ///
 /// The command does not use that context, so a file that cannot be read is no error.
-fn guard_for(named: Option<&str>, endpoints: &[String]) -> Option<String> {
+fn guard_for(named: Option<&str>, flags: &Inherited) -> Option<String> {
     let file = config_path().ok()?;
     let contexts = Contexts::read(&file).ok()?;
     let (name, context) = contexts.chosen(named, &file).ok()??;
     let is_own = |url: &String| context.endpoints.iter().any(|own| same_address(own, url));
-    (context.read_only == Some(true) && endpoints.iter().any(is_own)).then(|| name.to_owned())
+    // A Pod without a namespace or a kubectl context may be the saved one.
+    let is_own_pod = |pod: &String| {
+        context.pod.as_ref().is_some_and(|own| own == pod || own.ends_with(&format!("/{pod}")))
+            && values(flags, "kube-context").iter().all(|it| context.has_target("kube-context", it))
+    };
+    let is_named = values(flags, "endpoints").iter().any(is_own)
+        || values(flags, "container").iter().any(|it| context.has_target("container", it))
+        || values(flags, "pod").iter().any(is_own_pod);
+    (context.read_only == Some(true) && is_named).then(|| name.to_owned())
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ use super::commands::{
     doctor, downgrade, edit, elect, endpoint, export, get, grep, history, import, k8s, lease, lock,
     make_mirror, member, move_leader, put, revert, role, snapshot, top, tree, txn, user, watch,
 };
-use super::session::Context;
+use super::session::{Context, Reach};
 use super::{complete, log};
 use crate::cmd::compat::cobra;
 use crate::cmd::exit::print_message;
@@ -43,6 +43,7 @@ fn run(words: &[OsString], mode: Mode) -> Exit {
         Err(rejection) => return print_message(&rejection.message),
     };
     let mut context = Context::new(mode, words, line.args.globals, line.inherited, surplus);
+    context.reach = reach(&line.args.command);
     let done = dispatch(&line.args.command, &mut context);
     if done.is_ok() {
         context.report_surplus();
@@ -67,6 +68,14 @@ fn explain_format(done: Result<(), Error>, context: &Context) -> Result<(), Erro
             Ok(())
         }
         done => done,
+    }
+}
+
+fn reach(command: &Command) -> Reach {
+    match command {
+        Command::Defrag(_) | Command::Endpoint(_) => Reach::Named,
+        Command::Get(_) | Command::Put(_) | Command::Del(_) | Command::Snapshot(_) => Reach::Any,
+        _ => Reach::All,
     }
 }
 

@@ -2,8 +2,10 @@
 
 use std::ffi::OsString;
 
+use crate::cmd::Error;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::GoDuration;
+use crate::container::Selector;
 use crate::pb::redact::debug_only;
 
 /// Connection, authentication and output flags.
@@ -177,6 +179,18 @@ pub struct Globals {
         help_heading = NATIVE_ONLY
     )]
     pub context: String,
+    /// Connect to the etcd in this Docker or Podman container
+    #[arg(long, global = true, value_name = "string", help_heading = NATIVE_ONLY, hide_short_help = true)]
+    pub(crate) container: Option<String>,
+    /// Connect to the etcd in this Pod: NAME or NAMESPACE/NAME
+    #[arg(long, global = true, value_name = "string", help_heading = NATIVE_ONLY, hide_short_help = true)]
+    pub(crate) pod: Option<String>,
+    /// kubectl context for --pod (default: the current one)
+    #[arg(long, global = true, value_name = "string", help_heading = NATIVE_ONLY, hide_short_help = true)]
+    pub(crate) kube_context: Option<String>,
+    /// Expect this name in the server certificate, instead of the endpoint's host
+    #[arg(long, global = true, value_name = "string", help_heading = NATIVE_ONLY, hide_short_help = true)]
+    pub(crate) tls_server_name: Option<String>,
     /// Send the command to these members of the cluster, by name or ID
     #[arg(long, global = true, value_name = "strings", help_heading = NATIVE_ONLY, hide_short_help = true)]
     pub(crate) member: Vec<String>,
@@ -189,6 +203,13 @@ pub struct Globals {
 debug_only!(Globals: context, write_out);
 
 impl Globals {
+    /// Returns the container or Pod that the flags name.
+    pub(super) fn selector(&self) -> Result<Option<Selector>, Error> {
+        let [container, pod, context] =
+            [&self.container, &self.pod, &self.kube_context].map(Option::as_deref);
+        Selector::parse(container, pod, context).map_err(Error::usage)
+    }
+
     /// Restores an empty endpoint list, which reaches clap as one empty string.
     pub(super) fn without_empty(mut self) -> Self {
         if self.endpoints == [""] {

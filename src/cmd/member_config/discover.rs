@@ -5,13 +5,14 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use super::{load, unit};
+use crate::cmd::workload::{CONTAINER_HINT, read_logs};
 use crate::cmd::{Error, Exit};
 use crate::doctor::offline::node::{Installer, Root, Settings};
 use crate::server_log::{LogReader, Options, Report, Time};
 use crate::tls::io_text;
 
-/// Bounds the time that `journalctl` takes.
-const JOURNAL_LINES: &str = "--lines=100000";
+/// Bounds the time that `journalctl`, `docker logs` and `kubectl logs` take.
+const MAX_LOG_LINES: u32 = 100_000;
 
 pub(in crate::cmd) fn discover(root: &Root) -> Result<Settings, Error> {
     let top = root.directory().unwrap_or(Path::new("/"));
@@ -44,7 +45,8 @@ pub(in crate::cmd) fn discover(root: &Root) -> Result<Settings, Error> {
             "found no configuration of etcd; looked for the unit etcd.service and for:{places}"
         );
         return Err(Error::with(Exit::CannotTell, text)
-            .hint("pass --config FILE, or a data directory, database or snapshot"));
+            .hint("pass --config FILE, or a data directory, database or snapshot")
+            .hint(CONTAINER_HINT));
     };
     let mut settings = load(first, root)?;
     for other in others.iter().filter(|it| !settings.files.contains(&root.confine(it))) {
@@ -60,12 +62,16 @@ pub(in crate::cmd) fn read_log(settings: &Settings, now: Time) -> Result<Report,
     let outputs = settings.list("log-outputs");
     let mut files =
         outputs.iter().filter(|it| !it.starts_with("/dev/")).flat_map(|it| settings.locate(it));
-    let place = match (files.find(|it| it.is_file()), settings.installer) {
-        (Some(file), _) => {
+    let place = match (files.find(|it| it.is_file()), &settings.workload, settings.installer) {
+        (Some(file), ..) => {
             read_file(&file, &mut reader)?;
             file.display().to_string()
         }
-        (_, Some(Installer::Kubeadm | Installer::Rke2)) => {
+        (_, Some(workload), _) => {
+            read_logs(workload, Some(MAX_LOG_LINES), &mut reader).map_err(|it| it.to_string())?;
+            format!("the log of {workload}")
+        }
+        (.., Some(Installer::Kubeadm | Installer::Rke2)) => {
             let directory = root.locate("/var/log/pods");
             let pods = root
                 .list(&directory)
@@ -78,7 +84,7 @@ pub(in crate::cmd) fn read_log(settings: &Settings, now: Time) -> Result<Report,
             }
             format!("{}/kube-system_etcd-*/etcd", directory.display())
         }
-        (_, Some(Installer::K3s)) => read_journal("k3s.service", root, &mut reader)?,
+        (.., Some(Installer::K3s)) => read_journal("k3s.service", root, &mut reader)?,
         _ => read_journal(settings.unit.as_deref().unwrap_or("etcd.service"), root, &mut reader)?,
     };
     reader.finish().map_err(|_| format!("found no record of etcd in {place}"))
@@ -93,7 +99,8 @@ fn read_file(file: &Path, reader: &mut LogReader) -> Result<(), String> {
 /// Returns a name for the journal of `unit`.
 fn read_journal(unit: &str, root: &Root, reader: &mut LogReader) -> Result<String, String> {
     let mut command = Command::new("journalctl");
-    command.args(["--no-pager", "--quiet", "--all", "--output=short-iso-precise", JOURNAL_LINES]);
+    command.args(["--no-pager", "--quiet", "--all", "--output=short-iso-precise"]);
+    command.arg(format!("--lines={MAX_LOG_LINES}"));
     command.arg(format!("--unit={unit}"));
     if root.directory().is_some() {
         let directories = ["/var/log/journal", "/run/log/journal"].map(|it| root.locate(it));

@@ -7,7 +7,7 @@ use std::net::IpAddr;
 
 use serde_json::Value;
 
-use super::load::{parse_yaml, read_named, unreadable};
+use super::load::{copy_config_file, parse_yaml, read_named, unreadable};
 use super::words::Environment;
 use crate::client::Endpoint;
 use crate::cmd::Error;
@@ -22,6 +22,8 @@ use crate::doctor::offline::node::{Rejection, Settings, UNKNOWN};
 /// How etcd is started.
 #[derive(Default)]
 pub(super) struct Launch {
+    /// The program and its arguments. The program can be a script that starts etcd.
+    pub(super) command: Vec<String>,
     /// `None` if the command line is unknown.
     pub(super) arguments: Option<Vec<String>>,
     pub(super) environment: Environment,
@@ -37,6 +39,7 @@ impl Launch {
             settings.values.entry("config-file").or_insert_with(|| file.clone());
         }
         if let Some(file) = settings.path("config-file").transpose() {
+            let copy = file.is_err().then(|| copy_config_file(settings)).flatten();
             // etcd then ignores all other flags and variables.
             settings.values.clear();
             settings.is_complete = false;
@@ -49,7 +52,10 @@ impl Launch {
                     settings.rejections.push(Rejection::MissingFile(path));
                 }
                 Ok((Err(error), path)) => return Err(unreadable(&path, &error)),
-                Err(reason) => settings.skipped.push(format!("the settings: {reason}")),
+                Err(reason) => match copy {
+                    Some((path, text)) => apply_yaml(&parse_yaml(&path, &text)?, settings),
+                    None => settings.skipped.push(format!("the settings: {reason}")),
+                },
             }
             return Ok(());
         }

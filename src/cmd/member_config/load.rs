@@ -2,7 +2,7 @@
 
 use std::fs::File;
 use std::io::{self, Read as _};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
@@ -10,6 +10,7 @@ use super::launch::{Launch, apply_yaml};
 use super::{env_file, pod, unit};
 use crate::cmd::serve::config_file::{document, etcd_settings};
 use crate::cmd::{Error, Exit, config};
+use crate::container::{State, Workload};
 use crate::doctor::offline::node::{Installer, Root, Settings};
 use crate::tls::io_text;
 
@@ -50,7 +51,14 @@ fn read(file: &Path, root: &Root) -> Result<Settings, Error> {
     } else {
         let document = parse_yaml(file, &text)?;
         if let Some(container) = pod::container(&document) {
-            settings.rival_manifests = pod::rivals(file, &document, root);
+            if document["status"]["phase"].is_null() {
+                settings.rival_manifests = pod::rivals(file, &document, root);
+            } else {
+                // kubectl printed this manifest, possibly on another machine than the Pod's node.
+                settings.is_remote = root.directory().is_none()
+                    && document["spec"]["nodeName"] != unit::host_name(root);
+                settings.state = settings.is_remote.then(|| State::of_pod(&document));
+            }
             pod::read(&document, container, &mut settings).apply(&mut settings)?;
         } else if etcd_settings(&document).is_empty() {
             let text = format!("{} has no settings of etcd", file.display());
@@ -81,6 +89,13 @@ pub(super) fn read_named(file: &Path) -> io::Result<String> {
         true => read_text(file),
         false => Err(io::Error::other("it is not a regular file")),
     }
+}
+
+/// Reads the file of `--config-file` out of a container. Returns its path there, and its text.
+pub(super) fn copy_config_file(settings: &Settings) -> Option<(PathBuf, String)> {
+    let Some(Workload::Container(container)) = &settings.workload else { return None };
+    let path = settings.working_directory.as_ref()?.join(settings.text("config-file")?);
+    container.read_text(&path, MAX_FILE_BYTES).map(|text| (path, text))
 }
 
 pub(super) fn parse_yaml(file: &Path, text: &str) -> Result<Value, Error> {

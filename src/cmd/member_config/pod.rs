@@ -8,17 +8,13 @@ use super::launch::Launch;
 use super::load::read_text;
 use super::words::{Environment, etcd_arguments, expand};
 use crate::cmd::serve::config_file::document;
+use crate::container::{etcd_container, items};
 use crate::doctor::offline::EtcdVersion;
 use crate::doctor::offline::node::{Mount, Root, Settings, UNKNOWN};
 
-fn items(list: &Value) -> impl Iterator<Item = &Value> {
-    list.as_array().into_iter().flatten()
-}
-
 /// Returns etcd's container, if `manifest` is a Pod.
 pub(in crate::cmd) fn container(manifest: &Value) -> Option<&Value> {
-    let containers = &manifest["spec"]["containers"];
-    items(containers).find(|each| each["name"] == "etcd").or(containers.get(0))
+    etcd_container(manifest).or(manifest["spec"]["containers"].get(0))
 }
 
 pub(in crate::cmd) fn command(container: &Value) -> impl Iterator<Item = &str> {
@@ -38,7 +34,10 @@ pub(super) fn read(manifest: &Value, container: &Value, settings: &mut Settings)
         let unset = if variable["valueFrom"].is_null() && variable["value"].is_null() {
             ""
         } else {
-            UNKNOWN
+            variable["valueFrom"]["fieldRef"]["fieldPath"]
+                .as_str()
+                .and_then(|path| field(manifest, path))
+                .unwrap_or(UNKNOWN)
         };
         let value = substitute(variable["value"].as_str().unwrap_or(unset), &environment);
         environment.extend(variable["name"].as_str().map(|name| (name.to_owned(), value)));
@@ -48,6 +47,12 @@ pub(super) fn read(manifest: &Value, container: &Value, settings: &mut Settings)
     if words.first().is_some_and(|word| word.starts_with('-')) {
         words.insert(0, "etcd".to_owned());
     }
+    // The runtime sets this variable, so a shell expands it and the kubelet does not.
+    let host = match spec["hostNetwork"] == true {
+        true => None,
+        false => field(manifest, "spec.hostname").or(field(manifest, "metadata.name")),
+    };
+    environment.entry("HOSTNAME".to_owned()).or_insert(host.unwrap_or(UNKNOWN).to_owned());
     let arguments = etcd_arguments(&words, &mut environment);
     if arguments.is_none() {
         settings.skipped.push("the command line: the Pod does not run etcd directly".to_owned());
@@ -56,7 +61,17 @@ pub(super) fn read(manifest: &Value, container: &Value, settings: &mut Settings)
     if !has_all_variables {
         settings.skipped.push("the variables of envFrom: they are not in the manifest".to_owned());
     }
-    Launch { arguments, environment, has_all_variables }
+    Launch { command: words, arguments, environment, has_all_variables }
+}
+
+/// Returns a field such as `status.podIP`. Only a Pod that has a status has its final values.
+fn field<'a>(manifest: &'a Value, path: &str) -> Option<&'a str> {
+    manifest["status"].get("phase")?;
+    let (path, key) = path
+        .trim_end_matches("']")
+        .split_once("['")
+        .map_or((path, None), |(path, key)| (path, Some(key)));
+    path.split('.').chain(key).fold(manifest, |value, key| &value[key]).as_str()
 }
 
 /// Expands `$(NAME)` as the kubelet does.
@@ -80,7 +95,7 @@ fn mount(mount: &Value, spec: &Value) -> Option<Mount> {
 }
 
 /// Reads a tag such as `3.5.21-0` or `v3.5.21-k3s1`.
-fn image_version(image: &str) -> Option<EtcdVersion> {
+pub(super) fn image_version(image: &str) -> Option<EtcdVersion> {
     let (name, tag) = image.split('@').next()?.rsplit('/').next()?.split_once(':')?;
     EtcdVersion::parse(tag.split(['-', '_']).next()?).filter(|_| name.contains("etcd"))
 }

@@ -71,7 +71,7 @@ pub(super) fn read(file: &Path, text: &str, settings: &mut Settings) -> Result<L
         (settings.user_id, settings.is_wrapped) = (None, true);
     }
     settings.unit = Some(name);
-    Ok(Launch { arguments, environment, has_all_variables })
+    Ok(Launch { command, arguments, environment, has_all_variables })
 }
 
 /// Returns the drop-ins in the order in which they apply.
@@ -188,7 +188,7 @@ fn specifiers(text: &str, unit: &str, host: &str) -> String {
     result
 }
 
-fn host_name(root: &Root) -> String {
+pub(super) fn host_name(root: &Root) -> String {
     let file =
         if root.directory().is_some() { "/etc/hostname" } else { "/proc/sys/kernel/hostname" };
     let text = read_named(&root.locate(file)).unwrap_or_default();

@@ -58,10 +58,7 @@ pub(super) fn etcd_arguments(
         |path: &str, names: &[&str]| path.rsplit('/').next().is_some_and(|it| names.contains(&it));
     let mut words = match command {
         [shell, option, script] if is_named(shell, &["sh", "bash"]) && option.ends_with('c') => {
-            let script = expand(&script.replace("\\\n", ""), |whole, name| {
-                let value = environment.get(name).filter(|_| !whole.starts_with("$("));
-                Some(value.map_or(UNKNOWN, String::as_str).to_owned())
-            });
+            let script = expand_script(script, environment);
             if script.trim().contains(['\n', ';', '|', '&', '<', '>', '#']) {
                 return None;
             }
@@ -78,4 +75,29 @@ pub(super) fn etcd_arguments(
             None => return is_named(&word, &["etcd"]).then(|| words.collect()),
         }
     }
+}
+
+fn expand_script(script: &str, environment: &Environment) -> String {
+    expand(&script.replace("\\\n", ""), |whole, name| {
+        let value = environment.get(name).filter(|_| !whole.starts_with("$("));
+        Some(value.map_or(UNKNOWN, String::as_str).to_owned())
+    })
+}
+
+/// Guesses the value of one of etcd's flags from its last use in a command that runs a script.
+pub(super) fn script_flag(
+    command: &[String],
+    flag: &str,
+    environment: &Environment,
+) -> Option<String> {
+    let script = expand_script(&command.join(" "), environment);
+    let lines = script.lines().filter(|line| !line.trim_start().starts_with('#'));
+    let words: Vec<_> = lines.flat_map(split).collect();
+    words.iter().enumerate().rev().find_map(|(at, word)| {
+        let value = match word.strip_prefix('-')?.trim_start_matches('-').strip_prefix(flag)? {
+            "" => words.get(at + 1)?,
+            rest => rest.strip_prefix('=')?,
+        };
+        Some(value.trim_end_matches(';').to_owned())
+    })
 }

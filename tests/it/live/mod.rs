@@ -3,6 +3,7 @@
 mod client;
 mod client_cluster;
 mod client_security;
+mod containers;
 mod differential;
 mod doctors;
 mod ekd_cluster;

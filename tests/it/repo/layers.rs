@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 /// The layers, lowest first. A module may use only lower layers.
 const LAYERS: [&[&str]; 9] = [
     &["diagnostic", "signals"],
-    &["disk", "pb", "calendar", "duration", "framing", "parallel", "shell", "size", "text"],
-    &["bolt", "wal", "snap", "mvcc", "kubernetes", "tls"],
+    &["disk", "pb", "calendar", "duration", "framing", "host", "parallel", "shell", "size", "text"],
+    &["bolt", "wal", "snap", "mvcc", "kubernetes", "tls", "container"],
     &["schema", "data_dir", "input", "analysis"],
     &["store", "inspect", "maintain", "client", "server_log"],
     &["ops"],
@@ -42,6 +42,8 @@ const CMD_MAY_USE: &[&str] = &[
     "local_cluster",
     "doctor",
     "server_log",
+    "container",
+    "host",
 ];
 
 fn layer(module: &str) -> Option<usize> {

@@ -17,6 +17,7 @@ pub(crate) mod files;
 pub(crate) mod fixtures;
 pub(crate) mod frames;
 pub(crate) mod grpc_stream;
+pub(crate) mod host;
 pub(crate) mod in_memory;
 pub(crate) mod linearizability;
 pub(crate) mod node;

@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 
 use crate::cmd::config::contexts::{ClusterContext, ContextError, Contexts, config_path};
 use crate::cmd::ctl::session::Context;
+use crate::cmd::workload::CONTAINER_HINT;
 use crate::cmd::{Error, Exit, formats};
 use show::{Details, List, show};
 
@@ -122,8 +123,9 @@ pub(crate) fn run(command: &ContextCommand, context: &mut Context) -> Result<(),
         ContextCommand::Add(args) => {
             let name = name(&args.args)?;
             let cluster = flags::collect(Some(args), args.read_only, context)?;
-            if cluster.endpoints.is_empty() && cluster.discovery_srv.is_none() {
-                return Err(Error::usage("context add requires --endpoints or --discovery-srv"));
+            if !cluster.selects_cluster() {
+                return Err(Error::usage("context add requires --endpoints or --discovery-srv")
+                    .hint(CONTAINER_HINT));
             }
             save(&file, &name, cluster, args.force, args.make_current, context)
         }

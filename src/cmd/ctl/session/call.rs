@@ -13,6 +13,7 @@ use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine, client_warns};
 use crate::cmd::output::{OutputOptions, warn, write_stderr_line};
 use crate::cmd::rpc_error::LIST_MEMBERS;
+use crate::cmd::workload::CONTAINER_HINT;
 use crate::cmd::{Error, Exit, Mode};
 use crate::diagnostic::Diagnostic;
 use crate::pb::errors;
@@ -171,10 +172,11 @@ impl Session {
             let (endpoint, text) = self.attempt(error);
             self.log_attempt(method, endpoint.as_ref(), &text);
         }
-        let failure = match self.certificate_hint(error) {
+        let failure = match self.workload_hint(error).or_else(|| self.certificate_hint(error)) {
             Some(hint) => Error::from(error).without_hints().hint(hint),
             None => error.into(),
         };
+        let failure = failure.hints(self.found_no_etcd(error).then_some(CONTAINER_HINT));
         match self.endpoint_origin(error) {
             Some(note) => failure.map_diagnostic(|it| it.note(note)),
             None => failure,

@@ -1,5 +1,6 @@
 //! Resolves flags, environment variables and the saved context into connection settings.
 
+use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::io;
 use std::path::PathBuf;
@@ -7,7 +8,7 @@ use std::time::Instant;
 
 use clap::{Args, FromArgMatches};
 
-use super::{Behavior, Session, Setup, password_file, runtime};
+use super::{Behavior, Reach, Session, Setup, password_file, runtime, workload};
 use crate::client::choice::ClusterPin;
 use crate::client::{self, Identity, Tls};
 use crate::cmd::analysis::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
@@ -18,6 +19,7 @@ use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::output::{Format, Output, OutputOptions, Show, stderr, warn, write_stderr};
 use crate::cmd::{Error, Exit, Mode, password};
+use crate::container::Routes;
 use crate::pb::redact::debug_only;
 
 const PREFIX: &str = "ETCDCTL";
@@ -32,6 +34,7 @@ pub(crate) struct Context {
     /// The global flags from the command line.
     pub(crate) globals: Globals,
     pub(crate) inherited: Inherited,
+    pub(crate) reach: Reach,
     started: Instant,
     /// Whether the user was prompted for a password.
     pub(super) asked_for_password: bool,
@@ -64,6 +67,7 @@ impl Context {
             words,
             globals,
             inherited,
+            reach: Reach::Any,
             started,
             asked_for_password: false,
             may_prompt: true,
@@ -143,6 +147,7 @@ impl Context {
         let mut read_only = None;
         if self.behavior.uses_saved_settings {
             password_file::apply(&mut inherited, &self.inherited)?;
+            workload::choose_target(&mut inherited, &self.inherited)?;
             let applied = config::contexts::apply(&mut inherited, &self.inherited, self.may_prompt)
                 .map_err(Error::usage)?;
             read_only = applied.read_only.map(|name| format!("context {name}"));
@@ -193,9 +198,18 @@ impl Context {
             identity,
             pin,
             read_only,
+            routes: Routes::default(),
+            expected_members: BTreeMap::new(),
         };
+        if let Some(selector) = setup.globals.selector()? {
+            setup.reach_workload(selector, self.reach)?;
+            self.started = Instant::now();
+        }
         if !setup.globals.member.is_empty() {
-            setup.globals.endpoints = setup.member_endpoints()?;
+            let members = setup.member_endpoints()?;
+            setup.globals.endpoints =
+                members.iter().map(|(endpoint, _)| endpoint.clone()).collect();
+            setup.expected_members = members.into_iter().collect();
             self.started = Instant::now();
         }
         Ok(setup)
@@ -261,7 +275,7 @@ impl Context {
             key: file("key", &globals.key)?,
             ca_may_be_empty: ca.is_some() && self.behavior.validates_as_clientv3,
             ca,
-            server_name: None,
+            server_name: globals.tls_server_name.clone().filter(|name| !name.is_empty()),
             skip_verify: globals.insecure_skip_tls_verify,
             required: !globals.insecure_transport,
         })
@@ -309,6 +323,8 @@ impl Context {
             identity,
             pin: ClusterPin::strict(|message| warn(message)),
             read_only: None,
+            routes: Routes::default(),
+            expected_members: BTreeMap::new(),
         }
     }
 
@@ -389,7 +405,7 @@ fn discover(globals: &mut Globals, tls: &mut Tls) -> Result<(), Error> {
             secure
         });
         // Verify the requested domain, because forged SRV records could name any host.
-        tls.server_name = Some(domain.clone());
+        tls.server_name.get_or_insert_with(|| domain.clone());
     }
     if !found.is_empty() {
         globals.endpoints = found;

@@ -67,8 +67,8 @@ impl MemberRef {
 }
 
 impl Setup {
-    /// Returns an endpoint for each member that `--member` names, in that order.
-    pub(super) fn member_endpoints(&self) -> Result<Vec<String>, Error> {
+    /// Returns an endpoint and the ID of each member that `--member` names, in that order.
+    pub(super) fn member_endpoints(&self) -> Result<Vec<(String, u64)>, Error> {
         let session = self.connect(&self.globals.endpoints)?;
         let client = session.client.within(session.timeout().min(MAX_LOOKUP_TIMEOUT));
         let topology =
@@ -85,7 +85,7 @@ impl Setup {
             })?;
             let location = topology.locate(&client, member).await;
             match location.status {
-                Ok(_) => Ok(location.endpoint),
+                Ok(_) => Ok((location.endpoint, member.id)),
                 Err(why) => Err(Error::new(format!("member {name} is unreachable: {why}"))),
             }
         });

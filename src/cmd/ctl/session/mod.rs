@@ -19,6 +19,7 @@ mod runtime;
 mod setup;
 mod source;
 mod targets;
+mod workload;
 
 pub(crate) use behavior::Behavior;
 pub(crate) use call::Session;
@@ -29,3 +30,4 @@ pub(crate) use runtime::{CommandRuntime, runtime};
 pub(crate) use setup::Setup;
 pub(crate) use source::verdict;
 pub(crate) use targets::Target;
+pub(crate) use workload::{Reach, choose_target};

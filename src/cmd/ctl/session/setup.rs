@@ -1,5 +1,6 @@
 //! Creates clients from the resolved connection settings.
 
+use std::collections::BTreeMap;
 use std::io;
 use std::path::PathBuf;
 use std::rc::Rc;
@@ -16,6 +17,7 @@ use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::check_client_level;
 use crate::cmd::output::{OutputOptions, Show, warn};
 use crate::cmd::{Error, Exit, Mode, config};
+use crate::container::Routes;
 use crate::tls::{self, PemFile};
 
 /// Connection and output settings, merged from all sources.
@@ -35,6 +37,10 @@ pub(crate) struct Setup {
     pub(crate) pin: Arc<ClusterPin>,
     /// The name of the read-only context that is in effect, as errors show it.
     pub(crate) read_only: Option<String>,
+    /// The containers or Pods behind the endpoints, with `--container` or `--pod`.
+    pub(crate) routes: Routes,
+    /// The member that `--member` chose at each endpoint.
+    pub(super) expected_members: BTreeMap<String, u64>,
 }
 
 impl Setup {
@@ -102,6 +108,8 @@ impl Setup {
         let proxy = Proxy::new(&variable("HTTPS_PROXY"), &variable("NO_PROXY"));
         Client::builder(settings)
             .proxy(proxy)
+            .routes(self.routes.clone())
+            .expect_members(self.expected_members.clone())
             .check_members(self.behavior.pins_cluster)
             .detect_restores(self.behavior.pins_cluster)
             .pin(self.pin.clone())

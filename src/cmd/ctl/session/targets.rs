@@ -62,6 +62,7 @@ impl Setup {
         runtime: &Rc<CommandRuntime>,
         context: &mut Context,
     ) -> Result<Vec<Target>, Error> {
+        self.open_targets(cluster)?;
         if !cluster {
             return Ok(self.globals.endpoints.iter().cloned().map(Target::at).collect());
         }

@@ -45,7 +45,7 @@ pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Erro
     if arguments.len() > 1 || args.quorum_lost {
         if args.node.is_given() {
             return Err(Error::usage(
-                "--config, --log and --root are for one member, without --quorum-lost",
+                "--container, --pod, --config, --log and --root are for one member, without --quorum-lost",
             ));
         }
         return compare(args, &arguments, version, context);

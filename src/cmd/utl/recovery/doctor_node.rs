@@ -4,8 +4,9 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use super::common::SourceArgs;
-use super::{Context, Error, Exit};
+use super::{Context, Error, Exit, container_data};
 use crate::cmd::output::escape_controls;
+use crate::cmd::workload::WorkloadArgs;
 use crate::cmd::{Progress, member_config};
 use crate::doctor::offline::node::{Node, NodeReport, Root, Settings, diagnose_node};
 use crate::doctor::offline::{Diagnosis, EtcdVersion, Start};
@@ -13,6 +14,8 @@ use crate::server_log::{self, LogReader, Options, Report, Time};
 
 #[derive(Debug, clap::Args)]
 pub(super) struct NodeArgs {
+    #[command(flatten)]
+    workload: WorkloadArgs,
     /// The member's Pod manifest, systemd unit, environment file or YAML file
     #[arg(long, value_name = "file")]
     config: Option<PathBuf>,
@@ -26,7 +29,10 @@ pub(super) struct NodeArgs {
 
 impl NodeArgs {
     pub(super) fn is_given(&self) -> bool {
-        self.config.is_some() || self.root.is_some() || !self.log.is_empty()
+        self.workload.is_given()
+            || self.config.is_some()
+            || self.root.is_some()
+            || !self.log.is_empty()
     }
 
     pub(super) fn diagnose(
@@ -38,20 +44,27 @@ impl NodeArgs {
         if let Some(root) = self.root.as_ref().filter(|root| !root.is_dir()) {
             return Err(Error::usage(format!("--root {} is not a directory", root.display())));
         }
+        if self.workload.is_given() && (self.config.is_some() || self.root.is_some()) {
+            return Err(Error::usage(
+                "--container and --pod cannot be used with --config or --root",
+            ));
+        }
+        let workload = self.workload.find(Exit::CannotTell)?;
         let root = self.root.as_deref().map(Root::at).unwrap_or_default();
         let data_dir = (!source.is_empty()).then(|| source.unpack(context)).transpose()?;
         let is_discovery = self.config.is_none() && (source.is_empty() || self.root.is_some());
-        let mut settings = match &self.config {
-            Some(file) => member_config::load(file, &root)?,
-            None if is_discovery => member_config::discover(&root)?,
-            None => Settings {
+        let mut settings = match (&workload, &self.config) {
+            (Some(workload), _) => member_config::load_workload(workload)?,
+            (_, Some(file)) => member_config::load(file, &root)?,
+            _ if is_discovery => member_config::discover(&root)?,
+            _ => Settings {
                 skipped: vec!["the settings and certificates: pass --config FILE".to_owned()],
                 ..Settings::default()
             },
         };
         let now = Time::now();
         let log = match &self.log[..] {
-            [] if is_discovery => {
+            [] if is_discovery || workload.is_some() => {
                 member_config::read_log(&settings, now).map_err(|it| it + "; pass --log FILE")
             }
             [] => Err("pass --log FILE".to_owned()),
@@ -68,8 +81,11 @@ impl NodeArgs {
             Err(reason) => settings.skipped.push(format!("the log: {reason}")),
         }
         let is_unpacked = data_dir.as_ref().is_some_and(|path| context.reader.is_unpacked(path));
+        let copy =
+            if source.is_empty() { container_data::copy(&settings, context) } else { Ok(None) };
+        settings.skipped.extend(copy.as_ref().err().map(|it| format!("a copy of the data: {it}")));
         let _progress = Progress::start(context.mode, "diagnosing");
-        let mut diagnosis = diagnose_node(&Node {
+        let node = Node {
             settings: &settings,
             log: log.as_ref().ok(),
             data_dir: data_dir.as_deref(),
@@ -78,7 +94,11 @@ impl NodeArgs {
             version,
             opening: &context.reader.opening,
             now,
-        });
+        };
+        if let Ok(Some(copy)) = &copy {
+            return Ok(copy.diagnose(&node));
+        }
+        let mut diagnosis = diagnose_node(&node);
         diagnosis.path = context.reader.name_of(Path::new(&diagnosis.path)).display().to_string();
         Ok(diagnosis)
     }

@@ -2,6 +2,7 @@
 
 mod auth;
 mod common;
+mod container_data;
 mod doctor;
 mod doctor_node;
 mod salvage;
@@ -28,6 +29,7 @@ pub(super) enum Command {
         after_help = "Exit codes: 0 if etcd would start and needs no repair, 1 if not, 2 if \
              that cannot be determined.",
         after_long_help = "  ekutl doctor\n  ekutl doctor --config etcd.yaml --log etcd.log\n  \
+                           ekutl doctor --container milvus-etcd\n  ekutl doctor --pod apisix/etcd-0\n  \
                            ekutl doctor /var/lib/etcd\n  ekutl doctor data --etcd-version 3.7\n  \
                            ekutl doctor etcd-1.tar.gz etcd-2.tar.gz etcd-3.tar.gz",
         arg = reader_timeout(),

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use super::{Installer, Root};
+use crate::container::{State, Workload};
 use crate::doctor::offline::EtcdVersion;
 
 /// Stands for a part of a value that only the running system knows. No argument can contain it.
@@ -14,6 +15,12 @@ pub(crate) const UNKNOWN: &str = "\0";
 pub(crate) struct Settings {
     pub(crate) root: Root,
     pub(crate) installer: Option<Installer>,
+    /// The container or Pod that `--container` or `--pod` named.
+    pub(crate) workload: Option<Workload>,
+    /// What the container runtime says about etcd.
+    pub(crate) state: Option<State>,
+    /// Nothing shows that etcd's files are on this machine, so no local path stands for them.
+    pub(crate) is_remote: bool,
     /// The files that were read, the main one first.
     pub(crate) files: Vec<PathBuf>,
     /// The values that apply, by flag name. A boolean is `true` or `false`.
@@ -43,7 +50,7 @@ pub(crate) struct Settings {
 
 pub(crate) struct Mount {
     pub(crate) container: PathBuf,
-    /// `None` unless it is a `hostPath` volume.
+    /// `None` if the volume has no known path on the host.
     pub(crate) host: Option<PathBuf>,
 }
 
@@ -98,6 +105,14 @@ impl Settings {
         if value.contains(UNKNOWN) {
             return Err("depends on a variable whose value is unknown".to_owned());
         }
+        let inside = || match self.workload {
+            Some(Workload::Container(_)) => format!("is {value}, which is inside the container"),
+            _ if self.is_remote => format!("is {value}, which is inside the Pod"),
+            _ => format!("is {value}, which is on no hostPath volume of the Pod"),
+        };
+        if self.is_remote {
+            return Err(inside());
+        }
         let path = self.working_directory.as_deref().unwrap_or(Path::new("")).join(value);
         if path.is_relative() {
             return Err(format!("is {value}, and etcd's working directory is unknown"));
@@ -105,7 +120,7 @@ impl Settings {
         if self.is_wrapped && !self.root.locate(&path).exists() {
             return Err(format!("is {value}, which may be a path inside a container"));
         }
-        if self.mounts.is_empty() {
+        if self.mounts.is_empty() && self.workload.is_none() {
             return Ok(self.root.locate(path));
         }
         let mounts = self.mounts.iter();
@@ -116,26 +131,48 @@ impl Settings {
             Some((Some(host), rest)) => {
                 Ok(self.root.locate(host.iter().chain(rest).collect::<PathBuf>()))
             }
-            _ => Err(format!("is {value}, which is on no hostPath volume of the Pod")),
+            _ => Err(inside()),
         }
     }
 
     pub(crate) fn data_dir(&self) -> Result<PathBuf, String> {
         match self.path("data-dir")? {
             Some(path) => Ok(path),
-            None if self.is_complete => {
-                let name = self.values.get("name").map_or("default", String::as_str);
-                self.locate(&format!("{name}.etcd"))
-                    .map_err(|reason| format!("the default --data-dir {reason}"))
-            }
+            None if self.is_complete => self
+                .locate(&self.default_data_dir())
+                .map_err(|reason| format!("the default --data-dir {reason}")),
             None => Err("the configuration does not set --data-dir".to_owned()),
         }
+    }
+
+    /// Returns the data directory as etcd sees it.
+    pub(crate) fn own_data_dir(&self) -> Option<PathBuf> {
+        let default = || self.is_complete.then(|| self.default_data_dir());
+        let value = self.values.get("data-dir").cloned().or_else(default)?;
+        let path = self.working_directory.as_deref().unwrap_or(Path::new("")).join(&value);
+        (path.is_absolute() && !value.contains(UNKNOWN)).then_some(path)
+    }
+
+    fn default_data_dir(&self) -> String {
+        format!("{}.etcd", self.values.get("name").map_or("default", String::as_str))
+    }
+
+    /// Returns whether a member without data would look for other members.
+    pub(crate) fn has_peers(&self) -> bool {
+        let entries = self.list("initial-cluster");
+        let mut names = entries.iter().map(|entry| entry.split('=').next());
+        names.next().is_some_and(|first| names.any(|name| name != first))
+            || self.text("initial-cluster-state") == Some("existing")
+            || ["discovery-srv", "discovery-token"].iter().any(|flag| self.is_set(flag))
     }
 
     /// Names the files in which the user changes a setting.
     pub(super) fn place(&self) -> String {
         if let Some(name) = self.installer.and_then(Installer::supervisor) {
             return format!("the etcd-arg setting of {name}");
+        }
+        if let Some(workload) = self.workload.as_ref().filter(|_| self.files.is_empty()) {
+            return format!("the definition of {workload}");
         }
         let files: Vec<_> = self.files.iter().map(|file| file.display().to_string()).collect();
         if files.is_empty() { "etcd's configuration".to_owned() } else { files.join(" or ") }

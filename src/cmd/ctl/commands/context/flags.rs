@@ -9,8 +9,10 @@ use crate::cmd::config::contexts::ClusterContext;
 use crate::cmd::config::{self, readable};
 use crate::cmd::ctl::args;
 use crate::cmd::ctl::globals::Globals;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::{Context, choose_target};
 use crate::cmd::output::write_stderr;
+use crate::cmd::workload::runner;
+use crate::container::Selector;
 
 /// Collects the connection flags. `add` holds the password options of `context add`.
 pub(super) fn collect(
@@ -42,6 +44,10 @@ pub(super) fn collect(
         password_file,
         context: base,
         member,
+        container,
+        pod: _,
+        kube_context: _,
+        tls_server_name,
         debug: _,
         write_out: _,
         hex: _,
@@ -69,8 +75,14 @@ pub(super) fn collect(
         .and_then(|add| non_empty(&add.password_file))
         .or_else(|| password_file.clone())
         .map(OsString::from);
+    choose_target(&mut context.inherited.clone(), &context.inherited)?;
+    let (pod, kube_context) = pinned_pod(&context.globals)?.unzip();
     let cluster = ClusterContext {
         endpoints,
+        container: container.clone(),
+        pod,
+        kube_context,
+        tls_server_name: tls_server_name.clone(),
         cacert: absolute_file("cacert", cacert.as_deref())?,
         cert: absolute_file("cert", cert.as_deref())?,
         key: absolute_file("key", key.as_deref())?,
@@ -97,6 +109,19 @@ pub(super) fn collect(
     check_credentials(&cluster, add.is_some_and(|add| add.store_password))?;
     report_unsaved(context);
     Ok(cluster)
+}
+
+/// Returns `NAMESPACE/NAME` and the kubectl context that `--pod` means now.
+fn pinned_pod(globals: &Globals) -> Result<Option<(String, String)>, Error> {
+    let selector = globals.selector()?.map(|selector| selector.pin_namespace(runner()));
+    match selector.transpose().map_err(Error::usage)? {
+        Some(Selector::Pod { context: Some(context), namespace: Some(namespace), name }) => {
+            Ok(Some((format!("{namespace}/{name}"), context)))
+        }
+        Some(Selector::Pod { .. }) => Err(Error::usage("kubectl has no current context to save")
+            .hint("name one with --kube-context")),
+        _ => Ok(None),
+    }
 }
 
 fn check_credentials(cluster: &ClusterContext, store_secrets: bool) -> Result<(), Error> {

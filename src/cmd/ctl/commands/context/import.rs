@@ -64,7 +64,7 @@ impl Distribution {
         let root =
             std::path::absolute(root).map_err(|error| Error::usage(format!("--root: {error}")))?;
         let path = root.join(self.installer.configuration());
-        let needs_endpoint = cluster.endpoints.is_empty() && cluster.discovery_srv.is_none();
+        let needs_endpoint = !cluster.selects_cluster();
         let manifest = match read_manifest(&path) {
             Err(_) if !needs_endpoint => Value::Null,
             manifest => manifest?,

@@ -28,7 +28,8 @@ impl List<'_> {
             } else {
                 user
             };
-            vec![mark(name).to_owned(), name.clone(), context.endpoints.join(","), user]
+            let target = context.workload().unwrap_or_else(|| context.endpoints.join(","));
+            vec![mark(name).to_owned(), name.clone(), target, user]
         };
         self.0.contexts.iter().map(row).collect()
     }
@@ -51,6 +52,9 @@ impl Show for List<'_> {
                 object.always_text("name", name)?;
                 object.always_flag("current", Some(*name) == current)?;
                 object.texts("endpoints", &context.endpoints)?;
+                object.text("container", context.container.as_deref().unwrap_or_default())?;
+                object.text("pod", context.pod.as_deref().unwrap_or_default())?;
+                object.text("kube_context", context.kube_context.as_deref().unwrap_or_default())?;
                 object.text("user", context.user.as_deref().unwrap_or_default())?;
                 object.flag("read_only", context.read_only == Some(true))
             })

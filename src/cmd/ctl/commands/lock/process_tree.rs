@@ -13,6 +13,7 @@ use rustix::io::Errno;
 use rustix::process::{Pid, Signal, WaitOptions, kill_process};
 
 use crate::client::run_on_thread;
+use crate::container::forwarding_processes;
 
 /// A process that is not a zombie.
 #[derive(Debug, Clone, Copy)]
@@ -57,7 +58,11 @@ impl ProcessTree {
 
     /// Returns the IDs of the processes that have not exited.
     pub(super) fn running(&mut self) -> Vec<i32> {
+        // A port forward that starts after the command is no part of it.
+        let forwards = forwarding_processes();
         let all = list();
+        let excluded = &self.earlier | &*forwards;
+        drop(forwards);
         let mut found = std::mem::take(&mut self.known);
         // Without a listing, the processes that are already known still get their signals.
         found.retain(|pid| match all.is_empty() {
@@ -66,7 +71,7 @@ impl ProcessTree {
             false => all.iter().any(|process| process.pid == *pid),
         });
         found.insert(own_pid());
-        self.known = descendants(&all, found, &self.earlier);
+        self.known = descendants(&all, found, &excluded);
         self.known.remove(&own_pid());
         self.known.iter().copied().collect()
     }

@@ -1,0 +1,147 @@
+//! Turns `--container` and `--pod` into endpoints, and explains their connection errors.
+
+use std::time::Duration;
+
+use super::{Session, Setup, runtime};
+use crate::client::{self, Cause};
+use crate::cmd::compat::cobra::Inherited;
+use crate::cmd::config::contexts::CLUSTER_FLAGS;
+use crate::cmd::output::{warn, write_stderr};
+use crate::cmd::workload::runner;
+use crate::cmd::{Error, Exit, member_config};
+use crate::container::{Selector, Service};
+
+/// How long the named member may take to open or to answer before the others are tried too.
+const PATIENCE: Duration = Duration::from_secs(3);
+
+/// The members that a command needs. Each Pod costs one kubectl process.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Reach {
+    /// The command acts on each of its endpoints, so only `--cluster` adds the other members.
+    Named,
+    /// The command is short, so it needs the others only if the named member does not serve.
+    Any,
+    All,
+}
+
+/// Leaves only one way to select the cluster. `line` has the flags from the command line, which
+/// override the variables in `inherited`.
+pub(crate) fn choose_target(inherited: &mut Inherited, line: &Inherited) -> Result<(), Error> {
+    if !["container", "pod", "kube-context"].iter().any(|flag| inherited.is_given(flag)) {
+        return Ok(());
+    }
+    let targets = || CLUSTER_FLAGS.into_iter().filter(|flag| *flag != "kube-context");
+    if let Some(typed) = targets().find(|flag| line.is_given(flag)) {
+        for flag in CLUSTER_FLAGS {
+            let applies = line.is_given(flag) || (typed, flag) == ("pod", "kube-context");
+            if inherited.is_given(flag) && !applies {
+                inherited.given.retain(|given| given.name != flag);
+                write_stderr(&format!(
+                    "note: --{typed} overrides the environment variable for --{flag}\n"
+                ));
+            }
+        }
+    }
+    match targets().filter(|flag| inherited.is_given(flag)).collect::<Vec<_>>()[..] {
+        [one, .., other @ ("container" | "pod")] => {
+            Err(Error::usage(format!("--{one} and --{other} cannot be used together")))
+        }
+        _ => Ok(()),
+    }
+}
+
+impl Setup {
+    pub(super) fn reach_workload(&mut self, selector: Selector, reach: Reach) -> Result<(), Error> {
+        let mut runner = runner();
+        if self.inherited.is_given("dial-timeout") && !self.globals.dial_timeout.wait().is_zero() {
+            runner.timeout = self.globals.dial_timeout.wait();
+        }
+        let reach = if self.globals.member.is_empty() { reach } else { Reach::All };
+        // Pinning runs kubectl once more, and only a long command opens a forward much later.
+        let selector = if reach == Reach::Any { Ok(selector) } else { selector.pin(runner) };
+        let workload = selector.and_then(|selector| selector.find(runner));
+        let workload = workload.map_err(|error| Error::with(Exit::BadConnection, error))?;
+        self.add_services([member_config::service(workload)]);
+        if reach == Reach::Named || reach == Reach::Any && self.named_member_serves()? {
+            return Ok(());
+        }
+        self.add_peers();
+        self.open_routes()
+    }
+
+    /// Opens the routes of a command with [`Reach::Named`].
+    pub(super) fn open_targets(&mut self, cluster: bool) -> Result<(), Error> {
+        if !self.globals.member.is_empty() {
+            return Ok(());
+        }
+        if cluster {
+            self.add_peers();
+        }
+        self.open_routes()
+    }
+
+    fn add_services(&mut self, services: impl IntoIterator<Item = Service>) {
+        services.into_iter().for_each(|service| self.routes.add(service));
+        self.globals.endpoints = self.routes.services().map(Service::endpoint).collect();
+        self.configured_endpoints = self.globals.endpoints.clone();
+    }
+
+    fn add_peers(&mut self) {
+        match self.routes.target().map(member_config::peers) {
+            Some(Ok(peers)) => self.add_services(peers),
+            Some(Err(error)) => warn(format_args!("cannot look for other members: {error}")),
+            None => {}
+        }
+    }
+
+    fn open_routes(&self) -> Result<(), Error> {
+        match self.routes.open(Duration::MAX) {
+            Err(error) if !self.globals.wait_for_ready => {
+                Err(Error::with(Exit::BadConnection, error))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn named_member_serves(&self) -> Result<bool, Error> {
+        if !matches!(self.routes.open(PATIENCE), Ok(true)) {
+            return Ok(false);
+        }
+        let client = self.client(&self.globals.endpoints)?.wait_for_ready(false).within(PATIENCE);
+        Ok(runtime()?.block_on(client.serves_reads()))
+    }
+}
+
+impl Session {
+    /// Returns the hint for a failure to connect to a container or a Pod.
+    pub(super) fn workload_hint(&self, error: &client::Error) -> Option<String> {
+        let failures = error.failures();
+        let failure = failures.iter().min_by_key(|it| !it.cause.is_tls_failure())?;
+        let service = self.client.service_at(&failure.endpoint)?;
+        let (workload, tls) = (&service.workload, &self.client.config().tls);
+        let lacks_certificate = service.requires_client_certificate && tls.cert.is_none();
+        Some(match &failure.cause {
+            Cause::UnknownAuthority | Cause::SpeaksTls if lacks_certificate => format!(
+                "{workload} requires TLS and a client certificate; pass --cacert, --cert and --key"
+            ),
+            Cause::SpeaksTls => format!("{workload} requires TLS; pass its CA with --cacert FILE"),
+            Cause::SpeaksPlaintext => format!("{workload} does not use TLS; remove the TLS flags"),
+            Cause::WrongName { .. } => "pass one of these names with --tls-server-name".to_owned(),
+            cause if !cause.is_tls_failure() && matches!(error, client::Error::Unreachable(_)) => {
+                format!("`ekutl doctor {}` checks whether etcd runs", workload.quoted_flags())
+            }
+            _ => return None,
+        })
+    }
+
+    /// Returns whether nothing listens at the default endpoint, or no endpoint's name resolves.
+    pub(super) fn found_no_etcd(&self, error: &client::Error) -> bool {
+        let failures = error.failures();
+        !failures.is_empty()
+            && failures.iter().all(|it| match it.cause {
+                Cause::Refused => client::Config::default().endpoints.contains(&it.endpoint),
+                Cause::Resolve { .. } => true,
+                _ => false,
+            })
+    }
+}

@@ -1,0 +1,69 @@
+//! Copies a container's data for `ekutl doctor`, if this machine cannot read its volume.
+
+use std::fs::{self, File};
+use std::ops::ControlFlow;
+use std::path::{Path, PathBuf};
+
+use super::Context;
+use crate::cmd::Progress;
+use crate::container::Workload;
+use crate::diagnostic::Diagnostic;
+use crate::doctor::offline::node::{Node, Settings, diagnose_node};
+use crate::doctor::offline::{Diagnosis, Start};
+use crate::input::{self, Input};
+use crate::signals::TerminationHook;
+
+/// A temporary copy of a data directory. Its name is `CONTAINER:DIRECTORY`.
+pub(super) struct DataCopy {
+    input: Input,
+    _cleanup: TerminationHook,
+}
+
+impl DataCopy {
+    pub(super) fn diagnose(&self, node: &Node<'_>) -> Diagnosis {
+        let (data_dir, archive) = (Some(self.input.path()), Some(Path::new(self.input.name())));
+        let mut diagnosis = diagnose_node(&Node { data_dir, archive, ..*node });
+        let is_running = diagnosis.node.as_ref().is_some_and(|node| node.running);
+        if is_running && (diagnosis.damaged || diagnosis.start == Start::Fails) {
+            diagnosis = diagnose_node(node);
+            diagnosis.is_inconclusive = true;
+            diagnosis.warnings.push(
+                "the copy of the data is inconsistent, which a write during the copy can cause; \
+                 run the command again, or run it as root on the engine's machine"
+                    .to_owned(),
+            );
+        }
+        let Diagnosis { path, causes, warnings, .. } = &mut diagnosis;
+        for text in causes.iter_mut().chain(warnings).chain([path]) {
+            *text = self.input.display(text);
+        }
+        diagnosis
+    }
+}
+
+/// Returns `None` if the doctor needs no copy, or if the settings do not say what to copy.
+pub(super) fn copy(settings: &Settings, context: &Context) -> Result<Option<DataCopy>, String> {
+    let Some(Workload::Container(container)) = &settings.workload else { return Ok(None) };
+    let Some(directory) = settings.own_data_dir() else { return Ok(None) };
+    // An empty volume proves nothing, because some drivers mount it only while it is in use.
+    let volume = settings.data_dir().ok();
+    if volume.as_ref().is_some_and(|path| fs::read_dir(path.join("member")).is_ok()) {
+        return Ok(None);
+    }
+    let name = PathBuf::from(format!("{}:{}", container.name, directory.display()));
+    let cleanup = TerminationHook::install(input::remove_all_before_exit);
+    let _progress = Progress::start(context.mode, "copying the data");
+    let mut exists = true;
+    let mut fetch = |scratch: &Path| {
+        let path = scratch.join("member.tar");
+        let mut file = File::create(&path).map_err(Diagnostic::new)?;
+        exists = container.archive(&directory.join("member"), &mut file)?;
+        if exists { Ok((path, Vec::new())) } else { Err(Diagnostic::new("found no data there")) }
+    };
+    let options = &context.reader.options;
+    match input::open_fetched(&name, options, &|_, _| ControlFlow::Continue(()), &mut fetch) {
+        Ok(input) => Ok(Some(DataCopy { input, _cleanup: cleanup })),
+        Err(_) if !exists && volume.is_some() => Ok(None),
+        Err(error) => Err(error.to_string()),
+    }
+}

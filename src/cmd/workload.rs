@@ -1,0 +1,52 @@
+//! The flags of `ekutl` that select a container or a Pod, and the errors of that lookup.
+
+use super::{Error, Exit, config};
+use crate::container::{self, Runner, Selector, Workload};
+use crate::server_log::LogReader;
+
+/// The hint for a command that found no etcd.
+pub(super) const CONTAINER_HINT: &str =
+    "if etcd runs in Docker or Kubernetes, pass --container NAME or --pod NAMESPACE/NAME";
+
+#[derive(Debug, clap::Args)]
+pub(super) struct WorkloadArgs {
+    /// Read the etcd in this Docker or Podman container
+    #[arg(long, value_name = "name")]
+    container: Option<String>,
+    /// Read the etcd in this Kubernetes Pod, given as NAME or NAMESPACE/NAME
+    #[arg(long, value_name = "name")]
+    pod: Option<String>,
+    /// kubectl context for --pod (default: the current one)
+    #[arg(long, value_name = "name")]
+    kube_context: Option<String>,
+}
+
+impl WorkloadArgs {
+    pub(super) fn is_given(&self) -> bool {
+        self.container.is_some() || self.pod.is_some() || self.kube_context.is_some()
+    }
+
+    /// Looks up the workload. A failure of the lookup has the exit code `exit`.
+    pub(super) fn find(&self, exit: Exit) -> Result<Option<Workload>, Error> {
+        let [container, pod, context] =
+            [&self.container, &self.pod, &self.kube_context].map(Option::as_deref);
+        let selector = Selector::parse(container, pod, context).map_err(Error::usage)?;
+        let found = selector.map(|selector| selector.pin(runner())?.find(runner()));
+        found.transpose().map_err(|error| Error::with(exit, error))
+    }
+}
+
+pub(super) fn runner() -> Runner {
+    Runner { variable: config::variable, ..Runner::default() }
+}
+
+pub(super) fn read_logs(
+    workload: &Workload,
+    max_lines: Option<u32>,
+    reader: &mut LogReader,
+) -> Result<(), container::Error> {
+    for (name, log) in workload.logs(max_lines)? {
+        reader.read(&name, log);
+    }
+    Ok(())
+}

@@ -1,0 +1,184 @@
+//! Reads a Pod through `kubectl`.
+
+use std::fs::File;
+
+use serde_json::Value;
+
+use super::runner::Call;
+use super::workload::{items, text};
+use super::{Error, Runner, State};
+
+/// The labels that name an application. The Pods of one StatefulSet agree on them.
+const APPLICATION_LABELS: [&str; 3] = ["component", "app.kubernetes.io/name", "app"];
+
+#[derive(Clone, Default)]
+pub(crate) struct Pod {
+    /// `None` means kubectl's current context.
+    pub(crate) context: Option<String>,
+    pub(crate) namespace: String,
+    pub(crate) name: String,
+    pub(crate) manifest: Value,
+    pub(crate) runner: Runner,
+}
+
+impl Pod {
+    pub(super) fn find(
+        context: Option<&str>,
+        namespace: Option<&str>,
+        name: &str,
+        runner: Runner,
+    ) -> Result<Self, Error> {
+        let call = kubectl(&["get", "pod", name, "-o", "json"], context, namespace, runner);
+        let pod = Self::new(&call.json()?, context, runner)
+            .ok_or_else(|| call.failure("it describes no Pod"))?;
+        if pod.etcd_container().is_none() {
+            let names = items(&pod.manifest["spec"]["containers"]).flat_map(|it| text(&it["name"]));
+            let containers = names.collect::<Vec<_>>().join(", ");
+            return Err(Error::AmbiguousPod {
+                pod: format!("{}/{name}", pod.namespace),
+                containers,
+            });
+        }
+        Ok(pod)
+    }
+
+    fn new(manifest: &Value, context: Option<&str>, runner: Runner) -> Option<Self> {
+        Some(Self {
+            context: context.map(str::to_owned),
+            namespace: text(&manifest["metadata"]["namespace"])?.to_owned(),
+            name: text(&manifest["metadata"]["name"])?.to_owned(),
+            manifest: manifest.clone(),
+            runner,
+        })
+    }
+
+    pub(crate) fn etcd_container(&self) -> Option<&Value> {
+        etcd_container(&self.manifest)
+    }
+
+    pub(super) fn call(&self, words: &[&str]) -> Call {
+        kubectl(words, self.context.as_deref(), Some(&self.namespace), self.runner)
+    }
+
+    fn owner(&self) -> &Value {
+        &self.manifest["metadata"]["ownerReferences"][0]
+    }
+
+    /// Returns whether the Pods have one owner, or are the same static Pod on two nodes.
+    pub(super) fn is_sibling(&self, other: &Self) -> bool {
+        match self.static_name() {
+            Some(name) => other.static_name() == Some(name),
+            None => {
+                let is_same = |key: &&str| self.owner()[key] == other.owner()[key];
+                !self.owner().is_null() && ["kind", "name"].iter().all(is_same)
+            }
+        }
+    }
+
+    /// Returns the name of a static Pod without the name of its node.
+    fn static_name(&self) -> Option<&str> {
+        let node = text(&self.owner()["name"]).filter(|_| self.owner()["kind"] == "Node")?;
+        Some(self.name.strip_suffix(node).unwrap_or(&self.name))
+    }
+
+    /// Lists the other Pods of the namespace that may run etcd.
+    pub(super) fn neighbors(&self) -> Result<Vec<Self>, Error> {
+        let labels = &self.manifest["metadata"]["labels"];
+        // A selector only shortens the reply. Other owners can give each member its own labels.
+        let selector = APPLICATION_LABELS
+            .iter()
+            .find_map(|key| Some(format!("{key}={}", text(&labels[key])?)))
+            .filter(|_| matches!(text(&self.owner()["kind"]), Some("StatefulSet" | "Node")));
+        let list = self.call(&["get", "pods", "-o", "json"]).option("-l", selector.as_deref());
+        let list = list.json()?;
+        let pods = items(&list["items"])
+            .filter_map(|manifest| Self::new(manifest, self.context.as_deref(), self.runner));
+        Ok(pods.filter(|pod| pod.name != self.name && pod.etcd_container().is_some()).collect())
+    }
+
+    /// Reads the Pod again. A Deployment gives the successor of a Pod another name.
+    pub(super) fn refresh(&self) -> Result<Self, Error> {
+        match Self::find(self.context.as_deref(), Some(&self.namespace), &self.name, self.runner) {
+            Err(error) if error.is_not_found() && self.deployment().is_some() => {
+                let mut pods = self.neighbors()?;
+                pods.retain(|pod| pod.deployment() == self.deployment());
+                pods.pop()
+                    .filter(|pod| pods.is_empty() && pod.created() > self.created())
+                    .ok_or(error)
+            }
+            result => result,
+        }
+    }
+
+    fn deployment(&self) -> Option<&str> {
+        let hash = text(&self.manifest["metadata"]["labels"]["pod-template-hash"])?;
+        text(&self.owner()["name"])?.strip_suffix(hash)
+    }
+
+    fn created(&self) -> Option<&str> {
+        text(&self.manifest["metadata"]["creationTimestamp"])
+    }
+
+    pub(super) fn logs(&self, tail: Option<&str>) -> Result<Vec<(String, File)>, Error> {
+        let container = self.etcd_container().and_then(|it| text(&it["name"]));
+        let call = self.call(&["logs", &self.name, "--timestamps"]);
+        let call = call.option("-c", container).option("--tail", tail);
+        let mut logs = vec![(self.name.clone(), call.spool(false)?)];
+        // Between two restarts, both requests return the same run. The kubelet may also have
+        // deleted the previous log.
+        let state = State::of_pod(&self.manifest);
+        if state.is_running
+            && state.restarts > 0
+            && let Ok(previous) = call.args(&["--previous"]).spool(false)
+        {
+            logs.insert(0, (format!("{} (previous)", self.name), previous));
+        }
+        Ok(logs)
+    }
+
+    /// Returns the Pod's state, with the failed probes and mounts that only its events show.
+    pub(crate) fn state_with_events(&self) -> Result<State, Error> {
+        let uid = text(&self.manifest["metadata"]["uid"]).unwrap_or_default();
+        // The events of a static Pod carry the UID that the kubelet gave it.
+        let mirror = text(&self.manifest["metadata"]["annotations"]["kubernetes.io/config.mirror"]);
+        let selector = format!("involvedObject.uid={}", mirror.unwrap_or(uid));
+        let list = self.call(&["get", "events", "-o", "json", "--field-selector", &selector]);
+        Ok(State::of_pod(&self.manifest).with_events(&self.manifest, &list.json()?["items"]))
+    }
+}
+
+fn kubectl(words: &[&str], context: Option<&str>, namespace: Option<&str>, runner: Runner) -> Call {
+    runner.call(&["kubectl"]).args(words).option("-n", namespace).option("--context", context)
+}
+
+/// Returns `None` if kubectl has no context, as inside a Pod.
+pub(super) fn current_context(runner: Runner) -> Result<Option<String>, Error> {
+    match kubectl(&["config", "current-context"], None, None, runner).text() {
+        Err(Error::Failed { .. }) => Ok(None),
+        name => Ok(Some(name?).filter(|name| !name.is_empty())),
+    }
+}
+
+pub(super) fn default_namespace(context: &str, runner: Runner) -> Result<String, Error> {
+    let words = ["config", "view", "--minify", "-o", "jsonpath={.contexts[0].context.namespace}"];
+    let name = kubectl(&words, Some(context), None, runner).text()?;
+    Ok(if name.is_empty() { "default".to_owned() } else { name })
+}
+
+/// Returns etcd's container in a Pod manifest, or `None` if no sign singles one out.
+pub(crate) fn etcd_container(manifest: &Value) -> Option<&Value> {
+    fn base_name(path: &Value) -> &str {
+        text(path).and_then(|path| path.rsplit('/').next()).unwrap_or_default()
+    }
+    let signs: [fn(&Value) -> bool; 5] = [
+        |it| it["name"] == "etcd",
+        |it| base_name(&it["command"][0]) == "etcd",
+        |it| items(&it["ports"]).any(|port| port["containerPort"] == 2379),
+        |it| base_name(&it["image"]).contains("etcd"),
+        |_| true,
+    ];
+    let containers = &manifest["spec"]["containers"];
+    let sign = signs.iter().find(|sign| items(containers).any(sign))?;
+    let mut found = items(containers).filter(|it| sign(it));
+    found.next().filter(|_| found.next().is_none())
+}

@@ -1,0 +1,82 @@
+//! What a workload's settings say about the etcd in it, and which workloads form one cluster.
+
+use super::Workload;
+use crate::pb::etcdserverpb::Member;
+
+/// The etcd in a workload. A setting that cannot be read is `None` or empty.
+#[derive(Debug, Clone)]
+pub(crate) struct Service {
+    pub(crate) workload: Workload,
+    pub(crate) member_name: Option<String>,
+    /// The address on which etcd has bound its client port.
+    pub(crate) listener: String,
+    pub(crate) port: u16,
+    pub(crate) uses_tls: Option<bool>,
+    /// The name to expect in the server certificate.
+    pub(crate) server_name: String,
+    pub(crate) requires_client_certificate: bool,
+    pub(crate) peer_urls: Vec<String>,
+    /// The peer URLs of the other members in `--initial-cluster`.
+    pub(crate) initial_peers: Vec<String>,
+    /// The settings start a cluster of one member.
+    pub(crate) starts_alone: bool,
+}
+
+impl Service {
+    /// Returns the endpoint that stands for this service. Only [`super::Routes`] can resolve it.
+    ///
+    /// Unlike a forwarded port or an IP address, it stays the same after a restart. Unlike an
+    /// advertised URL, it is always known and unique.
+    pub(crate) fn endpoint(&self) -> String {
+        let scheme = self.uses_tls.map_or("", |tls| if tls { "https://" } else { "http://" });
+        format!("{scheme}{}:{}", self.host(), self.port)
+    }
+
+    pub(super) fn host(&self) -> String {
+        match &self.workload {
+            Workload::Container(container) => container.name.clone(),
+            Workload::Pod(pod) => format!("{}.{}", pod.name, pod.namespace),
+        }
+    }
+
+    /// Selects the other members of this service's cluster.
+    pub(crate) fn peers_among(&self, mut neighbors: Vec<Self>) -> Vec<Self> {
+        neighbors.retain(|other| self.is_peer(other));
+        // A member's former container may still exist.
+        neighbors.sort_by_key(|other| !other.workload.state().is_running);
+        let mut peers = Vec::<Self>::new();
+        for other in neighbors {
+            if !peers.iter().chain([self]).any(|it| overlap(&it.peer_urls, &other.peer_urls)) {
+                peers.push(other);
+            }
+        }
+        peers
+    }
+
+    fn is_peer(&self, other: &Self) -> bool {
+        let is_sibling = matches!(
+            (&self.workload, &other.workload),
+            (Workload::Pod(one), Workload::Pod(other)) if one.is_sibling(other)
+        );
+        is_sibling && !(self.starts_alone && other.starts_alone)
+            || overlap(&self.initial_peers, &other.peer_urls)
+            || overlap(&other.initial_peers, &self.peer_urls)
+    }
+
+    /// Returns how strongly the settings show that this service runs `member`, if they do.
+    pub(super) fn likeness(&self, member: &Member) -> Option<u8> {
+        let name = self.workload.name();
+        let has_own_host = |url: &String| url.split(['/', '.', ':']).nth(3) == Some(name);
+        if overlap(&self.peer_urls, &member.peer_ur_ls) {
+            Some(2)
+        } else if self.member_name.as_deref().unwrap_or(name) == member.name {
+            Some(1)
+        } else {
+            (self.peer_urls.is_empty() && member.peer_ur_ls.iter().any(has_own_host)).then_some(0)
+        }
+    }
+}
+
+fn overlap(one: &[String], other: &[String]) -> bool {
+    one.iter().any(|url| other.contains(url))
+}

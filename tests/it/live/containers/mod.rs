@@ -1,0 +1,3 @@
+//! Tests on a private Docker host (`docker_*`) and on a private kubeadm node (`manual_kube_*`).
+
+mod reach_docker;
