@@ -17,8 +17,8 @@ def build() -> Path:
     crate, target = ROOT / "benches/compare/client", ROOT / "target"
     # Both libraries then use the versions of tokio, h2 and tonic that etcdkit has locked.
     shutil.copy(ROOT / "Cargo.lock", crate)
-    output("cargo", "build", "--release", "--manifest-path", crate / "Cargo.toml", "--target-dir", target)
-    return target / "release/client-load"
+    output("cargo", "build", "--release", "--examples", "--manifest-path", crate / "Cargo.toml", "--target-dir", target)
+    return target / "release/examples/client-load"
 
 
 def main() -> None:

@@ -3,6 +3,7 @@
 mod formats;
 mod generated;
 mod guides;
+mod install;
 mod layers;
 mod man;
 mod released;
