@@ -55,7 +55,10 @@ pub(crate) fn infer_auth_flag(buckets: &mut Buckets, logs: &[Log]) -> Result<(),
         !buckets.get(Bucket::AuthUsers).is_empty() || !buckets.get(Bucket::AuthRoles).is_empty();
     for log in logs {
         log.each_request(0..=u64::MAX, |_, request| {
-            in_use |= request.header.as_ref().is_some_and(|header| !header.username.is_empty());
+            // etcd logs the name in a client certificate even without auth. The auth revision
+            // stays at 1 until the first user or role is added.
+            let header = request.header.as_ref();
+            in_use |= header.is_some_and(|it| !it.username.is_empty() && it.auth_revision != 1);
         })?;
     }
     if in_use {
