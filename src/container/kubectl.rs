@@ -60,6 +60,11 @@ impl Pod {
         kubectl(words, self.context.as_deref(), Some(&self.namespace), self.runner)
     }
 
+    /// Reads a StatefulSet in the Pod's namespace.
+    pub(crate) fn stateful_set(&self, name: &str) -> Result<Value, Error> {
+        self.call(&["get", &format!("statefulset/{name}"), "-o", "json"]).json()
+    }
+
     fn owner(&self) -> &Value {
         &self.manifest["metadata"]["ownerReferences"][0]
     }

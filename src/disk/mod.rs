@@ -9,6 +9,7 @@
 
 mod atomic_file;
 mod error;
+mod exchange;
 mod fields;
 mod image;
 mod lockable;
@@ -29,6 +30,7 @@ mod zeros;
 
 pub(crate) use atomic_file::AtomicFile;
 pub use error::{Corrupt, Error};
+pub(crate) use exchange::Exchange;
 pub use fields::{Fields, Short};
 pub use image::{Image, Memory, has_large_hole};
 pub use lockable::Lockable;
@@ -44,6 +46,7 @@ pub use real::OnDisk;
 #[doc(hidden)]
 pub use simulator::Simulator;
 pub use sparse::copy_sparse;
+pub(crate) use storage::unused_path;
 pub use storage::{Handle, Lock, Name, Open, Storage, Window, clean, parent_of, with_suffix};
 pub use unsynced::Unsynced;
 pub(crate) use zeros::{first_not_zero, is_zero};

@@ -34,7 +34,7 @@ use inode::{Inode, SECTOR, put_sector, sector_of};
 pub use random::Random;
 
 use super::memory::{fault, normalize};
-use super::{Error, Handle, Name, Open, Storage};
+use super::{Error, Exchange, Handle, Name, Open, Storage};
 
 /// An error to inject.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -293,6 +293,18 @@ impl Fault {
             Fault::Io => rustix::io::Errno::IO,
         };
         Error::Failed { operation, file: path.to_owned(), source: errno.into() }
+    }
+}
+
+impl Exchange for Simulator {
+    fn exchange(&self, one: &Path, other: &Path) -> Result<(), Error> {
+        let mut state = self.state();
+        let missing = || fault("exchange", one, io::ErrorKind::NotFound);
+        let nodes = state.find(one).zip(state.find(other)).ok_or_else(missing)?;
+        let (parent, one_name) = state.locate("exchange", one)?;
+        let (_, other_name) = state.locate("exchange", other)?;
+        let change = Change::Exchange([(one_name, nodes.1), (other_name, nodes.0)]);
+        state.change_entries("exchange", one, vec![(parent, change)])
     }
 }
 

@@ -182,6 +182,17 @@ pub fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
     path.with_file_name(name)
 }
 
+/// Appends `suffix` to the file name, and also a number if that path is taken.
+pub(crate) fn unused_path(path: &Path, suffix: &str, is_taken: impl Fn(&Path) -> bool) -> PathBuf {
+    let mut candidate = with_suffix(path, suffix);
+    let mut number = 1;
+    while is_taken(&candidate) {
+        number += 1;
+        candidate = with_suffix(path, &format!(".{number}{suffix}"));
+    }
+    candidate
+}
+
 /// One open file.
 pub trait Handle: Send + Sync + Debug {
     /// Returns the path that the file was opened with. A rename does not change it.

@@ -63,6 +63,11 @@ pub(super) enum Defect {
     },
     MissingUsage(Usage),
     UnknownAuthority,
+    /// It has none of the names in a flag such as `--peer-cert-allowed-cn`.
+    NotAllowed {
+        flag: &'static str,
+        names: Vec<String>,
+    },
     Other(String),
 }
 
@@ -85,6 +90,7 @@ impl Defect {
             }
             Self::MissingUsage(usage) => format!("reissue it with {}", usage.name()),
             Self::UnknownAuthority => "reissue it from the cluster's CA".to_owned(),
+            Self::NotAllowed { names, .. } => format!("reissue it for {}", names.join(" or ")),
             Self::Other(_) => "reissue it".to_owned(),
         }
     }
@@ -102,6 +108,7 @@ impl fmt::Display for Defect {
             }
             Self::MissingUsage(usage) => write!(f, "lacks the extended key usage {}", usage.name()),
             Self::UnknownAuthority => f.write_str("is not signed by a trusted CA"),
+            Self::NotAllowed { flag, .. } => write!(f, "has no name that --{flag} allows"),
             Self::Other(problem) => f.write_str(problem),
         }
     }

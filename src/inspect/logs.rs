@@ -44,6 +44,7 @@ pub use blocks::each_entry;
 pub(crate) use blocks::{try_each_entry, workers};
 pub(crate) use superseded::Superseded;
 pub use touches::KeyFilter;
+pub(crate) use touches::each_put;
 
 /// A `.snap` file that could not be read.
 #[derive(Debug)]

@@ -35,6 +35,20 @@ pub struct MemberFacts {
     pub is_learner: bool,
 }
 
+impl MemberFacts {
+    /// Copies the settings that this record lacks from another record of the same member.
+    pub(crate) fn fill_in(&mut self, other: &Self) {
+        fn fill<T: Clone + Default + PartialEq>(value: &mut Option<T>, other: &Option<T>) {
+            if value.as_ref().is_none_or(|value| *value == T::default()) {
+                value.clone_from(other);
+            }
+        }
+        fill(&mut self.name, &other.name);
+        fill(&mut self.peer_urls, &other.peer_urls);
+        fill(&mut self.client_urls, &other.client_urls);
+    }
+}
+
 /// The membership according to one source.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Membership {

@@ -1,10 +1,10 @@
-//! Finds what an operator must know before starting a cluster on a restored database.
+//! Finds what an operator must know before a restore, and before starting a cluster on its result.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Database, OpenError};
+use super::{Database, MemberFacts, MembersReport, OpenError};
 use crate::kubernetes::ObjectKey;
-use crate::mvcc::KeyValue;
+use crate::mvcc::{KeyValue, RowKey};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::schema::{self, Bucket, Row};
 
@@ -41,4 +41,33 @@ pub(crate) fn has_kubernetes_keys(database: &Database<'_>) -> Result<bool, OpenE
         cursor.forward()?;
     }
     Ok(false)
+}
+
+/// Returns the revision of the last row, or 0 if there is none.
+pub(crate) fn newest_revision(database: &Database<'_>) -> Result<u64, OpenError> {
+    let Some(bucket) = database.tx().bucket(Bucket::Key.name().as_bytes())? else { return Ok(0) };
+    let mut cursor = bucket.cursor();
+    cursor.last()?;
+    let row = cursor.entry()?.and_then(|entry| RowKey::decode(entry.key).ok());
+    Ok(row.map_or(0, |row| row.revision.main.unsigned_abs()))
+}
+
+/// Takes the members from the most reliable source, and missing details from the others.
+pub(crate) fn stored_members(report: &MembersReport) -> BTreeMap<u64, MemberFacts> {
+    let sources = [&report.log, &report.database, &report.snap].into_iter().flatten();
+    let lists = sources.map(|source| &source.members);
+    let mut members = lists.clone().find(|list| !list.is_empty()).cloned().unwrap_or_default();
+    for (id, other) in lists.flatten() {
+        members.entry(*id).and_modify(|member| member.fill_in(other));
+    }
+    members
+}
+
+/// Returns the member's ID if the files agree that it has no peers. A `.snap` file can be too old
+/// to show that.
+pub(crate) fn only_member(report: &MembersReport) -> Option<u64> {
+    let sources = [&report.log, &report.database].into_iter().flatten();
+    let mut ids = sources.flat_map(|source| source.members.keys().chain(&source.unread)).copied();
+    let first = ids.next()?;
+    ids.chain(report.writer.map(|writer| writer.node_id)).all(|id| id == first).then_some(first)
 }

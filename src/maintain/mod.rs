@@ -19,7 +19,7 @@ mod migrate;
 mod peer_url;
 mod restore;
 
-pub(crate) use crate::disk::AtomicFile;
+pub(crate) use crate::disk::{AtomicFile, unused_path};
 pub use crate::disk::{Error as DiskError, OnDisk, Storage};
 pub use crate::pb::write::Release;
 pub use crate::schema::Version;
@@ -30,7 +30,7 @@ pub use disk_speed::{DiskTimings, Probe, SpeedError, measure};
 pub use lock::LockError;
 pub use migrate::{MigrateError, Migrated, OLDEST_TARGET_VERSION, Obstacle, Plan, migrate, plan};
 pub use peer_url::PeerUrl;
-pub(crate) use restore::RestoreOptions;
+pub(crate) use restore::{InPlaceError, RestoreOptions, expect_stopped};
 pub use restore::{
     Occupant, Restore, RestoreError, Restored, SEGMENT_BYTES, check_target, restore,
 };

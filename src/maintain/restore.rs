@@ -14,6 +14,7 @@
 //! the final renames leaves its data in `.unfinished` directories.
 
 mod copy;
+mod in_place;
 mod target;
 
 use std::path::{Path, PathBuf};
@@ -33,6 +34,7 @@ use crate::wal::{
 use super::cluster::{ClusterError, InitialCluster, cluster_id};
 
 use copy::{SnapshotFile, Source};
+pub(crate) use in_place::{InPlaceError, expect_stopped};
 pub use target::Occupant;
 use target::Target;
 
@@ -92,12 +94,20 @@ impl RestoreOptions {
         plan: &Restore<'_>,
     ) -> Result<Restored, RestoreError> {
         let mut target = Target::check(&**storage, plan, self.adopt_directory)?;
-        let source = match &self.image {
+        let source = self.source(&**storage, plan)?;
+        build_member(storage, plan, source.as_ref(), &mut target).inspect_err(|_| target.undo())
+    }
+
+    fn source(
+        &self,
+        storage: &dyn Storage,
+        plan: &Restore<'_>,
+    ) -> Result<Option<Source>, RestoreError> {
+        Ok(match &self.image {
             _ if plan.placed => None,
             Some(image) => Some(Source::Image(image.clone())),
-            None => Some(Source::File(SnapshotFile::open(&**storage, plan)?)),
-        };
-        build_member(storage, plan, source.as_ref(), &mut target).inspect_err(|_| target.undo())
+            None => Some(Source::File(SnapshotFile::open(storage, plan)?)),
+        })
     }
 }
 

@@ -33,6 +33,9 @@ pub(in crate::cmd) fn load_workload(workload: &Workload) -> Result<Settings, Err
         },
     }
     launch.apply(&mut settings)?;
+    // Without this list, the printed commands have a placeholder.
+    let peers = peers(&service(workload.clone())).unwrap_or_default();
+    settings.peers = peers.into_iter().map(|peer| peer.workload).collect();
     Ok(settings)
 }
 

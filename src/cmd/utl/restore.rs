@@ -4,6 +4,7 @@
 //! cluster, the target directories, and then the input.
 
 mod advice;
+mod in_place;
 mod source;
 
 use std::ffi::OsString;
@@ -61,6 +62,9 @@ pub(super) struct RestoreArgs {
     /// Create the WAL here instead of in the data directory
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true, value_hint = DirPath)]
     wal_dir: OsString,
+    /// Replace the data of the stopped member in --data-dir, and keep the old data
+    #[arg(long, help_heading = NATIVE_ONLY)]
+    in_place: bool,
     /// Restore all of these members at once, as name=URL pairs
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true, help_heading = NATIVE_ONLY)]
     member: String,
@@ -83,9 +87,24 @@ pub(super) fn run(args: &RestoreArgs, context: &mut Context) -> Result<(), Error
         return Err(Error::usage("snapshot restore requires exactly one argument"));
     };
     check_flags(args, context)?;
+    if args.in_place {
+        return in_place::run(args, Path::new(file), context);
+    }
     if !args.member.is_empty() {
         return restore_cluster(args, Path::new(file), context);
     }
+    let cluster = parse_cluster(args, context)?;
+    let data_dir = match args.data_dir.is_empty() {
+        true => PathBuf::from(format!("{}.etcd", args.name)),
+        false => PathBuf::from(&args.data_dir),
+    };
+    let wal_dir = PathBuf::from(&args.wal_dir);
+    let wal_dir = Some(&*wal_dir).filter(|wal_dir| !wal_dir.as_os_str().is_empty());
+    let plan = plan(args, Path::new(file), &cluster, &args.name, &data_dir, wal_dir);
+    restore_members(args, Path::new(file), vec![plan], context)
+}
+
+fn parse_cluster(args: &RestoreArgs, context: &Context) -> Result<InitialCluster, Error> {
     let urls = &args.initial_advertise_peer_urls;
     let advertised = PeerUrl::parse_all(urls.split(','))
         .map_err(flag_error("--initial-advertise-peer-urls", urls))?;
@@ -97,14 +116,7 @@ pub(super) fn run(args: &RestoreArgs, context: &mut Context) -> Result<(), Error
         Mode::Native => Duration::ZERO,
     };
     cluster.verify(&args.name, &advertised, &Resolver { lookup: &lookup, patience })?;
-    let data_dir = match args.data_dir.is_empty() {
-        true => PathBuf::from(format!("{}.etcd", args.name)),
-        false => PathBuf::from(&args.data_dir),
-    };
-    let wal_dir = PathBuf::from(&args.wal_dir);
-    let wal_dir = Some(&*wal_dir).filter(|wal_dir| !wal_dir.as_os_str().is_empty());
-    let plan = plan(args, Path::new(file), &cluster, &args.name, &data_dir, wal_dir);
-    restore_members(args, Path::new(file), vec![plan], context)
+    Ok(cluster)
 }
 
 fn check_flags(args: &RestoreArgs, context: &Context) -> Result<(), Error> {
@@ -209,26 +221,31 @@ fn restore_members(
     for plan in &plans {
         let plan = Restore { snapshot: &source.path, ..*plan };
         let progress = Progress::start(context.mode, "restoring");
-        let Restored { member_id, cluster_id, members, revision } =
+        let restored =
             options.restore(&storage, &plan).map_err(|error| source.explain(error, context))?;
         drop(progress);
-        if context.mode == Mode::Compat {
-            log_members(plan.cluster, cluster_id, &members);
-        }
-        context.note(format_args!(
-            "restored revision {revision} to {} as member {} ({member_id:x}) of the {}-member \
-             cluster {cluster_id:x}",
-            plan.data_dir.display(),
-            plan.name,
-            members.len()
-        ));
-        warn_about_owner(plan.data_dir, context);
+        report(&plan, &restored, context);
     }
     source.warn_about_omitted_writes(context);
     if let (Some(plan), Mode::Native) = (plans.first(), context.mode) {
         advice::advise(plan.data_dir, args.bump_revision > 0, context);
     }
     Ok(())
+}
+
+fn report(plan: &Restore<'_>, restored: &Restored, context: &Context) {
+    let Restored { member_id, cluster_id, members, revision } = restored;
+    if context.mode == Mode::Compat {
+        log_members(plan.cluster, *cluster_id, members);
+    }
+    context.note(format_args!(
+        "restored revision {revision} to {} as member {} ({member_id:x}) of the {}-member cluster \
+         {cluster_id:x}",
+        plan.data_dir.display(),
+        plan.name,
+        members.len()
+    ));
+    warn_about_owner(plan.data_dir, context);
 }
 
 fn log_members(cluster: &InitialCluster, cluster_id: u64, members: &[(u64, String)]) {
@@ -263,7 +280,11 @@ fn name_contents(error: RestoreError) -> Error {
         }
     };
     let hint = format!("{found}; move the old data aside, or choose a new or empty directory");
-    Error::from(error).without_hints().hint(hint)
+    let in_place = data_dir
+        .join("member")
+        .is_dir()
+        .then_some("to replace a stopped member's data and keep the old files, add --in-place");
+    Error::from(error).without_hints().hint(hint).hints(in_place)
 }
 
 /// Warns if root's files ended up in or directly under another user's directory.

@@ -9,7 +9,8 @@ use std::time::Duration;
 use super::super::Progress;
 use super::super::output::{Format, OutputOptions, Show, humanize, json, table};
 use super::{Context, Mode, restore};
-use crate::cmd::utl::cli::{reader_timeout, unused_timeout};
+use crate::cmd::compat::cobra::timeout_help;
+use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
 use crate::inspect::{self, Status};
 
@@ -29,13 +30,14 @@ enum Command {
     /// Create the data directory of a new cluster from a backup
     ///
     /// The input is a snapshot, or the data directory of a stopped member, whose WAL is then
-    /// replayed. The target directory must be missing or empty.
+    /// replayed. The target directory must be missing or empty, unless ekutl gets --in-place.
     #[command(
         override_usage = "restore <filename> --data-dir {output dir} [options]",
         after_long_help = "  ekutl snapshot restore backup.db.gz --data-dir /var/lib/etcd\n  \
+            ekutl snapshot restore backup.db --in-place --data-dir /var/lib/etcd\n  \
             ekutl snapshot restore old.etcd --data-dir new.etcd\n  \
             ekutl snapshot restore backup.db --member a=http://a:2380,b=http://b:2380 --out new",
-        arg = unused_timeout(),
+        arg = timeout_help("Wait this long for a member to stop"),
         arg = formats::no_effect()
     )]
     Restore(Box<restore::RestoreArgs>),

@@ -17,6 +17,8 @@ pub(super) enum Change {
     Link(OsString, usize),
     Unlink(OsString),
     Rename(OsString, OsString, usize),
+    /// Two names get new nodes at once.
+    Exchange([(OsString, usize); 2]),
 }
 
 impl Change {
@@ -25,6 +27,7 @@ impl Change {
             Change::Link(name, node) => {
                 names.insert(name.clone(), *node);
             }
+            Change::Exchange(entries) => names.extend(entries.clone()),
             Change::Unlink(name) => {
                 names.remove(name);
             }

@@ -1,7 +1,7 @@
 //! The results of the cluster checks.
 
 use super::survey::{Member, State};
-use crate::doctor::fix::Fix;
+use crate::doctor::repair::Fix;
 
 /// How serious a finding is, from least to most.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -36,16 +36,19 @@ pub(crate) struct Stage {
     pub(crate) commands: Vec<Command>,
 }
 
-/// An operation, and the members to send it to.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Command {
-    pub(crate) fix: Fix,
-    pub(crate) via: Vec<u64>,
+pub(crate) enum Command {
+    /// An operation, and the members to send it to.
+    Ekctl {
+        fix: Fix,
+        via: Vec<u64>,
+    },
+    Shell(String),
 }
 
 impl Command {
     pub(super) fn new(fix: Fix, via: &[&Member]) -> Self {
-        Self { fix, via: via.iter().map(|member| member.id).collect() }
+        Self::Ekctl { fix, via: via.iter().map(|member| member.id).collect() }
     }
 
     pub(super) fn backup(member: &Member) -> Self {

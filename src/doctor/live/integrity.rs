@@ -3,7 +3,7 @@
 use super::finding::{Command, Finding, Severity};
 use super::membership::{replace, without};
 use super::survey::{Member, Survey, names};
-use crate::doctor::fix::Fix;
+use crate::doctor::repair::Fix;
 
 pub(super) fn hashes(survey: &Survey) -> Finding {
     let finding = |severity, message: &str| Finding::new("hashes", severity, message);

@@ -4,7 +4,7 @@ use super::checks::MAX_LAG;
 use super::finding::{Command, Finding, Severity};
 use super::survey::{Member, Survey, names};
 use crate::client::Cause;
-use crate::doctor::fix::{Fix, unique_name};
+use crate::doctor::repair::{self, Fix, Identity, Plan, Repair, Replace, unique_name};
 use crate::schema::quorum as majority;
 use crate::text;
 
@@ -71,7 +71,7 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
     if let Some(learner) = ready_learners(survey).first().filter(|_| wants_voter) {
         return finding(Severity::Warning, message)
             .hint(format!("the learner {} has caught up, so promote it", learner.name))
-            .commands([promote(learner, &responding)]);
+            .commands([Command::new(promote(learner), &responding)]);
     }
     // Do not warn about a single-voter cluster, which is a deliberate choice.
     let found =
@@ -89,7 +89,7 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
 /// Adds the stages that replace the members in `targets`. The caller must have checked with
 /// [`Survey::can_spare`] that the cluster has a quorum without them.
 ///
-/// `condition` is a prefix for the first instruction, such as "only if m3 cannot be started, ".
+/// `condition` precedes the first instruction, such as "only if m3 cannot be started, ".
 pub(super) fn replace(
     mut finding: Finding,
     survey: &Survey,
@@ -97,61 +97,66 @@ pub(super) fn replace(
     condition: &str,
 ) -> Finding {
     let staying = without(survey.active_voters(), targets);
-    let command = |fix| Command::new(fix, &staying);
-    let mut commands = Vec::new();
-    if let Some(leader) = targets.iter().find(|member| member.is_leader()) {
-        commands.push(Command::new(Fix::MoveLeader { to: staying[0].id }, &[leader]));
+    let leader = targets.iter().find(|member| member.is_leader());
+    let transfer =
+        leader.map(|leader| Command::new(Fix::MoveLeader { to: staying[0].id }, &[leader]));
+    finding = finding.then(format!("{condition}replace {} as follows", names(targets)), transfer);
+    finding.removes.extend(targets.iter().map(|member| member.id));
+    let mut plan =
+        Repair::Replace(replacement(survey, targets)).plan().map(&|command| match command {
+            repair::Command::Ekctl(fix) => Command::new(fix, &staying),
+            repair::Command::Shell(line) => Command::Shell(line),
+        });
+    let rest = std::mem::take(&mut plan.then);
+    [plan]
+        .into_iter()
+        .chain(rest)
+        .fold(finding, |it, step| it.then(step.description, step.commands))
+}
+
+fn replacement(survey: &Survey, targets: &[&Member]) -> Replace {
+    let identity =
+        |member: &Member| Identity::new(Some(&member.name), &member.peer_urls, member.is_learner);
+    let remaining = without(&survey.members, targets);
+    let mut replace = Replace {
+        staying: remaining.iter().map(|it| identity(it)).collect(),
+        ..Replace::default()
+    };
+    let voters: Vec<_> = remaining.into_iter().filter(|member| !member.is_learner).collect();
+    if survey.has_alarm("CORRUPT") && survey.all_agree(&voters) {
+        replace.between.push(Plan::ekctl("Clear the alarm.", [Fix::DisarmAlarms]));
     }
-    for member in targets {
-        commands.push(command(Fix::Remove { member: format!("{:x}", member.id) }));
-        finding.removes.push(member.id);
-    }
-    let remaining = without(survey.members.iter().filter(|member| !member.is_learner), targets);
-    let mut instruction = format!("{condition}remove {} from the cluster", names(targets));
-    if survey.has_alarm("CORRUPT") && survey.all_agree(&remaining) {
-        commands.push(command(Fix::DisarmAlarms));
-        instruction += ", and clear the alarm";
-    }
-    finding = finding.then(instruction, commands);
     let down = without(survey.unreachable(), targets);
     if !down.is_empty() {
-        let down = names(&down);
-        finding =
-            finding.then(format!("bring back or remove {down}, and run `ekctl doctor` again"), []);
+        let text = format!("Bring back or remove {}, and run `ekctl doctor` again.", names(&down));
+        replace.between.push(Plan::text(text));
     }
-    // etcd allows only one learner by default. If a reachable learner stays in the cluster, the
-    // plan promotes it in place of a removed voter before it adds a new learner. Removed learners
-    // are replaced last, because their replacements stay learners and would block more additions.
+    // etcd allows only one learner by default, so one that stays takes the place of a removed voter.
     let learners = survey.reachable().map(|(member, _)| member).filter(|member| member.is_learner);
     let mut standby = without(learners, targets);
-    let mut targets = targets.to_vec();
-    targets.sort_by_key(|member| member.is_learner);
-    for member in targets.into_iter().filter(|member| member.has_started) {
-        let is_shared = survey.members.iter().filter(|other| other.name == member.name).count() > 1;
-        let peer_urls = member.peer_urls.join(",");
-        let (old, name) = match is_shared {
-            true => {
-                (format!("{} at {peer_urls}", member.name), unique_name(&member.name, member.id))
-            }
-            false => (member.name.clone(), member.name.clone()),
-        };
-        if let Some(learner) = standby.pop_if(|_| !member.is_learner) {
-            let instruction = format!("stop {old}, and promote {} in its place", learner.name);
-            finding = finding.then(instruction, [promote(learner, &staying)]);
+    for target in targets {
+        let mut member = repair::Member { identity: identity(target), site: target.site.clone() };
+        replace.remove.push((member.clone(), format!("{:x}", target.id)));
+        if !target.has_started {
             continue;
         }
-        let add = Fix::AddLearner { name: name.clone(), peer_urls };
-        let stop = format!("stop {old}, move its data directory aside, and add it as a learner");
-        let start = format!("start {name} with the settings that `member add` printed");
-        finding = finding.then(stop, [command(add)]);
-        finding = match member.is_learner {
-            true => finding.then(start, []),
-            false => {
-                finding.then(start + ", and promote it", [command(Fix::Promote { member: name })])
-            }
-        };
+        if let Some(learner) = standby.pop_if(|_| !target.is_learner) {
+            let text =
+                format!("Keep {} stopped, and promote {} in its place.", target.name, learner.name);
+            replace.between.push(Plan::ekctl(text, [promote(learner)]));
+            continue;
+        }
+        if survey.members.iter().filter(|other| other.name == target.name).count() > 1 {
+            member.identity.name = unique_name(&target.name, target.id);
+            replace.between.push(Plan::text(format!(
+                "The member at {} shares its name with another, so it becomes {}.",
+                target.peer_urls.join(","),
+                member.identity.name
+            )));
+        }
+        replace.add.push(member);
     }
-    finding
+    replace
 }
 
 pub(super) fn without<'m>(
@@ -168,6 +173,6 @@ fn ready_learners(survey: &Survey) -> Vec<&Member> {
     ready.map(|(member, _)| member).collect()
 }
 
-fn promote(learner: &Member, via: &[&Member]) -> Command {
-    Command::new(Fix::Promote { member: format!("{:x}", learner.id) }, via)
+fn promote(learner: &Member) -> Fix {
+    Fix::Promote { member: format!("{:x}", learner.id) }
 }

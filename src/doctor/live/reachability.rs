@@ -150,7 +150,8 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
     {
         let obstacle = match strays.is_empty() {
             true => {
-                "cannot be started after the repair that `sudo ekutl doctor` prints on its node"
+                "has lost its host or disk, or cannot be started after the repair that `ekutl doctor` \
+                 prints for it"
             }
             false => "cannot be started on the data directory from this cluster",
         };

@@ -4,7 +4,7 @@ use super::checks::{METRICS_HINT, describe};
 use super::finding::{Command, Finding, Severity};
 use super::survey::{State, Survey};
 use crate::analysis::LeaseSpace;
-use crate::doctor::fix::Fix;
+use crate::doctor::repair::Fix;
 use crate::ops::space::{QUOTA_WARNING_PERCENT, fits};
 
 const QUOTA_ERROR_PERCENT: i64 = 95;

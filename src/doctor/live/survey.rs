@@ -17,6 +17,7 @@ use super::upgrade::fetch_flags;
 use crate::analysis::LeaseSpace;
 use crate::client::members::{Topology, display_name, header, reason, same_address};
 use crate::client::{Cause, Client, Error, prometheus};
+use crate::doctor::repair::Site;
 use crate::doctor::upgrade::{Flags, Release};
 use crate::ops::space::{lease_space, quota_of};
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
@@ -67,6 +68,8 @@ pub(crate) struct Member {
     pub(crate) is_learner: bool,
     /// One of the client's own endpoints leads to this member.
     pub(crate) is_seed: bool,
+    /// How the member runs. The survey cannot see that, so its caller fills it in.
+    pub(crate) site: Site,
     pub(super) has_started: bool,
     /// The member runs, but it has no leader and does not accept the login token.
     pub(super) is_cut_off: bool,
@@ -328,6 +331,7 @@ async fn locate(client: &Client, topology: &Topology, listed: &pb::Member) -> Me
         cause: location.cause,
         other_cluster: location.other_cluster,
         server_certificate: None,
+        site: Site::default(),
         peer_port: PeerPort::default(),
         metrics: None,
         peer_urls: listed.peer_ur_ls.clone(),

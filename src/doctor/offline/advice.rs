@@ -1,42 +1,41 @@
 //! Chooses the advice for one input. Each function returns alternatives, safest first.
 
+use super::Step;
 use super::evidence::Removal;
-use super::steps::{Step, Subject, rename, unused};
-use crate::doctor::fix::Fix;
+use super::subject::Subject;
+use crate::doctor::repair::{
+    Files, Fix, Identity, Member, Plan, Repair, Replace, check, rename, unused,
+};
 use crate::ops::space::fits;
 use crate::pb::etcdserverpb::AlarmType;
 use crate::schema::quorum;
 use crate::shell::quote_path;
 
-const USE_BACKUP: &str = "If salvage reports lost data and you have a backup, salvage again with \
-    --base BACKUP. That combines the backup with the newer writes.";
+const USE_BACKUP: &str = "If salvage reports lost data and you have a backup, delete its output, and \
+    repeat it with --base BACKUP before you restore. That combines the backup with the newer writes.";
 
 /// Recommends ways to get rid of damage.
 pub(super) fn recover(subject: &Subject<'_>) -> Vec<Step> {
     let evidence = &subject.evidence;
-    let salvage = |description| subject.rebuild(description, subject, &[]);
+    let salvage = |description| subject.rebuild(description, subject, &[], Vec::new());
     if evidence.directory.is_none() {
         return vec![
             Step::new("Copy the file again from its source, or use another backup.", []),
-            salvage("Otherwise, salvage this file and restore the result."),
+            salvage("Otherwise, recover what this file still holds."),
         ];
     }
     if evidence.other_voters().is_empty() {
-        let mut steps = vec![
-            salvage("Stop etcd, salvage the data and restore it to a new directory."),
-            Step::new(USE_BACKUP, []),
-        ];
-        if evidence.members.is_empty() {
-            steps[0].description.insert_str(
-                0,
+        let introduction = match evidence.members.is_empty() {
+            true => {
                 "The files name no members. If other members are running, run `ekctl doctor` on \
-                 them instead of this step. ",
-            );
-        }
-        return steps;
+                 them instead of this step."
+            }
+            false => "",
+        };
+        return vec![salvage(introduction), Step::new(USE_BACKUP, [])];
     }
     vec![
-        replace(subject, "If the other members have a quorum"),
+        replace(subject, "Replace this member."),
         salvage(
             "Only if the quorum is lost for good and no other member's data is left: stop all \
              members, and build a one-member cluster from this directory. Add --base BACKUP to \
@@ -48,17 +47,18 @@ pub(super) fn recover(subject: &Subject<'_>) -> Vec<Step> {
 
 /// Recommends how a member with an empty directory gets its data.
 pub(super) fn fill_empty(subject: &Subject<'_>) -> Vec<Step> {
-    let ekctl = subject.ekctl(&[]);
-    let replace = "If the member has run before and the others have a quorum, replace it. They \
-        remember its old log, so it cannot return under its old ID. Stop it, and run these \
-        commands against the other members, with your TLS flags.";
+    let replace = Plan::text(
+        "If the member has run before, replace it. The others remember its old log, so it cannot \
+         return under its old ID.",
+    )
+    .and(rejoin(Some(subject), subject.member(), Some(subject.selector())));
     vec![
         Step::new(
             "Check that this is the right directory, and pass --wal-dir if the WAL is elsewhere. If \
              the member is new, `sudo ekutl doctor` on its node says why it did not join.",
             [],
         ),
-        subject.rejoin(Step::new(replace, [subject.remove(&ekctl)]), ".empty", &ekctl),
+        subject.connection().via_peers(replace),
     ]
 }
 
@@ -83,69 +83,107 @@ pub(super) fn set_snap_files_aside(subject: &Subject<'_>) -> Step {
     let mut files: Vec<_> = subject.evidence.damage().map(|(finding, _)| &finding.file).collect();
     files.dedup();
     let commands = files.into_iter().map(|file| rename(file, &unused(file, ".broken")));
-    Step::new(
-        "Set the damaged .snap files aside. etcd can start without them.",
-        commands.filter(|_| subject.archive.is_none()),
-    )
+    let text = "Set the damaged .snap files aside. etcd can start without them.";
+    let plan = Plan::shell(text, commands.filter(|_| subject.archive.is_none()));
+    subject.connection().via_member(plan.then(apply(subject, Vec::new())))
 }
 
-fn replace(subject: &Subject<'_>, condition: &str) -> Step {
+/// Starts the member unless it runs, and applies `fixes`.
+fn apply(subject: &Subject<'_>, fixes: Vec<Fix>) -> Plan {
+    match subject.evidence.report.live {
+        true => Repair::Apply { fixes }.plan(),
+        false => {
+            Repair::Restart { site: &subject.member().site, has_new_settings: false, fixes }.plan()
+        }
+    }
+}
+
+/// Adds `member` to its cluster under a new ID. `selector` names the old one, unless it is removed.
+pub(super) fn rejoin(
+    subject: Option<&Subject<'_>>,
+    member: Member,
+    selector: Option<String>,
+) -> Plan {
+    let data = subject.map(|subject| &subject.evidence).filter(|data| !data.is_empty());
+    let staying = data.into_iter().flat_map(|data| {
+        let others = data.members.iter().filter(|(id, _)| Some(**id) != data.own_id);
+        others.map(|(_, facts)| Identity::stored(facts))
+    });
+    let mut between = Vec::from_iter(subject.and_then(Subject::learner_note));
+    between
+        .extend(data.filter(|data| !data.alarmed(AlarmType::Corrupt).is_empty()).map(|_| disarm()));
+    let remove = Vec::from_iter(selector.map(|selector| (member.clone(), selector)));
+    Repair::Replace(Replace { remove, between, add: vec![member], staying: staying.collect() })
+        .plan()
+}
+
+/// Compares a member that may hold the only copy of some writes with the other members.
+pub(super) fn compare_first(member: &Member) -> Plan {
+    let text = format!(
+        "{} may hold writes that the others lack, for example after a restore or \
+         --force-new-cluster, so compare them first.",
+        member.identity.name
+    );
+    let (how, data) = match &member.site.files {
+        Files::Local { data, wal, .. } => (
+            "Keys with - exist only here, and those with ~ differ.",
+            Some(if wal.is_some() { data.join("member/snap/db") } else { data.clone() }),
+        ),
+        _ => ("Run `ekctl diff DIR` against the others, with a copy of its data directory.", None),
+    };
+    Plan::ekctl(format!("{text} {how}"), data.map(|data| Fix::Compare { data })).then(Plan::text(
+        "If the others lack data that you need, stop here: `ekutl doctor --quorum-lost DIR` \
+         rebuilds the cluster from this member.",
+    ))
+}
+
+fn replace(subject: &Subject<'_>, introduction: &str) -> Step {
     let evidence = &subject.evidence;
-    let others = evidence.other_voters();
-    if others.len() < quorum(evidence.voters().len()) {
+    if evidence.other_voters().len() < quorum(evidence.voters().len()) {
         return Step::new(
             "The other voter has no quorum without this member, so it cannot replace it. Stop \
              both, and run `ekutl doctor DIR DIR` on their data directories.",
             [],
         );
     }
-    let ekctl = subject.ekctl(&others);
     let claimed = evidence.wal.highest_committed;
     let proven = evidence.proven_commit();
-    let check = match claimed <= proven.max(evidence.wal.last_logged) {
-        true => format!(
-            "No data is lost if `ekctl endpoint status` shows a raft index of at least {claimed} \
-             on the others."
-        ),
+    let comparison = match claimed <= proven.max(evidence.wal.last_logged) {
+        true => format!("No data is lost if the others have a raft index of at least {claimed}."),
         false => format!(
-            "`ekctl endpoint status` must show a raft index of at least {proven} on the others. \
-             The damaged files also name entry {claimed}, which the WAL does not confirm. If the \
-             others lack it, compare the members with `ekutl doctor DIR DIR...`."
+            "The others must have a raft index of at least {proven}. The damaged files also name \
+             entry {claimed}, which the WAL does not confirm."
         ),
     };
-    let description = format!(
-        "{condition}, replace this member. Stop it, and run these commands with your TLS flags, \
-         each only if the previous one succeeded. {check} Keep the old files until you have \
-         checked.{}",
-        subject.learner_note()
+    let text = format!(
+        "{introduction} {comparison} If they lack that entry, compare the members with `ekutl \
+         doctor DIR DIR...` instead."
     );
-    let step = subject.rejoin(Step::new(description, [subject.remove(&ekctl)]), ".damaged", &ekctl);
-    if evidence.alarmed(AlarmType::Corrupt).is_empty() { step } else { step.then(disarm(&ekctl)) }
+    let plan = rejoin(Some(subject), subject.member(), Some(subject.selector()));
+    subject.connection().via_peers(Plan::ekctl(text, [Fix::ShowStatus]).then(plan))
 }
 
-fn disarm(ekctl: &str) -> Step {
-    Step::new(
-        "When `ekctl doctor` reports that the members agree, clear the CORRUPT alarm.",
-        [format!("{ekctl} {}", Fix::DisarmAlarms)],
-    )
+fn disarm() -> Plan {
+    let text = "When `ekctl doctor` reports that the members agree, clear the CORRUPT alarm.";
+    Plan::ekctl(text, [Fix::DisarmAlarms])
 }
 
 /// Recommends how a removed member joins its cluster again.
 pub(super) fn add_again(subject: &Subject<'_>, removal: Removal) -> Step {
-    let ekctl = subject.ekctl(&subject.evidence.other_voters());
-    let rejoin = |description: String| {
-        subject.rejoin(Step::new(description + &subject.learner_note(), []), ".removed", &ekctl)
-    };
-    let how = "To use it again, stop it and add it as a new member, with your TLS flags.";
-    if removal == Removal::Committed {
-        return rejoin(format!("The cluster no longer accepts this member's data. {how}"));
-    }
     let id = subject.evidence.own_id.unwrap_or_default();
-    Step::new(
-        format!("Ask the other members. If they still list {id:x}, skip the rest of this step."),
-        [format!("{ekctl} member list")],
-    )
-    .then(rejoin(format!("If they do not list it, it was removed. {how}")))
+    let introduction = match removal {
+        Removal::Committed => {
+            Plan::text("The cluster no longer accepts this member's data, so it must join anew.")
+        }
+        Removal::Proposed(_) => Plan::ekctl(
+            format!(
+                "Ask the other members. If they still list {id:x}, skip the rest of this step."
+            ),
+            [Fix::ListMembers],
+        )
+        .then(Plan::text("If they do not list it, it was removed, and must join anew.")),
+    };
+    subject.connection().via_peers(introduction.and(rejoin(Some(subject), subject.member(), None)))
 }
 
 /// Recommends how to clear a CORRUPT alarm, which every member stores, on undamaged files.
@@ -153,28 +191,31 @@ pub(super) fn resolve_corruption(subject: &Subject<'_>) -> Vec<Step> {
     let evidence = &subject.evidence;
     let alarmed = evidence.alarmed(AlarmType::Corrupt);
     let names_this = evidence.own_id.is_some_and(|id| alarmed.contains(&id));
-    let ekctl = subject.ekctl(&evidence.voters());
+    let via_voters = |plan| subject.connection().via(&evidence.voters(), plan);
     if evidence.other_voters().is_empty() {
         if names_this || alarmed.contains(&0) || evidence.directory.is_none() {
             return recover(subject);
         }
-        let description = "The alarm names no current voter. Start etcd, and clear the alarm.";
-        return vec![Step::new(description, [format!("{ekctl} {}", Fix::DisarmAlarms)])];
+        let plan = Plan::text("The alarm names no current voter, so clear it.");
+        return vec![via_voters(plan.and(apply(subject, vec![Fix::DisarmAlarms])))];
     }
     let reason = match names_this {
         true => "etcd can name a healthy member when the leader is the corrupt one.",
         false => "The alarm does not name this member, so keep its data.",
     };
-    let compare = Step::new(
+    let compare = Plan::ekctl(
         format!(
             "{reason} Start the members, and follow the advice of this command, which compares \
              them. If they cannot run, compare their files with `ekutl doctor DIR DIR...`."
         ),
-        [format!("{ekctl} doctor")],
+        [Fix::Diagnose],
     );
     match names_this {
-        true => vec![compare, replace(subject, "If the other members agree with each other")],
-        false => vec![compare.then(disarm(&ekctl))],
+        true => vec![
+            via_voters(compare),
+            replace(subject, "If the other members agree with each other, replace this one."),
+        ],
+        false => vec![via_voters(compare.then(disarm()).then(check()))],
     }
 }
 
@@ -182,33 +223,34 @@ pub(super) fn resolve_corruption(subject: &Subject<'_>) -> Vec<Step> {
 pub(super) fn free_space(subject: &Subject<'_>, size: u64, free: u64) -> Vec<Step> {
     let evidence = &subject.evidence;
     let Some(facts) = &evidence.report.database else { return Vec::new() };
-    let ekctl = subject.ekctl(&evidence.voters());
-    // Only the member that takes a compaction waits for it, so that one is defragmented first.
-    let first = subject.ekctl(evidence.voters().first().copied().as_slice());
+    let quorum = match evidence.other_voters().is_empty() {
+        true => "",
+        false => " This needs a quorum, so start the other members first.",
+    };
+    let finish = |description: &str, plan| {
+        subject
+            .connection()
+            .via(&evidence.voters(), Plan::text(format!("{description}{quorum}")).and(plan))
+    };
     let step = |description: &str, fixes: &[Fix]| {
-        let fixes = fixes.iter().chain([&Fix::DisarmAlarms]);
-        let command = |fix: &Fix| match fix {
-            Fix::Compact { .. } => format!("{first} {fix}"),
-            _ => format!("{ekctl} {fix}"),
-        };
-        Step::new(description, fixes.map(command))
+        finish(description, apply(subject, [fixes, &[Fix::DisarmAlarms]].concat()))
     };
     let mut steps = Vec::new();
     // The file was about as large as the quota when the alarm was raised.
     if fits((size - free).cast_signed(), size.cast_signed()) {
-        steps.push(step(
-            "Start etcd, release the free space and clear the alarm.",
-            &[Fix::Defragment],
-        ));
+        steps.push(step("Release the free space and clear the alarm.", &[Fix::Defragment]));
     }
     let quota = (size / 2).saturating_mul(3).div_ceil(1 << 24).saturating_mul(1 << 24);
+    let site = &subject.member().site;
     let raise = format!(
-        "Start every member with a --quota-backend-bytes of at least {quota}, and clear the alarm."
+        "In {}, give every member a --quota-backend-bytes of at least {quota}. Then clear the alarm.",
+        site.config.as_deref().unwrap_or("the configuration")
     );
-    steps.push(step(&raise, &[]));
+    let restart = Repair::Restart { site, has_new_settings: true, fixes: vec![Fix::DisarmAlarms] };
+    steps.push(finish(&raise, restart.plan()));
     if let Some(revision) = facts.last_revision.filter(|last| Some(*last) > facts.compacted) {
         steps.push(step(
-            "To keep the quota, start etcd, discard the old revisions and clear the alarm. If it \
+            "To keep the quota, discard the old revisions and clear the alarm. If it \
              returns, delete keys and run `ekctl doctor`.",
             &[Fix::Compact { revision }, Fix::Defragment],
         ));

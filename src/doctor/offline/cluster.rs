@@ -14,9 +14,10 @@ use serde::Serialize;
 use super::cluster_advice::Planner;
 use super::diagnosis::assess;
 use super::divergence::DataComparison;
-use super::evidence::{Evidence, Removal, fill_in};
-use super::steps::{Step, Subject};
-use super::{Diagnosis, EtcdVersion, Start};
+use super::evidence::{Evidence, Removal};
+use super::node::Settings;
+use super::subject::Subject;
+use super::{Diagnosis, EtcdVersion, Start, Step};
 use crate::inspect::verify::{Cause, Severity};
 use crate::recovery::{Error, Input};
 use crate::shell::quote_path;
@@ -95,15 +96,17 @@ impl From<State> for &'static str {
     }
 }
 
-/// Compares one or more data directories, each with the archive that it was unpacked from.
+/// Compares one or more data directories, each with the archive that it was unpacked from, and
+/// with the settings that its advice must fit.
 ///
 /// With `quorum_lost`, the advice is to rebuild the cluster instead of waiting for other members.
 pub(crate) fn compare_members(
-    inputs: &[(Input<'_>, Option<&Path>)],
+    inputs: &[(Input<'_>, Option<&Path>, Settings)],
     version: Option<EtcdVersion>,
     quorum_lost: bool,
 ) -> Result<ClusterDiagnosis, Error> {
-    let subjects = inputs.iter().map(|(input, archive)| Subject::read(*input, *archive));
+    let subjects =
+        inputs.iter().map(|(input, archive, settings)| Subject::read(*input, *archive, settings));
     let mut subjects = subjects.collect::<Result<Vec<_>, _>>()?;
     let with_data = subjects.iter().filter(|subject| !subject.evidence.is_empty());
     let writers = with_data.filter_map(|subject| subject.evidence.wal.writer);
@@ -236,7 +239,7 @@ fn share_membership(subjects: &mut [Subject<'_>]) {
     });
     let mut members = all.first().map(|evidence| evidence.members.clone()).unwrap_or_default();
     for (id, other) in all.iter().flat_map(|evidence| &evidence.members) {
-        members.entry(*id).and_modify(|member| fill_in(member, other));
+        members.entry(*id).and_modify(|member| member.fill_in(other));
     }
     let removed: BTreeSet<_> = all.iter().flat_map(|evidence| evidence.removed.clone()).collect();
     let uses_auth = all.iter().any(|evidence| evidence.buckets.auth_enabled());
@@ -250,7 +253,7 @@ fn share_membership(subjects: &mut [Subject<'_>]) {
         }
         if let Some(current) = evidence.own_id.and_then(|id| members.get(&id)) {
             let older = std::mem::replace(&mut evidence.own_facts, current.clone());
-            fill_in(&mut evidence.own_facts, &older);
+            evidence.own_facts.fill_in(&older);
         }
         (evidence.members, evidence.removed) = (members.clone(), removed.clone());
     }

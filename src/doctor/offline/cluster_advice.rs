@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use super::Step;
 use super::cluster::State;
 use super::evidence::Removal;
-use super::steps::{Identity, Step, Subject};
-use crate::doctor::fix::Fix;
+use super::subject::Subject;
+use crate::doctor::repair::{Fix, Plan, Repair, Replace, check};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::recovery::MAX_BASES;
 use crate::schema::quorum;
@@ -112,7 +113,6 @@ impl<'a> Planner<'a> {
         let evidence = &self.keeper.evidence;
         let running = [usable, absent].concat();
         let facts: Vec<_> = running.iter().filter_map(|id| evidence.members.get(id)).collect();
-        let ekctl = self.keeper.ekctl(&facts) + " --wait-for-ready";
         let ignored =
             self.ranked.iter().filter_map(|(one, _)| one.evidence.wal.ignored_index).max();
         let outcome = match (absent, ignored) {
@@ -152,45 +152,34 @@ impl<'a> Planner<'a> {
                 State::Blocked => {
                     description += &format!(" First run `ekutl doctor` on {path} alone.")
                 }
-                _ => faulty.push((subject, state)),
+                _ => faulty.push(subject),
             }
         }
-        let mut step = Step::new(description, []);
-        // etcd adds no member while a voter is down, so all removals come first.
-        for (subject, state) in &faulty {
-            if subject.evidence.removal() != Some(Removal::Committed) {
-                let state = <&str>::from(*state);
-                let path = subject.path().display();
-                let description = format!(
-                    "Stop the {state} member in {path}, and remove it. Add your TLS flags."
-                );
-                step = step.then(Step::new(description, [subject.remove(&ekctl)]));
-            }
-        }
+        let mut replace = Replace::default();
         let is_active = |alarm| !evidence.alarmed(alarm).is_empty();
         if is_active(AlarmType::Corrupt) && absent.is_empty() && self.is_compared {
-            let disarm = format!("{ekctl} {}", Fix::DisarmAlarms);
-            step = step.then(Step::new(
-                "The remaining voters agree, so clear the CORRUPT alarm.",
-                [disarm],
-            ));
+            let text = "The remaining voters agree, so clear the CORRUPT alarm.";
+            replace.between.push(Plan::ekctl(text, [Fix::DisarmAlarms]));
         } else if is_active(AlarmType::Corrupt) || is_active(AlarmType::Nospace) {
-            let description = "An alarm is active. Follow the advice of this command to clear it.";
-            step = step.then(Step::new(description, [format!("{ekctl} doctor")]));
+            let text = "An alarm is active. Follow the advice of this command to clear it.";
+            replace.between.push(Plan::ekctl(text, [Fix::Diagnose]));
         }
-        faulty.sort_by_key(|(subject, _)| subject.evidence.own_facts.is_learner);
-        for (subject, state) in faulty {
+        for subject in faulty {
+            let is_listed = subject.evidence.removal() != Some(Removal::Committed);
+            replace.remove.extend(is_listed.then(|| (subject.member(), subject.selector())));
             // A removed member may already have a successor at the same address.
             let urls = &subject.evidence.own_facts.peer_urls;
-            if subject.evidence.removal() != Some(Removal::Committed)
-                || evidence.members.values().all(|member| member.peer_urls != *urls)
-            {
-                let mut next = rejoin(subject, &format!(".{}", <&str>::from(state)), &ekctl);
-                next.description += &subject.learner_note();
-                step = step.then(next);
+            if is_listed || evidence.members.values().all(|member| member.peer_urls != *urls) {
+                replace.between.extend(subject.learner_note());
+                replace.add.push(subject.member());
             }
         }
-        step
+        let start = Plan::ekctl(description, [Fix::AwaitAnswer]);
+        let plan = match replace.add.is_empty() {
+            true => replace.between.into_iter().fold(start, Plan::then).then(check()),
+            false => start.then(Repair::Replace(replace).plan()),
+        };
+        self.keeper.connection().via(&facts, plan)
     }
 
     /// Restores the best data as a new cluster, and adds the other members to it.
@@ -213,15 +202,14 @@ impl<'a> Planner<'a> {
             false => useful.map(|(subject, _)| *subject).take(MAX_BASES).collect(),
         };
         let description = format!(
-            "{introduction} Stop every member, and make sure that none restarts with its old \
-             data. Then create a one-member cluster. If salvage reports lost data and you have a \
-             backup, repeat it with --base BACKUP."
+            "{introduction} First stop every member, and make sure that none restarts with its old \
+             data. If salvage reports lost data and you have a backup, repeat it with --base BACKUP. \
+             If a member has a new host, change its URL."
         );
-        let mut step = keeper.rebuild(&description, self.source, &bases);
         if evidence.own_id.is_none() {
+            let step = keeper.rebuild(&description, self.source, &bases, Vec::new());
             return step.then(Step::new("Add the other members as learners, one at a time.", []));
         }
-        let ekctl = keeper.ekctl(&[&evidence.own_facts]) + " --wait-for-ready";
         let mut others: Vec<_> = evidence.members.iter().collect();
         others.retain(|(id, member)| {
             let never_joined =
@@ -230,29 +218,11 @@ impl<'a> Planner<'a> {
                 && Some(**id) != evidence.own_id
                 && member.peer_urls != evidence.own_facts.peer_urls
         });
-        // etcd allows one learner by default, so a lasting one goes last.
-        others.sort_by_key(|(_, member)| (member.is_learner, &member.name));
-        for (id, member) in others {
-            let identity = Identity::of(*id, member, evidence);
-            let description = format!(
-                "Give {} an empty data directory, and add it with your TLS flags. Change the URL \
-                 if it has a new host.",
-                identity.name
-            );
-            step = step.then(match self.input_of(*id) {
-                Some((subject, _)) => rejoin(subject, ".old", &ekctl),
-                None => identity.join(Step::new(description, []), &ekctl),
-            });
-        }
-        step
+        others.sort_by_key(|(_, member)| &member.name);
+        let others = others.into_iter().map(|(id, facts)| match self.input_of(*id) {
+            Some((subject, _)) => subject.member(),
+            None => keeper.peer(*id, facts),
+        });
+        keeper.rebuild(&description, self.source, &bases, others.collect())
     }
-}
-
-fn rejoin(subject: &Subject<'_>, suffix: &str, ekctl: &str) -> Step {
-    let description = format!(
-        "Add {} again, with your TLS flags. If {} is a copy, move the original aside too.",
-        subject.identity().name,
-        subject.path().display()
-    );
-    subject.rejoin(Step::new(description, []), suffix, ekctl)
 }

@@ -5,11 +5,11 @@ use std::path::Path;
 
 use serde::Serialize;
 
-use super::advice;
 use super::evidence::{Evidence, Removal};
-use super::node::NodeReport;
+use super::node::{NodeReport, Settings};
 use super::start::{Boot, EtcdVersion, Start};
-use super::steps::{Step, Subject};
+use super::subject::Subject;
+use super::{Step, advice};
 use crate::analysis::LeaseSpace;
 use crate::bolt::check::Problem;
 use crate::doctor::release::production_warning;
@@ -81,13 +81,15 @@ impl Diagnosis {
 
 /// Diagnoses `input` for one etcd version, by default the version that wrote it.
 ///
-/// If `input` is a temporary copy, `archive` is the path that the user gave.
+/// If `input` is a temporary copy, `archive` is the path that the user gave. `settings` only adapt
+/// the advice, and are not checked.
 pub(crate) fn diagnose(
     input: Input<'_>,
     version: Option<EtcdVersion>,
     archive: Option<&Path>,
+    settings: &Settings,
 ) -> Result<Diagnosis, Error> {
-    let subject = Subject::read(input, archive)?;
+    let subject = Subject::read(input, archive, settings)?;
     let mut diagnosis = assess(&subject, version);
     diagnosis.warnings.extend(conditions(&subject.evidence));
     Ok(diagnosis)

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::steps::Subject;
+use super::subject::Subject;
 use crate::analysis::Selector;
 use crate::doctor::agreement::{Agreement, Progress, Relation};
 use crate::inspect::analysis::{Divergence, Rows, Side, divergence};

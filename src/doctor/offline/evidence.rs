@@ -7,6 +7,7 @@ use super::wal_content::WalContent;
 use crate::bolt::Metas;
 use crate::bolt::check::Problem;
 use crate::data_dir::DataDir;
+use crate::inspect::restored::stored_members;
 use crate::inspect::verify::{Cause, Examination, Finding, Report, Severity, StartFiles};
 use crate::inspect::{self, MemberFacts, MembersReport};
 use crate::pb::etcdserverpb::AlarmType;
@@ -82,12 +83,10 @@ impl Evidence {
         Ok(evidence)
     }
 
-    /// Takes the members from the most reliable source, and missing details from the others.
     fn read_members(&mut self, report: MembersReport) {
         let sources = || [&report.log, &report.database, &report.snap].into_iter().flatten();
-        if let Some(source) = sources().find(|source| !source.members.is_empty()) {
-            (self.members, self.members_index) = (source.members.clone(), source.index);
-        }
+        self.members = stored_members(&report);
+        self.members_index = sources().find(|it| !it.members.is_empty()).map_or(0, |it| it.index);
         // The WAL's commit index is not synced, so the database can know of a later removal.
         if let Ok(database) = &report.database
             && database.index > self.members_index
@@ -97,9 +96,6 @@ impl Evidence {
             });
             self.members_index = database.index;
         }
-        for (id, other) in sources().flat_map(|source| &source.members) {
-            self.members.entry(*id).and_modify(|member| fill_in(member, other));
-        }
         self.removed = sources().flat_map(|source| &source.removed).copied().collect();
         let only = self.members.keys().next().copied().filter(|_| self.members.len() == 1);
         let writer = self.start_files.as_ref().and_then(|files| files.member_id);
@@ -107,7 +103,7 @@ impl Evidence {
         let records = sources().filter_map(|source| source.members.get(&self.own_id?));
         let mut records = records.chain([&self.wal.own_facts]);
         self.own_facts = records.next().cloned().unwrap_or_default();
-        records.for_each(|other| fill_in(&mut self.own_facts, other));
+        records.for_each(|other| self.own_facts.fill_in(other));
         if let Ok(database) = &report.database
             && self.has(&Cause::OtherCluster)
             && self.report.verdict() == Severity::Damaged
@@ -127,7 +123,7 @@ impl Evidence {
         let urls = &self.own_facts.peer_urls;
         let is_own = |member: &MemberFacts| is_alone || urls.is_some() && member.peer_urls == *urls;
         let Some((id, former)) = stored.iter().find(|(_, member)| is_own(member)) else { return };
-        fill_in(&mut self.own_facts, former);
+        self.own_facts.fill_in(former);
         self.members.clone_from(stored);
         self.members.insert(*id, self.own_facts.clone());
         self.own_id = Some(*id);
@@ -279,16 +275,4 @@ impl Evidence {
             },
         )
     }
-}
-
-/// Copies the settings that `member` lacks from another record of the same member.
-pub(super) fn fill_in(member: &mut MemberFacts, other: &MemberFacts) {
-    fn fill<T: Clone + Default + PartialEq>(value: &mut Option<T>, other: &Option<T>) {
-        if value.as_ref().is_none_or(|value| *value == T::default()) {
-            value.clone_from(other);
-        }
-    }
-    fill(&mut member.name, &other.name);
-    fill(&mut member.peer_urls, &other.peer_urls);
-    fill(&mut member.client_urls, &other.client_urls);
 }

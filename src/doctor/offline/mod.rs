@@ -10,17 +10,18 @@
 mod advice;
 mod cluster;
 mod cluster_advice;
+mod connection;
 mod diagnosis;
 mod divergence;
 mod evidence;
 pub(crate) mod node;
 mod start;
-mod steps;
+mod subject;
 mod v2;
 mod wal_content;
 
+pub(crate) use super::repair::Step;
 pub(crate) use cluster::{ClusterDiagnosis, compare_members};
 pub(crate) use diagnosis::{Diagnosis, diagnose};
 pub(crate) use start::{EtcdVersion, Start};
-pub(crate) use steps::{REVISION_BUMP, Step};
 pub(crate) use v2::V2Content;

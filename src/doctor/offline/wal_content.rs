@@ -1,7 +1,9 @@
 //! Reads what a diagnosis needs from the WAL, in one pass.
 
 use crate::inspect::MemberFacts;
-use crate::pb::etcdserverpb::AlarmRequest;
+use crate::inspect::logs::each_put;
+use crate::kubernetes::ObjectKey;
+use crate::pb::etcdserverpb::{AlarmRequest, PutRequest};
 use crate::recovery::{Buckets, Error, Log, v2_keys};
 use crate::schema::{self, Version};
 use crate::snap::Attributes;
@@ -39,6 +41,7 @@ pub(super) struct WalContent {
     pub(super) last_unconvertible_v2: u64,
     /// The most v2 keys that the member can have.
     pub(super) v2_keys: u64,
+    pub(super) has_kubernetes_keys: bool,
     pub(super) cluster_version: Option<Version>,
     /// The index of the entry that removes the writer from the cluster.
     pub(super) own_removal: Option<u64>,
@@ -127,6 +130,11 @@ impl WalContent {
                 }
             }
             Ok(Payload::V3(request)) => {
+                let found = &mut self.has_kubernetes_keys;
+                let mut visit =
+                    |put: &PutRequest| *found = *found || ObjectKey::parse(&put.key).is_some();
+                request.put.iter().for_each(&mut visit);
+                request.txn.iter().for_each(|txn| each_put(txn, &mut visit));
                 if let Some(set) = &request.cluster_version_set {
                     self.cluster_version = Version::parse(&set.ver);
                 }

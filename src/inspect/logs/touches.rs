@@ -101,7 +101,7 @@ impl KeyFilter {
 }
 
 /// Visits the puts of both branches. The decoder's nesting limit bounds the recursion.
-fn each_put(txn: &TxnRequest, visit: &mut impl FnMut(&PutRequest)) {
+pub(crate) fn each_put(txn: &TxnRequest, visit: &mut impl FnMut(&PutRequest)) {
     for op in txn.success.iter().chain(&txn.failure) {
         match &op.request {
             Some(Request::RequestPut(put)) => visit(put),

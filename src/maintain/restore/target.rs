@@ -76,6 +76,28 @@ pub(super) struct Target<'s> {
 }
 
 impl<'s> Target<'s> {
+    /// Builds the directory `name` in a data directory that may hold a member, with that one's owner.
+    pub(super) fn inside(storage: &'s dyn Storage, data_dir: &Path, name: &Path) -> Self {
+        let target = Self::new(storage, data_dir);
+        let owner = Owner::of_target(&target.member).or_else(|| Owner::of_target(data_dir));
+        Self { member: name.to_owned(), owner, ..target }
+    }
+
+    fn new(storage: &'s dyn Storage, data_dir: &Path) -> Self {
+        let member = data_dir.join("member");
+        Self {
+            storage,
+            requested: data_dir.to_owned(),
+            data_dir: data_dir.to_owned(),
+            staging: unfinished(&member),
+            member,
+            wal_dir: None,
+            created_parents: Vec::new(),
+            unfinished_dirs: Vec::new(),
+            owner: None,
+        }
+    }
+
     /// Checks that the target directories are available, without changing anything.
     pub(super) fn check(
         storage: &'s dyn Storage,
@@ -85,18 +107,10 @@ impl<'s> Target<'s> {
         // With `placed`, the storage is an overlay that already provides the database. The overlay
         // matches the caller's exact path, so the path must not be normalized.
         let data_dir = if plan.placed { plan.data_dir.to_owned() } else { clean(plan.data_dir) };
-        let member = data_dir.join("member");
-        let staging = unfinished(&member);
         let mut target = Self {
-            storage,
             requested: plan.data_dir.to_owned(),
-            data_dir,
-            member,
-            staging,
-            wal_dir: None,
-            created_parents: Vec::new(),
-            unfinished_dirs: Vec::new(),
             owner: if adopt { Owner::of_target(plan.data_dir) } else { None },
+            ..Self::new(storage, &data_dir)
         };
         let is_ignored = |entry: &disk::Name| adopt && entry.is_dir && entry.name == "lost+found";
         let empty = match storage.kind(&target.data_dir)? {

@@ -46,11 +46,8 @@ fn recommended_salvage_yields_a_working_directory() {
         let [salvage, restore] = commands(&diagnosis, 0)[..] else { panic!("{diagnosis}") };
         assert!(work.run(salvage).code <= worst_exit, "{salvage}");
         work.expect(0, restore);
-        work.expect(0, "ekutl doctor *.restored");
-        assert_eq!(
-            work.json(0, "ekd run --from *.restored -- ekctl get '' --from-key")["kvs"],
-            keys
-        );
+        work.expect(0, "ekutl doctor it*data");
+        assert_eq!(work.json(0, "ekd run --from it*data -- ekctl get '' --from-key")["kvs"], keys);
     }
 }
 
@@ -69,14 +66,15 @@ fn cluster_member_is_replaced_before_it_is_salvaged() {
     let work = Workspace::fixture("data-3.5");
     work.edit(DB, Vec::clear);
     let diagnosis = work.json(1, "ekutl doctor data");
-    let [remove, rename, add] = commands(&diagnosis, 0)[..] else { panic!("{diagnosis}") };
+    let plan = crate::support::advice::commands(&diagnosis["steps"][0]);
+    let [_, remove, add, rename, ..] = &plan[..] else { panic!("{diagnosis}") };
     assert!(
         remove.starts_with("ekctl --endpoints http://") && remove.contains(" member remove "),
         "{remove}"
     );
-    assert_eq!(rename, "mv data/member data.damaged");
+    assert_eq!(rename, "mv data/member data/member.old");
     assert!(add.contains(" member add m0 --peer-urls http://"), "{add}");
-    assert_eq!(commands(&diagnosis, 1)[0], "ekutl salvage data --out data.salvaged.db");
+    assert_eq!(commands(&diagnosis, 1)[0], "ekutl salvage data --out data/salvaged.db");
 }
 
 #[test]
@@ -169,7 +167,7 @@ fn commands_work_for_an_owner_who_cannot_write_to_the_parent() {
     let codes: Vec<_> = outcomes.map(|outcome| outcome.code).collect();
     work.expect(0, "chmod 755 lib");
     assert_eq!(codes, [0, 0], "{diagnosis}");
-    work.expect(0, "ekutl verify lib/etcd/etcd.restored");
+    work.expect(0, "ekutl verify lib/etcd");
 }
 
 #[test]
@@ -183,7 +181,7 @@ fn only_member_with_a_new_wal_is_salvaged_under_its_own_name() {
     assert_eq!(diagnosis["warnings"], json!([]));
     work.expect(1, salvage);
     work.expect(0, restore);
-    assert_eq!(pairs(&work.keys("data.restored")), pairs(&old.keys("data")));
+    assert_eq!(pairs(&work.keys("data")), pairs(&old.keys("data")));
 }
 
 #[test]

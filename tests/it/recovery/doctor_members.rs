@@ -18,6 +18,10 @@ use crate::support::wal_records::{entry, state};
 
 /// Creates the voters `a`, `b` and `c`. Each has committed this many puts that `data` lacks.
 fn three_voters(extra_puts: [u64; 3], user: &str) -> Workspace {
+    voters_with_sender(extra_puts, user, 0)
+}
+
+fn voters_with_sender(extra_puts: [u64; 3], user: &str, auth_revision: u64) -> Workspace {
     let work = Workspace::fixture("data-3.5");
     let listed = members(&work.path("data"), None, &Opening::default()).unwrap().log.unwrap();
     let voters = listed.members.iter().filter(|(_, member)| !member.is_learner);
@@ -30,7 +34,7 @@ fn three_voters(extra_puts: [u64; 3], user: &str) -> Workspace {
             let Entry { term, index, .. } = Entry::decode(&last.data).unwrap();
             for index in index + 1..=index + count {
                 let request = InternalRaftRequest {
-                    header: Some(RequestHeader { id: 1, username: user.into(), auth_revision: 0 }),
+                    header: Some(RequestHeader { id: 1, username: user.into(), auth_revision }),
                     put: Some(requests::put(&format!("/acknowledged/{index}"), "x")),
                     ..Default::default()
                 };
@@ -47,7 +51,7 @@ fn three_voters(extra_puts: [u64; 3], user: &str) -> Workspace {
 fn salvaged_puts(work: &Workspace, report: &Value) -> usize {
     let command = report["steps"][0]["commands"][0].as_str().unwrap();
     assert!(command.starts_with("ekutl salvage") && work.run(command).code <= 1, "{report}");
-    let keys = work.expect(0, "ekutl get /acknowledged/ --prefix *.salvaged.db").stdout;
+    let keys = work.expect(0, "ekutl get /acknowledged/ --prefix */salvaged.db").stdout;
     keys.matches("/acknowledged/").count()
 }
 
@@ -146,9 +150,18 @@ fn start_of_a_member_without_its_entries_depends_on_its_peers() {
 #[test]
 fn commands_log_in_if_only_the_wal_shows_auth() {
     let work = three_voters([1; 3], "root");
-    let command =
-        work.json(1, "rm a/member/snap/db; ekutl doctor a")["steps"][0]["commands"][0].take();
-    assert!(command.as_str().unwrap().contains(" --user root member remove "), "{command}");
+    let step = work.json(1, "rm a/member/snap/db; ekutl doctor a")["steps"][0].to_string();
+    assert!(step.contains(" --user root member remove "), "{step}");
+}
+
+/// etcd logs the name in a client certificate at auth revision 1, even if auth was never set up.
+#[test]
+fn name_of_a_certificate_does_not_enable_auth() {
+    for (auth_revision, expected) in [(1, false), (4, true)] {
+        let work = voters_with_sender([1; 3], "apiserver", auth_revision);
+        let report = work.run("rm a/member/snap/db; ekutl doctor a").stdout;
+        assert_eq!(report.contains("--user root"), expected, "{report}");
+    }
 }
 
 #[test]
@@ -174,7 +187,7 @@ fn restored_revision_does_not_go_back() {
     let commands = work.json(1, "ekutl doctor data")["steps"][0]["commands"].take();
     work.expect(1, commands[0].as_str().unwrap());
     work.expect(0, commands[1].as_str().unwrap());
-    let reply = work.json(0, "ekd run --data-dir data.restored -- ekctl get any");
+    let reply = work.json(0, "ekd run --data-dir data -- ekctl get any");
     // etcd left the fixture at revision 711.
     assert!(reply["header"]["revision"].as_i64().unwrap() > 711, "{reply}");
 }

@@ -7,9 +7,9 @@ use serde_json::{Value, json};
 use super::workspace::Workspace;
 use crate::support::certificates::{Authority, Pair};
 
-const DOCTOR: &str = "ekutl doctor --root node";
-const MANIFEST: &str = "node/etc/kubernetes/manifests/etcd.yaml";
-const PKI: &str = "node/etc/kubernetes/pki/etcd";
+pub(super) const DOCTOR: &str = "ekutl doctor --root node";
+pub(super) const MANIFEST: &str = "node/etc/kubernetes/manifests/etcd.yaml";
+pub(super) const PKI: &str = "node/etc/kubernetes/pki/etcd";
 const POD_LOG: &str = "node/var/log/pods/kube-system_etcd-m0_1/etcd/0.log";
 const POD: &str = "kind: Pod
 metadata: {name: etcd}
@@ -42,21 +42,21 @@ ExecStart=/usr/bin/etcd \\
   $DAEMON_ARGS
 ";
 
-const START: &str =
+pub(super) const START: &str =
     r#""level":"info","msg":"starting an etcd server","etcd-version":"3.5.21","name":"m0""#;
 const READY: &str = r#""level":"info","msg":"ready to serve client requests""#;
 
-fn write(work: &Workspace, file: &str, text: &str) {
+pub(super) fn write(work: &Workspace, file: &str, text: &str) {
     fs::create_dir_all(work.path(file).parent().unwrap()).unwrap();
     fs::write(work.path(file), text).unwrap();
 }
 
-fn write_pair(work: &Workspace, role: &str, pair: &Pair) {
+pub(super) fn write_pair(work: &Workspace, role: &str, pair: &Pair) {
     write(work, &format!("{PKI}/{role}.crt"), &pair.cert);
     write(work, &format!("{PKI}/{role}.key"), &pair.key);
 }
 
-fn write_log(work: &Workspace, records: &[&str]) {
+pub(super) fn write_log(work: &Workspace, records: &[&str]) {
     let lines = records.iter().enumerate().map(|(second, fields)| {
         let (level, rest) = fields.split_once(',').unwrap();
         format!("{{{level},\"ts\":\"2024-01-02T03:04:{second:02}.5Z\",\"caller\":\"etcdmain/etcd.go:1\",{rest}}}\n")
@@ -64,7 +64,7 @@ fn write_log(work: &Workspace, records: &[&str]) {
     write(work, POD_LOG, &lines.collect::<String>());
 }
 
-fn fatal(error: &str) -> String {
+pub(super) fn fatal(error: &str) -> String {
     format!(r#""level":"fatal","msg":"discovery failed","error":"{error}""#)
 }
 
@@ -75,7 +75,7 @@ fn bare_node() -> Workspace {
     work
 }
 
-fn kubeadm_node() -> (Workspace, Authority) {
+pub(super) fn kubeadm_node() -> (Workspace, Authority) {
     let (work, authority) = (bare_node(), Authority::new());
     write(&work, MANIFEST, POD);
     write(&work, &format!("{PKI}/ca.crt"), &authority.pem());

@@ -7,6 +7,7 @@ mod bases;
 mod doctor;
 mod doctor_members;
 mod doctor_node;
+mod doctor_plans;
 mod forked_bases;
 mod from_wal;
 mod hidden_keys;

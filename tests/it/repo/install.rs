@@ -10,7 +10,8 @@ fn packages(directory: &Path) -> Vec<PathBuf> {
         let name = entry.file_name().to_string_lossy().into_owned();
         if name == "Cargo.toml" {
             found.push(directory.to_owned());
-        } else if entry.file_type().unwrap().is_dir() && !name.starts_with('.') && name != "target" {
+        } else if entry.file_type().unwrap().is_dir() && !name.starts_with('.') && name != "target"
+        {
             found.extend(packages(&entry.path()));
         }
     }

@@ -1,5 +1,6 @@
 //! Helpers shared by the integration tests.
 
+pub(crate) mod advice;
 pub(crate) mod archive;
 pub(crate) mod assertions;
 pub(crate) mod bolt_builder;

@@ -277,20 +277,20 @@ impl TrackedCluster {
                 // Salvage exits with 1 if it cannot prove that its result is complete.
                 let allowance =
                     if text.starts_with("ekutl salvage") { " || [ $? = 1 ]" } else { "" };
-                settings = self.expect(0, &format!("({line}{allowance})"));
-                assert!(!settings.contains("Error:"), "{line}\n{settings}");
+                let output = self.expect(0, &format!("({line}{allowance})"));
+                assert!(!output.contains("Error:"), "{line}\n{output}");
+                if text.contains("member add") {
+                    settings = output;
+                }
             }
             for at in 0..3 {
-                if text.starts_with(&format!("stop m{at}, move its data directory aside")) {
+                if text.starts_with(&format!("set the data of m{at} aside")) {
                     self.kill(at);
-                    self.shell(&format!("mv m{at} m{at}.aside"));
+                    self.shell(&format!("test ! -e m{at} || mv m{at} m{at}.aside"));
                 } else if text.starts_with(&format!("start m{at} with the settings")) {
                     self.settle();
                     self.start_with(at, &settings);
-                } else if let Some(path) =
-                    text.strip_prefix(&format!("start m{at} with --data-dir "))
-                {
-                    self.flags[at].push(format!("--data-dir={}", path.trim_end_matches('.')));
+                } else if text.starts_with(&format!("start m{at} with its usual settings")) {
                     self.start(at);
                 } else if let Some((names, _)) = text.split_once(" with the existing data")
                     && names.contains(&format!("m{at}"))

@@ -13,9 +13,11 @@ use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{Format, OutputOptions, Show, fit, humanize, single_line, table};
 use crate::cmd::{Error, Exit, Mode, formats};
+use crate::container::{Routes, Workload};
 use crate::doctor::live::{
     self, Command, Finding, LocalCertificates, Member, Severity, Survey, SurveyOptions,
 };
+use crate::doctor::repair::{Deployment, Rancher, Site};
 use crate::doctor::upgrade::Release;
 
 const DETAILS: &str =
@@ -99,7 +101,7 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
     let is_proxy = matches!(survey, Err(crate::client::Error::GrpcProxy { .. }));
     let failures = survey.as_ref().err().map(|error| error.failures()).unwrap_or_default();
     let survey = session.call("Maintenance/Status", async { survey });
-    let survey = session.block_on(survey).map_err(|failure| {
+    let mut survey = session.block_on(survey).map_err(|failure| {
         let failure = failure.with_exit(Exit::BadConnection);
         if is_proxy || failure.is(crate::pb::errors::AUTH_FAILED) {
             return failure;
@@ -117,8 +119,17 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
         ];
         with_findings(failure.hints(hints.into_iter().flatten()), findings)
     })?;
-    let findings = live::diagnose(&survey, &local, now());
+    let mut findings = live::diagnose(&survey, &local, now());
+    // Only a replacement depends on how a member runs, and finding that out can run kubectl.
+    let replaced: Vec<_> = findings.iter().flat_map(|finding| finding.removes.clone()).collect();
+    for member in survey.members.iter_mut().filter(|member| replaced.contains(&member.id)) {
+        member.site = site_of(member, &setup.routes, ca);
+    }
+    if !replaced.is_empty() {
+        findings = live::diagnose(&survey, &local, now());
+    }
     let report = Report {
+        routes: setup.routes.clone(),
         survey,
         findings,
         settings: setup.globals.clone(),
@@ -126,6 +137,21 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
     };
     context.show(&setup.output, &report)?;
     if report.severity() == Severity::Error { Err(Error::reported(Exit::Error)) } else { Ok(()) }
+}
+
+fn workload_of<'r>(member: &Member, routes: &'r Routes) -> Option<&'r Workload> {
+    routes.services().find(|it| it.endpoint() == member.endpoint).map(|it| &it.workload)
+}
+
+fn site_of(member: &Member, routes: &Routes, ca: Option<&Path>) -> Site {
+    match (workload_of(member, routes), routes.target()) {
+        (Some(workload), _) => Site::of(workload),
+        (None, Some(other)) => Site::of(&other.workload).of_peer(),
+        (None, None) => {
+            let deployment = ca.and_then(Rancher::of).map(Deployment::Rancher).unwrap_or_default();
+            Site { deployment, ..Site::default() }
+        }
+    }
 }
 
 fn now() -> i64 {
@@ -146,6 +172,7 @@ fn with_findings(failure: Error, mut findings: Vec<Finding>) -> Error {
 
 struct Report {
     survey: Survey,
+    routes: Routes,
     findings: Vec<Finding>,
     /// The connection settings from all sources.
     settings: Globals,
@@ -162,15 +189,23 @@ impl Report {
     fn commands(&self, finding: &Finding, commands: &[Command]) -> Vec<String> {
         // A context stops working when the last member that it leads to is removed. With --member,
         // the survey does not know which members those are.
-        let use_context = !self.settings.context.is_empty()
+        let use_context = self.routes.target().is_none()
+            && !self.settings.context.is_empty()
             && (self.settings.member.is_empty() || finding.removes.is_empty())
             && self.survey.reachable().any(|(member, _)| {
                 member.is_seed && !member.is_learner && !finding.removes.contains(&member.id)
             });
         let line = |command: &Command| {
-            let via = command.via.iter().filter_map(|id| self.survey.member(*id));
-            let mut flags = if use_context {
-                let names: Vec<_> = via.map(|member| self.selector(member)).collect();
+            let (fix, via) = match command {
+                Command::Ekctl { fix, via } => (fix, via),
+                Command::Shell(line) => return line.clone(),
+            };
+            let via = via.iter().filter_map(|id| self.survey.member(*id));
+            let names: Vec<_> = via.clone().map(|member| self.selector(member)).collect();
+            let workload = via.clone().find_map(|member| workload_of(member, &self.routes));
+            let mut flags = if let Some(workload) = workload {
+                [workload.flags(), vec!["--member".to_owned(), names.join(",")]].concat()
+            } else if use_context {
                 let context = self.settings.context.clone();
                 vec!["--context".to_owned(), context, "--member".to_owned(), names.join(",")]
             } else {
@@ -179,7 +214,7 @@ impl Report {
             };
             flags.extend(credential_flags(if use_context { &self.typed } else { &self.settings }));
             let flags: Vec<_> = flags.iter().map(|flag| crate::shell::quote(flag)).collect();
-            format!("ekctl {} {}", command.fix, flags.join(" "))
+            format!("ekctl {fix} {}", flags.join(" "))
         };
         commands.iter().map(line).collect()
     }

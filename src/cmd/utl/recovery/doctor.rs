@@ -6,9 +6,10 @@ use std::path::Path;
 use super::common::{self, SourceArgs, abridge, paragraph, section};
 use super::doctor_node::{NodeArgs, write_heading};
 use super::{Context, Error, Exit};
-use crate::cmd::Progress;
 use crate::cmd::compat::cobra;
 use crate::cmd::output::{Format, OutputOptions, Show, escape_controls, humanize, table};
+use crate::cmd::{Progress, member_config};
+use crate::doctor::offline::node::{Root, Settings};
 use crate::doctor::offline::{
     ClusterDiagnosis, Diagnosis, EtcdVersion, Start, Step, compare_members, diagnose,
 };
@@ -73,9 +74,16 @@ fn diagnose_files(
     let archive = context.reader.is_unpacked(&path).then_some(source.argument()?);
     let _progress = Progress::start(context.mode, "diagnosing");
     let mut diagnosis =
-        diagnose(source.input(&path, context), version, archive).map_err(common::failure)?;
+        diagnose(source.input(&path, context), version, archive, &settings_of(&path))
+            .map_err(common::failure)?;
     diagnosis.path = context.reader.name_of(&path).display().to_string();
     Ok(diagnosis)
+}
+
+/// Returns the settings of this machine's etcd if `path` is its data directory, and otherwise none.
+fn settings_of(path: &Path) -> Settings {
+    let found = member_config::discover(&Root::default()).ok();
+    found.filter(|settings| settings.has_data_dir(path)).unwrap_or_default()
 }
 
 fn compare(
@@ -98,6 +106,7 @@ fn compare(
         inputs.push((
             args.source.input(path, context),
             context.reader.is_unpacked(path).then_some(*argument),
+            settings_of(path),
         ));
     }
     let progress = Progress::start(context.mode, "comparing");

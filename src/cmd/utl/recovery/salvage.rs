@@ -8,7 +8,7 @@ use super::{Context, Error, Exit};
 use crate::cmd::Progress;
 use crate::cmd::compat::cobra;
 use crate::cmd::output::{Format, OutputOptions, Show, escape_controls};
-use crate::doctor::offline::REVISION_BUMP;
+use crate::doctor::repair::REVISION_BUMP;
 use crate::recovery::{
     KeyList, ListedKey, Revisions, SalvageOptions, SalvageReport, UncommittedWrite, salvage,
 };

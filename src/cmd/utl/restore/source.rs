@@ -8,7 +8,7 @@ use crate::cmd::input::describe_truncation;
 use crate::cmd::offline::{self, Purpose, describe_unapplied};
 use crate::diagnostic::Diagnostic;
 use crate::input::History;
-use crate::inspect::{self, OpenError, Opening};
+use crate::inspect::{self, Database, OpenError, Opening};
 use crate::maintain::RestoreError;
 use crate::shell::quote_path;
 use crate::store::Replayed;
@@ -84,7 +84,18 @@ impl Source {
     }
 
     fn last_applied(&self) -> Result<u64, OpenError> {
-        inspect::with_database(&self.path, &Opening::default(), |db| Ok(inspect::applied(db)))
+        self.read(|db| Ok(inspect::applied(db)))
+    }
+
+    /// Reads the database that is to be restored.
+    pub(super) fn read<T>(
+        &self,
+        read: impl Fn(&Database<'_>) -> Result<T, OpenError>,
+    ) -> Result<T, OpenError> {
+        match &self.replayed {
+            Some(replayed) => read(&Database::of(&replayed.image)?),
+            None => inspect::with_database(&self.path, &Opening::default(), read),
+        }
     }
 }
 

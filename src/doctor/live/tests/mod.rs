@@ -10,7 +10,7 @@ use super::ports::PeerPort;
 use super::survey::State;
 use super::{Finding, LocalCertificates, Member, Severity, Survey};
 use crate::doctor::agreement::Relation;
-use crate::doctor::fix::Fix;
+use crate::doctor::repair::Fix;
 use crate::doctor::upgrade::Release;
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
 
@@ -45,6 +45,7 @@ fn cluster(data: &str) -> Survey {
             endpoint: String::new(),
             is_learner: kind == 'L',
             is_seed: true,
+            site: Default::default(),
             has_started: true,
             is_cut_off: false,
             cause: None,
@@ -119,12 +120,13 @@ fn plan(data: &str, fault: impl Fn(&mut State)) -> String {
         found.commands.into_iter().chain(found.then.into_iter().flat_map(|stage| stage.commands))
     });
     let lines = commands.map(|command| {
-        let text = match command.fix {
+        let super::Command::Ekctl { fix, via } = command else { panic!("{command:?}") };
+        let text = match fix {
             Fix::Backup { .. } => "backup".to_owned(),
             fix @ Fix::Reclaim { .. } => fix.to_string().replace(" --command-timeout=10m", ""),
             fix => fix.to_string().split(" --").next().unwrap().replace("member ", ""),
         };
-        format!("{text} @{}", command.via.iter().map(u64::to_string).collect::<String>())
+        format!("{text} @{}", via.iter().map(u64::to_string).collect::<String>())
     });
     lines.collect::<Vec<_>>().join(", ")
 }
@@ -280,16 +282,19 @@ fn quorum_and_hashes_state_what_is_known() {
 #[test]
 fn members_are_removed_only_by_a_majority_that_agrees() {
     for (data, expected) in [
-        ("aa-", "remove 3 @21, add m3 @21, promote m3 @21"),
-        ("aa-L", "remove 3 @21, promote 4 @21"),
+        ("aa-", "remove 3 @21, add m3 @21, promote m3 @21, endpoint health @21, doctor @21"),
+        ("aa-L", "remove 3 @21, promote 4 @21, endpoint health @21, doctor @21"),
         ("aaL", "promote 3 @21"),
         ("aaaL", ""),
         ("a--", ""),
         (
             "aaa--",
-            "remove 4 @231, remove 5 @231, add m4 @231, promote m4 @231, add m5 @231, promote m5 @231",
+            "remove 4 @231, remove 5 @231, add m4 @231, promote m4 @231, add m5 @231, promote m5 @231, endpoint health @231, doctor @231",
         ),
-        ("baa", "backup @2, move-leader 2 @1, remove 1 @23, add m1 @23, promote m1 @23"),
+        (
+            "baa",
+            "backup @2, move-leader 2 @1, remove 1 @23, add m1 @23, promote m1 @23, endpoint health @23, doctor @23",
+        ),
         ("ab-", "backup @2, backup @1"),
         ("abc", "backup @2, backup @3, backup @1"),
         ("aab--", "backup @2, backup @3, backup @1"),
@@ -304,9 +309,21 @@ fn corrupt_alarm_is_cleared_only_when_the_remaining_voters_agree() {
     for (data, named, expected) in [
         ("aa", 3, "alarm disarm @21"),
         ("aa?", 3, ""),
-        ("aa-", 3, "remove 3 @21, alarm disarm @21, add m3 @21, promote m3 @21"),
-        ("aab", 2, "backup @2, remove 3 @21, alarm disarm @21, add m3 @21, promote m3 @21"),
-        ("aaab-", 4, "backup @2, remove 4 @231, add m4 @231, promote m4 @231"),
+        (
+            "aa-",
+            3,
+            "remove 3 @21, alarm disarm @21, add m3 @21, promote m3 @21, endpoint health @21, doctor @21",
+        ),
+        (
+            "aab",
+            2,
+            "backup @2, remove 3 @21, alarm disarm @21, add m3 @21, promote m3 @21, endpoint health @21, doctor @21",
+        ),
+        (
+            "aaab-",
+            4,
+            "backup @2, remove 4 @231, add m4 @231, promote m4 @231, endpoint health @231, doctor @231",
+        ),
     ] {
         let alarm = format!("memberID:{named} alarm:CORRUPT ");
         assert_eq!(plan(data, |m| m.status.errors.push(alarm.clone())), expected, "{data}");

@@ -168,11 +168,18 @@ impl Check<'_> {
             }
             _ => {
                 let text = format!("{name} cannot load its --{flag}: {error}");
-                let repair = format!(
+                let mut repair = format!(
                     "Put the right file at {}, or correct --{flag} in {}.",
                     path.display(),
                     settings.place()
                 );
+                let role = self.role.name();
+                if reissue::kubeadm_can_sign(settings, role, &path.with_extension("crt")) {
+                    repair += &format!(
+                        " If it is lost, move {role}.crt and {role}.key away, and run `kubeadm init \
+                         phase certs etcd-{role}`."
+                    );
+                }
                 self.found.fault(
                     ProblemKind::UnusableCertificate,
                     Start::Fails,
@@ -238,12 +245,11 @@ impl Check<'_> {
             .into_iter()
             .find(|it| !is_allowed(it))?;
         (self.role != Role::Server && self.member.lacks_quorum())
-            .then(|| Defect::Other(format!("has no name that --{flag} allows")))
+            .then(|| Defect::NotAllowed { flag, names: self.member.settings.list(flag) })
     }
 
     fn report(&mut self, text: String, defect: &Defect, file: &Path, chain: &Chain) {
-        let repair =
-            reissue::plan(self.member.settings.installer, self.role.name(), defect, file, chain);
+        let repair = reissue::plan(self.member.settings, self.role.name(), defect, file, chain);
         let is_unused = self.role != Role::Server && !self.member.has_peers();
         if !defect.is_fatal() || is_unused {
             let remedy = match &repair.commands[..] {

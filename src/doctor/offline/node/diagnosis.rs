@@ -7,7 +7,7 @@ use std::path::Path;
 use serde::Serialize;
 
 use super::directories::{find_wal, locate_data, read_data};
-use super::findings::Findings;
+use super::findings::{Fault, Findings};
 use super::log::{Log, on};
 use super::member::Member;
 use super::{
@@ -15,9 +15,9 @@ use super::{
 };
 use crate::doctor::offline::diagnosis::assess;
 use crate::doctor::offline::{Diagnosis, EtcdVersion, Start, Step};
+use crate::doctor::repair::{Repair, check};
 use crate::inspect::Opening;
 use crate::server_log::{ProblemKind, Report, Time};
-use crate::shell::quote;
 
 /// The inputs of a diagnosis. The directories and the version override the settings.
 pub(crate) struct Node<'a> {
@@ -175,74 +175,59 @@ fn check_log(member: &Member<'_>, log: &Log<'_>, data: &mut Diagnosis, found: &m
 fn merge(member: &Member<'_>, mut found: Findings, diagnosis: &mut Diagnosis) {
     found.faults.sort_by_key(|fault| Reverse(fault.effect));
     let worst = found.faults.first().map_or(Start::Starts, |fault| fault.effect);
-    // The plans for these say when to start the member.
-    let has_plan = found.faults.iter().any(|it| {
-        it.kind.concerns_data()
-            || matches!(it.kind, ProblemKind::ClusterIdMismatch | ProblemKind::NoLeader)
-    });
-    let needs_start =
-        !has_plan && !member.is_running() && !diagnosis.damaged && diagnosis.start < Start::Hangs;
-    let (mut causes, mut repairs) = (Vec::new(), Vec::new());
-    for fault in found.faults {
-        causes.push(fault.text);
-        if !repairs.contains(&fault.repair) {
-            repairs.push(fault.repair);
-        }
-    }
-    if needs_start && !repairs.is_empty() {
-        repairs.push(start(member.settings));
-    }
-    let is_for_node =
-        |command: &String| ["kubeadm ", "systemctl "].iter().any(|it| command.starts_with(it));
-    if member.may_be_copy() && repairs.iter().flat_map(|it| &it.commands).any(is_for_node) {
-        repairs[0].description.insert_str(0, "Work on the node itself, with its own paths. ");
-    }
-    for step in &mut diagnosis.steps {
-        if step.commands.iter().any(|command| command.starts_with("ekutl snapshot restore")) {
-            adapt_restore(step, member.settings);
-        }
-    }
+    let causes: Vec<_> = found.faults.iter().map(|fault| fault.text.clone()).collect();
+    let repair = combine(member, found.faults, diagnosis);
     diagnosis.has_fault |= !causes.is_empty();
     diagnosis.is_inconclusive |= found.is_inconclusive;
     let at = if worst >= diagnosis.start { 0 } else { diagnosis.causes.len() };
     diagnosis.causes.splice(at..at, causes);
     diagnosis.start =
         diagnosis.start.max(if found.is_inconclusive { worst.max(Start::Unknown) } else { worst });
-    // Steps are alternatives, but every fault needs its repair.
-    diagnosis.steps.splice(0..0, repairs.into_iter().reduce(Step::then));
+    diagnosis.steps.splice(0..0, repair);
+    diagnosis.steps.extend(found.last_resort);
+    if let Some(first) =
+        diagnosis.steps.first_mut().filter(|_| member.settings.root.directory().is_some())
+    {
+        first.description.insert_str(0, "Work on the node itself, with its own paths. ");
+    }
     diagnosis.warnings.extend(distinct(found.warnings));
 }
 
-fn start(settings: &Settings) -> Step {
-    let service = settings.installer.and_then(Installer::supervisor).or(settings.unit.as_deref());
-    match settings.installer {
-        Some(Installer::Kubeadm) => {
-            Step::new("The kubelet then starts etcd within five minutes.", [])
+/// Joins the repairs into one step, because steps are alternatives and every fault needs its repair.
+fn combine(member: &Member<'_>, mut faults: Vec<Fault>, data: &Diagnosis) -> Option<Step> {
+    use ProblemKind::{DiskFull, NoLeader, OwnCertificateRejected, PermissionDenied, StorageError};
+    let is_in_files = |kind| {
+        matches!(
+            kind,
+            DiskFull | NoLeader | OwnCertificateRejected | PermissionDenied | StorageError
+        )
+    };
+    let has_new_settings = faults.iter().any(|fault| !is_in_files(fault.kind));
+    // A start could change damaged files, or remove the other members.
+    let must_stay_down = faults
+        .iter()
+        .any(|it| it.kind.concerns_data() || it.kind == ProblemKind::ClusterIdMismatch);
+    faults.sort_by_key(|fault| fault.repair.is_complete);
+    let mut repairs: Vec<Step> = Vec::new();
+    for fault in faults {
+        if !repairs.contains(&fault.repair) {
+            repairs.push(fault.repair);
         }
-        _ => Step::new(
-            "Then start etcd.",
-            service.map(|name| {
-                format!("systemctl daemon-reload && systemctl restart {}", quote(name))
-            }),
-        ),
     }
-}
-
-/// Makes the start after a restore fit this node.
-fn adapt_restore(step: &mut Step, settings: &Settings) {
-    let Some(start) = step.then.first_mut() else { return };
-    if !settings.mounts.is_empty() || settings.installer.and_then(Installer::supervisor).is_some() {
-        let wal = if settings.is_set("wal-dir") { " without --wal-dir" } else { "" };
-        start.description = format!(
-            "Move the old `member` directory out of the data directory, move the restored one in, \
-             and start etcd{wal}."
-        );
-    }
-    if let Some(user) = settings.user_id.filter(|user| *user != 0) {
-        start
-            .description
-            .insert_str(0, &format!("Run `chown -R {user}` on the restored directory. "));
-    }
+    let repair = repairs.into_iter().reduce(Step::then)?;
+    let site = &member.for_repair().site;
+    let ending = match member.is_running() {
+        _ if repair.is_complete => return Some(repair),
+        _ if data.damaged || data.start >= Start::Hangs => {
+            return Some(repair.then(Step::new("The data also needs one of the next steps.", [])));
+        }
+        _ if must_stay_down => {
+            return Some(repair.then(Step::new("Then run the doctor again.", [])));
+        }
+        true => check(),
+        false => Repair::Restart { site, has_new_settings, fixes: Vec::new() }.plan(),
+    };
+    Some(repair.then(member.connection().via_member(ending)))
 }
 
 fn distinct(mut lines: Vec<String>) -> Vec<String> {

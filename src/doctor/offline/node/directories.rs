@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use super::Node;
 use super::findings::Findings;
-use crate::doctor::offline::steps::Subject;
+use crate::doctor::offline::subject::Subject;
 use crate::doctor::offline::{Start, Step};
 use crate::recovery::Input;
 use crate::server_log::ProblemKind;
@@ -110,7 +110,9 @@ pub(super) fn read_data<'a>(
         Ok(_) if node.data_dir.is_none() && [snap, wal].into_iter().all(is_absent) => Ok(None),
         _ => {
             let input = Input { path, wal_dir, opening: node.opening };
-            Subject::read(input, node.archive).map(Some).map_err(|error| error.to_string())
+            Subject::read(input, node.archive, node.settings)
+                .map(Some)
+                .map_err(|error| error.to_string())
         }
     }
 }

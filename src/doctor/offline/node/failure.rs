@@ -3,8 +3,9 @@
 use super::findings::Findings;
 use super::log::{Log, cite, on};
 use super::member::Member;
-use super::membership::{correct_initial_cluster, recover_lost_data, replace};
+use super::membership::{correct_initial_cluster, recover_lost_data, replace, restore};
 use crate::doctor::offline::{Diagnosis, EtcdVersion, Start, Step};
+use crate::doctor::repair::Deployment;
 use crate::server_log::{Phase, Problem, ProblemKind};
 
 /// `data` is the diagnosis of the data directory alone.
@@ -50,10 +51,16 @@ pub(super) fn check(
     let (meaning, mut repair) = match kind {
         AlreadyBootstrapped | LostEntries if member.is_empty => (
             "it lost its data, and the cluster still remembers its old log",
-            recover_lost_data(member),
+            recover_lost_data(member, found),
         ),
-        AlreadyBootstrapped | LostEntries | RemovedMember => {
+        AlreadyBootstrapped | LostEntries | RemovedMember | Divergence => {
             (failure.meaning, replace(member, kind))
+        }
+        // The data of a Pod cannot be read, so its log is the only evidence.
+        DamagedDatabase | MissingDatabase | DamagedWal
+            if member.subject.is_none() && member.settings.workload.is_some() =>
+        {
+            (failure.meaning, recover_unread(member))
         }
         WrongInitialCluster => (failure.meaning, correct_initial_cluster(member)),
         InvalidSettings => {
@@ -83,6 +90,20 @@ pub(super) fn check(
         }
     }
     found.fault(kind, effect, format!("{event}: {meaning} {}", cite(failure)), repair);
+}
+
+fn recover_unread(member: &Member<'_>) -> Step {
+    let site = member.for_repair().site;
+    match site.deployment {
+        _ if member.has_peers() || !member.settings.peers.is_empty() => {
+            replace(member, ProblemKind::DamagedDatabase)
+        }
+        Deployment::StatefulSet(_) => restore(member, "No other member has this data."),
+        _ => Step::new(
+            "Keep the data, and run `sudo ekutl doctor DIR` on its directory, on the node.",
+            [],
+        ),
+    }
 }
 
 /// Returns whether the files prove that the cause of a failure no longer exists.

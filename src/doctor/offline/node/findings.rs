@@ -15,6 +15,8 @@ pub(super) struct Fault {
 #[derive(Default)]
 pub(super) struct Findings {
     pub(super) faults: Vec<Fault>,
+    /// What to do if the repairs of the faults are impossible.
+    pub(super) last_resort: Option<Step>,
     pub(super) warnings: Vec<String>,
     /// The checks that did not run, each with the reason.
     pub(super) skipped: Vec<String>,

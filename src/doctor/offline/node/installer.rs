@@ -45,6 +45,15 @@ impl Installer {
         }
     }
 
+    /// Returns the certificates for clients, without extension and relative to the CA's directory.
+    pub(crate) fn client_certificates(self) -> &'static [&'static str] {
+        match self {
+            Self::Kubeadm => &["healthcheck-client", "../apiserver-etcd-client", "server"],
+            Self::K3s | Self::Rke2 => &["client"],
+            _ => &[],
+        }
+    }
+
     /// Returns the service that writes etcd's settings at every start, and manages its members.
     pub(super) fn supervisor(self) -> Option<&'static str> {
         match self {

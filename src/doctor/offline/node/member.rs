@@ -3,10 +3,12 @@
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use super::Settings;
 use super::log::Log;
+use super::{Settings, find_site};
+use crate::doctor::offline::connection::Connection;
 use crate::doctor::offline::evidence::Evidence;
-use crate::doctor::offline::steps::Subject;
+use crate::doctor::offline::subject::Subject;
+use crate::doctor::repair::{self, Identity};
 use crate::server_log::{ProblemKind, Time};
 
 pub(super) struct Member<'a> {
@@ -26,6 +28,26 @@ impl Member<'_> {
     /// Returns the evidence of a directory that holds data.
     pub(super) fn data(&self) -> Option<&Evidence> {
         self.subject.map(|subject| &subject.evidence).filter(|_| !self.is_empty)
+    }
+
+    pub(super) fn connection(&self) -> Connection<'_> {
+        Connection { settings: self.settings, evidence: self.subject.map(|it| &it.evidence) }
+    }
+
+    /// Describes the member for a plan. Its settings come first, because its data may be another's.
+    pub(super) fn for_repair(&self) -> repair::Member {
+        let mut facts = self.settings.member_facts();
+        let Some(subject) = self.subject else {
+            let wal = self.wal_dir.as_deref().filter(|it| !it.ends_with("member/wal"));
+            let site = find_site(self.settings, self.data_dir, wal);
+            return repair::Member { identity: Identity::stored(&facts), site };
+        };
+        let mut member = subject.member();
+        if facts.name.is_some() {
+            facts.fill_in(&subject.evidence.own_facts);
+            member.identity = Identity::stored(&facts);
+        }
+        member
     }
 
     pub(super) fn is_running(&self) -> bool {

@@ -2,15 +2,13 @@
 
 use std::net::IpAddr;
 
-use super::Installer;
 use super::findings::Findings;
 use super::member::Member;
 use crate::client::Endpoint;
-use crate::doctor::fix::Fix;
-use crate::doctor::offline::steps::Identity;
+use crate::doctor::offline::advice::{compare_first, rejoin};
 use crate::doctor::offline::{Start, Step};
+use crate::doctor::repair::{Fix, Plan, Repair, Restore};
 use crate::server_log::ProblemKind;
-use crate::shell::quote;
 
 pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
     let Member { name, settings, .. } = member;
@@ -91,14 +89,15 @@ fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
         );
         found.fault(ProblemKind::UnreachablePeer, Start::Unknown, text, Step::new(repair, []));
     } else if has_moved && !is_served && !is_hidden {
-        let repair = Step::new(
+        let repair = member.connection().via_peers(Plan::ekctl(
             format!(
-                "If {name} has moved, tell the other members, with your TLS flags. Otherwise, \
-                 correct --listen-peer-urls and --data-dir in {}.",
+                "If {name} has moved, tell the other members. That needs their quorum; without \
+                 one, run `ekutl doctor --quorum-lost DIR...`. If it has not moved, correct \
+                 --listen-peer-urls and --data-dir in {}.",
                 settings.place()
             ),
-            [format!("{} member update {id:x} --peer-urls {}", ekctl(member), quote(&advertised))],
-        );
+            [Fix::UpdatePeerUrls { id, peer_urls: advertised.clone() }],
+        ));
         // A member learns of its own update only after it has joined.
         match found.prevent_start() {
             true => found.warnings.push(format!(
@@ -142,7 +141,7 @@ pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
         let reason =
             if has_served { "its log shows that it had some" } else { "it was started before" };
         let text = format!("{state}, although {reason}");
-        let mut repair = recover_lost_data(member);
+        let mut repair = recover_lost_data(member, found);
         if !has_served {
             repair =
                 Step::new("If the cluster is new, start all its members and skip the rest.", [])
@@ -157,63 +156,46 @@ pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
     }
 }
 
-pub(super) fn recover_lost_data(member: &Member<'_>) -> Step {
+pub(super) fn recover_lost_data(member: &Member<'_>, found: &mut Findings) -> Step {
     let find = "If the data is on a volume that is not mounted, or in another directory, correct that \
         and skip the rest.";
-    let otherwise = "If the others have no quorum, run `sudo ekutl doctor` on a node that still has \
-        data. Restore a backup only if no member has any.";
-    Step::new(find, [])
-        .then(replace(member, ProblemKind::LostEntries))
-        .then(Step::new(otherwise, []))
+    // The settings of a cluster's first member often list no other.
+    let otherwise = match member.has_peers() {
+        true => "Restore a backup only if no member has data left. Otherwise, replace this one.",
+        false => {
+            found.last_resort =
+                Some(restore(member, "Only if no member has data left, restore a backup."));
+            "If this was the only member, go to the last step."
+        }
+    };
+    Step::new(format!("{find} {otherwise}"), []).then(replace(member, ProblemKind::LostEntries))
+}
+
+/// Plans the restore of a member whose data is gone or out of reach.
+pub(super) fn restore(member: &Member<'_>, introduction: &str) -> Step {
+    let restore = Restore {
+        member: member.for_repair(),
+        salvage: None,
+        token: None,
+        needs_bump: true,
+        lacks_wal: member.subject.is_some() && member.wal_files().is_empty(),
+        others: Vec::new(),
+    };
+    member
+        .connection()
+        .via_member(Plan::text(introduction).and(Repair::Restore(Box::new(restore)).plan()))
 }
 
 /// Plans how the member joins under a new ID, after a problem of this kind.
 pub(super) fn replace(member: &Member<'_>, kind: ProblemKind) -> Step {
-    let Member { name, settings, .. } = member;
-    if let Some(service) = settings.installer.and_then(Installer::supervisor) {
-        let text = format!(
-            "If the other servers have a quorum, stop {service} and its etcd, and delete this \
-             node with `kubectl delete node`. Move the directory server/db aside, and start \
-             {service} with `server` set to another server's URL."
-        );
-        return Step::new(text, []);
-    }
-    let ekctl = ekctl(member);
-    let mut urls = settings.list("initial-advertise-peer-urls");
-    if urls.is_empty() {
-        urls = member.peer_urls();
-    }
-    let identity = match (settings.text("name"), member.subject) {
-        (None, Some(subject)) => subject.identity(),
-        (name, _) => Identity::configured(name, &urls),
-    };
-    let mut step = Step::new(
-        format!(
-            "If the other members have a quorum, add {name} as a new member. Stop it, and run \
-             these commands against the others, with your TLS flags, each only if the previous \
-             one succeeded."
-        ),
-        [],
-    );
-    if ekctl.contains("CLIENT_URLS") {
-        step.description += " Replace CLIENT_URLS with their client URLs.";
-    }
-    if kind != ProblemKind::RemovedMember {
-        // The ID in these files need not be the one that the cluster knows.
-        step.commands.push(format!("{ekctl} {}", Fix::Remove { member: identity.name.clone() }));
-    }
-    if let Some(subject) = member.subject {
-        step.description += &subject.learner_note();
-        subject.move_aside(&mut step, ".old");
-    }
-    let mut step = identity.join(step, &ekctl);
-    if let Some(start) = step.then.first_mut() {
-        start.description += &format!(
-            " Put them into {} in place of the old initial-cluster and initial-cluster-state.",
-            settings.place()
-        );
-    }
-    step
+    use ProblemKind::{ClusterIdMismatch, Divergence, RemovedMember};
+    let target = member.for_repair();
+    let may_be_ahead =
+        !member.is_empty && matches!(kind, ClusterIdMismatch | Divergence | RemovedMember);
+    let first = if may_be_ahead { compare_first(&target) } else { Plan::text("") };
+    // The ID in these files need not be the one that the cluster knows.
+    let selector = (kind != RemovedMember).then(|| target.identity.name.clone());
+    member.connection().via_peers(first.and(rejoin(member.subject, target, selector)))
 }
 
 pub(super) fn correct_initial_cluster(member: &Member<'_>) -> Step {
@@ -223,13 +205,5 @@ pub(super) fn correct_initial_cluster(member: &Member<'_>) -> Step {
          peer URLs. If it lacks this member, run `ekctl member add` first.",
         member.settings.place()
     );
-    Step::new(text, [format!("{} member list", ekctl(member))])
-}
-
-/// Returns the start of a command that connects to the other members.
-fn ekctl(member: &Member<'_>) -> String {
-    match member.subject {
-        Some(subject) => subject.ekctl(&subject.evidence.other_voters()),
-        None => "ekctl --endpoints CLIENT_URLS".to_owned(),
-    }
+    member.connection().via_peers(Plan::ekctl(text, [Fix::ListMembers]))
 }

@@ -20,9 +20,11 @@ mod pod;
 mod reissue;
 mod root;
 mod settings;
+mod site;
 mod slowness;
 
 pub(crate) use diagnosis::{Node, NodeReport, diagnose_node};
 pub(crate) use installer::Installer;
 pub(crate) use root::Root;
 pub(crate) use settings::{Mount, Rejection, Settings, UNKNOWN};
+pub(super) use site::{find_site, tls_flags};

@@ -82,9 +82,9 @@ fn other_cluster(member: &Member<'_>, problem: &Problem, is_alone: bool, found: 
     };
     let decide = Step::new(
         format!(
-            "Run `ekctl doctor` against the other members. If you restored {name} on purpose, or \
-             if they lack your data, keep {name} and replace them instead. Otherwise, stop {name} \
-             now, and keep its files, which hold any writes that it accepted."
+            "Keep clients away from {name}. If you restored it on purpose, keep {name} and replace \
+             the others instead. If each member was restored with another token or member list, \
+             none has a quorum: restore them all again with the same flags."
         ),
         [],
     );
@@ -115,10 +115,11 @@ fn failed_tls(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
                 ca.display()
             ),
             Step::new(
-                "Compare this fingerprint on all nodes. Give the node that differs the cluster's \
-                 CA certificate, reissue its peer and server certificates from that CA, and \
-                 restart it. Keep its data. If none differs, the peers' logs have the reason.",
-                [format!("openssl x509 -noout -fingerprint -sha256 -in {}", quote_path(&ca))],
+                "Compare this checksum on all nodes. Give the node that differs the cluster's CA \
+                 certificate, reissue its peer and server certificates from that CA, and restart \
+                 it. Keep its data. If none differs, restart the members one at a time, because \
+                 etcd reads its CA files only at its start.",
+                [format!("sha256sum {}", quote_path(&ca))],
             ),
         ),
         _ => (

@@ -7,8 +7,8 @@ use super::Installer;
 use super::findings::Findings;
 use super::member::Member;
 use crate::disk::parent_of;
-use crate::doctor::offline::steps::{rename, unused};
 use crate::doctor::offline::{Start, Step};
+use crate::doctor::repair::{rename, unused};
 use crate::server_log::ProblemKind;
 
 pub(super) fn check(member: &Member<'_>, found: &mut Findings) {

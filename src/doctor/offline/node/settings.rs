@@ -2,10 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 
 use super::{Installer, Root};
 use crate::container::{State, Workload};
 use crate::doctor::offline::EtcdVersion;
+use crate::doctor::repair::Site;
 
 /// Stands for a part of a value that only the running system knows. No argument can contain it.
 pub(crate) const UNKNOWN: &str = "\0";
@@ -17,6 +19,10 @@ pub(crate) struct Settings {
     pub(crate) installer: Option<Installer>,
     /// The container or Pod that `--container` or `--pod` named.
     pub(crate) workload: Option<Workload>,
+    /// The workloads of the other members, the running ones first.
+    pub(crate) peers: Vec<Workload>,
+    /// How `workload` is deployed. Only a repair needs this, and it can cost a run of kubectl.
+    pub(crate) workload_site: OnceLock<Site>,
     /// What the container runtime says about etcd.
     pub(crate) state: Option<State>,
     /// Nothing shows that etcd's files are on this machine, so no local path stands for them.

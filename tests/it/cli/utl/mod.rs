@@ -9,5 +9,6 @@ mod log_lines;
 mod messages;
 mod replay;
 mod restore;
+mod restore_in_place;
 mod sandbox;
 mod single_files;

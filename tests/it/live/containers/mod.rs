@@ -1,3 +1,4 @@
 //! Tests on a private Docker host (`docker_*`) and on a private kubeadm node (`manual_kube_*`).
 
 mod reach_docker;
+mod repair;

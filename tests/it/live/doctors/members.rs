@@ -48,8 +48,8 @@ fn replacement_does_not_reuse_a_shared_name() {
         let report = cluster.doctor(1, 0);
         assert_has(&report, &add);
         // `follow` knows a member by its data directory.
-        let report = report.replace(&format!("stop m1 at {}", cluster.peer_url(2)), "stop m2");
-        cluster.follow(&report.replace(&format!("start {name}"), "start m2"));
+        let report = report.replace(&format!("data of {name}"), "data of m2");
+        cluster.follow(&report.replace(&format!("Start {name}"), "Start m2"));
         cluster.assert_recovered();
     });
 }

@@ -21,25 +21,17 @@ pub(super) struct Distribution {
     installer: Installer,
     /// The CA certificate, unless the manifest names another.
     ca: &'static str,
-    /// The certificate and key pairs to try, relative to the CA's directory.
-    clients: &'static [&'static str],
 }
 
 static DISTRIBUTIONS: [Distribution; 3] = [
-    Distribution {
-        installer: Installer::Kubeadm,
-        ca: "etc/kubernetes/pki/etcd/ca.crt",
-        clients: &["healthcheck-client", "../apiserver-etcd-client", "server"],
-    },
+    Distribution { installer: Installer::Kubeadm, ca: "etc/kubernetes/pki/etcd/ca.crt" },
     Distribution {
         installer: Installer::K3s,
         ca: "var/lib/rancher/k3s/server/tls/etcd/server-ca.crt",
-        clients: &["client"],
     },
     Distribution {
         installer: Installer::Rke2,
         ca: "var/lib/rancher/rke2/server/tls/etcd/server-ca.crt",
-        clients: &["client"],
     },
 ];
 
@@ -111,8 +103,9 @@ impl Distribution {
                 |extension: &str| readable_path(&ca.with_file_name(format!("{stem}.{extension}")));
             Ok((file("crt")?, file("key")?))
         };
-        pair(self.clients[0])
-            .or_else(|error| self.clients[1..].iter().find_map(|stem| pair(stem).ok()).ok_or(error))
+        let stems = self.installer.client_certificates();
+        pair(stems[0])
+            .or_else(|error| stems[1..].iter().find_map(|stem| pair(stem).ok()).ok_or(error))
     }
 }
 

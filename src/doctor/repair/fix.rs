@@ -1,8 +1,9 @@
 //! The `ekctl` commands that `ekctl doctor` and `ekutl doctor` recommend.
 
 use std::fmt;
+use std::path::PathBuf;
 
-use crate::shell::quote;
+use crate::shell::{quote, quote_path};
 
 /// An operation on a cluster. It displays as `ekctl` arguments, quoted for a shell.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -36,14 +37,26 @@ pub(crate) enum Fix {
     Promote {
         member: String,
     },
+    UpdatePeerUrls {
+        id: u64,
+        peer_urls: String,
+    },
+    ListMembers,
+    ShowStatus,
+    /// Lists the keys in which a member's files differ from the cluster.
+    Compare {
+        data: PathBuf,
+    },
+    /// Waits for an answer, which a cluster also gives during an alarm.
+    AwaitAnswer,
+    AwaitHealth {
+        whole_cluster: bool,
+    },
+    Diagnose,
 }
 
-/// Returns a new name for a member that shares its name with another.
-///
-/// etcd merges `--initial-cluster` entries by name, so a member with a duplicate name cannot join.
-pub(crate) fn unique_name(name: &str, id: u64) -> String {
-    format!("{name}-{id:x}")
-}
+/// The kubelet can wait five minutes before it restarts a Pod.
+const WAIT: &str = "--wait-for-ready --command-timeout=6m";
 
 impl fmt::Display for Fix {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -65,6 +78,18 @@ impl fmt::Display for Fix {
                     flags.iter().filter(|(on, _)| **on).map(|(_, flag)| *flag).collect();
                 write!(f, "defrag{flags} --command-timeout=10m")
             }
+            Self::UpdatePeerUrls { id, peer_urls } => {
+                write!(f, "member update {id:x} --peer-urls {}", quote(peer_urls))
+            }
+            Self::ListMembers => f.write_str("member list"),
+            Self::ShowStatus => f.write_str("endpoint status -w table"),
+            Self::Compare { data } => write!(f, "diff {}", quote_path(data)),
+            Self::AwaitAnswer => write!(f, "member list {WAIT}"),
+            Self::AwaitHealth { whole_cluster: false } => write!(f, "endpoint health {WAIT}"),
+            Self::AwaitHealth { whole_cluster: true } => {
+                write!(f, "endpoint health --cluster {WAIT}")
+            }
+            Self::Diagnose => f.write_str("doctor"),
             Self::DisarmAlarms => f.write_str("alarm disarm"),
             Self::Backup { file } => write!(f, "snapshot save {}", quote(file)),
             Self::MoveLeader { to } => write!(f, "move-leader {to:x}"),

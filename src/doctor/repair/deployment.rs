@@ -1,0 +1,71 @@
+//! The ways that etcd runs, and how each stops and starts it.
+
+use super::container::Container;
+use super::stateful_set::StatefulSet;
+use super::{Kubeadm, Plan, Rancher};
+use crate::shell::quote;
+
+#[derive(Debug, Clone, Default)]
+pub(crate) enum Deployment {
+    #[default]
+    Unknown,
+    Systemd {
+        unit: String,
+    },
+    Kubeadm(Kubeadm),
+    /// Docker, Podman or Compose.
+    Container(Container),
+    StatefulSet(Box<StatefulSet>),
+    /// k3s or RKE2.
+    Rancher(Rancher),
+}
+
+impl Deployment {
+    /// Stops the member `name`, so that nothing restarts it.
+    pub(super) fn stop(&self, name: &str) -> Plan {
+        match self {
+            Self::Unknown => Plan::text(format!("Stop {name}, and whatever restarts it.")),
+            Self::Systemd { unit } => {
+                Plan::shell(format!("As root, stop {name}."), [systemctl("stop", unit)])
+            }
+            Self::Kubeadm(kubeadm) => kubeadm.stop(name),
+            Self::Container(container) => container.stop(name),
+            Self::StatefulSet(set) => set.stop(),
+            Self::Rancher(rancher) => rancher.stop(name),
+        }
+    }
+
+    /// Undoes [`Deployment::stop`].
+    pub(super) fn start(&self, name: &str) -> Plan {
+        let text = format!("Start {name}.");
+        match self {
+            Self::Unknown => Plan::text(format!("Start {name} with its usual settings.")),
+            Self::Systemd { unit } => Plan::shell(text, [systemctl("start", unit)]),
+            Self::Kubeadm(kubeadm) => kubeadm.start(name),
+            Self::Container(container) => container.start(name),
+            Self::StatefulSet(set) => set.start(),
+            Self::Rancher(rancher) => Plan::shell(text, [systemctl("start", rancher.service())]),
+        }
+    }
+
+    /// Restarts a member that the plan did not stop.
+    pub(super) fn restart(&self, has_new_settings: bool) -> Plan {
+        let text = "Restart etcd.";
+        match self {
+            Self::Unknown => Plan::text(text),
+            Self::Systemd { unit } => Plan::shell(
+                text,
+                [format!("systemctl daemon-reload && {}", systemctl("restart", unit))],
+            ),
+            Self::Kubeadm(_) => Plan::text("The kubelet then starts etcd within five minutes."),
+            Self::Container(container) if has_new_settings => container.recreate(),
+            Self::Container(container) => container.restart(),
+            Self::StatefulSet(set) => set.restart(),
+            Self::Rancher(rancher) => Plan::shell(text, [systemctl("restart", rancher.service())]),
+        }
+    }
+}
+
+pub(super) fn systemctl(verb: &str, unit: &str) -> String {
+    format!("systemctl {verb} {}", quote(unit))
+}

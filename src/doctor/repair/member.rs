@@ -1,0 +1,121 @@
+//! What a plan must know about a member.
+
+use std::path::{Path, PathBuf};
+
+use super::{Deployment, Plan, container, stateful_set};
+use crate::container::Workload;
+use crate::inspect::MemberFacts;
+use crate::shell::quote;
+
+const UNKNOWN_NAME: &str = "NAME";
+const UNKNOWN_URLS: &str = "PEER_URLS";
+
+#[derive(Debug, Clone)]
+pub(crate) struct Member {
+    pub(crate) identity: Identity,
+    pub(crate) site: Site,
+}
+
+/// The name and peer URLs of a member. Placeholders stand for what is unknown.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Identity {
+    pub(crate) name: String,
+    pub(super) peer_urls: String,
+    pub(crate) is_learner: bool,
+}
+
+impl Identity {
+    pub(crate) fn new(name: Option<&str>, peer_urls: &[String], is_learner: bool) -> Self {
+        let name = name.filter(|name| !name.is_empty()).unwrap_or(UNKNOWN_NAME).to_owned();
+        let peer_urls =
+            if peer_urls.is_empty() { UNKNOWN_URLS.to_owned() } else { peer_urls.join(",") };
+        Self { name, peer_urls, is_learner }
+    }
+
+    pub(crate) fn stored(member: &MemberFacts) -> Self {
+        let urls = member.peer_urls.as_deref().unwrap_or_default();
+        Self::new(member.name.as_deref(), urls, member.is_learner)
+    }
+
+    pub(crate) fn is_known(&self) -> bool {
+        self.name != UNKNOWN_NAME && self.peer_urls != UNKNOWN_URLS
+    }
+
+    /// Returns this member's part of `--initial-cluster`.
+    pub(crate) fn cluster_entries(&self) -> String {
+        let entries = self.peer_urls.split(',').map(|url| format!("{}={url}", self.name));
+        entries.collect::<Vec<_>>().join(",")
+    }
+
+    /// Returns the flags that restore this member into `cluster`.
+    pub(crate) fn restore_flags(&self, cluster: &str) -> String {
+        let [name, cluster, urls] = [&self.name, cluster, &self.peer_urls].map(quote);
+        format!("--name {name} --initial-cluster {cluster} --initial-advertise-peer-urls {urls}")
+    }
+
+    pub(super) fn placeholder_note(&self) -> Plan {
+        Plan::text(match self.is_known() {
+            true => "",
+            false => "Fill in the capitalized words from the member's configuration.",
+        })
+    }
+}
+
+/// Returns a new name for a member that shares its name with another.
+///
+/// etcd merges `--initial-cluster` entries by name, so a member with a duplicate name cannot join.
+pub(crate) fn unique_name(name: &str, id: u64) -> String {
+    format!("{name}-{id:x}")
+}
+
+/// Where and how a member runs.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Site {
+    pub(crate) deployment: Deployment,
+    /// The operator or script that adds and removes the members.
+    pub(crate) manager: Option<String>,
+    pub(crate) files: Files,
+    /// The files in which the user changes a setting.
+    pub(crate) config: Option<String>,
+}
+
+impl Site {
+    pub(crate) fn of(workload: &Workload) -> Self {
+        match workload {
+            Workload::Container(found) => container::site(found),
+            Workload::Pod(found) => stateful_set::site(found),
+        }
+    }
+
+    /// Returns what also holds for the other members of the cluster.
+    pub(crate) fn of_peer(self) -> Self {
+        let deployment = match self.deployment {
+            same @ (Deployment::Kubeadm(_) | Deployment::Rancher(_)) => same,
+            _ => Deployment::Unknown,
+        };
+        Self { deployment, manager: self.manager, ..Self::default() }
+    }
+}
+
+/// How the printed commands reach a member's data.
+#[derive(Debug, Clone, Default)]
+pub(crate) enum Files {
+    /// No command can, as with an archive, a Pod or another node.
+    #[default]
+    Elsewhere,
+    /// The paths are on this machine.
+    Local { data: PathBuf, wal: Option<PathBuf>, may_be_copy: bool },
+    /// The paths are those of the member's container.
+    Container { data: PathBuf, wal: Option<PathBuf> },
+}
+
+/// Returns a sentence if this user cannot create files in `directory`.
+pub(super) fn access_note(directory: &Path) -> Plan {
+    use rustix::io::Errno;
+    let remedy = match rustix::fs::access(directory, rustix::fs::Access::WRITE_OK) {
+        Ok(()) | Err(Errno::NOENT) => return Plan::text(""),
+        Err(Errno::ROFS) => "mount it writable",
+        Err(_) => "run them as root",
+    };
+    Plan::text(format!("The commands need write access to {}, so {remedy}.", directory.display()))
+}

@@ -1,0 +1,34 @@
+//! Turns a [`Repair`] into steps for the way that etcd runs. Both doctors print these steps.
+//!
+//! Every plan follows these rules:
+//!
+//! - It stops etcd, repairs it, starts it and checks the result.
+//! - It keeps etcd's data path, and writes its files next to the data, so they outlive a container.
+//! - It deletes no data.
+//! - If it needs a quorum, it says so, and names the way out without one.
+//! - It changes no membership that an operator or a start script manages.
+
+mod container;
+mod deployment;
+mod fix;
+mod kubeadm;
+mod member;
+mod plan;
+mod rancher;
+mod replace;
+mod restore;
+mod stateful_set;
+mod step;
+
+pub(crate) use deployment::Deployment;
+pub(crate) use fix::Fix;
+pub(super) use kubeadm::Kubeadm;
+pub(super) use member::{Files, Member, unique_name};
+pub(crate) use member::{Identity, Site};
+pub(super) use plan::{Plan, Repair, check};
+pub(crate) use rancher::Rancher;
+pub(super) use replace::Replace;
+pub(crate) use restore::REVISION_BUMP;
+pub(super) use restore::{Restore, Salvage};
+pub(crate) use step::Step;
+pub(super) use step::{Command, rename, set_aside, unused};

@@ -1,0 +1,99 @@
+//! The procedures of k3s and RKE2, which write etcd's settings and manage its members themselves.
+
+use std::path::{Path, PathBuf};
+
+use super::deployment::systemctl;
+use super::{Plan, set_aside, unused};
+use crate::shell::{quote, quote_path};
+
+#[derive(Debug, Clone)]
+pub(crate) struct Rancher {
+    /// `k3s` or `rke2`.
+    program: &'static str,
+    /// The program's own data directory, such as `/var/lib/rancher/k3s`.
+    root: PathBuf,
+}
+
+impl Rancher {
+    /// Recognizes etcd's data directory, or one of its certificates.
+    pub(crate) fn of(path: &Path) -> Option<Self> {
+        let path = std::path::absolute(path).ok()?;
+        let is_etcd =
+            |it: &&Path| it.ends_with("server/db/etcd") || it.ends_with("server/tls/etcd");
+        let root = path.ancestors().find(is_etcd)?.ancestors().nth(3)?;
+        let is_rke2 = root.ends_with("rke2") || root.join("agent/pod-manifests/etcd.yaml").exists();
+        Some(Self { program: if is_rke2 { "rke2" } else { "k3s" }, root: root.to_owned() })
+    }
+
+    pub(super) fn service(&self) -> &'static str {
+        if self.program == "rke2" { "rke2-server" } else { "k3s" }
+    }
+
+    /// RKE2's etcd is a static Pod, which can outlive the service.
+    pub(super) fn stop(&self, name: &str) -> Plan {
+        let node = if name == "etcd" { "this server" } else { node_name(name) };
+        let mut commands = vec![systemctl("stop", self.service())];
+        let mut text = format!("As root, stop {} on {node}.", self.program);
+        if self.program == "rke2" {
+            commands.push("rke2-killall.sh".to_owned());
+            text += " The script stops etcd and all other Pods there.";
+        }
+        Plan::shell(text, commands)
+    }
+
+    pub(super) fn remove(&self, name: &str) -> Plan {
+        Plan::shell(
+            format!(
+                "On another server, delete the node. {} then removes its member.",
+                self.program
+            ),
+            [format!("kubectl delete node {}", quote(node_name(name).trim_start_matches('-')))],
+        )
+    }
+
+    pub(super) fn join(&self, name: &str) -> Plan {
+        let program = self.program;
+        let port = if program == "rke2" { 9345 } else { 6443 };
+        self.stop(name)
+            .then(Plan::text(format!(
+                "Before you continue, make sure that /etc/rancher/{program}/config.yaml or the \
+                 service's flags have `server: https://HOST:{port}` with the address of another \
+                 server, the cluster's `token`, and no `cluster-init`. Without `server`, {program} \
+                 creates a new, empty cluster."
+            )))
+            .then(Plan::shell(
+                format!(
+                    "Set the data aside, and start {program}. It adds and promotes its member."
+                ),
+                [set_aside(&self.root.join("server/db")), systemctl("start", self.service())],
+            ))
+    }
+
+    /// A reset renames etcd's data directory before it reads the snapshot, so the file is outside.
+    pub(super) fn snapshot_file(&self) -> PathBuf {
+        unused(&self.root.join("server/db/salvaged"), ".db")
+    }
+
+    pub(super) fn reset(&self, snapshot: &Path) -> Plan {
+        let program = self.program;
+        let mut command = format!(
+            "{program} server --cluster-reset --etcd-s3=false --cluster-reset-restore-path={}",
+            quote_path(snapshot)
+        );
+        if !self.root.ends_with(Path::new("var/lib/rancher").join(program)) {
+            command += &format!(" --data-dir={}", quote_path(&self.root));
+        }
+        let text = format!(
+            "Restore it with {program}, which keeps the old data as etcd-old-TIME. Remove any \
+             `server` setting from /etc/rancher/{program}/config.yaml for this command, and add \
+             the service's other flags."
+        );
+        Plan::shell(text, [command])
+    }
+}
+
+/// A member's name is that of its node, a dash and eight hexadecimal digits.
+fn node_name(member: &str) -> &str {
+    let is_suffix = |end: &str| end.len() == 8 && end.bytes().all(|it| it.is_ascii_hexdigit());
+    member.rsplit_once('-').filter(|(_, end)| is_suffix(end)).map_or(member, |(node, _)| node)
+}

@@ -1,0 +1,118 @@
+//! Removes members from a cluster that has a quorum, and adds them again without their data.
+
+use super::member::access_note;
+use super::plan::check_all;
+use super::{Deployment, Files, Fix, Identity, Member, Plan, check, set_aside};
+use crate::shell::quote_path;
+
+const NEEDS_QUORUM: &str = "This needs a quorum of the other members. Without one, stop all members, \
+    and run `ekutl doctor --quorum-lost DIR...` on their data directories instead.";
+
+#[derive(Default)]
+pub(crate) struct Replace {
+    /// The members to remove, each with its ID or name. etcd adds no member while a voter is down,
+    /// so all removals come first.
+    pub(crate) remove: Vec<(Member, String)>,
+    /// What to do between the removals and the additions.
+    pub(crate) between: Vec<Plan>,
+    pub(crate) add: Vec<Member>,
+    /// The members that stay, if they are known.
+    pub(crate) staying: Vec<Identity>,
+}
+
+impl Replace {
+    pub(super) fn plan(self) -> Plan {
+        let mut members = self.remove.iter().map(|(member, _)| member).chain(&self.add);
+        if let Some(manager) = members.find_map(|member| member.site.manager.as_ref()) {
+            return Plan::text(format!(
+                "{manager} manages the members, so do not remove or add one by hand. Follow its \
+                 procedure for a failed member, and keep the old volume. That needs a quorum of \
+                 the other members. Without one, follow its procedure for disaster recovery."
+            ))
+            .then(check());
+        }
+        let removals = self.remove.iter().map(|(member, selector)| remove(member, selector));
+        let steps = removals.chain(self.between).chain(join_all(self.add, self.staying));
+        let mut plan = steps.reduce(Plan::then).unwrap_or(Plan::text(""));
+        plan.description +=
+            &format!(" Run each command only if the previous one succeeded. {NEEDS_QUORUM}");
+        plan.then(check_all())
+    }
+}
+
+fn remove(member: &Member, selector: &str) -> Plan {
+    let name = &member.identity.name;
+    match &member.site.deployment {
+        Deployment::Rancher(rancher) => rancher.remove(name),
+        _ => Plan::ekctl(
+            format!("Remove {name} from the cluster."),
+            [Fix::Remove { member: selector.to_owned() }],
+        ),
+    }
+}
+
+/// Adds members that the cluster does not list, one at a time.
+pub(super) fn join_all(
+    mut members: Vec<Member>,
+    mut cluster: Vec<Identity>,
+) -> impl Iterator<Item = Plan> {
+    // etcd allows one learner by default, so a member that stays a learner goes last.
+    members.sort_by_key(|member| member.identity.is_learner);
+    let is_listed = !cluster.is_empty();
+    members.into_iter().map(move |member| {
+        cluster.push(member.identity.clone());
+        let entries: Vec<_> = cluster.iter().map(Identity::cluster_entries).collect();
+        join(
+            &member,
+            (is_listed && cluster.iter().all(Identity::is_known)).then(|| entries.join(",")),
+        )
+    })
+}
+
+/// `cluster` is the new value of `--initial-cluster`, if it is known.
+fn join(Member { identity, site }: &Member, cluster: Option<String>) -> Plan {
+    let name = &identity.name;
+    let add = Fix::AddLearner { name: name.clone(), peer_urls: identity.peer_urls.clone() };
+    let add =
+        Plan::ekctl(format!("Add {name} as a learner."), [add]).and(identity.placeholder_note());
+    let promote = match identity.is_learner {
+        true => Plan::text(""),
+        false => Plan::ekctl("Promote it.", [Fix::Promote { member: name.clone() }]),
+    };
+    let start = match &site.deployment {
+        Deployment::Rancher(rancher) => return rancher.join(name),
+        Deployment::StatefulSet(set) => return set.join(add, promote),
+        Deployment::Kubeadm(kubeadm) => kubeadm.configure_join(cluster).then(kubeadm.start(name)),
+        Deployment::Unknown => Plan::text(format!(
+            "Start {name} with the settings that `member add` printed, in place of its old ones."
+        )),
+        deployment => Plan::text(format!(
+            "Before you continue, put the settings that `member add` printed into {}, in place of \
+             the old initial-cluster and initial-cluster-state.",
+            site.config.as_deref().unwrap_or("its configuration")
+        ))
+        .then(deployment.restart(true)),
+    };
+    // The data stays in place until the addition has proved that there is a quorum.
+    site.deployment.stop(name).and(add).then(empty(name, &site.files)).then(start).and(promote)
+}
+
+fn empty(name: &str, files: &Files) -> Plan {
+    let Files::Local { data, wal, may_be_copy } = files else {
+        return Plan::text(format!(
+            "Set the data of {name} aside: rename `member` in its data directory, and its \
+             --wal-dir if it has one."
+        ));
+    };
+    let mut text = format!("Keep the old data of {name} under another name.");
+    if *may_be_copy {
+        text += " If this directory is a copy, do that on the member's node.";
+    }
+    let paths = [data.join("member")].into_iter().chain(wal.clone());
+    // A failed start can create these directories after the doctor has run.
+    let commands = paths.map(|path| match path.exists() {
+        true => set_aside(&path),
+        false => format!("test ! -e {} || {}", quote_path(&path), set_aside(&path)),
+    });
+    Plan::shell(text, commands).and(access_note(data))
+}

@@ -1,0 +1,207 @@
+//! Restores a backup or salvaged data as a cluster of one, and adds the other members to it.
+
+use std::path::{Path, PathBuf};
+
+use super::container::Container;
+use super::member::access_note;
+use super::plan::check_all;
+use super::replace::join_all;
+use super::{Deployment, Files, Fix, Member, Plan, check, rename, set_aside, unused};
+use crate::disk::parent_of;
+use crate::shell::{quote, quote_path};
+
+/// More revisions than a cluster that takes 1,000 writes per second uses in a week.
+pub(crate) const REVISION_BUMP: u64 = 1_000_000_000;
+
+pub(crate) struct Restore<'a> {
+    pub(crate) member: Member,
+    /// Without this, the plan restores the file `BACKUP`.
+    pub(crate) salvage: Option<Salvage<'a>>,
+    /// A new cluster token, which keeps the old members out.
+    pub(crate) token: Option<String>,
+    pub(crate) needs_bump: bool,
+    /// The member has no WAL in its data directory.
+    pub(crate) lacks_wal: bool,
+    pub(crate) others: Vec<Member>,
+}
+
+pub(crate) struct Salvage<'a> {
+    pub(crate) input: &'a Path,
+    pub(crate) wal_dir: Option<&'a Path>,
+    pub(crate) bases: Vec<&'a Path>,
+    pub(crate) include_uncommitted: bool,
+}
+
+impl Restore<'_> {
+    pub(super) fn plan(self) -> Plan {
+        let Member { identity, site } = &self.member;
+        let name =
+            if self.token.is_some() && identity.is_known() { &identity.name } else { "etcd" };
+        let repair = match (&site.deployment, &site.files) {
+            (Deployment::Rancher(rancher), _) => {
+                let (salvage, snapshot) = self.snapshot(&rancher.snapshot_file(), "ekutl", None);
+                salvage.then(rancher.reset(&snapshot))
+            }
+            (Deployment::StatefulSet(set), _) => set.repair_volume(),
+            (Deployment::Container(container), Files::Container { data, wal }) => {
+                self.in_container(container, data, wal.as_deref())
+            }
+            (_, Files::Local { data, wal, may_be_copy }) => {
+                self.in_directory(data, wal.as_deref(), *may_be_copy)
+            }
+            _ => self.elsewhere(),
+        };
+        let start = match (&site.deployment, &site.files) {
+            (Deployment::Container(it), Files::Container { data, .. }) if !it.has_volume(data) => {
+                it.recreate_with_volume(data)
+            }
+            (deployment, _) => deployment.start(name),
+        };
+        let plan = site.deployment.stop(name).and(repair).then(start);
+        match &site.manager {
+            _ if self.others.is_empty() => plan.and(check()),
+            Some(manager) => plan.and(check()).then(Plan::text(format!(
+                "{manager} manages the members, so follow its procedure to add the others."
+            ))),
+            None => {
+                let plan = plan.and(Plan::ekctl("Wait until it serves.", [Fix::AwaitAnswer]));
+                join_all(self.others, vec![identity.clone()])
+                    .fold(plan, Plan::then)
+                    .then(check_all())
+            }
+        }
+    }
+
+    fn in_directory(&self, data: &Path, wal: Option<&Path>, may_be_copy: bool) -> Plan {
+        let (salvage, snapshot) =
+            self.snapshot(&unused(&data.join("salvaged"), ".db"), "ekutl", None);
+        let restore = match wal {
+            _ if !data.exists() => Plan::shell(
+                "Give the new files to etcd's user.",
+                [self.command("ekutl", &snapshot, &directories(data, wal))],
+            ),
+            Some(wal) => self.swap_by_hand(&snapshot, data, wal),
+            None => self.in_place("ekutl", &snapshot, data),
+        };
+        let copy =
+            "If this directory is a copy, restore the snapshot on the member's node instead.";
+        salvage
+            .and(restore)
+            .and(Plan::text(if may_be_copy { copy } else { "" }))
+            .and(access_note(data))
+    }
+
+    /// Repairs data that this user reaches only through the container engine.
+    fn in_container(&self, container: &Container, data: &Path, wal: Option<&Path>) -> Plan {
+        if wal.is_some() {
+            return Plan::text(
+                "Its WAL is in a separate directory. Run the doctor with sudo on the engine's \
+                 host, and follow its steps.",
+            );
+        }
+        let (preparation, ekutl, data) = match container.has_volume(data) {
+            true => (container.image_note(), container.ekutl(), data.to_owned()),
+            false => (container.copy_out(data), "ekutl".to_owned(), container.copy_path()),
+        };
+        // The names in that directory are unknown, and the file of an earlier repair must not be used.
+        let out = data.join(format!("salvaged-{}.db", container.repair_tag()));
+        let (salvage, snapshot) = self.snapshot(&out, &ekutl, Some(&data));
+        preparation.and(salvage).and(self.in_place(&ekutl, &snapshot, &data))
+    }
+
+    /// Restores next to an input that is not the member's data directory.
+    fn elsewhere(&self) -> Plan {
+        let input = self.salvage.as_ref().map(|salvage| salvage.input);
+        let stem =
+            input.filter(|it| it.exists() && it.file_name().is_some() && !it.ends_with("snap/db"));
+        let stem = stem.unwrap_or(Path::new("etcd"));
+        let (salvage, snapshot) = self.snapshot(&unused(stem, ".salvaged.db"), "ekutl", None);
+        let restored = unused(stem, ".restored");
+        let restore = self.command("ekutl", &snapshot, &directories(&restored, None));
+        salvage.and(Plan::shell("Restore it.", [restore])).and(access_note(parent_of(stem))).then(Plan::text(format!(
+            "In etcd's data directory, rename `member` to member.old. Put {} in its place, and \
+             give it to etcd's user. If etcd has a --wal-dir, do the same with the `wal` directory.",
+            restored.join("member").display()
+        )))
+    }
+
+    /// Returns the step that provides the snapshot, and its path. `input` overrides the salvage's.
+    fn snapshot(&self, out: &Path, ekutl: &str, input: Option<&Path>) -> (Plan, PathBuf) {
+        let Some(salvage) = &self.salvage else {
+            return (
+                Plan::text("BACKUP is the full path of your newest snapshot."),
+                "BACKUP".into(),
+            );
+        };
+        let mut command = format!("{ekutl} salvage {}", quote_path(input.unwrap_or(salvage.input)));
+        command.extend(salvage.wal_dir.map(|wal| format!(" --wal-dir {}", quote_path(wal))));
+        command.extend(salvage.bases.iter().map(|base| format!(" --base {}", quote_path(base))));
+        if salvage.include_uncommitted {
+            command += " --include-uncommitted";
+        }
+        command += &format!("{} --out {}", self.wait_flag(), quote_path(out));
+        (Plan::shell("Salvage the data, and read the report.", [command]), out.to_owned())
+    }
+
+    /// The kubelet stops etcd some time after its manifest is gone.
+    fn wait_flag(&self) -> &'static str {
+        if matches!(self.member.site.deployment, Deployment::Kubeadm(_)) {
+            " --timeout=5m"
+        } else {
+            ""
+        }
+    }
+
+    fn in_place(&self, ekutl: &str, snapshot: &Path, data: &Path) -> Plan {
+        let wal = self.lacks_wal.then(|| data.join("member/wal"));
+        let target =
+            format!("--in-place{} {}", self.wait_flag(), directories(data, wal.as_deref()));
+        let mut text = "Restore it in place, which keeps the old files.".to_owned();
+        if self.lacks_wal && self.member.site.config.is_none() {
+            text += " If etcd has a --wal-dir, run the doctor with that flag instead.";
+        }
+        Plan::shell(text, [self.command(ekutl, snapshot, &target)])
+            .and(self.member.identity.placeholder_note())
+    }
+
+    /// No single exchange can replace two directories, so `--in-place` rejects a separate WAL.
+    fn swap_by_hand(&self, snapshot: &Path, data: &Path, wal: &Path) -> Plan {
+        let member = data.join("member");
+        let [new_data, new_wal] = [&*member, wal].map(|path| unused(path, ".restored"));
+        let restore = self.command("ekutl", snapshot, &directories(&new_data, Some(&new_wal)));
+        let owner = if member.exists() { &member } else { data };
+        let [owner, data_word, wal_word] = [owner, &new_data, &new_wal].map(quote_path);
+        let mut swap = vec![format!("chown -R --reference={owner} {data_word} {wal_word}")];
+        for (old, new) in [(&*member, new_data.join("member")), (wal, new_wal)] {
+            swap.extend(old.exists().then(|| set_aside(old)));
+            swap.push(rename(&new, old));
+        }
+        Plan::shell("Restore it.", [restore]).and(self.member.identity.placeholder_note()).then(
+            Plan::shell(
+                "Swap the directories. etcd must not start until this command has finished.",
+                [swap.join(" && ")],
+            ),
+        )
+    }
+
+    fn command(&self, ekutl: &str, snapshot: &Path, target: &str) -> String {
+        let Member { identity, site } = &self.member;
+        let mut command = format!("{ekutl} snapshot restore {} {target}", quote_path(snapshot));
+        // A lone file has no member, and gets etcd's default one.
+        if identity.is_known() || self.token.is_some() || !matches!(site.files, Files::Elsewhere) {
+            command += &format!(" {}", identity.restore_flags(&identity.cluster_entries()));
+        }
+        command.extend(
+            self.token.as_ref().map(|it| format!(" --initial-cluster-token {}", quote(it))),
+        );
+        if self.needs_bump {
+            command += &format!(" --bump-revision {REVISION_BUMP} --mark-compacted");
+        }
+        command
+    }
+}
+
+fn directories(data: &Path, wal: Option<&Path>) -> String {
+    let wal = wal.map(|wal| format!(" --wal-dir {}", quote_path(wal))).unwrap_or_default();
+    format!("--data-dir {}{wal}", quote_path(data))
+}

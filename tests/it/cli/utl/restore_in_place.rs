@@ -1,0 +1,101 @@
+//! `snapshot restore --in-place`.
+
+use std::fs::{self, File};
+use std::os::unix::fs::{MetadataExt, chown};
+
+use super::sandbox::{FIRST_SEGMENT, OfflineSandbox, SNAPSHOT};
+use crate::support::assertions::assert_has;
+use crate::support::files::files;
+use crate::support::fixtures::fixture;
+use crate::support::shell::bash;
+
+const RESTORE: &str = "ekutl snapshot restore backup --in-place --data-dir data";
+
+fn member(name: &str) -> OfflineSandbox {
+    let sandbox = OfflineSandbox::with_data(name);
+    sandbox.write("backup", fs::read(fixture(SNAPSHOT)).unwrap());
+    sandbox
+}
+
+/// Asserts that the command fails without changing the data directory, and returns its stderr.
+#[track_caller]
+fn refused(sandbox: &OfflineSandbox, line: &str, code: i32, message: &str) -> String {
+    let before = files(&sandbox.path("data"));
+    let outcome = sandbox.fails(line, code, message);
+    assert!(files(&sandbox.path("data")) == before);
+    outcome.stderr
+}
+
+fn line_after<'a>(text: &'a str, start: &str) -> &'a str {
+    text.split_once(start).unwrap().1.lines().next().unwrap()
+}
+
+#[test]
+fn single_member_keeps_its_identity_and_owner_and_can_go_back() {
+    let sandbox = member("data-3.6");
+    if rustix::process::geteuid().is_root() {
+        chown(sandbox.path("data/member"), Some(65534), Some(65534)).unwrap();
+    }
+    let before = files(&sandbox.path("data/member"));
+    let stderr = sandbox.succeeds(RESTORE).stderr;
+    sandbox.succeeds("ekutl diff backup data");
+    let members = sandbox.succeeds("ekutl members data").stdout;
+    assert_has(&members, "snapped");
+    assert_has(&members, "http://127.0.0.1:21201");
+    let owner = |name: &str| sandbox.path(name).metadata().unwrap().uid();
+    assert_eq!(owner("data/member/snap/db"), owner("data/member.old"));
+
+    assert_has(&sandbox.succeeds(RESTORE).stderr, "the old data is in data/member.2.old");
+    bash(&sandbox.path(""), line_after(&stderr, "run:\n"));
+    assert!(files(&sandbox.path("data/member")) == before);
+}
+
+#[test]
+fn member_with_peers_needs_the_flags_that_the_error_prints() {
+    let sandbox = member("data-3.5");
+    let stderr = refused(&sandbox, RESTORE, 128, "every member needs the same restore");
+    let flags = line_after(&stderr, "hint: the old data has ");
+    assert_has(flags, "--name m0 ");
+    assert_has(&sandbox.succeeds(&format!("{RESTORE} {flags}")).stderr, "of the 3-member cluster");
+}
+
+#[test]
+fn unknown_member_needs_the_flags() {
+    let sandbox = member("data-3.6");
+    refused(&sandbox, &format!("{RESTORE} --name other"), 128, "one of them is given");
+    sandbox.write("data/member/snap/db", "");
+    sandbox.write(&format!("data/{FIRST_SEGMENT}"), "");
+    refused(&sandbox, RESTORE, 128, "does not show which member");
+}
+
+#[test]
+fn running_member_and_damaged_backup_are_refused() {
+    let sandbox = member("data-3.6");
+    let database = File::open(sandbox.path("data/member/snap/db")).unwrap();
+    database.lock().unwrap();
+    refused(&sandbox, RESTORE, 1, "the member is running");
+    database.unlock().unwrap();
+    sandbox.edit("backup", |bytes| *bytes.last_mut().unwrap() ^= 1);
+    refused(&sandbox, RESTORE, 1, "SHA-256");
+}
+
+#[test]
+fn wal_that_may_be_elsewhere_is_refused() {
+    let sandbox = member("data-3.6");
+    fs::rename(sandbox.path("data/member/wal"), sandbox.path("log")).unwrap();
+    refused(&sandbox, &format!("{RESTORE} --wal-dir log"), 1, "a separate WAL directory");
+    let stderr = refused(&sandbox, RESTORE, 1, "may keep its WAL elsewhere");
+    sandbox.succeeds(&format!("{RESTORE} {}", line_after(&stderr, "has no --wal-dir, add ")));
+}
+
+#[test]
+fn revision_of_kubernetes_data_must_rise() {
+    let sandbox = OfflineSandbox::with_data("data-3.6");
+    let save = "ekctl put /registry/pods/default/web x && ekctl snapshot save backup";
+    bash(&sandbox.path(""), &format!("ekd run -- sh -c '{save}'"));
+    let bump = "--bump-revision 1000000000 --mark-compacted";
+    refused(&sandbox, RESTORE, 1, bump);
+    let bumped = format!("{RESTORE} {bump}");
+    assert_has(&sandbox.succeeds(&bumped).stderr, "restored revision 1000000002");
+    refused(&sandbox, &bumped, 1, "--bump-revision 2000000000 ");
+}

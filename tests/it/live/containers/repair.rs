@@ -1,0 +1,192 @@
+//! Breaks a real etcd, runs the printed commands unchanged, and compares every acknowledged key.
+
+use std::fs;
+
+use serde_json::Value;
+
+use crate::support::advice::commands;
+use crate::support::host::{self, Host};
+
+const ZERO_METAS: &str = "dd if=/dev/zero bs=4096 count=2 conv=notrunc status=none";
+
+/// Writes keys with etcd's own client, and remembers them.
+struct Keys {
+    etcdctl: String,
+    expected: String,
+}
+
+impl Keys {
+    fn write(host: &Host, etcdctl: &str) -> Self {
+        let mut keys = Self { etcdctl: etcdctl.to_owned(), expected: String::new() };
+        keys.write_more(host);
+        keys
+    }
+
+    fn write_more(&mut self, host: &Host) {
+        let first = self.expected.lines().count() / 2;
+        let pairs =
+            (first..first + 50).map(|at| (format!("/kept/{at:04}"), format!("value-{at}-end")));
+        let puts: String =
+            pairs.clone().map(|(key, value)| format!("put {key} {value}\n")).collect();
+        host.wait_for(&format!("printf '\n{puts}\n\n' | {} txn", self.etcdctl));
+        self.expected.extend(pairs.map(|(key, value)| format!("{key}\n{value}\n")));
+    }
+
+    #[track_caller]
+    fn assert_kept(&mut self, host: &Host) {
+        assert_eq!(host.wait_for(&format!("{} get /kept/ --prefix", self.etcdctl)), self.expected);
+        self.write_more(host);
+    }
+}
+
+/// Waits until the doctor's report mentions `text`, and returns it.
+fn diagnose(host: &Host, doctor: &str, text: &str) -> Value {
+    let script =
+        format!("{doctor} -w json >report || true; cat report; grep -qF -- '{text}' report");
+    serde_json::from_str(&host.wait_for(&script)).unwrap()
+}
+
+fn follow(host: &Host, step: &Value) {
+    let commands = commands(step);
+    assert!(commands.last().is_some_and(|last| last.contains(" doctor")), "{step:#}");
+    for command in commands {
+        let outcome = host.run(&command);
+        // Salvage exits with 1 if it cannot prove that its result is complete.
+        let allowed = i32::from(command.contains("ekutl salvage"));
+        assert!(outcome.code <= allowed, "{command}\n{outcome:#?}\n{step:#}");
+    }
+}
+
+/// `create` makes the volume, and prints its path on the host.
+fn repair_container(host: &Host, volume: &str, create: &str) {
+    const DOCTOR: &str = "ekutl doctor --container etcd";
+    let data = format!("'{}'", host.bash(create).trim_end());
+    host.bash(&format!(
+        "chown 1001 {data}; chmod 700 {data}
+        docker run -d --name etcd --user 1001 --restart always -v '{volume}:/etcd' $IMAGE_ETCD etcd \
+          --data-dir /etcd --quota-backend-bytes 3000000 \
+          --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://etcd:2379"
+    ));
+    let mut keys = Keys::write(host, "docker exec -i etcd etcdctl");
+    let damage_wal = "at=$(grep -abo value-100-end member/wal/*.wal | head -1 | cut -d: -f1)
+        printf X | dd of=$(ls member/wal/*.wal) bs=1 seek=$at conv=notrunc status=none";
+    for (damage, advice) in [
+        (&*format!("{ZERO_METAS} of=member/snap/db"), "--in-place"),
+        (damage_wal, "--in-place"),
+        ("chown -R 0 member", "chown"),
+    ] {
+        keys.write_more(host);
+        host.bash(&format!("docker stop etcd; cd {data}; {damage}; docker start etcd"));
+        host.wait_for("[ $(docker inspect -f '{{.RestartCount}}' etcd) -gt 0 ]");
+        follow(host, &diagnose(host, DOCTOR, advice)["steps"][0]);
+        keys.assert_kept(host);
+        host.bash(DOCTOR);
+    }
+    host.wait_for("! head -c 900000 /dev/zero | docker exec -i etcd etcdctl put filler");
+    let report = diagnose(host, DOCTOR, "NOSPACE");
+    follow(host, report["steps"].as_array().unwrap().last().unwrap());
+    keys.assert_kept(host);
+}
+
+#[test]
+#[ignore = "needs root and Docker's packages"]
+fn docker_named_volume_is_repaired_as_printed() {
+    let create = "docker volume inspect -f '{{.Mountpoint}}' $(docker volume create data)";
+    host::docker(|host| repair_container(host, "data", create));
+}
+
+#[test]
+#[ignore = "needs root and Docker's packages"]
+fn docker_bind_mount_is_repaired_as_printed() {
+    let create = "mkdir '/var/lib/my data'; echo '/var/lib/my data'";
+    host::docker(|host| repair_container(host, "/var/lib/my data", create));
+}
+
+/// Returns the commands of the first `sh` block under a heading of the restore guide.
+fn guide_commands(heading: &str) -> String {
+    let page = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/guides/backup-restore.md");
+    let page = fs::read_to_string(page).unwrap();
+    let block = page.split_once(heading).unwrap().1.split_once("```sh\n").unwrap().1;
+    block.split_once("```").unwrap().0.to_owned()
+}
+
+#[test]
+#[ignore = "needs root and Kubernetes"]
+fn manual_kube_static_pod_is_repaired_as_printed() {
+    host::kube(|host| {
+        let pki = "/etc/kubernetes/pki/etcd";
+        let tls = format!("--cacert {pki}/ca.crt --cert {pki}/peer.crt --key {pki}/peer.key");
+        let etcdctl = format!("kubectl -n kube-system exec -i etcd-node1 -- etcdctl {tls}");
+        let mut keys = Keys::write(host, &etcdctl);
+        let create = |name: &str| host.wait_for(&format!("kubectl create secret generic {name}"));
+        let list = || host.wait_for("kubectl get secrets -o jsonpath='{.items[*].metadata.name}'");
+        // The private host has its own process IDs, and this is its only etcd.
+        let crash_after = |damage: &str| {
+            host.bash(&format!("pid=$(pgrep -x etcd); kill -STOP $pid; {damage}; kill -KILL $pid"))
+        };
+
+        create("a");
+        crash_after(&format!("{ZERO_METAS} of=/var/lib/etcd/member/snap/db"));
+        follow(host, &diagnose(host, "ekutl doctor", "--in-place")["steps"][0]);
+        keys.assert_kept(host);
+        create("b");
+        assert_eq!(list(), "a b");
+
+        crash_after(&format!(
+            "cd {pki}; for name in server peer healthcheck-client ../apiserver-etcd-client; do
+              openssl x509 -in $name.crt -CA ca.crt -CAkey ca.key -days -1 -out new; mv new $name.crt
+            done"
+        ));
+        follow(host, &diagnose(host, "ekutl doctor", "expired")["steps"][0]);
+        keys.assert_kept(host);
+        assert_eq!(list(), "a b");
+
+        host.bash(&format!("ekctl {tls} snapshot save backup.db; kubectl delete secret a"));
+        create("lost");
+        host.bash(&guide_commands("### kubeadm"));
+        keys.assert_kept(host);
+        create("c");
+        assert_eq!(list(), "a b c");
+        host.bash("ekutl doctor");
+    });
+}
+
+const SPARE_VOLUME: &str = "kubectl apply -f - <<END
+apiVersion: v1
+kind: PersistentVolume
+metadata: {name: spare$n}
+spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /var/lib/pv/spare$n, type: DirectoryOrCreate}}
+END";
+
+#[test]
+#[ignore = "needs root and Kubernetes"]
+fn manual_kube_stateful_set_member_is_replaced_as_printed() {
+    host::kube(|host| {
+        host.bash("$HOSTS/statefulset.sh | kubectl apply -f -");
+        let mut keys = Keys::write(host, "kubectl exec -i etcd-0 -- etcdctl");
+        host.wait_for("kubectl exec etcd-0 -- etcdctl endpoint health --cluster");
+        let spec = || host.bash("kubectl get statefulset etcd -o jsonpath='{.spec}'");
+        let original = spec();
+        let zero = format!("{ZERO_METAS} of=member/snap/db");
+        for (n, healthy, damage, doctor, part) in [
+            (2, "etcd-0 etcd-1", &*zero, "ekutl doctor --pod etcd-2", "/steps/0"),
+            (0, "etcd-1 etcd-2", "rm -r member", "ekutl doctor --pod etcd-0", "/steps/0"),
+            (1, "etcd-0 etcd-2", &*zero, "ekctl doctor --pod etcd-0", "/fix_first"),
+        ] {
+            let ids = format!(
+                "kubectl get pod {healthy} -o jsonpath='{{..containerStatuses[0].containerID}}'"
+            );
+            let before = host.bash(&ids);
+            host.bash(&format!(
+                "n={n}; {SPARE_VOLUME}
+                pid=$(pgrep -f '^etcd --name=etcd-{n}')
+                kill -STOP $pid; cd /var/lib/pv/{n}; {damage}; kill -KILL $pid"
+            ));
+            follow(host, diagnose(host, doctor, "member add").pointer(part).unwrap());
+            keys.etcdctl = format!("kubectl exec -i etcd-{n} -- etcdctl");
+            keys.assert_kept(host);
+            assert_eq!((host.bash(&ids), spec()), (before, original.clone()));
+            host.bash(&format!("kubectl get pv pv{n} | grep Retain"));
+        }
+    });
+}

@@ -1,0 +1,105 @@
+//! How a repair fits each installer. `live::containers::repair` runs the plans on real hosts.
+
+use std::fs;
+
+use super::doctor_node::{
+    DOCTOR, MANIFEST, PKI, START, fatal, kubeadm_node, write, write_log, write_pair,
+};
+use super::workspace::{DB, PAGE, Workspace};
+use crate::support::advice::commands;
+use crate::support::assertions::assert_has;
+
+fn first_plan(work: &Workspace, code: i32, doctor: &str) -> Vec<String> {
+    commands(&work.json(code, doctor)["steps"][0])
+}
+
+/// Asserts that the plan has a command with each part, in this order.
+#[track_caller]
+fn assert_order(plan: &[String], parts: &[&str]) {
+    let mut rest = plan.iter();
+    for part in parts {
+        assert!(rest.any(|command| command.contains(part)), "{part}: {plan:#?}");
+    }
+}
+
+#[test]
+fn k3s_and_rke2_manage_their_own_members() {
+    for (program, service) in [("k3s", "k3s"), ("rke2", "rke2-server")] {
+        let work = Workspace::fixture("data-3.5");
+        let db = format!("var/lib/rancher/{program}/server/db");
+        work.expect(0, &format!("mkdir -p {db}; mv data {db}/etcd"));
+        let [stop, start] = ["stop", "start"].map(|verb| format!("systemctl {verb} {service}"));
+        let rebuild = first_plan(&work, 0, &format!("ekutl doctor --quorum-lost {db}/etcd"));
+        let reset = format!("{program} server --cluster-reset");
+        assert_order(&rebuild, &[&stop, "server/db/salvaged.db", &reset, &start, "db.old", &start]);
+        let replace =
+            first_plan(&work, 1, &format!("rm {db}/etcd/member/snap/db; ekutl doctor {db}/etcd"));
+        assert_order(&replace, &["kubectl delete node m0", &stop, "db.old", &start, " doctor"]);
+        assert!(![rebuild, replace].concat().concat().contains("member add"));
+    }
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn replaced_kubeadm_member_joins_the_existing_cluster() {
+    let (work, _) = kubeadm_node();
+    work.edit("node/var/lib/etcd/member/snap/db", Vec::clear);
+    let plan = first_plan(&work, 1, DOCTOR);
+    assert_order(
+        &plan,
+        &["member remove", "etcd.yaml", "member add", "member.old", "sed", "promote"],
+    );
+    for command in plan.iter().filter(|it| !it.starts_with("ekctl") && !it.starts_with("sleep")) {
+        work.expect(0, command);
+    }
+    let manifest = fs::read_to_string(work.path(MANIFEST)).unwrap();
+    assert!(manifest.contains("\n    - --initial-cluster-state=existing\n"), "{manifest}");
+    assert!(!manifest.contains("ignored="), "{manifest}");
+}
+
+#[test]
+fn commands_use_the_installers_client_certificate() {
+    let (work, authority) = kubeadm_node();
+    write_pair(&work, "healthcheck-client", &authority.issue(&["client"]));
+    work.edit(MANIFEST, |pod| {
+        pod.extend(b"    - --trusted-ca-file=/etcd/pki/ca.crt\n    - --nmae=x\n")
+    });
+    let pair = format!("--cert {PKI}/healthcheck-client.crt --key {PKI}/healthcheck-client.key");
+    let expected =
+        format!("ekctl --endpoints https://10.0.0.1:2379 --cacert {PKI}/ca.crt {pair} doctor");
+    assert_eq!(first_plan(&work, 1, DOCTOR).last(), Some(&expected));
+}
+
+#[test]
+fn member_that_may_be_ahead_is_compared_before_its_data_is_set_aside() {
+    for error in [
+        "the member has been permanently removed from the cluster",
+        "found data inconsistency with peers",
+    ] {
+        let (work, _) = kubeadm_node();
+        write_log(&work, &[START, &fatal(error)]);
+        let step = &work.json(1, DOCTOR)["steps"][0];
+        assert_order(&commands(step), &[" diff node/var/lib/etcd", "member add", "member.old"]);
+        assert_has(&step.to_string(), "--quorum-lost");
+    }
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn unit_with_a_separate_wal_keeps_both_paths() {
+    let work = Workspace::fixture("data-3.6");
+    let keys = work.keys("data");
+    work.edit(DB, |db| db[..2 * PAGE].fill(0));
+    work.expect(0, "mkdir node; mv data/member/wal data node");
+    let unit = "[Service]\nExecStart=/usr/bin/etcd --data-dir /data --wal-dir /wal\n";
+    write(&work, "node/etc/systemd/system/etcd.service", unit);
+    let plan = first_plan(&work, 1, DOCTOR);
+    let [stop, repair @ .., start, _, _] = &plan[..] else { panic!("{plan:#?}") };
+    assert_eq!([stop, start], ["systemctl stop etcd.service", "systemctl start etcd.service"]);
+    work.expect(0, &repair.join(" && "));
+    work.expect(
+        0,
+        "ekutl verify node/data --wal-dir node/wal && ls node/wal.old node/data/member.old",
+    );
+    assert_eq!(work.keys("node/data/member/snap/db"), keys);
+}
