@@ -35,10 +35,20 @@ def distinct_keys() -> Iterator[str]:
         yield line.replace("/pods", f"/pods/{number}")
 
 
+def distinct_warnings(total: int) -> Iterator[str]:
+    """Yields warnings without a rule. They differ in letters, because the reader ignores numbers."""
+    letters = str.maketrans("0123456789", "abcdefghij")
+    for number in range(total):
+        word, time = str(number).translate(letters), f"2026-01-02T03:04:05.{number % 10**6:06}Z"
+        yield f'{{"level":"warn","ts":"{time}","caller":"wal/wal.go:1","msg":"odd {word}","error":"{word}"}}\n'
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--etcdkit", type=Path, default=TARGET / "release", help="default: target/release")
     parser.add_argument("--rounds", type=int, default=3, help="default: 3")
+    parser.add_argument("--megabytes", type=int, nargs="+", default=[100, 1000], help="default: 100 1000")
+    parser.add_argument("--warnings", type=int, default=10**6, help="default: 1000000")
     args = parser.parse_args()
     ekutl = args.etcdkit.resolve() / "ekutl"
     TARGET.mkdir(exist_ok=True)
@@ -46,7 +56,7 @@ def main() -> None:
     for name, chunks in ("Incidents", incidents()), ("Distinct keys", distinct_keys()):
         with tempfile.NamedTemporaryFile(dir=TARGET) as log:
             base = 0.0
-            for megabytes in 100, 1000:
+            for megabytes in args.megabytes:
                 while log.tell() < megabytes * 10**6:
                     log.write(next(chunks).encode())
                 log.flush()
@@ -57,11 +67,17 @@ def main() -> None:
                     runs.append((child_cpu_seconds() - before, mib))
                 cpu, peak = median(run[0] for run in runs), max(run[1] for run in runs)
                 if base:
-                    ratio = f"{cpu / base:.1f} times 100 MB"
+                    ratio = f"{cpu / base:.1f} times {args.megabytes[0]} MB"
                 else:
                     jq = median(times("jq", "-c", ".msg", log.name)[1] for _ in range(args.rounds))
                     base, ratio = cpu, f"{cpu / jq:.3f} of jq's {jq:.2f} s"
                 print(f"| {name}, {megabytes} MB | {cpu:.2f} s | {peak:.0f} MiB | {ratio} |", flush=True)
+    with tempfile.NamedTemporaryFile("w", dir=TARGET) as flood:
+        flood.writelines(distinct_warnings(args.warnings))
+        flood.flush()
+        before = child_cpu_seconds()
+        _, peak = measure(ekutl, "logs", flood.name, cwd=TARGET)
+        print(f"| {args.warnings:,} distinct warnings | {child_cpu_seconds() - before:.2f} s | {peak:.0f} MiB | |")
 
 
 if __name__ == "__main__":

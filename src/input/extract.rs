@@ -29,8 +29,8 @@ pub(super) struct Extractor<'a> {
     scratch: &'a Scratch,
     options: &'a Options,
     selection: &'a Path,
-    bytes: u64,
-    entries: u64,
+    pub(super) bytes: u64,
+    pub(super) entries: u64,
 }
 
 impl<'a> Extractor<'a> {

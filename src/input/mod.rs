@@ -11,6 +11,7 @@
 //! A directory that holds one snapshot, and is not part of a data directory, means that snapshot.
 
 mod archive;
+mod bundle;
 mod compression;
 pub(crate) mod encryption;
 mod error;
@@ -23,8 +24,9 @@ mod select;
 mod text;
 
 pub(crate) use crate::text::{decode_text, to_utf8};
+pub(crate) use bundle::Bundle;
 pub(crate) use compression::decompress;
 pub(crate) use error::Error;
 pub(crate) use open::{History, Input, Options, open, open_fetched};
 pub(crate) use scratch::{Scratch, remove_all_before_exit};
-pub(crate) use text::{NotText, open_text};
+pub(crate) use text::{Content, NotText, open_text};

@@ -18,7 +18,7 @@ use super::{decompress, gardener};
 use crate::diagnostic::Diagnostic;
 
 /// The most layers of packaging. A compressed tar archive counts as one.
-const MAX_DEPTH: usize = 4;
+pub(super) const MAX_DEPTH: usize = 4;
 
 /// Receives the bytes read so far and the total, if it is known. `Break` cancels the work.
 pub(super) type OnProgress<'a> = &'a dyn Fn(u64, Option<u64>) -> ControlFlow<()>;

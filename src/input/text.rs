@@ -40,9 +40,19 @@ impl NotText {
     }
 }
 
-/// Returns the content as UTF-8, which is not validated.
-pub(crate) fn open_text<'a>(input: impl Read + 'a) -> Result<Box<dyn Read + 'a>, NotText> {
+/// A decompressed input.
+pub(crate) enum Content<'a> {
+    /// UTF-8, which is not validated.
+    Text(Box<dyn Read + 'a>),
+    /// A tar or zip archive, which may hold text files.
+    Archive(Box<dyn Read + 'a>),
+}
+
+pub(crate) fn open_text<'a>(input: impl Read + 'a) -> Result<Content<'a>, NotText> {
     let (format, input) = peek(decompress(input)?)?;
+    if matches!(format, Format::Tar | Format::Zip) {
+        return Ok(Content::Archive(Box::new(input)));
+    }
     let mut text = DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(input);
     let mut head = Memory { name: "".into(), content: Vec::new() };
     text.by_ref().take(HEAD_BYTES).read_to_end(&mut head.content)?;
@@ -50,10 +60,11 @@ pub(crate) fn open_text<'a>(input: impl Read + 'a) -> Result<Box<dyn Read + 'a>,
     let is_binary = head.content.iter().skip_while(|byte| **byte == 0).any(|byte| *byte == 0);
     let (description, hint) = match format {
         Format::Database => ("a database, not a text file", Some("check it with `ekutl doctor`")),
-        Format::Tar | Format::Zip => ("an archive", Some("unpack it, and name the directory")),
         Format::Age => ("encrypted", Some("pipe it through `age -d`")),
         Format::Foreign(it) if it.may_be_backup => (it.description, Some(it.hint)),
-        _ if !is_binary => return Ok(Box::new(Cursor::new(head.content).chain(text))),
+        _ if !is_binary => {
+            return Ok(Content::Text(Box::new(Cursor::new(head.content).chain(text))));
+        }
         _ if wal::has_segment_header(&head).unwrap_or(false) => return Err(NotText::Wal),
         _ if head.content.starts_with(b"LPKSHHRH") => {
             ("a binary journal", Some("print it with `journalctl --file`"))

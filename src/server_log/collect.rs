@@ -1,39 +1,45 @@
 //! Turns each of etcd's records into facts.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 
-use memchr::memmem::Finder;
-
+use super::copies::Copies;
 use super::fact::{
     Exit, ExitSource, Fact, Proof, Sighting, StartStep, Subject, Symptom, add_address, host_of,
 };
-use super::fields::{Value, split_string};
+use super::fields::Value;
 use super::marks::{Marks, Place};
-use super::members::Writers;
-use super::messages::Meaning;
-use super::pattern::{Match, split_at};
+use super::messages::{Meaning, NO_CERTIFICATE, harmless_name};
+use super::pattern::Match;
 use super::problem::ProblemKind;
-use super::record::{Format, Level, Record};
-use super::redact::{redact, truncate};
+use super::record::{Format, Level, Record, with_cause};
+use super::redact::{redact, redact_message, redact_unknown, truncate};
 use super::report::{EventKind, Lines};
+use super::settings::Logged;
 use super::slow::Slow;
-use super::{Options, Time};
+use super::starter::Starters;
+use super::warnings::Warnings;
+use super::writers::{Cursor, Writers};
+use super::{Options, Time, identity};
 
 /// The state of one program's lines in one file.
 #[derive(Debug)]
 pub(super) struct Stream {
     file: Arc<str>,
-    writer: usize,
+    pub(super) cursor: Cursor,
+    /// Its latest start was inside k3s or RKE2.
+    pub(super) is_embedded: bool,
     /// Its latest start had no header.
     pub(super) is_bare: bool,
     /// It has logged a start, and the member's name is still to come.
     awaits_name: bool,
+    /// It has logged a stop or a start, and has not been ready since.
+    is_restarting: bool,
 }
 
 impl Stream {
     fn place(&self, time: Time, line: u64) -> Place<'_> {
-        Place { writer: self.writer, time, file: &self.file, line }
+        Place { writer: self.cursor.writer, part: self.cursor.part, time, file: &self.file, line }
     }
 }
 
@@ -43,7 +49,11 @@ pub(super) struct Collector {
     pub(super) writers: Writers,
     pub(super) marks: Marks,
     pub(super) slow: Slow,
-    pub(super) harmless: BTreeMap<&'static str, u64>,
+    pub(super) copies: Copies,
+    pub(super) warnings: Warnings,
+    pub(super) starters: Starters,
+    /// The counts by writer and name.
+    pub(super) harmless: BTreeMap<(usize, &'static str), u64>,
     pub(super) lines: Lines,
     pub(super) lacks_zone: bool,
     pub(super) lacks_year: bool,
@@ -56,6 +66,9 @@ impl Collector {
             writers: Writers::default(),
             marks: Marks::new(options.until),
             slow: Slow::default(),
+            copies: Copies::default(),
+            warnings: Warnings::default(),
+            starters: Starters::default(),
             harmless: BTreeMap::new(),
             lines: Lines::default(),
             lacks_zone: false,
@@ -64,13 +77,22 @@ impl Collector {
     }
 
     pub(super) fn open_stream(&mut self, file: &Arc<str>, source: &str) -> Stream {
-        let writer = self.writers.open(file, source);
-        Stream { file: file.clone(), writer, is_bare: false, awaits_name: false }
+        let cursor = self.writers.open(file, source);
+        Stream {
+            file: file.clone(),
+            cursor,
+            is_embedded: false,
+            is_bare: false,
+            awaits_name: false,
+            is_restarting: false,
+        }
     }
 
-    pub(super) fn exit(&mut self, stream: &mut Stream, exit: Exit, time: Time, line: u64) {
-        self.writers.saw(stream.writer, time);
-        self.marks.push(stream.place(time, line), Fact::Exit(exit));
+    /// Takes an exit or a stop that is not one of etcd's records.
+    pub(super) fn end(&mut self, stream: &mut Stream, fact: Fact, time: Time, line: u64) {
+        (stream.cursor.has_exited, stream.cursor.starting_since) = (true, None);
+        self.writers.saw(stream.cursor.writer, time);
+        self.marks.push(stream.place(time, line), fact);
     }
 
     pub(super) fn record(
@@ -86,105 +108,126 @@ impl Collector {
         self.lines.etcd += 1;
         self.lines.cut += u64::from(is_cut);
         self.lacks_zone |= matches!(record.format, Format::Capnslog | Format::Raft);
+        let known = known.filter(|it| it.meaning != Meaning::Name || stream.awaits_name);
         let meaning = known.map(|known| known.meaning);
-        if !matches!(meaning, Some(Meaning::SlowApply | Meaning::SlowCall | Meaning::Trace)) {
-            self.identify(stream, record, known);
+        let writer = self.identify(stream, record, known, time);
+        let exit = match meaning {
+            Some(Meaning::Exit(source)) => Some(source),
+            _ if record.level == Level::Fatal => Some(ExitSource::Record),
+            Some(Meaning::Nothing) => return,
+            None if record.level == Level::Info => return,
+            _ => None,
+        };
+        if exit.is_some() {
+            (stream.cursor.has_exited, stream.cursor.starting_since) = (true, None);
         }
-        self.writers.saw(stream.writer, time);
-        let place = stream.place(time, line);
-        if let Some(Meaning::Exit(source)) = meaning {
-            self.marks.push(place, Fact::Exit(exit_of(record, source)));
-        } else if record.level == Level::Fatal {
-            self.marks.push(place, Fact::Exit(exit_of(record, ExitSource::Record)));
-        } else if let Some(known) = known {
+        let place = Place { writer, ..stream.place(time, line) };
+        let counted =
+            Place { writer: self.copies.check(&mut self.writers, writer, record, time), ..place };
+        if let Some(source) = exit {
+            return self.marks.push(counted, Fact::Exit(exit_of(record, source)));
+        }
+        let is_selected = self.options.contains(time);
+        let mut has_rule = false;
+        if let Some(known) = known {
+            let harmless = harmless_name(known, stream.is_restarting);
             // Facts outside `--since` and `--until` still explain those inside.
-            if let Some(fact) = fact_of(record, known) {
-                self.marks.push(place, fact);
+            self.add_facts(place, record, known, harmless.is_some());
+            if let Some(name) = harmless.filter(|_| is_selected) {
+                return *self.harmless.entry((counted.writer, name)).or_default() += 1;
             }
-            if self.options.contains(time)
-                || known.meaning.is_alarm() && !self.options.is_late(time)
-            {
-                self.count(place, known, is_cut);
+            if is_selected || known.meaning.is_alarm() && !self.options.is_late(time) {
+                has_rule = self.count(counted, record, known, is_cut);
             }
-        } else if record.level == Level::Error && self.options.contains(time) {
-            let subject = Subject::new(ProblemKind::UnknownError, None).with_error(record.message);
-            let symptom = self.marks.symptom(place, subject, Proof::Direct);
-            // The sentences of 3.4 can contain any value, so only zap's messages are quoted.
-            if record.format == Format::Zap {
-                symptom.detail.get_or_insert_with(|| redact(&record.error_text()));
-            }
+        }
+        if is_selected && !has_rule {
+            self.unknown(counted, record);
         }
     }
 
-    /// Learns who wrote the record, and the names and URLs of other members.
-    fn identify(&mut self, stream: &mut Stream, record: &Record<'_>, known: Option<&Match<'_>>) {
-        if let Some(id) = known.and_then(|it| it.own_id).or_else(|| local_member_id(record)) {
-            self.writers.set_id(&mut stream.writer, id);
+    /// Returns the writer of the record.
+    fn identify(
+        &mut self,
+        stream: &mut Stream,
+        record: &Record<'_>,
+        known: Option<&Match<'_>>,
+        time: Time,
+    ) -> usize {
+        let cursor = &mut stream.cursor;
+        if record.time.is_some() {
+            self.writers.advance(cursor, record.format, time);
         }
-        let Some(known) = known else { return };
-        match known.meaning {
-            Meaning::Start(StartStep::Process) => {
-                (stream.is_bare, stream.awaits_name) = (record.format == Format::Bare, true);
-                let flag = |name| Some(split_string(split_at(record.fields.0, name)?.1)?.0);
-                self.writers.add_names(flag("-initial-cluster=").unwrap_or_default());
-                self.name_start(stream, Value(flag("--name=").unwrap_or_default()));
-            }
-            Meaning::Start(StartStep::Server) => {
-                let [name, cluster] = known.get(["name", "initial-cluster"]);
-                self.writers.add_names(cluster.0);
-                self.name_start(stream, name);
-            }
-            Meaning::Name if stream.awaits_name => self.name_start(stream, known.get(["name"])[0]),
-            Meaning::Start(_) | Meaning::ForceNewCluster | Meaning::Ready => {
-                let [id, cluster, attributes] =
-                    known.get(["local-member-id", "cluster-id", "local-member-attributes"]);
-                if let Some(id) = id.id() {
-                    self.writers.set_id(&mut stream.writer, id);
+        let claim = identity::read(record, known, &mut self.writers);
+        match known.map(|known| known.meaning) {
+            Some(
+                meaning @ (Meaning::Start(StartStep::Process | StartStep::Server) | Meaning::Name),
+            ) => {
+                let previous = cursor.writer;
+                self.writers.start(cursor, &claim, time);
+                if meaning == Meaning::Start(StartStep::Process) {
+                    stream.is_bare = record.format == Format::Bare;
+                } else if stream.awaits_name {
+                    self.marks.reassign_start(previous, cursor.writer);
                 }
-                self.name_from_attributes(stream, attributes);
-                self.writers.set_cluster(stream.writer, cluster.id());
+                stream.awaits_name = claim.name.is_none();
+                stream.is_restarting = true;
+                stream.is_embedded = record.fields.0.contains("/server/db/etcd");
             }
-            Meaning::Symptom(ProblemKind::NotJoined, _) => {
-                self.name_from_attributes(stream, known.get(["local-member-attributes"])[0]);
+            Some(Meaning::Ready) => {
+                (cursor.starting_since, stream.is_restarting) = (None, false);
+                self.starters.ready(self.writers.parts[cursor.part].origin.log(), time);
             }
-            Meaning::Closing => {
-                self.writers.set_name(&mut stream.writer, &known.get(["name"])[0].text())
-            }
-            Meaning::InitialCluster => {
-                let [list, name, value] =
-                    known.get(["initial-cluster", "variable-name", "variable-value"]);
-                self.writers.add_names(if name.0 == "ETCD_INITIAL_CLUSTER" {
-                    value.0
-                } else {
-                    list.0
-                });
-            }
-            Meaning::PeerUrls(id, urls) => self.writers.add_address(known.get([id, urls])),
-            Meaning::Membership(EventKind::Added, id) => {
-                self.writers.add_address(known.get([id, "added-peer-peer-urls"]));
+            Some(Meaning::Signal | Meaning::Closing) => {
+                (cursor.starting_since, stream.is_restarting) = (None, true);
             }
             _ => {}
         }
+        let part = &mut self.writers.parts[cursor.part];
+        part.records += 1;
+        part.grpc_records += u64::from(record.caller.starts_with("zapgrpc/"));
+        let writer = self.writers.claim(cursor, claim);
+        self.writers.saw(writer, time);
+        writer
     }
 
-    fn name_start(&mut self, stream: &mut Stream, name: Value<'_>) {
-        if !name.is_empty() {
-            let previous = stream.writer;
-            self.writers.start(&mut stream.writer, &name.text());
-            self.marks.reassign_start(previous, stream.writer);
-            stream.awaits_name = false;
+    fn add_facts(
+        &mut self,
+        place: Place<'_>,
+        record: &Record<'_>,
+        known: &Match<'_>,
+        is_harmless: bool,
+    ) {
+        match fact_of(record, known) {
+            Some(Fact::Start { .. }) if is_harmless => self.marks.push(place, Fact::ThrowawayStart),
+            Some(fact) => self.marks.push(place, fact),
+            None => {}
+        }
+        if matches!(known.meaning, Meaning::Start(_) | Meaning::Setting)
+            && let Some(settings) = Logged::read(known)
+        {
+            self.marks.push(place, Fact::Settings(settings));
         }
     }
 
-    fn name_from_attributes(&mut self, stream: &mut Stream, attributes: Value<'_>) {
-        let name = attributes.0.strip_prefix("{Name:").and_then(|it| split_at(it, " ClientURLs:"));
-        if let Some((name, _)) = name {
-            self.writers.set_name(&mut stream.writer, &Value(name).text());
+    fn unknown(&mut self, place: Place<'_>, record: &Record<'_>) {
+        if record.level != Level::Error {
+            return self.warnings.add(place, record);
         }
+        let subject = Subject::new(ProblemKind::UnknownError, None).with_error(record.message);
+        self.marks.symptom(place, subject, Proof::Direct).detail.get_or_insert_with(|| {
+            let message = redact_message(&record.text(), record.format);
+            with_cause(&message, &redact_unknown(&record.cause()))
+        });
     }
 
-    /// Counts a message that can repeat many times.
-    fn count(&mut self, place: Place<'_>, known: &Match<'_>, is_cut: bool) {
+    /// Counts a message that can repeat many times. Returns whether a rule explains it.
+    fn count(
+        &mut self,
+        place: Place<'_>,
+        record: &Record<'_>,
+        known: &Match<'_>,
+        is_cut: bool,
+    ) -> bool {
         let mut plain =
             |kind, proof| _ = self.marks.symptom(place, Subject::new(kind, None), proof);
         match known.meaning {
@@ -194,16 +237,33 @@ impl Collector {
             Meaning::ReadRetry => self.slow.read_retry(place),
             Meaning::Symptom(kind, proof) => plain(kind, proof),
             Meaning::Campaign => plain(ProblemKind::NoLeader, Proof::IfLasting),
-            Meaning::Alarm(field) => {
-                if let Some(kind) = ProblemKind::of_alarm(known.get([field])[0].0) {
-                    plain(kind, Proof::Direct);
+            Meaning::Alarm(field) => match ProblemKind::of_alarm(known.get([field])[0].0) {
+                Some(kind) => plain(kind, Proof::Direct),
+                // etcd 3.4 puts the request before the error, where redaction would hide both.
+                None if record.format != Format::Zap
+                    && field == "error"
+                    && self.options.contains(place.time) =>
+                {
+                    let message = &with_cause("failed to apply request", known.get([field])[0].0);
+                    self.warnings.add(place, &Record { message, ..Record::default() });
                 }
+                None => return record.level == Level::Info,
+            },
+            // Only the history shows whether this is an eviction, so it is a warning too.
+            Meaning::RemovedPeer => {
+                let peer = known.get(["remote-peer-id-from"])[0].id();
+                self.marks.symptom(place, Subject::new(ProblemKind::Eviction, peer), Proof::Direct);
+                return false;
             }
             Meaning::Delay(kind, field) => {
-                let [delay, peer] = known.get([field, "remote-peer-id"]);
+                let [delay, peer, interval] =
+                    known.get([field, "remote-peer-id", "heartbeat-interval"]);
+                // etcd logs by how much the gap between two heartbeats exceeded two intervals.
+                let allowed = interval.duration().unwrap_or_default().saturating_mul(2);
                 let symptom =
                     self.marks.symptom(place, Subject::new(kind, peer.id()), Proof::Direct);
-                symptom.longest = symptom.longest.max(delay.duration());
+                symptom.longest =
+                    symptom.longest.max(delay.duration().map(|it| it.saturating_add(allowed)));
                 if kind == ProblemKind::SlowSync {
                     self.slow.sync(place);
                 }
@@ -214,15 +274,18 @@ impl Collector {
                 let subject = match ProblemKind::of_tls(error.0) {
                     Some(kind) => Subject::new(kind, peer.id()),
                     // The member closed the stream itself.
-                    None if error.0.contains("context canceled") => return,
+                    None if error.0.contains("context canceled") => return true,
                     // Other records report these.
                     None if error.0.contains("ID mismatch")
                         || error.0.contains("permanently removed") =>
                     {
-                        return;
+                        return true;
                     }
                     None => Subject::new(ProblemKind::UnreachablePeer, peer.id()),
                 };
+                // A peer gives this answer for a moment while it starts or stops.
+                let is_brief = error.0.contains("failed to find local node");
+                let proof = if is_brief { Proof::IfLasting } else { proof };
                 describe(self.marks.symptom(place, subject, proof), error);
             }
             Meaning::Mismatch => {
@@ -237,23 +300,29 @@ impl Collector {
                         Some(format!("its cluster is {own:x}, and the peer's is {other:x}"));
                 }
             }
-            Meaning::Rejected => self.rejected(place, known),
-            Meaning::Harmless(name) => *self.harmless.entry(name).or_default() += 1,
+            Meaning::HarmlessInRestart(_) => return false,
+            Meaning::Rejected => self.rejected(place, record, known),
             _ => {}
         }
+        true
     }
 
-    fn rejected(&mut self, place: Place<'_>, known: &Match<'_>) {
-        const CLOSED: [&str; 4] =
-            ["EOF", "reset by peer", "closed network connection", "broken pipe"];
+    fn rejected(&mut self, place: Place<'_>, record: &Record<'_>, known: &Match<'_>) {
         let [address, error] = known.get(["remote-addr", "error"]);
-        if CLOSED.iter().any(|end| error.0.ends_with(end)) {
-            return *self.harmless.entry("connections closed before TLS").or_default() += 1;
+        let on_client_port = record.message.ends_with("client endpoint");
+        // Older versions do not name the port, so this is either a probe or a client's mistake.
+        if !on_client_port && error.0.contains(NO_CERTIFICATE) {
+            let (message, format) =
+                ("rejected a client or a probe without a certificate", Format::Zap);
+            self.warnings.add(place, &Record { message, format, ..Record::default() });
+            return;
         }
         let kind = ProblemKind::of_tls(error.0).unwrap_or(ProblemKind::FailedHandshake);
         let subject = Subject::new(kind, None).with_error(error.0);
         let symptom = self.marks.symptom(place, subject, Proof::Direct);
         add_address(&mut symptom.addresses, host_of(address.0));
+        symptom.on_client_port =
+            on_client_port && (symptom.on_client_port || symptom.detail.is_none());
         describe(symptom, error);
     }
 }
@@ -272,14 +341,6 @@ fn describe(symptom: &mut Symptom, error: Value<'_>) {
         symptom.detail =
             Some(redact(text.strip_suffix(')').filter(|_| is_unbalanced).unwrap_or(text)));
     }
-}
-
-/// Searches for the field, because most records are not parsed any further.
-fn local_member_id(record: &Record<'_>) -> Option<u64> {
-    static FIELD: LazyLock<Finder<'static>> = LazyLock::new(|| Finder::new("\"local-member-id\":"));
-    let fields = record.fields.0;
-    let rest = &fields[FIELD.find(fields.as_bytes())? + FIELD.needle().len()..];
-    Value(split_string(rest.trim_ascii_start().strip_prefix('"')?)?.0).id()
 }
 
 fn exit_of(record: &Record<'_>, source: ExitSource) -> Exit {

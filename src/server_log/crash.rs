@@ -99,6 +99,8 @@ impl Crash {
     pub(super) fn kind(&self) -> ProblemKind {
         match ProblemKind::of_exit(&self.text) {
             _ if !self.is_panic() => ProblemKind::InvalidSettings,
+            // etcd used a transaction after its end, which says nothing about the file.
+            kind if self.text.contains("tx closed") => kind,
             ProblemKind::UnknownFatal if self.in_bbolt && !is_signal(&self.text) => {
                 ProblemKind::DamagedDatabase
             }

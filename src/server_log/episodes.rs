@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use super::Time;
 use super::fact::{Proof, Subject, Symptom, add_address};
-use super::members::Roster;
 use super::report::{Period, Phase, Problem, Span};
+use super::roster::Roster;
 
 /// A normal election is over within this time.
 const LASTING: Duration = Duration::from_secs(5);
@@ -43,6 +43,7 @@ impl Episode {
         (earlier.run, earlier.ended) = (self.run, self.ended);
         earlier.is_expected &= self.is_expected;
         let (merged, later) = (&mut earlier.symptom, self.symptom);
+        merged.on_client_port &= later.on_client_port;
         merged.proof = merged.proof.max(later.proof);
         merged.detail = later.detail.or(merged.detail.take());
         merged.longest = merged.longest.max(later.longest);
@@ -105,7 +106,8 @@ impl Episodes {
     pub(super) fn finish(mut self, roster: &Roster, runs: &[u64]) -> Vec<Problem> {
         self.close(|_| true, |_| {});
         let mut problems = Vec::from_iter(self.closed.into_values().map(|episode| {
-            let Symptom { subject, detail, longest, mut addresses, .. } = episode.symptom;
+            let Symptom { subject, detail, longest, mut addresses, on_client_port, .. } =
+                episode.symptom;
             let member = &roster.members[episode.member];
             let (meaning, next_step) = subject.kind.explanation();
             addresses.sort();
@@ -115,6 +117,7 @@ impl Episodes {
                 member: member.name.clone(),
                 peer: subject.peer.map(|id| roster.name(id)),
                 addresses,
+                on_client_port,
                 ended: episode.ended,
                 periods: episode.periods,
                 quiet_seconds: member.last.since(episode.span.last).as_secs(),

@@ -7,6 +7,7 @@ use foldhash::fast::FixedState;
 
 use super::problem::ProblemKind;
 use super::report::{EventKind, Span};
+use super::settings::Logged;
 
 /// The most remote addresses that a problem or an expensive request lists.
 const MAX_ADDRESSES: usize = 8;
@@ -27,6 +28,8 @@ pub(super) enum ExitSource {
     Record,
     /// Go's output, which can repeat a record.
     Panic,
+    /// The fatal error of a program that embeds etcd, which can repeat a record.
+    Starter,
     /// systemd's report, which can repeat any of the others.
     Systemd,
 }
@@ -62,13 +65,17 @@ impl Subject {
         Self { kind, peer, variant: 0 }
     }
 
-    /// Ignores words with digits, because times, ports and indexes change with each attempt.
     pub(super) fn with_error(self, error: &str) -> Self {
-        let mut hasher = FixedState::default().build_hasher();
-        let words = error.as_bytes().split(|byte| *byte == b' ');
-        words.filter(|word| !word.iter().any(u8::is_ascii_digit)).for_each(|it| hasher.write(it));
-        Self { variant: hasher.finish(), ..self }
+        Self { variant: wording_hash(error), ..self }
     }
+}
+
+/// Ignores words with digits, because times, ports and indexes change with each attempt.
+pub(super) fn wording_hash(text: &str) -> u64 {
+    let mut hasher = FixedState::default().build_hasher();
+    let words = text.as_bytes().split(|byte| *byte == b' ');
+    words.filter(|word| !word.iter().any(u8::is_ascii_digit)).for_each(|it| hasher.write(it));
+    hasher.finish()
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -78,11 +85,19 @@ pub(super) struct Symptom {
     pub(super) detail: Option<String>,
     pub(super) longest: Option<Duration>,
     pub(super) addresses: Vec<String>,
+    pub(super) on_client_port: bool,
 }
 
 impl Symptom {
     pub(super) fn new(subject: Subject, proof: Proof) -> Self {
-        Self { subject, proof, detail: None, longest: None, addresses: Vec::new() }
+        Self {
+            subject,
+            proof,
+            detail: None,
+            longest: None,
+            addresses: Vec::new(),
+            on_client_port: false,
+        }
     }
 }
 
@@ -103,6 +118,9 @@ pub(super) enum Fact {
         step: StartStep,
         version: Option<String>,
     },
+    /// A start on a temporary copy of the data.
+    ThrowawayStart,
+    Settings(Logged),
     Ready,
     Signal(&'static str),
     Closing,

@@ -1,20 +1,21 @@
 //! The entry point: reads files, directories and streams into a [`Report`].
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::io::{self, BufReader, Read};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
+use super::absence::{Absence, Clues};
 use super::collect::Collector;
-use super::report::{Lines, Member};
-use super::{Report, Time, history, scan};
+use super::report::Member;
+use super::{Report, Time, history, members, scan};
 use crate::diagnostic::Diagnostic;
-use crate::input::{NotText, open_text};
-use crate::shell::quote_path;
+use crate::input::{self, Bundle, Content, NotText, open_text};
 use crate::text::count;
 
-const BUFFER_BYTES: usize = 128 << 10;
+/// A read of this size bypasses the buffer of the input layer, which saves a copy.
+const BUFFER_BYTES: usize = 256 << 10;
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Options {
@@ -44,8 +45,8 @@ pub(crate) enum Error {
     #[error("{name}: {source}")]
     Read { name: String, source: io::Error },
     /// The input has no record of an etcd server.
-    #[error("{}", .0.text)]
-    NoRecords(Diagnostic),
+    #[error("{}", .0.diagnostic.text)]
+    NoRecords(Absence),
 }
 
 /// Reads the logs of one cluster, in any order.
@@ -56,11 +57,26 @@ pub(crate) struct LogReader {
     skipped: Vec<Diagnostic>,
     /// A data directory inside an input. It is mentioned only if there is no log.
     data_dir: Option<PathBuf>,
+    /// The limits for archives, if they are unpacked.
+    archives: Option<input::Options>,
+    /// The inputs that the caller named, unlike those in a directory or an archive.
+    named: BTreeSet<String>,
 }
 
 impl LogReader {
     pub(crate) fn new(options: Options) -> Self {
-        Self { collector: Collector::new(options), skipped: Vec::new(), data_dir: None }
+        Self {
+            collector: Collector::new(options),
+            skipped: Vec::new(),
+            data_dir: None,
+            archives: None,
+            named: BTreeSet::new(),
+        }
+    }
+
+    /// Unpacks archives into a temporary directory, which the caller must remove on a signal.
+    pub(crate) fn unpack_archives(&mut self, options: input::Options) {
+        self.archives = Some(options);
     }
 
     /// Reads files, and all files under directories. The path `-` means stdin.
@@ -94,7 +110,11 @@ impl LogReader {
                 continue;
             }
             match File::open(path) {
-                Ok(file) => self.read(&path.to_string_lossy(), Metered(file, &mut advance)),
+                Ok(file) => {
+                    let (name, mut input) = (path.to_string_lossy(), Metered(file, &mut advance));
+                    self.named.extend(paths.contains(path).then(|| name.to_string()));
+                    self.read_nested(&name, &mut input, 0, &mut self.archives.clone());
+                }
                 Err(error) if paths.contains(path) => return Err(read_error(path, error)),
                 Err(error) => self.skipped.push(Diagnostic::new(read_error(path, error))),
             }
@@ -127,31 +147,95 @@ impl LogReader {
     }
 
     /// Reads one log, which may be compressed. A failure becomes a note of the report.
-    pub(crate) fn read(&mut self, name: &str, input: impl Read) {
-        let result = open_text(input).and_then(|mut text| {
-            let mut head = Vec::new();
-            let first = text.by_ref().take(BUFFER_BYTES as u64).read_to_end(&mut head);
-            let input = BufReader::with_capacity(BUFFER_BYTES, head.chain(text));
-            Ok(first.and(scan::scan(name, &head, input, &mut self.collector))?)
+    pub(crate) fn read(&mut self, name: &str, mut input: impl Read) {
+        self.named.insert(name.to_owned());
+        self.read_nested(name, &mut input, 0, &mut self.archives.clone());
+    }
+
+    /// Reads an input that is inside `depth` archives. `limits` is what those have left.
+    fn read_nested(
+        &mut self,
+        name: &str,
+        input: &mut dyn Read,
+        depth: usize,
+        limits: &mut Option<input::Options>,
+    ) {
+        let result = open_text(input).and_then(|content| match (content, &mut *limits) {
+            (Content::Text(mut text), _) => {
+                let mut head = Vec::new();
+                let first = text.by_ref().take(BUFFER_BYTES as u64).read_to_end(&mut head);
+                let input = BufReader::with_capacity(BUFFER_BYTES, head.chain(text));
+                Ok(first.and(scan::scan(name, &head, input, &mut self.collector))?)
+            }
+            (Content::Archive(archive), Some(options)) => {
+                let bundle = Bundle::unpack(name, archive, depth, options);
+                let result = bundle
+                    .root
+                    .iter()
+                    .try_for_each(|it| self.read_unpacked(name, it, depth + 1, limits));
+                self.skipped.extend(bundle.failure);
+                Ok(result?)
+            }
+            (Content::Archive(_), None) => Err(NotText::Other {
+                description: "an archive",
+                hint: Some("unpack it, and name the directory"),
+            }),
         });
         self.skipped.extend(result.err().map(|error: NotText| error.diagnostic(name)));
     }
 
-    pub(crate) fn finish(self) -> Result<Report, Error> {
-        if self.collector.lines.etcd == 0 {
-            return Err(Error::NoRecords(self.explain_absence()));
+    fn read_unpacked(
+        &mut self,
+        archive: &str,
+        root: &Path,
+        depth: usize,
+        limits: &mut Option<input::Options>,
+    ) -> io::Result<()> {
+        let mut files = Vec::new();
+        self.list(root, &mut files)?;
+        if let Some(directory) = self.data_dir.as_mut().filter(|it| it.starts_with(root)) {
+            *directory = archive.into();
         }
+        for path in files {
+            let name = format!("{archive}/{}", path.strip_prefix(root).unwrap_or(&path).display());
+            self.read_nested(&name, &mut File::open(path)?, depth, limits);
+        }
+        Ok(())
+    }
+
+    pub(crate) fn finish(self) -> Result<Report, Error> {
         let Collector {
             mut options,
             writers,
             marks,
             slow,
-            harmless,
-            lines,
+            copies,
+            warnings,
+            mut starters,
+            harmless: harmless_by_writer,
+            mut lines,
             lacks_zone,
             lacks_year,
         } = self.collector;
-        let mut roster = writers.finish();
+        let mut roster = members::resolve(&writers, &copies.pairs(&writers));
+        let may_count_twice = copies.is_full() && roster.has_copies;
+        drop((writers, copies));
+        let has_proxy = roster.proxy_records.is_some();
+        lines.etcd -= roster.proxy_records.unwrap_or(0);
+        lines.other += roster.proxy_records.unwrap_or(0);
+        let client_errors = starters.client_errors.take();
+        let starter_errors = starters.finish(options, |file| self.named.contains(file));
+        if lines.etcd == 0 || roster.members.is_empty() {
+            let (skipped, data_dir) = (self.skipped, self.data_dir);
+            let clues = Clues { lines, skipped, data_dir, has_proxy, client_errors };
+            return Err(Error::NoRecords(Absence::new(clues, starter_errors)));
+        }
+        let mut harmless = BTreeMap::new();
+        for ((_, name), count) in
+            harmless_by_writer.iter().filter(|it| roster.author(it.0.0).is_some())
+        {
+            *harmless.entry(*name).or_default() += count;
+        }
         let unread: Vec<_> = self.skipped.iter().map(Diagnostic::to_line).collect();
         let mut notes = unread.clone();
         if let Some(time) = marks.dropped_before.filter(|time| Some(*time) > options.since) {
@@ -162,10 +246,28 @@ impl LogReader {
                  use --until to see them"
             ));
         }
+        notes.extend(client_errors.map(|it| {
+            format!(
+                "etcd's clients logged {}, the first at {}:{}",
+                count(it.count, "error"),
+                it.file,
+                it.line
+            )
+        }));
+        if warnings.dropped > 0 {
+            let dropped = warnings.dropped;
+            notes.push(format!("there are too many different warnings, so {dropped} are omitted"));
+        }
         let clusters: BTreeSet<_> = roster.members.iter().filter_map(|it| it.cluster_id).collect();
         let limits = [
             (clusters.len() > 1, "these members last ran in different clusters"),
-            (roster.has_overlap, "some files cover the same time, so records may count twice"),
+            (
+                clusters.len() < 2 && roster.has_several_clusters,
+                "the logs cover different clusters, as after a restore",
+            ),
+            (has_proxy, "the logs of proxies are skipped"),
+            (roster.has_copies && !may_count_twice, "some records appear twice, and count once"),
+            (may_count_twice, "there are too many records to find all copies, so some count twice"),
             (slow.dropped_prefixes, "there are too many prefixes, so the smallest are omitted"),
             (lacks_zone || lacks_year, "some times have no zone, and are read as UTC"),
             (lacks_year, "some times have no year, and are read as within the last year"),
@@ -173,7 +275,8 @@ impl LogReader {
         notes.extend(limits.iter().filter(|limit| limit.0).map(|limit| limit.1.to_owned()));
         let slow_requests = slow.finish(&mut roster);
         let is_complete = marks.dropped_before.is_none();
-        let (problems, events, leaders) =
+        let warnings = warnings.finish(&roster);
+        let (problems, events, leaders, settings) =
             history::replay(marks.finish(), is_complete, &mut roster, options);
         let is_silent = |it: &Member| it.version.as_deref() >= Some("3.6");
         if roster.members.iter().any(is_silent) {
@@ -181,6 +284,7 @@ impl LogReader {
         }
         Ok(Report {
             interleaved: roster.interleaved,
+            unattributed: roster.members.split_off(roster.known),
             members: roster.members,
             problems,
             events,
@@ -189,33 +293,11 @@ impl LogReader {
             harmless,
             lines,
             notes,
+            warnings,
+            starter_errors,
+            settings,
             unread,
         })
-    }
-
-    fn explain_absence(self) -> Diagnostic {
-        if let Some(directory) = self.data_dir {
-            return Diagnostic::new(format_args!(
-                "{} is a data directory, not a server log",
-                directory.display()
-            ))
-            .hint(format_args!("print its WAL with `ek-dump-logs {}`", quote_path(&directory)));
-        }
-        let Lines { other, too_long, .. } = self.collector.lines;
-        let mut text =
-            format!("found no record of an etcd server in {}", count(other + too_long, "line"));
-        if too_long > 0 {
-            text +=
-                &format!(" ({too_long} skipped for exceeding {} MiB)", super::MAX_LINE_BYTES >> 20);
-        }
-        let hint = "pass etcd's stderr with one record per line, as from `journalctl -u etcd`, \
-            `kubectl logs POD`, `docker logs NAME 2>&1` or `jq -c`";
-        let specific = self.skipped.into_iter().min_by_key(|it| it.hints.is_empty());
-        match specific {
-            Some(skipped) if other == 0 => skipped,
-            Some(skipped) => Diagnostic::new(text).join(skipped),
-            None => Diagnostic::new(text).hint(hint),
-        }
     }
 }
 
@@ -235,7 +317,7 @@ impl<R: Read, F: FnMut(u64)> Read for Metered<R, F> {
 /// Returns whether `path` is a regular file that starts with mostly etcd's records.
 pub(crate) fn is_server_log(path: &Path) -> bool {
     let file = path.is_file().then(|| File::open(path).ok()).flatten();
-    let Some(Ok(text)) = file.map(open_text) else { return false };
+    let Some(Ok(Content::Text(text))) = file.map(open_text) else { return false };
     let mut reader = LogReader::new(Options::new(Time(0)));
     reader.read("", text.take(BUFFER_BYTES as u64));
     reader.collector.lines.etcd > reader.collector.lines.other

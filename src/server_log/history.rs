@@ -1,14 +1,19 @@
 //! Replays the facts of all members in time order, to find the timeline and the problems.
 
+mod process;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use super::episodes::{Episode, Episodes};
-use super::fact::{Exit, ExitSource, Fact, Mark, Proof, Sighting, StartStep, Subject, Symptom};
+use super::fact::{Fact, Mark, Proof, Sighting, StartStep, Subject, Symptom};
 use super::leaders::Leaders;
-use super::members::Roster;
 use super::problem::ProblemKind;
-use super::report::{Event, EventKind, Leader, Phase, Problem, Span, Start};
+use super::report::{Event, EventKind, Leader, Phase, Problem, Settings, Span};
+use super::restarts::Restarts;
+use super::roster::Roster;
+use super::settings::Tracker;
+use super::throwaway::Throwaways;
 use super::timeline::fold_loops;
 use super::{Options, Time};
 
@@ -50,6 +55,9 @@ struct Process {
     term: u64,
     /// Since when each working link to a peer has been active.
     links: BTreeMap<u64, Time>,
+    /// Its latest start had `--force-new-cluster`.
+    is_forced: bool,
+    restarts: Restarts,
 }
 
 impl Process {
@@ -72,6 +80,7 @@ struct History<'r> {
     events: Vec<Event>,
     episodes: Episodes,
     leaders: Leaders,
+    settings: Tracker,
     /// The members that were added, and have not connected yet.
     joining: BTreeSet<u64>,
     /// When each membership change was last logged.
@@ -80,11 +89,15 @@ struct History<'r> {
 
 /// Also gives each member its version and its last start.
 pub(super) fn replay(
-    marks: Vec<Mark>,
+    mut marks: Vec<Mark>,
     is_complete: bool,
     roster: &mut Roster,
     options: Options,
-) -> (Vec<Problem>, Vec<Event>, Vec<Leader>) {
+) -> (Vec<Problem>, Vec<Event>, Vec<Leader>, Settings) {
+    let mut throwaways = Throwaways::default();
+    marks.retain_mut(|Mark { writer, span, fact }| {
+        roster.by_writer[*writer].is_some_and(|it| throwaways.admit(it.log, fact, span.first))
+    });
     let mut history = History {
         options,
         is_complete,
@@ -93,26 +106,28 @@ pub(super) fn replay(
         events: Vec::new(),
         episodes: Episodes::new(options.since),
         leaders: Leaders::default(),
+        settings: Tracker::default(),
         joining: BTreeSet::new(),
         changes: BTreeMap::new(),
     };
     for marks in marks.chunk_by(|a, b| a.span.first == b.span.first) {
         for (index, mark) in marks.iter().enumerate() {
-            let member = history.roster.by_writer[mark.writer];
-            // Logs that were saved at different times overlap. In one file, only an exact time
+            let Some(own) = history.roster.by_writer[mark.writer] else { continue };
+            // Logs that were saved at different times overlap. In one run, only an exact time
             // proves a copy, and an exit may have no time of its own.
             let is_unique = mark.span.first.has_fraction() && !matches!(mark.fact, Fact::Exit(_));
             let is_copy = |other: &Mark| {
-                history.roster.by_writer[other.writer] == member
-                    && (other.span.file != mark.span.file || is_unique)
+                history.roster.by_writer[other.writer]
+                    .is_some_and(|it| it.member == own.member && (it.run != own.run || is_unique))
                     && (other.span.last, &other.fact) == (mark.span.last, &mark.fact)
             };
-            if !marks[..index].iter().rev().take(16).any(is_copy) {
-                history.apply(member, &mark.fact, &mark.span);
+            if !marks[..index].iter().rev().take(256).any(is_copy) {
+                history.apply(own.member, &mark.fact, &mark.span);
             }
         }
     }
     drop(marks);
+    (0..history.roster.known).for_each(|member| history.report_loops(member));
     for process in history.processes.iter().filter(|process| process.is_starting()) {
         let text = &mut history.events[process.event].text;
         if !text.contains(NOT_JOINED) {
@@ -128,16 +143,29 @@ pub(super) fn replay(
     events.extend(rows);
     events.retain(|event| options.contains(event.span.first));
     events.sort_by_key(|event| event.span.first);
-    (problems, fold_loops(events), leaders)
+    let settings = history.settings.finish(&mut history.roster.members, &runs);
+    (problems, fold_loops(events), leaders, settings)
 }
 
 impl History<'_> {
     fn apply(&mut self, member: usize, fact: &Fact, span: &Span) {
         let (time, state) = (span.first, self.processes[member].state);
         match *fact {
+            // These could be from different processes, so they prove no state.
+            Fact::Start { .. }
+            | Fact::Settings(_)
+            | Fact::Ready
+            | Fact::Signal(_)
+            | Fact::Closing
+                if member >= self.roster.known => {}
+            Fact::ThrowawayStart => {}
+            Fact::Settings(ref logged) => self.settings(member, logged, span),
             Fact::Start { step, ref version } => self.start(member, step, version.as_ref(), span),
             Fact::Ready => self.ready(member, time),
-            Fact::Signal(name) => self.stop(member, format!("was stopped by {name}"), span),
+            Fact::Signal(name) => {
+                self.count_stop(member, name, span);
+                self.stop(member, format!("was stopped by {name}"), span);
+            }
             // A failed start also closes the server, before it logs its error.
             Fact::Closing if state == State::Serving => self.stop(member, "stopped".into(), span),
             Fact::Closing if state == State::Unknown => {
@@ -149,7 +177,10 @@ impl History<'_> {
             Fact::Timeout(term) => self.leaders.add_cause(term, None, time),
             Fact::Handover { term, to } => self.leaders.add_cause(term, Some(to), time),
             Fact::Membership { change, id } => self.membership(member, change, id, span),
-            Fact::Event(kind) => self.event(member, kind, kind.text().into(), span),
+            Fact::Event(kind) => {
+                self.processes[member].is_forced |= kind == EventKind::ForcedNewCluster;
+                self.event(member, kind, kind.text().into(), span);
+            }
             Fact::Symptom(ref symptom) => self.symptom(member, symptom, span),
             Fact::PeerActive(peer) => {
                 self.joining.remove(&peer);
@@ -190,147 +221,6 @@ impl History<'_> {
         }
     }
 
-    fn update_start(&mut self, member: usize, update: impl FnOnce(&mut Start)) {
-        self.roster.members[member].last_start.as_mut().map(update);
-    }
-
-    fn new_process(&mut self, member: usize, span: &Span, follows_gap: bool) {
-        let process = &mut self.processes[member];
-        process.is_down_on_purpose |= process.state == State::Unknown && !follows_gap;
-        process.starts += 1;
-        process.down_at = None;
-        process.links.clear();
-        (process.event, process.follows_gap) = (self.events.len(), follows_gap);
-        let lost_data = self.roster.members[member].last_start.as_ref().and_then(|it| it.lost_data);
-        let start =
-            Start { time: span.first, ready: None, stopped: None, failure: None, lost_data };
-        self.roster.members[member].last_start = Some(start);
-        self.event(member, EventKind::Started, String::new(), span);
-        self.episodes.excuse(|it| it.member == member && !it.is_problem());
-    }
-
-    fn start(&mut self, member: usize, step: StartStep, version: Option<&String>, span: &Span) {
-        let state = self.processes[member].state;
-        if !matches!(state, State::Starting(earlier) if earlier < step) {
-            let follows_gap = match state {
-                _ if self.roster.interleaved => false,
-                State::Starting(_) | State::Serving => true,
-                State::Stopped | State::Exited => false,
-                State::Unknown => {
-                    self.is_complete
-                        && span.first.since(self.roster.members[member].first) > EARLIER_PROCESS
-                }
-            };
-            if follows_gap {
-                let subject = Subject::new(ProblemKind::UnloggedStop, None);
-                self.problem(
-                    member,
-                    Phase::Exit,
-                    Symptom::new(subject, Proof::Direct),
-                    span,
-                    false,
-                );
-            }
-            self.new_process(member, span, follows_gap);
-        }
-        if step == StartStep::NewWal && self.processes[member].has_served {
-            self.update_start(member, |start| start.lost_data = Some(span.first));
-        }
-        let known = &mut self.roster.members[member].version;
-        *known = version.cloned().or(known.take());
-        let process = &mut self.processes[member];
-        process.state = State::Starting(step);
-        self.events[process.event].text = [
-            "started",
-            &known.as_ref().map_or(String::new(), |version| format!(" etcd {version}")),
-            if step == StartStep::NewWal { " without data" } else { "" },
-            if process.follows_gap { "; no stop was logged before" } else { "" },
-        ]
-        .concat();
-    }
-
-    fn ready(&mut self, member: usize, time: Time) {
-        let process = &mut self.processes[member];
-        // A stopping process can still log that it is ready.
-        if process.state == State::Stopped {
-            return;
-        }
-        if process.is_starting() {
-            let text = &mut self.events[process.event].text;
-            text.truncate(text.find(NOT_JOINED).unwrap_or(text.len()));
-        }
-        (process.state, process.is_down_on_purpose) = (State::Serving, false);
-        process.has_served = true;
-        self.update_start(member, |start| _ = start.ready.get_or_insert(time));
-        self.episodes.end(time, |it| {
-            use ProblemKind::{LockedData, NoLeader, NotJoined};
-            let blocks_start = matches!(it.symptom.subject.kind, LockedData | NoLeader | NotJoined);
-            it.member == member && (it.phase != Phase::Running || blocks_start)
-        });
-    }
-
-    fn stop(&mut self, member: usize, text: String, span: &Span) {
-        let process = &mut self.processes[member];
-        (process.state, process.is_down_on_purpose) = (State::Stopped, true);
-        process.down_at = Some(span.first);
-        // With inexact clocks, the peers seem to notice the stop before it happens.
-        self.episodes.expect(|it| {
-            let Subject { kind, peer, .. } = it.symptom.subject;
-            kind == ProblemKind::UnreachablePeer
-                && span.first.since(it.span.first) <= MAX_SKEW
-                && peer.and_then(|id| self.roster.find(id)) == Some(member)
-        });
-        self.update_start(member, |start| start.stopped = Some(span.first));
-        self.event(member, EventKind::Stopped, text, span);
-    }
-
-    fn exit(&mut self, member: usize, exit: &Exit, span: &Span) {
-        let is_echo = self.processes[member].is_ending(span.first)
-            && (matches!(exit.source, ExitSource::Panic | ExitSource::Systemd)
-                || exit.detail.starts_with("listener failed"));
-        let phase = match (self.processes[member].state, exit.source) {
-            (State::Exited, _) if is_echo => return,
-            // After a clean stop, etcd sends the signal to itself again.
-            (State::Stopped, ExitSource::Systemd) if !exit.detail.contains("KILL") => return,
-            (State::Starting(StartStep::Process), _) => Phase::FailedStart,
-            (State::Starting(_), _) if exit.kind != ProblemKind::InvalidSettings => {
-                Phase::FailedStart
-            }
-            (_, ExitSource::Startup) => {
-                self.new_process(member, span, false);
-                Phase::FailedStart
-            }
-            _ => Phase::Exit,
-        };
-        let meaning = exit.kind.explanation().0;
-        if phase == Phase::FailedStart {
-            let event = &mut self.events[self.processes[member].event];
-            (event.kind, event.text) =
-                (EventKind::FailedStart, format!("failed to start: {meaning}"));
-        } else {
-            self.event(member, EventKind::Exited, format!("exited: {meaning}"), span);
-        }
-        self.processes[member].state = State::Exited;
-        self.processes[member].down_at = Some(span.first);
-        self.update_start(member, |start| start.failure = Some(exit.kind));
-        // In the logs of a cluster, this exit is the normal end of `member remove`.
-        if (exit.kind, phase) == (ProblemKind::RemovedMember, Phase::Exit)
-            && self.processes.len() > 1
-        {
-            return;
-        }
-        // The previous process logged no stop, because it still holds the port.
-        if exit.detail.contains("address already in use") {
-            self.episodes.excuse(|it| {
-                it.member == member && it.symptom.subject.kind == ProblemKind::UnloggedStop
-            });
-        }
-        let subject = Subject::new(exit.kind, None).with_error(&exit.detail);
-        let symptom =
-            Symptom { detail: Some(exit.detail.clone()), ..Symptom::new(subject, Proof::Direct) };
-        self.problem(member, phase, symptom, span, false);
-    }
-
     fn leader(&mut self, member: usize, sighting: Sighting, span: &Span) {
         let previous = std::mem::replace(&mut self.processes[member].term, sighting.term);
         self.leaders.was_reset |= sighting.term < previous && !sighting.is_coarse;
@@ -356,7 +246,13 @@ impl History<'_> {
         if let (EventKind::Removed, Some(id)) = (change, id) {
             // The removed member can close its connections before this one applies the change.
             self.episodes.excuse(|it| {
-                it.symptom.subject.peer == Some(id) && time.since(it.span.first) <= MAX_SKEW
+                let Subject { kind, peer, .. } = it.symptom.subject;
+                let is_exit = (kind, it.phase) == (ProblemKind::RemovedMember, Phase::Exit)
+                    && it.member != member
+                    && self.roster.find(id) == Some(it.member)
+                    && !self.processes[member].is_starting();
+                (peer == Some(id) && kind != ProblemKind::Eviction || is_exit)
+                    && time.since(it.span.first) <= MAX_SKEW
             });
             self.end_link_problems(member, id, time);
         }
@@ -387,24 +283,30 @@ impl History<'_> {
             it.member == member
                 && match subject.kind {
                     ProblemKind::ClusterIdMismatch => true,
-                    ProblemKind::ClockDrift => false,
+                    ProblemKind::ClockDrift | ProblemKind::Eviction => false,
                     // A received connection has only an address.
                     kind if kind.is_tls() && subject.peer.is_none() => {
                         self.roster.are_peer_hosts(&it.symptom.addresses, peer)
                     }
-                    _ => subject.peer == Some(peer),
+                    // A restore gives the peer a new ID.
+                    _ => subject.peer.is_some_and(|id| self.roster.is_same(id, peer)),
                 }
         });
     }
 
     fn symptom(&mut self, member: usize, symptom: &Symptom, span: &Span) {
         let Subject { kind, peer, .. } = symptom.subject;
+        if kind == ProblemKind::Eviction
+            && (!self.processes[member].is_forced || self.was_removed(peer))
+        {
+            return;
+        }
         let process = &mut self.processes[member];
         let is_side_effect = matches!(
             kind,
             ProblemKind::UnreachablePeer | ProblemKind::NotJoined | ProblemKind::UnknownError
         );
-        if is_side_effect && process.is_ending(span.last) {
+        if is_side_effect && member < self.roster.known && process.is_ending(span.last) {
             return;
         }
         if kind == ProblemKind::UnreachablePeer || kind.is_tls() {

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use super::Time;
 use super::fact::Sighting;
-use super::members::Roster;
 use super::report::{Event, EventKind, Id, Leader, LeaderChange, Span};
+use super::roster::Roster;
 
 /// A transfer or a timeout explains only a change that is this close to it.
 const MAX_DELAY: Duration = Duration::from_secs(10);

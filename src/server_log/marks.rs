@@ -16,6 +16,7 @@ const MAX_MARKS: usize = 60_000;
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Place<'a> {
     pub(super) writer: usize,
+    pub(super) part: usize,
     pub(super) time: Time,
     pub(super) file: &'a Arc<str>,
     pub(super) line: u64,
@@ -27,11 +28,14 @@ impl Place<'_> {
     }
 }
 
+/// The position of a symptom among the marks, by its writer, subject and proof.
+type Positions = HashMap<(usize, Subject, Proof), usize, FixedState>;
+
 #[derive(Debug, Default)]
 pub(super) struct Marks {
     marks: Vec<Mark>,
-    /// The symptoms to which a repetition is added.
-    open: HashMap<(usize, Subject, Proof), usize, FixedState>,
+    /// The symptoms to which a repetition is added, by part.
+    open: HashMap<usize, Positions, FixedState>,
     /// Later facts only show that a problem ended, so they are the first to be dropped.
     until: Option<Time>,
     /// Facts before this time were dropped.
@@ -45,8 +49,8 @@ impl Marks {
 
     pub(super) fn push(&mut self, place: Place<'_>, fact: Fact) {
         // Any other fact can end a problem, so later symptoms have to be kept apart.
-        if !matches!(fact, Fact::Symptom(_) | Fact::Timeout(_)) && !self.open.is_empty() {
-            self.open.retain(|key, _| key.0 != place.writer);
+        if !matches!(fact, Fact::Symptom(_) | Fact::Timeout(_)) {
+            self.open.remove(&place.part);
         }
         // A member without a quorum campaigns every second. Only its latest attempt matters.
         if let (Fact::Timeout(_), Some(last)) = (&fact, self.marks.last())
@@ -69,12 +73,12 @@ impl Marks {
         proof: Proof,
     ) -> &mut Symptom {
         let key = (place.writer, subject, proof);
-        let index = if let Some(&index) = self.open.get(&key) {
+        let index = if let Some(&index) = self.open.get(&place.part).and_then(|it| it.get(&key)) {
             self.marks[index].span.add(place.time, place.line);
             index
         } else {
             self.push(place, Fact::Symptom(Box::new(Symptom::new(subject, proof))));
-            self.open.insert(key, self.marks.len() - 1);
+            self.open.entry(place.part).or_default().insert(key, self.marks.len() - 1);
             self.marks.len() - 1
         };
         match &mut self.marks[index].fact {
@@ -85,10 +89,15 @@ impl Marks {
 
     /// A start is logged before the name, so in concatenated logs it seems to be another member's.
     pub(super) fn reassign_start(&mut self, from: usize, to: usize) {
-        if let Some(mark) = self.marks.iter_mut().rev().take(64).find(|it| it.writer == from)
-            && matches!(mark.fact, Fact::Start { step: StartStep::Process, .. })
+        let own = self.marks.iter_mut().rev().take(64).filter(|it| it.writer == from);
+        let mut own: Vec<_> = own.take(2).collect();
+        // The version of etcd 3.4 is a setting in the record of the start.
+        let count =
+            1 + usize::from(own.first().is_some_and(|it| matches!(it.fact, Fact::Settings(_))));
+        if let Some(Mark { fact: Fact::Start { step: StartStep::Process, .. }, .. }) =
+            own.get(count - 1)
         {
-            mark.writer = to;
+            own[..count].iter_mut().for_each(|mark| mark.writer = to);
         }
     }
 

@@ -1,311 +1,313 @@
 //! Decides which member wrote each part of the logs, and finds the names for IDs.
 //!
-//! Most records do not name their writer. They belong to the latest name and ID that appeared in
-//! the same file behind the same prefix.
+//! A part belongs to the member that it names. Otherwise it belongs to the member of a copy, or to
+//! the only member of its log. If none of these exists, its prefix or file stands for the member.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
-use regex::Regex;
-
 use super::Time;
-use super::fact::host_of;
-use super::fields::Value;
-use super::pattern::split_at;
-use super::redact::truncate;
-use super::report::{Id, Member};
+use super::report::Id;
+use super::roster::{Author, Roster};
+use super::writers::{Origin, Part, Writer, Writers};
 
-/// The most identities, names and addresses that are remembered.
-const MAX_ENTRIES: usize = 10_000;
-const MAX_NAME_BYTES: usize = 255;
+type Times = Option<(Time, Time)>;
 
-/// The records of one stream that have the same name and ID.
-#[derive(Debug, Clone)]
-struct Writer {
-    /// The first writer of the stream, which has no name or ID.
-    origin: usize,
-    file: Arc<str>,
-    /// The host or Pod in the prefix.
-    source: Arc<str>,
-    name: Option<String>,
-    id: Option<u64>,
-    cluster: Option<u64>,
-    times: Option<(Time, Time)>,
-    /// The first writer that followed this one.
-    next: Option<usize>,
+/// The rotated files of one log, and the prefix in them.
+type LogKey<'a> = (&'a str, &'a str);
+
+impl Origin {
+    pub(super) fn log(&self) -> LogKey<'_> {
+        (&self.family, &self.source)
+    }
+
+    /// Returns what the streams of one member have in common.
+    fn owner(&self) -> &str {
+        if self.source.is_empty() { &self.family } else { &self.source }
+    }
+
+    fn label(&self) -> &str {
+        if self.owner().is_empty() { &self.file } else { self.owner() }
+    }
+
+    fn unknown(&self) -> Author {
+        Author::Unknown(match self.source.as_str() {
+            "" => "unknown".to_owned(),
+            source => format!("unknown ({source})"),
+        })
+    }
 }
 
-impl Writer {
-    /// Returns what the rotated files of one log have in common.
-    fn family(&self) -> String {
-        static ROTATION: LazyLock<Regex> = LazyLock::new(|| {
-            let dated = "-[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9.-]+";
-            let pattern =
-                format!(r"((^|/)[0-9]+|{dated})?\.log([.-][^/]*)?$|(\.[0-9]+)?(\.gz|\.zst|\.xz)?$");
-            Regex::new(&pattern).expect("the pattern is valid")
+/// What is known about a part, or about a whole log.
+#[derive(Debug, Clone, Default)]
+struct Summary {
+    times: Times,
+    ids: BTreeSet<u64>,
+    clusters: BTreeSet<u64>,
+}
+
+impl Summary {
+    fn add_times(&mut self, times: Times) {
+        let all = self.times.into_iter().chain(times);
+        self.times = all.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)));
+    }
+
+    /// Returns whether they share most of the shorter period. A corrected clock causes less overlap.
+    fn is_concurrent(&self, other: &Self) -> bool {
+        self.times.zip(other.times).is_some_and(|(a, b)| {
+            let shortest = a.1.since(a.0).min(b.1.since(b.0));
+            a.1.since(b.0).min(b.1.since(a.0)) > (shortest / 2).max(Duration::from_secs(1))
+        })
+    }
+
+    fn runs_beside(&self, other: &Self) -> bool {
+        differ(&self.ids, &other.ids) && self.is_concurrent(other)
+    }
+
+    fn is_other_member(&self, other: &Self) -> bool {
+        self.runs_beside(other) || differ(&self.clusters, &other.clusters)
+    }
+}
+
+struct Resolver<'w> {
+    writers: &'w Writers,
+    parts: &'w [Part],
+    summaries: Vec<Summary>,
+    /// The author of each part, once it is decided.
+    authors: Vec<Option<Author>>,
+    /// The names that were logged with each ID. A cloned member shares its ID with another.
+    own_names: BTreeMap<u64, BTreeSet<&'w str>>,
+}
+
+/// `copies` has the pairs of parts that are from one log.
+pub(super) fn resolve(writers: &Writers, copies: &[(usize, usize)]) -> Roster {
+    let mut resolver = Resolver::new(writers);
+    resolver.find_proxies();
+    let parts = &writers.parts;
+    let with_records = (0..parts.len()).filter(|it| resolver.summaries[*it].times.is_some());
+    let owners = group(with_records, |it| parts[it].origin.owner());
+    owners.values().for_each(|relatives| resolver.name_by_id(relatives));
+    resolver.name_other_ids();
+    resolver.name_by_copy(copies);
+    owners.values().for_each(|relatives| resolver.name_by_relatives(relatives));
+    resolver.name_by_copy(copies);
+    let originals: BTreeMap<_, _> = copies.iter().copied().collect();
+    for (index, part) in parts.iter().enumerate() {
+        let original = originals.get(&index).and_then(|it| resolver.authors[*it].clone());
+        let label = || Author::Member(part.origin.label().to_owned());
+        let original = original.filter(|it| matches!(it, Author::Member(_)));
+        resolver.authors[index].get_or_insert_with(|| original.unwrap_or_else(label));
+    }
+    for (name, namesakes) in group(0..parts.len(), |it| resolver.name(it).map(str::to_owned)) {
+        if let Some(name) = name {
+            resolver.separate(&name, &namesakes);
+        }
+    }
+    let names = resolver.names();
+    let authors: Vec<_> = writers.writers.iter().map(|it| resolver.author(it, &names)).collect();
+    Roster::new(writers, &authors, names)
+}
+
+impl<'w> Resolver<'w> {
+    fn new(writers: &'w Writers) -> Self {
+        let parts = &writers.parts;
+        let is_mixed = |part: &Part| writers.mixed_runs.contains(&part.run);
+        let mut summaries = vec![Summary::default(); parts.len()];
+        let mut own_names = BTreeMap::<_, BTreeSet<_>>::new();
+        for Writer { part, claim, times, .. } in &writers.writers {
+            summaries[*part].add_times(*times);
+            summaries[*part].ids.extend(claim.id);
+            summaries[*part].clusters.extend(claim.cluster);
+            let name = if is_mixed(&parts[*part]) { &claim.name } else { &parts[*part].name };
+            if let Some((id, name)) = claim.id.zip(name.as_deref()) {
+                own_names.entry(id).or_default().insert(name);
+            }
+        }
+        let authors = parts.iter().map(|part| match is_mixed(part) {
+            true => Some(part.origin.unknown()),
+            false => part.name.clone().map(Author::Member),
         });
-        if self.source.is_empty() {
-            ROTATION.replace(&self.file, "").into()
-        } else {
-            self.source.to_string()
+        Self { writers, parts, summaries, authors: authors.collect(), own_names }
+    }
+
+    fn name(&self, part: usize) -> Option<&str> {
+        match &self.authors[part] {
+            Some(Author::Member(name)) => Some(name),
+            _ => None,
         }
     }
 
-    fn overlaps(&self, other: &Self) -> bool {
-        let shared = self.times.zip(other.times).map(|(a, b)| a.1.min(b.1).since(a.0.max(b.0)));
-        shared > Some(Duration::from_secs(1))
-    }
-}
-
-#[derive(Debug, Default)]
-pub(super) struct Writers {
-    writers: Vec<Writer>,
-    index: BTreeMap<(usize, Option<String>, Option<u64>), usize>,
-    /// The `host:port` of each member's peer URL.
-    addresses: BTreeMap<u64, String>,
-    names_by_address: BTreeMap<String, String>,
-    /// A stream went back and forth between IDs.
-    interleaved: bool,
-}
-
-impl Writers {
-    pub(super) fn open(&mut self, file: &Arc<str>, source: &str) -> usize {
-        let origin = self.writers.len();
-        let (file, source) = (file.clone(), truncate(source, MAX_NAME_BYTES).into());
-        self.writers.push(Writer {
-            origin,
-            file,
-            source,
-            name: None,
-            id: None,
-            cluster: None,
-            times: None,
-            next: None,
-        });
-        origin
-    }
-
-    pub(super) fn saw(&mut self, writer: usize, time: Time) {
-        let (first, last) = self.writers[writer].times.get_or_insert((time, time));
-        (*first, *last) = (time.min(*first), time.max(*last));
-    }
-
-    /// A new process can have another ID, so this forgets the current one.
-    pub(super) fn start(&mut self, writer: &mut usize, name: &str) {
-        self.switch(writer, Some(truncate(name, MAX_NAME_BYTES).to_owned()), None);
-    }
-
-    pub(super) fn set_name(&mut self, writer: &mut usize, name: &str) {
-        let current = &self.writers[*writer];
-        if current.name.is_none() && !name.is_empty() {
-            self.switch(writer, Some(truncate(name, MAX_NAME_BYTES).to_owned()), current.id);
-        }
-    }
-
-    pub(super) fn set_id(&mut self, writer: &mut usize, id: u64) {
-        let current = &self.writers[*writer];
-        match current.id {
-            None => self.switch(writer, current.name.clone(), Some(id)),
-            Some(other) if other != id => {
-                self.interleaved |= self.index.contains_key(&(current.origin, None, Some(id)));
-                self.switch(writer, None, Some(id));
+    /// Once its start is rotated away, a proxy's log has only the records of the gRPC library.
+    fn find_proxies(&mut self) {
+        let parts = self.parts;
+        let logs = group(0..parts.len(), |it| parts[it].origin.log());
+        let is_grpc = |it: &Part| it.records > 0 && it.records == it.grpc_records;
+        let has_server = !parts.iter().all(is_grpc);
+        for log in logs.values() {
+            let own = || log.iter().map(|it| &parts[*it]);
+            let is_proxy = own().all(|it| it.name.is_none() && it.id.is_none())
+                && (own().any(|it| it.is_proxy) || has_server && own().all(is_grpc));
+            if is_proxy {
+                log.iter().for_each(|it| self.authors[*it] = Some(Author::Proxy));
             }
-            Some(_) => {}
         }
     }
 
-    pub(super) fn set_cluster(&mut self, writer: usize, cluster: Option<u64>) {
-        self.writers[writer].cluster = cluster.or(self.writers[writer].cluster);
+    /// Returns the name that the member itself or an `--initial-cluster` gives to `id`.
+    fn logged_name(&self, id: u64) -> Option<&'w str> {
+        match self.own_names.get(&id) {
+            Some(names) => only(names.iter().copied()),
+            None => self.listed_name(id),
+        }
     }
 
-    fn switch(&mut self, writer: &mut usize, name: Option<String>, id: Option<u64>) {
-        let key = (self.writers[*writer].origin, name, id);
-        let next = match self.index.get(&key) {
-            Some(next) => *next,
-            None if self.index.len() >= MAX_ENTRIES => return,
-            None => {
-                let (name, current) = (key.1.clone(), self.writers[*writer].clone());
-                self.writers.push(Writer {
-                    name,
-                    id,
-                    cluster: None,
-                    times: None,
-                    next: None,
-                    ..current
-                });
-                self.index.insert(key, self.writers.len() - 1);
-                self.writers.len() - 1
+    fn listed_name(&self, id: u64) -> Option<&'w str> {
+        Some(self.writers.names_by_address.get(self.writers.addresses.get(&id)?)?)
+    }
+
+    fn fallback_name(&self, id: u64) -> String {
+        self.writers.addresses.get(&id).cloned().unwrap_or_else(|| Id(id).to_string())
+    }
+
+    fn has_concurrent(&self, part: usize, others: &[usize]) -> bool {
+        others.iter().any(|it| self.summaries[*it].is_concurrent(&self.summaries[part]))
+    }
+
+    fn name_by_id(&mut self, relatives: &[usize]) {
+        let parts = self.parts;
+        let named =
+            Vec::from_iter(relatives.iter().copied().filter(|it| parts[*it].name.is_some()));
+        let only_name = only(named.iter().filter_map(|it| parts[*it].name.as_deref()));
+        let has_one_id = only(relatives.iter().flat_map(|it| &self.summaries[*it].ids)).is_some();
+        for &index in relatives {
+            let (Some(id), None) = (parts[index].id, &self.authors[index]) else { continue };
+            let name = self.logged_name(id).or_else(|| {
+                // A start that fails early logs a name, but no ID.
+                let name = only_name.filter(|_| !self.has_concurrent(index, &named));
+                let source = Some(&*parts[index].origin.source).filter(|it| !it.is_empty());
+                let name = name.or(source).filter(|_| has_one_id)?;
+                self.own_names.entry(id).or_default().insert(name);
+                Some(name)
+            });
+            self.authors[index] = name.map(|name| Author::Member(name.to_owned()));
+        }
+    }
+
+    /// Names the IDs for which [`Self::name_by_id`] found no name in their own log.
+    fn name_other_ids(&mut self) {
+        for (index, part) in self.parts.iter().enumerate() {
+            if let (Some(id), None) = (part.id, &self.authors[index]) {
+                self.authors[index] = Some(Author::Member(self.id_name(id)));
             }
+        }
+    }
+
+    fn name_by_copy(&mut self, copies: &[(usize, usize)]) {
+        for (to, from) in copies.iter().map(|it| (it.1, it.0)).chain(copies.iter().copied()) {
+            if self.authors[to].is_none() && self.name(from).is_some() {
+                self.authors[to] = self.authors[from].clone();
+            }
+        }
+    }
+
+    fn id_name(&self, id: u64) -> String {
+        self.logged_name(id).map_or_else(|| self.fallback_name(id), str::to_owned)
+    }
+
+    fn name_by_relatives(&mut self, relatives: &[usize]) {
+        let (decided, open): (Vec<usize>, Vec<usize>) =
+            relatives.iter().partition(|it| self.authors[**it].is_some());
+        let author = only(decided.iter().filter_map(|it| self.authors[*it].clone()));
+        for index in open.into_iter().filter(|_| !decided.is_empty()) {
+            let origin = &self.parts[index].origin;
+            let is_proven = !origin.source.is_empty() || !self.has_concurrent(index, &decided);
+            let author = author.clone().filter(|_| is_proven);
+            self.authors[index] = Some(author.unwrap_or_else(|| origin.unknown()));
+        }
+    }
+
+    /// Gives longer names to different members of one name, such as `default` or `etcd-0`.
+    fn separate(&mut self, name: &str, namesakes: &[usize]) {
+        let parts = self.parts;
+        let renamed = |label: &str| Author::Member(format!("{name} ({label})"));
+        let logs = group(namesakes.iter().copied(), |it| parts[it].origin.log());
+        let is_joined = |log: &Vec<usize>| {
+            let mut own = Vec::from_iter(log.iter().map(|it| &self.summaries[*it]));
+            own.retain(|it| !it.ids.is_empty());
+            own.sort_by_key(|it| it.times);
+            own.windows(2).any(|it| it[0].runs_beside(it[1]))
         };
-        self.writers[*writer].next.get_or_insert(next);
-        *writer = next;
-    }
-
-    /// Reads the value of `--initial-cluster`.
-    pub(super) fn add_names(&mut self, list: &str) {
-        for (name, url) in list.split(',').filter_map(|member| member.split_once('=')) {
-            if let Some(address) =
-                address_of(url).filter(|_| self.names_by_address.len() < MAX_ENTRIES)
-            {
-                let name = Value(truncate(name, MAX_NAME_BYTES)).text();
-                self.names_by_address.insert(address.to_owned(), name.into_owned());
+        if logs.values().any(is_joined) {
+            for &index in namesakes {
+                let author = parts[index].id.map(|id| renamed(&Id(id).to_string()));
+                self.authors[index] = Some(author.unwrap_or_else(|| parts[index].origin.unknown()));
             }
+            return;
+        }
+        let totals = Vec::from_iter(logs.values().map(|it| (&parts[it[0]].origin, self.total(it))));
+        if !totals.iter().any(|a| totals.iter().any(|b| a.1.is_other_member(&b.1))) {
+            return;
+        }
+        for (log, own) in logs.values().zip(&totals) {
+            let is_same =
+                |it: &Summary| !it.ids.is_disjoint(&own.1.ids) && !it.is_other_member(&own.1);
+            let origin = totals.iter().find(|it| is_same(&it.1)).unwrap_or(own).0;
+            let is_unique = totals.iter().filter(|it| it.0.label() == origin.label()).count() == 1;
+            let author = renamed(if is_unique { origin.label() } else { &origin.family });
+            log.iter().for_each(|it| self.authors[*it] = Some(author.clone()));
         }
     }
 
-    pub(super) fn add_address(&mut self, [id, urls]: [Value<'_>; 2]) {
-        if let Some(id) = id.id()
-            && !self.addresses.contains_key(&id)
-            && self.addresses.len() < MAX_ENTRIES
-            && let Some(address) = address_of(urls.0)
-        {
-            self.addresses.insert(id, address.to_owned());
+    fn total(&self, parts: &[usize]) -> Summary {
+        let mut total = Summary::default();
+        for summary in parts.iter().map(|it| &self.summaries[*it]) {
+            total.add_times(summary.times);
+            total.ids.extend(&summary.ids);
+            total.clusters.extend(&summary.clusters);
         }
-    }
-
-    /// Members that run at the same time under one name, such as `default`, get longer names.
-    fn separate_namesakes(&mut self, families: &[String]) {
-        let identified = || self.writers.iter().zip(families).filter(|(it, _)| it.id.is_some());
-        let clashes = |(a, family): &(&Writer, &String)| {
-            identified().any(|(b, other)| {
-                a.id != b.id && a.overlaps(b) && a.name == b.name && *family != other
-            })
-        };
-        let shared: BTreeSet<_> =
-            identified().filter(clashes).filter_map(|it| it.0.name.clone()).collect();
-        for (writer, family) in self.writers.iter_mut().zip(families) {
-            if let Some(name) = writer.name.as_mut().filter(|name| shared.contains(*name)) {
-                *name = format!("{name} ({family})");
-            }
-        }
+        total
     }
 
     /// Returns the best name for each ID.
-    fn names(&self, families: &[String]) -> BTreeMap<u64, String> {
-        let listed = self
-            .addresses
-            .iter()
-            .filter_map(|(id, address)| Some((*id, self.names_by_address.get(address)?.clone())));
-        let own = self.writers.iter().filter_map(|it| it.id.zip(it.name.clone()));
-        let mut names: BTreeMap<_, _> = listed.chain(own).collect();
-        for (writer, family) in self.writers.iter().zip(families) {
-            let Some(id) = writer.id.filter(|id| !names.contains_key(id)) else { continue };
-            let relatives =
-                || self.writers.iter().zip(families).filter(|it| it.1 == family).map(|it| it.0);
-            // A start that fails early logs a name, but no ID.
-            if only(relatives().filter_map(|it| it.id)).is_some() {
-                let name = only(relatives().filter_map(|it| it.name.as_deref()));
-                let name = name.or(Some(&*writer.source).filter(|it| !it.is_empty()));
-                names.extend(name.map(|name| (id, name.to_owned())));
-            }
+    fn names(&self) -> BTreeMap<u64, String> {
+        let ids = self.summaries.iter().flat_map(|it| &it.ids).chain(self.writers.addresses.keys());
+        let mut names = BTreeMap::from_iter(ids.map(|id| (*id, self.id_name(*id))));
+        let mut parts = Vec::from_iter(self.summaries.iter().enumerate());
+        parts.sort_by_key(|it| it.1.times.map(|times| times.1));
+        for (index, summary) in parts {
+            names.extend(summary.ids.iter().filter_map(|id| Some((*id, self.name(index)?.into()))));
         }
-        for (id, address) in &self.addresses {
-            names.entry(*id).or_insert_with(|| address.clone());
+        // A clone logs the ID of another member, to which the peers still refer.
+        for (id, own) in self.own_names.iter().filter(|it| it.1.len() > 1) {
+            let listed = self.listed_name(*id).filter(|name| own.contains(name));
+            names.extend(listed.map(|name| (*id, name.to_owned())));
         }
         names
     }
 
-    pub(super) fn finish(mut self) -> Roster {
-        let families: Vec<_> = self.writers.iter().map(Writer::family).collect();
-        // In a mixed stream, the name before an ID can be another member's.
-        if self.interleaved {
-            self.writers.iter_mut().filter(|it| it.id.is_some()).for_each(|it| it.name = None);
-        }
-        self.separate_namesakes(&families);
-        let mut roster = Roster { names: self.names(&families), ..Roster::default() };
-        let own_name = |it: &Writer| it.name.clone().or_else(|| Some(roster.name(it.id?)));
-        let name_of = |(writer, family): (&Writer, &String)| {
-            let relatives =
-                || self.writers.iter().zip(&families).filter(|it| it.1 == family).map(|it| it.0);
-            own_name(writer)
-                .or_else(|| own_name(&self.writers[writer.next?]))
-                .or_else(|| only(relatives().filter_map(own_name)))
-                .unwrap_or_else(|| {
-                    if family.is_empty() { writer.file.to_string() } else { family.clone() }
-                })
-        };
-        let names: Vec<_> = self.writers.iter().zip(&families).map(name_of).collect();
-        let mut by_name = BTreeMap::<_, Vec<_>>::new();
-        for (writer, name) in self.writers.iter().zip(&names).filter(|it| it.0.times.is_some()) {
-            by_name.entry(name).or_default().push(writer);
-        }
-        for (name, mut writers) in by_name {
-            writers.sort_by_key(|writer| writer.times.map(|times| times.1));
-            roster.has_overlap |=
-                writers.windows(2).any(|it| it[0].file != it[1].file && it[0].overlaps(it[1]));
-            roster.members.push(member(name, &writers));
-        }
-        // A writer without records has no member, and nothing refers to it.
-        roster.by_writer = names.iter().map(|name| roster.position(name).unwrap_or(0)).collect();
-        roster.addresses = self.addresses;
-        roster.interleaved = self.interleaved;
-        roster
+    fn author(&self, writer: &Writer, names: &BTreeMap<u64, String>) -> Author {
+        let Writer { part, claim, .. } = writer;
+        let is_mixed = self.writers.mixed_runs.contains(&self.parts[*part].run);
+        let claimed = claim.name.as_ref().or_else(|| names.get(&claim.id?)).filter(|_| is_mixed);
+        let author = claimed.cloned().map(Author::Member).or_else(|| self.authors[*part].clone());
+        author.unwrap_or_else(|| self.parts[*part].origin.unknown())
     }
 }
 
-/// `writers` is sorted by the time of the last record.
-fn member(name: &str, writers: &[&Writer]) -> Member {
-    let times = || writers.iter().filter_map(|it| it.times).filter(|it| it.1 != Time::UNKNOWN);
-    let files: BTreeSet<_> = writers.iter().map(|writer| writer.file.to_string()).collect();
-    Member {
-        name: name.to_owned(),
-        id: writers.iter().rev().find_map(|writer| writer.id).map(Id),
-        cluster_id: writers.iter().rev().find_map(|writer| writer.cluster).map(Id),
-        version: None,
-        first: times().map(|times| times.0).min().unwrap_or(Time::UNKNOWN),
-        last: times().map(|times| times.1).max().unwrap_or(Time::UNKNOWN),
-        files: files.into_iter().collect(),
-        last_start: None,
-        activity: Vec::new(),
-    }
+fn differ(a: &BTreeSet<u64>, b: &BTreeSet<u64>) -> bool {
+    !a.is_empty() && !b.is_empty() && a.is_disjoint(b)
+}
+
+pub(super) fn group<K: Ord>(
+    items: impl Iterator<Item = usize>,
+    key: impl Fn(usize) -> K,
+) -> BTreeMap<K, Vec<usize>> {
+    let mut groups = BTreeMap::<_, Vec<_>>::new();
+    items.for_each(|item| groups.entry(key(item)).or_default().push(item));
+    groups
 }
 
 /// Returns the item if all items are equal.
-fn only<T: PartialEq>(mut items: impl Iterator<Item = T>) -> Option<T> {
+pub(super) fn only<T: PartialEq>(mut items: impl Iterator<Item = T>) -> Option<T> {
     items.next().filter(|first| items.all(|item| item == *first))
-}
-
-/// Returns the `host:port` of the first URL in `text`.
-fn address_of(text: &str) -> Option<&str> {
-    let authority = split_at(text, "://")?.1.split(['/', '"', ' ', ',']).next()?;
-    Some(truncate(authority.rsplit('@').next()?.trim_end_matches(']'), MAX_NAME_BYTES))
-}
-
-/// The members, after all files are read.
-#[derive(Debug, Default)]
-pub(super) struct Roster {
-    pub(super) members: Vec<Member>,
-    /// The position in `members` for each writer.
-    pub(super) by_writer: Vec<usize>,
-    /// Two files cover the same period of one member.
-    pub(super) has_overlap: bool,
-    pub(super) interleaved: bool,
-    names: BTreeMap<u64, String>,
-    addresses: BTreeMap<u64, String>,
-}
-
-impl Roster {
-    pub(super) fn name(&self, id: u64) -> String {
-        self.names.get(&id).cloned().unwrap_or_else(|| Id(id).to_string())
-    }
-
-    /// Returns whether all `hosts` belong to members, and one of them to the member `id`.
-    pub(super) fn are_peer_hosts(&self, hosts: &[String], id: u64) -> bool {
-        let is_peer = |host: &String| self.addresses.values().any(|it| host_of(it) == host);
-        hosts.iter().all(is_peer)
-            && self
-                .addresses
-                .get(&id)
-                .is_some_and(|it| hosts.iter().any(|host| host == host_of(it)))
-    }
-
-    /// Returns the member with this ID, if its log was read.
-    pub(super) fn find(&self, id: u64) -> Option<usize> {
-        self.position(&self.name(id))
-    }
-
-    fn position(&self, name: &str) -> Option<usize> {
-        self.members.binary_search_by(|member| member.name.as_str().cmp(name)).ok()
-    }
 }

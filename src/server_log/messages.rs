@@ -6,6 +6,7 @@
 //! both zap and the sentences of etcd 3.4. A fatal record is reported even without a row.
 
 use super::fact::{ExitSource, Proof, StartStep};
+use super::pattern::Match;
 use super::problem::ProblemKind;
 use super::report::EventKind;
 
@@ -18,6 +19,8 @@ pub(super) enum Meaning {
     InitialCluster,
     /// The fields with the ID and the URLs of a peer.
     PeerUrls(&'static str, &'static str),
+    /// A setting of etcd 3.4, which logs one in each line.
+    Setting,
     ForceNewCluster,
     Ready,
     Signal,
@@ -40,10 +43,12 @@ pub(super) enum Meaning {
     Delay(ProblemKind, &'static str),
     /// A failure to reach the peer whose ID is in this field.
     PeerError(&'static str, Proof),
+    /// A member that was removed still connects.
+    RemovedPeer,
     PeerActive,
     Mismatch,
     Rejected,
-    /// This field may name an active alarm.
+    /// This field may name an active alarm. If it does not, the message is unknown.
     Alarm(&'static str),
     Disarmed,
 
@@ -55,6 +60,8 @@ pub(super) enum Meaning {
     Harmless(&'static str),
     /// Harmless if its error contains the first text, and otherwise unknown.
     HarmlessIf(&'static str, &'static str),
+    /// Harmless while the member starts or stops, and otherwise unknown.
+    HarmlessInRestart(&'static str),
     /// It shows only who wrote the line, or repeats another record.
     Nothing,
 }
@@ -75,6 +82,7 @@ impl Meaning {
             self,
             Start(_)
                 | Name
+                | Setting
                 | Signal
                 | Exit(_)
                 | Membership(..)
@@ -83,6 +91,32 @@ impl Meaning {
                 | Trace
                 | Nothing
         )
+    }
+}
+
+/// The error of a handshake in which the other side sent no certificate.
+pub(super) const NO_CERTIFICATE: &str = "provide a certificate";
+const CLOSED_LISTENER: &str = "closed network connection";
+
+/// Returns the name under which a harmless record is counted.
+///
+/// With the `Harmless` rows of the table, this is the only list of what is harmless.
+pub(super) fn harmless_name(known: &Match<'_>, is_restarting: bool) -> Option<&'static str> {
+    let ends_with = |field, ends: &[&str]| {
+        let [value] = known.get([field]);
+        ends.iter().any(|end| value.0.ends_with(end))
+    };
+    match known.meaning {
+        Meaning::Harmless(name) => Some(name),
+        Meaning::HarmlessInRestart(name) => is_restarting.then_some(name),
+        Meaning::Rejected => {
+            ends_with("error", &["EOF", "reset by peer", CLOSED_LISTENER, "broken pipe"])
+                .then_some("connections closed before TLS")
+        }
+        Meaning::Start(StartStep::Server) => {
+            ends_with("data-dir", &["/db/etcd-tmp"]).then_some("the throwaway start of k3s or RKE2")
+        }
+        _ => None,
     }
 }
 
@@ -102,6 +136,13 @@ pub(super) static MESSAGES: &[(&str, Meaning)] = {
     ("forcing restart member", ForceNewCluster),
     ("forcing restart of member {local-member-id} ", ForceNewCluster),
     ("name = {name}", Name),
+    ("data dir = {data-dir}", Setting),
+    ("dedicated WAL dir = {wal-dir}", Setting),
+    ("heartbeat = {heartbeat-interval}", Setting),
+    ("election = {election-timeout}", Setting),
+    ("snapshot count = {snapshot-count}", Setting),
+    ("advertise client URLs = {advertise-client-urls}", Setting),
+    ("initial advertise peer URLs = {initial-advertise-peer-urls}", Setting),
     ("initial cluster = {initial-cluster}", InitialCluster),
     ("recognized and used environment variable {variable-name}={variable-value}", InitialCluster),
     ("recognized and used environment variable", InitialCluster),
@@ -139,8 +180,9 @@ pub(super) static MESSAGES: &[(&str, Meaning)] = {
     ("cluster cannot be downgraded", BareExit(Record)),
     ("cannot commit tx", BareExit(Record)),
     ("failed to save state and entries", BareExit(Record)),
-    ("bootstrap failed", Nothing),
-    ("creating peer listener failed", Nothing),
+    ("failed to start etcd$", Nothing),
+    ("data-dir used by this member must be removed", Nothing),
+    ("the data-dir used by this member must be removed", Nothing),
     ("db file is flocked", Symptom(LockedData, Direct)),
     ("another etcd process is using", Symptom(LockedData, Direct)),
     ("failed to publish local member", Symptom(NotJoined, Direct)),
@@ -190,15 +232,24 @@ pub(super) static MESSAGES: &[(&str, Meaning)] = {
     ("failed to reach the peer URL", PeerError("remote-member-id", Periodic)),
     ("failed to reach the peerURL({address}) of member {id} ({error}", PeerError("id", Periodic)),
     ("failed to find member {} in cluster", Nothing),
+    ("rejected stream from remote peer because it was removed", RemovedPeer),
+    ("rejected the stream from peer {remote-peer-id-from} since it was removed", RemovedPeer),
+    ("lost TCP streaming connection", Nothing),
+    ("lost the TCP streaming connection", Nothing),
+    ("failed to get version$", Nothing),
+    ("cannot get the version of member", Nothing),
     ("request cluster ID mismatch (got {remote-peer-cluster-id} want {local-member-cluster-id})", Mismatch),
     ("request cluster ID mismatch", Mismatch),
     ("request sent was ignored (cluster ID mismatch: {}[{remote-peer-id}]={remote-peer-cluster-id}, local={local-member-cluster-id})", Mismatch),
     ("request sent was ignored {}due to cluster ID mismatch", Mismatch),
+    ("rejected connection on peer endpoint", HarmlessIf(NO_CERTIFICATE, "probes of the peer port, as by `ekctl doctor`")),
     ("rejected connection from \"{remote-addr}\" (error \"{error}\", ServerName", Rejected),
     ("rejected connection$", Rejected),
     ("rejected connection on ", Rejected),
     ("prober found high clock drift", Delay(ClockDrift, "clock-drift")),
     ("the clock difference against peer {remote-peer-id} is too high [{by} ", Delay(ClockDrift, "by")),
+    ("dropped internal Raft message since receiving buffer", Symptom(Stalled, Direct)),
+    ("dropped internal raft message from {} since receiving buffer", Symptom(Stalled, Direct)),
     ("dropped internal Raft message", Symptom(DroppedMessages, Direct)),
     ("dropped internal raft message", Symptom(DroppedMessages, Direct)),
 
@@ -206,6 +257,7 @@ pub(super) static MESSAGES: &[(&str, Meaning)] = {
     ("alarm raised", Alarm("alarm")),
     ("alarm {alarm} raised by peer", Alarm("alarm")),
     ("serving /health false due to an alarm", Alarm("alarm")),
+    ("Health check error", Alarm("reason")),
     ("/health error due to {alarm}", Alarm("alarm")),
     ("failed to apply request {}, err is {error}", Alarm("error")),
     ("failed to apply request", Alarm("error")),
@@ -223,8 +275,8 @@ pub(super) static MESSAGES: &[(&str, Meaning)] = {
     ("slow fdatasync", Delay(SlowSync, "took")),
     ("sync duration of {took}, expected", Delay(SlowSync, "took")),
     ("leader failed to send out heartbeat on time", Delay(Stalled, "exceeded-duration")),
-    ("failed to send out heartbeat on time ({} for {by}, to", Delay(Stalled, "by")),
-    ("failed to send out heartbeat on time ({} for {by})", Delay(Stalled, "by")),
+    ("failed to send out heartbeat on time (exceeded the {heartbeat-interval} timeout for {by}, to", Delay(Stalled, "by")),
+    ("failed to send out heartbeat on time (exceeded the {heartbeat-interval} timeout for {by})", Delay(Stalled, "by")),
     ("timed out sending read state", Delay(Stalled, "timeout")),
     ("timed out waiting for read index response", Symptom(ReadTimeout, Direct)),
     ("apply request took too long", SlowApply),
@@ -236,6 +288,13 @@ pub(super) static MESSAGES: &[(&str, Meaning)] = {
     ("trace$", Trace),
 
     // Noise
+    ("established TCP streaming connection", Harmless("new peer connections")),
+    ("closed TCP streaming connection", Harmless("closed peer connections")),
+    ("closed an existing TCP streaming connection", Harmless("closed peer connections")),
+    ("stopping {} grpc server due to error", HarmlessIf(CLOSED_LISTENER, "listeners closed by a stop")),
+    ("stopped {} grpc server due to error", HarmlessIf(CLOSED_LISTENER, "listeners closed by a stop")),
+    ("failed to find remote peer in cluster", HarmlessInRestart("peer connections during a restart")),
+    ("found invalid file", Harmless("other files in the data directory")),
     ("simple token is not cryptographically signed", Harmless("unsigned simple tokens")),
     ("Running http and grpc server on single port", Harmless("HTTP and gRPC on one port")),
     ("setting up serving from embedded etcd failed", Harmless("listeners closed by a stop")),
@@ -259,6 +318,9 @@ pub(super) static EXIT_CAUSES: &[(ProblemKind, &[&str])] = {
     (AlreadyBootstrapped, &["has already been bootstrapped"]),
     (LostEntries, &["is out of range [lastindex("]),
     (RemovedMember, &["permanently removed"]),
+    (UnresolvedHost, &["no such host", "failed to resolve \"", ": lookup ", "(lookup "]),
+    (TooManyLearners, &["too many learner members"]),
+    (V2Data, &["custom content in v2store"]),
     (WrongInitialCluster, &["member count is unequal", "error validating peerurls", "--initial-cluster ", "couldn't find local name", "setting up initial cluster"]),
     (NotJoined, &["cannot fetch cluster info"]),
     (MissingDatabase, &["failed to find database snapshot file", "snapshot file doesn't exist", "of the backend is missing", "recover v3 backend from snapshot"]),

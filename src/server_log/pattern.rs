@@ -78,6 +78,7 @@ impl<'a> Match<'a> {
             _ => (None, message),
         };
         PATTERNS[bucket(message)?].iter().find_map(|pattern| {
+            let captures = pattern.capture(message)?;
             let meaning = match pattern.meaning {
                 _ if pattern.starts_with_id != own_id.is_some() => return None,
                 Meaning::BareExit(source) if record.format == Format::Bare => Meaning::Exit(source),
@@ -87,7 +88,6 @@ impl<'a> Match<'a> {
                 }
                 meaning => meaning,
             };
-            let captures = pattern.capture(message)?;
             let fields = record.fields.clone();
             Some(Self { meaning, own_id, steps: &pattern.steps, captures, fields })
         })
@@ -96,7 +96,12 @@ impl<'a> Match<'a> {
     /// Returns placeholders or JSON fields by name.
     #[inline]
     pub(super) fn get<const N: usize>(&self, names: [&str; N]) -> [Value<'a>; N] {
+        pick(self.all(), names)
+    }
+
+    #[inline]
+    pub(super) fn all(&self) -> impl Iterator<Item = (&'a str, Value<'a>)> {
         let captures = self.steps.iter().zip(&self.captures).map(|(step, value)| (step.0, *value));
-        pick(captures.chain(self.fields.clone()), names)
+        captures.chain(self.fields.clone())
     }
 }

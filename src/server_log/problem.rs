@@ -8,6 +8,8 @@ use super::messages::EXIT_CAUSES;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum ProblemKind {
+    /// A start with `--force-new-cluster` removed members that were still running.
+    Eviction,
     DamagedDatabase,
     MissingDatabase,
     DamagedWal,
@@ -22,11 +24,15 @@ pub(crate) enum ProblemKind {
     LockedData,
     InvalidSettings,
     WrongInitialCluster,
+    UnresolvedHost,
+    TooManyLearners,
+    V2Data,
     WrongVersion,
     UnusableCertificate,
     UnknownFatal,
     Killed,
     UnloggedStop,
+    RestartLoop,
     Divergence,
     QuotaExceeded,
     ClusterIdMismatch,
@@ -49,8 +55,9 @@ pub(crate) enum ProblemKind {
 }
 
 const RUN_DOCTOR: &str = "Run `ekutl doctor DATA_DIR` on that node.";
-const REPLACE: &str = "If the others have a quorum, run `ekctl member remove` and `ekctl member \
-    add`, and start it with an empty data directory.";
+/// A log does not show which data is worth keeping, so no next step may discard any.
+const ASK_DOCTORS: &str = "Keep its files. Run `sudo ekutl doctor` on that node, and `ekctl doctor` \
+    against the other members.";
 
 impl ProblemKind {
     /// Classifies the error with which a process exited.
@@ -113,20 +120,21 @@ impl ProblemKind {
     /// Returns the meaning, as a clause, and the next step.
     pub(crate) fn explanation(self) -> (&'static str, &'static str) {
         match self {
+            Self::Eviction => (
+                "a start with --force-new-cluster evicted members that were running",
+                "Take that flag out of the settings. The evicted members can have newer writes, so \
+                 compare all data directories with `ekutl doctor DIR...`.",
+            ),
             Self::DamagedDatabase => ("the database file is probably damaged", RUN_DOCTOR),
             Self::MissingDatabase => {
                 ("the database file is missing, or older than the raft snapshot", RUN_DOCTOR)
             }
             Self::DamagedWal => ("the WAL is damaged or incomplete", RUN_DOCTOR),
             Self::AlreadyBootstrapped => {
-                ("the member has no data, but it has already been bootstrapped", REPLACE)
+                ("the member has no data, but it has already been bootstrapped", ASK_DOCTORS)
             }
-            Self::LostEntries => ("the member's data was wiped or rolled back", REPLACE),
-            Self::RemovedMember => (
-                "the member was removed from the cluster",
-                "To bring it back, run `ekctl member add`, and start it with an empty data \
-                 directory.",
-            ),
+            Self::LostEntries => ("the member's data was wiped or rolled back", ASK_DOCTORS),
+            Self::RemovedMember => ("the member was removed from the cluster", ASK_DOCTORS),
             Self::DiskFull => (
                 "the disk is full",
                 "Free some space on that file system. Do not delete WAL files.",
@@ -159,6 +167,19 @@ impl ProblemKind {
                 "--initial-cluster does not match the member or its cluster",
                 "Compare it with --name, --initial-advertise-peer-urls and `ekctl member list`.",
             ),
+            Self::UnresolvedHost => (
+                "a host name could not be resolved",
+                "Check the name in the error with `getent hosts NAME` on that node.",
+            ),
+            Self::TooManyLearners => (
+                "the member counts more learners than it allows",
+                "Compare --max-learners with `ekctl member list`. After an upgrade, the database \
+                 can list voters as learners, so also run `ekutl doctor DATA_DIR`.",
+            ),
+            Self::V2Data => (
+                "the member has keys of the v2 API, which this etcd does not accept",
+                "Start the version that ran before, and migrate those keys before you upgrade.",
+            ),
             Self::WrongVersion => (
                 "this etcd version does not fit the cluster's version",
                 "Start the version that ran before. Change only one minor version at a time.",
@@ -180,19 +201,23 @@ impl ProblemKind {
                 "Unless lines are missing, look for an OOM kill, a failed liveness probe or a \
                  reboot.",
             ),
+            Self::RestartLoop => (
+                "something keeps stopping the member soon after it starts",
+                "Read the log of the kubelet or of systemd. Look for a failed liveness probe, a \
+                 start timeout, or a cgroup driver that differs from the container runtime's.",
+            ),
             Self::Divergence => (
                 "the members' data differs (CORRUPT)",
-                "Find the member that differs with `ekctl endpoint hashkv --cluster`, and \
-                 replace it.",
+                "Keep the data of every member. `ekctl doctor` finds the one that differs.",
             ),
             Self::QuotaExceeded => (
                 "the database reached its quota (NOSPACE alarm), so writes fail",
-                "Compact, defragment and disarm the alarm. `ekctl doctor` prints the commands.",
+                "Run `ekctl doctor`, which prints the steps that free space and disarm the alarm.",
             ),
             Self::ClusterIdMismatch => (
                 "peers belong to different clusters (cluster ID mismatch)",
-                "Find the member that was started empty or restored alone. Stop it, and replace \
-                 it.",
+                "Keep the data of both sides. Run `ekctl doctor` with the endpoints of all members \
+                 to compare them.",
             ),
             Self::ExpiredCertificate => (
                 "the other side's certificate has expired, or is not valid yet",

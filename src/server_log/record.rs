@@ -7,6 +7,8 @@
 //!  raft in 3.4  raft2026/01/02 03:04:05 INFO: text
 //! ```
 
+use std::borrow::Cow;
+
 use super::Time;
 use super::fields::{Members, Value, split_string};
 
@@ -26,6 +28,7 @@ pub(super) enum Format {
 pub(super) enum Level {
     #[default]
     Info,
+    Warning,
     Error,
     /// The process exits after this record.
     Fatal,
@@ -34,8 +37,8 @@ pub(super) enum Level {
 impl Level {
     fn named(name: &str) -> Option<Self> {
         Some(match name {
-            "debug" | "info" | "warn" | "DEBUG" | "INFO" | "WARN" => Self::Info,
-            "D" | "I" | "N" | "W" => Self::Info,
+            "debug" | "info" | "DEBUG" | "INFO" | "D" | "I" | "N" => Self::Info,
+            "warn" | "WARN" | "W" => Self::Warning,
             "error" | "dpanic" | "ERROR" | "E" => Self::Error,
             "panic" | "fatal" | "PANIC" | "FATAL" | "C" => Self::Fatal,
             _ => return None,
@@ -163,13 +166,38 @@ impl<'a> Record<'a> {
         }
     }
 
+    /// Returns whether `etcd grpc-proxy` or `etcd gateway` wrote the record.
+    pub(super) fn has_proxy_caller(&self) -> bool {
+        ["etcdmain/grpc_proxy", "etcdmain/gateway", "grpcproxy/", "tcpproxy/"]
+            .iter()
+            .any(|it| self.caller.starts_with(it))
+    }
+
+    /// Returns the message without the escapes of JSON.
+    pub(super) fn text(&self) -> Cow<'a, str> {
+        Value(self.message).text()
+    }
+
+    /// Returns the field that explains the message. No other field may be shown.
+    pub(super) fn cause(&self) -> Cow<'a, str> {
+        let [error, panic, reason] = self.fields.get(["error", "panic", "reason"]);
+        let cause = [error, panic, reason].into_iter().find(|it| !it.is_empty());
+        let cause = cause.unwrap_or_default().text();
+        // A failed health check lists the passed checks too.
+        if !cause.starts_with("[+]") && !cause.starts_with("[-]") {
+            return cause;
+        }
+        Vec::from_iter(cause.lines().filter_map(|it| it.strip_prefix("[-]"))).join("; ").into()
+    }
+
     /// Returns the message and its cause, as one text.
     pub(super) fn error_text(&self) -> String {
-        let [error, panic] = self.fields.get(["error", "panic"]);
-        let error = if error.is_empty() { panic } else { error };
-        let separator = if error.is_empty() { "" } else { ": " };
-        [&Value(self.message).text(), separator, &error.text()].concat()
+        with_cause(&self.text(), &self.cause())
     }
+}
+
+pub(super) fn with_cause(message: &str, cause: &str) -> String {
+    [message, if cause.is_empty() { "" } else { ": " }, cause].concat()
 }
 
 /// Splits off the first word and the one space after it.

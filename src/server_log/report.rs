@@ -1,6 +1,6 @@
 //! The result of reading logs. Its serialized form is the JSON of `ekutl logs`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,6 +15,9 @@ use super::problem::ProblemKind;
 pub(crate) struct Report {
     /// The members whose logs were read, by name.
     pub(crate) members: Vec<Member>,
+    /// The stand-ins for the records whose member is unknown.
+    #[serde(skip)]
+    pub(crate) unattributed: Vec<Member>,
     pub(crate) problems: Vec<Problem>,
     pub(crate) events: Vec<Event>,
     pub(crate) slow_requests: SlowRequests,
@@ -22,13 +25,74 @@ pub(crate) struct Report {
     /// How often each kind of harmless warning appeared.
     pub(crate) harmless: BTreeMap<&'static str, u64>,
     pub(crate) lines: Lines,
-    /// Several members share a file without a prefix, so a record's member can be wrong.
+    /// Several members share a file without a prefix, so most records have no known member.
     pub(crate) interleaved: bool,
     /// What limits this report, such as a truncated file.
     pub(crate) notes: Vec<String>,
+    /// The warnings that have no rule. The latest comes first.
+    pub(crate) warnings: Vec<Warning>,
+    pub(crate) starter_errors: Vec<StarterError>,
+    pub(crate) settings: Settings,
     /// The notes about inputs that were not read to their end.
     #[serde(skip)]
     pub(crate) unread: Vec<String>,
+}
+
+impl Report {
+    /// Returns the members, and the stand-ins for unknown ones.
+    pub(crate) fn authors(&self) -> impl Iterator<Item = &Member> + Clone {
+        self.members.iter().chain(&self.unattributed)
+    }
+}
+
+#[derive(Debug, Serialize)]
+pub(crate) struct Warning {
+    pub(crate) message: String,
+    /// The error of the latest record.
+    pub(crate) error: Option<String>,
+    pub(crate) members: BTreeSet<String>,
+    #[serde(flatten)]
+    pub(crate) span: Span,
+}
+
+/// The last error of the program that starts etcd. No successful start follows it.
+#[derive(Debug, Clone, Serialize)]
+pub(crate) struct StarterError {
+    /// The host or Pod in the prefix.
+    pub(crate) source: Option<String>,
+    pub(crate) program: Option<String>,
+    pub(crate) text: String,
+    /// It is only systemd's report that the unit failed, and names no cause.
+    #[serde(skip)]
+    pub(crate) is_status: bool,
+    #[serde(flatten)]
+    pub(crate) span: Span,
+}
+
+#[derive(Debug, Serialize)]
+pub(crate) struct Settings {
+    /// In time order.
+    pub(crate) changed: Vec<SettingChange>,
+    pub(crate) different: Vec<SettingDifference>,
+}
+
+/// A setting that differs from the member's previous start.
+#[derive(Debug, Serialize)]
+pub(crate) struct SettingChange {
+    pub(crate) member: String,
+    pub(crate) setting: &'static str,
+    pub(crate) from: String,
+    pub(crate) to: String,
+    #[serde(flatten)]
+    pub(crate) span: Span,
+}
+
+/// A setting that should agree between the last starts of a cluster's members, but does not.
+#[derive(Debug, Serialize)]
+pub(crate) struct SettingDifference {
+    pub(crate) setting: &'static str,
+    /// The value of each member.
+    pub(crate) values: BTreeMap<String, String>,
 }
 
 /// A member or cluster ID, which is printed in hexadecimal.
@@ -108,6 +172,8 @@ pub(crate) struct Start {
     pub(crate) stopped: Option<Time>,
     /// Why it exited by itself. The problem of this kind has the details.
     pub(crate) failure: Option<ProblemKind>,
+    /// By etcd's field name. Lists are joined with commas, and durations have a unit.
+    pub(crate) settings: BTreeMap<&'static str, String>,
     /// When this or an earlier start created a new WAL, although the member had served before.
     #[serde(skip)]
     pub(crate) lost_data: Option<Time>,
@@ -140,6 +206,9 @@ pub(crate) struct Problem {
     pub(crate) peer: Option<String>,
     /// The hosts on the other side of rejected connections.
     pub(crate) addresses: Vec<String>,
+    /// etcd says that it rejected these connections on its client port.
+    #[serde(skip)]
+    pub(crate) on_client_port: bool,
     #[serde(flatten)]
     pub(crate) span: Span,
     /// The time of the record that shows the end, if there is one.

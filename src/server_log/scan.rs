@@ -6,17 +6,19 @@ use std::sync::Arc;
 use super::Time;
 use super::collect::{Collector, Stream};
 use super::crash::{Crash, is_stack_line};
-use super::fact::{Exit, ExitSource};
-use super::lines::for_each_line;
+use super::fact::{Exit, ExitSource, Fact};
+use super::lines::{Line, for_each_line};
 use super::pattern::Match;
 use super::problem::ProblemKind;
-use super::record::{Format, Record};
+use super::record::{Format, Level, Record};
+use super::redact::{redact, redact_unknown};
 use super::report::Span;
+use super::starter::{fatal_message, unit_message};
 use super::time::Stamp;
 use super::wrapper::{Content, Prefix, Unwrapper};
 
-/// The most prefixes that are told apart in a file. Any others count as no prefix.
-const MAX_PROGRAMS: usize = 64;
+/// The most prefixes that are told apart in a file. The member of any others is unknown.
+const MAX_PROGRAMS: usize = 256;
 
 /// Estimates the time of a line that has none of its own.
 #[derive(Debug, Clone, Copy, Default)]
@@ -30,11 +32,11 @@ impl Clock {
     fn of_head(head: &[u8]) -> Self {
         let (mut anchor, mut unwrapper) = (None, Unwrapper::default());
         for line in head.split(|byte| *byte == b'\n') {
-            unwrapper.line(&String::from_utf8_lossy(line), &mut |prefix, content| {
+            unwrapper.line(Line::Text(&String::from_utf8_lossy(line)), &mut |prefix, content| {
                 if let Content::Record(record) = content
                     && record.has_server_caller()
                 {
-                    anchor = record.time.map(|time| (time, prefix.stamp));
+                    anchor = anchor.or(record.time.map(|time| (time, prefix.stamp)));
                 }
             });
             if anchor.is_some() {
@@ -74,6 +76,7 @@ struct Program {
     clock: Clock,
     /// The number of the latest line of etcd.
     line: u64,
+    has_records: bool,
     /// The previous line was etcd's.
     follows_etcd: bool,
     /// An unfinished failure, and whether it followed a line of etcd.
@@ -90,7 +93,7 @@ impl Program {
         collector.lines.etcd += crash.lines;
         let source = if crash.is_panic() { ExitSource::Panic } else { ExitSource::Startup };
         let exit = Exit { kind: crash.kind(), source, detail: crash.text };
-        collector.exit(&mut self.stream, exit, crash.span.first, crash.span.line);
+        collector.end(&mut self.stream, Fact::Exit(exit), crash.span.first, crash.span.line);
     }
 }
 
@@ -99,7 +102,6 @@ struct Scanner<'c> {
     file: Arc<str>,
     first_clock: Clock,
     programs: Vec<Program>,
-    line: u64,
 }
 
 /// Reads `input`, which starts with `head`. After an error, the lines before it still count.
@@ -111,23 +113,18 @@ pub(super) fn scan(
 ) -> io::Result<()> {
     let terminator = if !head.contains(&b'\n') && head.contains(&b'\r') { b'\r' } else { b'\n' };
     let first_clock = Clock::of_head(head);
-    let mut scanner =
-        Scanner { collector, file: file.into(), first_clock, programs: Vec::new(), line: 0 };
-    let (mut unwrapper, mut number) = (Unwrapper::default(), 0);
+    let mut scanner = Scanner { collector, file: file.into(), first_clock, programs: Vec::new() };
+    let mut unwrapper = Unwrapper::default();
     let result = for_each_line(input, terminator, |line| {
-        number += 1;
-        if !unwrapper.is_continued() {
-            scanner.line = number;
-        }
-        match line {
-            Some(line) => unwrapper.line(line, &mut |prefix, it| scanner.visit(prefix, it)),
-            None => scanner.collector.lines.too_long += 1,
-        }
+        unwrapper.line(line, &mut |prefix, content| scanner.visit(prefix, content));
     });
     unwrapper.finish(&mut |prefix, content| scanner.visit(prefix, content));
     for program in &mut scanner.programs {
         program.finish_crash(scanner.collector);
     }
+    let has_etcd =
+        |source: &str| scanner.programs.iter().any(|it| it.source == source && it.has_records);
+    scanner.collector.starters.close(file, has_etcd);
     result
 }
 
@@ -139,6 +136,7 @@ impl Scanner<'_> {
                 let (prefix, text) = self.split_source(prefix, text);
                 self.text(prefix, text.trim())
             }
+            Content::Markup => return self.collector.lines.other += 1,
             Content::TooLong => return self.collector.lines.too_long += 1,
         };
         if !is_counted {
@@ -173,23 +171,34 @@ impl Scanner<'_> {
         if let Some(index) = self.find(prefix) {
             return index;
         }
-        let prefix = if self.programs.len() < MAX_PROGRAMS { prefix } else { Prefix::default() };
-        self.find(prefix).unwrap_or_else(|| {
+        let is_full = self.programs.len() >= MAX_PROGRAMS;
+        let prefix = if is_full { Prefix { source: "", program: "", ..prefix } } else { prefix };
+        let index = self.find(prefix).unwrap_or_else(|| {
             self.programs.push(Program {
                 source: prefix.source.to_owned(),
                 name: prefix.program.to_owned(),
                 stream: self.collector.open_stream(&self.file, prefix.source),
                 clock: self.first_clock,
-                line: self.line,
+                line: prefix.line,
+                has_records: false,
                 follows_etcd: false,
                 crash: None,
             });
             self.programs.len() - 1
-        })
+        });
+        if is_full {
+            self.collector.writers.mark_mixed(&self.programs[index].stream.cursor);
+        }
+        index
     }
 
     /// Returns whether the record is etcd's.
     fn record(&mut self, prefix: Prefix<'_>, record: &Record<'_>) -> bool {
+        if record.has_proxy_caller() {
+            let index = self.find_or_add(prefix);
+            self.collector.writers.parts[self.programs[index].stream.cursor.part].is_proxy = true;
+            return false;
+        }
         let known = Match::find(record);
         let is_distinctive = |it: &Match<'_>| !it.meaning.is_generic() || it.own_id.is_some();
         let is_etcds = match (record.format, &known) {
@@ -210,12 +219,16 @@ impl Scanner<'_> {
             if program.crash.is_some() && (record.format != Format::Bare || known.is_some()) {
                 program.finish_crash(self.collector);
             }
-            program.follows_etcd = true;
-            program.line = self.line;
+            (program.follows_etcd, program.has_records) = (true, true);
+            self.collector.starters.record(prefix.source);
+            program.line = prefix.line;
             let time = program.clock.time_of(record, prefix.stamp, self.collector.options.now);
             let is_yearless = matches!(prefix.stamp, Some(Stamp::Yearless { .. }));
             self.collector.lacks_year |= is_yearless && program.clock.anchor.is_none();
-            self.collector.record(&mut program.stream, record, known.as_ref(), time, self.line);
+            self.collector.record(&mut program.stream, record, known.as_ref(), time, prefix.line);
+        } else if record.level != Level::Info {
+            let span = || Span::at(record.time.unwrap_or(Time::UNKNOWN), &self.file, prefix.line);
+            self.collector.starters.foreign_record(prefix.source, record.fields.0, &span);
         }
         is_etcds
     }
@@ -230,14 +243,40 @@ impl Scanner<'_> {
             let program = &mut self.programs[index];
             program.finish_crash(self.collector);
             let time = program.clock.estimate(prefix.stamp, self.collector.options.now);
-            let crash = Crash::new(text, Span::at(time, &self.file, self.line));
+            let crash = Crash::new(text, Span::at(time, &self.file, prefix.line));
+            program.line = prefix.line;
             program.crash = Some((crash, program.follows_etcd));
             return true;
         }
-        if prefix.program == "systemd" {
-            self.unit_exit(prefix, text);
+        if let Some((program, message)) = unit_message(prefix, text) {
+            self.unit_end(Prefix { program, ..prefix }, message);
+        } else if let Some(message) = fatal_message(text) {
+            self.embedder_exit(prefix, &message);
         }
-        self.record(prefix, &Record { message: text, ..Record::default() })
+        let is_etcds = self.record(prefix, &Record { message: text, ..Record::default() });
+        // In a journal, a start script can have etcd's name.
+        if !is_etcds || prefix.program == "etcd" {
+            let now = self.collector.options.now;
+            let span = || {
+                let program = self.programs.iter().find(|it| it.source == prefix.source);
+                let clock = program.map_or(self.first_clock, |it| it.clock);
+                Span::at(clock.estimate(prefix.stamp, now), &self.file, prefix.line)
+            };
+            self.collector.starters.line(prefix, text, &span);
+        }
+        is_etcds
+    }
+
+    /// An embedded etcd returns its error, and the program around it logs that.
+    fn embedder_exit(&mut self, prefix: Prefix<'_>, message: &str) {
+        let Some(program) = self.find(prefix).map(|it| &mut self.programs[it]) else { return };
+        if program.stream.is_embedded || program.has_records && !program.name.is_empty() {
+            let (kind, detail) = (ProblemKind::of_exit(message), redact_unknown(message));
+            let exit = Fact::Exit(Exit { kind, source: ExitSource::Starter, detail });
+            let time = program.clock.estimate(prefix.stamp, self.collector.options.now);
+            program.line = prefix.line;
+            self.collector.end(&mut program.stream, exit, time, prefix.line);
+        }
     }
 
     fn continues_trace(&mut self, prefix: Prefix<'_>, text: &str) -> bool {
@@ -254,22 +293,23 @@ impl Scanner<'_> {
     }
 
     /// systemd reports exits that etcd cannot, such as one by SIGKILL.
-    fn unit_exit(&mut self, prefix: Prefix<'_>, text: &str) {
-        if let Some(rest) = text.strip_prefix("etcd.service: ")
-            && let Some((_, status)) = rest.split_once("ain process exited, ")
+    fn unit_end(&mut self, prefix: Prefix<'_>, message: &str) {
+        let Some(program) = self.find(prefix).map(|it| &mut self.programs[it]) else { return };
+        let time = program.clock.estimate(prefix.stamp, self.collector.options.now);
+        // An embedded etcd does not always log its stop.
+        if matches!(message, "Deactivated successfully." | "Succeeded.") && program.has_records {
+            self.collector.end(&mut program.stream, Fact::Closing, time, prefix.line);
+        } else if let Some((_, status)) = message.split_once("ain process exited, ")
             && !status.contains("status=0/")
-            && let Some(index) = self.find(Prefix { program: "etcd", ..prefix })
         {
-            let program = &mut self.programs[index];
             program.finish_crash(self.collector);
             let is_killed = status.contains("code=killed");
             let kind = if is_killed { ProblemKind::Killed } else { ProblemKind::UnknownFatal };
-            let detail = super::redact::redact(&format!("systemd reported {status}"));
-            let time = program.clock.estimate(prefix.stamp, self.collector.options.now);
+            let detail = redact(&format!("systemd reported {status}"));
             let exit = Exit { kind, source: ExitSource::Systemd, detail };
             // A fatal error of 3.4 has no level here, but it is the last line before the exit.
-            let line = if is_killed { self.line } else { program.line };
-            self.collector.exit(&mut program.stream, exit, time, line);
+            let line = if is_killed { prefix.line } else { program.line };
+            self.collector.end(&mut program.stream, Fact::Exit(exit), time, line);
         }
     }
 }

@@ -13,10 +13,10 @@ use super::Time;
 use super::fact::{add_address, host_of};
 use super::fields::Value;
 use super::marks::Place;
-use super::members::Roster;
 use super::pattern::{Match, split_at};
 use super::redact::truncate;
 use super::report::{Activity, Expensive, SlowCounts, SlowRequests, Span};
+use super::roster::Roster;
 
 /// etcd's default threshold. A lower setting or the debug level also logs fast requests.
 const SLOW: Duration = Duration::from_millis(100);
@@ -248,12 +248,15 @@ impl Slow {
         for ((writer, period), (requests, slow_syncs)) in self.periods {
             let time = Time(period << (MIN_PERIOD_BITS + self.doublings));
             let activity = Activity { time, slow_requests: requests.total(), slow_syncs };
-            roster.members[roster.by_writer[writer]].activity.push(activity);
+            if let Some(it) = roster.by_writer[writer] {
+                roster.members[it.member].activity.push(activity);
+            }
         }
-        let name = |writer: usize| roster.members[roster.by_writer[writer]].name.clone();
+        let name = |writer: usize| roster.author(writer).map(str::to_owned);
         let mut groups = BTreeMap::<_, Group>::new();
         for ((writer, prefix), group) in self.groups {
-            groups.entry((name(writer), prefix)).and_modify(|it| it.merge(&group)).or_insert(group);
+            let Some(name) = name(writer) else { continue };
+            groups.entry((name, prefix)).and_modify(|it| it.merge(&group)).or_insert(group);
         }
         let mut expensive =
             Vec::from_iter(groups.into_iter().map(|((member, prefix), mut group)| {
@@ -273,7 +276,8 @@ impl Slow {
 
         let mut members = BTreeMap::<_, Counts>::new();
         for (writer, counts) in self.counts {
-            let merged = members.entry(name(writer)).or_default();
+            let Some(name) = name(writer) else { continue };
+            let merged = members.entry(name).or_default();
             merged.by_class.iter_mut().zip(counts.by_class).for_each(|(sum, it)| sum.merge(it));
             merged.failed += counts.failed;
             merged.read_retries += counts.read_retries;

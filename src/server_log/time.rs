@@ -64,6 +64,10 @@ impl Time {
         self != Self::UNKNOWN && self.0 % SECOND != 0
     }
 
+    pub(super) fn has_microseconds(self) -> bool {
+        self != Self::UNKNOWN && self.0 % 1000 != 0
+    }
+
     pub(super) fn is_in_second_of(self, other: Self) -> bool {
         self.0 / SECOND == other.0 / SECOND
     }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::report::{Event, EventKind};
 
 /// Restarts that are further apart are no loop. The kubelet waits for up to five minutes.
-const MAX_LOOP_PERIOD: Duration = Duration::from_secs(15 * 60);
+pub(super) const MAX_LOOP_PERIOD: Duration = Duration::from_secs(15 * 60);
 
 impl EventKind {
     /// Returns the text of a row that has no details.

@@ -4,13 +4,16 @@
 //! tells interleaved programs apart, and it has the only time of a line without a header.
 
 use std::net::IpAddr;
+use std::rc::Rc;
 
-use super::Time;
 use super::crash::Crash;
 use super::fields::{Members, Value, split_string};
-use super::lines::MAX_LINE_BYTES;
+use super::labels::Labels;
+use super::lines::{Line, MAX_LINE_BYTES};
+use super::quoted::{Quoted, Search, Table, starts_json};
 use super::record::{Record, split_word};
 use super::time::Stamp;
+use super::writers::file_family;
 
 /// How far into a line a record may start.
 const MAX_PREFIX_BYTES: usize = 512;
@@ -24,12 +27,16 @@ pub(super) struct Prefix<'a> {
     /// syslog's name for the program.
     pub(super) program: &'a str,
     pub(super) stamp: Option<Stamp>,
+    /// The number of the line in its file.
+    pub(super) line: u64,
 }
 
 #[derive(Debug)]
 pub(super) enum Content<'a> {
     Record(Record<'a>),
     Text(&'a str),
+    /// A line of an export that quotes nothing.
+    Markup,
     TooLong,
 }
 
@@ -39,21 +46,125 @@ type Visit<'v> = &'v mut dyn FnMut(Prefix<'_>, Content<'_>);
 pub(super) struct Unwrapper {
     /// The parts so far of a line that a container runtime has split.
     parts: String,
+    /// The number of complete lines so far.
+    count: u64,
+    /// The number of the line at which the current record began.
+    first: u64,
+    /// The current line began with a [`Line::Piece`].
+    has_pieces: bool,
+    /// The source that the latest heading names.
+    section: Option<Rc<str>>,
+    search: Search,
+    table: Option<Table>,
 }
 
 impl Unwrapper {
-    /// Calls `visit` once, unless the line is continued by the next one.
-    pub(super) fn line(&mut self, line: &str, visit: Visit<'_>) {
-        self.unwrap(line, Prefix::default(), 0, visit);
+    /// Calls `visit` for each log line that is complete after `line`.
+    pub(super) fn line(&mut self, line: Line<'_>, visit: Visit<'_>) {
+        if self.parts.is_empty() && !self.table.as_ref().is_some_and(Table::is_continued) {
+            self.first = self.count + 1;
+        }
+        let section = self.section.clone();
+        let source = section.as_deref().unwrap_or_default();
+        let prefix = Prefix { source, line: self.first, ..Prefix::default() };
+        let is_rest = std::mem::replace(&mut self.has_pieces, matches!(line, Line::Piece(_)));
+        self.count += u64::from(!self.has_pieces);
+        match line {
+            Line::Text(text) if !is_rest => self.whole_line(text, prefix, visit),
+            Line::Text(text) | Line::Piece(text) => self.search.json(text, self.first),
+            Line::TooLong => visit(prefix, Content::TooLong),
+        }
+        self.visit_found(prefix, visit);
     }
 
-    pub(super) fn is_continued(&self) -> bool {
-        !self.parts.is_empty()
-    }
-
-    /// Visits a line whose last part is missing.
+    /// Visits the lines that wait for a part that is missing.
     pub(super) fn finish(&mut self, visit: Visit<'_>) {
-        self.join("", true, Prefix::default(), 0, visit);
+        let prefix = Prefix { line: self.first, ..Prefix::default() };
+        if let Some(mut table) = self.table.take().filter(Table::is_continued) {
+            let cells = table.take_row();
+            self.search.row(&table.headings, &cells, self.first);
+        }
+        self.search.finish(self.first);
+        self.visit_found(prefix, visit);
+        self.join("", true, prefix, 0, visit);
+    }
+
+    fn whole_line(&mut self, line: &str, prefix: Prefix<'_>, visit: Visit<'_>) {
+        let before = self.search.count;
+        let in_row = self.table.as_ref().is_some_and(Table::is_continued);
+        if self.search.is_continued_by(line) {
+            self.search.json(line, self.first);
+        } else {
+            self.search.finish(self.first);
+            self.visit_found(prefix, visit);
+            if !in_row && let Some(record) = Record::parse(line) {
+                return visit_record(line, record, prefix, visit);
+            } else if let Some(source) = section_source(line) {
+                self.section = Some(source.into());
+            } else if self.count == 1
+                && let Some(table) = Table::with_headings(line)
+            {
+                self.table = Some(table);
+            } else if !in_row && starts_json(line) && docker_entry(line).is_none() {
+                self.search.json(line, self.first);
+            } else if !in_row
+                && line.starts_with('"')
+                && let Ok(text) = serde_json::from_str::<String>(line)
+            {
+                // `jq` prints this without `-r`.
+                return self.unwrap(text.trim_end(), prefix, 1, visit);
+            } else if !self.table_row(line) {
+                return self.unwrap(line, prefix, 0, visit);
+            }
+        }
+        if self.search.count == before {
+            visit(
+                prefix,
+                if line.starts_with("{\"") { Content::Text(line) } else { Content::Markup },
+            );
+        }
+    }
+
+    /// Returns whether `line` is part of a CSV table.
+    fn table_row(&mut self, line: &str) -> bool {
+        if self.table.is_none() {
+            self.table = Table::of_row(line);
+        }
+        // A record whose quotes are not doubled only has a prefix.
+        let Some(table) = self.table.as_mut().filter(|_| !line.contains("{\"level\"")) else {
+            return false;
+        };
+        if let Some(cells) = table.split(line) {
+            self.search.row(&table.headings, &cells, self.first);
+        }
+        true
+    }
+
+    fn visit_found(&mut self, prefix: Prefix<'_>, visit: Visit<'_>) {
+        self.search.limit_memory();
+        if !self.search.found.is_empty() {
+            let found = std::mem::take(&mut self.search.found);
+            self.visit_quoted(found, prefix, 0, visit);
+        }
+    }
+
+    fn visit_quoted(
+        &mut self,
+        found: Vec<Quoted>,
+        outer: Prefix<'_>,
+        depth: usize,
+        visit: Visit<'_>,
+    ) {
+        for Quoted { text, labels, line } in found {
+            let source = labels.source();
+            let prefix = Prefix {
+                source: if source.is_empty() { outer.source } else { &source },
+                program: if labels.program().is_empty() { outer.program } else { labels.program() },
+                stamp: labels.stamp.or(outer.stamp),
+                line,
+            };
+            text.lines().for_each(|text| self.unwrap(text, prefix, depth + 1, visit));
+        }
     }
 
     fn unwrap<'a>(
@@ -67,7 +178,11 @@ impl Unwrapper {
         while depth <= MAX_DEPTH && line.len() - text.len() < MAX_PREFIX_BYTES {
             text = text.trim_ascii_start();
             if let Some(record) = Record::parse(text) {
-                return visit(prefix, Content::Record(record));
+                return visit_record(text, record, prefix, visit);
+            }
+            if let Some((labels, rest)) = Labels::split_set(text) {
+                let quoted = Quoted { text: rest.to_owned(), labels, line: prefix.line };
+                return self.visit_quoted(vec![quoted], prefix, depth, visit);
             }
             if text.starts_with('{') {
                 return self.envelope(text, prefix, depth, visit);
@@ -81,9 +196,12 @@ impl Unwrapper {
             {
                 return self.join(part, tag == "F", prefix, depth, visit);
             }
-            if let Some(quoted) = logrus_message(text) {
+            // k0s quotes each line of etcd in a line of its own.
+            if let Some((quoted, fields)) = logrus_message(text)
+                && fields.split(' ').any(|field| field == "component=etcd")
+            {
                 prefix.program = "etcd";
-                return self.unwrap(&quoted.text(), prefix, depth + 1, visit);
+                return self.unwrap(&Value(quoted).text(), prefix, depth + 1, visit);
             }
             match prefix.take_element(text) {
                 Some(rest) => text = rest,
@@ -105,27 +223,19 @@ impl Unwrapper {
         depth: usize,
         visit: Visit<'_>,
     ) {
-        let (mut line, mut is_docker) = (Value::default(), text.starts_with(r#"{"log":"#));
-        for (name, value) in Members(text) {
-            is_docker &= matches!(name, "log" | "stream" | "attrs" | "time");
-            match name {
-                "log" | "MESSAGE" | "message" | "line" | "textPayload" => line = value,
-                "_HOSTNAME" => prefix.source = value.0,
-                "SYSLOG_IDENTIFIER" => prefix.program = value.0,
-                "time" | "timestamp" => prefix.stamp = Stamp::split(value.0).map(|it| it.0),
-                "__REALTIME_TIMESTAMP" => {
-                    let time = value.number().and_then(|it| Time::from_seconds(it as f64 / 1e6));
-                    prefix.stamp = time.map(Stamp::Full);
-                }
-                _ => {}
-            }
+        if let Some([line, time]) = docker_entry(text) {
+            prefix.stamp = Stamp::split(time.0).map(|it| it.0).or(prefix.stamp);
+            let line = line.text();
+            let part = line.trim_end_matches(['\r', '\n']);
+            return self.join(part, line.ends_with('\n'), prefix, depth, visit);
         }
-        if line.is_empty() {
-            return visit(prefix, Content::Text(text));
+        let mut search = Search::default();
+        search.json(text, prefix.line);
+        search.finish(prefix.line);
+        if search.found.is_empty() {
+            visit(prefix, Content::Text(text));
         }
-        let line = line.text();
-        let is_last = !is_docker || line.ends_with('\n');
-        self.join(line.trim_end_matches(['\r', '\n']), is_last, prefix, depth, visit);
+        self.visit_quoted(search.found, prefix, depth, visit);
     }
 
     fn join(
@@ -185,10 +295,56 @@ fn is_name_byte(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || b"-._/".contains(&byte)
 }
 
-/// k0s quotes each line of etcd in a line of its own.
-fn logrus_message(text: &str) -> Option<Value<'_>> {
-    let (message, rest) = split_string(text.strip_prefix("time=")?.split_once(" msg=\"")?.1)?;
-    rest.split(' ').any(|field| field == "component=etcd").then_some(Value(message))
+/// Returns the quoted message of a line in the format of logrus, and the fields after it.
+pub(super) fn logrus_message(text: &str) -> Option<(&str, &str)> {
+    split_string(text.strip_prefix("time=")?.split_once(" msg=\"")?.1)
+}
+
+/// Returns the text and the time of an entry of Docker, which splits long lines.
+fn docker_entry(text: &str) -> Option<[Value<'_>; 2]> {
+    let mut entry = text.starts_with(r#"{"log":""#).then_some([Value::default(); 2])?;
+    for (name, value) in Members(text) {
+        match name {
+            "log" => entry[0] = value,
+            "time" => entry[1] = value,
+            "stream" | "attrs" => {}
+            _ => return None,
+        }
+    }
+    Some(entry).filter(|it| !it[0].is_empty())
+}
+
+/// Reads the heading that `kubectl cluster-info dump` or `tail` prints between two logs.
+fn section_source(line: &str) -> Option<String> {
+    if let Some(rest) = line.strip_prefix("==== START logs for container ") {
+        let (container, pod) = rest.split_once(" of pod ")?;
+        let (namespace, pod) = split_word(pod).0.split_once('/')?;
+        let mut labels = Labels::default();
+        for (name, value) in [("container", container), ("namespace", namespace), ("pod", pod)] {
+            labels.add(name, value);
+        }
+        return Some(labels.source());
+    }
+    let file = line.strip_prefix("==> ").and_then(|it| it.trim_end().strip_suffix(" <=="));
+    file.map(file_family).or_else(|| line.starts_with("==== END logs ").then(String::new))
+}
+
+/// A collector can add its fields to the record itself. It then reorders them, or appends an object.
+fn visit_record(text: &str, record: Record<'_>, prefix: Prefix<'_>, visit: Visit<'_>) {
+    let is_rewritten = record.fields.0.len() == text.len() || text.ends_with("}}");
+    if is_rewritten
+        && text.contains("pod")
+        && let labels = Search::labels_of(text)
+        && labels.has_pod()
+    {
+        return visit(Prefix { source: &labels.source(), ..prefix }, Content::Record(record));
+    }
+    visit(prefix, Content::Record(record));
+}
+
+/// Returns whether a string holds a record or a crash, which may be quoted once more.
+pub(super) fn holds_record(text: &str) -> bool {
+    Record::parse(text).is_some() || search(text).is_some() || text.contains(r#"{\"level\":"#)
 }
 
 /// Finds a record or a Go crash after an unknown prefix, and returns both.

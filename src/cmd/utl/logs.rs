@@ -1,6 +1,8 @@
 //! `ekutl logs`: explains the logs of etcd servers.
 
 mod clock;
+mod evidence;
+mod layout;
 mod strips;
 mod text;
 
@@ -13,12 +15,14 @@ use crate::cmd::output::fit::terminal_width;
 use crate::cmd::output::{Format, ShowError};
 use crate::cmd::{Error, Progress, formats, period};
 use crate::server_log::{self, LogReader, Options, Time};
+use crate::signals::TerminationHook;
 
 /// Explain the logs of etcd servers
 ///
-/// Reads the logs of one or more members, and prints their problems, one timeline and the slow
-/// requests. A log can be compressed, and can come from journalctl, kubectl or a container
-/// runtime. A directory means all files under it. Without a file, the command reads stdin.
+/// Reads the logs of one or more members, and prints their problems, other warnings, changed
+/// settings, one timeline and the slow requests. A log can be compressed, and can come from
+/// journalctl, kubectl, a container runtime, or a JSON or CSV export. A directory or an archive
+/// means all files in it. Without a file, the command reads stdin.
 #[derive(Debug, clap::Args)]
 #[command(
     override_usage = "logs [file...]",
@@ -69,6 +73,8 @@ pub(super) fn run(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error>
     let until = args.until.map(Time::end_of_whole_second);
     let options = Options { since: args.since, until, now: Time::now() };
     let mut reader = LogReader::new(options);
+    reader.unpack_archives(context.reader.options.clone());
+    let _cleanup = TerminationHook::install(crate::input::remove_all_before_exit);
     let progress =
         if is_typed { Progress::default() } else { Progress::start(context.mode, "reading") };
     reader.read_paths(paths, &|done, total| {
@@ -90,7 +96,13 @@ pub(super) fn run(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error>
 impl From<server_log::Error> for Error {
     fn from(error: server_log::Error) -> Self {
         match error {
-            server_log::Error::NoRecords(diagnostic) => Self::with(Exit::CannotTell, diagnostic),
+            server_log::Error::NoRecords(absence) => {
+                let errors = evidence::last_errors(&absence.starter_errors);
+                Self::with(
+                    Exit::CannotTell,
+                    absence.diagnostic.map_text(|it| format!("{it}{errors}")),
+                )
+            }
             server_log::Error::Read { .. } => Self::new(error),
         }
     }

@@ -29,7 +29,7 @@ fn console(line: &str) -> String {
     format!("{}\t{}", header.join("\t"), Value::Object(fields)).replace("\t{}", "")
 }
 
-const FORMS: [fn(&str) -> String; 14] = [
+const FORMS: [fn(&str) -> String; 16] = [
     console,
     |line| console(line).replace('\t', "   "),
     |line| format!("Dez 29 13:00:00 node etcd[812]: {line}"),
@@ -46,6 +46,8 @@ const FORMS: [fn(&str) -> String; 14] = [
     |line| format!("192.0.2.1: {line}"),
     |line| format!("time=\"{STAMP}\" level=info msg={} component=etcd", json!(line)),
     |line| format!("etcd-node etcd {line}"),
+    |line| json!(line).to_string(),
+    |line| format!("1,\"{}\"", line.replace('"', "\"\"")),
     |line| format!("> {line}"),
 ];
 

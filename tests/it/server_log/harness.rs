@@ -7,6 +7,9 @@ use serde_json::Value;
 use crate::support::fixtures::read_fixture;
 use crate::support::sandbox::{Outcome, run};
 
+pub(super) const READY: &str = "ready to serve client requests";
+pub(super) const SLOW_SYNC: &str = r#"slow fdatasync|"took":"9s""#;
+
 /// Runs `ekutl logs` on new files.
 pub(super) fn explain(files: &[(&str, impl AsRef<[u8]>)], flags: &[&str]) -> Outcome {
     let home = tempfile::tempdir().unwrap();
@@ -54,4 +57,14 @@ pub(super) fn zap(second: u32, level: &str, rest: &str) -> String {
         "{{\"level\":\"{level}\",\"ts\":\"2026-01-02T{time}.5Z\",\
          \"caller\":\"etcdserver/server.go:1\",\"msg\":\"{message}\",{fields}}}\n"
     )
+}
+
+/// Formats the record of a start. Each of the other `fields` follows a comma.
+pub(super) fn start(second: u32, name: &str, fields: &str) -> String {
+    zap(second, "info", &format!(r#"starting an etcd server|"name":"{name}"{fields}"#))
+}
+
+/// Formats a record that only shows the ID of its member.
+pub(super) fn identify(second: u32, id: u32) -> String {
+    zap(second, "info", &format!(r#"triggering snapshot|"local-member-id":"{id}""#))
 }

@@ -1,9 +1,8 @@
 //! Conclusions that need several records.
 
-use super::harness::{explain, report, report_of, rows, zap};
+use super::harness::{READY, explain, identify, report, report_of, rows, start, zap};
 
 const START: &str = r#"starting an etcd server|"name":"a""#;
-const READY: &str = "ready to serve client requests";
 const FULL: &str = r#"failed to commit tx|"error":"no space left on device""#;
 
 fn slow_read(second: u32, key: &str, end: &str, size: u32) -> String {
@@ -143,4 +142,66 @@ fn the_newest_events_of_a_long_log_are_kept() {
     let report = report(String::from_iter((0..61_000).map(event)) + &zap(62_000, "fatal", FULL));
     assert_eq!(rows(&report["problems"], "kind line"), ["disk-full 61001"]);
     assert!(report["notes"][0].as_str().unwrap().contains("--until"));
+}
+
+#[test]
+fn a_loop_of_stops_is_a_problem_and_rolling_restarts_are_not() {
+    let log = |name, offset: u32| {
+        let stop = r#"received signal; shutting down|"signal":"terminated""#;
+        let restart =
+            |at| zap(at, "info", stop) + &start(at + 1, name, "") + &zap(at + 2, "info", READY);
+        String::from_iter((0..5).map(|round| restart(round * 60 + offset)))
+    };
+    let looping = log("a", 0);
+    assert_eq!(rows(&report(&looping)["problems"], "kind count ended"), ["restart-loop 4"]);
+    let recovered = report(looping + &identify(3600, 1));
+    assert_eq!(rows(&recovered["problems"], "kind ended"), ["restart-loop ended"]);
+    for (step, loops) in [(10, 0), (0, 3)] {
+        let files = [("a", log("a", 0)), ("b", log("b", step)), ("c", log("c", 2 * step))];
+        assert_eq!(rows(&report_of(&files)["problems"], "kind"), vec!["restart-loop"; loops]);
+    }
+}
+
+#[test]
+fn an_eviction_is_a_problem_and_a_removal_is_not() {
+    let exit = zap(5, "warn", r#"server error|"error":"the member has been permanently removed""#);
+    let removal = |at| zap(at, "info", r#"removed member|"removed-remote-peer-id":"1""#);
+    let problems = |other: String| {
+        let report = report_of(&[("a", identify(1, 1) + &exit), ("b", other)]);
+        rows(&report["problems"], "kind member peer")
+    };
+    let forced = start(2, "b", "") + &zap(3, "info", "forcing restart member") + &removal(3);
+    assert_eq!(problems(forced), ["eviction b 1", "removed-member 1"]);
+    assert_eq!([problems(removal(4)), problems(removal(6))].concat(), [""; 0]);
+}
+
+#[test]
+fn a_stall_is_the_whole_gap_between_heartbeats() {
+    let fields = r#""heartbeat-interval":"100ms","exceeded-duration":"61ms""#;
+    let log = zap(0, "warn", &format!("leader failed to send out heartbeat on time|{fields}"));
+    assert_eq!(report(log)["problems"][0]["longestSeconds"], 0.261);
+}
+
+#[test]
+fn a_closed_transaction_proves_no_damage() {
+    let log =
+        identify(0, 1) + "panic: tx closed\ngo.etcd.io/bbolt.f()\ngo.etcd.io/etcd/server/mvcc.f()";
+    assert_eq!(rows(&report(log)["problems"], "kind"), ["unknown-fatal"]);
+}
+
+#[test]
+fn an_error_that_the_exit_repeats_is_one_problem() {
+    let error = zap(1, "error", r#"bootstrap failed|"error":"no space left on device""#);
+    assert_eq!(rows(&report(&error)["problems"], "kind"), ["unknown-error"]);
+    assert_eq!(rows(&report(error + &zap(1, "fatal", FULL))["problems"], "kind"), ["disk-full"]);
+}
+
+#[test]
+fn a_peer_that_returns_with_a_new_id_is_reachable() {
+    let observer = zap(2, "warn", r#"peer became inactive|"peer-id":"1""#)
+        + &zap(9, "info", r#"peer became active|"peer-id":"2""#);
+    let peer =
+        start(0, "b", "") + &identify(1, 1) + &zap(2, "info", "received signal; shutting down");
+    let report = report_of(&[("a", observer), ("b", peer + &start(7, "b", "") + &identify(8, 2))]);
+    assert_eq!(rows(&report["problems"], "kind"), [""; 0]);
 }

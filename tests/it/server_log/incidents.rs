@@ -1,6 +1,8 @@
 //! The reports on recorded incidents. The fixtures' README says what really happened.
 
+use std::fs;
 use std::io::Read;
+use std::path::Path;
 
 use serde_json::Value;
 
@@ -95,16 +97,39 @@ fn healthy_clusters_show_no_problem_and_no_secret() {
     }
 }
 
-#[test]
-fn only_a_terminal_gets_strips() {
+fn screen(home: &Path, input: &str) -> String {
     let (mut user, program) = terminal();
-    let home = fixture("server-logs");
-    let mut child =
-        tool(&home, "ekutl").args(["logs", "3.5-disk"]).stdout(program).spawn().unwrap();
+    let mut child = tool(home, "ekutl").args(["logs", input]).stdout(program).spawn().unwrap();
     let mut screen = String::new();
     // Linux reports the end of a terminal as an error.
     let _ = user.read_to_string(&mut screen);
     assert!(child.wait().unwrap().success());
+    screen
+}
+
+#[test]
+fn real_paths_and_names_fit_80_columns() {
+    for incident in ["3.5-failover", "3.5-crashes"] {
+        let home = tempfile::tempdir().unwrap();
+        for n in 1..=3 {
+            let name = format!("ip-10-0-143-21{n}.eu-central-1.compute.internal");
+            let pod = home.path().join(format!("pods/kube-system_etcd-{name}_{n:032}/etcd"));
+            fs::create_dir_all(&pod).unwrap();
+            let log = recorded(&format!("{incident}/m{n}")).replace(&format!("m{n}"), &name);
+            fs::write(pod.join("0.log"), log).unwrap();
+        }
+        let screen = screen(home.path(), "pods");
+        assert!(screen.lines().all(|line| line.chars().count() <= 80), "{screen}");
+        assert!(
+            screen.contains("ip-10-0-143-213 started") && screen.contains(" 0.log:"),
+            "{screen}"
+        );
+    }
+}
+
+#[test]
+fn only_a_terminal_gets_strips() {
+    let screen = screen(&fixture("server-logs"), "3.5-disk");
     let strips: Vec<_> = screen.lines().skip_while(|line| !line.contains('·')).take(5).collect();
     let column = |row: usize, mark| strips[row].chars().position(|c| c == mark).expect(&screen);
     // etcd logs a slow sync after the election that it caused.

@@ -47,3 +47,29 @@ async fn each_version_logs_a_kill_and_a_handover() {
         assert!(has_handover || timeouts.count() > 1, "{version}: {report:#}");
     }
 }
+
+#[tokio::test]
+#[ignore = "needs etcd"]
+async fn no_version_leaks_a_secret() {
+    for (version, binary) in etcd::servers() {
+        let prefix = if version < "3.6" { "experimental-" } else { "" };
+        let threshold = format!("--{prefix}warning-apply-duration=1ns");
+        let cluster = Cluster::start(&binary, 1, &[&threshold]).await;
+        let ekctl = |command: &str| {
+            let command = format!("--endpoints {} {command}", cluster.url(0));
+            run(cluster.directory(), "ekctl", &Vec::from_iter(command.split(' ')))
+        };
+        for command in ["user add root:canary", "user grant-role root root", "auth enable"] {
+            ekctl(command).exits(0);
+        }
+        ekctl("--user root:canary put canary canary").exits(0);
+        ekctl("--user root:canary put canary canary --lease 1").warns("lease");
+        ekctl("--user root:canary2 get a").warns("authentication failed");
+        ekctl("--auth-jwt-token canary.1 get a").warns("invalid auth token");
+
+        assert!(cluster.log(0).contains("canary"), "{version}");
+        let report = report(cluster.log(0)).to_string();
+        assert!(report.contains("invalid auth token"), "{version}: {report}");
+        assert!(!report.contains("canary"), "{version}: {report}");
+    }
+}

@@ -16,6 +16,9 @@ wrong-initial-cluster - --initial-cluster has a=http://a:1 but missing from --in
 wrong-initial-cluster - error validating peerURLs {ClusterID:1}: member count is unequal
 wrong-initial-cluster - error setting up initial cluster: URL scheme must be http
 wrong-initial-cluster - couldn't find local name "a" in the initial cluster configuration
+unresolved-host - error validating peerURLs {ClusterID:1}: failed to resolve "http://a:1" (lookup a: no such host)
+too-many-learners fatal discovery failed|"error":"membership: too many learner members in cluster"
+v2-data panic illegal v2store content|"error":"detected disallowed custom content in v2store"
 not-joined - cannot fetch cluster info from peer urls: could not retrieve cluster information
 not-joined E publish error: etcdserver: request timed out
 already-bootstrapped - member 8e9e05c52164694d has already been bootstrapped
@@ -50,6 +53,9 @@ rejected-certificate warn rejected connection|"error":"tls: \"10.0.0.1\" does no
 own-certificate-rejected I rejected connection from "10.0.0.1:1" (error "remote error: tls: bad certificate", ServerName "")
 failed-handshake warn rejected connection|"error":"tls: first record does not look like a TLS handshake"
 harmless I rejected connection from "10.0.0.1:1" (error "EOF", ServerName "")
+harmless warn rejected connection on peer endpoint|"error":"tls: client didn't provide a certificate"
+rejected-certificate warn rejected connection on client endpoint|"error":"tls: client didn't provide a certificate"
+harmless warn found invalid file under data directory
 unreachable-peer E failed to write 8e9e05c52164694d on pipeline (i/o timeout)
 cluster-id-mismatch E request cluster ID mismatch (got 1 want 2)
 cluster-id-mismatch E request sent was ignored (cluster ID mismatch: peer[3]=1, local=2)
@@ -70,6 +76,9 @@ divergence warn found different hash values from remote peer
 divergence warn same compact revision then hashes must match
 divergence error failed compaction hash check
 divergence error Detected compaction hash mismatch
+divergence error Health check error|"reason":"[+]a ok\n[-]data_corruption failed: alarm activated: CORRUPT\n"
+unknown-error error Health check error|"reason":"[-]linearizable_read failed: timeout\n"
+stalled warn dropped internal Raft message since receiving buffer is full (overloaded network)
 slow-sync W sync duration of 1.5s, expected less than 1s
 stalled W failed to send out heartbeat on time (exceeded the 100ms timeout for 5ms, to 1)
 stalled W failed to send out heartbeat on time (exceeded the 100ms timeout for 5ms)
@@ -104,6 +113,11 @@ fn each_message_has_its_meaning_and_keeps_its_secrets() {
         kinds.extend(report["harmless"].as_object().unwrap().keys().map(|_| "harmless".to_owned()));
         assert_eq!(kinds.first().expect(case), expected, "{case}");
         assert!(!report.to_string().contains("canary"), "{report}");
+        let steps = rows(&report["problems"], "nextStep").concat();
+        assert!(
+            !["member remove", "replace", "empty"].iter().any(|it| steps.contains(it)),
+            "{steps}"
+        );
     }
 }
 

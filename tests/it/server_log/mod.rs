@@ -1,9 +1,12 @@
 //! `ekutl logs`.
 
+mod evidence;
+mod exports;
 mod forms;
 mod harness;
 mod histories;
 mod incidents;
 mod inputs;
 mod live;
+mod members;
 mod messages;

@@ -14,7 +14,7 @@ pub(super) struct Clock {
 
 impl Clock {
     pub(super) fn new(report: &Report, options: Options) -> Self {
-        let timed = || report.members.iter().filter(|member| member.last.utc().is_some());
+        let timed = || report.authors().filter(|member| member.last.utc().is_some());
         let first = timed().map(|it| it.first).min().map(|it| it.max(options.since.unwrap_or(it)));
         let last = timed().map(|it| it.last).max().map(|it| it.min(options.until.unwrap_or(it)));
         Self { period: first.zip(last) }

@@ -35,14 +35,13 @@ pub(super) fn rows(report: &Report, clock: &Clock, columns: usize) -> Vec<Vec<St
             LeaderChange::Unknown | LeaderChange::Startup => 'L',
         };
     }
-    if report.members.iter().all(|member| member.activity.is_empty()) && !changes.contains(&'E') {
+    if report.authors().all(|member| member.activity.is_empty()) && !changes.contains(&'E') {
         return Vec::new();
     }
-    let requests: Vec<_> =
-        report.members.iter().map(|it| sums(it, |it| it.slow_requests)).collect();
+    let requests: Vec<_> = report.authors().map(|it| sums(it, |it| it.slow_requests)).collect();
     let peak = requests.iter().flatten().copied().fold(BARS.len() as u64, u64::max);
     let mut rows = Vec::new();
-    for (member, requests) in report.members.iter().zip(requests) {
+    for (member, requests) in report.authors().zip(requests) {
         let logged = column(member.first)..=column(member.last);
         let bars = requests.iter().enumerate().map(|(at, count)| match count {
             0 if logged.contains(&at) => QUIET,

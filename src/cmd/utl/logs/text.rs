@@ -6,11 +6,13 @@ use std::time::Duration;
 
 use unicode_width::UnicodeWidthStr;
 
-use super::clock::{Clock, after, dated_range, duration};
+use super::clock::{after, dated_range, duration};
+use super::layout::{MAX_PATH_COLUMNS, Printer, align, shared_directory, times};
 use super::strips;
-use crate::cmd::output::fit::paragraph;
-use crate::cmd::output::{humanize, single_line};
-use crate::server_log::{Event, EventKind, MAX_LINE_BYTES, Options, Phase, Problem, Report};
+use crate::cmd::output::humanize;
+use crate::server_log::{
+    Event, EventKind, MAX_LINE_BYTES, Options, Phase, Problem, ProblemKind, Report,
+};
 use crate::text::count;
 
 /// The most rows without `--all`.
@@ -21,17 +23,11 @@ const MAX_NOTES: usize = 8;
 /// A shorter silence says little, because etcd repeats some checks only every 30 seconds.
 const MIN_QUIET_SECONDS: u64 = 60;
 
-const INTERLEAVED: &str = "The lines of several members are mixed without a prefix, so rows can \
-    name the wrong member. Use one file per member, or `kubectl logs --prefix`.";
+/// A longer name stands above its strip.
+const MAX_LABEL_COLUMNS: usize = 24;
 
-struct Printer<'a> {
-    report: &'a Report,
-    clock: Clock,
-    all: bool,
-    /// The width of the terminal, if there is one.
-    width: Option<usize>,
-    out: &'a mut dyn Write,
-}
+const UNATTRIBUTED: &str = "The lines of several members are mixed without a prefix, so the member \
+    of some is unknown. Use one file per member, or `kubectl logs --prefix`.";
 
 pub(super) fn write(
     report: &Report,
@@ -40,43 +36,39 @@ pub(super) fn write(
     width: Option<usize>,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let mut printer = Printer { report, clock: Clock::new(report, options), all, width, out };
+    let mut printer = Printer::new(report, options, all, width, out);
     printer.problems()?;
+    printer.starter_errors()?;
+    printer.warnings()?;
+    printer.settings()?;
     printer.timeline()?;
     printer.slowness()?;
     printer.input()
 }
 
 impl Printer<'_> {
-    fn limit(&self, rows: usize) -> usize {
-        if self.all { usize::MAX } else { rows }
-    }
-
-    /// Writes text that may come from a log, and wraps it on a terminal.
-    fn line(&mut self, prefix: &str, text: &str) -> io::Result<()> {
-        paragraph(self.out, prefix, &single_line(text), self.width.unwrap_or(usize::MAX))
-    }
-
-    fn table(&mut self, rows: Vec<Vec<String>>) -> io::Result<()> {
-        align(rows).iter().try_for_each(|row| writeln!(self.out, "  {row}"))
-    }
-
-    fn omitted(&mut self, prefix: &str, rows: usize, noun: &str) -> io::Result<()> {
-        match rows {
-            0 => Ok(()),
-            _ => writeln!(self.out, "{prefix}... --all prints {}", count(rows as u64, noun)),
-        }
-    }
-
     fn problems(&mut self) -> io::Result<()> {
         if self.clock.period.is_some_and(|(first, last)| first > last) {
             writeln!(self.out, "The logs have no record in the selected period.")?;
         }
-        if self.report.interleaved {
-            self.line("", INTERLEAVED)?;
+        if !self.report.unattributed.is_empty() {
+            self.line("", UNATTRIBUTED)?;
         }
         if self.report.problems.is_empty() {
-            return writeln!(self.out, "These lines show no known problem.");
+            let Report { starter_errors, warnings, slow_requests, .. } = self.report;
+            let slow = slow_requests.members.iter().map(|it| it.expensive + it.waited + it.other);
+            let counts = [
+                (starter_errors.len() as u64, "outside error"),
+                (warnings.iter().map(|it| it.span.count).sum(), "other warning"),
+                (slow.sum(), "slow request"),
+            ];
+            let rest =
+                Vec::from_iter(counts.iter().filter(|it| it.0 > 0).map(|it| count(it.0, it.1)));
+            let but = if rest.is_empty() { "" } else { ", but they have " };
+            return self.line(
+                "",
+                &format!("These lines show no known problem{but}{}.", rest.join(" and ")),
+            );
         }
         writeln!(self.out, "Problems")?;
         let mut groups: Vec<_> = self.report.problems.chunk_by(|a, b| a.kind == b.kind).collect();
@@ -98,29 +90,32 @@ impl Printer<'_> {
         shown.sort_by_cached_key(|it| {
             (it.detail.is_none(), group.iter().position(|other| other.detail == it.detail))
         });
-        let rows = align(shown.iter().map(|problem| self.problem_row(problem)).collect());
-        for (index, (problem, row)) in shown.iter().zip(rows).enumerate() {
-            self.line("    ", &row)?;
-            if let Some(detail) = &problem.detail
-                && shown.get(index + 1).is_none_or(|next| next.detail != problem.detail)
+        let rows = Vec::from_iter(shown.iter().map(|problem| self.problem_row(problem)));
+        self.rows("    ", &rows, |printer, index| match &shown[index].detail {
+            Some(detail)
+                if shown.get(index + 1).is_none_or(|it| it.detail.as_ref() != Some(detail)) =>
             {
-                self.line("      ", detail)?;
+                printer.line("      ", detail)
             }
-        }
+            _ => Ok(()),
+        })?;
         self.omitted("    ", group.len() - shown.len(), "more row")?;
         self.line("    Next: ", next_step)
     }
 
     fn problem_row(&self, problem: &Problem) -> Vec<String> {
-        let Problem { member, span, .. } = problem;
-        let who = match (problem.phase, &problem.peer) {
+        let (member, span) = (self.name(&problem.member), &problem.span);
+        let who = match (problem.phase, problem.peer.as_ref().map(|it| self.name(it))) {
             (Phase::FailedStart, _) => format!("{member} failed to start"),
             (Phase::Exit, _) if problem.detail.is_some() => format!("{member} exited"),
+            (_, Some(peer)) if problem.kind == ProblemKind::Eviction => {
+                format!("{member} evicted {peer}")
+            }
             (_, Some(peer)) => format!("{member} to {peer}"),
-            _ if problem.addresses.is_empty() => member.clone(),
+            _ if problem.addresses.is_empty() => member.to_owned(),
             _ => format!("{member} from {}", list(&problem.addresses)),
         };
-        let mut times = if span.count == 1 { "once".to_owned() } else { count(span.count, "time") };
+        let mut times = times(span.count);
         times.extend(problem.longest.map(|longest| format!(", up to {}", duration(longest))));
         if problem.phase == Phase::Running && problem.periods.len() > 1 {
             let lengths =
@@ -136,25 +131,7 @@ impl Printer<'_> {
             }
             None => "no end logged".to_owned(),
         };
-        vec![
-            who,
-            self.clock.span(span),
-            times,
-            end,
-            format!("{}:{}", self.short_path(&span.file), span.line),
-        ]
-    }
-
-    /// Returns the directory that all files share.
-    fn directory(&self) -> &str {
-        let mut files = self.report.members.iter().flat_map(|member| &member.files);
-        let first = files.next().map_or("", String::as_str);
-        let mut directories = first.rmatch_indices('/').map(|(at, _)| &first[..=at]);
-        directories.find(|it| files.clone().all(|file| file.starts_with(it))).unwrap_or_default()
-    }
-
-    fn short_path<'p>(&self, file: &'p str) -> &'p str {
-        file.strip_prefix(self.directory()).unwrap_or(file)
+        vec![who, self.clock.span(span), times, end, self.place(Some(&problem.member), span)]
     }
 
     fn timeline(&mut self) -> io::Result<()> {
@@ -172,7 +149,7 @@ impl Printer<'_> {
         self.omitted("  ", hidden, "earlier row")?;
         for row in &rows[hidden..] {
             let Event { text, span, .. } = &row[0];
-            let mut members: Vec<_> = row.iter().map(|event| event.member.as_str()).collect();
+            let mut members: Vec<_> = row.iter().map(|event| self.name(&event.member)).collect();
             members.sort_unstable();
             let mut text = format!("{} {text}", members.join(", "));
             if span.count > 1 {
@@ -204,7 +181,10 @@ impl Printer<'_> {
                 (member.read_retries, retries),
             ];
             let parts = parts.iter().filter(|it| it.0 > 0).map(|(n, text)| format!("{n} {text}"));
-            self.line("  ", &format!("{}: {}", member.member, Vec::from_iter(parts).join("; ")))?;
+            self.line(
+                "  ",
+                &format!("{}: {}", self.name(&member.member), Vec::from_iter(parts).join("; ")),
+            )?;
         }
         if !slow.expensive.is_empty() {
             let headings = [
@@ -222,7 +202,7 @@ impl Printer<'_> {
                 let prefix = it.prefix.as_deref().unwrap_or("not logged");
                 vec![
                     if prefix.is_empty() { "any key" } else { prefix }.to_owned(),
-                    it.member.clone(),
+                    self.name(&it.member).to_owned(),
                     it.span.count.to_string(),
                     humanize(it.total_bytes),
                     humanize(it.max_bytes),
@@ -236,22 +216,32 @@ impl Printer<'_> {
             self.omitted("  ", hidden, "more row")?;
         }
         let Some(width) = self.width else { return Ok(()) };
-        let label = self.report.members.iter().map(|it| it.name.width()).fold(6, usize::max);
-        let rows =
+        let labels = self.report.authors().map(|it| self.name(&it.name).width());
+        let label = labels.filter(|it| *it <= MAX_LABEL_COLUMNS).fold(6, usize::max);
+        let mut rows =
             strips::rows(self.report, &self.clock, width.saturating_sub(label + 5).clamp(20, 100));
         if !rows.is_empty() {
             writeln!(self.out)?;
-            self.table(rows)?;
+            let long_names = Vec::from_iter(rows.iter_mut().map(|row| {
+                row[0] = self.name(&row[0]).to_owned();
+                (row[0].width() > label).then(|| std::mem::take(&mut row[0]))
+            }));
+            for (name, strip) in long_names.iter().zip(align(rows)) {
+                name.iter().try_for_each(|name| self.line("  ", name))?;
+                writeln!(self.out, "  {strip}")?;
+            }
             writeln!(self.out, "  {}", strips::LEGEND)?;
         }
         Ok(())
     }
 
     fn input(&mut self) -> io::Result<()> {
-        let Report { members, lines, harmless, notes, .. } = self.report;
-        match single_line(self.directory()).as_str() {
-            "" | "./" => writeln!(self.out, "\nLogs")?,
-            directory => writeln!(self.out, "\nLogs in {directory}")?,
+        let Report { lines, harmless, notes, .. } = self.report;
+        let members = Vec::from_iter(self.report.authors());
+        writeln!(self.out)?;
+        match self.directory {
+            "" | "./" => writeln!(self.out, "Logs")?,
+            directory => self.line("Logs in ", directory)?,
         }
         let rows = members.iter().map(|it| {
             let id = it.id.map(|id| id.to_string()).filter(|id| *id != it.name).unwrap_or_default();
@@ -262,7 +252,16 @@ impl Printer<'_> {
                 dated_range(it.first, it.last),
             ]
         });
-        self.table(rows.collect())?;
+        self.rows("  ", &Vec::from_iter(rows), |printer, index| {
+            let (name, files) = (&members[index].name, &members[index].files);
+            let paths = match printer.short_path(shared_directory(files.iter())) {
+                directory if files.len() > 1 && !directory.is_empty() => vec![directory.to_owned()],
+                _ => files.iter().map(|it| printer.short_path(it).to_owned()).collect(),
+            };
+            let is_obvious = members.iter().all(|it| it.files == *files)
+                || paths.iter().all(|it| it.starts_with(name) && it.width() <= MAX_PATH_COLUMNS);
+            if is_obvious { Ok(()) } else { printer.line("      ", &list(&paths)) }
+        })?;
         let mut text =
             format!("{} from etcd, {} not etcd's", count(lines.etcd, "line"), lines.other);
         if lines.too_long > 0 {
@@ -289,17 +288,4 @@ fn list(addresses: &[String]) -> String {
         [a, b, c, _, ..] => format!("{a}, {b}, {c} and others"),
         _ => addresses.join(", "),
     }
-}
-
-/// Escapes the cells, and pads them into columns. An empty column takes no room.
-fn align(mut rows: Vec<Vec<String>>) -> Vec<String> {
-    rows.iter_mut().flatten().for_each(|cell| *cell = single_line(cell));
-    for column in 0..rows.first().map_or(0, Vec::len) {
-        if let Some(width @ 1..) = rows.iter().map(|row| row[column].width()).max() {
-            for cell in rows.iter_mut().map(|row| &mut row[column]) {
-                cell.push_str(&" ".repeat(width + 2 - cell.width()));
-            }
-        }
-    }
-    rows.iter().map(|row| row.concat().trim_end().to_owned()).collect()
 }

@@ -33,7 +33,8 @@ pub(super) fn check(
     let is_in_data = match kind {
         RemovedMember => member.data().is_some_and(|data| data.removal().is_some()),
         _ => {
-            (kind.concerns_data() || matches!(kind, WrongVersion | UnknownFatal))
+            (kind.concerns_data()
+                || matches!(kind, WrongVersion | TooManyLearners | V2Data | UnknownFatal))
                 && (data.damaged || data.has_fault || data.start >= Start::Hangs)
         }
     };
@@ -150,7 +151,7 @@ fn is_gone(
                 }
             }
         }
-        WrongVersion | UnknownFatal => {
+        WrongVersion | TooManyLearners | V2Data | UnknownFatal => {
             let failed = log.member.version.as_deref().and_then(EtcdVersion::parse);
             let stored = member.data().map(|data| data.written_by().minor());
             // A change of version failed, and the image now has another one, which the data allows.

@@ -56,18 +56,16 @@ fn broken_links<'a>(log: &Log<'a>) -> BTreeMap<&'a str, &'a Problem> {
     errors.into_iter().filter_map(|problem| Some((problem.peer.as_deref()?, problem))).collect()
 }
 
-/// Tells a peer's failed handshake from that of a client, a port scanner or `ekctl doctor`.
+/// Tells a peer's failed handshake from that of a client or a port scanner.
 fn is_with_peer(member: &Member<'_>, log: &Log<'_>, problem: &Problem) -> bool {
     /// A peer dials ten times a second.
     const MIN_ATTEMPTS: u64 = 10;
     let peers = member.data().map(|data| data.other_voters()).unwrap_or_default();
     let mut urls = peers.iter().flat_map(|peer| &peer.peer_urls).flatten();
-    let is_anonymous =
-        problem.detail.as_ref().is_some_and(|it| it.contains("provide a certificate"));
     // The client port makes no handshake until the member has joined.
     problem.peer.is_some()
         || problem.span.count >= MIN_ATTEMPTS
-            && !is_anonymous
+            && !problem.on_client_port
             && (log.never_joined()
                 || urls.any(|url| problem.addresses.contains(&Endpoint::parse(url, false).name)))
 }

@@ -1,0 +1,180 @@
+//! Fits the lines of the report to a terminal. Piped output keeps whole names and lines.
+
+use std::io::{self, Write};
+
+use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+
+use super::clock::Clock;
+use crate::cmd::output::fit::paragraph;
+use crate::cmd::output::single_line;
+use crate::server_log::{Options, Report, Span};
+use crate::text::count;
+
+/// On a terminal, a longer path is shortened if the list of logs has the rest.
+pub(super) const MAX_PATH_COLUMNS: usize = 24;
+
+pub(super) struct Printer<'a> {
+    pub(super) report: &'a Report,
+    pub(super) clock: Clock,
+    all: bool,
+    /// The width of the terminal, if there is one.
+    pub(super) width: Option<usize>,
+    pub(super) out: &'a mut dyn Write,
+    /// The directory that all files share.
+    pub(super) directory: &'a str,
+    /// The domain that is left out of the members' names.
+    domain: &'a str,
+}
+
+impl<'a> Printer<'a> {
+    pub(super) fn new(
+        report: &'a Report,
+        options: Options,
+        all: bool,
+        width: Option<usize>,
+        out: &'a mut dyn Write,
+    ) -> Self {
+        let directory = shared_directory(report.authors().flat_map(|it| &it.files));
+        let domain = width.and(shared_domain(report)).unwrap_or_default();
+        Self { report, clock: Clock::new(report, options), all, width, out, directory, domain }
+    }
+
+    pub(super) fn limit(&self, rows: usize) -> usize {
+        if self.all { usize::MAX } else { rows }
+    }
+
+    pub(super) fn name<'n>(&self, name: &'n str) -> &'n str {
+        name.strip_suffix(self.domain).unwrap_or(name)
+    }
+
+    pub(super) fn short_path<'p>(&self, file: &'p str) -> &'p str {
+        file.strip_prefix(self.directory).unwrap_or(file)
+    }
+
+    /// Formats the file and the line of a row that names `member`.
+    pub(super) fn place(&self, member: Option<&str>, span: &Span) -> String {
+        let mut path = self.short_path(&span.file);
+        if self.width.is_some()
+            && path.width() > MAX_PATH_COLUMNS
+            && let Some(member) = self.report.authors().find(|it| Some(&*it.name) == member)
+            && member.files.iter().any(|it| **it == *span.file)
+        {
+            path = &span.file[shared_directory(member.files.iter()).len()..];
+        }
+        format!("{path}:{}", span.line)
+    }
+
+    /// Writes text that may come from a log, and wraps it on a terminal.
+    pub(super) fn line(&mut self, prefix: &str, text: &str) -> io::Result<()> {
+        let (text, width) = (single_line(text), self.width.unwrap_or(usize::MAX));
+        let room = width.saturating_sub(prefix.len()).max(MAX_PATH_COLUMNS);
+        let words = Vec::from_iter(text.split(' ').flat_map(|word| split_word(word, room)));
+        paragraph(self.out, prefix, &words.join(" "), width)
+    }
+
+    pub(super) fn fits(&self, indent: usize, lines: &[String]) -> bool {
+        self.width.is_none_or(|width| lines.iter().all(|it| indent + it.width() <= width))
+    }
+
+    /// Writes a row without columns, and wraps it between its cells.
+    pub(super) fn cells(&mut self, indent: &str, cells: &[String]) -> io::Result<()> {
+        let (mut prefix, mut line) = (indent.to_owned(), String::new());
+        for cell in cells.iter().filter(|it| !it.is_empty()) {
+            if !line.is_empty() && !self.fits(prefix.len(), &[format!("{line}{cell}")]) {
+                self.line(&prefix, std::mem::take(&mut line).trim_end())?;
+                prefix = format!("{indent}    ");
+            }
+            line.extend([cell, "  "]);
+        }
+        self.line(&prefix, line.trim_end())
+    }
+
+    /// Writes the rows in columns if those fit. `after` can add lines below a row.
+    pub(super) fn rows(
+        &mut self,
+        indent: &str,
+        rows: &[Vec<String>],
+        after: impl Fn(&mut Self, usize) -> io::Result<()>,
+    ) -> io::Result<()> {
+        let lines = align(rows.to_vec());
+        let fits = self.fits(indent.len(), &lines);
+        for (index, (cells, line)) in rows.iter().zip(lines).enumerate() {
+            if fits {
+                writeln!(self.out, "{indent}{line}")?
+            } else {
+                self.cells(indent, cells)?
+            }
+            after(self, index)?;
+        }
+        Ok(())
+    }
+
+    /// Writes a table whose first row has the headings. If it is too wide, each cell gets its own.
+    pub(super) fn table(&mut self, mut rows: Vec<Vec<String>>) -> io::Result<()> {
+        if !self.fits(2, &align(rows.clone())) {
+            let headings = rows.remove(0);
+            for (cell, heading) in rows.iter_mut().flat_map(|row| row.iter_mut().zip(&headings)) {
+                *cell = format!("{}: {cell}", heading.to_lowercase());
+            }
+        }
+        self.rows("  ", &rows, |_, _| Ok(()))
+    }
+
+    pub(super) fn omitted(&mut self, prefix: &str, rows: usize, noun: &str) -> io::Result<()> {
+        match rows {
+            0 => Ok(()),
+            _ => writeln!(self.out, "{prefix}... --all prints {}", count(rows as u64, noun)),
+        }
+    }
+}
+
+pub(super) fn times(number: u64) -> String {
+    if number == 1 { "once".to_owned() } else { count(number, "time") }
+}
+
+pub(super) fn shared_directory<'f>(mut files: impl Iterator<Item = &'f String> + Clone) -> &'f str {
+    let first = files.next().map_or("", String::as_str);
+    let mut directories = first.rmatch_indices('/').map(|(at, _)| &first[..=at]);
+    directories.find(|it| files.clone().all(|file| file.starts_with(it))).unwrap_or_default()
+}
+
+fn shared_domain(report: &Report) -> Option<&str> {
+    let first = &report.members.first()?.name;
+    let mut domains = first.match_indices('.').filter(|it| it.0 > 0).map(|it| &first[it.0..]);
+    domains.find(|domain| {
+        domain[1..].starts_with(char::is_alphabetic)
+            && !domain.contains([':', ')', '/'])
+            && report.members.iter().all(|it| it.name.ends_with(domain))
+    })
+}
+
+/// Splits a word that is wider than `room`, after a slash or a comma if it has one.
+fn split_word(mut word: &str, room: usize) -> Vec<&str> {
+    let mut pieces = Vec::new();
+    loop {
+        let mut columns = 0;
+        let Some(limit) = word.find(|it: char| {
+            columns += it.width().unwrap_or(0);
+            columns > room
+        }) else {
+            pieces.push(word);
+            return pieces;
+        };
+        let end = word[..limit].rfind(',').or(word[..limit].rfind('/')).map_or(limit, |at| at + 1);
+        pieces.push(&word[..end]);
+        word = &word[end..];
+    }
+}
+
+/// Escapes the cells, and pads them into columns. An empty column takes no room.
+pub(super) fn align(mut rows: Vec<Vec<String>>) -> Vec<String> {
+    rows.iter_mut().flatten().for_each(|cell| *cell = single_line(cell));
+    for column in 0..rows.first().map_or(0, Vec::len) {
+        if let Some(width @ 1..) = rows.iter().map(|row| row[column].width()).max() {
+            for cell in rows.iter_mut().map(|row| &mut row[column]) {
+                cell.push_str(&" ".repeat(width + 2 - cell.width()));
+            }
+        }
+    }
+    rows.iter().map(|row| row.concat().trim_end().to_owned()).collect()
+}
