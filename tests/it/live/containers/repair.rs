@@ -134,7 +134,8 @@ fn manual_kube_static_pod_is_repaired_as_printed() {
 
         crash_after(&format!(
             "cd {pki}; for name in server peer healthcheck-client ../apiserver-etcd-client; do
-              openssl x509 -in $name.crt -CA ca.crt -CAkey ca.key -days -1 -out new; mv new $name.crt
+              openssl x509 -x509toreq -copy_extensions copy -in $name.crt -key $name.key -out request
+              openssl x509 -req -copy_extensions copy -in request -CA ca.crt -CAkey ca.key -days -1 -out $name.crt
             done"
         ));
         follow(host, &diagnose(host, "ekutl doctor", "expired")["steps"][0]);
