@@ -111,7 +111,7 @@ pub(super) fn resolve(writers: &Writers, copies: &[(usize, usize)]) -> Roster {
 impl<'w> Resolver<'w> {
     fn new(writers: &'w Writers) -> Self {
         let parts = &writers.parts;
-        let is_mixed = |part: &Part| writers.mixed_runs.contains(&part.run);
+        let is_mixed = |part: &Part| writers.mixed_streams.contains(&part.origin.stream);
         let mut summaries = vec![Summary::default(); parts.len()];
         let mut own_names = BTreeMap::<_, BTreeSet<_>>::new();
         for Writer { part, claim, times, .. } in &writers.writers {
@@ -287,7 +287,7 @@ impl<'w> Resolver<'w> {
 
     fn author(&self, writer: &Writer, names: &BTreeMap<u64, String>) -> Author {
         let Writer { part, claim, .. } = writer;
-        let is_mixed = self.writers.mixed_runs.contains(&self.parts[*part].run);
+        let is_mixed = self.writers.mixed_streams.contains(&self.parts[*part].origin.stream);
         let claimed = claim.name.as_ref().or_else(|| names.get(&claim.id?)).filter(|_| is_mixed);
         let author = claimed.cloned().map(Author::Member).or_else(|| self.authors[*part].clone());
         author.unwrap_or_else(|| self.parts[*part].origin.unknown())

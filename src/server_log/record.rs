@@ -73,8 +73,11 @@ impl<'a> Record<'a> {
 
     /// The fast path, for JSON exactly as zap writes it.
     fn zap_json(text: &'a str) -> Option<Self> {
-        let (level, rest) = split_string(text.strip_prefix(r#"{"level":""#)?)?;
-        let (time, rest) = Time::split(rest.strip_prefix(r#","ts":""#)?)?;
+        let rest = text.strip_prefix(r#"{"level":""#)?;
+        // The name of a level has four or five letters.
+        let (level, rest) =
+            rest.split_at_checked(4 + usize::from(*rest.as_bytes().get(4)? != b'"'))?;
+        let (time, rest) = Time::split(rest.strip_prefix(r#"","ts":""#)?)?;
         let rest = rest.strip_prefix(r#"","logger":"raft"#).unwrap_or(rest);
         let (caller, rest) = split_string(rest.strip_prefix(r#"","caller":""#)?)?;
         let rest = rest.strip_prefix(r#","msg":""#)?;

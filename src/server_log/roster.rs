@@ -50,7 +50,7 @@ impl Roster {
         let clusters = BTreeSet::from_iter(writers.iter().filter_map(|it| it.claim.cluster));
         let mut roster = Self {
             by_writer: vec![None; writers.len()],
-            interleaved: !all.mixed_runs.is_empty(),
+            interleaved: !all.mixed_streams.is_empty(),
             has_several_clusters: clusters.len() > 1,
             names,
             addresses: all.addresses.clone(),

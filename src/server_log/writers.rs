@@ -9,7 +9,8 @@
 //!  writer  the records of a part that state the same name and ID, which is usually none
 //! ```
 //!
-//! A run is mixed if two members wrote to it at once. Neighbors prove nothing in a mixed run.
+//! A stream is mixed if two members wrote to one of its runs at once. Neighbors then prove nothing,
+//! not even in the other runs, which in an unsorted export are only a few lines long.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, LazyLock};
@@ -35,6 +36,8 @@ const START_TIME: Duration = Duration::from_secs(10);
 /// Where a stream comes from.
 #[derive(Debug)]
 pub(super) struct Origin {
+    /// The first part of the stream.
+    pub(super) stream: usize,
     pub(super) file: Arc<str>,
     /// See [`file_family`].
     pub(super) family: String,
@@ -115,7 +118,7 @@ pub(super) struct Cursor {
 pub(super) struct Writers {
     pub(super) parts: Vec<Part>,
     pub(super) writers: Vec<Writer>,
-    pub(super) mixed_runs: BTreeSet<usize>,
+    pub(super) mixed_streams: BTreeSet<usize>,
     index: BTreeMap<(usize, Claim, Option<usize>), usize>,
     /// The `host:port` of each member's peer URL.
     pub(super) addresses: BTreeMap<u64, String>,
@@ -125,7 +128,12 @@ pub(super) struct Writers {
 impl Writers {
     pub(super) fn open(&mut self, file: &Arc<str>, source: &str) -> Cursor {
         let source = truncate(source, MAX_NAME_BYTES).to_owned();
-        let origin = Origin { file: file.clone(), family: file_family(file), source };
+        let origin = Origin {
+            stream: self.parts.len(),
+            file: file.clone(),
+            family: file_family(file),
+            source,
+        };
         self.add_part(origin.into(), self.parts.len())
     }
 
@@ -154,7 +162,7 @@ impl Writers {
     }
 
     pub(super) fn mark_mixed(&mut self, cursor: &Cursor) {
-        self.mixed_runs.insert(self.parts[cursor.part].run);
+        self.mixed_streams.insert(self.parts[cursor.part].origin.stream);
     }
 
     pub(super) fn run_of(&self, writer: usize) -> usize {
@@ -176,7 +184,11 @@ impl Writers {
                 latest < first && first.min(time).since(latest) > MAX_DISORDER
             }
         });
-        if has_turned {
+        // An unsorted export turns all the time, but its labels still prove the member.
+        let has_room = || {
+            self.parts[cursor.part].origin.source.is_empty() || self.writers.len() < MAX_ENTRIES / 2
+        };
+        if has_turned && has_room() {
             self.split(cursor, self.parts.len());
         }
         cursor.clocks[clock].get_or_insert((time, time)).1 = time;

@@ -44,6 +44,7 @@ fn a_record_without_proof_has_no_member() {
         identify(1, 1) + &sync + &identify(6, 1) + &identify(7, 2) + &identify(8, 1),
         start(3, "a", "") + &start(4, "b", "") + &sync,
         rotated(1) + &sync,
+        identify(7, 1) + &identify(9, 2) + &sync + &identify(6, 1),
     ] {
         let report = report(&log);
         assert_eq!(rows(&report["problems"], "member"), ["unknown"], "{log}");
