@@ -98,6 +98,28 @@ pub(crate) struct Location {
     pub(crate) cause: Option<Cause>,
     /// The ID of the cluster that answered at the member's own URL, if it is not this one.
     pub(crate) other_cluster: Option<u64>,
+    /// Whether a connection to one of the member's own URLs reached a server. `None` if none was tried.
+    own_url_connects: Option<bool>,
+}
+
+impl Location {
+    /// Returns whether the member was not reached because none of its own URLs connects.
+    pub(crate) fn is_out_of_reach(&self) -> bool {
+        self.status.is_err() && self.own_url_connects == Some(false)
+    }
+}
+
+/// The hint for a machine that [`is_outside`].
+pub(crate) const OUTSIDE_HINT: &str =
+    "use --pod or --container, or forward a port to each member and list them all in --endpoints";
+
+/// Returns whether this machine is outside the members' network, as behind a tunnel: no member's own
+/// URL connects, not even that of a member that answers. The silence of the others then says nothing.
+pub(crate) fn is_outside<'l>(locations: impl IntoIterator<Item = &'l Location>) -> bool {
+    let tried: Vec<_> = locations.into_iter().filter(|it| it.own_url_connects.is_some()).collect();
+    tried.iter().all(|it| it.own_url_connects == Some(false))
+        && tried.iter().any(|it| it.status.is_ok())
+        && tried.iter().any(|it| it.status.is_err())
 }
 
 impl Topology {
@@ -239,7 +261,11 @@ impl Topology {
             None if member.client_ur_ls.is_empty() => Err("it has no client URL".to_owned()),
             None => Err("none of its client URLs uses TLS".to_owned()),
         };
+        let to_own_urls = tried.iter().filter(|probe| is_own(probe));
         Location {
+            own_url_connects: to_own_urls
+                .map(|(_, status)| !status.as_ref().is_err_and(found_no_server))
+                .max(),
             endpoint: found.map(|probe| probe.0.clone()).unwrap_or_default(),
             status,
             cause: found.and_then(|(_, status)| cause(status.as_ref().err()?)),
@@ -296,6 +322,11 @@ pub(crate) fn same_address(a: &str, b: &str) -> bool {
 
 fn cause(error: &Error) -> Option<Cause> {
     error.failures().into_iter().next().map(|failure| failure.cause)
+}
+
+fn found_no_server(error: &Error) -> bool {
+    use Cause::{ConnectTimedOut, Refused, Resolve, Socket};
+    matches!(cause(error), Some(Resolve { .. } | Refused | ConnectTimedOut(_) | Socket(_)))
 }
 
 /// Describes the failure of a request to one endpoint, without naming the endpoint.

@@ -62,7 +62,7 @@ fn version_hint(text: &str) -> Option<&'static str> {
     CALLS.iter().find(|(name, _)| text.contains(name)).map(|(_, version_hint)| *version_hint)
 }
 
-fn hint(error: &client::Error) -> Option<&'static str> {
+pub(super) fn hint(error: &client::Error) -> Option<&'static str> {
     match error {
         client::Error::MixedClusters(_) | client::Error::SplitCluster { .. } => {
             return Some("list the endpoints of only one cluster");

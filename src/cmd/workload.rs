@@ -1,7 +1,9 @@
-//! The flags of `ekutl` that select a container or a Pod, and the errors of that lookup.
+//! The flags of `ekutl` that select a container or a Pod, and the reading of its logs.
 
-use super::{Error, Exit, config};
-use crate::container::{self, Runner, Selector, Workload};
+use super::output::warn;
+use super::{Error, Exit, config, member_config};
+use crate::container::{self, Runner, Selector, Service, Workload};
+use crate::diagnostic::Diagnostic;
 use crate::server_log::LogReader;
 
 /// The hint for a command that found no etcd.
@@ -48,5 +50,28 @@ pub(super) fn read_logs(
     for (name, log) in workload.logs(max_lines)? {
         reader.read(&name, log);
     }
+    Ok(())
+}
+
+/// Reads the logs of `workload` and of the other members. Fails only if none can be read.
+pub(super) fn read_cluster_logs(workload: Workload, reader: &mut LogReader) -> Result<(), Error> {
+    let mut members = vec![member_config::service(workload)];
+    match member_config::peers(&members[0]) {
+        Ok(peers) => members.extend(peers),
+        Err(error) => warn(format_args!("cannot look for other members: {error}")),
+    }
+    let mut failures = Vec::new();
+    for Service { workload, .. } in &members {
+        failures.extend(read_logs(workload, None, reader).err());
+        let state = workload.state();
+        if !state.is_running || state.restarts > 0 {
+            let hint = format!("`ekutl doctor {}` looks for the cause", workload.quoted_flags());
+            warn(Diagnostic::new(format_args!("{workload} {}", state.history())).hint(hint));
+        }
+    }
+    if failures.len() == members.len() {
+        return Err(Error::with(Exit::Error, failures.swap_remove(0)));
+    }
+    failures.iter().for_each(warn);
     Ok(())
 }

@@ -2,6 +2,7 @@
 
 use std::fs::{self, File};
 use std::io::{self, Read as _};
+use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
 use serde_json::Value;
@@ -115,6 +116,12 @@ impl Container {
         // This path contains the container's ID, so no other machine has it.
         text(&self.inspect["HostnamePath"]).is_some_and(|path| Path::new(path).exists())
             && matches!(self.remote_host(), Ok(None))
+    }
+
+    /// Returns whether the container's user IDs differ from the host's, as on a rootless engine.
+    pub(crate) fn maps_users(&self) -> bool {
+        let file = text(&self.inspect["HostnamePath"]).and_then(|path| fs::metadata(path).ok());
+        file.is_some_and(|file| file.uid() != 0)
     }
 
     /// Returns the host of an engine that runs on another machine.

@@ -5,6 +5,8 @@ use serde_json::Value;
 
 use super::etcd_container;
 use super::workload::{items, text};
+use crate::calendar::utc_minute;
+use crate::text::count;
 
 /// The output of a probe is left out, because it can repeat a command line with a password.
 #[derive(Debug, Clone, Default)]
@@ -88,6 +90,23 @@ impl State {
             failing_check: is_unready.then_some(probe),
             fatal_probe: None,
         }
+    }
+
+    /// Continues a sentence about the container with its state, its restarts and its last exit.
+    pub(crate) fn history(&self) -> String {
+        let mut text = match self.is_running {
+            true => "runs".to_owned(),
+            false => format!("is not running ({})", self.status),
+        };
+        if self.restarts > 0 {
+            text += &format!(" after {}", count(self.restarts, "restart"));
+        }
+        if let Some(exit) = self.last_exit {
+            text += &format!(", and its last run ended with exit code {}", exit.code);
+            text.extend(exit.is_out_of_memory.then_some(" (OOMKilled)"));
+            text.extend(exit.time.map(|time| format!(" on {}", utc_minute(time.timestamp()))));
+        }
+        text
     }
 
     pub(super) fn with_events(mut self, manifest: &Value, events: &Value) -> Self {

@@ -253,12 +253,13 @@ impl ClusterPin {
         self.warn_once(text.clone(), &text.into());
     }
 
-    pub(super) fn warn_about_delay(&self, slow: &Candidate, waited: Duration) {
+    /// `is_listed` says whether the user listed the endpoint, and so can leave it out.
+    pub(super) fn warn_about_delay(&self, slow: &Candidate, is_listed: bool, waited: Duration) {
         let is_down = matches!(slow.standing, Standing::Silent | Standing::Unreachable(_));
         let problem = if is_down { "did not respond" } else { "responded late" };
         // A member that is only slow is still needed for failover.
-        let hint =
-            is_down.then_some("if that is normal on this machine, leave it out of --endpoints");
+        let hint = (is_down && is_listed)
+            .then_some("if that is normal on this machine, leave it out of --endpoints");
         let (endpoint, seconds) = (&slow.endpoint, waited.as_secs_f64());
         let warning =
             Diagnostic::new(format!("waited {seconds:.1} s for {endpoint}, which {problem}"))

@@ -163,7 +163,8 @@ async fn identify(
     if let Some(waited) = first_answer.map(|at| at.elapsed()).filter(|it| *it >= NOTICEABLE_WAIT) {
         for (at, each) in candidates.iter().enumerate() {
             if slow.contains(&at) || matches!(each.standing, Standing::Silent) {
-                client.core.pin.warn_about_delay(each, waited);
+                let is_listed = client.service_at(&each.endpoint).is_none();
+                client.core.pin.warn_about_delay(each, is_listed, waited);
             }
         }
     }

@@ -169,7 +169,7 @@ pub struct Globals {
         hide_short_help = true
     )]
     pub discovery_srv_name: String,
-    /// Use the connection settings saved under this name
+    /// Use saved connection settings (see also --container and --pod)
     #[arg(
         long,
         global = true,

@@ -26,7 +26,10 @@ const CONNECTION_FLAGS: [&str; 6] = [
 pub(in crate::cmd) fn load_workload(workload: &Workload) -> Result<Settings, Error> {
     let (mut settings, launch) = read(workload);
     match workload {
-        Workload::Container(container) => settings.is_remote = !container.shares_files(),
+        Workload::Container(container) => {
+            settings.is_remote = !container.shares_files();
+            settings.user_id.take_if(|_| container.maps_users());
+        }
         Workload::Pod(pod) => match pod.state_with_events() {
             Ok(state) => settings.state = Some(state),
             Err(error) => settings.skipped.push(format!("the Pod's events: {error}")),

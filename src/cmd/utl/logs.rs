@@ -13,6 +13,7 @@ use super::cli::unused_timeout;
 use super::{Context, Exit};
 use crate::cmd::output::fit::terminal_width;
 use crate::cmd::output::{Format, ShowError};
+use crate::cmd::workload::{CONTAINER_HINT, WorkloadArgs, read_cluster_logs};
 use crate::cmd::{Error, Progress, formats, period};
 use crate::server_log::{self, LogReader, Options, Time};
 use crate::signals::TerminationHook;
@@ -28,7 +29,7 @@ use crate::signals::TerminationHook;
     override_usage = "logs [file...]",
     after_help = "Exit codes: 0 if the input was read, 1 if a file cannot be opened, 2 if the \
         input has no etcd record.",
-    after_long_help = "  ekutl logs m1.log m2.log m3.log.gz\n  \
+    after_long_help = "  ekutl logs m1.log m2.log m3.log.gz\n  ekutl logs --pod apisix/etcd-0\n  \
         journalctl -u etcd | ekutl logs --since '2h ago'",
     arg = unused_timeout(),
     arg = formats::json_report()
@@ -43,6 +44,8 @@ pub(super) struct LogsArgs {
     /// Print every row
     #[arg(long)]
     all: bool,
+    #[command(flatten)]
+    workload: WorkloadArgs,
     #[arg(hide = true)]
     args: Vec<PathBuf>,
 }
@@ -62,12 +65,17 @@ pub(super) fn run(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error>
     if args.since.zip(args.until).is_some_and(|(since, until)| since > until) {
         return Err(Error::usage("--since is later than --until"));
     }
+    if args.workload.is_given() && !args.args.is_empty() {
+        return Err(Error::usage("--container and --pod cannot be used with files"));
+    }
+    let workload = args.workload.find(Exit::Error)?;
     let stdin = [PathBuf::from("-")];
-    let paths = if args.args.is_empty() { &stdin[..] } else { &args.args };
+    let paths = if args.args.is_empty() && workload.is_none() { &stdin[..] } else { &args.args };
     let is_typed = paths.contains(&stdin[0]) && io::stdin().is_terminal();
     if is_typed && args.args.is_empty() {
         return Err(Error::usage("logs takes files, directories or a pipe")
-            .hint("for example, run `journalctl -u etcd | ekutl logs`"));
+            .hint("for example, run `journalctl -u etcd | ekutl logs`")
+            .hint(CONTAINER_HINT));
     }
     // The report prints whole seconds, and a time that is copied from it must include its row.
     let until = args.until.map(Time::end_of_whole_second);
@@ -75,6 +83,9 @@ pub(super) fn run(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error>
     let mut reader = LogReader::new(options);
     reader.unpack_archives(context.reader.options.clone());
     let _cleanup = TerminationHook::install(crate::input::remove_all_before_exit);
+    if let Some(workload) = workload {
+        read_cluster_logs(workload, &mut reader)?;
+    }
     let progress =
         if is_typed { Progress::default() } else { Progress::start(context.mode, "reading") };
     reader.read_paths(paths, &|done, total| {

@@ -129,7 +129,9 @@ pub(super) fn server_problems(
     let problems = found.into_iter().filter(|defect| !local.explains(defect)).map(|defect| {
         let alternative = match defect {
             Defect::UnknownAuthority => "pass its CA with --cacert, or ",
-            Defect::WrongName { .. } => "use one of its names in --endpoints, or ",
+            Defect::WrongName { .. } => {
+                "use one of its names in --endpoints or --tls-server-name, or "
+            }
             _ => "",
         };
         let problem = Problem::in_file(defect, "--cert-file");

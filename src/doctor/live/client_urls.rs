@@ -28,12 +28,14 @@ enum Verdict {
 }
 
 pub(super) async fn examine(client: &Client, topology: &Topology, found: &[Member]) -> ClientUrls {
+    let is_outside = found.iter().any(|member| member.is_out_of_reach);
     let listed = topology.members.iter().zip(found);
     let urls: Vec<_> = listed
         .flat_map(|(listed, found)| listed.client_ur_ls.iter().map(move |url| (listed, found, url)))
         .collect();
-    let verdicts =
-        urls.iter().map(|(listed, found, url)| judge(client, topology, listed, found, url));
+    let verdicts = urls
+        .iter()
+        .map(|(listed, found, url)| judge(client, topology, listed, found, url, is_outside));
     let mut result = ClientUrls::default();
     for ((.., url), verdict) in urls.iter().zip(join_all(verdicts).await) {
         match verdict {
@@ -53,6 +55,7 @@ async fn judge(
     listed: &pb::Member,
     found: &Member,
     url: &str,
+    is_outside: bool,
 ) -> Verdict {
     let all = || topology.members.iter();
     let owners: Vec<_> = all().filter(|each| advertises(each, url)).collect();
@@ -66,7 +69,7 @@ async fn judge(
     if all().flat_map(|each| &each.peer_ur_ls).any(|peer| same_address(peer, url)) {
         return wrong("is a peer URL");
     }
-    if found.state.is_err() {
+    if found.state.is_err() || found.workload.is_some() || is_outside {
         return Verdict::Unknown;
     }
     if same_address(&found.endpoint, url) {

@@ -41,6 +41,12 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
             );
     }
     let Some(spare) = active.checked_sub(needed) else {
+        if survey.is_outside() && active > 0 {
+            return finding(
+                Severity::Ok,
+                format!("a linearizable read proves a quorum; {count} to this machine"),
+            );
+        }
         return finding(Severity::Warning, format!("unconfirmed: there is a leader, and {count}"))
             .hint("try again with a working address for every member in --endpoints");
     };

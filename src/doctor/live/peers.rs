@@ -158,7 +158,9 @@ pub(super) fn peer_urls(survey: &Survey) -> Finding {
             finding(Severity::Ok, &format!("{} accept connections", names(&open))),
             &without(&survey.members, &open),
         ),
-        (true, is_untried) if is_untried || current_voters(survey).len() > 1 => {
+        (true, is_untried)
+            if is_untried || survey.is_outside() || current_voters(survey).len() > 1 =>
+        {
             finding(Severity::Skipped, "this machine cannot reach the peer URLs")
         }
         _ => {

@@ -91,6 +91,10 @@ pub(super) async fn examine(client: &Client, members: &mut [Member]) {
 }
 
 async fn peer_port(client: &Client, member: &Member, has_peers: bool, by: Instant) -> PeerPort {
+    // The peer URLs of a container or a Pod mean something else on this machine.
+    if member.workload.is_some() {
+        return PeerPort::default();
+    }
     // The loopback address of a remote member would lead to this machine.
     let is_local = |url: &String| Endpoint::parse(url, false).is_local();
     let is_local = is_local(&member.endpoint) && client.endpoints().iter().any(is_local);

@@ -1,10 +1,11 @@
 //! Says why a member does not answer, and advises a replacement only where that would help.
 
+use super::activity::link;
 use super::finding::{Finding, Severity};
 use super::membership::replace;
 use super::survey::{Member, Survey, names};
 use crate::client::Cause;
-use crate::client::members::same_address;
+use crate::client::members::{OUTSIDE_HINT, same_address};
 
 pub(super) const CHECK: &str = "reachability";
 
@@ -80,6 +81,13 @@ impl Trouble {
         }
     }
 
+    fn workload_hint(self, member: &Member) -> Option<String> {
+        use Trouble::{NoRoute, NotJoined, NotStarted, Refused, Unknown, WrongAddress};
+        let flags = member.workload.as_ref()?.quoted_flags();
+        matches!(self, NoRoute | NotJoined | NotStarted | Refused | Unknown | WrongAddress)
+            .then(|| format!("run `ekutl doctor {flags}`"))
+    }
+
     fn hint(self, member: &Member) -> &'static str {
         match self {
             Self::OtherCluster(_) => {
@@ -126,14 +134,16 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
     let mut down: Vec<_> =
         survey.unreachable().into_iter().map(|it| (it, Trouble::of(it, survey))).collect();
     down.sort_by_key(|(_, trouble)| trouble.may_need_replacement());
-    let mut findings = Vec::new();
+    down.retain(|(member, _)| !member.is_out_of_reach);
+    let mut findings = check_from_outside(survey);
     for (member, trouble) in &down {
         let Err(reason) = &member.state else { continue };
         let hint = match survey.alarmed("CORRUPT").contains(&member.id) {
             true => {
                 "a CORRUPT alarm names it, so read the advice for that alarm before you start it"
+                    .to_owned()
             }
-            false => trouble.hint(member),
+            false => trouble.workload_hint(member).unwrap_or(trouble.hint(member).to_owned()),
         };
         findings.push(finding(Severity::Error, trouble.message(member, reason)).hint(hint));
     }
@@ -144,6 +154,7 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
     // Replace all of them in one plan, because etcd refuses to add a member while a voter is down.
     let lost = with(Trouble::may_need_replacement);
     if !lost.is_empty()
+        && !survey.is_outside()
         && survey.can_spare(&lost)
         && !survey.data_is_in_doubt()
         && let Some(last) = findings.pop()
@@ -185,6 +196,24 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
     if findings.is_empty() {
         let message = format!("{0} of {0} members respond", survey.members.len());
         findings.push(finding(Severity::Ok, message));
+    }
+    findings
+}
+
+/// Reports the members whose URLs this machine cannot use. Only their peers can tell that one is down.
+fn check_from_outside(survey: &Survey) -> Vec<Finding> {
+    let mut hidden: Vec<_> = survey.members.iter().filter(|it| it.is_out_of_reach).collect();
+    if hidden.is_empty() {
+        return Vec::new();
+    }
+    let message =
+        format!("this machine is outside the cluster's network (not checked: {})", names(&hidden));
+    let mut findings = vec![Finding::new(CHECK, Severity::Skipped, message).hint(OUTSIDE_HINT)];
+    hidden.retain(|member| survey.samples().all(|(_, sample)| link(sample, member) == [false; 2]));
+    if !hidden.is_empty() && survey.samples().next().is_some() {
+        let message = format!("no member that answers has a peer connection to {}", names(&hidden));
+        let hint = "run `ekutl doctor` for each one: with --pod or --container, or on its node";
+        findings.push(Finding::new(CHECK, Severity::Error, message).hint(hint));
     }
     findings
 }

@@ -15,8 +15,11 @@ use super::peers::{self, PeerState};
 use super::ports::{self, PeerPort};
 use super::upgrade::fetch_flags;
 use crate::analysis::LeaseSpace;
-use crate::client::members::{Topology, display_name, header, reason, same_address};
+use crate::client::members::{
+    Location, Topology, display_name, header, is_outside, reason, same_address,
+};
 use crate::client::{Cause, Client, Error, prometheus};
+use crate::container::Workload;
 use crate::doctor::repair::Site;
 use crate::doctor::upgrade::{Flags, Release};
 use crate::ops::space::{lease_space, quota_of};
@@ -70,6 +73,10 @@ pub(crate) struct Member {
     pub(crate) is_seed: bool,
     /// How the member runs. The survey cannot see that, so its caller fills it in.
     pub(crate) site: Site,
+    /// The container or Pod that `endpoint` stands for.
+    pub(crate) workload: Option<Workload>,
+    /// The member may be healthy, because this machine is outside its network.
+    pub(super) is_out_of_reach: bool,
     pub(super) has_started: bool,
     /// The member runs, but it has no leader and does not accept the login token.
     pub(super) is_cut_off: bool,
@@ -109,6 +116,10 @@ impl Survey {
 
     pub(super) fn unreachable(&self) -> Vec<&Member> {
         self.members.iter().filter(|member| member.state.is_err()).collect()
+    }
+
+    pub(super) fn is_outside(&self) -> bool {
+        self.members.iter().any(|member| member.is_out_of_reach)
     }
 
     pub(crate) fn member(&self, id: u64) -> Option<&Member> {
@@ -268,8 +279,11 @@ impl State {
 /// Fails only if none of the client's endpoints reports its status.
 pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Result<Survey, Error> {
     let topology = Topology::discover(client).await?;
+    let locations = join_all(topology.members.iter().map(|it| topology.locate(client, it))).await;
+    let is_outside = is_outside(&locations);
+    let located = topology.members.iter().zip(locations);
     let mut members =
-        join_all(topology.members.iter().map(|member| locate(client, &topology, member))).await;
+        join_all(located.map(|(it, at)| describe(client, &topology, it, at, is_outside))).await;
     let mut failed_endpoints = Vec::new();
     let mut unlisted_endpoints = Vec::new();
     for (seed, status) in &topology.seeds {
@@ -314,8 +328,13 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     })
 }
 
-async fn locate(client: &Client, topology: &Topology, listed: &pb::Member) -> Member {
-    let location = topology.locate(client, listed).await;
+async fn describe(
+    client: &Client,
+    topology: &Topology,
+    listed: &pb::Member,
+    location: Location,
+    is_outside: bool,
+) -> Member {
     let is_cut_off = location.status.is_err()
         && !matches!(location.cause, Some(Cause::Silent(_) | Cause::ConnectTimedOut(_)))
         && !location.endpoint.is_empty()
@@ -323,6 +342,8 @@ async fn locate(client: &Client, topology: &Topology, listed: &pb::Member) -> Me
     Member {
         id: listed.id,
         name: display_name(listed),
+        workload: client.service_at(&location.endpoint).map(|it| it.workload.clone()),
+        is_out_of_reach: is_outside && location.is_out_of_reach(),
         endpoint: location.endpoint,
         is_learner: listed.is_learner,
         is_seed: topology.seeds.iter().any(|seed| topology.reaches(seed, listed)),

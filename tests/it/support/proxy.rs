@@ -16,7 +16,7 @@ struct Rule {
     closed: bool,
 }
 
-/// A proxy for one address. Dropping it stops the proxy.
+/// A running proxy. Dropping it stops the proxy.
 pub(crate) struct Proxy {
     pub(crate) address: SocketAddr,
     rule: watch::Sender<Rule>,
@@ -27,6 +27,11 @@ pub(crate) struct Proxy {
 
 impl Proxy {
     pub(crate) async fn start(to: SocketAddr) -> Self {
+        Self::balance(vec![to]).await
+    }
+
+    /// Passes each new connection to the next of `targets`.
+    pub(crate) async fn balance(targets: Vec<SocketAddr>) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         let rule = watch::Sender::new(Rule::default());
@@ -35,7 +40,7 @@ impl Proxy {
         let mut tasks = JoinSet::new();
         tasks.spawn(async move {
             let mut running = JoinSet::new();
-            loop {
+            for to in targets.into_iter().cycle() {
                 let (socket, _) = listener.accept().await.unwrap();
                 while running.try_join_next().is_some() {}
                 let has_bytes = has_bytes_tx.clone();

@@ -13,7 +13,7 @@ use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{Format, OutputOptions, Show, fit, humanize, single_line, table};
 use crate::cmd::{Error, Exit, Mode, formats};
-use crate::container::{Routes, Workload};
+use crate::container::Routes;
 use crate::doctor::live::{
     self, Command, Finding, LocalCertificates, Member, Severity, Survey, SurveyOptions,
 };
@@ -109,6 +109,9 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
         let mut findings = local.check(false, now());
         let outage = live::explain_outage(&client, &failures, &args.metrics_urls, &local, now());
         findings.extend(session.block_on(outage));
+        if setup.routes.target().is_some() {
+            return with_findings(failure, findings);
+        }
         let hints = [
             (!setup.globals.user.is_empty())
                 .then_some("a password login needs a quorum; check that most members are running"),
@@ -139,12 +142,8 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
     if report.severity() == Severity::Error { Err(Error::reported(Exit::Error)) } else { Ok(()) }
 }
 
-fn workload_of<'r>(member: &Member, routes: &'r Routes) -> Option<&'r Workload> {
-    routes.services().find(|it| it.endpoint() == member.endpoint).map(|it| &it.workload)
-}
-
 fn site_of(member: &Member, routes: &Routes, ca: Option<&Path>) -> Site {
-    match (workload_of(member, routes), routes.target()) {
+    match (&member.workload, routes.target()) {
         (Some(workload), _) => Site::of(workload),
         (None, Some(other)) => Site::of(&other.workload).of_peer(),
         (None, None) => {
@@ -202,7 +201,7 @@ impl Report {
             };
             let via = via.iter().filter_map(|id| self.survey.member(*id));
             let names: Vec<_> = via.clone().map(|member| self.selector(member)).collect();
-            let workload = via.clone().find_map(|member| workload_of(member, &self.routes));
+            let workload = via.clone().find_map(|member| member.workload.as_ref());
             let mut flags = if let Some(workload) = workload {
                 [workload.flags(), vec!["--member".to_owned(), names.join(",")]].concat()
             } else if use_context {
@@ -344,6 +343,7 @@ fn credential_flags(globals: &Globals) -> Vec<String> {
     {
         flags.extend(path.as_ref().map(|path| format!("--{name}={}", path.display())));
     }
+    flags.extend(globals.tls_server_name.iter().map(|name| format!("--tls-server-name={name}")));
     if !globals.insecure_transport {
         flags.push("--insecure-transport=false".to_owned());
     }

@@ -142,12 +142,17 @@ fn health(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
             list.push(verdict(&sessions[checked.at], &targets[checked.at], checked));
         }
     });
-    let failure_lines: String =
-        list.iter().filter(|each| !each.error.is_empty()).map(Health::complaint).collect();
+    let unchecked: Vec<_> =
+        targets.iter().filter(|it| it.is_out_of_reach).map(|it| it.endpoint.as_str()).collect();
+    let has_failed = |it: &&Health| !it.error.is_empty() && !unchecked.contains(&&*it.endpoint);
+    let failure_lines: String = list.iter().filter(has_failed).map(Health::complaint).collect();
     context.show(&setup.output, &Healths(list))?;
     context.out.flush()?;
     if failure_lines.is_empty() {
-        return Ok(());
+        return match unchecked[..] {
+            [] => Ok(()),
+            _ => Err(Error::new(format!("not checked: {}", unchecked.join(", ")))),
+        };
     }
     if setup.output.format == Format::Simple {
         write_stderr(&failure_lines);

@@ -3,8 +3,10 @@
 use std::rc::Rc;
 
 use super::{CommandRuntime, Context, Setup};
-use crate::client::members::{Topology, display_name};
+use crate::client::members::{OUTSIDE_HINT, Topology, display_name, is_outside};
+use crate::cmd::output::write_stderr_line;
 use crate::cmd::{Error, Exit, Mode};
+use crate::diagnostic::Diagnostic;
 use crate::pb::etcdserverpb::{Member, MemberListRequest, ResponseHeader};
 
 /// An endpoint to act on.
@@ -16,11 +18,13 @@ pub(crate) struct Target {
     member: Option<Member>,
     /// Why no endpoint answers as `member`.
     problem: Option<String>,
+    /// The member may be healthy, because this machine is outside its network.
+    pub(crate) is_out_of_reach: bool,
 }
 
 impl Target {
     fn at(endpoint: String) -> Self {
-        Self { endpoint, member: None, problem: None }
+        Self { endpoint, member: None, problem: None, is_out_of_reach: false }
     }
 
     pub(crate) fn is_member(&self) -> bool {
@@ -93,7 +97,14 @@ impl Setup {
             return Ok(urls.map(Target::at).collect());
         }
         let located = session.call("Maintenance/Status", Topology::locate_all(&client, list));
-        let targets = session.block_on(located)?.into_iter().map(|(member, location)| Target {
+        let located = session.block_on(located)?;
+        let is_outside = is_outside(located.iter().map(|(_, location)| location));
+        if is_outside {
+            let text = "this machine is outside the cluster's network, so it cannot use the members' own URLs";
+            write_stderr_line(Diagnostic::warning(text).hint(OUTSIDE_HINT));
+        }
+        let targets = located.into_iter().map(|(member, location)| Target {
+            is_out_of_reach: is_outside && location.is_out_of_reach(),
             endpoint: Some(location.endpoint)
                 .filter(|endpoint| !endpoint.is_empty())
                 .unwrap_or_else(|| display_name(&member)),

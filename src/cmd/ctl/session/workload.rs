@@ -7,6 +7,7 @@ use crate::client::{self, Cause};
 use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::config::contexts::CLUSTER_FLAGS;
 use crate::cmd::output::{warn, write_stderr};
+use crate::cmd::rpc_error::{NO_LEADER, hint};
 use crate::cmd::workload::runner;
 use crate::cmd::{Error, Exit, member_config};
 use crate::container::{Selector, Service};
@@ -130,6 +131,14 @@ impl Session {
             cause if !cause.is_tls_failure() && matches!(error, client::Error::Unreachable(_)) => {
                 format!("`ekutl doctor {}` checks whether etcd runs", workload.quoted_flags())
             }
+            _ if hint(error) == Some(NO_LEADER) => format!(
+                "run `ekctl doctor {}`, or read possibly stale data with `get --consistency s`",
+                workload.quoted_flags()
+            ),
+            Cause::Silent(_) => format!(
+                "etcd answers only after it has joined a quorum; run `ekutl doctor {}`",
+                workload.quoted_flags()
+            ),
             _ => return None,
         })
     }

@@ -48,6 +48,8 @@ fn cluster(data: &str) -> Survey {
             site: Default::default(),
             has_started: true,
             is_cut_off: false,
+            is_out_of_reach: false,
+            workload: None,
             cause: None,
             other_cluster: None,
             server_certificate: None,

@@ -11,7 +11,8 @@ use super::findings::{Fault, Findings};
 use super::log::{Log, on};
 use super::member::Member;
 use super::{
-    Installer, Settings, certificates, failure, flags, host, membership, peers, pod, slowness,
+    Installer, Settings, certificates, failure, flags, host, membership, peers, pod, runtime,
+    slowness,
 };
 use crate::doctor::offline::diagnosis::assess;
 use crate::doctor::offline::{Diagnosis, EtcdVersion, Start, Step};
@@ -39,7 +40,7 @@ pub(crate) struct NodeReport {
     pub(crate) installer: Option<&'static str>,
     pub(crate) config_files: Vec<String>,
     pub(crate) logs: Vec<String>,
-    /// A process has locked the database.
+    /// A process has locked the database, or the container runtime reports that etcd runs.
     pub(crate) running: bool,
     pub(crate) skipped: Vec<String>,
     #[serde(skip)]
@@ -68,6 +69,7 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     let name = settings.text("name").or_else(|| evidence?.own_facts.name.as_deref());
     let name = name.filter(|name| !name.is_empty()).unwrap_or("this member");
     let directories = directories.as_ref().ok();
+    let is_up = evidence.is_some_and(|it| it.report.live) || runtime::is_up(settings, node.now);
     let member = Member {
         name,
         settings,
@@ -76,7 +78,7 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
             .map(|(data, wal)| wal.clone().unwrap_or_else(|| data.join("member/wal"))),
         subject,
         is_empty,
-        log: node.log.and_then(|report| Log::of(report, name, evidence, node.now)),
+        log: node.log.and_then(|report| Log::of(report, name, evidence, is_up, node.now)),
         now: node.now,
     };
     if node.log.is_some() && member.log.is_none() {
@@ -103,6 +105,9 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     if is_empty && !found.faults.iter().any(|fault| fault.kind.concerns_data()) {
         membership::check_empty(&member, &mut found);
     }
+    let is_explained =
+        !found.faults.is_empty() || !diagnosis.causes.is_empty() || member.has_failed();
+    runtime::check(&member, is_explained, &mut found);
     diagnosis.node = Some(NodeReport {
         installer: settings.installer.map(Installer::name),
         config_files: settings.files.iter().map(|file| file.display().to_string()).collect(),
@@ -129,7 +134,12 @@ fn diagnose_data(member: &Member<'_>, version: Option<EtcdVersion>) -> Diagnosis
         _ if member.is_empty && member.has_peers() => blank,
         _ if member.is_empty => Diagnosis { start: Start::Starts, ..blank },
         Some(subject) => assess(subject, version),
-        None => Diagnosis { verdict: "unknown", risk: "Unknown.".to_owned(), ..blank },
+        None => {
+            let is_ready =
+                member.settings.state.as_ref().is_some_and(|it| it.failing_check.is_none());
+            let start = if is_ready && member.is_running() { Start::Starts } else { blank.start };
+            Diagnosis { verdict: "unknown", risk: "Unknown.".to_owned(), start, ..blank }
+        }
     }
 }
 
@@ -142,13 +152,19 @@ fn check_log(member: &Member<'_>, log: &Log<'_>, data: &mut Diagnosis, found: &m
         && data.start < Start::Hangs
     {
         peers::check(member, log, found);
-        if found.faults.is_empty() && member.data().is_some() && !member.is_running() {
+        // A container runtime knows better than the log how the process ended.
+        if found.faults.is_empty()
+            && member.data().is_some()
+            && !member.is_running()
+            && member.settings.state.is_none()
+        {
             found.warnings.extend(match log.stopped() {
                 Some(time) => Some(format!(
                     "{name} was stopped{}, and its log shows no later start",
                     on(time)
                 )),
-                None if member.may_be_copy() => None,
+                // Nothing locks a copy, even while etcd runs.
+                None if member.may_be_copy() || !member.is_in_place() => None,
                 None => Some(format!(
                     "{name} is not running, and its log ends{} without an error; look for a kill \
                      or a reboot in `journalctl -k`",

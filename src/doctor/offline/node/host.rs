@@ -1,6 +1,6 @@
 //! Checks the file systems of the data, and etcd's access to its files.
 
-use std::fs::Metadata;
+use std::fs::{self, Metadata};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
@@ -58,6 +58,11 @@ fn mount_point(path: &Path) -> Option<PathBuf> {
 fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &mut Findings) {
     let Ok(stats) = statvfs(mount) else { return };
     let subject = format!("the file system of {}'s data ({})", member.name, mount.display());
+    // The doctor and etcd can have different mounts of one file system.
+    let is_read_only = stats.f_flag.contains(StatVfsMountFlags::RDONLY);
+    let is_read_only_for_etcd = is_read_only
+        && (member.failed_with(ProblemKind::StorageError)
+            || member.is_in_place() && has_read_only_superblock(mount));
     let mount = quote_path(mount);
     let free = if is_root { stats.f_bfree } else { stats.f_bavail }.saturating_mul(stats.f_frsize);
     let lacks_inodes = stats.f_files > 0 && stats.f_ffree == 0;
@@ -66,7 +71,7 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
     let has_next_segment = wal.any(|(name, file)| {
         name.ends_with(".tmp") && file.metadata().is_ok_and(|it| it.blocks() * 512 >= SEGMENT_BYTES)
     });
-    if stats.f_flag.contains(StatVfsMountFlags::RDONLY) && !member.may_be_copy() {
+    if is_read_only_for_etcd && !member.may_be_copy() {
         let repair = Step::new(
             "Look for disk errors in `dmesg`, and repair the file system if there are any. Then \
              make it writable.",
@@ -101,9 +106,21 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
             ));
         }
         if !member.may_be_copy() {
-            found.ruled_out.extend([ProblemKind::DiskFull, ProblemKind::StorageError]);
+            found.ruled_out.push(ProblemKind::DiskFull);
+            let is_writable = !is_read_only && member.settings.workload.is_none();
+            found.ruled_out.extend(is_writable.then_some(ProblemKind::StorageError));
         }
     }
+}
+
+/// Returns whether every mount of the file system at `mount` is read-only.
+fn has_read_only_superblock(mount: &Path) -> bool {
+    let table = fs::read("/proc/self/mountinfo").unwrap_or_default();
+    let table = String::from_utf8_lossy(&table);
+    // The fifth field is the mount point, and the last one has the superblock's options.
+    let point = mount.to_string_lossy().replace(' ', r"\040");
+    let line = table.lines().rfind(|line| line.split(' ').nth(4) == Some(&point));
+    line.and_then(|line| line.rsplit(' ').next()?.split(',').next()) == Some("ro")
 }
 
 fn check_access(member: &Member<'_>, data_dir: &Path, user: u32, found: &mut Findings) {

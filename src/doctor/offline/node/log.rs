@@ -24,6 +24,7 @@ impl<'a> Log<'a> {
         report: &'a Report,
         name: &str,
         data: Option<&Evidence>,
+        is_running: bool,
         now: Time,
     ) -> Option<Self> {
         let id = |member: &server_log::Member| member.id.map(|id| id.0);
@@ -38,7 +39,6 @@ impl<'a> Log<'a> {
             [only] if !id(only).is_some_and(is_peer) => Some(only),
             _ => None,
         })?;
-        let is_running = data.is_some_and(|data| data.report.live);
         Some(Self { report, member, is_running, end: if is_running { now } else { member.last } })
     }
 

@@ -51,12 +51,31 @@ impl Member<'_> {
     }
 
     pub(super) fn is_running(&self) -> bool {
+        let is_etcd =
+            self.settings.arguments.is_some() || self.log.is_some() || self.data().is_some();
         self.subject.is_some_and(|subject| subject.evidence.report.live)
+            || self.settings.state.as_ref().is_some_and(|it| it.is_running)
+                && is_etcd
+                && !self.has_failed()
+    }
+
+    /// Returns whether the log ends with an exit.
+    pub(super) fn has_failed(&self) -> bool {
+        self.log.as_ref().and_then(Log::failure).is_some()
+    }
+
+    /// Returns whether the settings or a lock show that the data directory is the one that etcd uses.
+    pub(super) fn is_in_place(&self) -> bool {
+        self.data_dir.is_some_and(|path| self.settings.has_data_dir(path))
+            || self.subject.is_some_and(|subject| subject.evidence.report.live)
     }
 
     /// Returns whether the files may be copies, with new owners and times.
     pub(super) fn may_be_copy(&self) -> bool {
+        let has_other_place = self.settings.is_remote || self.settings.data_dir().is_ok();
         self.settings.root.directory().is_some()
+            || self.subject.is_some_and(|subject| subject.archive.is_some())
+            || has_other_place && !self.is_in_place()
     }
 
     pub(super) fn failed_with(&self, kind: ProblemKind) -> bool {
@@ -71,11 +90,7 @@ impl Member<'_> {
         if let Some(data) = self.data() {
             return data.members.len() > 1;
         }
-        let entries = self.settings.list("initial-cluster");
-        let mut names = entries.iter().map(|entry| entry.split('=').next());
-        names.next().is_some_and(|first| names.any(|name| name != first))
-            || self.settings.text("initial-cluster-state") == Some("existing")
-            || ["discovery-srv", "discovery-token"].iter().any(|flag| self.settings.is_set(flag))
+        self.settings.has_peers()
     }
 
     /// Returns the URLs at which the peers dial this member.

@@ -19,6 +19,7 @@ mod peers;
 mod pod;
 mod reissue;
 mod root;
+mod runtime;
 mod settings;
 mod site;
 mod slowness;

@@ -6,6 +6,7 @@ use std::path::Path;
 use super::Installer;
 use super::findings::Findings;
 use super::member::Member;
+use crate::container::Workload;
 use crate::disk::parent_of;
 use crate::doctor::offline::{Start, Step};
 use crate::doctor::repair::{rename, unused};
@@ -18,9 +19,12 @@ pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
 
 fn check_mounts(member: &Member<'_>, found: &mut Findings) {
     let settings = member.settings;
+    // Kubernetes adds the mount of the service account by itself.
+    let has_volumes =
+        settings.mounts.iter().any(|it| !it.container.starts_with("/var/run/secrets"));
     let is_outside = |path: &&str| {
         path.starts_with('/')
-            && !settings.mounts.is_empty()
+            && (has_volumes || settings.workload.is_some())
             && !settings.mounts.iter().any(|mount| Path::new(path).starts_with(&mount.container))
     };
     for flag in settings.values.keys() {
@@ -30,7 +34,12 @@ fn check_mounts(member: &Member<'_>, found: &mut Findings) {
             "In {}, make --{flag} and a volume's mountPath agree, and check its hostPath.",
             settings.place()
         );
-        if flag.ends_with("-dir") {
+        // Docker keeps a container's files at a restart, and a Pod without volumes is disposable.
+        if !has_volumes || matches!(settings.workload, Some(Workload::Container(_))) {
+            found.warnings.extend(flag.ends_with("-dir").then(|| {
+                format!("--{flag} is {path}, which is on no volume, so a new container starts without it")
+            }));
+        } else if flag.ends_with("-dir") {
             let text = format!("{text}, so etcd loses that directory at every restart");
             let repair =
                 format!("If etcd runs, first save its data with `ekctl snapshot save`. {repair}");

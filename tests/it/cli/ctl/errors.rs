@@ -136,7 +136,7 @@ async fn each_cause_has_its_message_in_both_modes() {
         (
             "get k --endpoints=https://EP --cacert=DIR/ca.crt",
             named.endpoint(),
-            "Error: https://EP: the server certificate is valid for etcd-0.example, not \"127.0.0.1\"\nhint: use one of the certificate's names in --endpoints",
+            "Error: https://EP: the server certificate is valid for etcd-0.example, not \"127.0.0.1\"\nhint: use one of the certificate's names in --endpoints, or pass it with --tls-server-name",
             1,
             late,
             1,

@@ -1,4 +1,5 @@
 //! Tests on a private Docker host (`docker_*`) and on a private kubeadm node (`manual_kube_*`).
 
 mod reach_docker;
+mod reach_kube;
 mod repair;

@@ -36,5 +36,118 @@ fn docker_compose_service_needs_only_the_flag() {
         assert_eq!(host.bash("ekutl get color backup.db"), "color\nblue\n");
         let report = host.bash("ekutl doctor --container etcd");
         assert!(report.contains("etcd is running.") && report.contains("(sound)"), "{report}");
+        assert!(!report.contains("Not checked"), "{report}");
+
+        // Another etcd holds the advertised address on this machine.
+        host.bash("docker run -d --name other --network host $IMAGE_ETCD etcd");
+        host.wait_for("ekctl --container other put color red");
+        assert_eq!(host.bash("ekctl --container etcd get color"), "color\nblue\n");
+        let report = host.bash("ekctl --container etcd doctor --sample 0");
+        assert!(report.contains("ok       client-urls"), "{report}");
+        let report = host.bash("ekutl logs --container etcd --all");
+        assert!(report.contains("leader") && !report.contains("hunter2"), "{report}");
+
+        host.bash("docker-compose -p second up -d");
+        host.run("ekctl --container etcd get a").exits(2).warns("app-etcd-1, second-etcd-1");
+        host.run("ekctl --container none get a").exits(2).warns("has no container");
+    });
+}
+
+/// Runs a command that cannot see the engine's files, as on another machine.
+fn remotely(command: &str) -> String {
+    format!("unshare -m sh -c 'mount -t tmpfs none /var/lib/docker && {command}'")
+}
+
+#[test]
+#[ignore = "needs root and Docker's packages"]
+fn docker_data_is_read_through_its_volume_or_a_copy() {
+    host::docker(|host| {
+        start_service(host);
+        let doctor = "ekutl doctor --container etcd";
+        let check = |code, texts: &[&str]| {
+            for (line, data) in [(doctor, "/_data ("), (&remotely(doctor), "app-etcd-1:/etcd (")] {
+                let report = host.run(line).exits(code).stdout;
+                assert!(texts.iter().chain([&data]).all(|it| report.contains(it)), "{report}");
+                assert!(!report.contains("hunter2") && !report.contains("etcdkit-"), "{report}");
+            }
+        };
+        check(0, &["etcd is running."]);
+        let volume = "/var/lib/docker/volumes/app_data/_data";
+        let report = host.bash(&format!(
+            "docker logs app-etcd-1 2>log; cp -r {volume} copy; ekutl doctor copy --log log
+            mkdir view; unshare -m sh -c 'mount -o bind,ro {volume} view; ekutl doctor view --log log'"
+        ));
+        assert!(!report.contains("not running"), "{report}");
+
+        host.bash("docker stop app-etcd-1");
+        check(0, &["would start", "(exited)"]);
+        host.run("ekctl --container etcd get a").exits(2).warns("is not running (exited)");
+        host.bash(&format!(
+            "dd if=/dev/zero of={volume}/member/snap/db bs=8k count=1 conv=notrunc
+            docker start app-etcd-1"
+        ));
+        host.wait_for("test $(docker inspect -f '{{.RestartCount}}' app-etcd-1) -gt 5");
+        check(1, &["would not start"]);
+    });
+}
+
+#[test]
+#[ignore = "needs root and Docker's packages"]
+fn docker_settings_decide_how_a_container_is_reached() {
+    host::docker(|host| {
+        host.bash(
+            "printf '%s-client-urls: http://0.0.0.0:4001\n' listen advertise >etcd.yaml
+            docker run -d --name file -p 127.0.0.1::4001 -v $PWD:/conf $IMAGE_ETCD \
+                etcd --config-file /conf/etcd.yaml
+            docker run -d --name closed $IMAGE_ETCD etcd
+            docker run --name readonly -v data:/data:ro $IMAGE_ETCD etcd --data-dir /data || :
+            docker run --name typo $IMAGE_ETCD etdc || :",
+        );
+        host.wait_for("ekctl --container file put a 1");
+        host.bash("ekctl --container file watch a --rev 1 >events 2>&1 &");
+        host.wait_for("grep -x 1 events");
+        // The restart changes the published port.
+        host.bash("docker restart file");
+        host.wait_for("ekctl --container file put a 2; grep -x 2 events");
+        host.bash("ekutl doctor --container file");
+        host.run("ekctl --container closed get a").exits(2).warns("listens only on localhost");
+        for (name, cause) in [("readonly", "read-only"), ("typo", "cannot start")] {
+            let report = host.run(&format!("ekutl doctor --container {name}")).exits(1).stdout;
+            assert!(report.contains(cause), "{report}");
+        }
+    });
+}
+
+#[test]
+#[ignore = "needs root and Docker's packages"]
+fn docker_cluster_is_reached_by_name_or_through_one_port() {
+    host::docker(|host| {
+        host.bash(
+            "docker network create net
+            for n in 1 2 3; do docker run -d --name m$n --network net -p 127.0.0.1:400$n:2379 $IMAGE_ETCD \
+                etcd --name m$n --listen-client-urls http://0.0.0.0:2379 \
+                --advertise-client-urls http://m$n:2379 --listen-peer-urls http://0.0.0.0:2380 \
+                --initial-advertise-peer-urls http://m$n:2380 \
+                --initial-cluster m1=http://m1:2380,m2=http://m2:2380,m3=http://m3:2380
+            done",
+        );
+        let health = host.wait_for("ekctl --container m1 endpoint health --cluster");
+        assert_eq!(health.lines().count(), 3, "{health}");
+        let tunnel = "ekctl --endpoints 127.0.0.1:4001";
+        let report = host.bash(&format!("{tunnel} doctor"));
+        assert_eq!(report.matches("is outside").count(), 1, "{report}");
+        assert!(!report.contains("ekctl member"), "{report}");
+        host.run(&format!("{tunnel} endpoint health --cluster")).exits(1).warns("not checked");
+
+        host.bash("docker stop m3");
+        host.wait_for("ekctl --container m3 put color blue");
+        let report = host.run(&format!("{tunnel} doctor")).exits(1).stdout;
+        assert!(
+            report.contains("connection to m3") && !report.contains("ekctl member"),
+            "{report}"
+        );
+        let report = host.run("ekctl --container m1 doctor").exits(1).stdout;
+        assert!(report.contains("container m3 is not running"), "{report}");
+        assert!(!report.contains("--endpoints"), "{report}");
     });
 }

@@ -4,6 +4,7 @@ use super::scene::{grpc_proxy, run_at};
 use crate::support::cluster::Cluster;
 use crate::support::etcd::{newest, newest_version};
 use crate::support::process::{eventually, free_ports};
+use crate::support::proxy::Proxy;
 
 /// Restarts `m1` with other advertised client URLs.
 fn advertise(cluster: &Cluster, urls: &str) {
@@ -131,4 +132,16 @@ fn status_of_a_learner_uses_the_login_of_a_voter() {
         assert!(lines.contains(&learner), "{lines}");
     }
     status(&learner, "").exits(1).warns("a learner rejects password logins");
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn a_load_balancer_cannot_redirect_the_member_flag() {
+    let cluster = Cluster::launch(&newest(), 3, &["--unsafe-no-fsync"]);
+    advertise(&cluster, &format!("http://127.0.0.1:{}", free_ports(1)[0]));
+    let runtime = tokio::runtime::Runtime::new().unwrap();
+    let members = [1, 2, 0].map(|at| cluster.endpoint(at).parse().unwrap());
+    let balancer = runtime.block_on(Proxy::balance(members.into()));
+    run_at(&cluster, &balancer.endpoint(), "ekctl --member m1 defrag").ok();
+    assert_eq!([0, 1, 2].map(|at| cluster.log(at).contains("defragment")), [false, true, false]);
 }

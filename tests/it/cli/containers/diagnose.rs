@@ -1,0 +1,77 @@
+//! What `ekutl doctor` concludes from the state that a runtime reports.
+
+use serde_json::json;
+
+use super::scene::Scene;
+
+#[test]
+fn the_status_of_a_pod_decides_the_verdict() {
+    let scene = Scene::new();
+    let looping = json!({"waiting": {"reason": "CrashLoopBackOff"}});
+    let stable = json!({"running": {"startedAt": "2020-01-01T00:00:00Z"}});
+    let killed = json!({"exitCode": 137, "reason": "OOMKilled"});
+    // The kubelet can copy the end of the log into this message.
+    let failed = json!({"exitCode": 3, "reason": "Error", "message": "password hunter2"});
+    for (state, exit, code, field, text) in [
+        (&looping, &killed, 1, "causes", "out of memory"),
+        (&stable, &killed, 0, "warnings", "out of memory"),
+        (&looping, &failed, 1, "causes", "exit code 3"),
+        (&stable, &failed, 0, "warnings", "[]"),
+        (
+            &json!({"waiting": {"reason": "ErrImagePull"}}),
+            &json!(null),
+            1,
+            "causes",
+            "ErrImagePull",
+        ),
+    ] {
+        scene.pod(|pod| {
+            pod["status"]["containerStatuses"][0] = json!({
+                "name": "etcd", "restartCount": 4, "state": state, "lastState": {"terminated": exit},
+            });
+        });
+        let report = scene.run("ekutl doctor --pod etcd-0 -w json").exits(code);
+        assert!(report.json_lines()[0][field].to_string().contains(text), "{report:?}");
+        assert!(!report.stdout.contains("hunter2"), "{report:?}");
+    }
+}
+
+#[test]
+fn a_container_that_ran_out_of_memory_needs_a_repair() {
+    let scene = Scene::new();
+    scene.container(|it| {
+        it["State"] = json!({"Status": "exited", "ExitCode": 137, "OOMKilled": true})
+    });
+    let report = scene.run("ekutl doctor --container store").exits(1).stdout;
+    assert!(report.contains("OOMKilled"), "{report}");
+}
+
+#[test]
+fn local_files_are_not_taken_for_those_of_another_machine() {
+    let scene = Scene::new();
+    let here = scene.run("mkdir -p member/snap; echo damaged >member/snap/db; printf $PWD").ok();
+    scene.container(|it| it["Mounts"] = json!([{"Source": here, "Destination": "/data"}]));
+    scene.pod(|pod| {
+        pod["spec"]["volumes"] = json!([{"name": "data", "hostPath": {"path": here}}]);
+    });
+    for flags in ["--container store", "--pod etcd-0", "--config pod.json"] {
+        let report = scene.run(&format!("ekutl doctor {flags}")).ok();
+        assert!(report.contains("the data: --data-dir is /data, which is inside"), "{report}");
+    }
+}
+
+#[test]
+fn another_program_does_not_count_as_a_running_etcd() {
+    let scene = Scene::new();
+    scene.container(|it| it["Path"] = json!("nginx"));
+    let report = scene.run("ekutl doctor --container store").exits(2).stdout;
+    assert!(!report.contains("is running"), "{report}");
+}
+
+#[test]
+fn logs_reports_a_denied_request_and_rejects_files() {
+    let scene = Scene::new();
+    scene.program("kubectl", "[ $2 != pod ] || exec cat pod.json; echo forbidden >&2; exit 1");
+    scene.run("ekutl logs --pod etcd-0").exits(1).warns("Error: `kubectl logs etcd-0");
+    scene.run("ekutl logs --pod etcd-0 etcd.log").exits(128).warns("cannot be used with files");
+}
