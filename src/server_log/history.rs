@@ -225,6 +225,10 @@ impl History<'_> {
         let previous = std::mem::replace(&mut self.processes[member].term, sighting.term);
         self.leaders.was_reset |= sighting.term < previous && !sighting.is_coarse;
         self.leaders.add(sighting, span, self.processes[member].is_starting());
+        // In a mixed log of 3.4, a start has only an ID, and the record of readiness only a name.
+        if self.roster.interleaved && self.processes[member].is_starting() {
+            self.processes[member].is_down_on_purpose = false;
+        }
         // After a partition, the old connections can resume without a record. It is over when both
         // sides have learned of the same new term.
         let is_in_term = |member: usize| self.processes[member].term == sighting.term;

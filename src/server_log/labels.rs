@@ -26,6 +26,7 @@ pub(super) struct Labels {
 impl Labels {
     /// Takes a field such as `pod`, `kubernetes.pod_name` or `Pod Name`, and ignores other fields.
     pub(super) fn add(&mut self, name: &str, value: &str) {
+        let name = name.strip_suffix(".keyword").unwrap_or(name);
         let letters = name.chars().filter(char::is_ascii_alphanumeric);
         let name = String::from_iter(letters.map(|it| it.to_ascii_lowercase()));
         let name = name.strip_suffix("name").unwrap_or(&name);

@@ -11,11 +11,13 @@ const MAX_TEXT_BYTES: usize = 320;
 const MAX_RAW_BYTES: usize = 2048;
 
 /// Each pattern keeps its first and second group, and hides what is between them.
-static SECRETS: LazyLock<[Regex; 7]> = LazyLock::new(|| {
+static SECRETS: LazyLock<[Regex; 8]> = LazyLock::new(|| {
     [
         // The user and password of a URL, and its query
         r"(://)[^/ ]*(@)",
         r#"(://[^ ?]*\?)[^ "]+()"#,
+        // A password in base64 can contain a slash.
+        r#"(://)[^/ :\[]+:[0-9]*[^0-9/ ,"][^ ,"]*(@)"#,
         // The path of a discovery URL is its token.
         r#"(://[^ ]*discovery[^ /]*/)[^ "]+()"#,
         r#"((?i-u:password|passwd|token|secret)[A-Za-z_-]*"?(?:=|: ?))(?:"[^"]*"|[^ ]+)()"#,
@@ -46,9 +48,9 @@ static VALUES: LazyLock<[Regex; 4]> = LazyLock::new(|| {
     [
         // A request
         r#"(^|[ "<{])(?:header:[<{]|(?:key|name):\\*").*"#,
-        r"(_(?:PASSWORD|TOKEN|SECRET|KEY) (?:is )?)[^ ]+",
+        r"(_(?:PASSWORD|PASS|PWD?|TOKEN|SECRET|KEY):? (?:is )?)[^ ]+",
         // `user:password`, but not `host:port` or a URL
-        r"((?:^|[ (=])[A-Za-z][A-Za-z0-9_-]*:)(?:[0-9]*[A-Za-z!#$%&*@^_]|[0-9]{6})[^ ]*",
+        r"((?:^|[ (=])[A-Za-z][A-Za-z0-9_-]*:)(?:[0-9.+~?-]*[A-Za-z!#$%&*@^_]|[0-9]{6})[^ ]*",
         // The tokens of etcd, kubeadm and k3s, and other long random words
         r"(^|[^A-Za-z0-9])(?:eyJ|[A-Za-z]{16}\.[0-9]|[a-z0-9]{6}\.[a-z0-9]{16}|[A-Za-z0-9+]{24})[^ ]*",
     ]
@@ -57,7 +59,7 @@ static VALUES: LazyLock<[Regex; 4]> = LazyLock::new(|| {
 
 /// A quoted or assigned value. A cut line can lack the closing quote.
 static QUOTED: LazyLock<Regex> = LazyLock::new(|| {
-    compile(r#""(?:\\.|[^"\\])*"?|(?-u:\B)['`][^'`]*['`]?|(?-u:\b)[a-z_-]+=[^ "'\[]+"#)
+    compile(r#""(?:\\.|[^"\\])*"?|(?-u:\B)['`][^'`]*['`]?|(?-u:\b)[A-Za-z0-9_-]+=[^ "'\[]+"#)
 });
 /// Those of them that may be shown: an empty text, a path, an address, or systemd's exit status.
 static PLAIN: LazyLock<Regex> = LazyLock::new(|| {

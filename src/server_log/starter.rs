@@ -153,6 +153,10 @@ impl Starters {
             add(&mut source.client_errors, span());
         }
         // Such a script can also wait forever, with a warning that says for what.
+        // A later step shows that it did not wait.
+        if is_script && text.contains(" INFO ") {
+            source.error.take_if(|it| it.text.contains(" WARN "));
+        }
         let is_final = is_error && !SURVIVED.is_match(text)
             || is_script
                 && text.contains(" WARN ")

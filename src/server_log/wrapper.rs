@@ -108,10 +108,10 @@ impl Unwrapper {
             } else if !in_row && starts_json(line) && docker_entry(line).is_none() {
                 self.search.json(line, self.first);
             } else if !in_row
-                && line.starts_with('"')
-                && let Ok(text) = serde_json::from_str::<String>(line)
+                && line.trim_ascii_start().starts_with('"')
+                && let Ok(text) = serde_json::from_str::<String>(line.trim_end_matches([',', ' ']))
             {
-                // `jq` prints this without `-r`.
+                // `jq` prints this without `-r`, and Ansible prints a list of such strings.
                 return self.unwrap(text.trim_end(), prefix, 1, visit);
             } else if !self.table_row(line) {
                 return self.unwrap(line, prefix, 0, visit);
@@ -278,7 +278,13 @@ impl<'a> Prefix<'a> {
             (self.source, self.program) = (host, tag.split(['[', ':']).next()?);
             return Some(message);
         }
-        let (word, rest) = split_word(text);
+        let (word, rest) = match split_word(text) {
+            // goreman, which runs etcd's Procfile, puts the time of day before the name.
+            (time, rest) if matches!(time.as_bytes(), [_, _, b':', _, _, b':', _, _]) => {
+                split_word(rest)
+            }
+            words => words,
+        };
         let (source, rest) = if let ("|", rest) = split_word(rest) {
             (word, rest)
         } else if let Some(pod) = word.strip_prefix("[pod/") {

@@ -49,6 +49,12 @@ fn a_scripts_last_error_is_shown_until_etcd_is_ready() {
 }
 
 #[test]
+fn a_warning_is_no_error_if_the_script_continues() {
+    let script = "etcd 08:10:02.11 WARN  ==> Auth is off\netcd 08:10:02.12 INFO  ==> Starting\n";
+    assert_eq!(report(script.to_owned() + &start(1, "a", ""))["starterErrors"], json!([]));
+}
+
+#[test]
 fn the_cause_of_a_failed_unit_outranks_its_status() {
     let status = "etcd.service: Main process exited, code=exited, status=1/FAILURE\n\
         etcd.service: Failed with result 'exit-code'.\n\
@@ -77,6 +83,10 @@ fn unknown_text_keeps_its_secrets() {
         "the password for root is canary",
         "Authorization: Bearer canary",
         "login as root:canary",
+        "login as root:12-canary",
+        "ROOT_PW: canary",
+        "accessKey=canary and s3_key=canary",
+        "https://root:a/canary@b:2379",
         "https://root:canary@a/b?c=canary",
         "bad value \"two canary\" or 'canary' or pw=canary",
         "rejected canaryTokenValue.12 and canary.0123456789abcdef and eyJcanary.a.b",

@@ -30,6 +30,8 @@ fn every_export_keeps_its_pods_apart() {
         each(&|pod, line| json!({"log": line, "kubernetes": {"pod_name": pod}}).to_string()),
         each(&|pod, line| json!({"_source": {"any": line, "pod": {"name": pod}}}).to_string()),
         each(&|pod, line| format!("2026-01-02T00:00:00Z {{job=\"a\", pod=\"{pod}\"}} {line}")),
+        each(&|pod, line| format!("00:00:01 {pod} | {line}")),
+        each(&|pod, line| json!({"log": line, "pod_name.keyword": pod}).to_string()),
         "Host,Content\r\n".to_owned() + &each(&|pod, line| format!("{pod},\"{}\"\r", cell(line))),
         "Text;Pod Name\n".to_owned() + &each(&|pod, line| format!("\"{}\n\";{pod}", cell(line))),
         list(|pod, line| json!({"line": line, "fields": {"pod": pod}})).to_string(),
@@ -45,6 +47,16 @@ fn every_export_keeps_its_pods_apart() {
     ] {
         let problems = rows(&report(&export)["problems"], "kind member");
         assert_eq!(problems, ["damaged-database p2", "slow-sync p1"], "{export}");
+    }
+}
+
+#[test]
+fn ansibles_list_of_lines_is_read() {
+    for log in ["3.4-failover/m2", "3.5-crashes/m3"].map(recorded) {
+        let list = json!({"stdout_lines": Vec::from_iter(log.lines())});
+        let problems = |log: &str| rows(&report(log)["problems"], "kind member count");
+        assert!(!problems(&log).is_empty());
+        assert_eq!(problems(&format!("ok: [host] => {list:#}")), problems(&log));
     }
 }
 

@@ -65,6 +65,13 @@ fn a_copy_counts_once_and_an_equal_record_of_another_member_counts() {
 }
 
 #[test]
+fn a_mixed_log_of_3_4_keeps_its_outage() {
+    let logs = ["m1", "m2", "m3"].map(|it| (it, recorded(&format!("3.4-failover/{it}"))));
+    let mixed = report(interleave(&logs, |_, line| format!("{line}\n")));
+    assert_eq!(rows(&mixed["problems"], "kind member"), ["unreachable-peer unknown"]);
+}
+
+#[test]
 fn a_proxy_is_no_member() {
     let from = |caller| zap(2, "warn", "text").replace("etcdserver/server", caller);
     for proxy in [from("zapgrpc/zapgrpc"), from("flags/flag") + &from("etcdmain/grpc_proxy")] {
