@@ -197,6 +197,10 @@ impl Topology {
         let seeds = join_all(vetted.iter().map(async |each| {
             let status = match &each.standing {
                 Standing::Unreachable(error) => Err(error.clone()),
+                // A stopped container may be a removed member. `locate` waits for the listed ones.
+                _ if client.service_at(&each.endpoint).is_some() => {
+                    identify(&client.at(&each.endpoint).wait_for_ready(false)).await
+                }
                 _ => identify(&client.at(&each.endpoint)).await,
             };
             (each.endpoint.clone(), status)
