@@ -16,4 +16,4 @@ mod workload;
 
 pub(super) use discover::{discover, read_log};
 pub(super) use load::load;
-pub(super) use workload::{load_workload, peers, service};
+pub(super) use workload::{load_workload, peers, repair_site, service};

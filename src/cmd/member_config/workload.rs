@@ -7,6 +7,7 @@ use crate::client::Endpoint;
 use crate::cmd::Error;
 use crate::container::{self, Service, Workload, items};
 use crate::doctor::offline::node::{Installer, Settings, UNKNOWN};
+use crate::doctor::repair::Site;
 use crate::host::{is_loopback, is_wildcard};
 
 const DEFAULT_PORT: u16 = 2379;
@@ -114,6 +115,11 @@ fn connection_settings(workload: &Workload) -> Settings {
     let _ = launch.apply(&mut settings);
     settings.values.extend(guesses);
     settings
+}
+
+/// Derives how the commands of a repair reach `workload` and its data.
+pub(in crate::cmd) fn repair_site(workload: &Workload) -> Site {
+    connection_settings(workload).site()
 }
 
 /// Returns the port that a Pod declares for clients.

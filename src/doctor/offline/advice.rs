@@ -90,7 +90,9 @@ pub(super) fn set_snap_files_aside(subject: &Subject<'_>) -> Step {
 
 /// Starts the member unless it runs, and applies `fixes`.
 fn apply(subject: &Subject<'_>, fixes: Vec<Fix>) -> Plan {
-    match subject.evidence.report.live {
+    // A copy of a container's data has no lock.
+    let is_running = subject.settings.state.as_ref().is_some_and(|state| state.is_running);
+    match subject.evidence.report.live || is_running {
         true => Repair::Apply { fixes }.plan(),
         false => {
             Repair::Restart { site: &subject.member().site, has_new_settings: false, fixes }.plan()
@@ -243,7 +245,8 @@ pub(super) fn free_space(subject: &Subject<'_>, size: u64, free: u64) -> Vec<Ste
     let quota = (size / 2).saturating_mul(3).div_ceil(1 << 24).saturating_mul(1 << 24);
     let site = &subject.member().site;
     let raise = format!(
-        "In {}, give every member a --quota-backend-bytes of at least {quota}. Then clear the alarm.",
+        "In {}, give every member a --quota-backend-bytes of at least {quota}, so that you can \
+         clear the alarm.",
         site.config.as_deref().unwrap_or("the configuration")
     );
     let restart = Repair::Restart { site, has_new_settings: true, fixes: vec![Fix::DisarmAlarms] };

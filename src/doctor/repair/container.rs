@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-use super::{Deployment, Plan, Site, unused};
+use super::{Deployment, Files, Plan, Site, rename, unused};
 use crate::container::{self, items};
 use crate::shell::{quote, quote_path};
 
@@ -35,7 +35,9 @@ pub(super) fn site(found: &container::Container) -> Site {
             values.flat_map(|it| it.split(',')).map(move |it| format!(" --{flag} {}", quote(it)))
         });
         let options: String = options.collect();
-        Some(format!("{program} compose -p {project}{files}{options} up -d --no-deps {service}"))
+        Some(format!(
+            "{program} compose -p {project}{files}{options} up -d --no-deps --force-recreate {service}"
+        ))
     };
     let mounts = items(&inspect["Mounts"]).filter(|mount| mount["Type"] != "tmpfs");
     let container = Container {
@@ -67,6 +69,34 @@ pub(super) fn bitnami_script<'a>(names: impl IntoIterator<Item = &'a Value>) -> 
     names
         .any(|name| name.to_lowercase().contains("bitnami"))
         .then(|| "Bitnami's start script".to_owned())
+}
+
+impl Site {
+    /// Returns the container and its data directory, if removing the container deletes the data.
+    pub(super) fn data_on_no_volume(&self) -> Option<(&Container, &Path)> {
+        match (&self.deployment, &self.files) {
+            (Deployment::Container(it), Files::Container { data, .. }) if !it.has_volume(data) => {
+                Some((it, data.as_path()))
+            }
+            _ => None,
+        }
+    }
+
+    /// Stops the member `name`, and saves data that would not outlive its container.
+    pub(super) fn stop(&self, name: &str) -> Plan {
+        match self.data_on_no_volume() {
+            Some((container, data)) => container.stop_and_copy(name, data),
+            None => self.deployment.stop(name),
+        }
+    }
+
+    /// Restarts a member with its data.
+    pub(super) fn restart(&self, has_new_settings: bool) -> Plan {
+        match self.data_on_no_volume().filter(|_| has_new_settings) {
+            Some((container, data)) => self.stop("etcd").then(container.recreate_with_volume(data)),
+            None => self.deployment.restart(has_new_settings),
+        }
+    }
 }
 
 impl Container {
@@ -111,11 +141,22 @@ impl Container {
         self.command("run --rm --pull never --user 0 --volumes-from") + " etcdkit ekutl"
     }
 
+    /// Returns a command that renames `path` on a volume. etcd's image has no `mv`.
+    pub(super) fn set_aside(&self, path: &Path) -> Option<String> {
+        let old = format!("{}.{}.old", path.display(), self.repair_tag());
+        let script = format!("test ! -e {} || {}", quote_path(path), rename(path, old.as_ref()));
+        let run = self.command("run --rm --volumes-from");
+        (self.has_volume(path) && !self.is_temporary)
+            .then(|| format!("{run} busybox sh -c {}", quote(&script)))
+    }
+
     pub(super) fn image_note(&self) -> Plan {
         Plan::text(format!(
             "This user cannot read the volume, so the commands need etcdkit's image. On the \
-             engine's own host, `sudo ekutl doctor --container {}` prints commands that do not.",
-            quote(&self.name)
+             engine's own host, `sudo ekutl doctor --container {}` prints commands that do not. \
+             To use a backup, copy it to the volume with `{} cp`, and give its path there.",
+            quote(&self.name),
+            self.program
         ))
     }
 
@@ -129,11 +170,13 @@ impl Container {
     }
 
     /// `cp` into a container merges directories, so the repaired data cannot go back that way.
-    pub(super) fn copy_out(&self, data: &Path) -> Plan {
+    fn stop_and_copy(&self, name: &str, data: &Path) -> Plan {
         let from = quote(&format!("{}:{}", self.name, data.display()));
+        let copy = format!("{} cp {from} {}", self.program, quote_path(&self.copy_path()));
+        let [stop, pause, kill] = ["stop", "pause", "kill"].map(|verb| self.command(verb));
         Plan::shell(
-            "Its data is on no volume, so copy it out of the container.",
-            [format!("{} cp {from} {}", self.program, quote_path(&self.copy_path()))],
+            format!("Stop {name}. Its data is on no volume, so copy it out of the container."),
+            if self.is_temporary { [pause, format!("{copy} && {kill}")] } else { [stop, copy] },
         )
     }
 

@@ -25,10 +25,7 @@ impl Repair<'_> {
         match self {
             Self::Restart { site, has_new_settings, fixes } => {
                 let wait = Plan::ekctl("", (!fixes.is_empty()).then_some(Fix::AwaitAnswer));
-                site.deployment
-                    .restart(has_new_settings)
-                    .and(wait)
-                    .and(Self::Apply { fixes }.plan())
+                site.restart(has_new_settings).and(wait).and(Self::Apply { fixes }.plan())
             }
             Self::Apply { fixes } if fixes.is_empty() => check(),
             Self::Apply { fixes } => Plan::ekctl("", fixes).then(check()),

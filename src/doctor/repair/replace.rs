@@ -2,7 +2,7 @@
 
 use super::member::access_note;
 use super::plan::check_all;
-use super::{Deployment, Files, Fix, Identity, Member, Plan, check, set_aside};
+use super::{Deployment, Files, Fix, Identity, Member, Plan, Site, check, set_aside};
 use crate::shell::quote_path;
 
 const NEEDS_QUORUM: &str = "This needs a quorum of the other members. Without one, stop all members, \
@@ -88,23 +88,36 @@ fn join(Member { identity, site }: &Member, cluster: Option<String>) -> Plan {
         )),
         deployment => Plan::text(format!(
             "Before you continue, put the settings that `member add` printed into {}, in place of \
-             the old initial-cluster and initial-cluster-state.",
+             the old initial-cluster and initial-cluster-state. Where it has a flag, change \
+             that flag, because etcd rejects a variable for the same setting.",
             site.config.as_deref().unwrap_or("its configuration")
         ))
         .then(deployment.restart(true)),
     };
     // The data stays in place until the addition has proved that there is a quorum.
-    site.deployment.stop(name).and(add).then(empty(name, &site.files)).then(start).and(promote)
+    site.stop(name).and(add).then(empty(name, site)).then(start).and(promote)
 }
 
-fn empty(name: &str, files: &Files) -> Plan {
-    let Files::Local { data, wal, may_be_copy } = files else {
+fn empty(name: &str, site: &Site) -> Plan {
+    if site.data_on_no_volume().is_some() {
+        return Plan::text("Keep the copy, but do not give it to the new container.");
+    }
+    let mut text = format!("Keep the old data of {name} under another name.");
+    if let (Deployment::Container(container), Files::Container { data, wal }) =
+        (&site.deployment, &site.files)
+    {
+        let paths = [data.join("member")].into_iter().chain(wal.clone());
+        let commands: Option<Vec<_>> = paths.map(|path| container.set_aside(&path)).collect();
+        if let Some(commands) = commands {
+            return Plan::shell(text, commands);
+        }
+    }
+    let Files::Local { data, wal, may_be_copy } = &site.files else {
         return Plan::text(format!(
             "Set the data of {name} aside: rename `member` in its data directory, and its \
              --wal-dir if it has one."
         ));
     };
-    let mut text = format!("Keep the old data of {name} under another name.");
     if *may_be_copy {
         text += " If this directory is a copy, do that on the member's node.";
     }

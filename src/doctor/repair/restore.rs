@@ -51,13 +51,13 @@ impl Restore<'_> {
             }
             _ => self.elsewhere(),
         };
-        let start = match (&site.deployment, &site.files) {
-            (Deployment::Container(it), Files::Container { data, .. }) if !it.has_volume(data) => {
-                it.recreate_with_volume(data)
-            }
-            (deployment, _) => deployment.start(name),
+        let start = match site.data_on_no_volume() {
+            Some((container, data)) => container.recreate_with_volume(data),
+            None => site.deployment.start(name),
         };
-        let plan = site.deployment.stop(name).and(repair).then(start);
+        // etcd would create an empty cluster in a directory that has lost its data.
+        let start = Plan::text("Continue only if the restore succeeded.").and(start);
+        let plan = site.stop(name).and(repair).then(start);
         match &site.manager {
             _ if self.others.is_empty() => plan.and(check()),
             Some(manager) => plan.and(check()).then(Plan::text(format!(
@@ -101,7 +101,7 @@ impl Restore<'_> {
         }
         let (preparation, ekutl, data) = match container.has_volume(data) {
             true => (container.image_note(), container.ekutl(), data.to_owned()),
-            false => (container.copy_out(data), "ekutl".to_owned(), container.copy_path()),
+            false => (Plan::text(""), "ekutl".to_owned(), container.copy_path()),
         };
         // The names in that directory are unknown, and the file of an earlier repair must not be used.
         let out = data.join(format!("salvaged-{}.db", container.repair_tag()));
@@ -140,7 +140,8 @@ impl Restore<'_> {
             command += " --include-uncommitted";
         }
         command += &format!("{} --out {}", self.wait_flag(), quote_path(out));
-        (Plan::shell("Salvage the data, and read the report.", [command]), out.to_owned())
+        let text = "Salvage the data. Read the report, but skip its restore command.";
+        (Plan::shell(text, [command]), out.to_owned())
     }
 
     /// The kubelet stops etcd some time after its manifest is gone.

@@ -151,9 +151,17 @@ impl StatefulSet {
     pub(super) fn repair_volume(&self) -> Plan {
         let volume =
             self.claims().first().map_or("its volume".to_owned(), |it| format!("the claim {it}"));
+        let others = match self.spec["replicas"] == 1 {
+            true => "",
+            false => {
+                " Restore the same snapshot on the volume of every Pod, with that Pod's name and \
+                 peer URL, and with all members in --initial-cluster. Otherwise, the other Pods \
+                 can form a second cluster."
+            }
+        };
         Plan::text("").then(Plan::text(format!(
             "Mount {volume} in a temporary Pod that has etcdkit, or find it on its node. Run `ekutl \
-             doctor DIR` on the data directory there, and then its salvage and restore commands."
+             doctor DIR` on the data directory there, and then its salvage and restore commands.{others}"
         )))
     }
 

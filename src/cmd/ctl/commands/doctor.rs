@@ -11,6 +11,7 @@ use crate::client::choice::ClusterPin;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::session::Context;
+use crate::cmd::member_config::repair_site;
 use crate::cmd::output::{Format, OutputOptions, Show, fit, humanize, single_line, table};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::container::Routes;
@@ -144,7 +145,7 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
 
 fn site_of(member: &Member, routes: &Routes, ca: Option<&Path>) -> Site {
     match (&member.workload, routes.target()) {
-        (Some(workload), _) => Site::of(workload),
+        (Some(workload), _) => repair_site(workload),
         (None, Some(other)) => Site::of(&other.workload).of_peer(),
         (None, None) => {
             let deployment = ca.and_then(Rancher::of).map(Deployment::Rancher).unwrap_or_default();

@@ -41,14 +41,13 @@ pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Erro
         })
     };
     let version = args.etcd_version.as_deref().map(parse).transpose()?;
-    let is_discovery = args.source.is_empty() && !args.quorum_lost;
+    let is_discovery = args.source.is_empty();
+    if args.quorum_lost && args.source.is_empty() {
+        return Err(Error::usage("--quorum-lost needs the data directories that are left")
+            .hint("for a container or a Pod, pass the directory of its volume on the host"));
+    }
     let arguments = if is_discovery { Vec::new() } else { args.source.arguments()? };
     if arguments.len() > 1 || args.quorum_lost {
-        if args.node.is_given() {
-            return Err(Error::usage(
-                "--container, --pod, --config, --log and --root are for one member, without --quorum-lost",
-            ));
-        }
         return compare(args, &arguments, version, context);
     }
     let output = output(context)?;
@@ -93,8 +92,14 @@ fn compare(
     context: &mut Context,
 ) -> Result<Exit, Error> {
     let output = output(context)?;
+    let mut containers = args.node.cluster_settings()?;
     let paths = arguments.iter().map(|argument| args.source.unpack_one(argument, context));
     let paths = paths.collect::<Result<Vec<_>, _>>()?;
+    let is_given = |settings: &Settings| paths.iter().any(|path| settings.has_data_dir(path));
+    if !containers.is_empty() && !containers.iter().any(is_given) {
+        return Err(Error::usage("no directory is on a volume of that container or its peers")
+            .hint("run the command with sudo on the engine's host, or leave out --container"));
+    }
     let mut inputs = Vec::new();
     for (path, argument) in paths.iter().zip(arguments) {
         if path.is_file() {
@@ -103,10 +108,11 @@ fn compare(
                 argument.display()
             )));
         }
+        let owner = containers.iter().position(|settings| settings.has_data_dir(path));
         inputs.push((
             args.source.input(path, context),
             context.reader.is_unpacked(path).then_some(*argument),
-            settings_of(path),
+            owner.map_or_else(|| settings_of(path), |at| containers.remove(at)),
         ));
     }
     let progress = Progress::start(context.mode, "comparing");

@@ -8,6 +8,7 @@ use super::{Context, Error, Exit, container_data};
 use crate::cmd::output::escape_controls;
 use crate::cmd::workload::WorkloadArgs;
 use crate::cmd::{Progress, member_config};
+use crate::container::Workload;
 use crate::doctor::offline::node::{Node, NodeReport, Root, Settings, diagnose_node};
 use crate::doctor::offline::{Diagnosis, EtcdVersion, Start};
 use crate::server_log::{self, LogReader, Options, Report, Time};
@@ -33,6 +34,25 @@ impl NodeArgs {
             || self.config.is_some()
             || self.root.is_some()
             || !self.log.is_empty()
+    }
+
+    /// Returns the settings of `--container` and its peers, for a comparison of members.
+    pub(super) fn cluster_settings(&self) -> Result<Vec<Settings>, Error> {
+        let has_files = self.config.is_some() || self.root.is_some() || !self.log.is_empty();
+        match self.workload.find(Exit::CannotTell)? {
+            None if !has_files => Ok(Vec::new()),
+            Some(workload @ Workload::Container(_)) if !has_files => {
+                let own = member_config::load_workload(&workload)?;
+                let peers = own.peers.clone();
+                [Ok(own)]
+                    .into_iter()
+                    .chain(peers.iter().map(member_config::load_workload))
+                    .collect()
+            }
+            _ => Err(Error::usage(
+                "--pod, --config, --log and --root are for one member, without --quorum-lost",
+            )),
+        }
     }
 
     pub(super) fn diagnose(

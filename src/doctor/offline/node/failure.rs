@@ -61,7 +61,7 @@ pub(super) fn check(
         DamagedDatabase | MissingDatabase | DamagedWal
             if member.subject.is_none() && member.settings.workload.is_some() =>
         {
-            (failure.meaning, recover_unread(member))
+            (failure.meaning, recover_unread(member, found))
         }
         WrongInitialCluster => (failure.meaning, correct_initial_cluster(member)),
         InvalidSettings => {
@@ -93,9 +93,15 @@ pub(super) fn check(
     found.fault(kind, effect, format!("{event}: {meaning} {}", cite(failure)), repair);
 }
 
-fn recover_unread(member: &Member<'_>) -> Step {
+fn recover_unread(member: &Member<'_>, found: &mut Findings) -> Step {
     let site = member.for_repair().site;
     match site.deployment {
+        // The template of a StatefulSet that was scaled down still lists the old members.
+        Deployment::StatefulSet(_) if member.has_peers() && member.settings.peers.is_empty() => {
+            found.last_resort = Some(restore(member, "If this is the only member, salvage it."));
+            Step::new("If this is the only member, go to the last step.", [])
+                .then(replace(member, ProblemKind::DamagedDatabase))
+        }
         _ if member.has_peers() || !member.settings.peers.is_empty() => {
             replace(member, ProblemKind::DamagedDatabase)
         }

@@ -55,6 +55,11 @@ fn container_files(settings: &Settings) -> Files {
 }
 
 impl Settings {
+    /// Returns how the member runs, for a doctor that has not read its files.
+    pub(crate) fn site(&self) -> Site {
+        find_site(self, None, None)
+    }
+
     /// Returns whether `path` is the configured data directory.
     pub(crate) fn has_data_dir(&self, path: &Path) -> bool {
         let disk = OnDisk::default();

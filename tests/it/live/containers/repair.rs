@@ -102,6 +102,80 @@ fn docker_bind_mount_is_repaired_as_printed() {
     host::docker(|host| repair_container(host, "/var/lib/my data", create));
 }
 
+#[test]
+#[ignore = "needs root and Docker's packages"]
+fn docker_data_on_no_volume_survives_new_settings() {
+    host::docker(|host| {
+        for (name, option) in [("kept", ""), ("temporary", "--rm")] {
+            let run = format!("docker run -d {option} --name {name}");
+            let etcd = "$IMAGE_ETCD etcd --listen-client-urls http://0.0.0.0:2379 \
+                --advertise-client-urls http://etcd:2379";
+            host.bash(&format!("{run} {etcd} --quota-backend-bytes 2000000"));
+            let mut keys = Keys::write(host, &format!("docker exec -i {name} etcdctl"));
+            host.wait_for(&format!("! head -c 900000 /dev/zero | {} put filler", keys.etcdctl));
+            let report = diagnose(host, &format!("ekutl doctor --container {name}"), "at least");
+            let mut steps = report["steps"].as_array().unwrap().iter();
+            let step = steps.find(|step| step.to_string().contains("at least")).unwrap();
+            host.bash(&commands(step)[..2].join("\n"));
+            let volume = format!("-v $PWD/{name}.data:/default.etcd");
+            host.wait_for(&format!("docker rm -f {name}; {run} {volume} {etcd}"));
+            host.bash(&commands(step)[2..].join("\n"));
+            keys.assert_kept(host);
+        }
+    });
+}
+
+/// Starts three members. `.env` holds the settings that the user edits during a repair.
+const COMPOSE: &str = r#"mkdir -p ~/.docker/cli-plugins image/bin
+ln -s "$(command -v docker-compose)" ~/.docker/cli-plugins
+cp "$(dirname "$(command -v dockerd)")/../../bin/busybox" image/bin/sh; ln -s sh image/bin/mv
+tar -C image -c . | docker import - busybox
+echo services: >compose.yaml
+for n in e1 e2 e3; do cat <<END; done >>compose.yaml
+  $n:
+    image: $IMAGE_ETCD
+    container_name: $n
+    volumes: [/var/lib/$n:/data]
+    env_file: .env
+    command: etcd --name $n --data-dir /data
+      --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://$n:2379
+      --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://$n:2380
+END
+echo ETCD_INITIAL_CLUSTER=e1=http://e1:2380,e2=http://e2:2380,e3=http://e3:2380 >.env
+docker compose -p app up -d"#;
+
+#[test]
+#[ignore = "needs root and Docker's packages"]
+fn docker_compose_cluster_is_repaired_as_printed() {
+    host::docker(|host| {
+        host.bash(COMPOSE);
+        let mut keys = Keys::write(host, "docker exec -i e3 etcdctl");
+        host.wait_for("docker exec e1 etcdctl endpoint health --cluster");
+        let replace = format!("docker stop e3; {ZERO_METAS} of=/var/lib/e3/member/snap/db");
+        let rebuild = "ekutl doctor --quorum-lost --container e1 /var/lib/e[123]";
+        for (damage, doctor, part) in [
+            (&*replace, "ekctl doctor --container e1", "/fix_first"),
+            ("docker kill e1 e2 e3", rebuild, "/steps/0"),
+        ] {
+            host.bash(damage);
+            for command in commands(diagnose(host, doctor, "member add").pointer(part).unwrap()) {
+                let output = host.bash(&command);
+                if command.contains("member add") {
+                    let lines = output.lines().filter(|it| it.starts_with("ETCD_INITIAL_CLUSTER"));
+                    fs::write(host.path().join(".env"), Vec::from_iter(lines).join("\n")).unwrap();
+                }
+            }
+            keys.assert_kept(host);
+            host.bash("ls /var/lib/e3/member.*.old/snap/db");
+        }
+        // The last check of a repair does not wait for a removed member's container.
+        host.bash("ekctl --container e1 member remove e3 --wait=1m; docker stop e3");
+        host.bash(
+            "ekctl --container e1 endpoint health --cluster --wait-for-ready --command-timeout=1h",
+        );
+    });
+}
+
 /// Returns the commands of the first `sh` block under a heading of the restore guide.
 fn guide_commands(heading: &str) -> String {
     let page = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/guides/backup-restore.md");
