@@ -36,6 +36,10 @@ pub(super) fn check(member: &Member<'_>, is_explained: bool, found: &mut Finding
         let repair = "Correct what that message names. This failure does not concern etcd's data.";
         return fault(found, Start::Fails, format!("{subject} cannot start: {obstacle}"), repair);
     }
+    if state.status == "paused" {
+        found.is_inconclusive = true;
+        return found.warnings.push(format!("{subject} is paused, so etcd serves no clients"));
+    }
     found.warnings.extend(state.failing_check.map(|it| format!("{subject} fails its {it}")));
 
     let now = member.now.utc().unwrap_or_default();

@@ -45,11 +45,21 @@ fn docker_compose_service_needs_only_the_flag() {
         let report = host.bash("ekctl --container etcd doctor --sample 0");
         assert!(report.contains("ok       client-urls"), "{report}");
         let report = host.bash("ekutl logs --container etcd --all");
-        assert!(report.contains("leader") && !report.contains("hunter2"), "{report}");
+        assert!(report.contains("started etcd") && !report.contains("hunter2"), "{report}");
 
         host.bash("docker-compose -p second up -d");
         host.run("ekctl --container etcd get a").exits(2).warns("app-etcd-1, second-etcd-1");
         host.run("ekctl --container none get a").exits(2).warns("has no container");
+
+        host.bash("docker pause app-etcd-1");
+        let report = host.run("ekutl doctor --container app-etcd-1").exits(2).stdout;
+        assert!(report.contains("is paused"), "{report}");
+        // The packets for the container get lost, as with an engine in a virtual machine.
+        host.bash(
+            "docker unpause app-etcd-1
+            nsenter -n -t $(docker inspect -f '{{.State.Pid}}' app-etcd-1) ip address flush eth0",
+        );
+        host.run("ekctl --container app-etcd-1 get a").exits(1).warns("publish the port");
     });
 }
 
