@@ -57,6 +57,7 @@ pub mod framing;
 #[cfg(feature = "test-util")]
 #[doc(hidden)]
 pub mod fuzzing;
+mod go;
 mod host;
 mod input;
 pub mod inspect;
@@ -70,6 +71,7 @@ pub mod pb;
 mod recovery;
 pub mod schema;
 pub mod server;
+mod server_config;
 mod server_log;
 mod shell;
 mod signals;

@@ -9,6 +9,7 @@ mod agreement;
 mod certificate;
 mod elections;
 pub(crate) mod live;
+pub(crate) mod member_config;
 pub(crate) mod offline;
 mod release;
 pub(crate) mod repair;

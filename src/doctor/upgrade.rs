@@ -1,11 +1,11 @@
-//! etcd's upgrade paths, and the flags that each release has removed.
+//! etcd's upgrade paths, and the check of a command line for removed flags.
 //!
-//! The minimum patch releases come from etcd's upgrade guides. Each listed flag or value makes the
-//! target release exit at startup.
+//! The minimum patch releases come from etcd's upgrade guides.
 
 use std::fmt;
 
 use crate::schema::Version;
+use crate::server_config::legacy;
 
 /// Returns the first minor version of etcd 3 that an upgrade from `from` to `to` would skip.
 pub(super) fn skipped_minor(from: i64, to: i64) -> Option<i64> {
@@ -18,41 +18,12 @@ pub(crate) struct Release {
     minor: i64,
     /// The oldest patch release of the previous minor version that may be upgraded to this one.
     min_patch: i64,
-    /// The flags that the previous minor version accepts and this one rejects. `NAME=VALUE` matches
-    /// one value, and a final `*` matches any rest.
-    removed: &'static [&'static str],
 }
 
 const RELEASES: [Release; 3] = [
-    Release {
-        minor: 5,
-        min_patch: 0,
-        removed: &[
-            "debug",
-            "experimental-backend-bbolt-freelist-type",
-            "log-output",
-            "log-package-levels",
-            "logger=capnslog",
-            "next-cluster-version-compatible",
-        ],
-    },
-    Release {
-        minor: 6,
-        min_patch: 32,
-        removed: &[
-            "discovery-fallback=proxy",
-            "enable-v2",
-            "experimental-enable-v2v3",
-            "proxy",
-            "proxy-*",
-            "v2-deprecation=not-yet",
-        ],
-    },
-    Release {
-        minor: 7,
-        min_patch: 11,
-        removed: &["discovery", "discovery-proxy", "experimental-*"],
-    },
+    Release { minor: 5, min_patch: 0 },
+    Release { minor: 6, min_patch: 32 },
+    Release { minor: 7, min_patch: 11 },
 ];
 
 impl Release {
@@ -86,13 +57,6 @@ impl Release {
     }
 }
 
-/// Returns the flags that a release has removed under one exact name.
-#[cfg(test)]
-pub(crate) fn removed_flag_names() -> impl Iterator<Item = &'static str> {
-    let patterns = RELEASES.iter().flat_map(|release| release.removed).copied();
-    patterns.filter(|pattern| !pattern.contains(['=', '*']))
-}
-
 impl fmt::Display for Release {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "3.{}", self.minor)
@@ -119,15 +83,8 @@ pub(super) fn find_flags(args: &[String], target: &Release) -> Flags {
             continue;
         }
         flags.has_config_file |= name == "config-file";
-        let matched = RELEASES.iter().take_while(|release| release.minor <= target.minor);
-        let shown = matched.flat_map(|release| release.removed).find_map(|pattern| {
-            match (pattern.strip_suffix('*'), pattern.split_once('=')) {
-                (Some(prefix), _) => name.starts_with(prefix).then_some(name),
-                (_, Some(pair)) => (pair == (name, value)).then_some(*pattern),
-                _ => (*pattern == name).then_some(name),
-            }
-        });
-        flags.removed.extend(shown.map(|flag| format!("--{flag}")));
+        let removal = legacy::removal(name, value).filter(|(minor, _)| *minor <= target.minor);
+        flags.removed.extend(removal.map(|(_, flag)| format!("--{flag}")));
     }
     flags
 }

@@ -1,19 +1,15 @@
-//! Reads the configuration of a real etcd: a container, a Pod manifest, a systemd unit, an
-//! environment file or etcd's YAML file.
-//!
-//! Each form yields a command line and an environment, to which `launch` applies etcd's rules with
-//! the flag table of `ekd`. Nothing that a file names is run, and no error quotes a value.
+//! Gives the commands the configuration and the log of a real etcd.
 
 mod discover;
-mod docker;
-mod env_file;
-mod launch;
-mod load;
-pub(super) mod pod;
-mod unit;
-mod words;
-mod workload;
 
 pub(super) use discover::{discover, read_log};
-pub(super) use load::load;
-pub(super) use workload::{load_workload, peers, repair_site, service};
+
+use super::{Error, Exit};
+use crate::doctor::member_config::{self, unit};
+pub(super) use crate::doctor::member_config::{load, load_workload, peers, repair_site, service};
+
+impl From<member_config::Error> for Error {
+    fn from(error: member_config::Error) -> Self {
+        Self::with(Exit::CannotTell, error.to_string()).hints(error.hint())
+    }
+}

@@ -4,12 +4,12 @@ use std::path::{Path, PathBuf};
 
 use super::data_dir::is_named_like_seed;
 use super::error::Error;
-use super::flags::Values;
 use crate::backup::open_input;
 use crate::cmd::input::{environment, identities, parse_size};
 use crate::cmd::{Mode, Progress};
 use crate::input::{self, Input};
 use crate::server;
+use crate::server_config::Values;
 
 /// The backup to serve, and the limits for unpacking it.
 #[derive(Debug)]

@@ -3,8 +3,8 @@
 //! An image cannot use etcd's flags or variables for this. Setting both a flag and its variable is
 //! an error, so either choice would conflict with the settings of some users.
 
-use super::flags::Values;
 use super::settings::is_tls_requested;
+use crate::server_config::Values;
 
 pub(super) const VARIABLE: &str = "EKD_DEFAULT_HOST";
 /// Setting one of these flags or its variable, even to an empty value, shows that the user expects
@@ -105,7 +105,8 @@ mod tests {
     fn empty_tls_variable_keeps_the_server_on_loopback() {
         for (name, is_exposed) in [("ETCD_CERT_FILE", false), ("ETCD_NAME", true)] {
             let mut values = Values::default();
-            crate::cmd::serve::environment::read(&mut values, [(name.into(), "".into())]).unwrap();
+            crate::server_config::environment::read(&mut values, [(name.into(), "".into())])
+                .unwrap();
             apply(&mut values, "0.0.0.0", false).unwrap();
             assert_eq!(values.default_host.is_some(), is_exposed, "{name}");
         }

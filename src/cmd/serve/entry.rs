@@ -6,7 +6,6 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use super::error::Error;
-use super::flags::{self, Parsed, Values};
 use super::log::{self, Log, LogError};
 use super::process::{self, Ended, Plan};
 use super::settings::Settings;
@@ -15,6 +14,7 @@ use crate::cmd::compat::go_error;
 use crate::cmd::{Exit, Mode, Output, completion};
 use crate::diagnostic::Diagnostic;
 use crate::server;
+use crate::server_config::{self, Parsed, Values};
 
 /// Runs `ekd` until it is stopped. The first argument is the program name.
 pub fn main(args: impl Iterator<Item = OsString>) -> ExitCode {
@@ -49,7 +49,7 @@ fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
     }
     let (args, command) = split_command(args).map_err(usage_error)?;
     let reject = |error| reject(error, command.is_some());
-    let values = match flags::parse(args) {
+    let values = match server_config::parse(args) {
         Parsed::Values(values) => values,
         Parsed::Help | Parsed::ShortHelp if command.is_some() => {
             return Ok(print(help::run_command().render_long_help()));
@@ -66,7 +66,7 @@ fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
             let usage = help::USAGE;
             return Err(usage_error(&format!("{error}\n\nUsage: {usage}\n\nSee `ekd --help`.")));
         }
-        Parsed::Stray(error) => return Err(reject(error)),
+        Parsed::Stray(arg) => return Err(reject(super::error::stray_argument(&arg))),
     };
     let mut values = load::load(values, command.is_some()).map_err(reject)?;
     let settings = Settings::new(&mut values).map_err(reject)?;
@@ -127,7 +127,7 @@ fn log_configuration(values: &Values) {
     for (variable, message) in &values.unknown_variables {
         tracing::warn!(environment_variable = variable, "{message}");
     }
-    for (_, warning) in flags::DEPRECATED.iter().filter(|(name, _)| values.is_set(name)) {
+    for (_, warning) in server_config::DEPRECATED.iter().filter(|(name, _)| values.is_set(name)) {
         tracing::warn!("{warning}");
     }
     for warning in &values.warnings {

@@ -1,11 +1,13 @@
 //! Why the server did not start or stopped, and what to do about it.
 
+use std::ffi::OsStr;
 use std::io;
 use std::path::{Path, PathBuf};
 
 use super::data_dir::{is_named_like_seed, suggest_flag};
 use crate::cmd::compat::go_error;
 use crate::diagnostic::Diagnostic;
+use crate::go::go_flags::quoted;
 use crate::server::{self, Address, DirectoryRefused as Refused, FromError};
 use crate::shell::quote_path;
 use crate::{input, local_cluster, tls};
@@ -113,4 +115,10 @@ impl Error {
             _ => None,
         }
     }
+}
+
+/// Describes an argument that is not a flag.
+pub(super) fn stray_argument(arg: &OsStr) -> String {
+    let text = format!("{} is not a valid flag", quoted(arg.as_encoded_bytes()));
+    Diagnostic::new(text).hints(suggest_flag(arg.as_ref())).to_string()
 }

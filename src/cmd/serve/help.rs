@@ -1,7 +1,7 @@
 //! The help, usage and version texts.
 
-use super::flags::{FLAGS, Flag, Kind, Support};
 use crate::server::VERSION;
+use crate::server_config::{FLAGS, Flag, Kind, Support};
 
 pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd run [OPTIONS] -- COMMAND...\n       \
                                 ekd cluster [OPTIONS] [-- COMMAND...]";

@@ -3,10 +3,13 @@
 use std::ffi::OsString;
 use std::path::Path;
 
-use super::access_lists::{ACCESS_LISTS, is_text_lost};
-use super::flags::{Support, Values};
-use super::{config_file, default_host, environment};
+use super::child::ENDPOINT_VARIABLES;
+use super::default_host;
+use crate::cmd::compat::go_error;
 use crate::cmd::config;
+use crate::input::decode_text;
+use crate::server_config::access_lists::{ACCESS_LISTS, is_text_lost};
+use crate::server_config::{Support, Values, config_file, environment};
 
 /// `ekd run` ignores the variables of these flags, since they may describe a production server.
 const LOCATION_FLAGS: [&str; 7] = [
@@ -52,6 +55,7 @@ const TLS_FLAGS: [&str; 6] = [
 /// Completes the values from the command line. `for_command` is set for `ekd run`.
 pub(super) fn load(mut values: Values, for_command: bool) -> Result<Values, String> {
     let mut variables: Vec<_> = config::whole_environment().collect();
+    variables.retain(|(name, _)| !ENDPOINT_VARIABLES.iter().any(|own| name == own));
     if for_command {
         remove_variables(&mut variables, &LOCATION_FLAGS);
         let mut ignored = remove_variables(&mut variables, &MEMBER_FLAGS);
@@ -90,13 +94,21 @@ fn remove_variables(variables: &mut Vec<(OsString, OsString)>, flags: &[&str]) -
     names.filter(had_value).collect()
 }
 
+fn read_file(path: &Path) -> Result<Values, String> {
+    let name = path.display().to_string();
+    let bytes = config::file(path).map_err(|error| format!("open {name}: {}", go_error(&error)))?;
+    let text =
+        decode_text(&bytes).ok_or_else(|| format!("{name}: invalid text; save it as UTF-8"))?;
+    config_file::parse(&name, &text)
+}
+
 /// As in etcd, the file replaces all of etcd's flags and variables. Our own flags still apply.
 fn from_file(
     path: &Path,
     command_line: &Values,
     variables: &[(OsString, OsString)],
 ) -> Result<Values, String> {
-    let mut values = config_file::read(path)?;
+    let mut values = read_file(path)?;
     values.warnings.extend_from_slice(&command_line.warnings);
     let mut ignored = Vec::new();
     for (flag, value) in command_line.iter().filter(|(flag, _)| flag.name != "config-file") {

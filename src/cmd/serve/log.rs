@@ -7,7 +7,6 @@
 //! ```
 //! Stored values are never logged. Other text from clients is escaped.
 
-use std::collections::BTreeSet;
 use std::fmt::{self, Write as _};
 use std::fs::{File, OpenOptions};
 use std::io::{self, IsTerminal as _, Write};
@@ -18,8 +17,9 @@ use tracing::field::{Field, Visit};
 use tracing::span;
 use tracing::{Event, Level, Metadata, Subscriber};
 
-use super::flags::Values;
 use crate::cmd::compat::{go_error, zap};
+use crate::server_config::Values;
+use crate::server_config::rules::{check_log, log_level, log_outputs};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Form {
@@ -43,11 +43,6 @@ pub(super) struct Log {
     outputs: Vec<Output>,
 }
 
-/// The distinct log destinations. As in etcd, an empty item is an invalid file name.
-pub(super) fn outputs(values: &Values) -> BTreeSet<&str> {
-    values.text("log-outputs").split(',').collect()
-}
-
 /// The `tracing` target for events that are logged at etcd's `fatal` level.
 pub(super) const FATAL: &str = "etcdkit::fatal";
 
@@ -60,29 +55,18 @@ impl Log {
     pub(super) fn new(values: &Values, as_etcd: bool) -> Result<Self, LogError> {
         let terminal = io::stderr().is_terminal() && !as_etcd;
         let asked = ["log-level", "log-format", "log-outputs"].map(|flag| values.is_set(flag));
-        // As in zap, case is ignored and the empty level is info.
-        let min_level = match values.text("log-level").to_lowercase().as_str() {
+        let min_level = match log_level(values) {
             _ if terminal && asked == [false; 3] => Level::WARN,
-            "debug" => Level::DEBUG,
-            "info" | "" => Level::INFO,
-            "warn" | "warning" => Level::WARN,
-            "error" | "dpanic" | "panic" | "fatal" => Level::ERROR,
-            _ => return Err(LogError::Level(values.text("log-level").to_owned())),
+            Some(level) => level,
+            None => return Err(LogError::Level(values.text("log-level").to_owned())),
         };
-        let outputs = outputs(values);
+        check_log(values)?;
+        let outputs = log_outputs(values);
         let form = match values.text("log-format") {
-            "json" | "" if asked[1] || !terminal || !outputs.iter().eq(&["default"]) => Form::Json,
-            "json" | "" => Form::Text,
             "console" => Form::Console,
-            other => {
-                return Err(
-                    format!("unknown log format: {other}, supported values json, console").into()
-                );
-            }
+            _ if asked[1] || !terminal || !outputs.iter().eq(&["default"]) => Form::Json,
+            _ => Form::Text,
         };
-        if outputs.len() > 1 && outputs.contains("default") {
-            return Err("multi logoutput for \"default\" is not supported yet".to_owned().into());
-        }
         let open = |output| match output {
             "default" | "stderr" => Ok(Output::Stderr),
             "stdout" => Ok(Output::Stdout),

@@ -2,26 +2,22 @@
 //!
 //! ```text
 //! command line, environment, config file
-//!   -> load       merges them into `flags::Values`
+//!   -> load       merges them into `server_config::Values`
 //!   -> settings   validates the values and builds the server's options
 //!   -> process    binds sockets, opens the data, and serves until a signal or a failure
 //! ```
 //!
 //! `ekd cluster` runs real etcd processes instead. It has its own arguments, in `cluster`.
 
-mod access_lists;
 mod backup;
 mod child;
 mod cluster;
-pub(super) mod config_file;
 mod credentials;
 mod data_dir;
 mod default_host;
 mod entry;
-pub(super) mod environment;
 mod error;
 mod file_limit;
-pub(super) mod flags;
 mod help;
 mod load;
 mod log;

@@ -152,7 +152,11 @@ fn wrong_settings_are_named_without_their_values() {
         ("--cert-file=/server.crt", "outside the Pod's volumes"),
         ("--wal-dir=/etcd/new", "but the WAL is in node/var/lib/etcd/member/wal"),
         ("--debug", "3.5 no longer accepts --debug"),
-        ("--feature-gates=secret=true", "needs 3.6"),
+        ("--discovery-password=secret", "needs 3.6"),
+        ("--auto-compaction-retention=7d", "such as 168h"),
+        ("--tls-min-version=1.2", "must be TLS1.2 or TLS1.3"),
+        ("--cipher-suites=ECDHE-RSA-AES128-GCM-SHA256", "IANA names"),
+        ("--auth-token=secret", "--auth-token must be"),
         ("--pasword secret", "no flag --pasword"),
         ("--quota-backend-bytes=8GB", "must be an integer"),
         ("--pre-vote secret", "argument 12"),
@@ -168,6 +172,40 @@ fn wrong_settings_are_named_without_their_values() {
     }
     write(&work, MANIFEST, &POD.replace("3.5.21", "3.7.1"));
     assert_cause(&work, "skips a minor version");
+}
+
+#[test]
+fn variable_that_an_old_release_ignores_is_only_a_warning() {
+    let (work, _) = kubeadm_node();
+    let pod = POD.replace("env: [", "env: [{name: ETCD_TLS_MIN_VERSION, value: '1.2'}, ");
+    write(&work, MANIFEST, &pod);
+    assert_cause(&work, "--tls-min-version must be");
+    write(&work, MANIFEST, &pod.replace("3.5.21", "3.5.1"));
+    assert_has(&work.json(0, DOCTOR)["warnings"], "3.5.8 and later do not start");
+}
+
+#[test]
+fn file_that_describes_no_member_is_explained() {
+    let work = bare_node();
+    for (text, expected) in [
+        ("\n", "is empty"),
+        ("services: {etcd: {image: etcd}}", "use --container"),
+        ("name: project\nservices: {etcd: {image: etcd}}", "use --container"),
+        ("kind: StatefulSet\nspec: {template: {spec: {}}}", "use --pod"),
+    ] {
+        write(&work, MANIFEST, text);
+        let error = work.expect(2, &format!("ekutl doctor --config {MANIFEST}")).stderr;
+        assert!(error.contains(expected), "{error}");
+    }
+}
+
+#[test]
+fn space_after_a_backslash_ends_the_command() {
+    let work = bare_node();
+    let unit = "[Service]\nExecStart=/usr/bin/etcd --data-dir=/var/lib/etcd \\ \n --name=m0\n";
+    write(&work, "node/etc/systemd/system/etcd.service", unit);
+    let report = assert_cause(&work, "argument 2");
+    assert_has(&report["warnings"], "etcd.service:2: a space follows the backslash");
 }
 
 #[test]

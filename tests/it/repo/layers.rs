@@ -4,14 +4,15 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The layers, lowest first. A module may use only lower layers.
-const LAYERS: [&[&str]; 9] = [
+const LAYERS: [&[&str]; 10] = [
     &["diagnostic", "signals"],
     &["disk", "pb", "calendar", "duration", "framing", "host", "parallel", "shell", "size", "text"],
-    &["bolt", "wal", "snap", "mvcc", "kubernetes", "tls", "container"],
+    &["bolt", "wal", "snap", "mvcc", "kubernetes", "tls", "container", "go"],
     &["schema", "data_dir", "input", "analysis"],
     &["store", "inspect", "maintain", "client", "server_log"],
     &["ops"],
     &["server", "recovery", "backup", "local_cluster"],
+    &["server_config"],
     &["doctor"],
     &["cmd"],
 ];
@@ -44,6 +45,8 @@ const CMD_MAY_USE: &[&str] = &[
     "server_log",
     "container",
     "host",
+    "go",
+    "server_config",
 ];
 
 fn layer(module: &str) -> Option<usize> {

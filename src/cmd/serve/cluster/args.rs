@@ -8,9 +8,10 @@ use super::help::{self, SHARED_FLAGS};
 use super::{control, run};
 use crate::cmd::Exit;
 use crate::cmd::serve::entry::{print, usage_error};
-use crate::cmd::serve::flags::{self, Kind, Parsed, Values};
+use crate::cmd::serve::error::stray_argument;
 use crate::diagnostic::Diagnostic;
 use crate::local_cluster;
+use crate::server_config::{self, Kind, Parsed, Values};
 
 const SIZES: RangeInclusive<usize> = 1..=9;
 
@@ -68,7 +69,7 @@ fn parse(args: &[OsString]) -> Result<Invocation<'_>, String> {
             return Ok(Invocation::Help { long: name == "help" });
         }
         // An unknown flag is assumed to take a value, unless another flag follows it.
-        let kind = flags::flag(name).map(|flag| flag.kind);
+        let kind = server_config::flag(name).map(|flag| flag.kind);
         let takes = |next: &OsString| match kind {
             _ if arg.contains('=') || name == "no-wait" => false,
             Some(kind) => kind != Kind::Bool && next != "--",
@@ -93,9 +94,10 @@ fn parse(args: &[OsString]) -> Result<Invocation<'_>, String> {
             _ => run.etcd_flags.extend(words),
         }
     }
-    match flags::parse(&shared) {
+    match server_config::parse(&shared) {
         Parsed::Values(values) => Ok(Invocation::Run(Box::new(RunArgs { values, ..run }))),
-        Parsed::Usage(error) | Parsed::Stray(error) => Err(error),
+        Parsed::Usage(error) => Err(error),
+        Parsed::Stray(arg) => Err(stray_argument(&arg)),
         Parsed::Help | Parsed::ShortHelp | Parsed::Version => Ok(Invocation::Help { long: true }),
     }
 }
@@ -116,7 +118,7 @@ fn control_command(word: &str) -> Result<(), String> {
     if names().any(|name| name == word) {
         return Ok(());
     }
-    let hint = match flags::closest(word, names()) {
+    let hint = match server_config::closest(word, names()) {
         Some(similar) => format!("did you mean `{similar}`?"),
         None => "to run a program against a new cluster, put it after --".to_owned(),
     };

@@ -2,8 +2,8 @@
 
 use clap::{Arg, ArgAction, Command, ValueHint, value_parser};
 
-use crate::cmd::serve::flags::flag;
 use crate::cmd::serve::help::{argument, described};
+use crate::server_config::flag;
 
 /// The flags that `ekd cluster` shares with `ekd`, with their help if it differs.
 pub(super) const SHARED_FLAGS: [(&str, Option<&str>); 10] = [

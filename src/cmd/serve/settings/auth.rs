@@ -1,15 +1,15 @@
 //! The authentication flags.
 
-use std::collections::BTreeSet;
 use std::time::Duration;
 
 use crate::cmd::compat::go_flags::GoDuration;
-use crate::cmd::serve::flags::Values;
 use crate::server::auth::{AuthOptions, TokenProvider};
+use crate::server_config::Values;
+use crate::server_config::rules::is_token_spec;
 
 pub(super) fn options(values: &mut Values) -> Result<AuthOptions, String> {
     let spec = values.text("auth-token");
-    if !is_well_formed(spec) {
+    if !is_token_spec(spec) {
         return Err("auth: invalid auth options".to_owned());
     }
     let ttl = Duration::from_secs(values.uint("auth-token-ttl"));
@@ -24,15 +24,4 @@ pub(super) fn options(values: &mut Values) -> Result<AuthOptions, String> {
         bcrypt_cost: u32::try_from(values.int("bcrypt-cost")).unwrap_or(u32::MAX),
         client_cert_auth: values.boolean("client-cert-auth"),
     })
-}
-
-/// A token type followed by distinct `name=value` options. `jwt` requires `sign-method`.
-fn is_well_formed(spec: &str) -> bool {
-    let mut parts = spec.split(',');
-    let kind = parts.next().unwrap_or_default();
-    let mut names = BTreeSet::new();
-    let distinct = parts.all(|part| {
-        part.split_once('=').is_some_and(|(name, value)| !value.contains('=') && names.insert(name))
-    });
-    distinct && (matches!(kind, "" | "simple") || kind == "jwt" && names.contains("sign-method"))
 }

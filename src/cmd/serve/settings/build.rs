@@ -5,13 +5,14 @@ use std::time::Duration;
 
 use super::listeners::{Listener, listeners};
 use super::tls::TlsSettings;
-use super::{auth, cluster, development, storage, unused};
+use super::{auth, cluster, development, storage};
 use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::data_dir;
-use crate::cmd::serve::flags::Values;
 use crate::server::auth::AuthOptions;
 use crate::server::grpc::Limits;
 use crate::server::{self, FEATURES, GRPC_OVERHEAD_BYTES, LocalRules, Options, Retention};
+use crate::server_config::Values;
+use crate::server_config::rules::{check_unused, election_timeout, retention};
 
 /// Everything that starting the server needs.
 #[derive(Debug)]
@@ -48,8 +49,8 @@ impl Settings {
         development::expand_auto_mtls(values)?;
         let listeners = listeners(values)?;
         development::check(values, &listeners)?;
-        let election_ms = cluster::election_timeout(values)?;
-        unused::check(values)?;
+        let election_ms = election_timeout(values)?;
+        check_unused(values)?;
         let options = options(values, election_ms)?;
         let ephemeral = values.boolean("ephemeral");
         if !matches!(values.text("metrics"), "" | "basic" | "extensive") {
@@ -72,7 +73,7 @@ impl Settings {
             data_dir_mistake,
             fsync: !values.boolean("unsafe-no-fsync") && !ephemeral,
             mlock: values.boolean("memory-mlock"),
-            retention: storage::retention(values)?,
+            retention: retention(values)?,
             backup: Backup::new(values)?,
             ephemeral,
             seed: values.path("seed"),

@@ -4,9 +4,9 @@ use std::net::ToSocketAddrs as _;
 use std::time::Duration;
 
 use crate::cmd::compat::go_flags::quoted;
-use crate::cmd::serve::flags::{Support, Values};
 use crate::maintain::{ClusterError, InitialCluster, PeerUrl, Resolver};
 use crate::server::NewMember;
+use crate::server_config::{Support, Values};
 
 /// Describes the member for a new data directory. As in etcd, an existing directory keeps its own
 /// member, so a mismatch is recorded in `refused` instead of being an error.
@@ -80,26 +80,4 @@ fn check_no_discovery(values: &Values) -> Result<(), String> {
         );
     }
     Ok(())
-}
-
-/// Returns `--election-timeout` in milliseconds.
-pub(super) fn election_timeout(values: &Values) -> Result<u64, String> {
-    let (heartbeat, election) =
-        (values.uint("heartbeat-interval"), values.uint("election-timeout"));
-    for (flag, time) in [("heartbeat-interval", heartbeat), ("election-timeout", election)] {
-        if time == 0 {
-            return Err(format!("--{flag} must be >0 (set to 0ms)"));
-        }
-    }
-    if election < heartbeat.saturating_mul(5) {
-        return Err(format!(
-            "--election-timeout[{election}ms] should be at least as 5 times as --heartbeat-interval[{heartbeat}ms]"
-        ));
-    }
-    if election > 50_000 {
-        return Err(format!(
-            "--election-timeout[{election}ms] is too long, and should be set less than 50000ms"
-        ));
-    }
-    Ok(election)
 }

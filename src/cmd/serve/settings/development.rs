@@ -1,8 +1,8 @@
 //! The rules of the flags for development and tests.
 
 use super::listeners::Listener;
-use crate::cmd::serve::flags::Values;
 use crate::server::{Address, ListenerKind};
+use crate::server_config::Values;
 
 /// Sets the flags that `--auto-mtls` implies.
 pub(super) fn expand_auto_mtls(values: &mut Values) -> Result<(), String> {

@@ -1,10 +1,10 @@
 //! The flags that say where to listen.
 
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::net::{Ipv4Addr, SocketAddr};
 
-use crate::cmd::compat::go_flags::quoted;
-use crate::cmd::serve::flags::Values;
 use crate::server::{Address, ListenerKind};
+use crate::server_config::Values;
+use crate::server_config::rules::{bind_ip, check_advertised_hosts, host_and_port, is_tcp};
 
 /// One socket. It accepts both plaintext and TLS if its address was given with both schemes.
 #[derive(Debug, PartialEq, Eq)]
@@ -94,44 +94,4 @@ pub(super) fn address(url: &str) -> Result<Address, String> {
         port => port.parse().map_err(|_| format!("listen tcp: address {port}: invalid port"))?,
     };
     Ok(Address::Tcp(SocketAddr::new(ip, port)))
-}
-
-pub(super) fn is_tcp(url: &str) -> bool {
-    url.starts_with("http:") || url.starts_with("https:")
-}
-
-/// Splits a URL's authority. An IPv6 host keeps its brackets.
-pub(super) fn host_and_port(url: &str) -> (&str, &str) {
-    let authority = url.split_once("://").map_or("", |(_, rest)| rest);
-    let authority = authority.split(['/', '?', '#']).next().unwrap_or_default();
-    let address = authority.rsplit_once('@').map_or(authority, |(_, address)| address);
-    address.rsplit_once(':').unwrap_or((address, ""))
-}
-
-/// As in etcd, a listen URL needs an IP address or `localhost`.
-fn bind_ip(url: &str) -> Result<IpAddr, String> {
-    let host = host_and_port(url).0;
-    let ip = match host.strip_prefix('[').and_then(|host| host.strip_suffix(']')) {
-        Some(host) => host.parse().map(IpAddr::V6).ok(),
-        None if host == "localhost" => Some(IpAddr::V4(Ipv4Addr::LOCALHOST)),
-        None => host.parse().ok(),
-    };
-    ip.ok_or_else(|| format!("expected IP in URL for binding ({url})"))
-}
-
-fn check_advertised_hosts(values: &Values) -> Result<(), String> {
-    for (flag, form) in [
-        ("initial-advertise-peer-urls", "must be \"host:port\""),
-        (
-            "advertise-client-urls",
-            "must be in the format \"host:port\", \"unix:/path/to/socket\" or \"unixs:/path/to/socket\"",
-        ),
-    ] {
-        let urls = values.list(flag);
-        if let Some(url) = urls.iter().find(|url| is_tcp(url) && host_and_port(url).0.is_empty()) {
-            let all = quoted(values.text(flag).as_bytes());
-            return Err(format!("--{flag} {all} {form} (unexpected empty host ({url}))"));
-        }
-    }
-    Ok(())
 }

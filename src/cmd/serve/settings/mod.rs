@@ -11,7 +11,6 @@ mod storage;
 #[cfg(test)]
 mod tests;
 mod tls;
-mod unused;
 
 pub(super) use build::Settings;
 pub(super) use development::check as check_development_flags;

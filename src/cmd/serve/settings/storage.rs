@@ -2,10 +2,9 @@
 
 use std::time::Duration;
 
-use crate::cmd::compat::go_flags::{self, GoDuration, quoted};
-use crate::cmd::serve::environment;
-use crate::cmd::serve::flags::Values;
-use crate::server::{self, Options, QUOTA, Retention};
+use crate::server::{self, Options, QUOTA};
+use crate::server_config::Values;
+use crate::server_config::environment;
 use crate::store::Pace;
 
 /// Returns the server's options with the storage flags applied.
@@ -41,29 +40,6 @@ pub(super) fn options(values: &Values) -> Result<Options, String> {
         .filter(|megabytes| *megabytes > 0)
         .map(|megabytes| megabytes.saturating_mul(1 << 20));
     Ok(options)
-}
-
-/// How much history automatic compaction keeps. In periodic mode, a bare number means hours.
-pub(super) fn retention(values: &Values) -> Result<Option<Retention>, String> {
-    let mode = values.text("auto-compaction-mode");
-    let text = values.text("auto-compaction-retention");
-    let number: Option<i64> = text.parse().ok().filter(|number| *number >= 0);
-    // etcd would overflow here.
-    let hours = |hours: i64| hours.saturating_mul(3_600_000_000_000);
-    let kept = match (mode, number) {
-        ("periodic", Some(number)) => hours(number),
-        ("revision", Some(number)) => number,
-        ("periodic" | "revision", None) if text.is_empty() => 0,
-        // In revision mode, etcd takes the nanoseconds as a revision count.
-        ("periodic" | "revision", None) => go_flags::duration(text.as_bytes())
-            .map_err(|error| format!("error parsing CompactionRetention: {error}"))?,
-        ("", _) => return Err("undefined auto-compaction-mode".to_owned()),
-        _ => return Err(format!("unknown auto-compaction-mode {}", quoted(mode.as_bytes()))),
-    };
-    Ok((kept > 0).then(|| match mode {
-        "periodic" => Retention::Time(GoDuration(kept).wait()),
-        _ => Retention::Revisions(kept),
-    }))
 }
 
 /// The batch sizes and intervals. 0 selects the default.

@@ -2,12 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use super::listeners::{Listener, host_and_port, is_tcp};
-use crate::cmd::compat::go_flags::quoted;
-use crate::cmd::serve::access_lists::{ALLOWED_CN, ALLOWED_HOSTNAME};
-use crate::cmd::serve::flags::Values;
+use super::listeners::Listener;
 use crate::server::{Address, ListenerKind, TlsListener};
-use crate::tls::{self, CipherSuite, ClientAuth, KeyPairFiles, MutualTlsFiles, Protocol};
+use crate::server_config::Values;
+use crate::server_config::access_lists::{ALLOWED_CN, ALLOWED_HOSTNAME};
+use crate::server_config::rules::{host_and_port, is_tcp, tls_protocol};
+use crate::tls::{self, ClientAuth, KeyPairFiles, MutualTlsFiles, Protocol};
 
 /// Where etcd keeps the `--auto-tls` files, below the data directory.
 const SELF_SIGNED_DIR: &str = "fixtures/client";
@@ -44,7 +44,7 @@ pub(crate) fn is_requested(values: &Values) -> bool {
 impl TlsSettings {
     /// Returns `None` if no listener uses TLS. No file is read yet.
     pub(super) fn new(values: &mut Values, listeners: &[Listener]) -> Result<Option<Self>, String> {
-        let protocol = protocol(values)?;
+        let protocol = tls_protocol(values)?;
         let client_auth = client_auth(values, listeners)?;
         let identity = identity(values, listeners)?;
         if is_requested(values) {
@@ -186,35 +186,4 @@ fn client_auth(values: &mut Values, listeners: &[Listener]) -> Result<Option<Cli
     }
     let crl = values.path("client-crl-file");
     Ok(Some(ClientAuth { ca, crl, allowed_hostnames, allowed_common_names }))
-}
-
-fn protocol(values: &mut Values) -> Result<Protocol, String> {
-    let (min, max) = (values.text("tls-min-version"), values.text("tls-max-version"));
-    if let Some(version) = [min, max].iter().find(|it| !["", "TLS1.2", "TLS1.3"].contains(it)) {
-        let version = quoted(version.as_bytes());
-        return Err(format!("unexpected TLS version {version} (must be one of: TLS1.2, TLS1.3)"));
-    }
-    let (tls12, tls13) = (min != "TLS1.3", max != "TLS1.2");
-    if !tls12 && !tls13 {
-        return Err(format!("min version ({min}) is greater than max version ({max})"));
-    }
-    let (mut cipher_suites, mut legacy) = (Vec::new(), Vec::new());
-    if values.is_set("cipher-suites") {
-        if !tls12 {
-            return Err("cipher suites cannot be configured when only TLS1.3 is enabled".to_owned());
-        }
-        for name in values.text("cipher-suites").split(',').map(str::trim) {
-            let unknown = || format!("unexpected TLS cipher suite {}", quoted(name.as_bytes()));
-            let suite = CipherSuite::from_name(name).ok_or_else(unknown)?;
-            legacy.extend((suite == CipherSuite::Legacy).then_some(name));
-            cipher_suites.push(suite);
-        }
-    }
-    if !legacy.is_empty() {
-        values.warn(format!(
-            "ignoring the cipher suites {}: ekd supports only ECDHE with AES-GCM or ChaCha20",
-            legacy.join(", ")
-        ));
-    }
-    Ok(Protocol { tls12, tls13, cipher_suites })
 }

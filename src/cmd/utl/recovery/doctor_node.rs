@@ -46,7 +46,7 @@ impl NodeArgs {
                 let peers = own.peers.clone();
                 [Ok(own)]
                     .into_iter()
-                    .chain(peers.iter().map(member_config::load_workload))
+                    .chain(peers.iter().map(|peer| Ok(member_config::load_workload(peer)?)))
                     .collect()
             }
             _ => Err(Error::usage(

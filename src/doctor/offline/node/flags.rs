@@ -5,6 +5,7 @@ use super::member::Member;
 use super::{Installer, Rejection};
 use crate::doctor::offline::{EtcdVersion, Start, Step};
 use crate::doctor::upgrade::{Release, find_flags};
+use crate::server_config::legacy::first_release;
 use crate::server_log::ProblemKind;
 
 /// The newest minor version whose flags are all known.
@@ -35,6 +36,7 @@ pub(super) fn check(
             successor.map_or(format!("remove {flag}"), |it| format!("replace {flag} with {it}"));
         reject(format!("{etcd} no longer accepts {flag}"), repair);
     }
+    let mut warnings = Vec::new();
     for rejection in &settings.rejections {
         match rejection {
             Rejection::Undefined { flag, .. }
@@ -58,7 +60,13 @@ pub(super) fn check(
                      with"
                 ),
             ),
-            Rejection::Invalid { source, expected } => {
+            Rejection::Invalid { flag, source, expected } if may_ignore(flag, member, version) => {
+                let (minor, patch) = first_release(flag);
+                warnings.push(format!(
+                    "{source} must be {expected}, or etcd 3.{minor}.{patch} and later do not start"
+                ));
+            }
+            Rejection::Invalid { source, expected, .. } => {
                 reject(format!("{source} must be {expected}"), format!("correct {source}"));
             }
             Rejection::Stray(position) => reject(
@@ -71,7 +79,17 @@ pub(super) fn check(
             ),
         }
     }
+    found.warnings.extend(warnings);
     check_forced_cluster(member, found);
+}
+
+/// Returns whether `version` may be too old to read a flag's variable or YAML key. No version
+/// ignores an argument.
+fn may_ignore(flag: &str, member: &Member<'_>, version: Option<EtcdVersion>) -> bool {
+    let mut arguments = member.settings.arguments.iter().flatten();
+    let oldest = |it: EtcdVersion| (it.minor(), it.release().map_or(0, |release| release.patch));
+    version.is_some_and(|it| oldest(it) < first_release(flag))
+        && !arguments.any(|it| it.trim_start_matches('-').split('=').next() == Some(flag))
 }
 
 fn check_forced_cluster(member: &Member<'_>, found: &mut Findings) {

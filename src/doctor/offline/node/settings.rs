@@ -73,6 +73,7 @@ pub(crate) enum Rejection {
         variable: String,
     },
     Invalid {
+        flag: &'static str,
         source: String,
         expected: &'static str,
     },

@@ -4,15 +4,13 @@ use std::ffi::OsString;
 use std::io;
 use std::path::Path;
 
-use serde_json::Value;
-
 use crate::cmd::Error;
 use crate::cmd::config::contexts::ClusterContext;
-use crate::cmd::config::{self, readable};
+use crate::cmd::config::readable;
 use crate::cmd::ctl::args;
-use crate::cmd::member_config::pod;
 use crate::cmd::output::write_stderr;
-use crate::doctor::offline::node::Installer;
+use crate::doctor::member_config;
+use crate::doctor::offline::node::{Installer, Root, Settings, UNKNOWN};
 
 const DEFAULT_ENDPOINT: &str = "https://127.0.0.1:2379";
 
@@ -57,13 +55,13 @@ impl Distribution {
             std::path::absolute(root).map_err(|error| Error::usage(format!("--root: {error}")))?;
         let path = root.join(self.installer.configuration());
         let needs_endpoint = !cluster.selects_cluster();
-        let manifest = match read_manifest(&path) {
-            Err(_) if !needs_endpoint => Value::Null,
-            manifest => manifest?,
+        let settings = match read_settings(&path, &root) {
+            Err(_) if !needs_endpoint => Settings::default(),
+            settings => settings?,
         };
         if needs_endpoint {
             let urls = ["listen-client-urls", "advertise-client-urls"];
-            let found = urls.iter().find_map(|name| local_endpoint(setting(&manifest, name)?));
+            let found = urls.iter().find_map(|name| local_endpoint(settings.values.get(name)?));
             cluster.endpoints.push(found.unwrap_or_else(|| {
                 write_stderr(&format!(
                     "note: found no client URL in {}; assuming {DEFAULT_ENDPOINT}\n",
@@ -78,7 +76,8 @@ impl Distribution {
             return Ok(cluster);
         }
         // The manifest has the path inside the container, which may not exist on the host.
-        let ca = setting(&manifest, "trusted-ca-file")
+        let ca = settings
+            .text("trusted-ca-file")
             .map(|file| root.join(file.trim_start_matches('/')))
             .filter(|file| file.try_exists().unwrap_or(true))
             .unwrap_or_else(|| root.join(self.ca));
@@ -109,39 +108,24 @@ impl Distribution {
     }
 }
 
-/// Parses the manifest. A missing file has no settings.
-fn read_manifest(path: &Path) -> Result<Value, Error> {
-    match config::file(path).and_then(|bytes| config::decode_text(&bytes)) {
-        Ok(text) => config::yaml(&text).map_err(|error| {
-            Error::new(format!("cannot parse {}: {error}", path.display()))
-                .hint("pass --endpoints to import without it")
-        }),
-        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Value::Null),
-        Err(error) => Err(unreadable(path, &error)),
-    }
-}
-
-/// Looks up an etcd flag in a pod manifest or an etcd configuration file.
-fn setting<'a>(manifest: &'a Value, name: &str) -> Option<&'a str> {
-    let Some(container) = pod::container(manifest) else {
-        return manifest[name].as_str().or(manifest["client-transport-security"][name].as_str());
-    };
-    let words: Vec<_> = pod::command(container).collect();
-    // As in etcd, the last occurrence wins.
-    words.iter().enumerate().rev().find_map(|(index, &word)| {
-        match word.trim_start_matches('-').strip_prefix(name)? {
-            "" => words.get(index + 1).copied(),
-            rest => rest.strip_prefix('='),
-        }
+/// Reads etcd's configuration. A missing file has no settings.
+fn read_settings(path: &Path, root: &Path) -> Result<Settings, Error> {
+    member_config::load_for_client(path, &Root::at(root)).or_else(|error| match error {
+        member_config::Error::Unreadable { source, .. } => match source.kind() {
+            io::ErrorKind::NotFound => Ok(Settings::default()),
+            _ => Err(unreadable(path, &source)),
+        },
+        error => Err(Error::new(error).hint("pass --endpoints to import without it")),
     })
 }
 
 /// Picks a URL from a comma-separated list. Loopback is preferred, and replaces a wildcard address.
 fn local_endpoint(urls: &str) -> Option<String> {
     let urls = urls.replace("//0.0.0.0:", "//127.0.0.1:").replace("//[::]:", "//[::1]:");
-    // Only the kubelet can expand `$(VARIABLE)`.
-    let mut usable =
-        urls.split(',').map(str::trim).filter(|url| url.starts_with("http") && !url.contains('$'));
+    let mut usable = urls
+        .split(',')
+        .map(str::trim)
+        .filter(|url| url.starts_with("http") && !url.contains(UNKNOWN));
     let is_loopback =
         |url: &&str| ["//127.", "//[::1]", "//localhost:"].iter().any(|host| url.contains(host));
     usable.clone().find(is_loopback).or(usable.next()).map(str::to_owned)

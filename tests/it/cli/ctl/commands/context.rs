@@ -225,6 +225,16 @@ fn import_finds_certificates() {
 }
 
 #[test]
+fn import_reads_the_variables_of_a_pod() {
+    let directory = tempfile::tempdir().unwrap();
+    let env = "[{name: ETCD_LISTEN_CLIENT_URLS, value: 'http://$(IP):1,http://0.0.0.0:4001'}]";
+    let pod = format!("spec:\n  containers:\n  - command: [etcd]\n    env: {env}\n");
+    create(directory.path(), "etc/kubernetes/manifests/etcd.yaml", &pod);
+    let saved = import(directory.path(), "kubeadm");
+    assert!(saved.contains("http://127.0.0.1:4001"), "{saved}");
+}
+
+#[test]
 fn import_reads_the_manifest() {
     let directory = tempfile::tempdir().unwrap();
     let root = directory.path();

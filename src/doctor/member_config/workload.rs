@@ -1,10 +1,8 @@
 //! Reads the settings of the etcd in a container or a Pod, and derives how to connect to it.
 
 use super::launch::Launch;
-use super::words::script_flag;
-use super::{docker, pod};
+use super::{Error, checks, docker, pod};
 use crate::client::Endpoint;
-use crate::cmd::Error;
 use crate::container::{self, Service, Workload, items};
 use crate::doctor::offline::node::{Installer, Settings, UNKNOWN};
 use crate::doctor::repair::Site;
@@ -13,18 +11,8 @@ use crate::host::{is_loopback, is_wildcard};
 const DEFAULT_PORT: u16 = 2379;
 const KUBEADM_ANNOTATION: &str = "kubeadm.kubernetes.io/etcd.advertise-client-urls";
 
-/// The flags that [`service`] also looks for in a start script.
-const CONNECTION_FLAGS: [&str; 6] = [
-    "name",
-    "listen-client-urls",
-    "advertise-client-urls",
-    "initial-advertise-peer-urls",
-    "initial-cluster",
-    "trusted-ca-file",
-];
-
 /// Reads the settings for a diagnosis.
-pub(in crate::cmd) fn load_workload(workload: &Workload) -> Result<Settings, Error> {
+pub(crate) fn load_workload(workload: &Workload) -> Result<Settings, Error> {
     let (mut settings, launch) = read(workload);
     match workload {
         Workload::Container(container) => {
@@ -62,12 +50,12 @@ fn read(workload: &Workload) -> (Settings, Launch) {
 }
 
 /// Finds the other members of the cluster of `own`, without a request to etcd.
-pub(in crate::cmd) fn peers(own: &Service) -> Result<Vec<Service>, container::Error> {
+pub(crate) fn peers(own: &Service) -> Result<Vec<Service>, container::Error> {
     Ok(own.peers_among(own.workload.neighbors()?.into_iter().map(service).collect()))
 }
 
 /// Derives how to connect to the etcd in `workload`.
-pub(in crate::cmd) fn service(workload: Workload) -> Service {
+pub(crate) fn service(workload: Workload) -> Service {
     let settings = connection_settings(&workload);
     let urls = |flag| {
         let list = settings.values.get(flag).into_iter().flat_map(|list| list.split(','));
@@ -104,21 +92,15 @@ pub(in crate::cmd) fn service(workload: Workload) -> Service {
     }
 }
 
-/// Unlike a diagnosis, a connection can use a guess, because a wrong one only makes it fail.
 fn connection_settings(workload: &Workload) -> Settings {
     let (mut settings, launch) = read(workload);
-    let flags = CONNECTION_FLAGS.into_iter().filter(|_| launch.arguments.is_none());
-    let guesses: Vec<_> = flags
-        .filter_map(|flag| Some((flag, script_flag(&launch.command, flag, &launch.environment)?)))
-        .collect();
-    // A configuration file that cannot be parsed leaves the settings unknown.
-    let _ = launch.apply(&mut settings);
-    settings.values.extend(guesses);
+    launch.guess(&mut settings);
+    checks::finish(&mut settings);
     settings
 }
 
 /// Derives how the commands of a repair reach `workload` and its data.
-pub(in crate::cmd) fn repair_site(workload: &Workload) -> Site {
+pub(crate) fn repair_site(workload: &Workload) -> Site {
     connection_settings(workload).site()
 }
 

@@ -4,11 +4,10 @@
 
 use super::table::{Flag, Kind, Support, flag};
 use super::values::Values;
-use crate::cmd::compat::go_flags;
+use crate::go::go_flags;
 
-/// Flags that only lost their `experimental-` prefix.
-const GRADUATED: [&str; 19] = [
-    "backend-bbolt-freelist-type",
+/// Flags that only lost their `experimental-` prefix, in etcd 3.6.
+const GRADUATED: [&str; 18] = [
     "bootstrap-defrag-threshold-megabytes",
     "compact-hash-check-time",
     "compaction-batch-limit",
@@ -43,48 +42,86 @@ pub(crate) enum Legacy {
     Clustered(&'static str),
 }
 
+/// The values that a minor version began to reject, although their flags remain.
+const REMOVED_VALUES: [(&str, i64); 3] =
+    [("logger=capnslog", 5), ("discovery-fallback=proxy", 6), ("v2-deprecation=not-yet", 6)];
+
 pub(crate) fn find(name: &str) -> Option<Legacy> {
+    history(name).map(|(_, legacy)| legacy)
+}
+
+/// Returns the minor version that removed a flag or this value of it, and `NAME` or `NAME=VALUE`.
+pub(crate) fn removal<'a>(name: &'a str, value: &str) -> Option<(i64, &'a str)> {
+    let minor = history(name).map(|(minor, _)| minor);
+    // etcd 3.7 has no experimental flag at all.
+    if let Some(minor) = minor.or(name.starts_with("experimental-").then_some(7)) {
+        return Some((minor, name));
+    }
+    let found = REMOVED_VALUES.iter().find(|(pair, _)| pair.split_once('=') == Some((name, value)));
+    found.map(|&(pair, minor)| (minor, pair))
+}
+
+/// Returns the minor version that removed a flag, and what became of the flag.
+fn history(name: &str) -> Option<(i64, Legacy)> {
+    use Legacy::{Clustered, Gate, Removed, Renamed};
     Some(match name {
-        "experimental-compact-hash-check-enabled" => Legacy::Gate("CompactHashCheck"),
-        "experimental-enable-lease-checkpoint" => Legacy::Gate("LeaseCheckpoint"),
-        "experimental-initial-corrupt-check" => Legacy::Gate("InitialCorruptCheck"),
-        "experimental-set-member-localaddr" => Legacy::Gate("SetMemberLocalAddr"),
-        "experimental-stop-grpc-service-on-defrag" => Legacy::Gate("StopGRPCServiceOnDefrag"),
-        "experimental-txn-mode-write-with-shared-buffer" => {
-            Legacy::Gate("TxnModeWriteWithSharedBuffer")
+        "debug" => (5, Legacy::Debug),
+        "experimental-backend-bbolt-freelist-type" => {
+            (5, Renamed(flag("backend-bbolt-freelist-type")?))
         }
-        "debug" => Legacy::Debug,
-        "enable-v2" => Legacy::V2,
-        "log-output" => Legacy::Renamed(flag("log-outputs")?),
-        "discovery" => Legacy::Clustered(""),
-        "proxy" => Legacy::Clustered("off"),
-        "experimental-enable-lease-checkpoint-persist" | "next-cluster-version-compatible" => {
-            Legacy::Removed(Kind::Bool)
-        }
-        "discovery-proxy"
-        | "experimental-enable-v2v3"
-        | "experimental-wait-cluster-ready-timeout"
-        | "log-package-levels"
+        "log-output" => (5, Renamed(flag("log-outputs")?)),
+        "log-package-levels" => (5, Removed(Kind::Text)),
+        "next-cluster-version-compatible" => (5, Removed(Kind::Bool)),
+        "enable-v2" => (6, Legacy::V2),
+        "proxy" => (6, Clustered("off")),
+        "experimental-enable-v2v3"
         | "proxy-dial-timeout"
         | "proxy-failure-wait"
         | "proxy-read-timeout"
         | "proxy-refresh-interval"
-        | "proxy-write-timeout" => Legacy::Removed(Kind::Text),
+        | "proxy-write-timeout" => (6, Removed(Kind::Text)),
+        "discovery" => (7, Clustered("")),
+        "discovery-proxy" | "experimental-wait-cluster-ready-timeout" => (7, Removed(Kind::Text)),
+        "experimental-compact-hash-check-enabled" => (7, Gate("CompactHashCheck")),
+        "experimental-enable-lease-checkpoint" => (7, Gate("LeaseCheckpoint")),
+        "experimental-enable-lease-checkpoint-persist" => (7, Removed(Kind::Bool)),
+        "experimental-initial-corrupt-check" => (7, Gate("InitialCorruptCheck")),
+        "experimental-set-member-localaddr" => (7, Gate("SetMemberLocalAddr")),
+        "experimental-stop-grpc-service-on-defrag" => (7, Gate("StopGRPCServiceOnDefrag")),
+        "experimental-txn-mode-write-with-shared-buffer" => {
+            (7, Gate("TxnModeWriteWithSharedBuffer"))
+        }
         _ => {
             let name =
                 name.strip_prefix("experimental-").filter(|name| GRADUATED.contains(name))?;
-            Legacy::Renamed(flag(name)?)
+            (7, Renamed(flag(name)?))
         }
     })
+}
+
+/// Returns the minor and patch version from which every release has this flag. An older release
+/// may ignore its variable and its YAML key.
+pub(crate) fn first_release(name: &str) -> (i64, i64) {
+    match name {
+        _ if is_new_in_3_6(name) => (6, 0),
+        "tls-min-version" | "tls-max-version" | "listen-client-http-urls" => (5, 8),
+        "max-concurrent-streams" => (5, 5),
+        "enable-log-rotation"
+        | "log-rotation-config-json"
+        | "raft-read-timeout"
+        | "raft-write-timeout"
+        | "self-signed-cert-validity"
+        | "socket-reuse-address"
+        | "socket-reuse-port"
+        | "v2-deprecation" => (5, 0),
+        _ => (0, 0),
+    }
 }
 
 /// Returns whether etcd 3.5 and older lack this flag of the table.
 pub(crate) fn is_new_in_3_6(name: &str) -> bool {
     match name {
-        "backend-bbolt-freelist-type"
-        | "discovery-fallback"
-        | "discovery-srv"
-        | "discovery-srv-name" => false,
+        "discovery-fallback" | "discovery-srv" | "discovery-srv-name" => false,
         "feature-gates" | "log-format" => true,
         _ => GRADUATED.contains(&name) || name.starts_with("discovery-"),
     }
@@ -159,13 +196,6 @@ mod tests {
         assert_eq!(values.gates(), [("LeaseCheckpoint", true)]);
         assert_eq!(values.text("log-level"), "debug");
         assert_eq!(values.warnings, [""; 0]);
-    }
-
-    #[test]
-    fn flags_that_the_upgrade_check_rejects_are_known() {
-        for name in crate::doctor::upgrade::removed_flag_names() {
-            assert!(find(name).is_some() && flag(name).is_none(), "{name}");
-        }
     }
 
     #[test]

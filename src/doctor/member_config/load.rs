@@ -6,19 +6,19 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
+use super::error::{Error, unreadable};
 use super::launch::{Launch, apply_yaml};
-use super::{env_file, pod, unit};
-use crate::cmd::serve::config_file::{document, etcd_settings};
-use crate::cmd::{Error, Exit, config};
+use super::{checks, env_file, pod, unit};
 use crate::container::{State, Workload};
 use crate::doctor::offline::node::{Installer, Root, Settings};
-use crate::tls::io_text;
+use crate::input::decode_text;
+use crate::server_config::config_file::{document, etcd_settings};
 
 const MAX_FILE_BYTES: u64 = 1 << 20;
 const RKE2_MANIFEST: &str = "/var/lib/rancher/rke2/agent/pod-manifests/etcd.yaml";
 
 /// Reads `file`. If an installer's unit or Pod refers to it, that supplies the other settings.
-pub(in crate::cmd) fn load(file: &Path, root: &Root) -> Result<Settings, Error> {
+pub(crate) fn load(file: &Path, root: &Root) -> Result<Settings, Error> {
     let installer = Installer::of(&std::path::absolute(file).unwrap_or_default());
     let file = root.confine(file);
     let launcher = match installer {
@@ -38,10 +38,25 @@ pub(in crate::cmd) fn load(file: &Path, root: &Root) -> Result<Settings, Error> 
     Ok(settings)
 }
 
+/// Reads a Pod manifest or etcd's YAML file to connect to its etcd. The result has no defaults.
+pub(crate) fn load_for_client(file: &Path, root: &Root) -> Result<Settings, Error> {
+    let text = read_text(file).map_err(|error| unreadable(file, error))?;
+    let document = parse_yaml(file, &text)?;
+    let mut settings = Settings { root: root.clone(), ..Settings::default() };
+    match pod::container(&document) {
+        Some(container) => pod::read(&document, container, &mut settings).guess(&mut settings),
+        None => apply_yaml(&document, &mut settings),
+    }
+    Ok(settings)
+}
+
 fn read(file: &Path, root: &Root) -> Result<Settings, Error> {
-    let text = read_text(file).map_err(|error| unreadable(file, &error))?;
+    let text = read_text(file).map_err(|error| unreadable(file, error))?;
     let mut settings =
         Settings { root: root.clone(), files: vec![file.to_owned()], ..Settings::default() };
+    if text.trim().is_empty() && Installer::of(file) == Some(Installer::Kubeadm) {
+        return Err(Error::EmptyManifest(file.to_owned()));
+    }
     if unit::is_unit(&text) {
         unit::read(file, &text, &mut settings)?.apply(&mut settings)?;
     } else if env_file::is_env_file(&text) {
@@ -60,13 +75,15 @@ fn read(file: &Path, root: &Root) -> Result<Settings, Error> {
                 settings.state = settings.is_remote.then(|| State::of_pod(&document));
             }
             pod::read(&document, container, &mut settings).apply(&mut settings)?;
+        } else if document["services"].is_object() {
+            return Err(Error::Compose(file.to_owned()));
+        } else if document["spec"]["template"].is_object() {
+            return Err(Error::PodTemplate(file.to_owned()));
         } else if etcd_settings(&document).is_empty() {
-            let text = format!("{} has no settings of etcd", file.display());
-            return Err(Error::with(Exit::CannotTell, text).hint(
-                "--config takes a Pod manifest, a systemd unit, an environment file or etcd's YAML",
-            ));
+            return Err(Error::NoSettings(file.to_owned()));
         } else {
             apply_yaml(&document, &mut settings);
+            checks::finish(&mut settings);
         }
     }
     Ok(settings)
@@ -78,8 +95,7 @@ pub(super) fn read_text(file: &Path) -> io::Result<String> {
         return Err(io::Error::other("it exceeds the limit of 1 MiB for a configuration"));
     }
     // A comment in another encoding does not disturb etcd.
-    let text = config::decode_text(&bytes)
-        .unwrap_or_else(|_| String::from_utf8_lossy(&bytes).into_owned());
+    let text = decode_text(&bytes).unwrap_or_else(|| String::from_utf8_lossy(&bytes).into_owned());
     Ok(text.replace("\r\n", "\n"))
 }
 
@@ -99,16 +115,5 @@ pub(super) fn copy_config_file(settings: &Settings) -> Option<(PathBuf, String)>
 }
 
 pub(super) fn parse_yaml(file: &Path, text: &str) -> Result<Value, Error> {
-    document(text).map_err(|error| {
-        Error::with(Exit::CannotTell, format!("{} is not valid YAML: {error}", file.display()))
-            .hint("if etcd or the kubelet reads this file, correct it first")
-    })
-}
-
-pub(super) fn unreadable(file: &Path, error: &io::Error) -> Error {
-    Error::with(Exit::CannotTell, format!("cannot read {}: {}", file.display(), io_text(error)))
-        .hints(
-            (error.kind() == io::ErrorKind::PermissionDenied)
-                .then_some("run the command with sudo"),
-        )
+    document(text).map_err(|reason| Error::Yaml { file: file.to_owned(), reason })
 }

@@ -5,12 +5,12 @@
 
 use serde_json::Value;
 
-use super::flags::Values;
+use super::Values;
 
-pub(super) const ALLOWED_CN: &str = "client-cert-allowed-cn";
-pub(super) const ALLOWED_HOSTNAME: &str = "client-cert-allowed-hostname";
+pub(crate) const ALLOWED_CN: &str = "client-cert-allowed-cn";
+pub(crate) const ALLOWED_HOSTNAME: &str = "client-cert-allowed-hostname";
 
-pub(super) const ACCESS_LISTS: [&str; 5] =
+pub(crate) const ACCESS_LISTS: [&str; 5] =
     ["client-crl-file", ALLOWED_CN, ALLOWED_HOSTNAME, "host-whitelist", "cors"];
 
 /// Parts of an unknown key's name, and the flags that they suggest.
@@ -22,7 +22,7 @@ const NAME_PARTS: [(&str, &str); 4] = [
 ];
 
 /// Whether `applied` could admit a client that the `ignored` entries of `flag` would reject.
-pub(super) fn is_lost(applied: &Values, flag: &'static str, ignored: &[impl AsRef<str>]) -> bool {
+pub(crate) fn is_lost(applied: &Values, flag: &'static str, ignored: &[impl AsRef<str>]) -> bool {
     let has = |entry: &str| ignored.iter().any(|each| each.as_ref() == entry);
     if ignored.is_empty() || matches!(flag, "cors" | "host-whitelist") && has("*") {
         return false;
@@ -34,7 +34,7 @@ pub(super) fn is_lost(applied: &Values, flag: &'static str, ignored: &[impl AsRe
 }
 
 /// Like [`is_lost`], for the comma-separated value of a flag or a variable.
-pub(super) fn is_text_lost(applied: &Values, flag: &'static str, text: &str) -> bool {
+pub(crate) fn is_text_lost(applied: &Values, flag: &'static str, text: &str) -> bool {
     let text = text.trim().trim_matches(['"', '\'']);
     is_lost(applied, flag, &text.split_terminator(',').map(str::trim).collect::<Vec<_>>())
 }
@@ -42,7 +42,7 @@ pub(super) fn is_text_lost(applied: &Values, flag: &'static str, text: &str) -> 
 /// Whether an unknown config key, or a key below it, holds an access list that is not applied.
 ///
 /// An unknown key may only define a YAML anchor, which a known key then uses.
-pub(super) fn holds_lost_list(applied: &Values, key: &str, value: &Value) -> bool {
+pub(crate) fn holds_lost_list(applied: &Values, key: &str, value: &Value) -> bool {
     let letters = key.to_lowercase().replace(['-', '_'], "");
     let flag = NAME_PARTS.iter().find(|(part, _)| letters.contains(part)).map(|(_, flag)| *flag);
     match (value, flag) {

@@ -2,7 +2,7 @@
 //!
 //! Errors use Go's text, because scripts match on it. Values are bytes and need not be UTF-8.
 
-use crate::cmd::quote;
+use crate::pb::quote::quote;
 
 /// Go's `time.Duration`: a signed count of nanoseconds, up to about 292 years.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]

@@ -7,17 +7,17 @@ use serde_json::Value;
 use super::launch::Launch;
 use super::load::read_text;
 use super::words::{Environment, etcd_arguments, expand};
-use crate::cmd::serve::config_file::document;
 use crate::container::{etcd_container, items};
 use crate::doctor::offline::EtcdVersion;
 use crate::doctor::offline::node::{Mount, Root, Settings, UNKNOWN};
+use crate::server_config::config_file::document;
 
 /// Returns etcd's container, if `manifest` is a Pod.
-pub(in crate::cmd) fn container(manifest: &Value) -> Option<&Value> {
+pub(super) fn container(manifest: &Value) -> Option<&Value> {
     etcd_container(manifest).or(manifest["spec"]["containers"].get(0))
 }
 
-pub(in crate::cmd) fn command(container: &Value) -> impl Iterator<Item = &str> {
+fn command(container: &Value) -> impl Iterator<Item = &str> {
     items(&container["command"]).chain(items(&container["args"])).filter_map(Value::as_str)
 }
 

@@ -4,33 +4,32 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt as _;
 
 use super::access_lists::ALLOWED_CN;
-use super::child::ENDPOINT_VARIABLES;
-use super::flags::{Flag, Support, Values, flag, legacy};
-use crate::cmd::compat::go_flags::quoted;
+use super::{Flag, Support, Values, flag, legacy};
+use crate::go::go_flags::quoted;
 
 const PREFIX: &str = "ETCD_";
 
 /// The value of an unknown variable is not logged if its name contains one of these.
 const SECRET_MARKERS: [&str; 6] = ["PASS", "SECRET", "TOKEN", "KEY", "USER", "AUTH"];
 
-pub(super) fn variable(flag: &str) -> String {
+pub(crate) fn variable(flag: &str) -> String {
     format!("{PREFIX}{}", flag.to_uppercase().replace('-', "_"))
 }
 
 /// Whether a variable stands for a current or an old flag.
-pub(super) fn is_setting(name: &str) -> bool {
+pub(crate) fn is_setting(name: &str) -> bool {
     let name = flag_name(name);
     etcd_flag(&name).is_some() || legacy::find(&name).is_some()
 }
 
 /// The inverse of [`variable`]. Empty if there is none.
-pub(in crate::cmd) fn flag_name(name: &str) -> String {
+pub(crate) fn flag_name(name: &str) -> String {
     let flag = name.strip_prefix(PREFIX).unwrap_or_default().to_lowercase().replace('_', "-");
     if variable(&flag) == name { flag } else { String::new() }
 }
 
 /// Our own flags have no variables, since Kubernetes sets `ETCD_PORT` for a service named etcd.
-pub(in crate::cmd) fn etcd_flag(name: &str) -> Option<&'static Flag> {
+pub(crate) fn etcd_flag(name: &str) -> Option<&'static Flag> {
     flag(name).filter(|flag| flag.support != Support::Own)
 }
 
@@ -38,13 +37,13 @@ pub(in crate::cmd) fn etcd_flag(name: &str) -> Option<&'static Flag> {
 ///
 /// # Errors
 /// A value is invalid, or a flag and its variable are both set. The messages are etcd's.
-pub(super) fn read(
+pub(crate) fn read(
     values: &mut Values,
     environment: impl IntoIterator<Item = (OsString, OsString)>,
 ) -> Result<(), String> {
     let mut variables: Vec<_> = (environment.into_iter())
         .filter_map(|(name, value)| Some((name.into_string().ok()?, value)))
-        .filter(|(name, _)| name.starts_with(PREFIX) && !ENDPOINT_VARIABLES.contains(&&**name))
+        .filter(|(name, _)| name.starts_with(PREFIX))
         .collect();
     variables
         .sort_by_cached_key(|(name, _)| (legacy::find(&flag_name(name)).is_some(), name.clone()));

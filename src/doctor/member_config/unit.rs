@@ -5,10 +5,10 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use super::env_file;
+use super::error::{Error, unreadable};
 use super::launch::Launch;
-use super::load::{read_named, unreadable};
+use super::load::read_named;
 use super::words::{Environment, etcd_arguments, expand, split};
-use crate::cmd::Error;
 use crate::doctor::offline::node::{Rejection, Root, Settings, UNKNOWN};
 
 /// An earlier directory overrides a later one.
@@ -28,7 +28,7 @@ pub(super) fn is_unit(text: &str) -> bool {
 }
 
 /// Returns the file of an installed unit.
-pub(super) fn find(name: &str, root: &Root) -> Option<PathBuf> {
+pub(crate) fn find(name: &str, root: &Root) -> Option<PathBuf> {
     DIRECTORIES.iter().map(|it| root.locate(Path::new(it).join(name))).find(|it| it.is_file())
 }
 
@@ -37,8 +37,11 @@ pub(super) fn read(file: &Path, text: &str, settings: &mut Settings) -> Result<L
     let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
     let mut service = Service::new();
     add_section(text, &mut service);
+    settings.warnings.extend(broken_continuation(file, text));
     for path in drop_ins(file, &name, &root) {
-        add_section(&read_named(&path).map_err(|error| unreadable(&path, &error))?, &mut service);
+        let text = read_named(&path).map_err(|error| unreadable(&path, error))?;
+        add_section(&text, &mut service);
+        settings.warnings.extend(broken_continuation(&path, &text));
         settings.files.push(path);
     }
     let host = host_name(&root);
@@ -89,13 +92,26 @@ fn drop_ins(file: &Path, name: &str, root: &Root) -> Vec<PathBuf> {
     files.into_values().collect()
 }
 
+/// Describes the first line that has a space after its final backslash.
+fn broken_continuation(file: &Path, text: &str) -> Option<String> {
+    let mut lines = text.lines().map(str::trim_start);
+    let at = lines.position(|it| {
+        !it.starts_with(['#', ';']) && !it.ends_with('\\') && it.trim_end().ends_with('\\')
+    })?;
+    Some(format!(
+        "{}:{}: a space follows the backslash, so systemd does not join the next line; remove it",
+        file.display(),
+        at + 1
+    ))
+}
+
 fn add_section(text: &str, service: &mut Service) {
     let lines: Vec<_> =
-        text.lines().map(str::trim).filter(|it| !it.starts_with(['#', ';'])).collect();
+        text.lines().map(str::trim_start).filter(|it| !it.starts_with(['#', ';'])).collect();
     let mut is_inside = false;
     for line in (lines.join("\n") + "\n").replace("\\\n", " ").lines() {
         if line.starts_with('[') {
-            is_inside = line == "[Service]";
+            is_inside = line.trim_end() == "[Service]";
         } else if let Some((key, value)) = line.split_once('=').filter(|_| is_inside) {
             let values = service.entry(key.trim().to_owned()).or_default();
             match value.trim() {
@@ -127,7 +143,7 @@ fn read_variables(
                 .extend(differences.iter().map(|it| format!("{}: {it}", path.display())));
             settings.files.push(path);
         }
-        Err(error) if error.kind() != ErrorKind::NotFound => return Err(unreadable(&path, &error)),
+        Err(error) if error.kind() != ErrorKind::NotFound => return Err(unreadable(&path, error)),
         Err(_) if value.trim_start_matches('-').starts_with("/run/") => {
             settings.skipped.push(format!("{}: it is created at run time", path.display()));
             return Ok(false);
@@ -155,7 +171,9 @@ fn command(line: &str, environment: &Environment, unset: &str) -> Vec<String> {
         }
         None => unset.to_owned(),
     };
-    let words = split(line.trim_start_matches(['-', '+', '!'])).into_iter();
+    // systemd passes a final backslash on as an argument.
+    let backslash = line.ends_with(" \\").then(|| "\\".to_owned());
+    let words = split(line.trim_start_matches(['-', '+', '!'])).into_iter().chain(backslash);
     words
         .flat_map(|word| match word.strip_prefix('$').filter(|name| is_name(name)) {
             Some(name) => split(&value(name)),

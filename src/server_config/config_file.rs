@@ -4,18 +4,14 @@
 //! or an error if ignoring it would drop an access list.
 
 use std::collections::BTreeMap;
-use std::path::Path;
 
 use serde_json::{Map, Number, Value};
 use serde_saphyr::{DuplicateKeyPolicy, Spanned};
 
 use super::access_lists::{ACCESS_LISTS, ALLOWED_CN, ALLOWED_HOSTNAME, holds_lost_list, is_lost};
-use super::flags::legacy::{self, Legacy};
-use super::flags::{FLAGS, Flag, Kind, Support, Values, closest, flag};
-use crate::cmd::compat::go_error;
-use crate::cmd::compat::go_flags::{self, quoted};
-use crate::cmd::config;
-use crate::input::decode_text;
+use super::legacy::{self, Legacy};
+use super::{FLAGS, Flag, Kind, Support, Values, closest, flag};
+use crate::go::go_flags::{self, quoted};
 
 /// Keys inside sections, and the flags they set.
 const NESTED_KEYS: [(&str, &str); 26] = [
@@ -52,23 +48,13 @@ const NESTED_KEYS: [(&str, &str); 26] = [
 const FLAG_ONLY: [&str; 4] =
     ["discovery-fallback", "raft-read-timeout", "raft-write-timeout", "v2-deprecation"];
 
-/// # Errors
-/// The file cannot be read or parsed, or a known key has an invalid value.
-pub(super) fn read(path: &Path) -> Result<Values, String> {
-    let name = path.display().to_string();
-    let bytes = config::file(path).map_err(|error| format!("open {name}: {}", go_error(&error)))?;
-    let text =
-        decode_text(&bytes).ok_or_else(|| format!("{name}: invalid text; save it as UTF-8"))?;
-    parse(&name, &text)
-}
-
 /// Parses YAML as etcd does. An error quotes no line of the file.
-pub(in crate::cmd) fn document(text: &str) -> Result<Value, String> {
+pub(crate) fn document(text: &str) -> Result<Value, String> {
     yaml(text, DuplicateKeyPolicy::LastWins)
 }
 
 /// Returns the flags that a real etcd takes from a file.
-pub(in crate::cmd) fn etcd_settings(document: &Value) -> Vec<(&'static Flag, &Value)> {
+pub(crate) fn etcd_settings(document: &Value) -> Vec<(&'static Flag, &Value)> {
     let flags = FLAGS.iter().filter(|flag| {
         !matches!(flag.support, Support::Own | Support::Obsolete) && !FLAG_ONLY.contains(&flag.name)
     });
@@ -98,7 +84,11 @@ fn yaml<T: serde::de::DeserializeOwned>(
     })
 }
 
-fn parse(name: &str, text: &str) -> Result<Values, String> {
+/// Reads the text of the file `name` for `ekd`.
+///
+/// # Errors
+/// The text cannot be parsed, or a known key has an invalid value.
+pub(crate) fn parse(name: &str, text: &str) -> Result<Values, String> {
     if text.trim().is_empty() {
         return Ok(Values::default());
     }
@@ -308,7 +298,7 @@ fn suggest(key: &str) -> Option<String> {
 ///
 /// A number or a boolean is not taken as a string, because YAML has lost its spelling: `name: 010`
 /// would become "8".
-pub(in crate::cmd) fn flag_text(kind: Kind, value: &Value) -> Option<String> {
+pub(crate) fn flag_text(kind: Kind, value: &Value) -> Option<String> {
     match (value, kind) {
         (Value::String(text), Kind::Duration) if go_flags::int(text.as_bytes(), 10).is_ok() => {
             Some(format!("{text}ns"))
@@ -332,7 +322,7 @@ fn integer(number: &Number) -> Option<String> {
     number.as_f64().filter(|float| float.fract() == 0.0).map(|float| format!("{float:.0}"))
 }
 
-pub(in crate::cmd) fn expected(kind: Kind) -> &'static str {
+pub(crate) fn expected(kind: Kind) -> &'static str {
     match kind {
         Kind::Bool => "true or false",
         Kind::Int => "an integer",

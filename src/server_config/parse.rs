@@ -1,15 +1,13 @@
 //! Parses `ekd`'s command line, which has the syntax of Go's `flag` package.
 
-use std::ffi::{OsStr, OsString};
-use std::os::unix::ffi::OsStrExt as _;
+use std::ffi::OsString;
 
 use super::legacy::{self, Legacy};
 use super::table::{FLAGS, Kind, closest, flag};
 use super::values::Values;
-use crate::cmd::compat::go_args::{self, GoArgs, invalid};
-use crate::cmd::compat::go_flags::{self, quoted};
-use crate::cmd::serve::data_dir;
 use crate::diagnostic::Diagnostic;
+use crate::go::go_args::{self, GoArgs, invalid};
+use crate::go::go_flags;
 
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Parsed {
@@ -20,17 +18,12 @@ pub(crate) enum Parsed {
     /// A syntax error: exit status 2.
     Usage(String),
     /// An argument that is not a flag: exit status 1.
-    Stray(String),
+    Stray(OsString),
 }
 
 /// Parses the arguments after the program name.
 pub(crate) fn parse(args: &[OsString]) -> Parsed {
     try_parse(args).unwrap_or_else(Parsed::Usage)
-}
-
-fn describe_stray(arg: &[u8]) -> String {
-    let hint = data_dir::suggest_flag(OsStr::from_bytes(arg).as_ref());
-    Diagnostic::new(format_args!("{} is not a valid flag", quoted(arg))).hints(hint).to_string()
 }
 
 fn try_parse(args: &[OsString]) -> Result<Parsed, String> {
@@ -70,7 +63,7 @@ fn try_parse(args: &[OsString]) -> Result<Parsed, String> {
         }
     }
     if let Some(arg) = args.0.first() {
-        return Ok(Parsed::Stray(describe_stray(arg.as_bytes())));
+        return Ok(Parsed::Stray(arg.clone()));
     }
     // In reverse, because the first value applied wins.
     for (old, name, value) in old_flags.into_iter().rev() {
@@ -111,7 +104,7 @@ mod tests {
     #[test]
     fn syntax_errors_have_the_go_messages() {
         let usage = |line: &str| match parsed(line) {
-            Parsed::Usage(text) | Parsed::Stray(text) => text,
+            Parsed::Usage(text) => text,
             other => panic!("{line}: {other:?}"),
         };
         assert_eq!(usage("--nope=1"), "flag provided but not defined: -nope");
@@ -176,11 +169,11 @@ mod tests {
             "invalid boolean value \"foo\" for -version: parse error"
         );
         assert_eq!(usage("--version --nope"), "flag provided but not defined: -nope");
-        assert_eq!(usage("--version x"), "\"x\" is not a valid flag");
+        assert_eq!(parsed("--version x"), Parsed::Stray("x".into()));
         assert_eq!(parsed("--version=0 --version"), Parsed::Version);
         assert_eq!(parsed("--version=false"), Parsed::Values(Values::default()));
         assert_eq!(usage("--pre-vote=x"), "invalid boolean value \"x\" for -pre-vote: parse error");
-        assert_eq!(usage("serve"), "\"serve\" is not a valid flag");
+        assert_eq!(parsed("serve"), Parsed::Stray("serve".into()));
         assert_eq!(parsed("-h"), Parsed::ShortHelp);
         assert_eq!(parsed("--help"), Parsed::Help);
         assert!(usage("--data_dir=x").ends_with("hint: did you mean --data-dir?"));

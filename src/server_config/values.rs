@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
+use super::access_lists::ACCESS_LISTS;
 use super::table::{FLAGS, Flag, Kind, Support, flag};
-use crate::cmd::compat::go_flags::{self, quoted};
-use crate::cmd::serve::access_lists::ACCESS_LISTS;
+use crate::go::go_flags::{self, quoted};
 use crate::maintain::PeerUrl;
 use crate::server::FEATURES;
 

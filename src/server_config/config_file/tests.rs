@@ -1,6 +1,7 @@
 //! Tests from the text of a config file to flag values.
 
 use super::*;
+use crate::input::decode_text;
 
 fn read(text: &str) -> Result<Values, String> {
     parse("f", text)

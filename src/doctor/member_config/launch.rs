@@ -3,21 +3,30 @@
 use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::io::ErrorKind;
-use std::net::IpAddr;
 
 use serde_json::Value;
 
-use super::load::{copy_config_file, parse_yaml, read_named, unreadable};
-use super::words::Environment;
-use crate::client::Endpoint;
-use crate::cmd::Error;
-use crate::cmd::compat::go_args::GoArgs;
-use crate::cmd::compat::go_flags;
-use crate::cmd::serve::config_file::{etcd_settings, expected, flag_text};
-use crate::cmd::serve::environment::{etcd_flag, flag_name};
-use crate::cmd::serve::flags::legacy::{self, Legacy};
-use crate::cmd::serve::flags::{FLAGS, Flag, Kind, Support, Values, closest};
+use super::checks::{finish, reject};
+use super::error::{Error, unreadable};
+use super::load::{copy_config_file, parse_yaml, read_named};
+use super::words::{Environment, script_flag};
 use crate::doctor::offline::node::{Rejection, Settings, UNKNOWN};
+use crate::go::go_args::GoArgs;
+use crate::go::go_flags;
+use crate::server_config::config_file::{etcd_settings, expected, flag_text};
+use crate::server_config::environment::{etcd_flag, flag_name};
+use crate::server_config::legacy::{self, Legacy};
+use crate::server_config::{FLAGS, Flag, Kind, Support, Values, closest};
+
+/// The flags that [`Launch::guess`] also looks for in a start script.
+const CONNECTION_FLAGS: [&str; 6] = [
+    "name",
+    "listen-client-urls",
+    "advertise-client-urls",
+    "initial-advertise-peer-urls",
+    "initial-cluster",
+    "trusted-ca-file",
+];
 
 /// How etcd is started.
 #[derive(Default)]
@@ -31,7 +40,25 @@ pub(super) struct Launch {
 }
 
 impl Launch {
+    /// Reads the values into `settings`, and checks them.
     pub(super) fn apply(self, settings: &mut Settings) -> Result<(), Error> {
+        self.read(settings)?;
+        finish(settings);
+        Ok(())
+    }
+
+    /// Unlike a diagnosis, a connection can use a guess, because a wrong one only makes it fail.
+    pub(super) fn guess(self, settings: &mut Settings) {
+        let flags = CONNECTION_FLAGS.into_iter().filter(|_| self.arguments.is_none());
+        let guesses: Vec<_> = flags
+            .filter_map(|flag| Some((flag, script_flag(&self.command, flag, &self.environment)?)))
+            .collect();
+        // A configuration file that cannot be parsed leaves the settings unknown.
+        let _ = self.read(settings);
+        settings.values.extend(guesses);
+    }
+
+    fn read(self, settings: &mut Settings) -> Result<(), Error> {
         settings.is_complete = self.arguments.is_some() && self.has_all_variables;
         let given = apply_arguments(self.arguments.as_deref().unwrap_or_default(), settings);
         settings.arguments = self.arguments;
@@ -51,7 +78,7 @@ impl Launch {
                 Ok((Err(error), path)) if error.kind() == ErrorKind::NotFound => {
                     settings.rejections.push(Rejection::MissingFile(path));
                 }
-                Ok((Err(error), path)) => return Err(unreadable(&path, &error)),
+                Ok((Err(error), path)) => return Err(unreadable(&path, error)),
                 Err(reason) => match copy {
                     Some((path, text)) => apply_yaml(&parse_yaml(&path, &text)?, settings),
                     None => settings.skipped.push(format!("the settings: {reason}")),
@@ -72,9 +99,13 @@ impl Launch {
             && !settings.is_set("advertise-client-urls")
             && !given.contains("advertise-client-urls")
         {
-            reject("--advertise-client-urls", "set if --listen-client-urls is set", settings);
+            reject(
+                "advertise-client-urls",
+                "--advertise-client-urls",
+                "set if --listen-client-urls is set",
+                settings,
+            );
         }
-        finish(settings);
         Ok(())
     }
 }
@@ -91,46 +122,11 @@ pub(super) fn apply_yaml(document: &Value, settings: &mut Settings) {
         };
         // An older etcd ignores the keys that it does not know.
         if let Some(expected) = expected.filter(|_| !legacy::is_new_in_3_6(flag.name)) {
-            reject(flag.name, expected, settings);
+            reject(flag.name, flag.name, expected, settings);
         }
         let text = flag_text(flag.kind, value).filter(|_| expected.is_none());
         set(flag, flag.name, text.as_deref().unwrap_or(UNKNOWN), settings);
     }
-    finish(settings);
-}
-
-/// Adds the defaults that the checks need, and applies the rules that go beyond a value's syntax.
-fn finish(settings: &mut Settings) {
-    const LISTENERS: [&str; 3] = ["listen-client-urls", "listen-peer-urls", "listen-metrics-urls"];
-    const TIMES: [&str; 2] = ["heartbeat-interval", "election-timeout"];
-    if settings.is_complete {
-        for flag in LISTENERS.into_iter().chain(TIMES).filter_map(etcd_flag) {
-            settings.values.entry(flag.name).or_insert_with(|| flag.default.to_owned());
-        }
-    }
-    let has_name = |url: &String| {
-        let host = Endpoint::parse(url, false).name;
-        url.starts_with("http") && host != "localhost" && host.parse::<IpAddr>().is_err()
-    };
-    for flag in LISTENERS {
-        if settings.list(flag).iter().any(has_name) {
-            reject(&format!("the host in --{flag}"), "an IP address or localhost", settings);
-        }
-    }
-    if let [Some(heartbeat), Some(election)] =
-        TIMES.map(|it| settings.text(it)?.parse::<u64>().ok())
-        && !(heartbeat.saturating_mul(5)..=50_000).contains(&election)
-    {
-        reject(
-            "--election-timeout",
-            "at least five times --heartbeat-interval, and at most 50000",
-            settings,
-        );
-    }
-}
-
-fn reject(source: &str, expected: &'static str, settings: &mut Settings) {
-    settings.rejections.push(Rejection::Invalid { source: source.to_owned(), expected });
 }
 
 /// Returns the names of the flags. Unlike etcd, this continues after an error.
@@ -207,21 +203,24 @@ fn set(flag: &'static Flag, source: &str, value: &str, settings: &mut Settings) 
         Kind::Bool => go_flags::boolean(bytes).ok().map(|it| it.to_string()),
         // `ekd` also accepts sizes with a unit.
         Kind::Int => keep(go_flags::int(bytes, 0).is_ok()),
-        Kind::Uint | Kind::Uint32 => keep(go_flags::uint(bytes, 0).is_ok()),
-        Kind::Duration | Kind::State | Kind::Urls => {
-            keep(Values::default().set(flag, value).is_ok())
-        }
-        // The other values are free text, or depend on the version.
-        _ => keep(true),
+        Kind::Uint => keep(go_flags::uint(bytes, 0).is_ok()),
+        // Only some versions reject these values, and `find_flags` reports them.
+        _ if legacy::removal(flag.name, value).is_some() => keep(true),
+        Kind::Text | Kind::List => keep(true),
+        _ => keep(Values::default().set(flag, value).is_ok()),
     };
     if checked.is_none() {
         let expected = match flag.kind {
             Kind::Urls => "a list of URLs with a scheme and a port, and without a path",
+            Kind::Origins => "* or a list of URLs with a scheme and a port",
+            Kind::Gates => "a list of NAME=true or NAME=false, with names from `etcd --help`",
+            Kind::Fallback => "exit",
+            Kind::Stages => "a stage from `etcd --help`, such as write-only",
             Kind::Duration => "a duration such as 10s",
             Kind::Text => "on one line; look for an unclosed quote",
             kind => expected(kind),
         };
-        reject(source, expected, settings);
+        reject(flag.name, source, expected, settings);
     }
     settings.values.insert(flag.name, checked.unwrap_or_else(|| UNKNOWN.to_owned()));
 }

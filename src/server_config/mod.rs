@@ -1,0 +1,17 @@
+//! etcd's server settings: the flags, their variables and YAML keys, and the rules for their values.
+//!
+//! `ekd` reads its own settings with this module, and `doctor::member_config` reads those of a real
+//! etcd. The rules that hold only for a single node are in `cmd::serve`.
+
+pub(crate) mod access_lists;
+pub(crate) mod config_file;
+pub(crate) mod environment;
+pub(crate) mod legacy;
+mod parse;
+pub(crate) mod rules;
+mod table;
+mod values;
+
+pub(crate) use parse::{Parsed, parse};
+pub(crate) use table::{DEPRECATED, FLAGS, Flag, Kind, Support, closest, flag};
+pub(crate) use values::Values;
