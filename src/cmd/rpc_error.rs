@@ -144,6 +144,7 @@ pub(super) fn hint(error: &client::Error) -> Option<&'static str> {
         (_, false) => {}
     }
     let is_silent = failures.iter().any(|failure| matches!(failure.cause, Cause::Silent(_)));
+    let all_timed_out = failures.iter().all(|it| matches!(it.cause, Cause::ConnectTimedOut(_)));
     let specific = failures.iter().find_map(|failure| match &failure.cause {
         Cause::SpeaksTls => {
             Some("use an https:// endpoint, and --cacert if the server has a private CA")
@@ -161,6 +162,9 @@ pub(super) fn hint(error: &client::Error) -> Option<&'static str> {
             "this may be a peer port, which is 2380 by default; use the member's client port, which is 2379 by default",
         ),
         Cause::BadAddress(_) => Some("endpoints look like 127.0.0.1:2379 or https://host:2379"),
+        Cause::ConnectTimedOut(_) if all_timed_out => {
+            Some("check that the host is up, and that no firewall drops connections to that port")
+        }
         Cause::Refused if !is_silent => {
             Some("check that etcd is running and that --endpoints has the right port")
         }

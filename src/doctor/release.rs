@@ -1,4 +1,6 @@
-//! The etcd releases that can lose or corrupt data. The facts come from etcd's changelogs.
+//! The etcd releases that can lose data or ignore permissions.
+//!
+//! The facts come from etcd's changelogs and security advisories.
 
 use crate::schema::Version;
 
@@ -18,6 +20,17 @@ const FAULTS: [(&str, &[(i64, i64)]); 10] = [
     ("a transaction can apply partly", &[(5, 17)]),
     ("defragmenting while a snapshot arrives can corrupt data", &[(4, 38), (5, 23), (6, 5)]),
 ];
+
+/// The releases that fix the known authorization bypasses, such as GHSA-xg4h-6gfc-h4m8.
+const AUTHORIZATION_FIXES: [(i64, i64); 3] = [(5, 33), (6, 14), (7, 1)];
+
+/// Returns the release to upgrade to, if `version` has a known authorization bypass.
+pub(super) fn authorization_fix(version: &Version) -> Option<Version> {
+    let oldest =
+        Some(AUTHORIZATION_FIXES[0]).filter(|it| (version.major, version.minor) < (3, it.0));
+    let (minor, patch) = oldest.or_else(|| patch_after(version, &AUTHORIZATION_FIXES))?;
+    Some(Version::new(3, minor, patch))
+}
 
 /// Describes the faults of `version` that a later patch release fixes, oldest fix first.
 pub(super) fn later_fixes(version: &Version) -> impl Iterator<Item = String> {
@@ -47,6 +60,16 @@ fn patch_after(version: &Version, releases: &[(i64, i64)]) -> Option<(i64, i64)>
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn authorization_fix_is_the_nearest_release() {
+        let fix = |text| Some(authorization_fix(&Version::parse(text)?)?.to_string());
+        assert_eq!(
+            ["3.4.23", "3.5.32", "3.6.13", "3.7.0"].map(|it| fix(it).unwrap()),
+            ["3.5.33", "3.5.33", "3.6.14", "3.7.1"]
+        );
+        assert_eq!(["3.5.33", "3.6.14", "3.7.1", "3.8.0"].map(fix), [None, None, None, None]);
+    }
 
     #[test]
     fn only_releases_below_the_minimum_get_a_warning() {

@@ -113,7 +113,7 @@ pub(super) async fn vet(client: &Client, purpose: Purpose) -> Result<Vec<Candida
         pin.finish_vote_for_one(&client.core, &endpoint);
         return Ok(candidates);
     }
-    match mark_split(client, &mut candidates).await {
+    match mark_split(client, &mut candidates, purpose == Purpose::Members).await {
         Err(Error::SplitCluster { .. }) if pin.is_lenient() => {}
         result => result?,
     }

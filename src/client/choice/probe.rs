@@ -17,7 +17,7 @@ use crate::client::login::Token;
 use crate::client::{Client, rpc_errors};
 use crate::pb::etcdserverpb::watch_request::RequestUnion;
 use crate::pb::etcdserverpb::{
-    MemberListRequest, RangeRequest, ResponseHeader, StatusRequest, WatchCreateRequest,
+    Member, MemberListRequest, RangeRequest, ResponseHeader, StatusRequest, WatchCreateRequest,
     WatchRequest,
 };
 
@@ -162,6 +162,22 @@ pub(super) async fn ask_member_ids(stub: Stub) -> Result<Option<Vec<u64>>, tonic
     Ok(members.map(|members| members.iter().map(|member| member.id).collect()))
 }
 
+/// Returns the entry that the responding member has for itself. One reply holds both its ID and
+/// its list, so a load balancer cannot mix two members.
+pub(super) async fn ask_own_entry(stub: Stub) -> Result<Option<Member>, tonic::Status> {
+    let list = MemberListRequest::invoke(&stub, MemberListRequest { linearizable: false }).await;
+    Ok(list.ok().map(tonic::Response::into_inner).and_then(|list| {
+        let id = list.header?.member_id;
+        list.members.into_iter().find(|member| member.id == id)
+    }))
+}
+
+async fn ask_is_denied(stub: Stub) -> Result<bool, tonic::Status> {
+    let read = RangeRequest { serializable: true, ..revision_read() };
+    let reply = RangeRequest::invoke(&stub, read).await;
+    Ok(reply.is_err_and(|status| is_auth_rejection(&stub.error(&status))))
+}
+
 /// The maintenance service of some releases uses this prefix instead of `etcdserver: `.
 fn without_auth_prefix(message: &str) -> &str {
     message.trim_start_matches("auth: ")
@@ -201,6 +217,12 @@ impl Client {
     /// Returns whether the client's only endpoint is a voter that has a leader.
     pub(crate) async fn serves_reads(&self) -> bool {
         matches!(self.ask(Token::default(), ask_for_read).await, Ok(true))
+    }
+
+    /// Returns whether a read without a token is denied, which shows that authentication is on.
+    /// `AuthStatus` would append to the log.
+    pub(crate) async fn denies_anonymous_reads(&self) -> bool {
+        matches!(self.ask(Token::default(), ask_is_denied).await, Ok(true))
     }
 
     pub(super) async fn ask<T, F>(&self, token: Token, ask: fn(Stub) -> F) -> Result<T, Error>

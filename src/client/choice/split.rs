@@ -3,13 +3,16 @@
 //! `--force-new-cluster` keeps the cluster ID, and the forced member serves linearizable reads.
 //! Different leaders suggest such a split, but an election causes them too. The proof is a member
 //! list that lacks the member at another endpoint.
+//!
+//! Members that were restored with etcd's default flags also share their member ID, so they report
+//! the same leader. Only the names and URLs in their member lists differ.
 
 use std::time::Duration;
 
 use futures_util::future::join_all;
 use tokio::time::sleep;
 
-use super::probe::{LeaderReply, ask_leader, ask_member_ids};
+use super::probe::{LeaderReply, ask_leader, ask_member_ids, ask_own_entry};
 use super::ranking::{Candidate, Standing, majority};
 use crate::client::core::Options;
 use crate::client::login::Token;
@@ -47,7 +50,13 @@ pub(super) async fn confirm_one(
 }
 
 /// Marks the endpoints that split off from the majority. Fails if the sides are equally large.
-pub(super) async fn mark_split(client: &Client, candidates: &mut [Candidate]) -> Result<(), Error> {
+///
+/// With `compare_twins`, this also compares the endpoints that report the same member ID.
+pub(super) async fn mark_split(
+    client: &Client,
+    candidates: &mut [Candidate],
+    compare_twins: bool,
+) -> Result<(), Error> {
     let mut responding: Vec<_> = candidates.iter_mut().filter(|each| each.is_unchecked()).collect();
     if responding.len() < 2 {
         return Ok(());
@@ -55,6 +64,10 @@ pub(super) async fn mark_split(client: &Client, candidates: &mut [Candidate]) ->
     let tokens = learn_hidden_leaders(client, &mut responding).await?;
     let mut with_leader: Vec<_> =
         responding.into_iter().zip(tokens).filter(|(each, _)| each.leader().is_some()).collect();
+    if compare_twins {
+        mark_twins(client, &mut with_leader).await;
+        with_leader.retain(|(each, _)| each.is_in_cluster());
+    }
     let leaders = with_leader.iter().filter_map(|(each, _)| each.leader());
     let Some(common_leader) = majority(leaders, None) else { return Ok(()) };
     let is_in_majority = |each: &Candidate| each.leader() == Some(common_leader.value);
@@ -88,6 +101,31 @@ pub(super) async fn mark_split(client: &Client, candidates: &mut [Candidate]) ->
         }
     }
     result
+}
+
+/// Marks each endpoint that has the member ID of an earlier one, but another name or other URLs.
+async fn mark_twins(client: &Client, endpoints: &mut [(&mut Candidate, Token)]) {
+    let entries = join_all(endpoints.iter().map(async |(each, token)| {
+        let id = each.view.member_id;
+        if id == 0 || endpoints.iter().filter(|(it, _)| it.view.member_id == id).count() < 2 {
+            return None;
+        }
+        let member = client.at(&each.endpoint).within(QUESTION_TIMEOUT);
+        member.ask(token.clone(), ask_own_entry).await.ok().flatten()
+    }))
+    .await;
+    let known = || entries.iter().enumerate().filter_map(|(at, entry)| Some((at, entry.as_ref()?)));
+    for (at, entry) in known() {
+        if let Some((kept, first)) = known().find(|(_, other)| other.id == entry.id)
+            && (&first.name, &first.client_ur_ls) != (&entry.name, &entry.client_ur_ls)
+        {
+            endpoints[at].0.standing = Standing::Split;
+            // The client's token may have come from the side that is left out.
+            if endpoints[kept].1.value.is_some() {
+                client.core.login.store(&endpoints[kept].1);
+            }
+        }
+    }
 }
 
 async fn member_ids(client: &Client, endpoint: &str, token: &Token) -> Option<Vec<u64>> {

@@ -20,7 +20,11 @@ enum Trouble {
     NotJoined,
     /// Its client port accepts connections, and nothing shows why it does not answer.
     Silent,
+    /// It works with its peers, and its client port accepts connections but does not answer.
+    ServesOnlyPeers,
     Tls,
+    /// The handshake fails, and nothing shows that the server on that port is the member.
+    UnknownServer,
     /// It answered with an error.
     Rejected,
     /// It runs, but its client URL does not lead to it from this machine.
@@ -44,7 +48,11 @@ impl Trouble {
             _ if !member.has_started && is_running => Self::NotJoined,
             _ if !member.has_started => Self::NotStarted,
             Some(Cause::Silent(_)) if is_running && !is_connected => Self::NotJoined,
+            Some(Cause::Silent(_) | Cause::Pending(_) | Cause::Unanswered(_)) if is_connected => {
+                Self::ServesOnlyPeers
+            }
             Some(Cause::Silent(_) | Cause::Pending(_) | Cause::Unanswered(_)) => Self::Silent,
+            Some(cause) if cause.is_tls_failure() && !is_running => Self::UnknownServer,
             Some(cause) if cause.is_tls_failure() => Self::Tls,
             Some(Cause::Status(_)) => Self::Rejected,
             _ if is_running => Self::WrongAddress,
@@ -72,6 +80,13 @@ impl Trouble {
             Self::NotJoined => {
                 format!("{name} runs, but has not joined a quorum, so it serves no clients")
             }
+            Self::ServesOnlyPeers => {
+                let activity = if member.is_learner { "replicates" } else { "votes" };
+                format!("{name} still {activity}, but does not answer a new client: {reason}")
+            }
+            Self::UnknownServer => format!(
+                "a server listens at the address of {name}, but the TLS handshake fails: {reason}"
+            ),
             Self::Tls => format!("{name} runs, but the TLS handshake fails: {reason}"),
             Self::Rejected => format!("{name} runs, but does not report its status: {reason}"),
             Self::WrongAddress if !endpoint.is_empty() => {
@@ -101,8 +116,16 @@ impl Trouble {
                  ekutl doctor` on its node"
             }
             Self::Silent => {
-                "its process exists, but is frozen, busy or waiting for a quorum; check its log, \
-                 disk and CPU"
+                "it may be frozen, busy or waiting for a quorum; its log tells these apart, so run \
+                 `sudo ekutl doctor` on its node"
+            }
+            Self::ServesOnlyPeers => {
+                "it may be at its limit of open files, or overloaded; compare process_open_fds with \
+                 process_max_fds in its metrics, because etcd accepts no client within 150 of the limit"
+            }
+            Self::UnknownServer => {
+                "either its TLS settings are wrong, or another process has its port; `sudo ekutl \
+                 doctor` on its node shows which"
             }
             Self::Tls => match member.cause {
                 Some(Cause::ClientCertificate(_)) => {
@@ -182,8 +205,9 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
     for endpoint in &survey.unlisted_endpoints {
         let message = format!("{endpoint} has this cluster's ID, but is not one of its members");
         findings.push(finding(Severity::Error, message).hint(
-            "it was removed, or --force-new-cluster split the cluster; back up both sides, and \
-             compare them with `ekutl diff` before you stop one",
+            "it was removed, or it is a separate cluster after --force-new-cluster or a restore \
+             without --initial-cluster; `ekctl member list` at that endpoint alone shows its \
+             members; back up each side, and compare them with `ekutl diff` before you stop one",
         ));
     }
     for failure in &survey.failed_endpoints {

@@ -2,7 +2,7 @@
 
 use super::checks::{METRICS_HINT, describe};
 use super::finding::{Command, Finding, Severity};
-use super::survey::{State, Survey};
+use super::survey::{State, Survey, names};
 use crate::analysis::LeaseSpace;
 use crate::doctor::repair::Fix;
 use crate::ops::space::{QUOTA_WARNING_PERCENT, fits};
@@ -34,10 +34,10 @@ fn need(state: &State) -> Need {
 
 pub(super) fn quota(survey: &Survey) -> Finding {
     let finding = |severity, message| Finding::new("quota", severity, message);
-    let used = survey
-        .reachable()
-        .filter_map(|(member, state)| Some((state.quota_percent()?, member.name.as_str())));
-    let (percent, name) = used.max().unwrap_or_default();
+    let used = survey.reachable().filter_map(|(member, state)| {
+        Some((state.quota_percent()?, member.name.as_str(), state.quota))
+    });
+    let (percent, name, own) = used.max().unwrap_or_default();
     if percent < QUOTA_WARNING_PERCENT {
         return match describe(survey, |member, state| {
             state.quota.is_none().then(|| member.name.clone())
@@ -49,7 +49,16 @@ pub(super) fn quota(survey: &Survey) -> Finding {
         };
     }
     let severity = if percent < QUOTA_ERROR_PERCENT { Severity::Warning } else { Severity::Error };
-    let finding = finding(severity, format!("{name} uses {percent}% of its quota"));
+    let mut message = format!("{name} uses {percent}% of its quota");
+    let larger: Vec<_> = survey
+        .reachable()
+        .filter(|(_, state)| state.quota > own)
+        .map(|(member, _)| member)
+        .collect();
+    if !larger.is_empty() {
+        message += &format!(", which is smaller than that of {}", names(&larger));
+    }
+    let finding = finding(severity, message);
     if survey.has_alarm("NOSPACE") { finding } else { make_room(finding, survey) }
 }
 
@@ -102,6 +111,19 @@ pub(super) fn nospace_alarm(survey: &Survey) -> Option<Finding> {
     survey.has_alarm("NOSPACE").then(|| make_room(finding, survey))
 }
 
+/// Advises the largest quota of the cluster for all members, if that makes a compaction unnecessary.
+fn equal_quota_hint(survey: &Survey) -> Option<String> {
+    let states = || survey.reachable().map(|(_, state)| state);
+    let largest = states().filter_map(|state| state.quota).max()?;
+    let helps = states().any(|state| need(state) == Need::Compaction)
+        && states().all(|state| fits(state.status.db_size, largest));
+    let smaller =
+        survey.reachable().filter(|(_, state)| state.quota.is_some_and(|it| it < largest));
+    let smaller = names(&smaller.map(|(member, _)| member).collect::<Vec<_>>());
+    helps.then(|| format!("the quotas differ; set --quota-backend-bytes={largest} on {smaller}, restart one member \
+             at a time, and run `ekctl doctor` again"))
+}
+
 fn make_room(finding: Finding, survey: &Survey) -> Finding {
     let voters = survey.responding_voters();
     // If the members may hold different data, suggest no commands. Compaction would discard the
@@ -112,6 +134,9 @@ fn make_room(finding: Finding, survey: &Survey) -> Finding {
     if survey.leader().is_none() || voters.is_empty() {
         return finding
             .hint("run `ekctl doctor` again when it can reach a voter that has a leader");
+    }
+    if let Some(hint) = equal_quota_hint(survey) {
+        return finding.hint(hint);
     }
     let states = || voters.iter().filter_map(|member| member.state.as_ref().ok());
     let disarm = survey.has_alarm("NOSPACE");

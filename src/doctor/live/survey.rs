@@ -16,15 +16,16 @@ use super::ports::{self, PeerPort};
 use super::upgrade::fetch_flags;
 use crate::analysis::LeaseSpace;
 use crate::client::members::{
-    Location, Topology, display_name, header, is_outside, reason, same_address,
+    Location, Topology, advertises, display_name, header, is_outside, reason, same_address,
 };
 use crate::client::{Cause, Client, Error, prometheus};
 use crate::container::Workload;
+use crate::doctor::release::authorization_fix;
 use crate::doctor::repair::Site;
 use crate::doctor::upgrade::{Flags, Release};
 use crate::ops::space::{lease_space, quota_of};
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
-use crate::schema::quorum;
+use crate::schema::{Version, quorum};
 use crate::tls::Chain;
 
 const COMPACTION_METRIC: &str = "etcd_debugging_mvcc_compact_revision";
@@ -105,6 +106,8 @@ pub(crate) struct State {
     pub(super) metrics_error: Option<String>,
     pub(super) gateway: Option<Gateway>,
     pub(super) peers: PeerState,
+    /// Authentication is on, and the release has known authorization bypasses.
+    pub(super) has_auth_bypass: bool,
     /// `None` unless an upgrade is checked.
     pub(super) flags: Option<Result<Flags, String>>,
 }
@@ -297,7 +300,11 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
                 unlisted_endpoints.push(seed.clone());
             }
             Err(error) if !members.iter().any(|member| same_address(&member.endpoint, seed)) => {
-                failed_endpoints.push(format!("{seed}: {}", reason(error)));
+                let is_unlisted = topology.list_error.is_none()
+                    && client.service_at(seed).is_none()
+                    && !topology.members.iter().any(|member| advertises(member, seed));
+                let note = if is_unlisted { "; no member advertises that address" } else { "" };
+                failed_endpoints.push(format!("{seed}: {}{note}", reason(error)));
             }
             _ => {}
         }
@@ -383,6 +390,13 @@ async fn examine(client: &Client, members: &mut [Member], upgrade: Option<&Relea
         state.compact_revision = prometheus::value(page, COMPACTION_METRIC).unwrap_or(0.0) as i64;
         state.gateway =
             gateway::probe(&client.at(&member.endpoint).with_deadline(ports::deadline(client)))
+                .await;
+        state.has_auth_bypass = Version::parse(&state.status.version)
+            .is_some_and(|it| authorization_fix(&it).is_some())
+            && client
+                .at(&member.endpoint)
+                .with_deadline(ports::deadline(client))
+                .denies_anonymous_reads()
                 .await;
         if let Some(target) = upgrade {
             state.flags = Some(fetch_flags(&client.at(&member.endpoint), target).await);

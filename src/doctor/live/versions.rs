@@ -4,7 +4,7 @@ use super::checks::{group, note_unchecked};
 use super::finding::{Finding, Severity};
 use super::peers::list_differences;
 use super::survey::{Survey, names};
-use crate::doctor::release::{later_fixes, production_warning};
+use crate::doctor::release::{authorization_fix, later_fixes, production_warning};
 use crate::doctor::upgrade::skipped_minor;
 use crate::schema::Version;
 
@@ -42,6 +42,17 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
             );
             finding(Severity::Warning, message).hint(hint)
         }));
+    }
+    for (version, members) in &groups {
+        if members.iter().any(|it| it.state.as_ref().is_ok_and(|state| state.has_auth_bypass))
+            && let Some(fix) = Version::parse(version).and_then(|it| authorization_fix(&it))
+        {
+            let message =
+                format!("authentication is on, but {version} has known authorization bypasses");
+            let hint =
+                format!("upgrade {} to {fix} or a later patch, one at a time", names(members));
+            findings.push(finding(Severity::Warning, message).hint(hint));
+        }
     }
     if findings.is_empty() {
         let unknown: Vec<_> =

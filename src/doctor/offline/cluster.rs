@@ -114,7 +114,8 @@ pub(crate) fn compare_members(
         writers.map(|writer| writer.cluster_id).collect::<BTreeSet<_>>().len() <= 1;
     let mut warnings = Vec::new();
     let split = find_split(&subjects);
-    if is_one_cluster && split.is_none() {
+    let twins = find_twins(&subjects);
+    if is_one_cluster && split.is_none() && twins.is_empty() {
         share_membership(&mut subjects);
         warnings.extend(identify_by_elimination(&mut subjects));
         warnings.extend(discard_unproven_indexes(&mut subjects));
@@ -135,6 +136,11 @@ pub(crate) fn compare_members(
         result.summary = "Cannot tell which to keep: the cluster was split, for example by \
             --force-new-cluster. Compare the keys with `ekutl diff`, and run doctor on one side."
             .to_owned();
+    } else if !twins.is_empty() {
+        result.differences = twins;
+        result.summary = "Cannot tell which to keep: these are separate clusters with equal IDs, as \
+            after restores without --initial-cluster, or copies of a member whose settings changed. \
+            Compare their keys with `ekutl diff`.".to_owned();
     } else if result.members.iter().any(|member| member.state == State::Unreadable) {
         result.is_incomplete = true;
         let reason = match subjects.iter().any(|subject| subject.evidence.has_unread_file) {
@@ -171,6 +177,31 @@ fn find_split(subjects: &[Subject<'_>]) -> Option<String> {
         let [a, b] = [a, b].map(|subject| subject.path().display());
         is_split.then(|| format!("{a} records the removal of {b}, whose log continues without it"))
     })
+}
+
+/// Describes the clusters of one member that share its ID, but not its name and client URLs.
+///
+/// etcd's default flags give every such cluster the same IDs, so their logs cannot be ranked.
+fn find_twins(subjects: &[Subject<'_>]) -> Vec<String> {
+    let alone = subjects.iter().filter_map(|subject| {
+        let Evidence { members, own_facts, wal, .. } = &subject.evidence;
+        // A member records its client URLs at its first start.
+        let urls = own_facts.client_urls.as_ref().filter(|urls| !urls.is_empty())?.join(",");
+        let identity = format!("{} at {urls}", own_facts.name.as_ref()?);
+        (members.len() == 1 && !subject.evidence.is_empty()).then_some((
+            wal.writer?.node_id,
+            identity,
+            subject.path().display(),
+        ))
+    });
+    let twins = alone.clone().filter(|(id, identity, _)| {
+        alone.clone().any(|other| other.0 == *id && other.1 != *identity)
+    });
+    twins
+        .map(|(id, identity, path)| {
+            format!("{path} records its only member, {id:x}, as {identity}")
+        })
+        .collect()
 }
 
 /// Ignores the index of a damaged member that is ahead of all intact ones, if no checksum confirms

@@ -19,4 +19,4 @@ mod salvage;
 mod upgrade;
 mod who;
 mod who_workload;
-mod workspace;
+pub(crate) mod workspace;

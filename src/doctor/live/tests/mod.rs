@@ -368,3 +368,13 @@ fn writes_during_a_status_request_are_not_a_shortfall() {
     assert!(is_short([(9, 20, 20); 2], (10, 20, 20)));
     assert!(is_short([(9, 20, 20); 2], (15, 25, 25)));
 }
+
+#[test]
+fn smaller_quota_is_raised_instead_of_compacting() {
+    let mut survey = cluster("aaa");
+    survey.members[2].state.as_mut().unwrap().quota = Some(300_000_000);
+    let found = format!("{:?}", diagnose(&survey));
+    assert!(found.contains("its quota, which is smaller than that of m1, m2"), "{found}");
+    assert!(found.contains("--quota-backend-bytes=2000000000 on m3"), "{found}");
+    assert!(!found.contains("Reclaim"), "{found}");
+}

@@ -16,7 +16,8 @@ fn only_a_member_that_may_be_lost_is_replaced() {
         (Cause::Refused, nothing, "start it", true),
         (Cause::ConnectTimedOut(time), nothing, "check that its host is up", true),
         (Cause::Silent(time), nothing, "frozen, busy or waiting for a quorum", false),
-        (Cause::Expired(None), nothing, "m3 runs, but the TLS handshake fails", false),
+        (Cause::SpeaksPlaintext, nothing, "or another process has its port", false),
+        (Cause::Expired(None), peer_port_answers, "m3 runs, but the TLS handshake fails", false),
         (Cause::Silent(time), peer_port_answers, "m3 runs, but has not joined a quorum", false),
         (Cause::Refused, peer_port_answers, "add a working address", false),
         (Cause::Refused, |m| m.peer_port.cluster_id = Some(0xab), "another cluster (ab)", true),
@@ -44,4 +45,15 @@ fn member_that_its_peers_reach_is_not_replaced() {
         member.metrics = Some(sampled(|_| {}, |m| m.received_bytes = 0));
     }
     assert_eq!(diagnose(&survey)[0].removes, [3], "a silent connection proves nothing");
+}
+
+#[test]
+fn silent_member_that_its_peers_hear_is_not_called_frozen() {
+    let mut survey = cluster("aa-");
+    for member in &mut survey.members[..2] {
+        member.metrics = Some(sampled(|_| {}, |_| {}));
+    }
+    survey.members[2].cause = Some(Cause::Silent(Duration::from_secs(5)));
+    let found = diagnose(&survey).remove(0);
+    assert!(found.message.starts_with("m3 still votes") && found.removes.is_empty(), "{found:?}");
 }

@@ -4,3 +4,4 @@ mod members;
 mod offline;
 mod online;
 mod salvage;
+mod settings;

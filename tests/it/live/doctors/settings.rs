@@ -1,0 +1,107 @@
+//! Both doctors on single real members whose settings are wrong.
+
+use std::path::Path;
+use std::process::Command;
+
+use crate::recovery::workspace::Workspace;
+use crate::support::assertions::assert_has;
+use crate::support::etcd::{minor, patch, servers};
+use crate::support::process::{Server, add_member_flags};
+
+/// Every version starts with these flags.
+const VALID: &str = "--auto-compaction-mode=revision --auto-compaction-retention=1.5h --cors=* \
+    --cipher-suites=TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305,TLS_RSA_WITH_AES_128_CBC_SHA \
+    --auth-token=simple,a=b --logger=zap --log-outputs=stderr,stdout";
+const INVALID: [&str; 9] = [
+    "auto-compaction-retention=7d",
+    "auto-compaction-mode=hourly",
+    "tls-min-version=1.2",
+    "cipher-suites=ECDHE-RSA-AES128-GCM-SHA256",
+    "auth-token=jwt",
+    "log-level=trace",
+    "cors=example",
+    "heartbeat-interval=0",
+    "feature-gates=Unknown=true",
+];
+
+fn start(etcd: &Path, data: &Path, flags: &[&str]) -> Server {
+    let mut server = Server::start(etcd, data, flags);
+    server.wait_until("it serves", |it| it.ctl(&["get", "key"]).status.success().then_some(()));
+    server
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn doctor_and_etcd_reject_the_same_values() {
+    for (version, etcd) in servers() {
+        let work = Workspace::empty();
+        let data = work.path("data");
+        let doctor = |code, flags: &str| {
+            let unit = format!("[Service]\nExecStart=etcd --data-dir={} {flags}\n", data.display());
+            std::fs::write(work.path("etcd.service"), unit).unwrap();
+            work.expect(
+                code,
+                &format!("ekutl doctor --config etcd.service --etcd-version {version}"),
+            )
+            .stdout
+        };
+        doctor(0, VALID);
+        start(&etcd, &data, &VALID.split(' ').collect::<Vec<_>>()).stop();
+        for setting in INVALID {
+            let mut command = Command::new("timeout");
+            add_member_flags(command.arg("20").arg(&etcd), &data);
+            let output = command.arg(format!("--{setting}")).output().unwrap();
+            assert!(matches!(output.status.code(), Some(1 | 2)), "{version} accepts {setting}");
+            let flag = setting.split('=').next().unwrap();
+            assert_has(&doctor(1, &format!("--{setting}")), &format!("--{flag} must be"));
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn members_restored_without_flags_are_separate_clusters() {
+    for (_, etcd) in servers() {
+        let work = Workspace::empty();
+        let old = start(&etcd, &work.path("old"), &[]);
+        work.expect(0, &format!("ekctl --endpoints {} snapshot save old.db", old.address()));
+        old.stop();
+        let members = ["a", "b"].map(|name| {
+            work.expect(0, &format!("ekutl snapshot restore old.db --data-dir {name}"));
+            start(&etcd, &work.path(name), &[])
+        });
+        members[1].stdout(&["put", "only-on-b", "1"]);
+        let [a, b] = members.each_ref().map(Server::address);
+        work.expect(0, &format!("ekctl doctor --sample 0 --endpoints {a},localhost:{}", a.port()));
+        let report = work.expect(1, &format!("ekctl doctor --sample 0 --endpoints {a},{b}"));
+        assert_has(
+            &report.stdout,
+            &format!("{b} has this cluster's ID, but is not one of its members"),
+        );
+        let saved = work.expect(0, &format!("ekctl snapshot save new.db --endpoints {a},{b}"));
+        assert_has(&saved.stderr, "belongs to another cluster with the same ID");
+        members.into_iter().for_each(Server::stop);
+        let report = work.expect(1, "ekutl doctor a b");
+        assert_has(&report.stdout, "separate clusters with equal IDs");
+        assert!(!report.stdout.contains("without loss"), "{}", report.stdout);
+    }
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn authorization_bypasses_are_reported_only_with_authentication() {
+    for (version, etcd) in servers() {
+        let work = Workspace::empty();
+        let server = start(&etcd, &work.path("data"), &[]);
+        let ekctl =
+            |line| work.expect(0, &format!("ekctl --endpoints {} {line}", server.address())).stdout;
+        assert!(!ekctl("doctor --sample 0").contains("bypasses"));
+        for line in ["user add root:pw", "user grant-role root root", "auth enable"] {
+            ekctl(line);
+        }
+        let fixes = [("3.5", 33), ("3.6", 14), ("3.7", 1)];
+        let is_fixed = fixes.iter().any(|fix| fix.0 == minor(version) && fix.1 <= patch(version));
+        let report = ekctl("doctor --sample 0 --user root:pw");
+        assert_eq!(report.contains("bypasses"), !is_fixed, "{report}");
+    }
+}
