@@ -16,16 +16,14 @@ use super::protobuf::MAGIC;
 use super::schema::{Element, Field, Rule, SCHEMA, Shape};
 use super::secret::find_masked;
 
-/// The API groups and kinds in the field table that are stored as JSON. OpenShift 4 serves its ones
-/// as custom resources, whose storage cannot read protobuf.
-const STORED_AS_JSON: [&str; 6] = [
-    "apiextensions.k8s.io",
-    "apiregistration.k8s.io",
-    "network.openshift.io",
-    "ClusterResourceQuota",
-    "RoleBindingRestriction",
-    "SecurityContextConstraints",
-];
+/// Returns whether the objects of an API group in the field table are written as JSON.
+///
+/// A cluster can serve OpenShift's kinds as custom resources, whose storage cannot read protobuf.
+/// OpenShift's own API servers use Kubernetes' default storage codec, which reads both formats.
+fn is_json_group(group: &str) -> bool {
+    matches!(group, "apiextensions.k8s.io" | "apiregistration.k8s.io")
+        || group.ends_with(".openshift.io")
+}
 
 /// Why an object has no stored form. Messages never quote a field's value.
 #[derive(Debug, thiserror::Error)]
@@ -50,9 +48,9 @@ pub(crate) enum StoredAs {
     CustomResource,
 }
 
-/// Returns the value that the API server would store for `object`, without encryption.
+/// Returns a stored form of `object` that the API server can read, without encryption.
 pub(crate) fn encode(object: &Value) -> Result<(Vec<u8>, StoredAs), EncodeError> {
-    let [api_version, kind] = type_of(object)?;
+    let [api_version, _] = type_of(object)?;
     let group = api_version.split_once('/').map_or("", |(group, _)| group);
     let json = || format!("{object}\n").into_bytes();
     // The group of a custom resource always has a dot.
@@ -63,7 +61,7 @@ pub(crate) fn encode(object: &Value) -> Result<(Vec<u8>, StoredAs), EncodeError>
         return Ok((json(), StoredAs::CustomResource));
     }
     let protobuf = encode_protobuf(object, &[])?;
-    if STORED_AS_JSON.contains(&group) || STORED_AS_JSON.contains(&kind) {
+    if is_json_group(group) {
         return Ok((json(), StoredAs::Json));
     }
     Ok((protobuf, StoredAs::Protobuf))

@@ -221,6 +221,21 @@ fn edit_changes_a_protobuf_object_as_yaml() {
 }
 
 #[test]
+fn route_is_checked_and_encoded_as_json() {
+    let cluster = EmbeddedServer::with("");
+    let route = serde_json::json!({
+        "apiVersion": "route.openshift.io/v1",
+        "kind": "Route",
+        "metadata": {"name": "web", "namespace": "shop", "uid": "1"},
+        "spec": {"host": "web.example.com"},
+    });
+    fs::write(cluster.path("route"), route.to_string()).unwrap();
+    assert_eq!(cluster.json("ekctl k8s encode route"), route);
+    let error = cluster.ok("! sed s/host/hots/ route | ekctl k8s encode 2>&1");
+    assert!(error.contains("spec.hots: unknown field"), "{error}");
+}
+
+#[test]
 fn edit_opens_every_openshift_kind() {
     let cluster = EmbeddedServer::with("");
     let rows = cluster.ok("gunzip < $FIXTURES/kubernetes/openshift.jsonl.gz");
