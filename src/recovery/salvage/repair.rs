@@ -59,6 +59,7 @@ pub(crate) fn infer_auth_flag(buckets: &mut Buckets, logs: &[Log]) -> Result<(),
             // stays at 1 until the first user or role is added.
             let header = request.header.as_ref();
             in_use |= header.is_some_and(|it| !it.username.is_empty() && it.auth_revision != 1);
+            in_use |= request.authenticate.is_some();
         })?;
     }
     if in_use {
@@ -107,9 +108,10 @@ pub(super) fn repair_auth(
              reset-root`",
         );
     }
-    if buckets.auth_enabled() && buckets.auth_revision() == 0 {
-        // etcd rejects every request at auth revision 0.
-        buckets.set(Bucket::Auth, keys::AUTH_REVISION, 1_u64.to_be_bytes());
+    if buckets.auth_enabled() && buckets.auth_revision() < 2 {
+        // etcd rejects every request at auth revision 0. At revision 1, a later salvage would
+        // take the cluster for one that never had a user.
+        buckets.set(Bucket::Auth, keys::AUTH_REVISION, 2_u64.to_be_bytes());
     }
     for mut user in buckets.users() {
         let exists = |role: &String| {

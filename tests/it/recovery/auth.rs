@@ -1,10 +1,14 @@
 //! `ekutl auth show` and `ekutl auth reset-root`.
 
+use etcdkit::pb::etcdserverpb::InternalRaftRequest;
+use prost::Message;
 use serde_json::json;
 
 use super::workspace::{DB, PAGE, Workspace};
 use crate::support::database::set;
 use crate::support::files::files;
+use crate::support::node::put;
+use crate::support::wal_records::{decoded, entry, entry_position};
 
 #[test]
 fn show_lists_users_and_permissions_without_hashes() {
@@ -77,4 +81,31 @@ fn root_role_needs_no_record() {
     let work = Workspace::fixture("data-3.7");
     set(&work.path(DB), "authRoles", b"root", None);
     assert_eq!(work.json(0, &format!("ekutl verify {DB}"))["findings"], json!([]));
+}
+
+#[test]
+fn name_in_the_wal_enables_auth_only_if_accounts_existed() {
+    let full = Workspace::serving([put("old", "x")]);
+    let start = full.serve([]);
+    let last = full.serve([put("new", "x")]);
+    // etcd starts at auth revision 1. Adding the root user and granting its role makes that 3.
+    for (auth_revision, is_enabled) in [(1, false), (3, true)] {
+        let named = full.rewritten(|records| {
+            let at = entry_position(records, last);
+            let old = decoded(&records[at]).unwrap();
+            let mut request = InternalRaftRequest::decode(old.data.unwrap()).unwrap();
+            let header = request.header.get_or_insert_default();
+            (header.username, header.auth_revision) = ("apiserver".into(), auth_revision);
+            records[at] = entry(0, old.term, last, &request.encode_to_vec());
+        });
+        let work = named.purged(start);
+        std::fs::remove_file(work.path(DB)).unwrap();
+        assert_eq!(work.salvage(1, "data")["authEnabled"], is_enabled);
+        let read = work.run("ekd run --from out.db -- ekctl get new");
+        assert_eq!(read.stdout, if is_enabled { "" } else { "new\nx\n" }, "{read:?}");
+        let rows = work.expect(0, "ek-dump-db iterate-bucket out.db auth").stdout;
+        let initial = format!(r#""authRevision", value="{}\x01""#, r"\x00".repeat(7));
+        let has_accounts = rows.contains("authRevision") && !rows.contains(&initial);
+        assert_eq!(has_accounts, is_enabled, "{rows}");
+    }
 }
