@@ -36,6 +36,32 @@ impl Choice {
         let keyring = Keyring::for_reading(options.identities.clone());
         Ok(Backup::open(&self.location, None, environment)?.write_times(&self.chain, &keyring))
     }
+
+    /// Unpacks the snapshot that began the chain, unless it is newer than the chosen revision.
+    pub(crate) fn open_snapshot(
+        &self,
+        options: &Options,
+        environment: &Environment,
+    ) -> Result<Option<Input>, Error> {
+        let backup = Backup::open(&self.location, Some(&self.chain), environment)?;
+        let chain = backup.chains[0].unlock(&Keyring::for_reading(options.identities.clone()))?;
+        if chain.head()?.origin.revision > self.revision {
+            return Ok(None);
+        }
+        let fetch = |directory: &Path| {
+            let path = directory.join("snapshot.db");
+            let mut file = AtomicFile::create(&path).map_err(Error::io(path.display()))?;
+            chain.copy_snapshot(&mut file, &|_, _| {})?;
+            file.rename().map_err(Error::io(path.display()))?;
+            Ok((path, Vec::new()))
+        };
+        let name = format!("the snapshot in {}", self.location.display());
+        let proceed = |_, _| ControlFlow::Continue(());
+        let input = input::open_fetched(name.as_ref(), options, &proceed, &mut |directory| {
+            fetch(directory).map_err(|error: Error| error.diagnostic())
+        });
+        input.map(Some).map_err(|error| Error::invalid(error.to_string()))
+    }
 }
 
 impl fmt::Display for Choice {

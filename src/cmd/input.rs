@@ -75,6 +75,16 @@ pub(crate) struct Opened {
     _cleanup: Option<TerminationHook>,
 }
 
+impl Opened {
+    /// Unpacks the chain's snapshot, if this is a continuous backup.
+    pub(crate) fn chain_snapshot(&self, options: &Options) -> Result<Option<Self>, backup::Error> {
+        let Some(choice) = &self.backup else { return Ok(None) };
+        let input = choice.open_snapshot(options, &environment())?;
+        // The hook of `self` removes the temporary files of every input.
+        Ok(input.map(|input| Self { input, backup: None, _cleanup: None }))
+    }
+}
+
 impl Deref for Opened {
     type Target = Input;
 

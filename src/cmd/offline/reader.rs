@@ -86,6 +86,16 @@ impl Reader {
         choice.map(|choice| choice.write_times(&self.options, &input::environment())).transpose()
     }
 
+    /// Unpacks the chain's snapshot, if `path` is the copy of a continuous backup.
+    pub(crate) fn chain_snapshot(&self, path: &Path) -> Result<Option<PathBuf>, backup::Error> {
+        let mut inputs = self.inputs.borrow_mut();
+        let Some(input) = inputs.iter().find(|input| input.path() == path) else { return Ok(None) };
+        let snapshot = input.chain_snapshot(&self.options)?;
+        let path = snapshot.as_ref().map(|snapshot| snapshot.path().to_owned());
+        inputs.extend(snapshot);
+        Ok(path)
+    }
+
     /// Returns whether `path` is in the temporary copy of an input.
     pub(crate) fn is_unpacked(&self, path: &Path) -> bool {
         self.inputs.borrow().iter().any(|input| input.name_of(path).is_some())

@@ -108,7 +108,9 @@ pub(super) fn of_bases(sources: &Sources<'_>, wanted: Option<i64>, report: &mut 
                 format!("is proven only up to revision {last}, so its later writes"),
             ),
         };
-        let usage = match (base.file, base.is_newer) {
+        // Without a database, only the replay shows the last revision of the input.
+        let is_newer = base.is_newer && (base.file.is_some() || base.revision > report.revision);
+        let usage = match (base.file, is_newer) {
             (Some(_), _) if base.is_rewound => {
                 "; they were left out, and the WAL was used instead, so salvage the base \
                  separately if you need them"
@@ -119,10 +121,20 @@ pub(super) fn of_bases(sources: &Sources<'_>, wanted: Option<i64>, report: &mut 
                 "; it was left out, so salvage it separately if you need its later revisions"
             }
         };
-        let text = format!("{} {text} may be from another history{usage}", base.path.display());
+        let name = base.path.display();
+        let (weight, text) = match &base.other_members {
+            Some(members) => (
+                Weight::OtherCluster,
+                format!(
+                    "{name} is probably from another cluster, or from before a restore: it has no \
+                     write in common with the input, and no member ID; {members}{usage}"
+                ),
+            ),
+            None => (weight, format!("{name} {text} may be from another history{usage}")),
+        };
         let is_taken = |row: &Row| Some(row.file) == base.file && row.status != Status::Confirmed;
         let is_unused = base.file.is_none() || is_whole && !sources.table.rows.iter().any(is_taken);
-        if is_unused && !base.is_newer {
+        if is_unused && !is_newer {
             report.notes.push(text);
             continue;
         }

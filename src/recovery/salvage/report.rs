@@ -55,7 +55,7 @@ pub(crate) struct SalvageReport {
     /// Writes after the snapshot's revision may be missing.
     #[serde(skip)]
     pub(crate) may_end_early: bool,
-    /// The WAL shows that rows are lost, and no lost page suggests how many.
+    /// Rows are lost or were replaced without proof, and no lost page suggests how many.
     #[serde(skip)]
     pub(super) lacks_rows: bool,
     /// Clients may have seen revisions that the snapshot lacks or numbers differently.
@@ -75,6 +75,8 @@ pub(crate) struct SalvageReport {
 /// How much a problem matters, from most to least.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Weight {
+    /// A base is probably from another cluster.
+    OtherCluster,
     /// The keys may be those of another cluster.
     Unrelated,
     /// The restored cluster may be open to anyone.

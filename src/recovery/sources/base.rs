@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::combine::Opened;
+use super::members::Members;
 use super::position::Position;
 use super::trust::{PartialProof, Trust, judge};
 use super::writes::AFTER_WAL;
@@ -36,7 +37,12 @@ pub(in crate::recovery) struct UnprovenBase {
     pub(in crate::recovery) file: Option<u8>,
     /// The last proven revision, or 0 if the base shares no write.
     pub(in crate::recovery) proven: i64,
+    pub(in crate::recovery) revision: i64,
     pub(in crate::recovery) is_newer: bool,
+    /// The members of the base and of the input, if the two share no write and no member ID.
+    pub(in crate::recovery) other_members: Option<String>,
+    /// The base stands in for writes of the input that it may not hold.
+    pub(in crate::recovery) may_drop_writes: bool,
     /// The WAL supplies the writes after the shared put instead.
     pub(in crate::recovery) is_rewound: bool,
     /// It holds the requested revision on its own.
@@ -140,16 +146,23 @@ impl<'i> Sources<'i> {
         }
         let suffices = |tree: &&Tree| self.suffices(tree, wanted);
         let has_backup = self.trees.iter().filter(suffices).any(|tree| tree.checksummed);
+        let is_covered = has_backup || self.has_whole_wal();
         let is_healthy = !self.damaged && self.suffices(&self.trees[0], wanted);
         let (last_index, last_row) = (self.last_index, self.table.rows.last().map(|row| row.main));
+        let members = Members::read(self.members.iter().copied(), &self.buckets, &self.logs);
         for (mut base, verdict) in waiting.into_iter().zip(verdicts) {
             let PartialProof { position, through: proven, fork } = verdict?;
-            let path = base.path.to_owned();
+            let (path, revision) = (base.path.to_owned(), base.revision());
+            let other_members = Members::read([], &base.buckets, &base.logs)
+                .contrast(&members)
+                .filter(|_| proven == 0);
+            let is_after_wal = proven == 0
+                && matches!(position, Position::Unplaced { latest: Some(AFTER_WAL), .. });
             let is_inside = matches!(position, Position::Stored) && base.index() <= last_index;
             let mut is_newer = !is_inside && wanted.is_none() && Some(base.revision()) > last_row;
             // An unproven backup must not replace a whole result. Its checksum can still expose a
             // changed byte in a database that looks healthy.
-            let is_needed = !(has_backup || is_healthy && !is_inside)
+            let is_needed = !(is_covered || is_healthy && !is_inside)
                 || is_newer && self.end_problem.is_some()
                 || !base.logs.all.is_empty();
             let file = is_needed.then_some(self.table.files.len() as u8);
@@ -162,8 +175,19 @@ impl<'i> Sources<'i> {
                 self.add_base(base, fork.map_or(position, Position::Found))?;
                 is_newer |= self.last_index > last_index;
             }
-            let base = UnprovenBase { path, file, proven, is_newer, is_rewound, has_wanted };
-            self.unproven_bases.push(base);
+            let may_drop_writes = is_needed
+                && (self.last_index > last_index || is_after_wal || other_members.is_some());
+            self.unproven_bases.push(UnprovenBase {
+                path,
+                file,
+                proven,
+                revision,
+                is_newer,
+                other_members,
+                may_drop_writes,
+                is_rewound,
+                has_wanted,
+            });
         }
         if self.has_whole_wal() || self.last_state().is_some_and(|it| self.reaches(it.index)) {
             // The replay finds the revision of each entry, so it needs no estimate.

@@ -7,6 +7,7 @@ mod base;
 mod combine;
 mod coverage;
 mod logs;
+mod members;
 mod overlap;
 mod position;
 mod trust;

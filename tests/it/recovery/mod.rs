@@ -8,6 +8,7 @@ mod doctor;
 mod doctor_members;
 mod doctor_node;
 mod doctor_plans;
+mod foreign_bases;
 mod forked_bases;
 mod from_wal;
 mod hidden_keys;

@@ -207,3 +207,21 @@ fn restored_backup_with_a_lower_index_does_not_limit_the_revisions() {
     full.serve((140..150).map(swap));
     assert_eq!(pairs(&salvage_wal(&full, start, &base).1), pairs(&full.keys("data")));
 }
+
+#[test]
+fn location_supplies_its_snapshot_if_there_is_room() {
+    let full = Workspace::serving([put("config", "x")]);
+    let start = full.serve(beats(8));
+    for _ in 0..2 {
+        full.serve(beats(20));
+        full.expect(0, "ekd run --data-dir data -- ekctl backup run location --once");
+    }
+    full.serve(beats(20));
+    let base = format!("--base '{}' ", full.path("location").display());
+    assert_eq!(salvage_wal(&full, start, &base).1, full.keys("data"));
+    // A whole WAL needs none of these unproven bases.
+    let work = Workspace::copy_of(&full.path("data"));
+    fs::remove_file(work.path(DB)).unwrap();
+    work.salvage(0, &format!("data {}", base.repeat(8)));
+    assert_eq!(work.keys("out.db"), full.keys("data"));
+}

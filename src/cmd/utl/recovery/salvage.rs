@@ -10,7 +10,8 @@ use crate::cmd::compat::cobra;
 use crate::cmd::output::{Format, OutputOptions, Show, escape_controls};
 use crate::doctor::repair::REVISION_BUMP;
 use crate::recovery::{
-    KeyList, ListedKey, Revisions, SalvageOptions, SalvageReport, UncommittedWrite, salvage,
+    KeyList, ListedKey, MAX_BASES, Revisions, SalvageOptions, SalvageReport, UncommittedWrite,
+    salvage,
 };
 use crate::shell::quote_path;
 use crate::store::{End, KeyRange};
@@ -57,9 +58,7 @@ pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Err
     let etcd_version = args.etcd_version.as_deref().map(parse).transpose()?;
     let output = common::output::<Written>(context)?;
     let path = args.source.unpack(context)?;
-    let unpack =
-        |base| context.reader.input(base).map_err(|failure| failure.with_exit(Exit::CannotTell));
-    let bases = args.base.iter().map(unpack).collect::<Result<_, _>>()?;
+    let (bases, arguments): (_, Vec<_>) = open_bases(&args.base, context)?.into_iter().unzip();
     let options = SalvageOptions {
         bases,
         to_revision,
@@ -70,12 +69,36 @@ pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Err
     let report =
         salvage(args.source.input(&path, context), out, &options).map_err(common::failure)?;
     drop(progress);
-    let mut bases = options.bases.iter().zip(&args.base);
+    let mut bases = options.bases.iter().zip(arguments);
     let holder = bases.find(|(path, _)| report.base_with_revision.as_ref() == Some(path));
     let base_command = holder.map(|(_, base)| base_command(base, report.revision, out, context));
     let written = Written { base_command, ..Written::new(out, report, context) };
     context.show(&output, &written)?;
     Ok(if written.complete { Exit::Success } else { Exit::Error })
+}
+
+/// Returns the readable path of each base, with the argument that supplied it.
+///
+/// A continuous backup also supplies its chain's snapshot, because only that has an exact raft index.
+fn open_bases<'a>(
+    arguments: &'a [PathBuf],
+    context: &Context,
+) -> Result<Vec<(PathBuf, &'a PathBuf)>, Error> {
+    let (reader, mut bases) = (&context.reader, Vec::new());
+    let mut room = MAX_BASES.saturating_sub(arguments.len());
+    for argument in arguments {
+        let path = reader.input(argument).map_err(|error| error.with_exit(Exit::CannotTell))?;
+        match if room > 0 { reader.chain_snapshot(&path) } else { Ok(None) } {
+            Ok(Some(snapshot)) => {
+                bases.push((snapshot, argument));
+                room -= 1;
+            }
+            Ok(None) => {}
+            Err(error) => reader.warn(format_args!("the chain's snapshot is left out: {error}")),
+        }
+        bases.push((path, argument));
+    }
+    Ok(bases)
 }
 
 /// Returns the command that reads a revision from a base alone.
