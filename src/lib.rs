@@ -73,6 +73,7 @@ pub mod schema;
 pub mod server;
 mod server_config;
 mod server_log;
+mod sha256;
 mod shell;
 mod signals;
 mod size;

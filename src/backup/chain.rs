@@ -6,8 +6,6 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::sync::mpsc::sync_channel;
 
-use sha2::{Digest, Sha256};
-
 use super::error::finding;
 use super::format::{self, HEAD, Header, changes_name, changes_number, corrupt, is_snapshot, kind};
 use super::keyring::{ChainKey, Keyring};
@@ -15,6 +13,7 @@ use super::rows::Rows;
 use super::storage::Store;
 use super::{Error, OnProgress};
 use crate::client::snapshot::Verifier;
+use crate::sha256::Sha256;
 
 /// The change files that are fetched at once. This hides the latency of S3.
 const READ_AHEAD: u64 = 16;
@@ -387,11 +386,11 @@ impl Chain {
             && files.values().sum::<u64>() == self.bytes())
     }
 
-    /// Opens the snapshot without reading it. S3 lists an archived object, but does not serve it.
+    /// Checks that the snapshot is readable. S3 lists an archived object, but does not serve it.
     pub(super) fn serves_snapshot(&self) -> Result<bool, Error> {
         let origin = &self.head()?.origin;
-        let opened = self.store.open(&origin.snapshot_name()).map_err(|error| self.confine(error));
-        Ok(matches!(finding(opened)?, Ok(Some((_, size))) if size == origin.snapshot_bytes))
+        let size = self.store.probe(&origin.snapshot_name()).map_err(|error| self.confine(error));
+        Ok(matches!(finding(size)?, Ok(Some(size)) if size == origin.snapshot_bytes))
     }
 
     pub(super) fn whole(&self) -> Extent {

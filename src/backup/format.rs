@@ -7,11 +7,11 @@
 //! In version 1, the body is `zstd(rows)`. In version 2, it is an age file, which `keyring` reads.
 
 use prost::Message;
-use sha2::{Digest, Sha256};
 
 use super::Error;
 use super::rows::Rows;
 use crate::diagnostic::Diagnostic;
+use crate::sha256::Sha256;
 
 const MAGIC: &[u8] = b"EKBACKUP";
 const PLAIN_VERSION: u32 = 1;

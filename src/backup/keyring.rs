@@ -13,7 +13,6 @@ use std::mem::take;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use prost::Message;
-use sha2::{Digest, Sha256};
 
 use super::Error;
 use super::format::{self, Encryption, Frame, Hash, Header, Origin, corrupt, snapshot_name};
@@ -21,6 +20,7 @@ use super::rows::Rows;
 use super::storage::Store;
 use crate::diagnostic::Diagnostic;
 use crate::input::encryption::{DecryptError, Encrypting, Identities, Passphrase, Recipients};
+use crate::sha256::Sha256;
 
 /// A standby meets a new passphrase each time the active recorder restarts.
 const MAX_CACHED_KEYS: usize = 4;

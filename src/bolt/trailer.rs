@@ -4,9 +4,8 @@
 //!  | database: a multiple of 512 bytes | SHA-256 of the database: 32 bytes |
 //! ```
 
-use sha2::{Digest, Sha256};
-
 use crate::disk::{Error, Image};
+use crate::sha256::Sha256;
 
 pub(crate) const LENGTH: u64 = 32;
 /// The number of bytes hashed at a time, chosen to fit in the CPU cache.
@@ -47,5 +46,5 @@ pub(crate) fn digest_growing<B: AsRef<[u8]>>(
             offset += count as u64;
         }
     }
-    Ok(hash.finalize().into())
+    Ok(hash.finalize())
 }

@@ -16,6 +16,11 @@ pub(crate) trait Store: Send + Sync {
     /// Returns `None` if the file does not exist.
     fn open(&self, name: &str) -> Result<Option<Download>, Error>;
 
+    /// Checks that a file can be read, and returns its size. Returns `None` if it does not exist.
+    fn probe(&self, name: &str) -> Result<Option<u64>, Error> {
+        Ok(self.open(name)?.map(|(_, size)| size))
+    }
+
     /// Writes a file if the name is free. Returns `false` only if the file exists.
     ///
     /// A service without conditional writes replaces the file, and the result is `true`.

@@ -1,9 +1,8 @@
 //! Checks the SHA-256 that a server appends to a snapshot.
 
-use sha2::{Digest, Sha256};
-
 use super::save::SaveError;
 use crate::bolt::trailer;
+use crate::sha256::Sha256;
 
 /// Hashes all but the last 32 bytes of a stream.
 #[derive(Default)]

@@ -1,9 +1,8 @@
 //! Formats bytes as bbolt's `--format` flag does.
 
-use sha2::{Digest, Sha256};
-
 use crate::cmd::number::{decimal, hex};
 use crate::cmd::quote::{printable, quote, quote_open};
+use crate::sha256::Sha256;
 
 /// A value of `--format`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -8,10 +8,9 @@ use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
-use sha2::{Digest, Sha256};
-
 use super::cipher::{self, Identity, Recipient, Writer};
 use crate::diagnostic::Diagnostic;
+use crate::sha256::Sha256;
 use crate::text::decode_text;
 
 const SECRET_PREFIX: &str = "AGE-SECRET-KEY-";

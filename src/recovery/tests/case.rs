@@ -8,7 +8,6 @@ use std::sync::Arc;
 
 use fastrand::Rng;
 use prost::Message;
-use sha2::{Digest, Sha256};
 
 use super::model::{Commit, Keys, Model, keys_of};
 use crate::bolt::{Reader, Root};
@@ -21,6 +20,7 @@ use crate::pb::write::Release;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::database::{Database, Distrust};
 use crate::recovery::{Depth, Error, Input, SalvageOptions, SalvageReport, assess, salvage};
+use crate::sha256::Sha256;
 use crate::wal::{self, Metadata, SnapshotRecord};
 
 pub(super) const DB: &str = "data/member/snap/db";

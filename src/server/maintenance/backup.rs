@@ -13,13 +13,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use sha2::{Digest, Sha256};
 
 use crate::disk;
 use crate::pb::etcdserverpb::SnapshotResponse;
 use crate::pb::status::Code;
 use crate::server::error::Refused;
 use crate::server::grpc::Outgoing;
+use crate::sha256::Sha256;
 use crate::store::View;
 
 /// The size of the data in one message.
@@ -84,7 +84,7 @@ pub(crate) async fn send(
         let (mut source, block) =
             next.await.map_err(Refused::unknown)?.map_err(Refused::unknown)?;
         if block.is_empty() {
-            let blob = Bytes::copy_from_slice(&source.checksum.finalize_reset());
+            let blob = Bytes::copy_from_slice(&std::mem::take(&mut source.checksum).finalize());
             return send_chunk(&out, 0, blob, &version).await.map(drop);
         }
         // Read the next block while this one is sent.

@@ -68,13 +68,18 @@ async fn serve(listener: TcpListener, state: Arc<Mutex<State>>) {
             async move {
                 let (head, body) = request.into_parts();
                 let body = body.collect().await.unwrap().to_bytes();
-                let (status, body) = state.lock().unwrap().answer(&head, body);
-                let response = Response::builder()
+                let (status, mut body) = state.lock().unwrap().answer(&head, body);
+                let mut response = Response::builder()
                     .status(status)
                     .header("etag", "\"1\"")
                     .header("location", "/redirected")
                     .header("x-amz-bucket-region", "basement-1")
                     .header("last-modified", "Wed, 01 Jan 2025 00:00:00 GMT");
+                if status == 200 && head.headers.get("range").is_some_and(|it| it == "bytes=0-0") {
+                    let range = format!("bytes 0-0/{}", body.len());
+                    response = response.status(206).header("content-range", range);
+                    body.truncate(1);
+                }
                 Ok::<_, Infallible>(response.body(Full::new(body)).unwrap())
             }
         });

@@ -287,3 +287,18 @@ fn an_unreadable_prune_marker_does_not_block_the_backup() {
     let listing = setup.expect(1, "ekutl backup list $B", "cannot be read");
     assert!(!listing.contains("is missing"), "{listing}");
 }
+
+#[test]
+fn list_requests_one_byte_of_each_snapshot() {
+    let (setup, s3) = with_chains(2);
+    s3.set_rule(|request| {
+        let is_whole =
+            request.uri.path().ends_with(".zst") && !request.headers.contains_key("range");
+        is_whole.then_some((403, "AccessDenied"))
+    });
+    s3.take_requests();
+    setup.run("ekutl backup list $B --strict");
+    assert_eq!(s3.take_requests().iter().filter(|it| it.ends_with(".zst")).count(), 2);
+    s3.set_rule(|request| request.headers.contains_key("range").then_some((501, "NotImplemented")));
+    setup.run("ekutl backup list $B --strict");
+}

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 /// The layers, lowest first. A module may use only lower layers.
 const LAYERS: [&[&str]; 10] = [
-    &["diagnostic", "signals"],
+    &["diagnostic", "sha256", "signals"],
     &["disk", "pb", "calendar", "duration", "framing", "host", "parallel", "shell", "size", "text"],
     &["bolt", "wal", "snap", "mvcc", "kubernetes", "tls", "container", "go"],
     &["schema", "data_dir", "input", "analysis"],
@@ -21,6 +21,7 @@ const LAYERS: [&[&str]; 10] = [
 const CMD_MAY_USE: &[&str] = &[
     "diagnostic",
     "duration",
+    "sha256",
     "shell",
     "signals",
     "ops",

@@ -1,12 +1,12 @@
 //! Detects changes to users and roles, which a watch does not report.
 
 use prost::Message;
-use sha2::{Digest, Sha256};
 
 use super::member::EtcdMember;
 use crate::backup::Error;
 use crate::client::{self, Code, LoggedIn};
 use crate::pb::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest};
+use crate::sha256::Sha256;
 
 impl EtcdMember {
     pub(super) fn has_auth_status(&self) -> bool {

@@ -13,7 +13,7 @@ use object_store::aws::AmazonS3;
 use object_store::list::{PaginatedListOptions, PaginatedListStore};
 use object_store::multipart::{MultipartStore, PartId};
 use object_store::path::Path;
-use object_store::{MultipartId, ObjectStore, ObjectStoreExt, PutMode};
+use object_store::{GetOptions, MultipartId, ObjectStore, ObjectStoreExt, PutMode};
 
 use super::client::{Clients, Purpose, Runtime, invalid};
 use super::failure::{Rejection, to_io};
@@ -227,6 +227,18 @@ impl Store for S3 {
 
     fn open(&self, name: &str) -> Result<Option<Download>, Error> {
         self.at(name, |path| self.get(path, Purpose::Transfer))
+    }
+
+    fn probe(&self, name: &str) -> Result<Option<u64>, Error> {
+        self.at(name, |path| {
+            // HEAD succeeds for an archived object, so this requests one byte.
+            let options = GetOptions { range: Some((0..1).into()), ..GetOptions::default() };
+            match self.runtime.run(self.client(Purpose::Small).get_opts(path, options)) {
+                Ok(object) => Ok(Some(object.meta.size)),
+                // An empty object has no such range, and a service may ignore ranges.
+                Err(_) => Ok(self.get(path, Purpose::Transfer)?.map(|(_, size)| size)),
+            }
+        })
     }
 
     fn read(&self, name: &str) -> Result<Option<Vec<u8>>, Error> {

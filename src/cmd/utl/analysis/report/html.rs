@@ -12,7 +12,6 @@ use std::time::SystemTime;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use chrono::{DateTime, Utc};
 use serde_json::{Value, json};
-use sha2::{Digest, Sha256};
 
 use crate::analysis::TreeNode;
 use crate::cmd::analysis::escape;
@@ -21,6 +20,7 @@ use crate::cmd::output::escape_controls;
 use crate::cmd::utl::analysis::top::figures;
 use crate::inspect::analysis::{Overview, Top};
 use crate::inspect::verify::Finding;
+use crate::sha256::Sha256;
 
 /// The first bytes of every report.
 pub(super) const SIGNATURE: &str = "<!doctype html>\n<!-- etcdkit report -->\n";
