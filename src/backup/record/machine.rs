@@ -113,6 +113,7 @@ impl<C: Cluster> Machine<C> {
     async fn attempt(&mut self) -> Result<Option<Header>, Error> {
         let Self { recorder, cluster, memory, .. } = self;
         self.attempt_started = Instant::now();
+        memory.work_started.take();
         recorder.status.set_role(Role::Starting, None);
         let decision = Survey { recorder, cluster, memory }.run().await?;
         memory.has_rival = false;
@@ -153,6 +154,7 @@ impl<C: Cluster> Machine<C> {
         }
         let elapsed = self.attempt_started.elapsed();
         let was_recording = recorder.status.role() != Role::Starting && elapsed > MAX_RETRY_DELAY;
+        let work = memory.work_started.get().map(|start| start.elapsed()).unwrap_or_default();
         if was_recording {
             self.failures = 0;
         }
@@ -171,7 +173,7 @@ impl<C: Cluster> Machine<C> {
         let mut delay = retry_delay(self.failures);
         // The next attempt may transfer or hash a whole database again.
         if !once && !was_recording && matches!(error, Error::Io { .. } | Error::Member(_)) {
-            delay += (elapsed * self.failures.min(10) / 2).min(12 * MAX_RETRY_DELAY);
+            delay += (work * self.failures.min(10) / 2).min(12 * MAX_RETRY_DELAY);
         }
         sleep(delay).await;
         Ok(())

@@ -58,6 +58,7 @@ mod status;
 mod survey;
 mod tip;
 mod upload;
+mod volume;
 mod writes;
 
 pub(crate) use machine::Recorded;

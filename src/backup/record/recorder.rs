@@ -51,6 +51,8 @@ pub(crate) struct Recorder {
     pub(super) unfinished: RefCell<Option<String>>,
     /// Each running download of a snapshot holds a clone.
     pub(super) downloads: Rc<()>,
+    /// When the location's volume went missing. All waits for it share one timeout.
+    pub(super) volume_lost: Cell<Option<Instant>>,
     host: Box<dyn Host>,
     is_stopping: Cell<bool>,
 }
@@ -93,6 +95,7 @@ impl Recorder {
             id: fastrand::u64(1..),
             wake: Notify::new(),
             unfinished: RefCell::default(),
+            volume_lost: Cell::default(),
             downloads: Rc::default(),
             host,
             is_stopping: Cell::new(false),

@@ -60,11 +60,7 @@ impl Recorder {
         let mut changed = started;
         loop {
             let asked = Instant::now();
-            let read = async || match self.read_tip().await? {
-                None if self.wait_for_volume().await? => self.read_tip().await,
-                tip => Ok(tip),
-            };
-            let tip = self.retry(read).await?;
+            let tip = self.retry(async || self.read_mounted_tip().await).await?;
             // The writer is silent during an outage too, and has changes to store after it.
             changed += asked.elapsed();
             let Some(Tip { furthest: Some(chain), end: Some(end), .. }) = tip else {

@@ -171,6 +171,11 @@ impl Status {
         self.facts().head.as_ref().map(|head| head.origin.name.clone())
     }
 
+    /// Returns the head of [`Status::chain`].
+    pub(super) fn head(&self) -> Option<Header> {
+        self.facts().head.clone()
+    }
+
     /// Records a head that was read from the storage. That proves nothing about the present.
     pub(super) fn found(&self, head: &Header) {
         self.facts().head = Some(head.clone());

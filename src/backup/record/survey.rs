@@ -2,6 +2,8 @@
 
 use std::cell::Cell;
 
+use tokio::time::Instant;
+
 use super::compare::{Comparison, Match};
 use super::full::{Plan, Predecessor};
 use super::peers::is_outvoted;
@@ -40,6 +42,8 @@ pub(super) struct Memory {
     pub(super) has_rival: bool,
     /// The consecutive surveys in which our cluster had compacted a live writer's current revision.
     pub(super) overtaken_surveys: Cell<u32>,
+    /// When this attempt had found a member and read the location. Until then, it only waits.
+    pub(super) work_started: Cell<Option<Instant>>,
 }
 
 pub(super) struct Survey<'a, C> {
@@ -59,16 +63,17 @@ impl<C: Cluster> Survey<'_, C> {
         }
         vote.endpoints[..current].rotate_left(self.memory.attempts % current.max(1));
 
-        let mut tip = recorder.read_tip().await?;
+        let mut tip = recorder.read_mounted_tip().await?;
         let mut has_writer = false;
         if let Some(Tip { end: Some(end), .. }) = &tip {
             recorder.status.found(end);
             let patience = if self.memory.has_rival { Patience::Full } else { Patience::Short };
             has_writer = recorder.has_live_writer(end, patience).await?;
             if recorder.silence_limit(end).is_some() {
-                tip = recorder.read_tip().await?;
+                tip = recorder.read_mounted_tip().await?;
             }
         }
+        self.memory.work_started.set(Some(Instant::now()));
         let Some(Tip { newest, furthest: Some(furthest), end: Some(end) }) = tip else {
             return self.begin_without_history(vote, tip).await;
         };

@@ -6,7 +6,7 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{sleep, timeout};
 
 use super::part::{Part, Sealed};
 use super::recorder::Recorder;
@@ -18,13 +18,11 @@ use crate::backup::format::{
     Encryption, HEAD, Header, LATEST, chain_number, changes_name, decode, kind,
 };
 use crate::backup::storage::Store;
-use crate::backup::{Backup, Error, Time};
+use crate::backup::{Error, Time};
 
-const RETRY_DELAY: Duration = Duration::from_secs(1);
+pub(super) const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// A request for a small file that takes this long is logged.
 const SLOW_REQUEST: Duration = Duration::from_secs(15);
-/// How long an empty location counts as a missing volume, and not as a deleted backup.
-const EMPTY_LOCATION_TIMEOUT: Duration = Duration::from_secs(600);
 
 impl Recorder {
     /// Repeats `attempt` until a storage outage is over. With `--once`, it tries only once.
@@ -107,25 +105,11 @@ impl Recorder {
                 || next.map(|next| store.open(&next)).transpose()?.flatten().is_some())
         };
         while self.request(is_superseded.clone()).await? {
-            if !self.wait_for_volume().await? {
+            if !self.wait_for_volume(head).await? {
                 return Err(Error::Conflict);
             }
         }
         Ok(())
-    }
-
-    /// Waits while a location that had a chain is empty. Returns whether it was, and is no longer.
-    pub(super) async fn wait_for_volume(&self) -> Result<bool, Error> {
-        let (started, mut failures) = (Instant::now(), 0);
-        while !self.settings.once && started.elapsed() < EMPTY_LOCATION_TIMEOUT {
-            if !self.request(Backup::load_newest).await?.chains.is_empty() {
-                return Ok(failures > 0);
-            }
-            let problem = "the location is empty; restart the recorder if you deleted the backup";
-            self.report_retry(Failure::Storage, &Error::damaged(problem), &mut failures);
-            sleep(RETRY_DELAY).await;
-        }
-        Ok(false)
     }
 
     /// Stores the change file of `sealed`, if it has one.
@@ -205,6 +189,7 @@ impl Recorder {
     }
 
     fn mark_stored(&self, head: &Header) {
+        self.volume_lost.take();
         self.status.stored(head, self.now().since(Time(head.state.confirmed.time)));
     }
 }

@@ -244,14 +244,16 @@ fn a_compaction_during_a_slow_snapshot_leaves_no_gap() {
 
 #[test]
 fn an_expired_token_ends_the_process() {
-    let mut setup = Setup::new();
-    let s3 = MockS3::start(&mut setup);
-    setup.exports += "export AWS_SESSION_TOKEN=old\n";
-    let recorder = Recorder::start(&setup.path(""), &setup.exports, "$B");
-    eventually("it records", || setup.log().contains("following"));
-    s3.set_rule(|_| Some((400, "ExpiredToken: The provided token has expired.")));
-    assert_eq!(recorder.wait().code(), Some(1));
-    assert!(setup.log().contains("The provided token has expired"), "{}", setup.log());
+    for refusal in [(400, "ExpiredToken"), (403, "InvalidAccessKeyId")] {
+        let mut setup = Setup::new();
+        let s3 = MockS3::start(&mut setup);
+        setup.exports += "export AWS_SESSION_TOKEN=old\n";
+        let recorder = Recorder::start(&setup.path(""), &setup.exports, "$B");
+        eventually("it records", || setup.log().contains("following"));
+        s3.set_rule(move |_| Some(refusal));
+        assert_eq!(recorder.wait().code(), Some(1));
+        assert!(setup.log().contains(refusal.1), "{}", setup.log());
+    }
 }
 
 #[test]

@@ -10,7 +10,6 @@ use std::time::Duration;
 
 use futures_util::{StreamExt, stream};
 use prost::Message;
-use sha2::{Digest, Sha256};
 use tokio::sync::Notify;
 use tokio::time::sleep;
 
@@ -22,6 +21,7 @@ use crate::disk::{OnDisk, Open, Storage, Unsynced};
 use crate::mvcc::Revision;
 use crate::pb::leasepb::Lease;
 use crate::pb::mvccpb::KeyValue;
+use crate::sha256::Sha256;
 
 /// The key that is written once, at revision 2.
 const FIRST_KEY: &str = "first";
@@ -148,6 +148,8 @@ pub(super) struct World {
     pub(super) changed: Notify,
     /// The members report a release whose compaction can remove deletions from a watch's backlog.
     pub(super) drops_tombstones: Cell<bool>,
+    /// The additional time that a vote takes.
+    pub(super) vote_delay: Cell<Duration>,
 }
 
 impl World {
@@ -175,7 +177,7 @@ impl Cluster for FakeCluster {
 
     /// Like the client's vote, this cannot tell two histories with one cluster ID apart.
     async fn vote(&self) -> Vote {
-        sleep(Duration::from_millis(50)).await;
+        sleep(Duration::from_millis(50) + self.world.vote_delay.get()).await;
         let (endpoints, histories) = (self.world.endpoints.borrow(), self.world.histories.borrow());
         let id_of = |at: &usize| Some(histories[endpoints[*at].history?].cluster_id);
         let ids: Vec<_> = self.endpoints.iter().filter_map(id_of).collect();

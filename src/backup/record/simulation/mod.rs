@@ -35,6 +35,12 @@ fn manual_many_seeds() {
 }
 
 #[test]
+#[ignore = "a longer run of the same check"]
+fn manual_thousand_seeds() {
+    check_seeds(1_000);
+}
+
+#[test]
 fn a_losing_recorder_writes_to_its_pruned_chain() {
     simulate(3164, Faults::basic(3164));
 }

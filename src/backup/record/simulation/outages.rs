@@ -142,6 +142,58 @@ fn both_recorders_wait_for_a_volume_that_is_unmounted() {
 }
 
 #[test]
+fn a_backup_in_the_mount_point_does_not_end_the_buffering() {
+    with_recorder(async |run| {
+        let mut hidden = std::mem::take(&mut run.host.store.bucket().files);
+        run.add_service("second", vec![1]);
+        until(run, 1, |report| report.role == Role::Active).await;
+        // The second unmount shows the backup that the first one left behind.
+        for is_mounted in [false, true, false] {
+            write_under_compaction(run, 30).await;
+            if is_mounted {
+                pass(30).await;
+                assert_eq!(report(run, 1).role, Role::Standby);
+            }
+            std::mem::swap(&mut run.host.store.bucket().files, &mut hidden);
+        }
+        pass(30).await;
+        assert_eq!(reasons(run), ["first"]);
+        assert_nothing_lost(run, 0);
+    });
+}
+
+#[test]
+fn a_standby_that_reconnects_leaves_the_mount_point_empty() {
+    with_recorder(async |run| {
+        add_standby(run).await;
+        run.world.serve(1, None);
+        until(run, 1, |report| report.role == Role::Starting).await;
+        let files = std::mem::take(&mut run.host.store.bucket().files);
+        run.world.serve(1, Some(0));
+        write_under_compaction(run, 90).await;
+        assert!(run.host.store.bucket().files.is_empty());
+        run.host.store.bucket().files = files;
+        pass(30).await;
+        assert_nothing_lost(run, 0);
+    });
+}
+
+#[test]
+fn a_standby_returns_soon_after_a_long_outage_of_its_member() {
+    with_recorder(async |run| {
+        add_standby(run).await;
+        run.world.vote_delay.set(Duration::from_secs(10));
+        for seconds in [200, 215, 230, 245] {
+            run.world.serve(1, None);
+            pass(seconds).await;
+            run.world.serve(1, Some(0));
+            pass(25).await;
+            assert_eq!(report(run, 1).role, Role::Standby);
+        }
+    });
+}
+
+#[test]
 fn a_member_without_keys_can_continue_the_buffer() {
     with_recorder(async |run| {
         run.host.store.bucket().is_down = true;

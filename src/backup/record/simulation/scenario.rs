@@ -133,6 +133,7 @@ impl Run {
         fastrand::seed(seed);
         let endpoint = Endpoint { history: Some(0), is_damaged: false, is_slow: false, process: 0 };
         let world = World {
+            vote_delay: Duration::ZERO.into(),
             drops_tombstones: false.into(),
             histories: RefCell::new(vec![History::new(1)]),
             endpoints: RefCell::new(vec![endpoint; DRILL + 1]),

@@ -45,8 +45,12 @@ impl Clients {
     pub(super) fn new(bucket: &str, environment: &Environment) -> Result<Self, Error> {
         let settings = settings(bucket, environment)?;
         let ca_bundle = environment.get("AWS_CA_BUNDLE").map(Path::new);
-        let credentials =
-            if has_static_keys(environment) { Credentials::Static } else { Credentials::Renewed };
+        let credentials = match (has_static_keys(environment), environment.get("AWS_SESSION_TOKEN"))
+        {
+            (true, Some(_)) => Credentials::Session,
+            (true, None) => Credentials::Static,
+            (false, _) => Credentials::Renewed,
+        };
         let mut builder = AmazonS3Builder::new()
             .with_bucket_name(bucket)
             .with_http_connector(Transport::new(ca_bundle, credentials)?)

@@ -39,6 +39,8 @@ const EXPIRY_CODES: &[&str] = &[
 pub(super) enum Credentials {
     /// They are in the environment, so this process cannot get new ones.
     Static,
+    /// Like `Static`, but they include a session token, which expires.
+    Session,
     /// The client renews them.
     Renewed,
     /// The request asked STS or a metadata service for credentials.
@@ -224,8 +226,11 @@ pub(in crate::backup) fn diagnostic_of(error: &io::Error) -> Option<Diagnostic> 
 }
 
 pub(in crate::backup) fn is_expired_token(error: &io::Error) -> bool {
-    let codes = ["ExpiredToken", "InvalidToken", "InvalidTokenId", "TokenRefreshRequired"];
-    Rejection::of(error).is_some_and(|rejection| codes.contains(&&*rejection.code))
+    Rejection::of(error).is_some_and(|rejection| match &*rejection.code {
+        // MinIO forgets the access key of an expired session.
+        "InvalidAccessKeyId" => rejection.credentials == Credentials::Session,
+        code => EXPIRY_CODES.contains(&code),
+    })
 }
 
 /// Like [`StdError::source`], which skips the error that an [`io::Error`] wraps.
