@@ -324,8 +324,8 @@ fn other_range_delete_does_not_prove_an_abandoned_one() {
     assert!(ran.stderr.contains("differ from revision 8 on"), "{ran:?}");
     let keys = work.keys("data");
     fs::remove_file(work.path(DB)).unwrap();
-    let report = work.salvage(1, "data --base bad.db");
-    assert!(report["problems"][0].as_str().unwrap().contains("only up to revision 7"), "{report}");
+    let report = work.salvage(0, "data --base bad.db");
+    assert!(report["notes"][0].as_str().unwrap().contains("only up to revision 7"), "{report}");
     assert_eq!(work.keys("out.db"), keys);
 }
 
