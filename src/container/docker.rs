@@ -78,6 +78,15 @@ impl Container {
         self.inspect["NetworkSettings"]["Networks"].as_object().into_iter().flatten()
     }
 
+    /// Returns whether two containers are in one Compose project. Without one, their networks decide.
+    pub(super) fn is_deployed_with(&self, other: &Self) -> bool {
+        let both = [self, other];
+        match both.map(|it| text(&it.inspect["Config"]["Labels"]["com.docker.compose.project"])) {
+            [Some(one), Some(other)] => one == other,
+            _ => self.networks().map(|(name, _)| name).eq(other.networks().map(|(name, _)| name)),
+        }
+    }
+
     /// Lists the other containers on this container's networks.
     pub(super) fn neighbors(&self) -> Result<Vec<Self>, Error> {
         let filters: Vec<_> = self.networks().map(|(name, _)| format!("network={name}")).collect();

@@ -14,6 +14,9 @@ use crate::pb::etcdserverpb::Member;
 /// How long a description or a failure is reused. This limits the rate of calls to the runtime.
 const MAX_AGE: Duration = Duration::from_secs(2);
 
+/// Another container needs longer than this to take over an address and to start etcd.
+const MIN_TAKEOVER_TIME: Duration = Duration::from_millis(250);
+
 /// How long [`Routes::open`] waits for the other routes once one works.
 const GRACE: Duration = Duration::from_secs(3);
 
@@ -88,8 +91,21 @@ impl Routes {
 impl Route {
     /// Returns the host and port to connect to. This call blocks while it runs a program.
     pub(crate) fn address(&self) -> Result<(String, u16), Error> {
+        self.recent_address(MAX_AGE)
+    }
+
+    /// Returns whether a new connection to `address` has reached this workload. This call can block.
+    ///
+    /// The engine gives the address of a stopped container to the next one, which can then accept
+    /// a pending connection.
+    pub(crate) fn owns(&self, address: &(String, u16)) -> bool {
+        matches!(self.service.workload, Workload::Pod(_))
+            || self.recent_address(MIN_TAKEOVER_TIME).is_ok_and(|own| own == *address)
+    }
+
+    fn recent_address(&self, max_age: Duration) -> Result<(String, u16), Error> {
         let mut link = self.link.lock().unwrap_or_else(PoisonError::into_inner);
-        let is_fresh = link.updated.elapsed() < MAX_AGE;
+        let is_fresh = link.updated.elapsed() < max_age;
         let is_valid = link.forward.as_ref().map_or(is_fresh, Forward::is_alive);
         if let Some(address) = link.address.as_ref().filter(|_| is_valid) {
             return address.clone();

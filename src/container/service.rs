@@ -41,9 +41,15 @@ impl Service {
 
     /// Selects the other members of this service's cluster.
     pub(crate) fn peers_among(&self, mut neighbors: Vec<Self>) -> Vec<Self> {
-        neighbors.retain(|other| self.is_peer(other));
+        // Two copies of one Compose file have equal peer URLs, and they can share a network.
+        let mut twins = neighbors.clone();
+        twins.retain(|other| overlap(&self.peer_urls, &other.peer_urls));
+        let is_in_copy = |other: &Self| {
+            !self.is_deployed_with(other) && twins.iter().any(|twin| twin.is_deployed_with(other))
+        };
+        neighbors.retain(|other| self.is_peer(other) && !is_in_copy(other));
         // A member's former container may still exist.
-        neighbors.sort_by_key(|other| !other.workload.state().is_running);
+        neighbors.sort_by_key(|it| (!self.is_deployed_with(it), !it.workload.state().is_running));
         let mut peers = Vec::<Self>::new();
         for other in neighbors {
             if !peers.iter().chain([self]).any(|it| overlap(&it.peer_urls, &other.peer_urls)) {
@@ -51,6 +57,13 @@ impl Service {
             }
         }
         peers
+    }
+
+    fn is_deployed_with(&self, other: &Self) -> bool {
+        match (&self.workload, &other.workload) {
+            (Workload::Container(one), Workload::Container(other)) => one.is_deployed_with(other),
+            _ => true,
+        }
     }
 
     fn is_peer(&self, other: &Self) -> bool {

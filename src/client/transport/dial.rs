@@ -166,19 +166,25 @@ pub(crate) async fn socket(
 
 /// Connects to a container or a Pod.
 async fn routed(route: Arc<Route>, by: Instant, limit: Duration) -> Result<TcpStream, Cause> {
-    let address = timeout_at(by, run_on_thread(move || route.address())).await;
+    let resolver = route.clone();
+    let address = timeout_at(by, run_on_thread(move || resolver.address())).await;
     let (host, port) = address
         .map_err(|_| Cause::ConnectTimedOut(limit))?
         .map_err(|error| socket_cause(&error))?
         .map_err(|error| Cause::Socket(error.to_string()))?;
     let limit = limit.min(ROUTED_CONNECT_TIMEOUT);
-    tcp(&host, port, by.min(Instant::now() + limit), limit).await.map_err(|cause| match cause {
+    let stream = tcp(&host, port, by.min(Instant::now() + limit), limit).await;
+    let stream = stream.map_err(|cause| match cause {
         Cause::Refused => cause,
         _ => Cause::Socket(format!(
             "cannot reach port {port} of {host} ({cause}); publish the port on an address that \
              this machine can reach"
         )),
-    })
+    })?;
+    match timeout_at(by, run_on_thread(move || route.owns(&(host, port)))).await {
+        Ok(Ok(true)) => Ok(stream),
+        _ => Err(Cause::Socket("the engine no longer reports the container's address".to_owned())),
+    }
 }
 
 /// The message for a server that closes the connection without a TLS alert.

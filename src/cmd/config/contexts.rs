@@ -370,6 +370,9 @@ pub(crate) struct Applied {
     pub(crate) notes: Vec<String>,
     /// The name of the read-only context that guards the command.
     pub(crate) read_only: Option<String>,
+    /// An overridden read-only context and its container. Only the engine knows whether
+    /// `--container` is another name for that container.
+    pub(crate) guarded_container: Option<(String, String)>,
 }
 
 /// Sets flags from the selected context. `line` has the flags from the command line, and
@@ -394,8 +397,8 @@ pub(crate) fn apply(
     {
         inherited.given.retain(|given| given.name != "context");
         let overridden = |name| format!("--{flag} overrides context {name}");
-        let read_only = guard_for(named.as_deref(), inherited);
-        return Ok(Applied { notes: Vec::from_iter(named.map(overridden)), read_only });
+        let guard = guard_for(named.as_deref(), inherited).unwrap_or_default();
+        return Ok(Applied { notes: Vec::from_iter(named.map(overridden)), ..guard });
     }
     let file = match config_path() {
         Ok(file) => file,
@@ -431,13 +434,14 @@ pub(crate) fn apply(
     // A password command can open a prompt of its own.
     let password_command = context.password_command.clone().filter(|_| may_prompt);
     ClusterContext { password_command, ..context.clone() }.apply(name, inherited)?;
-    Ok(Applied { notes, read_only: (context.read_only == Some(true)).then(|| name.to_owned()) })
+    let read_only = (context.read_only == Some(true)).then(|| name.to_owned());
+    Ok(Applied { notes, read_only, guarded_container: None })
 }
 
-/// Returns the name of the selected context if it is read-only and `flags` name one of its targets.
+/// Returns the guard of the selected context if it is read-only. It applies if `flags` name its target.
 ///
 /// The command does not use that context, so a file that cannot be read is no error.
-fn guard_for(named: Option<&str>, flags: &Inherited) -> Option<String> {
+fn guard_for(named: Option<&str>, flags: &Inherited) -> Option<Applied> {
     let file = config_path().ok()?;
     let contexts = Contexts::read(&file).ok()?;
     let (name, context) = contexts.chosen(named, &file).ok()??;
@@ -448,9 +452,12 @@ fn guard_for(named: Option<&str>, flags: &Inherited) -> Option<String> {
             && values(flags, "kube-context").iter().all(|it| context.has_target("kube-context", it))
     };
     let is_named = values(flags, "endpoints").iter().any(is_own)
-        || values(flags, "container").iter().any(|it| context.has_target("container", it))
         || values(flags, "pod").iter().any(is_own_pod);
-    (context.read_only == Some(true) && is_named).then(|| name.to_owned())
+    (context.read_only == Some(true)).then(|| Applied {
+        notes: Vec::new(),
+        read_only: is_named.then(|| name.to_owned()),
+        guarded_container: context.container.clone().map(|container| (name.to_owned(), container)),
+    })
 }
 
 #[cfg(test)]

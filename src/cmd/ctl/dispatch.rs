@@ -48,7 +48,11 @@ fn run(words: &[OsString], mode: Mode) -> Exit {
     if done.is_ok() {
         context.report_surplus();
     }
-    let done = explain_format(done, &context);
+    let mut done = explain_format(done, &context);
+    // A hint of `make-mirror` can be about the destination.
+    if !matches!(line.args.command, Command::MakeMirror(_)) {
+        done = done.map_err(|error| context.add_target_to_hints(error));
+    }
     // Partial output goes before the error message.
     let flushed = context.out.flush().map_err(Error::from);
     done.and(flushed).map_or_else(|error| error.report(mode), |()| Exit::Success)

@@ -74,7 +74,6 @@ pub(crate) fn run(
 ) -> Result<(), Error> {
     let options = args.options(operation)?;
     args.bulk.check()?;
-    warn_about_slash(options);
     let [from, to] = options.selectors();
     let needed = match operation {
         Operation::Copy => {
@@ -86,7 +85,8 @@ pub(crate) fn run(
 }
 
 /// Warns if only one name ends with a slash, because a slash has no special meaning in a key.
-fn warn_about_slash(CopyOptions { from, to, prefix, delete_sources, .. }: CopyOptions<'_>) {
+fn warn_about_slash(options: CopyOptions<'_>, program: &str) {
+    let CopyOptions { from, to, prefix, delete_sources, .. } = options;
     if from.ends_with(b"/") == to.ends_with(b"/") || to.is_empty() {
         return;
     }
@@ -109,7 +109,7 @@ fn warn_about_slash(CopyOptions { from, to, prefix, delete_sources, .. }: CopyOp
         "only one of the names ends with a slash, so the key {from}{rest} becomes the key {to}{rest}"
     ));
     if !from.is_empty() {
-        write_hint(format_args!("you may have meant `ekctl {command} {arguments}`"));
+        write_hint(format_args!("you may have meant `{program} {command} {arguments}`"));
     }
 }
 
@@ -120,6 +120,7 @@ fn copy(
     context: &mut Context,
 ) -> Result<(), Error> {
     let session = context.connect()?;
+    warn_about_slash(options, &context.program());
     SummaryFormat::of(session.output.format)?;
     let [from, to] = options.selectors();
     let cluster = session.source(&from, 0)?;

@@ -157,9 +157,12 @@ fn run_rolling(
         targets.iter().filter_map(|target| Some(target.check().err()?.diagnostic().to_line()));
     let missing = missing.collect::<Vec<_>>().join("; ");
     if !missing.is_empty() {
-        return Err(Error::new(format!("nothing was defragmented: {missing}")).hint(
-            "add a working address for each member to --endpoints; to leave a member out, list the others without --cluster",
-        ));
+        let hint = if setup.routes.target().is_some() {
+            "run `ekctl doctor`; to leave a member out, list the others in --member without --cluster"
+        } else {
+            "add a working address for each member to --endpoints; to leave a member out, list the others without --cluster"
+        };
+        return Err(Error::new(format!("nothing was defragmented: {missing}")).hint(hint));
     }
     let endpoints: Vec<_> = targets.into_iter().map(|target| target.endpoint).collect();
     let session = setup.anonymous(&endpoints, &runtime, "etcd-client")?;
@@ -222,9 +225,10 @@ fn explain(error: DefragError, has_begun: bool, session: &Session) -> Error {
         | DefragError::Corrupt
         | DefragError::SameMember { .. }
         | DefragError::Stray(_) => hinted(&error, "run `ekctl doctor`"),
-        DefragError::MoveLeader { .. } => {
-            hinted(&error, "add a second voter to --endpoints, or leave out --move-leader")
-        }
+        DefragError::MoveLeader { .. } => hinted(
+            &error,
+            "add a second voter to --endpoints, use --cluster, or leave out --move-leader",
+        ),
     };
     let outcome = if has_begun { "stopped early" } else { "nothing was defragmented" };
     failure.map_text(|text| format!("{outcome}: {text}"))

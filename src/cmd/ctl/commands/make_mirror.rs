@@ -13,6 +13,7 @@ use crate::client::{self, Identity, Tls, WatchError};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::session::{Context, Session, Setup, monitor_leader, runtime};
 use crate::cmd::output::{write_stderr, write_stderr_line};
+use crate::cmd::workload::CONTAINER_HINT;
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::diagnostic::Diagnostic;
 use crate::ops::mirror::{Mirror, MirrorError, MirrorOptions};
@@ -272,6 +273,8 @@ fn destination_failure(method: &str, error: &client::Error, destination: &Sessio
         ("--endpoints", "the destination argument"),
     ];
     destination.failed(method, error).map_diagnostic(|mut diagnostic| {
+        // `--container` and `--pod` select only the source.
+        diagnostic.hints.retain(|hint| hint != CONTAINER_HINT);
         for hint in &mut diagnostic.hints {
             *hint = FLAGS.iter().fold(hint.clone(), |hint, (from, to)| hint.replace(from, to));
         }

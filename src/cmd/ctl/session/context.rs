@@ -35,6 +35,8 @@ pub(crate) struct Context {
     pub(crate) globals: Globals,
     pub(crate) inherited: Inherited,
     pub(crate) reach: Reach,
+    /// The quoted flags that select this command's container or Pod, after `configure`.
+    pub(super) target_flags: Option<String>,
     started: Instant,
     /// Whether the user was prompted for a password.
     pub(super) asked_for_password: bool,
@@ -68,6 +70,7 @@ impl Context {
             globals,
             inherited,
             reach: Reach::Any,
+            target_flags: None,
             started,
             asked_for_password: false,
             may_prompt: true,
@@ -144,13 +147,14 @@ impl Context {
         for issue in config::apply(PREFIX, &mut inherited, known) {
             self.report_variable(&issue)?;
         }
-        let mut read_only = None;
+        let (mut read_only, mut guarded_container) = (None, None);
         if self.behavior.uses_saved_settings {
             password_file::apply(&mut inherited, &self.inherited)?;
             workload::choose_target(&mut inherited, &self.inherited)?;
             let applied = config::contexts::apply(&mut inherited, &self.inherited, self.may_prompt)
                 .map_err(Error::usage)?;
             read_only = applied.read_only.map(|name| format!("context {name}"));
+            guarded_container = applied.guarded_container;
             for note in applied.notes {
                 write_stderr(&format!("note: {note}\n"));
             }
@@ -203,6 +207,12 @@ impl Context {
         };
         if let Some(selector) = setup.globals.selector()? {
             setup.reach_workload(selector, self.reach)?;
+            if let Some((context, _)) =
+                guarded_container.filter(|(_, name)| setup.reaches_container(name))
+            {
+                setup.read_only = Some(format!("context {context}"));
+            }
+            self.target_flags = setup.target_flags();
             self.started = Instant::now();
         }
         if !setup.globals.member.is_empty() {

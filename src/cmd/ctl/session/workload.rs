@@ -2,15 +2,16 @@
 
 use std::time::Duration;
 
-use super::{Session, Setup, runtime};
+use super::{Context, Session, Setup, runtime};
 use crate::client::{self, Cause};
 use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::config::contexts::CLUSTER_FLAGS;
 use crate::cmd::output::{warn, write_stderr};
 use crate::cmd::rpc_error::{NO_LEADER, hint};
 use crate::cmd::workload::runner;
-use crate::cmd::{Error, Exit, member_config};
-use crate::container::{Selector, Service};
+use crate::cmd::{Error, Exit, Mode, member_config};
+use crate::container::{Selector, Service, Workload};
+use crate::shell::quote;
 
 /// How long the named member may take to open or to answer before the others are tried too.
 const PATIENCE: Duration = Duration::from_secs(3);
@@ -51,7 +52,44 @@ pub(crate) fn choose_target(inherited: &mut Inherited, line: &Inherited) -> Resu
     }
 }
 
+impl Context {
+    /// Returns the start of a printed command, which selects the same container or Pod.
+    pub(crate) fn program(&self) -> String {
+        match (&self.target_flags, self.mode) {
+            (Some(flags), _) => format!("ekctl {flags}"),
+            (None, Mode::Native) => "ekctl".to_owned(),
+            (None, Mode::Compat) => "etcdctl".to_owned(),
+        }
+    }
+
+    /// Adds the container or Pod to each `ekctl` command in the hints of `error`.
+    pub(crate) fn add_target_to_hints(&self, error: Error) -> Error {
+        let Some(flags) = &self.target_flags else { return error };
+        let has_target = |hint: &str| hint.contains(" --pod ") || hint.contains(" --container ");
+        error.map_diagnostic(|mut diagnostic| {
+            for hint in diagnostic.hints.iter_mut().filter(|hint| !has_target(hint)) {
+                *hint = hint.replace("`ekctl ", &format!("`ekctl {flags} "));
+            }
+            diagnostic
+        })
+    }
+}
+
 impl Setup {
+    pub(super) fn target_flags(&self) -> Option<String> {
+        let workload = &self.routes.target()?.workload;
+        // A context also has the credentials.
+        Some(match self.globals.context.as_str() {
+            "" => workload.quoted_flags(),
+            context => format!("--context {}", quote(context)),
+        })
+    }
+
+    pub(super) fn reaches_container(&self, name: &str) -> bool {
+        let mut workloads = self.routes.services().map(|service| &service.workload);
+        workloads.any(|workload| matches!(workload, Workload::Container(it) if it.name == name))
+    }
+
     pub(super) fn reach_workload(&mut self, selector: Selector, reach: Reach) -> Result<(), Error> {
         let mut runner = runner();
         if self.inherited.is_given("dial-timeout") && !self.globals.dial_timeout.wait().is_zero() {

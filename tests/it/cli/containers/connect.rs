@@ -137,3 +137,55 @@ fn the_client_port_is_found_in_a_start_script() {
     });
     scene.run("ekctl --pod etcd-0 get color; grep 'port-forward pod/etcd-0 :4002' calls").ok();
 }
+
+#[test]
+fn a_context_stores_and_guards_the_container_behind_a_name() {
+    let scene = Scene::new();
+    scene.run("ekctl context add app --container 4f2a --read-only").ok();
+    assert_eq!(scene.run("ekctl context list").ok(), "* app, container store, (read-only)\n");
+    for name in ["store", "4f2a"] {
+        scene.run(&format!("ekctl --container {name} del color")).exits(1).warns("is read-only");
+    }
+    scene.container(|container| container["Name"] = json!("/other"));
+    scene.run("ekctl --container other del color").ok();
+}
+
+#[test]
+fn printed_commands_repeat_the_target() {
+    let scene = Scene::new();
+    scene.run("ekctl context add app --container store").ok();
+    for target in ["--container store", "--pod shop/etcd-0 --kube-context lab", "--context app"] {
+        for (command, advice) in [
+            ("check perf --prefix c", "del --prefix c"),
+            ("cp color paint/ --dry-run", "cp color paint/color"),
+            ("cp a b --prefix", "tree"),
+        ] {
+            let outcome = scene.run(&format!("ekctl {target} {command}"));
+            outcome.warns(&format!("ekctl {target} {advice}"));
+        }
+    }
+}
+
+#[test]
+fn a_copy_of_a_compose_project_does_not_take_over() {
+    let scene = Scene::new();
+    let member = |project: &str, name: &str, is_running: bool| {
+        scene.container(|it| {
+            it["Name"] = json!(format!("/{project}-{name}"));
+            it["State"] = json!({"Status": if is_running { "running" } else { "exited" }, "Running": is_running});
+            it["NetworkSettings"]["Networks"] = json!({"shared": {}});
+            it["Config"]["Labels"] = json!({"com.docker.compose.project": project});
+            it["Config"]["Env"] = json!([
+                format!("ETCD_INITIAL_ADVERTISE_PEER_URLS=http://{name}:2380"),
+                "ETCD_INITIAL_CLUSTER=a=http://a:2380,b=http://b:2380",
+            ]);
+        })
+    };
+    scene.program("docker", "case $* in ps*) echo others ;; *others) cat others ;; *lab-a) cat own ;; *) cat inspect.json ;; esac");
+    scene.write("own", json!([member("lab", "a", false)]));
+    // Each member can have a project of its own.
+    scene.write("others", json!([member("prod", "b", true)]));
+    assert_eq!(scene.run("ekctl --container lab-a get color").ok(), BLUE);
+    scene.write("others", json!([member("prod", "a", true), member("prod", "b", true)]));
+    scene.run("ekctl --container lab-a del color").exits(2).warns("lab-a is not running");
+}

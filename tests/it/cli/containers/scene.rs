@@ -83,8 +83,8 @@ impl Scene {
         pod
     }
 
-    /// Describes the running container `store` after `change`.
-    pub(super) fn container(&self, change: impl FnOnce(&mut Value)) {
+    /// Describes the running container `store` after `change`, and returns that description.
+    pub(super) fn container(&self, change: impl FnOnce(&mut Value)) -> Value {
         let port = self.server.address().port().to_string();
         let mut container = json!({
             "Name": "/store",
@@ -95,6 +95,7 @@ impl Scene {
         });
         change(&mut container);
         self.write("inspect.json", json!([container]));
+        container
     }
 
     pub(super) fn run(&self, script: &str) -> Outcome {

@@ -63,6 +63,24 @@ fn docker_compose_service_needs_only_the_flag() {
     });
 }
 
+#[test]
+#[ignore = "needs root and Docker's packages"]
+fn docker_watch_ignores_the_next_owner_of_an_address() {
+    host::docker(|host| {
+        let start = |name| format!("docker run -d --name {name} $IMAGE_ETCD etcd {LISTEN}");
+        host.bash(&start("one"));
+        host.wait_for("ekctl --container one put color blue");
+        host.bash("ekctl --container one watch color --rev 1 >events 2>watch.log &");
+        host.wait_for("grep blue events");
+        host.bash(&format!("docker kill one; {}", start("two")));
+        host.wait_for("for n in 1 2 3; do ekctl --container two put color red; done");
+        host.bash("docker start one");
+        host.wait_for("ekctl --container one put color green");
+        host.wait_for("cat watch.log; grep green events");
+        host.bash("! grep red events");
+    });
+}
+
 /// Runs a command that cannot see the engine's files, as on another machine.
 fn remotely(command: &str) -> String {
     format!("unshare -m sh -c 'mount -t tmpfs none /var/lib/docker && {command}'")

@@ -14,7 +14,7 @@ use crate::client::Client;
 use crate::cmd::ctl::load::{Bar, Samples, Turns, drive, locally};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::quote::quote;
-use crate::cmd::{Error, Exit, Mode};
+use crate::cmd::{Error, Exit};
 use crate::pb::etcdserverpb::PutRequest;
 
 /// The number of keys and of clients for each workload size.
@@ -29,7 +29,7 @@ pub(super) fn run(args: &DatascaleArgs, context: &mut Context) -> Result<(), Err
     let prefix = args.prefix.as_bytes().to_vec();
     let (session, clients) = clients(count, context)?;
     if is_used(&prefix, &session)? {
-        return Err(Error::with(Exit::InvalidInput, used(&prefix, session.mode)));
+        return Err(Error::with(Exit::InvalidInput, used(&prefix, &context.program())));
     }
     let before = memory(&session, "before", context)?;
     writeln!(
@@ -71,8 +71,7 @@ pub(super) fn run(args: &DatascaleArgs, context: &mut Context) -> Result<(), Err
     Ok(())
 }
 
-fn used(prefix: &[u8], mode: Mode) -> String {
-    let tool = if mode == Mode::Native { "ekctl" } else { "etcdctl" };
+fn used(prefix: &[u8], tool: &str) -> String {
     let mut quoted = Vec::new();
     quote(&mut quoted, prefix);
     let quoted = String::from_utf8_lossy(&quoted);

@@ -16,7 +16,7 @@ use crate::client::Client;
 use crate::cmd::ctl::load::{Bar, Samples, Turns, drive, locally};
 use crate::cmd::ctl::session::Context;
 use crate::cmd::quote::quote;
-use crate::cmd::{Error, Exit, Mode};
+use crate::cmd::{Error, Exit};
 use crate::pb::etcdserverpb::PutRequest;
 
 /// The puts per second and the number of clients for each workload size.
@@ -33,7 +33,7 @@ pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Error> {
     let prefix = args.prefix.as_bytes().to_vec();
     let (session, clients) = clients(count, context)?;
     if is_used(&prefix, &session)? {
-        return Err(Error::with(Exit::InvalidInput, used(&prefix, session.mode)));
+        return Err(Error::with(Exit::InvalidInput, used(&prefix, &context.program())));
     }
     let turns = Rc::new(Turns::for_time(Duration::from_secs(SECONDS), limit));
     let samples = Rc::new(RefCell::new(Samples::begin_in(session.mode)));
@@ -96,8 +96,7 @@ async fn until_interrupt(load: impl Future<Output = ()>, bar: &Bar, turns: &Turn
     }
 }
 
-fn used(prefix: &[u8], mode: Mode) -> String {
-    let tool = if mode == Mode::Native { "ekctl" } else { "etcdctl" };
+fn used(prefix: &[u8], tool: &str) -> String {
     let mut quoted = Vec::new();
     quote(&mut quoted, prefix);
     let quoted = String::from_utf8_lossy(&quoted);
@@ -180,9 +179,9 @@ mod tests {
     #[test]
     fn a_prefix_with_keys_names_the_tool_that_was_called() {
         assert_eq!(
-            used(b"/p\n/", Mode::Compat),
+            used(b"/p\n/", "etcdctl"),
             "prefix \"/p\\n/\" has keys. Delete with 'etcdctl del --prefix /p\n/' first"
         );
-        assert!(used(b"/p/", Mode::Native).contains("'ekctl del"));
+        assert!(used(b"/p/", "ekctl").contains("'ekctl del"));
     }
 }

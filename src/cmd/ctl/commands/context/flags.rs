@@ -44,7 +44,7 @@ pub(super) fn collect(
         password_file,
         context: base,
         member,
-        container,
+        container: _,
         pod: _,
         kube_context: _,
         tls_server_name,
@@ -79,7 +79,7 @@ pub(super) fn collect(
     let (pod, kube_context) = pinned_pod(&context.globals)?.unzip();
     let cluster = ClusterContext {
         endpoints,
-        container: container.clone(),
+        container: pinned_container(&context.globals)?,
         pod,
         kube_context,
         tls_server_name: tls_server_name.clone(),
@@ -109,6 +109,12 @@ pub(super) fn collect(
     check_credentials(&cluster, add.is_some_and(|add| add.store_password))?;
     report_unsaved(context);
     Ok(cluster)
+}
+
+/// Returns the container's own name, because a service's name can later mean another Compose project.
+fn pinned_container(globals: &Globals) -> Result<Option<String>, Error> {
+    let Some(selector @ Selector::Container(_)) = globals.selector()? else { return Ok(None) };
+    Ok(Some(selector.find(runner()).map_err(Error::usage)?.name().to_owned()))
 }
 
 /// Returns `NAMESPACE/NAME` and the kubectl context that `--pod` means now.
