@@ -20,4 +20,4 @@ mod salvage;
 mod upgrade;
 mod who;
 mod who_workload;
-pub(crate) mod workspace;
+mod workspace;

@@ -28,13 +28,9 @@ pub(super) const DB: &str = "data/member/snap/db";
 pub(super) const WAL: &str = "data/member/wal/0000000000000000-0000000000000000.wal";
 pub(super) const PAGE: usize = 4096;
 
-pub(crate) struct Workspace(tempfile::TempDir);
+pub(super) struct Workspace(tempfile::TempDir);
 
 impl Workspace {
-    pub(crate) fn empty() -> Self {
-        Self(tempfile::tempdir().unwrap())
-    }
-
     /// Copies a data directory to `data`.
     pub(super) fn copy_of(source: &Path) -> Self {
         let workspace = Self(tempfile::tempdir().unwrap());
@@ -136,7 +132,7 @@ impl Workspace {
         copy
     }
 
-    pub(crate) fn path(&self, name: &str) -> PathBuf {
+    pub(super) fn path(&self, name: &str) -> PathBuf {
         self.0.path().join(name)
     }
 
@@ -167,7 +163,7 @@ impl Workspace {
     }
 
     #[track_caller]
-    pub(crate) fn expect(&self, code: i32, line: &str) -> Outcome {
+    pub(super) fn expect(&self, code: i32, line: &str) -> Outcome {
         let outcome = self.run(line);
         assert_eq!(outcome.code, code, "{line}\n{}{}", outcome.stdout, outcome.stderr);
         outcome

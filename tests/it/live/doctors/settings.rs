@@ -3,10 +3,10 @@
 use std::path::Path;
 use std::process::Command;
 
-use crate::recovery::workspace::Workspace;
 use crate::support::assertions::assert_has;
 use crate::support::etcd::{minor, patch, servers};
 use crate::support::process::{Server, add_member_flags};
+use crate::support::sandbox::{self, Outcome};
 
 /// Every version starts with these flags.
 const VALID: &str = "--auto-compaction-mode=revision --auto-compaction-retention=1.5h --cors=* \
@@ -24,6 +24,14 @@ const INVALID: [&str; 9] = [
     "feature-gates=Unknown=true",
 ];
 
+#[track_caller]
+fn run(directory: &Path, code: i32, line: &str) -> Outcome {
+    let outcome: Outcome =
+        sandbox::command(directory, "sh").args(["-c", line]).output().unwrap().into();
+    assert_eq!(outcome.code, code, "{line}\n{}{}", outcome.stdout, outcome.stderr);
+    outcome
+}
+
 fn start(etcd: &Path, data: &Path, flags: &[&str]) -> Server {
     let mut server = Server::start(etcd, data, flags);
     server.wait_until("it serves", |it| it.ctl(&["get", "key"]).status.success().then_some(()));
@@ -34,12 +42,13 @@ fn start(etcd: &Path, data: &Path, flags: &[&str]) -> Server {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn doctor_and_etcd_reject_the_same_values() {
     for (version, etcd) in servers() {
-        let work = Workspace::empty();
-        let data = work.path("data");
+        let work = tempfile::tempdir().unwrap();
+        let data = work.path().join("data");
         let doctor = |code, flags: &str| {
             let unit = format!("[Service]\nExecStart=etcd --data-dir={} {flags}\n", data.display());
-            std::fs::write(work.path("etcd.service"), unit).unwrap();
-            work.expect(
+            std::fs::write(work.path().join("etcd.service"), unit).unwrap();
+            run(
+                work.path(),
                 code,
                 &format!("ekutl doctor --config etcd.service --etcd-version {version}"),
             )
@@ -62,26 +71,30 @@ fn doctor_and_etcd_reject_the_same_values() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn members_restored_without_flags_are_separate_clusters() {
     for (_, etcd) in servers() {
-        let work = Workspace::empty();
-        let old = start(&etcd, &work.path("old"), &[]);
-        work.expect(0, &format!("ekctl --endpoints {} snapshot save old.db", old.address()));
+        let work = tempfile::tempdir().unwrap();
+        let old = start(&etcd, &work.path().join("old"), &[]);
+        run(work.path(), 0, &format!("ekctl --endpoints {} snapshot save old.db", old.address()));
         old.stop();
         let members = ["a", "b"].map(|name| {
-            work.expect(0, &format!("ekutl snapshot restore old.db --data-dir {name}"));
-            start(&etcd, &work.path(name), &[])
+            run(work.path(), 0, &format!("ekutl snapshot restore old.db --data-dir {name}"));
+            start(&etcd, &work.path().join(name), &[])
         });
         members[1].stdout(&["put", "only-on-b", "1"]);
         let [a, b] = members.each_ref().map(Server::address);
-        work.expect(0, &format!("ekctl doctor --sample 0 --endpoints {a},localhost:{}", a.port()));
-        let report = work.expect(1, &format!("ekctl doctor --sample 0 --endpoints {a},{b}"));
+        run(
+            work.path(),
+            0,
+            &format!("ekctl doctor --sample 0 --endpoints {a},localhost:{}", a.port()),
+        );
+        let report = run(work.path(), 1, &format!("ekctl doctor --sample 0 --endpoints {a},{b}"));
         assert_has(
             &report.stdout,
             &format!("{b} has this cluster's ID, but is not one of its members"),
         );
-        let saved = work.expect(0, &format!("ekctl snapshot save new.db --endpoints {a},{b}"));
+        let saved = run(work.path(), 0, &format!("ekctl snapshot save new.db --endpoints {a},{b}"));
         assert_has(&saved.stderr, "belongs to another cluster with the same ID");
         members.into_iter().for_each(Server::stop);
-        let report = work.expect(1, "ekutl doctor a b");
+        let report = run(work.path(), 1, "ekutl doctor a b");
         assert_has(&report.stdout, "separate clusters with equal IDs");
         assert!(!report.stdout.contains("without loss"), "{}", report.stdout);
     }
@@ -91,10 +104,11 @@ fn members_restored_without_flags_are_separate_clusters() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn authorization_bypasses_are_reported_only_with_authentication() {
     for (version, etcd) in servers() {
-        let work = Workspace::empty();
-        let server = start(&etcd, &work.path("data"), &[]);
-        let ekctl =
-            |line| work.expect(0, &format!("ekctl --endpoints {} {line}", server.address())).stdout;
+        let work = tempfile::tempdir().unwrap();
+        let server = start(&etcd, &work.path().join("data"), &[]);
+        let ekctl = |line| {
+            run(work.path(), 0, &format!("ekctl --endpoints {} {line}", server.address())).stdout
+        };
         assert!(!ekctl("doctor --sample 0").contains("bypasses"));
         for line in ["user add root:pw", "user grant-role root root", "auth enable"] {
             ekctl(line);
