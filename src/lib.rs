@@ -43,6 +43,7 @@ mod backup;
 pub mod bolt;
 #[doc(hidden)]
 pub mod calendar;
+mod causes;
 pub mod client;
 #[doc(hidden)]
 pub mod cmd;

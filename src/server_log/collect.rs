@@ -11,7 +11,6 @@ use super::fields::Value;
 use super::marks::{Marks, Place};
 use super::messages::{Meaning, NO_CERTIFICATE, harmless_name};
 use super::pattern::Match;
-use super::problem::ProblemKind;
 use super::record::{Format, Level, Record, with_cause};
 use super::redact::{redact, redact_message, redact_unknown, truncate};
 use super::report::{EventKind, Lines};
@@ -21,6 +20,7 @@ use super::starter::Starters;
 use super::warnings::Warnings;
 use super::writers::{Cursor, Writers};
 use super::{Options, Time, identity};
+use crate::causes::CauseId;
 
 /// The state of one program's lines in one file.
 #[derive(Debug)]
@@ -213,7 +213,7 @@ impl Collector {
         if record.level != Level::Error {
             return self.warnings.add(place, record);
         }
-        let subject = Subject::new(ProblemKind::UnknownError, None).with_error(record.message);
+        let subject = Subject::new(CauseId::UnknownError, None).with_error(record.message);
         self.marks.symptom(place, subject, Proof::Direct).detail.get_or_insert_with(|| {
             let message = redact_message(&record.text(), record.format);
             with_cause(&message, &redact_unknown(&record.cause()))
@@ -236,8 +236,8 @@ impl Collector {
             Meaning::Trace => self.slow.trace(place, known),
             Meaning::ReadRetry => self.slow.read_retry(place),
             Meaning::Symptom(kind, proof) => plain(kind, proof),
-            Meaning::Campaign => plain(ProblemKind::NoLeader, Proof::IfLasting),
-            Meaning::Alarm(field) => match ProblemKind::of_alarm(known.get([field])[0].0) {
+            Meaning::Campaign => plain(CauseId::NoLeader, Proof::IfLasting),
+            Meaning::Alarm(field) => match CauseId::of_alarm(known.get([field])[0].0) {
                 Some(kind) => plain(kind, Proof::Direct),
                 // etcd 3.4 puts the request before the error, where redaction would hide both.
                 None if record.format != Format::Zap
@@ -252,7 +252,7 @@ impl Collector {
             // Only the history shows whether this is an eviction, so it is a warning too.
             Meaning::RemovedPeer => {
                 let peer = known.get(["remote-peer-id-from"])[0].id();
-                self.marks.symptom(place, Subject::new(ProblemKind::Eviction, peer), Proof::Direct);
+                self.marks.symptom(place, Subject::new(CauseId::Eviction, peer), Proof::Direct);
                 return false;
             }
             Meaning::Delay(kind, field) => {
@@ -264,14 +264,14 @@ impl Collector {
                     self.marks.symptom(place, Subject::new(kind, peer.id()), Proof::Direct);
                 symptom.longest =
                     symptom.longest.max(delay.duration().map(|it| it.saturating_add(allowed)));
-                if kind == ProblemKind::SlowSync {
+                if kind == CauseId::SlowSync {
                     self.slow.sync(place);
                 }
             }
             Meaning::PeerError(field, proof) => {
                 let [peer, error, url] = known.get([field, "error", "address"]);
                 self.writers.add_address([peer, url]);
-                let subject = match ProblemKind::of_tls(error.0) {
+                let subject = match CauseId::of_tls(error.0) {
                     Some(kind) => Subject::new(kind, peer.id()),
                     // The member closed the stream itself.
                     None if error.0.contains("context canceled") => return true,
@@ -281,7 +281,7 @@ impl Collector {
                     {
                         return true;
                     }
-                    None => Subject::new(ProblemKind::UnreachablePeer, peer.id()),
+                    None => Subject::new(CauseId::UnreachablePeer, peer.id()),
                 };
                 // A peer gives this answer for a moment while it starts or stops.
                 let is_brief = error.0.contains("failed to find local node");
@@ -289,7 +289,7 @@ impl Collector {
                 describe(self.marks.symptom(place, subject, proof), error);
             }
             Meaning::Mismatch => {
-                let subject = Subject::new(ProblemKind::ClusterIdMismatch, None);
+                let subject = Subject::new(CauseId::ClusterIdMismatch, None);
                 let symptom = self.marks.symptom(place, subject, Proof::Direct);
                 if symptom.detail.is_none()
                     && let [Some(own), Some(other)] = known
@@ -317,7 +317,7 @@ impl Collector {
             self.warnings.add(place, &Record { message, format, ..Record::default() });
             return;
         }
-        let kind = ProblemKind::of_tls(error.0).unwrap_or(ProblemKind::FailedHandshake);
+        let kind = CauseId::of_tls(error.0).unwrap_or(CauseId::FailedHandshake);
         let subject = Subject::new(kind, None).with_error(error.0);
         let symptom = self.marks.symptom(place, subject, Proof::Direct);
         add_address(&mut symptom.addresses, host_of(address.0));
@@ -352,7 +352,7 @@ fn exit_of(record: &Record<'_>, source: ExitSource) -> Exit {
     }
     // etcd says "discovery failed" for any failed start.
     let detail = redact(text.strip_prefix("discovery failed: ").unwrap_or(&text));
-    Exit { kind: ProblemKind::of_exit(&text), source, detail }
+    Exit { kind: CauseId::of_exit(&text), source, detail }
 }
 
 /// Returns the fact of a message that changes the state of a member or of the cluster.
@@ -390,7 +390,7 @@ fn fact_of(record: &Record<'_>, known: &Match<'_>) -> Option<Fact> {
         }
         Meaning::Event(kind) => Fact::Event(kind),
         Meaning::PeerActive => Fact::PeerActive(field("peer-id").id()?),
-        Meaning::Disarmed => Fact::Disarmed(ProblemKind::of_alarm(field("alarm").0)?),
+        Meaning::Disarmed => Fact::Disarmed(CauseId::of_alarm(field("alarm").0)?),
         _ => return None,
     })
 }

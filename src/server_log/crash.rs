@@ -2,8 +2,8 @@
 //!
 //! Every Go program prints the same first line, so the lines after it decide whose failure it is.
 
-use super::problem::ProblemKind;
 use super::report::Span;
+use crate::causes::CauseId;
 
 /// The number of lines with text in the usage message after a flag error.
 const USAGE_LINES: u64 = 17;
@@ -96,13 +96,13 @@ impl Crash {
         true
     }
 
-    pub(super) fn kind(&self) -> ProblemKind {
-        match ProblemKind::of_exit(&self.text) {
-            _ if !self.is_panic() => ProblemKind::InvalidSettings,
+    pub(super) fn kind(&self) -> CauseId {
+        match CauseId::of_exit(&self.text) {
+            _ if !self.is_panic() => CauseId::InvalidSettings,
             // etcd used a transaction after its end, which says nothing about the file.
             kind if self.text.contains("tx closed") => kind,
-            ProblemKind::UnknownFatal if self.in_bbolt && !is_signal(&self.text) => {
-                ProblemKind::DamagedDatabase
+            CauseId::UnknownFatal if self.in_bbolt && !is_signal(&self.text) => {
+                CauseId::DamagedDatabase
             }
             kind => kind,
         }

@@ -109,7 +109,7 @@ impl Episodes {
             let Symptom { subject, detail, longest, mut addresses, on_client_port, .. } =
                 episode.symptom;
             let member = &roster.members[episode.member];
-            let (meaning, next_step) = subject.kind.explanation();
+            let cause = subject.kind.entry();
             addresses.sort();
             Problem {
                 kind: subject.kind,
@@ -125,8 +125,8 @@ impl Episodes {
                 span: episode.span,
                 detail,
                 longest,
-                meaning,
-                next_step,
+                meaning: cause.meaning,
+                next_step: cause.repair,
             }
         }));
         problems.sort_by_cached_key(|it| {

@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use foldhash::fast::FixedState;
 
-use super::problem::ProblemKind;
 use super::report::{EventKind, Span};
 use super::settings::Logged;
+use crate::causes::CauseId;
 
 /// The most remote addresses that a problem or an expensive request lists.
 const MAX_ADDRESSES: usize = 8;
@@ -36,7 +36,7 @@ pub(super) enum ExitSource {
 
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct Exit {
-    pub(super) kind: ProblemKind,
+    pub(super) kind: CauseId,
     pub(super) source: ExitSource,
     pub(super) detail: String,
 }
@@ -54,14 +54,14 @@ pub(super) enum Proof {
 /// Records with the same subject are counted as one problem.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Subject {
-    pub(super) kind: ProblemKind,
+    pub(super) kind: CauseId,
     pub(super) peer: Option<u64>,
     /// Tells different errors of one kind apart.
     pub(super) variant: u64,
 }
 
 impl Subject {
-    pub(super) fn new(kind: ProblemKind, peer: Option<u64>) -> Self {
+    pub(super) fn new(kind: CauseId, peer: Option<u64>) -> Self {
         Self { kind, peer, variant: 0 }
     }
 
@@ -139,7 +139,7 @@ pub(super) enum Fact {
     Event(EventKind),
     Symptom(Box<Symptom>),
     PeerActive(u64),
-    Disarmed(ProblemKind),
+    Disarmed(CauseId),
 }
 
 /// A fact with its writer and its place.

@@ -8,7 +8,6 @@ use std::time::Duration;
 use super::episodes::{Episode, Episodes};
 use super::fact::{Fact, Mark, Proof, Sighting, StartStep, Subject, Symptom};
 use super::leaders::Leaders;
-use super::problem::ProblemKind;
 use super::report::{Event, EventKind, Leader, Phase, Problem, Settings, Span};
 use super::restarts::Restarts;
 use super::roster::Roster;
@@ -16,6 +15,7 @@ use super::settings::Tracker;
 use super::throwaway::Throwaways;
 use super::timeline::fold_loops;
 use super::{Options, Time};
+use crate::causes::CauseId;
 
 /// etcd probes a peer every four seconds, and a failing probe takes two more.
 const MAX_PROBE_AGE: Duration = Duration::from_secs(7);
@@ -233,8 +233,8 @@ impl History<'_> {
         // sides have learned of the same new term.
         let is_in_term = |member: usize| self.processes[member].term == sighting.term;
         self.episodes.end(span.first, |it| match it.symptom.subject {
-            Subject { kind: ProblemKind::NoLeader, .. } => it.member == member,
-            Subject { kind: ProblemKind::UnreachablePeer, peer: Some(id), .. } => {
+            Subject { kind: CauseId::NoLeader, .. } => it.member == member,
+            Subject { kind: CauseId::UnreachablePeer, peer: Some(id), .. } => {
                 let peer = self.roster.find(id);
                 sighting.term > previous
                     && (it.member == member || peer == Some(member))
@@ -251,11 +251,11 @@ impl History<'_> {
             // The removed member can close its connections before this one applies the change.
             self.episodes.excuse(|it| {
                 let Subject { kind, peer, .. } = it.symptom.subject;
-                let is_exit = (kind, it.phase) == (ProblemKind::RemovedMember, Phase::Exit)
+                let is_exit = (kind, it.phase) == (CauseId::RemovedMember, Phase::Exit)
                     && it.member != member
                     && self.roster.find(id) == Some(it.member)
                     && !self.processes[member].is_starting();
-                (peer == Some(id) && kind != ProblemKind::Eviction || is_exit)
+                (peer == Some(id) && kind != CauseId::Eviction || is_exit)
                     && time.since(it.span.first) <= MAX_SKEW
             });
             self.end_link_problems(member, id, time);
@@ -286,8 +286,8 @@ impl History<'_> {
             let subject = it.symptom.subject;
             it.member == member
                 && match subject.kind {
-                    ProblemKind::ClusterIdMismatch => true,
-                    ProblemKind::ClockDrift | ProblemKind::Eviction => false,
+                    CauseId::ClusterIdMismatch => true,
+                    CauseId::ClockDrift | CauseId::Eviction => false,
                     // A received connection has only an address.
                     kind if kind.is_tls() && subject.peer.is_none() => {
                         self.roster.are_peer_hosts(&it.symptom.addresses, peer)
@@ -300,20 +300,18 @@ impl History<'_> {
 
     fn symptom(&mut self, member: usize, symptom: &Symptom, span: &Span) {
         let Subject { kind, peer, .. } = symptom.subject;
-        if kind == ProblemKind::Eviction
+        if kind == CauseId::Eviction
             && (!self.processes[member].is_forced || self.was_removed(peer))
         {
             return;
         }
         let process = &mut self.processes[member];
-        let is_side_effect = matches!(
-            kind,
-            ProblemKind::UnreachablePeer | ProblemKind::NotJoined | ProblemKind::UnknownError
-        );
+        let is_side_effect =
+            matches!(kind, CauseId::UnreachablePeer | CauseId::NotJoined | CauseId::UnknownError);
         if is_side_effect && member < self.roster.known && process.is_ending(span.last) {
             return;
         }
-        if kind == ProblemKind::UnreachablePeer || kind.is_tls() {
+        if kind == CauseId::UnreachablePeer || kind.is_tls() {
             let is_removed = self
                 .changes
                 .get(&(EventKind::Removed, peer))
@@ -326,23 +324,20 @@ impl History<'_> {
             }
             process.links.retain(|id, _| Some(*id) != peer);
         }
-        if matches!(kind, ProblemKind::NotJoined | ProblemKind::ClusterIdMismatch)
-            && process.is_starting()
+        if matches!(kind, CauseId::NotJoined | CauseId::ClusterIdMismatch) && process.is_starting()
         {
             let text = &mut self.events[process.event].text;
             if !text.contains(NOT_JOINED) {
                 text.push_str(NOT_JOINED);
             }
-            if kind == ProblemKind::ClusterIdMismatch && text.ends_with(NOT_JOINED) {
+            if kind == CauseId::ClusterIdMismatch && text.ends_with(NOT_JOINED) {
                 text.push_str(": cluster ID mismatch");
             }
         }
         let is_expected = match kind {
-            ProblemKind::QuotaExceeded | ProblemKind::Divergence => process.is_starting(),
-            ProblemKind::UnreachablePeer if peer.is_some_and(|id| self.joining.contains(&id)) => {
-                true
-            }
-            ProblemKind::UnreachablePeer => {
+            CauseId::QuotaExceeded | CauseId::Divergence => process.is_starting(),
+            CauseId::UnreachablePeer if peer.is_some_and(|id| self.joining.contains(&id)) => true,
+            CauseId::UnreachablePeer => {
                 let peer = peer.and_then(|id| self.roster.find(id));
                 peer.is_some_and(|peer| self.processes[peer].is_down_on_purpose)
             }

@@ -8,10 +8,10 @@ use super::fact::StartStep;
 use super::fields::{Value, split_string};
 use super::messages::Meaning;
 use super::pattern::{Match, split_at};
-use super::problem::ProblemKind;
 use super::record::Record;
 use super::report::EventKind;
 use super::writers::{Claim, Writers};
+use crate::causes::CauseId;
 
 /// Returns what the record states about its writer. `writers` learns about the other members.
 pub(super) fn read(record: &Record<'_>, known: Option<&Match<'_>>, writers: &mut Writers) -> Claim {
@@ -36,7 +36,7 @@ pub(super) fn read(record: &Record<'_>, known: Option<&Match<'_>>, writers: &mut
             writers.add_names(cluster.0);
             claim.set_name(name);
         }
-        Start(_) | ForceNewCluster | Ready | Symptom(ProblemKind::NotJoined, _) => {
+        Start(_) | ForceNewCluster | Ready | Symptom(CauseId::NotJoined, _) => {
             let [id, cluster, Value(attributes)] =
                 known.get(["local-member-id", "cluster-id", "local-member-attributes"]);
             (claim.id, claim.cluster) = (id.id(), Value(cluster.0.trim_end()).id());

@@ -7,8 +7,8 @@
 
 use super::fact::{ExitSource, Proof, StartStep};
 use super::pattern::Match;
-use super::problem::ProblemKind;
 use super::report::EventKind;
+use crate::causes::CauseId;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Meaning {
@@ -38,9 +38,9 @@ pub(super) enum Meaning {
     Membership(EventKind, &'static str),
     Event(EventKind),
 
-    Symptom(ProblemKind, Proof),
+    Symptom(CauseId, Proof),
     /// A problem with the duration in this field.
-    Delay(ProblemKind, &'static str),
+    Delay(CauseId, &'static str),
     /// A failure to reach the peer whose ID is in this field.
     PeerError(&'static str, Proof),
     /// A member that was removed still connects.
@@ -71,7 +71,7 @@ impl Meaning {
     pub(super) fn is_alarm(self) -> bool {
         matches!(
             self,
-            Self::Alarm(_) | Self::Symptom(ProblemKind::QuotaExceeded | ProblemKind::Divergence, _)
+            Self::Alarm(_) | Self::Symptom(CauseId::QuotaExceeded | CauseId::Divergence, _)
         )
     }
 
@@ -122,7 +122,7 @@ pub(super) fn harmless_name(known: &Match<'_>, is_restarting: bool) -> Option<&'
 
 #[rustfmt::skip]
 pub(super) static MESSAGES: &[(&str, Meaning)] = {
-    use {EventKind::*, ExitSource::*, Meaning::*, ProblemKind::*, Proof::*, StartStep::*};
+    use {EventKind::*, ExitSource::*, Meaning::*, CauseId::*, Proof::*, StartStep::*};
     &[
     // Starts and stops
     ("Running: $", Start(Process)),
@@ -305,8 +305,8 @@ pub(super) static MESSAGES: &[(&str, Meaning)] = {
 
 /// The causes of an exit, by a part of its error. The first match wins.
 #[rustfmt::skip]
-pub(super) static EXIT_CAUSES: &[(ProblemKind, &[&str])] = {
-    use ProblemKind::*;
+pub(super) static EXIT_CAUSES: &[(CauseId, &[&str])] = {
+    use CauseId::*;
     &[
     (InvalidSettings, &["verify flags", "verifying flags", "conflicting environment variable"]),
     (DiskFull, &["no space left on device", "disk quota exceeded"]),

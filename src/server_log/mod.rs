@@ -53,7 +53,6 @@ mod writers;
 
 pub(crate) use files::{Error, LogReader, Options, fuzz, is_server_log};
 pub(crate) use lines::MAX_LINE_BYTES;
-pub(crate) use problem::ProblemKind;
 pub(crate) use report::{
     Activity, Event, EventKind, LeaderChange, Member, Phase, Problem, Report, Span, StarterError,
 };

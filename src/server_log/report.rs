@@ -8,7 +8,7 @@ use std::time::Duration;
 use serde::{Serialize, Serializer};
 
 use super::Time;
-use super::problem::ProblemKind;
+use crate::causes::CauseId;
 
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -171,7 +171,7 @@ pub(crate) struct Start {
     /// When it was asked to stop.
     pub(crate) stopped: Option<Time>,
     /// Why it exited by itself. The problem of this kind has the details.
-    pub(crate) failure: Option<ProblemKind>,
+    pub(crate) failure: Option<CauseId>,
     /// By etcd's field name. Lists are joined with commas, and durations have a unit.
     pub(crate) settings: BTreeMap<&'static str, String>,
     /// When this or an earlier start created a new WAL, although the member had served before.
@@ -199,7 +199,7 @@ pub(crate) enum Phase {
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Problem {
-    pub(crate) kind: ProblemKind,
+    pub(crate) kind: CauseId,
     pub(crate) phase: Phase,
     /// The member that logged it.
     pub(crate) member: String,

@@ -9,13 +9,13 @@ use super::crash::{Crash, is_stack_line};
 use super::fact::{Exit, ExitSource, Fact};
 use super::lines::{Line, for_each_line};
 use super::pattern::Match;
-use super::problem::ProblemKind;
 use super::record::{Format, Level, Record};
 use super::redact::{redact, redact_unknown};
 use super::report::Span;
 use super::starter::{fatal_message, unit_message};
 use super::time::Stamp;
 use super::wrapper::{Content, Prefix, Unwrapper};
+use crate::causes::CauseId;
 
 /// The most prefixes that are told apart in a file. The member of any others is unknown.
 const MAX_PROGRAMS: usize = 256;
@@ -206,7 +206,7 @@ impl Scanner<'_> {
             _ if known.as_ref().is_some_and(is_distinctive) => true,
             (Format::Bare, Some(_)) => {
                 record.message.starts_with("etcd Version:")
-                    || ProblemKind::of_exit(record.message).concerns_data()
+                    || CauseId::of_exit(record.message).concerns_data()
                     || self.find(prefix).is_some_and(|it| self.programs[it].stream.is_bare)
             }
             // `ekd` logs a flag error without a caller.
@@ -271,7 +271,7 @@ impl Scanner<'_> {
     fn embedder_exit(&mut self, prefix: Prefix<'_>, message: &str) {
         let Some(program) = self.find(prefix).map(|it| &mut self.programs[it]) else { return };
         if program.stream.is_embedded || program.has_records && !program.name.is_empty() {
-            let (kind, detail) = (ProblemKind::of_exit(message), redact_unknown(message));
+            let (kind, detail) = (CauseId::of_exit(message), redact_unknown(message));
             let exit = Fact::Exit(Exit { kind, source: ExitSource::Starter, detail });
             let time = program.clock.estimate(prefix.stamp, self.collector.options.now);
             program.line = prefix.line;
@@ -304,7 +304,7 @@ impl Scanner<'_> {
         {
             program.finish_crash(self.collector);
             let is_killed = status.contains("code=killed");
-            let kind = if is_killed { ProblemKind::Killed } else { ProblemKind::UnknownFatal };
+            let kind = if is_killed { CauseId::Killed } else { CauseId::UnknownFatal };
             let detail = redact(&format!("systemd reported {status}"));
             let exit = Exit { kind, source: ExitSource::Systemd, detail };
             // A fatal error of 3.4 has no level here, but it is the last line before the exit.

@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, VecDeque};
 use super::fields::Value;
 use super::members::{group, only};
 use super::pattern::Match;
-use super::problem::ProblemKind;
 use super::redact::hide_secrets;
 use super::report::{Member, SettingChange, SettingDifference, Settings, Span};
+use crate::causes::CauseId;
 
 /// The settings that should agree between the members of a cluster.
 const SHARED: [&str; 9] = [
@@ -149,7 +149,7 @@ fn differences(members: &[Member]) -> Vec<SettingDifference> {
         for setting in SHARED {
             let values = BTreeMap::from_iter(cluster.iter().filter_map(|index| {
                 let start = members[*index].last_start.as_ref();
-                let start = start.filter(|it| it.failure != Some(ProblemKind::RemovedMember))?;
+                let start = start.filter(|it| it.failure != Some(CauseId::RemovedMember))?;
                 Some((members[*index].name.clone(), start.settings.get(setting)?.clone()))
             }));
             if !values.is_empty() && only(values.values()).is_none() {

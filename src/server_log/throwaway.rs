@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use super::Time;
 use super::fact::{ExitSource, Fact, StartStep};
-use super::problem::ProblemKind;
+use crate::causes::CauseId;
 
 /// How long a server can still log after it was closed.
 const MAX_LAG: Duration = Duration::from_secs(10);
@@ -46,7 +46,7 @@ impl Throwaways {
             _ if attempt.closed.is_some_and(|closed| time.since(closed) > MAX_LAG) => return true,
             Fact::Ready => attempt.has_result = true,
             Fact::Symptom(it) => {
-                return !attempt.has_result && it.subject.kind == ProblemKind::UnknownError;
+                return !attempt.has_result && it.subject.kind == CauseId::UnknownError;
             }
             _ => {}
         }

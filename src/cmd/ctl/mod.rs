@@ -19,4 +19,5 @@ pub(crate) mod parse;
 mod session;
 
 pub use cli::{Ctl, STYLE};
+pub(super) use commands::doctor::ask_member;
 pub use dispatch::main;

@@ -8,7 +8,7 @@ use super::{load, unit};
 use crate::cmd::workload::{CONTAINER_HINT, read_logs};
 use crate::cmd::{Error, Exit};
 use crate::doctor::offline::node::{Installer, Root, Settings};
-use crate::server_log::{LogReader, Options, Report, Time};
+use crate::server_log::{self, LogReader, Options, Report, StarterError, Time};
 use crate::tls::io_text;
 
 /// Bounds the time that `journalctl`, `docker logs` and `kubectl logs` take.
@@ -55,8 +55,32 @@ pub(in crate::cmd) fn discover(root: &Root) -> Result<Settings, Error> {
     Ok(settings)
 }
 
+/// Why there is no log of etcd, and the errors of the program that should have started it.
+pub(in crate::cmd) struct NoLog {
+    pub(in crate::cmd) reason: String,
+    pub(in crate::cmd) starter_errors: Vec<StarterError>,
+}
+
+impl From<String> for NoLog {
+    fn from(reason: String) -> Self {
+        Self { reason, starter_errors: Vec::new() }
+    }
+}
+
+impl From<server_log::Error> for NoLog {
+    fn from(error: server_log::Error) -> Self {
+        let reason = error.to_string();
+        match error {
+            server_log::Error::NoRecords(absence) => {
+                Self { reason, starter_errors: absence.starter_errors }
+            }
+            _ => reason.into(),
+        }
+    }
+}
+
 /// Reads the log from where the installer keeps it. The error says where that is.
-pub(in crate::cmd) fn read_log(settings: &Settings, now: Time) -> Result<Report, String> {
+pub(in crate::cmd) fn read_log(settings: &Settings, now: Time) -> Result<Report, NoLog> {
     let root = &settings.root;
     let mut reader = LogReader::new(Options::new(now));
     let outputs = settings.list("log-outputs");
@@ -65,6 +89,10 @@ pub(in crate::cmd) fn read_log(settings: &Settings, now: Time) -> Result<Report,
     let place = match (files.find(|it| it.is_file()), &settings.workload, settings.installer) {
         (Some(file), ..) => {
             read_file(&file, &mut reader)?;
+            // A panic and systemd's own errors go only to the journal, which may not exist.
+            if let Some(unit) = &settings.unit {
+                _ = read_journal(unit, root, &mut reader);
+            }
             file.display().to_string()
         }
         (_, Some(workload), _) => {
@@ -87,7 +115,10 @@ pub(in crate::cmd) fn read_log(settings: &Settings, now: Time) -> Result<Report,
         (.., Some(Installer::K3s)) => read_journal("k3s.service", root, &mut reader)?,
         _ => read_journal(settings.unit.as_deref().unwrap_or("etcd.service"), root, &mut reader)?,
     };
-    reader.finish().map_err(|_| format!("found no record of etcd in {place}"))
+    reader.finish().map_err(|error| NoLog {
+        reason: format!("found no record of etcd in {place}"),
+        ..error.into()
+    })
 }
 
 fn read_file(file: &Path, reader: &mut LogReader) -> Result<(), String> {

@@ -2,7 +2,7 @@
 
 mod discover;
 
-pub(super) use discover::{discover, read_log};
+pub(super) use discover::{NoLog, discover, read_log};
 
 use super::{Error, Exit};
 use crate::doctor::member_config::{self, unit};

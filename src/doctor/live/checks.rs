@@ -1,5 +1,7 @@
 //! The checks that turn a survey into findings.
 
+use std::cmp::Reverse;
+
 use super::certificates::LocalCertificates;
 use super::finding::{Finding, Severity};
 use super::survey::{Member, State, Survey, names};
@@ -7,6 +9,7 @@ use super::{
     activity, certificates, client_urls, disk, gateway, integrity, membership, peers, reachability,
     space, upgrade, versions,
 };
+use crate::causes::CauseId;
 
 /// The lag check warns if a member has more than this many committed entries left to apply. At a
 /// lag of 5,000, a member rejects writes.
@@ -47,41 +50,24 @@ pub(crate) fn diagnose(survey: &Survey, local: &LocalCertificates, now: i64) -> 
     findings
 }
 
-/// The order in which to fix errors. Causes come before their symptoms.
-const ERROR_ORDER: &[&str] = &[
-    "certificates",
-    "versions",
-    "membership",
-    "hashes",
-    "quorum",
-    "alarms",
-    "reachability",
-    "fsync",
-];
-const WARNING_ORDER: &[&str] = &[
-    "peer-urls",
-    "peer-links",
-    "quorum",
-    "quota",
-    "heartbeats",
-    "load",
-    "fsync",
-    "elections",
-    "certificates",
-];
+/// Orders errors before warnings, and then causes before their symptoms.
+pub(crate) fn urgency(finding: &Finding) -> impl Ord + use<> {
+    (Reverse(finding.severity), finding.cause())
+}
 
 /// Returns the problem to fix first.
 pub(crate) fn most_urgent(findings: &[Finding]) -> Option<&Finding> {
-    let with = |severity| findings.iter().filter(move |finding| finding.severity == severity);
-    let first = |severity, order: &[&str]| {
-        order.iter().find_map(|check| with(severity).find(|it| it.check == *check))
+    use CauseId::{BadPeerLink, NoLeader, ReadTimeout, SlowSync, WrongPeerUrl};
+    let first = |test: fn(CauseId) -> bool| {
+        findings.iter().filter(|it| it.cause().is_some_and(test)).min_by_key(|it| urgency(it))
     };
-    match first(Severity::Error, ERROR_ORDER).or_else(|| with(Severity::Error).next()) {
-        Some(symptom) if ["leader", "reads", "fsync"].contains(&symptom.check) => {
-            first(Severity::Warning, &["peer-urls", "peer-links"]).or(Some(symptom))
+    let worst = first(|_| true)?;
+    // A fault of the network is only a warning, but it can explain these errors.
+    match worst.cause() {
+        Some(NoLeader | ReadTimeout | SlowSync) => {
+            first(|it| matches!(it, WrongPeerUrl | BadPeerLink)).or(Some(worst))
         }
-        Some(error) => Some(error),
-        None => first(Severity::Warning, WARNING_ORDER).or_else(|| with(Severity::Warning).next()),
+        _ => Some(worst),
     }
 }
 

@@ -1,6 +1,7 @@
 //! The results of the cluster checks.
 
 use super::survey::{Member, State};
+use crate::causes::CauseId;
 use crate::doctor::repair::Fix;
 
 /// How serious a finding is, from least to most.
@@ -18,6 +19,8 @@ pub(crate) struct Finding {
     /// The check's name, which scripts may match.
     pub(crate) check: &'static str,
     pub(crate) severity: Severity,
+    /// The cause, if it is not the usual one of this check.
+    special_cause: Option<CauseId>,
     pub(crate) message: String,
     /// What to do first.
     pub(crate) hint: Option<String>,
@@ -73,7 +76,52 @@ impl Severity {
 impl Finding {
     pub(super) fn new(check: &'static str, severity: Severity, message: impl Into<String>) -> Self {
         let (commands, then, removes) = Default::default();
-        Self { check, severity, message: message.into(), hint: None, commands, then, removes }
+        Self {
+            check,
+            severity,
+            special_cause: None,
+            message: message.into(),
+            hint: None,
+            commands,
+            then,
+            removes,
+        }
+    }
+
+    pub(super) fn caused_by(self, cause: CauseId) -> Self {
+        Self { special_cause: Some(cause), ..self }
+    }
+
+    /// Returns the cause of an error or a warning.
+    pub(crate) fn cause(&self) -> Option<CauseId> {
+        use CauseId::*;
+        let [error, warning] = match self.check {
+            "alarms" => [QuotaExceeded; 2],
+            "certificates" => [InvalidCertificate, ExpiringCertificate],
+            "client-urls" => [WrongClientUrl; 2],
+            "elections" => [FrequentElections; 2],
+            "fragmentation" => [Fragmentation; 2],
+            "fsync" => [SlowSync; 2],
+            "gateway" => [BrokenGateway; 2],
+            "hashes" => [Divergence, IncompleteCheck],
+            "heartbeats" => [LateHeartbeats; 2],
+            "lag" => [LaggingMember; 2],
+            "leader" => [NoLeader; 2],
+            "leases" => [ManyLeases; 2],
+            "load" => [HeavyLoad; 2],
+            "membership" => [MemberListsDiffer; 2],
+            "peer-links" => [BadPeerLink; 2],
+            "peer-urls" => [WrongPeerUrl; 2],
+            "quorum" => [LostQuorum, FragileQuorum],
+            "quota" => [NearQuota; 2],
+            "reachability" => [MemberDown, IncompleteCheck],
+            "reads" => [ReadTimeout; 2],
+            "upgrade" => [UpgradeBlocked; 2],
+            "versions" => [SkippedVersion, UnsafeVersion],
+            _ => [UnknownError; 2],
+        };
+        let usual = if self.severity == Severity::Error { error } else { warning };
+        (self.severity > Severity::Ok).then(|| self.special_cause.unwrap_or(usual))
     }
 
     pub(super) fn hint(self, hint: impl Into<String>) -> Self {

@@ -3,6 +3,7 @@
 use super::finding::{Command, Finding, Severity};
 use super::membership::{replace, without};
 use super::survey::{Member, Survey, names};
+use crate::causes::CauseId;
 use crate::doctor::repair::Fix;
 
 pub(super) fn hashes(survey: &Survey) -> Finding {
@@ -110,7 +111,7 @@ pub(super) fn corrupt_alarm(survey: &Survey) -> Option<Finding> {
     };
     let named = alarmed.iter().map(name).collect::<Vec<_>>().join(", ");
     let message = format!("CORRUPT: the cluster rejects writes; the alarm names {named}");
-    let finding = Finding::new("alarms", Severity::Error, message);
+    let finding = Finding::new("alarms", Severity::Error, message).caused_by(CauseId::CorruptAlarm);
     let voters = survey.responding_voters();
     let mut suspects = survey.unreachable();
     // Treat any learner that the alarm names as possibly corrupt. Learners reject `HashKV`, so

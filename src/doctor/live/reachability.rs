@@ -4,6 +4,7 @@ use super::activity::link;
 use super::finding::{Finding, Severity};
 use super::membership::replace;
 use super::survey::{Member, Survey, names};
+use crate::causes::CauseId;
 use crate::client::Cause;
 use crate::client::members::{OUTSIDE_HINT, same_address};
 
@@ -61,6 +62,22 @@ impl Trouble {
                 Self::NoRoute
             }
             _ => Self::Unknown,
+        }
+    }
+
+    fn cause(self) -> CauseId {
+        match self {
+            Self::OtherCluster(_) => CauseId::ClusterIdMismatch,
+            Self::CannotCheckLogin | Self::NotJoined => CauseId::NotJoined,
+            Self::Silent | Self::ServesOnlyPeers | Self::Rejected | Self::WrongAddress => {
+                CauseId::NoAnswer
+            }
+            Self::Tls => CauseId::FailedHandshake,
+            Self::NotStarted
+            | Self::UnknownServer
+            | Self::Refused
+            | Self::NoRoute
+            | Self::Unknown => CauseId::MemberDown,
         }
     }
 
@@ -168,7 +185,8 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
             }
             false => trouble.workload_hint(member).unwrap_or(trouble.hint(member).to_owned()),
         };
-        findings.push(finding(Severity::Error, trouble.message(member, reason)).hint(hint));
+        let message = trouble.message(member, reason);
+        findings.push(finding(Severity::Error, message).caused_by(trouble.cause()).hint(hint));
     }
     let with = |test: fn(Trouble) -> bool| -> Vec<&Member> {
         down.iter().filter(|(_, trouble)| test(*trouble)).map(|(member, _)| *member).collect()
@@ -199,12 +217,15 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
     let is_reported = |url: &String| strays.iter().any(|it| same_address(&it.endpoint, url));
     for endpoint in survey.foreign_endpoints.iter().filter(|url| !is_reported(url)) {
         let message = format!("{endpoint} belongs to another cluster");
-        findings
-            .push(finding(Severity::Error, message).hint("list the endpoints of only one cluster"));
+        findings.push(
+            finding(Severity::Error, message)
+                .caused_by(CauseId::ClusterIdMismatch)
+                .hint("list the endpoints of only one cluster"),
+        );
     }
     for endpoint in &survey.unlisted_endpoints {
         let message = format!("{endpoint} has this cluster's ID, but is not one of its members");
-        findings.push(finding(Severity::Error, message).hint(
+        findings.push(finding(Severity::Error, message).caused_by(CauseId::SplitCluster).hint(
             "it was removed, or it is a separate cluster after --force-new-cluster or a restore \
              without --initial-cluster; `ekctl member list` at that endpoint alone shows its \
              members; back up each side, and compare them with `ekutl diff` before you stop one",

@@ -85,7 +85,7 @@ pub(crate) struct Member {
     /// The member's state, or why it is unreachable.
     pub(crate) state: Result<State, String>,
     /// Why the first request to `endpoint` failed.
-    pub(super) cause: Option<Cause>,
+    pub(crate) cause: Option<Cause>,
     /// The ID of another cluster that answered at the member's client URL.
     pub(super) other_cluster: Option<u64>,
     pub(super) server_certificate: Option<Chain>,
@@ -268,6 +268,13 @@ impl Member {
 }
 
 impl State {
+    /// Returns whether the member has a leader and no alarm, and did not fail a linearizable read.
+    pub(crate) fn serves(&self) -> bool {
+        self.status.leader != 0
+            && self.status.errors.is_empty()
+            && !matches!(self.peers.read, Some(Err(_)))
+    }
+
     pub(crate) fn revision(&self) -> i64 {
         header(&self.status).revision
     }

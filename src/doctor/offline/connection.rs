@@ -23,6 +23,11 @@ enum Target {
 }
 
 impl Connection<'_> {
+    /// Returns the `ekctl doctor` command for the member, with any note about its flags.
+    pub(super) fn cluster_doctor(self) -> Step {
+        self.via_member(Plan::ekctl("", [Fix::Diagnose]))
+    }
+
     /// Sends the commands to the examined member.
     pub(super) fn via_member(self, plan: Plan) -> Step {
         let mut urls = self.urls(self.evidence.map(|it| &it.own_facts).as_slice());
@@ -118,7 +123,7 @@ impl Connection<'_> {
         let uses_tls = urls.iter().any(|url| url.starts_with("https://"));
         let (mut flags, note) = match uses_tls.then(|| tls_flags(self.settings)) {
             None => (String::new(), ""),
-            Some(Some(flags)) => (flags, ""),
+            Some(Some(flags)) => (flags.iter().map(|it| format!(" {}", quote(it))).collect(), ""),
             Some(None) => (String::new(), " Add your TLS flags to the ekctl commands."),
         };
         if self.evidence.is_some_and(|evidence| evidence.buckets.auth_enabled()) {

@@ -12,6 +12,7 @@ use super::subject::Subject;
 use super::{Step, advice};
 use crate::analysis::LeaseSpace;
 use crate::bolt::check::Problem;
+use crate::causes::CauseId;
 use crate::doctor::release::production_warning;
 use crate::inspect::verify::{Cause, Finding, Severity};
 use crate::pb::etcdserverpb::AlarmType;
@@ -32,6 +33,8 @@ pub(crate) struct Diagnosis {
     pub(crate) start: Start,
     /// The damage and the version conflicts. Those that prevent a start come first.
     pub(crate) causes: Vec<String>,
+    /// The identifier of each of `causes`.
+    pub(crate) cause_ids: Vec<CauseId>,
     pub(crate) risk: String,
     pub(crate) size_bytes: u64,
     pub(crate) free_bytes: u64,
@@ -63,6 +66,7 @@ impl Diagnosis {
             etcd_version: version.unwrap_or(EtcdVersion::ASSUMED),
             start: Start::Unknown,
             causes: Vec::new(),
+            cause_ids: Vec::new(),
             risk: "None in this directory.".to_owned(),
             size_bytes: 0,
             free_bytes: 0,
@@ -91,18 +95,20 @@ pub(crate) fn diagnose(
 ) -> Result<Diagnosis, Error> {
     let subject = Subject::read(input, archive, settings)?;
     let mut diagnosis = assess(&subject, version);
-    diagnosis.warnings.extend(conditions(&subject.evidence));
+    diagnosis.warnings.extend(conditions(&subject));
     Ok(diagnosis)
 }
 
 /// Lists what a start depends on besides the files. On a node, the log shows the outcome instead.
-fn conditions(evidence: &Evidence) -> Vec<String> {
+fn conditions(subject: &Subject<'_>) -> Vec<String> {
+    let evidence = &subject.evidence;
     let mut warnings = Vec::new();
     if evidence.report.live {
-        warnings.push(
-            "a running process has locked the database, so a second etcd would wait for it"
-                .to_owned(),
-        );
+        warnings.push(format!(
+            "a running process has locked the database, so a second etcd would wait for it; no \
+             request was tried, so run `{}` to learn whether it answers",
+            subject.connection().cluster_doctor().commands.concat()
+        ));
     }
     if !evidence.other_voters().is_empty() && evidence.removal().is_none() && !evidence.is_empty() {
         let voters = evidence.voters().len();
@@ -122,6 +128,7 @@ pub(super) fn assess(subject: &Subject<'_>, version: Option<EtcdVersion>) -> Dia
             "the directory is empty: the member never joined its cluster, or it lost its data";
         return Diagnosis {
             causes: vec![cause.to_owned()],
+            cause_ids: vec![CauseId::LostEntries],
             steps: advice::fill_empty(subject),
             has_fault: true,
             ..Diagnosis::without_data(input.path, version)
@@ -141,10 +148,10 @@ pub(super) fn assess(subject: &Subject<'_>, version: Option<EtcdVersion>) -> Dia
     for (finding, cause) in evidence.findings() {
         let effect = boot.effect(finding, cause);
         if effect != Start::Starts || finding.severity > Severity::Note {
-            causes.push((effect, describe(finding, input.path)));
+            causes.push((effect, identify(finding, cause), describe(finding, input.path)));
         }
     }
-    let worst = |causes: &[(Start, String)]| {
+    let worst = |causes: &[(Start, CauseId, String)]| {
         causes.iter().map(|cause| cause.0).max().unwrap_or(Start::Starts)
     };
     let by_findings = worst(&causes);
@@ -156,8 +163,14 @@ pub(super) fn assess(subject: &Subject<'_>, version: Option<EtcdVersion>) -> Dia
         // After a fatal finding, a blocker is usually just its consequence.
         None => Vec::new(),
     };
-    causes.extend(blockers.iter().map(|blocker| (blocker.effect, blocker.reason.clone())));
-    causes.extend(removal_cause(evidence));
+    causes.extend(
+        blockers
+            .iter()
+            .map(|blocker| (blocker.effect, CauseId::UpgradeBlocked, blocker.reason.clone())),
+    );
+    causes.extend(
+        removal_cause(evidence).map(|(effect, text)| (effect, CauseId::RemovedMember, text)),
+    );
     let start = worst(&causes);
     causes.sort_by_key(|cause| Reverse(cause.0));
 
@@ -219,7 +232,8 @@ pub(super) fn assess(subject: &Subject<'_>, version: Option<EtcdVersion>) -> Dia
         verdict: verdict.verdict_name(),
         etcd_version: version,
         start,
-        causes: causes.into_iter().map(|(_, text)| text).collect(),
+        cause_ids: causes.iter().map(|cause| cause.1).collect(),
+        causes: causes.into_iter().map(|(.., text)| text).collect(),
         risk: risk(evidence),
         size_bytes,
         free_bytes,
@@ -255,6 +269,25 @@ fn removal_cause(evidence: &Evidence) -> Option<(Start, String)> {
             ),
         ),
     })
+}
+
+fn identify(finding: &Finding, cause: &Cause) -> CauseId {
+    use Cause::*;
+    match cause {
+        Version | UnknownVersion => CauseId::WrongVersion,
+        _ if finding.severity == Severity::Unread => CauseId::IncompleteCheck,
+        DatabaseMissing | IndexBelowSnapshot => CauseId::MissingDatabase,
+        SnapshotHash | Structure(_) | Undecodable(_) | Inconsistent(_) | MissingBucket(_)
+        | ZeroedValue(_) | StaleRoot | DiffersFromWal | ReceivedDatabase | IndexMissing => {
+            CauseId::DamagedDatabase
+        }
+        WalEnd | WalMissing | Wal(_) | NoWalMetadata | NoHardState | WalStartsLate => {
+            CauseId::DamagedWal
+        }
+        SnapFile | SnapStore(_) => CauseId::DamagedSnapFile,
+        MemberRemoved => CauseId::RemovedMember,
+        IndexBeyondWal(_) | OtherCluster | Membership(_) | Other => CauseId::InconsistentData,
+    }
 }
 
 /// Formats a finding with its path relative to the input.

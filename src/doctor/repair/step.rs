@@ -16,7 +16,7 @@ pub(crate) enum Command {
 }
 
 /// An instruction, with the commands that follow it.
-#[derive(Debug, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub(crate) struct Step<C = String> {
     pub(crate) description: String,
     pub(crate) commands: Vec<C>,

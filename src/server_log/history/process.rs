@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use super::{EARLIER_PROCESS, History, MAX_SKEW, NOT_JOINED, State};
+use crate::causes::CauseId;
 use crate::server_log::Time;
 use crate::server_log::fact::{Exit, ExitSource, Proof, StartStep, Subject, Symptom};
 use crate::server_log::members::only;
-use crate::server_log::problem::ProblemKind;
 use crate::server_log::redact::redact_unknown;
 use crate::server_log::report::{EventKind, Phase, Span, Start};
 use crate::server_log::settings::Logged;
@@ -56,7 +56,7 @@ impl History<'_> {
                 }
             };
             if follows_gap {
-                let subject = Subject::new(ProblemKind::UnloggedStop, None);
+                let subject = Subject::new(CauseId::UnloggedStop, None);
                 self.problem(
                     member,
                     Phase::Exit,
@@ -97,9 +97,9 @@ impl History<'_> {
         process.has_served = true;
         self.update_start(member, |start| _ = start.ready.get_or_insert(time));
         self.episodes.end(time, |it| {
-            use ProblemKind::{LockedData, NoLeader, NotJoined};
+            use CauseId::{LockedData, NoLeader, NotJoined};
             let Subject { kind, peer, .. } = it.symptom.subject;
-            let is_evicted = kind == ProblemKind::Eviction
+            let is_evicted = kind == CauseId::Eviction
                 && peer.and_then(|id| self.roster.find(id)) == Some(member);
             let blocks_start = matches!(kind, LockedData | NoLeader | NotJoined);
             it.member == member && (it.phase != Phase::Running || blocks_start) || is_evicted
@@ -113,7 +113,7 @@ impl History<'_> {
         // With inexact clocks, the peers seem to notice the stop before it happens.
         self.episodes.expect(|it| {
             let Subject { kind, peer, .. } = it.symptom.subject;
-            kind == ProblemKind::UnreachablePeer
+            kind == CauseId::UnreachablePeer
                 && span.first.since(it.span.first) <= MAX_SKEW
                 && peer.and_then(|id| self.roster.find(id)) == Some(member)
         });
@@ -132,16 +132,14 @@ impl History<'_> {
             // After a clean stop, etcd sends the signal to itself again.
             (State::Stopped, ExitSource::Systemd) if !exit.detail.contains("KILL") => return,
             (State::Starting(StartStep::Process), _) => Phase::FailedStart,
-            (State::Starting(_), _) if exit.kind != ProblemKind::InvalidSettings => {
-                Phase::FailedStart
-            }
+            (State::Starting(_), _) if exit.kind != CauseId::InvalidSettings => Phase::FailedStart,
             (_, ExitSource::Startup) => {
                 self.new_process(member, span, false);
                 Phase::FailedStart
             }
             _ => Phase::Exit,
         };
-        let meaning = exit.kind.explanation().0;
+        let meaning = exit.kind.entry().meaning;
         if phase == Phase::FailedStart {
             let event = &mut self.events[self.processes[member].event];
             (event.kind, event.text) =
@@ -152,7 +150,7 @@ impl History<'_> {
         self.processes[member].state = State::Exited;
         self.processes[member].down_at = Some(span.first);
         self.update_start(member, |start| start.failure = Some(exit.kind));
-        if exit.kind == ProblemKind::RemovedMember {
+        if exit.kind == CauseId::RemovedMember {
             let id = self.roster.members[member].id.map(|id| id.0);
             if !self.was_removed(id) {
                 let forced = (0..self.roster.known)
@@ -161,8 +159,7 @@ impl History<'_> {
                 let is_peer =
                     |it: &usize| cluster(member).is_none() || cluster(*it) == cluster(member);
                 if let Some(forced) = only(forced.filter(is_peer)) {
-                    let symptom =
-                        Symptom::new(Subject::new(ProblemKind::Eviction, id), Proof::Direct);
+                    let symptom = Symptom::new(Subject::new(CauseId::Eviction, id), Proof::Direct);
                     self.problem(forced, Phase::Running, symptom, span, false);
                 }
             } else if phase == Phase::Exit && self.processes.len() > 1 {
@@ -173,13 +170,13 @@ impl History<'_> {
         // etcd can log an error, and then exit with the same one.
         self.episodes.excuse(|it| {
             let cause = it.symptom.detail.as_deref().and_then(|it| it.rsplit_once(": "));
-            (it.member, it.symptom.subject.kind) == (member, ProblemKind::UnknownError)
+            (it.member, it.symptom.subject.kind) == (member, CauseId::UnknownError)
                 && cause.is_some_and(|it| redact_unknown(&exit.detail).ends_with(it.1))
         });
         // The previous process logged no stop, because it still holds the port.
         if exit.detail.contains("address already in use") {
             self.episodes.excuse(|it| {
-                it.member == member && it.symptom.subject.kind == ProblemKind::UnloggedStop
+                it.member == member && it.symptom.subject.kind == CauseId::UnloggedStop
             });
         }
         let subject = Subject::new(exit.kind, None).with_error(&exit.detail);
@@ -230,7 +227,7 @@ impl History<'_> {
         if let Some(start) = own.last_start.as_ref().filter(|it| it.stopped.is_none()) {
             restarts.ran_until(start.time, own.last);
         }
-        let subject = Subject::new(ProblemKind::RestartLoop, None);
+        let subject = Subject::new(CauseId::RestartLoop, None);
         for each in restarts.finish() {
             let detail = Some(format!("it was stopped by {}", each.signal));
             let symptom = Symptom { detail, ..Symptom::new(subject, Proof::Direct) };

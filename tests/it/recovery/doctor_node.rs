@@ -10,7 +10,7 @@ use crate::support::certificates::{Authority, Pair};
 pub(super) const DOCTOR: &str = "ekutl doctor --root node";
 pub(super) const MANIFEST: &str = "node/etc/kubernetes/manifests/etcd.yaml";
 pub(super) const PKI: &str = "node/etc/kubernetes/pki/etcd";
-const POD_LOG: &str = "node/var/log/pods/kube-system_etcd-m0_1/etcd/0.log";
+pub(super) const POD_LOG: &str = "node/var/log/pods/kube-system_etcd-m0_1/etcd/0.log";
 const POD: &str = "kind: Pod
 metadata: {name: etcd}
 spec:
@@ -44,7 +44,7 @@ ExecStart=/usr/bin/etcd \\
 
 pub(super) const START: &str =
     r#""level":"info","msg":"starting an etcd server","etcd-version":"3.5.21","name":"m0""#;
-const READY: &str = r#""level":"info","msg":"ready to serve client requests""#;
+pub(super) const READY: &str = r#""level":"info","msg":"ready to serve client requests""#;
 
 pub(super) fn write(work: &Workspace, file: &str, text: &str) {
     fs::create_dir_all(work.path(file).parent().unwrap()).unwrap();
@@ -324,14 +324,14 @@ fn member_that_lost_its_data_is_replaced() {
 }
 
 #[test]
-fn rejected_handshakes_count_only_without_a_quorum() {
+fn rejected_handshakes_are_a_cause_only_without_a_quorum() {
     let (work, _) = kubeadm_node();
     let rejected = [r#""level":"warn","msg":"rejected connection","remote-addr":"10.0.0.2:1","error":"remote error: tls: bad certificate""#;
         12];
     write_log(&work, &[&[START][..], &rejected].concat());
     assert_cause(&work, "probably has another CA");
     write_log(&work, &[&[START, READY][..], &rejected].concat());
-    assert_eq!(work.json(0, DOCTOR)["warnings"], json!([]));
+    assert_has(&work.json(0, DOCTOR)["warnings"], "(10.0.0.2): 12 times");
 }
 
 #[test]

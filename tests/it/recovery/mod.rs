@@ -5,6 +5,7 @@ mod assessment;
 mod auth;
 mod bases;
 mod doctor;
+mod doctor_evidence;
 mod doctor_members;
 mod doctor_node;
 mod doctor_plans;

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 /// The layers, lowest first. A module may use only lower layers.
 const LAYERS: [&[&str]; 10] = [
-    &["diagnostic", "sha256", "signals"],
+    &["causes", "diagnostic", "sha256", "signals"],
     &["disk", "pb", "calendar", "duration", "framing", "host", "parallel", "shell", "size", "text"],
     &["bolt", "wal", "snap", "mvcc", "kubernetes", "tls", "container", "go"],
     &["schema", "data_dir", "input", "analysis"],
@@ -19,6 +19,7 @@ const LAYERS: [&[&str]; 10] = [
 
 /// The modules that `cmd` may use. The file formats are not among them.
 const CMD_MAY_USE: &[&str] = &[
+    "causes",
     "diagnostic",
     "duration",
     "sha256",

@@ -1,5 +1,6 @@
 //! Tests of the repository: layering, documentation and generated files.
 
+mod causes;
 mod formats;
 mod generated;
 mod guides;

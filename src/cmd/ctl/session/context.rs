@@ -41,6 +41,7 @@ pub(crate) struct Context {
     /// Whether the user was prompted for a password.
     pub(super) asked_for_password: bool,
     may_prompt: bool,
+    reads_variables: bool,
     kubernetes_formats: bool,
     /// Set by `select_kubernetes_printer` if a Kubernetes format was requested.
     pub(crate) kubernetes: Option<KubernetesPrinter>,
@@ -74,6 +75,7 @@ impl Context {
             started,
             asked_for_password: false,
             may_prompt: true,
+            reads_variables: true,
             kubernetes_formats: false,
             kubernetes: None,
             surplus,
@@ -87,6 +89,13 @@ impl Context {
             may_prompt: false,
             ..Self::new(Mode::Native, &[], globals, inherited, Vec::new())
         })
+    }
+
+    /// Creates a native context for all members, which ignores variables and saved contexts.
+    pub(crate) fn isolated(globals: Globals, inherited: Inherited) -> Self {
+        let mut context = Self::new(Mode::Native, &[], globals, inherited, Vec::new());
+        context.behavior.uses_saved_settings = false;
+        Self { reach: Reach::All, may_prompt: false, reads_variables: false, ..context }
     }
 
     /// Returns the start of the command plus `--command-timeout`.
@@ -144,8 +153,10 @@ impl Context {
     pub(crate) fn configure_knowing(&mut self, known: &[&str]) -> Result<Setup, Error> {
         self.report_surplus();
         let mut inherited = self.inherited.clone();
-        for issue in config::apply(PREFIX, &mut inherited, known) {
-            self.report_variable(&issue)?;
+        if self.reads_variables {
+            for issue in config::apply(PREFIX, &mut inherited, known) {
+                self.report_variable(&issue)?;
+            }
         }
         let (mut read_only, mut guarded_container) = (None, None);
         if self.behavior.uses_saved_settings {

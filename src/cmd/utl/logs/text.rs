@@ -9,10 +9,9 @@ use unicode_width::UnicodeWidthStr;
 use super::clock::{after, dated_range, duration};
 use super::layout::{MAX_PATH_COLUMNS, Printer, align, shared_directory, times};
 use super::strips;
+use crate::causes::CauseId;
 use crate::cmd::output::humanize;
-use crate::server_log::{
-    Event, EventKind, MAX_LINE_BYTES, Options, Phase, Problem, ProblemKind, Report,
-};
+use crate::server_log::{Event, EventKind, MAX_LINE_BYTES, Options, Phase, Problem, Report};
 use crate::text::count;
 
 /// The most rows without `--all`.
@@ -108,7 +107,7 @@ impl Printer<'_> {
         let who = match (problem.phase, problem.peer.as_ref().map(|it| self.name(it))) {
             (Phase::FailedStart, _) => format!("{member} failed to start"),
             (Phase::Exit, _) if problem.detail.is_some() => format!("{member} exited"),
-            (_, Some(peer)) if problem.kind == ProblemKind::Eviction => {
+            (_, Some(peer)) if problem.kind == CauseId::Eviction => {
                 format!("{member} evicted {peer}")
             }
             (_, Some(peer)) => format!("{member} to {peer}"),

@@ -4,7 +4,8 @@ use std::io::{self, Write};
 use std::path::Path;
 
 use super::common::{self, SourceArgs, abridge, paragraph, section};
-use super::doctor_node::{NodeArgs, write_heading};
+use super::doctor_node::NodeArgs;
+use super::node_report::{write_checks, write_heading};
 use super::{Context, Error, Exit};
 use crate::cmd::compat::cobra;
 use crate::cmd::output::{Format, OutputOptions, Show, escape_controls, humanize, table};
@@ -175,7 +176,8 @@ impl Show for Diagnosis {
         if self.node.is_none() || self.causes.is_empty() {
             section(out, "Before an upgrade", &first(&self.upgrade_blockers))?;
         }
-        write_steps(out, &self.steps)
+        write_steps(out, &self.steps)?;
+        self.node.iter().try_for_each(|node| write_checks(out, self, node))
     }
 
     fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {

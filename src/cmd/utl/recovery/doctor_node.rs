@@ -1,16 +1,18 @@
 //! The part of `ekutl doctor` that reads a node's configuration and log.
 
-use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use super::common::SourceArgs;
 use super::{Context, Error, Exit, container_data};
-use crate::cmd::output::escape_controls;
+use crate::cmd::ctl::ask_member;
+use crate::cmd::member_config::NoLog;
 use crate::cmd::workload::WorkloadArgs;
 use crate::cmd::{Progress, member_config};
 use crate::container::Workload;
-use crate::doctor::offline::node::{Node, NodeReport, Root, Settings, diagnose_node};
-use crate::doctor::offline::{Diagnosis, EtcdVersion, Start};
+use crate::doctor::offline::node::{
+    Node, Root, Settings, add_logged_settings, diagnose_node, request_flags,
+};
+use crate::doctor::offline::{Diagnosis, EtcdVersion};
 use crate::server_log::{self, LogReader, Options, Report, Time};
 
 #[derive(Debug, clap::Args)]
@@ -26,6 +28,12 @@ pub(super) struct NodeArgs {
     /// Examine the node whose file system is mounted or copied here
     #[arg(long, value_name = "dir")]
     root: Option<PathBuf>,
+    /// Do not send requests to the member
+    #[arg(long)]
+    offline: bool,
+    /// Also list the cluster checks that passed
+    #[arg(long)]
+    all: bool,
 }
 
 impl NodeArgs {
@@ -73,46 +81,68 @@ impl NodeArgs {
         let root = self.root.as_deref().map(Root::at).unwrap_or_default();
         let data_dir = (!source.is_empty()).then(|| source.unpack(context)).transpose()?;
         let is_discovery = self.config.is_none() && (source.is_empty() || self.root.is_some());
+        let now = Time::now();
+        let given_log = self.read_given_log(&root, now)?;
+        let opening = &context.reader.opening;
         let mut settings = match (&workload, &self.config) {
             (Some(workload), _) => member_config::load_workload(workload)?,
             (_, Some(file)) => member_config::load(file, &root)?,
-            _ if is_discovery => member_config::discover(&root)?,
-            _ => Settings {
-                skipped: vec!["the settings and certificates: pass --config FILE".to_owned()],
-                ..Settings::default()
-            },
+            _ if is_discovery => member_config::discover(&root).or_else(|error| {
+                let has_evidence = |log: &Result<_, NoLog>| {
+                    log.as_ref().err().is_none_or(|it| !it.starter_errors.is_empty())
+                };
+                let reason = error.render(context.mode);
+                let reason = format!(
+                    "{}; pass --config FILE",
+                    reason.split([';', '\n']).next().unwrap_or_default()
+                );
+                given_log
+                    .as_ref()
+                    .is_some_and(has_evidence)
+                    .then(|| without_config(&root, &reason))
+                    .ok_or(error)
+            })?,
+            _ => without_config(&root, "pass --config FILE"),
         };
-        let now = Time::now();
-        let log = match &self.log[..] {
-            [] if is_discovery || workload.is_some() => {
-                member_config::read_log(&settings, now).map_err(|it| it + "; pass --log FILE")
-            }
-            [] => Err("pass --log FILE".to_owned()),
-            files => match read_logs(files, &root, now) {
-                // An etcd that never ran has an empty log, and the other checks may say why.
-                Err(error @ server_log::Error::NoRecords(_)) => Err(error.to_string()),
-                other => Ok(other.map_err(|error| Error::from(error).with_exit(Exit::CannotTell))?),
-            },
+        let log = match given_log {
+            Some(log) => log,
+            None if is_discovery || workload.is_some() => member_config::read_log(&settings, now)
+                .map_err(|it| NoLog { reason: it.reason + "; pass --log FILE", ..it }),
+            None => Err("pass --log FILE".to_owned().into()),
         };
+        if let Ok(log) = &log {
+            add_logged_settings(&mut settings, log, data_dir.as_deref(), opening);
+        }
         match &log {
             Ok(report) => settings
                 .skipped
                 .extend(report.unread.iter().map(|it| format!("a part of the log: {it}"))),
-            Err(reason) => settings.skipped.push(format!("the log: {reason}")),
+            Err(NoLog { reason, .. }) => settings.skipped.push(format!("the log: {reason}")),
         }
         let is_unpacked = data_dir.as_ref().is_some_and(|path| context.reader.is_unpacked(path));
         let copy =
             if source.is_empty() { container_data::copy(&settings, context) } else { Ok(None) };
         settings.skipped.extend(copy.as_ref().err().map(|it| format!("a copy of the data: {it}")));
         let _progress = Progress::start(context.mode, "diagnosing");
+        let asks = !self.offline && (workload.is_some() || source.is_empty() && !self.is_given());
+        let is_direct = workload.is_none() && !settings.is_wrapped;
+        let answer = asks
+            .then(|| request_flags(&settings))
+            .flatten()
+            .map(|flags| ask_member(&flags, is_direct));
         let node = Node {
+            answer: answer.as_ref(),
+            lists_all_checks: self.all,
+            starter_errors: log
+                .as_ref()
+                .map_or_else(|it| &it.starter_errors, |it| &it.starter_errors),
             settings: &settings,
             log: log.as_ref().ok(),
             data_dir: data_dir.as_deref(),
             archive: source.argument().ok().filter(|_| is_unpacked),
             wal_dir: source.wal_dir(),
             version,
-            opening: &context.reader.opening,
+            opening,
             now,
         };
         if let Ok(Some(copy)) = &copy {
@@ -122,6 +152,24 @@ impl NodeArgs {
         diagnosis.path = context.reader.name_of(Path::new(&diagnosis.path)).display().to_string();
         Ok(diagnosis)
     }
+
+    fn read_given_log(
+        &self,
+        root: &Root,
+        now: Time,
+    ) -> Result<Option<Result<Report, NoLog>>, Error> {
+        match (!self.log.is_empty()).then(|| read_logs(&self.log, root, now)).transpose() {
+            Ok(report) => Ok(report.map(Ok)),
+            // An etcd that never ran has an empty log, and the other checks may say why.
+            Err(error @ server_log::Error::NoRecords(_)) => Ok(Some(Err(error.into()))),
+            Err(error) => Err(Error::from(error).with_exit(Exit::CannotTell)),
+        }
+    }
+}
+
+fn without_config(root: &Root, reason: &str) -> Settings {
+    let skipped = vec![format!("the settings and certificates: {reason}")];
+    Settings { root: root.clone(), skipped, ..Settings::default() }
 }
 
 fn read_logs(files: &[PathBuf], root: &Root, now: Time) -> Result<Report, server_log::Error> {
@@ -129,40 +177,4 @@ fn read_logs(files: &[PathBuf], root: &Root, now: Time) -> Result<Report, server
     let files: Vec<_> = files.iter().map(|file| root.confine(file)).collect();
     reader.read_paths(&files, &|_, _| {})?;
     reader.finish()
-}
-
-/// Writes what was read, and the state of etcd. `outcome` is the prediction for a start.
-pub(super) fn write_heading(
-    out: &mut dyn Write,
-    diagnosis: &Diagnosis,
-    node: &NodeReport,
-    outcome: &str,
-) -> io::Result<()> {
-    let installer = node.installer.map(|name| format!(" ({name})")).unwrap_or_default();
-    let more = match node.logs.len() {
-        ..=1 => String::new(),
-        all => format!(" and {} more", all - 1),
-    };
-    for (label, value, note) in [
-        ("Config:", node.config_files.join(", "), installer),
-        ("Log:", node.logs.last().cloned().unwrap_or_default(), more),
-        ("Data:", diagnosis.path.clone(), format!(" ({})", diagnosis.verdict)),
-    ] {
-        if !value.is_empty() {
-            writeln!(out, "{label:8}{}{note}", escape_controls(&value))?;
-        }
-    }
-    let needs_repair = diagnosis.has_fault || diagnosis.damaged;
-    let state = match (node.running, diagnosis.start) {
-        (true, _) if node.lacks_quorum => "is running, but is not part of a quorum",
-        (true, Start::Hangs | Start::Fails) => "is running, but would not serve after a restart",
-        (true, _) if needs_repair => "is running, but needs a repair",
-        (true, _) => "is running",
-        (false, Start::Starts) if diagnosis.has_fault => "would start, but needs a repair",
-        (false, _) => outcome,
-    };
-    match node.knows_version && !node.running {
-        true => writeln!(out, "etcd {} {state}.", diagnosis.etcd_version),
-        false => writeln!(out, "etcd {state}."),
-    }
 }

@@ -5,6 +5,7 @@ mod common;
 mod container_data;
 mod doctor;
 mod doctor_node;
+mod node_report;
 mod salvage;
 
 use super::{Context, Exit};
@@ -17,7 +18,8 @@ pub(super) enum Command {
     /// Explain why etcd does not start, and what to do about it
     ///
     /// Without arguments, finds the etcd of this node, and checks its settings, certificates, disk,
-    /// data and log. Changes nothing, and contacts no server.
+    /// data and log. It then asks the member, and runs the checks of "ekctl doctor". --container and
+    /// --pod do the same. All other forms contact no server. No form changes anything.
     ///
     /// Given a data directory, database or snapshot, checks only those files. Also reports alarms,
     /// fragmentation and anything that blocks an upgrade.

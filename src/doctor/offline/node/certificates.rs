@@ -7,10 +7,10 @@ use super::findings::Findings;
 use super::member::Member;
 use super::membership::may_serve;
 use super::{Installer, reissue};
+use crate::causes::CauseId;
 use crate::client::Endpoint;
 use crate::doctor::certificate::{Defect, Expiry, Requirements, defects};
 use crate::doctor::offline::{Start, Step};
-use crate::server_log::ProblemKind;
 use crate::tls::{self, Chain, PemFile, Roots, Usage};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -69,7 +69,7 @@ pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
                     settings.place()
                 );
                 found.fault(
-                    ProblemKind::UnusableCertificate,
+                    CauseId::UnusableCertificate,
                     Start::Fails,
                     text,
                     Step::new(repair, []),
@@ -79,9 +79,7 @@ pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
         }
     }
     if found.skipped.len() == skipped && !member.tls_files().is_empty() {
-        found
-            .ruled_out
-            .extend([ProblemKind::UnusableCertificate, ProblemKind::OwnCertificateRejected]);
+        found.ruled_out.extend([CauseId::UnusableCertificate, CauseId::OwnCertificateRejected]);
     }
 }
 
@@ -181,7 +179,7 @@ impl Check<'_> {
                     );
                 }
                 self.found.fault(
-                    ProblemKind::UnusableCertificate,
+                    CauseId::UnusableCertificate,
                     Start::Fails,
                     text,
                     Step::new(repair, []),
@@ -259,6 +257,6 @@ impl Check<'_> {
             return self.found.warnings.push(format!("{text}; {remedy}"));
         }
         let effect = if self.role == Role::Server { Start::Starts } else { Start::Hangs };
-        self.found.fault(ProblemKind::OwnCertificateRejected, effect, text, repair);
+        self.found.fault(CauseId::InvalidCertificate, effect, text, repair);
     }
 }

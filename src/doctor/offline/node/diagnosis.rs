@@ -11,19 +11,25 @@ use super::findings::{Fault, Findings};
 use super::log::{Log, on};
 use super::member::Member;
 use super::{
-    Installer, Settings, certificates, failure, flags, host, membership, peers, pod, runtime,
-    slowness,
+    Answer, ClusterCheck, ClusterSummary, Installer, Reply, Request, Settings, answer,
+    certificates, failure, flags, host, identity, membership, peers, pod, runtime, slowness,
+    supervisor, unexplained,
 };
+use crate::causes::CauseId;
 use crate::doctor::offline::diagnosis::assess;
 use crate::doctor::offline::{Diagnosis, EtcdVersion, Start, Step};
 use crate::doctor::repair::{Repair, check};
 use crate::inspect::Opening;
-use crate::server_log::{ProblemKind, Report, Time};
+use crate::server_log::{Report, StarterError, Time};
 
 /// The inputs of a diagnosis. The directories and the version override the settings.
 pub(crate) struct Node<'a> {
     pub(crate) settings: &'a Settings,
     pub(crate) log: Option<&'a Report>,
+    pub(crate) starter_errors: &'a [StarterError],
+    /// `None` if no request was tried.
+    pub(crate) answer: Option<&'a Answer>,
+    pub(crate) lists_all_checks: bool,
     pub(crate) data_dir: Option<&'a Path>,
     /// The archive that `data_dir` was unpacked from.
     pub(crate) archive: Option<&'a Path>,
@@ -43,6 +49,16 @@ pub(crate) struct NodeReport {
     /// A process has locked the database, or the container runtime reports that etcd runs.
     pub(crate) running: bool,
     pub(crate) skipped: Vec<String>,
+    pub(crate) cluster: Option<ClusterSummary>,
+    pub(crate) request: Request,
+    pub(crate) checks: Vec<ClusterCheck>,
+    /// The `ekctl doctor` command for this member.
+    #[serde(skip)]
+    pub(crate) cluster_doctor: Step,
+    #[serde(skip)]
+    pub(crate) lists_all_checks: bool,
+    #[serde(skip)]
+    pub(crate) is_restarting: bool,
     #[serde(skip)]
     pub(crate) knows_version: bool,
     #[serde(skip)]
@@ -69,7 +85,12 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     let name = settings.text("name").or_else(|| evidence?.own_facts.name.as_deref());
     let name = name.filter(|name| !name.is_empty()).unwrap_or("this member");
     let directories = directories.as_ref().ok();
-    let is_up = evidence.is_some_and(|it| it.report.live) || runtime::is_up(settings, node.now);
+    let is_known_by_answer = subject.is_none()
+        && !is_empty
+        && node.answer.is_some_and(|it| matches!(it.reply, Reply::Status { .. }));
+    let is_up = is_known_by_answer
+        || evidence.is_some_and(|it| it.report.live)
+        || runtime::is_up(settings, node.now);
     let member = Member {
         name,
         settings,
@@ -80,6 +101,7 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
         is_empty,
         log: node.log.and_then(|report| Log::of(report, name, evidence, is_up, node.now)),
         now: node.now,
+        is_known_by_answer,
     };
     if node.log.is_some() && member.log.is_none() {
         found.skipped.push(format!("the log: its records are not from {name}"));
@@ -105,10 +127,22 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     if is_empty && !found.faults.iter().any(|fault| fault.kind.concerns_data()) {
         membership::check_empty(&member, &mut found);
     }
-    let is_explained =
-        !found.faults.is_empty() || !diagnosis.causes.is_empty() || member.has_failed();
-    runtime::check(&member, is_explained, &mut found);
+    let request = check_process(node, &member, &diagnosis, &mut found);
+    let cluster = identity::summarize(&member, node.answer);
+    if let Some(cluster) = &cluster {
+        identity::check(&member, cluster, &mut found);
+    }
     diagnosis.node = Some(NodeReport {
+        cluster,
+        request,
+        checks: node
+            .answer
+            .filter(|_| member.is_running())
+            .map(|it| it.checks.clone())
+            .unwrap_or_default(),
+        cluster_doctor: member.connection().cluster_doctor(),
+        lists_all_checks: node.lists_all_checks,
+        is_restarting: found.is_restarting,
         installer: settings.installer.map(Installer::name),
         config_files: settings.files.iter().map(|file| file.display().to_string()).collect(),
         logs: member.log.iter().flat_map(|log| log.member.files.clone()).collect(),
@@ -119,6 +153,29 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     });
     merge(&member, found, &mut diagnosis);
     diagnosis
+}
+
+/// Adds what the supervisor, the member's answer and the rest of the log say about the process.
+fn check_process(
+    node: &Node<'_>,
+    member: &Member<'_>,
+    data: &Diagnosis,
+    found: &mut Findings,
+) -> Request {
+    let has_cause = |found: &Findings| {
+        !found.faults.is_empty() || data.damaged || data.has_fault || data.start >= Start::Hangs
+    };
+    let is_explained = |found: &Findings| has_cause(found) || member.has_failed();
+    supervisor::check_starter(member, node.starter_errors, is_explained(found), found);
+    runtime::check(member, is_explained(found), found);
+    let request = answer::check(member, node.answer, data, found);
+    if !is_explained(found) {
+        supervisor::check_down(member, found);
+    }
+    if let Some(log) = &member.log {
+        unexplained::check(member, log, has_cause(found), found);
+    }
+    request
 }
 
 /// Returns the version of the last start, unless the data shows a later upgrade.
@@ -148,30 +205,10 @@ fn check_log(member: &Member<'_>, log: &Log<'_>, data: &mut Diagnosis, found: &m
     if let Some(problem) = log.failure() {
         failure::check(member, log, problem, data, found);
     } else if !found.prevent_start()
-        && !found.has(ProblemKind::UnreachablePeer)
+        && !found.has(CauseId::UnreachablePeer)
         && data.start < Start::Hangs
     {
         peers::check(member, log, found);
-        // A container runtime knows better than the log how the process ended.
-        if found.faults.is_empty()
-            && member.data().is_some()
-            && !member.is_running()
-            && member.settings.state.is_none()
-        {
-            found.warnings.extend(match log.stopped() {
-                Some(time) => Some(format!(
-                    "{name} was stopped{}, and its log shows no later start",
-                    on(time)
-                )),
-                // Nothing locks a copy, even while etcd runs.
-                None if member.may_be_copy() || !member.is_in_place() => None,
-                None => Some(format!(
-                    "{name} is not running, and its log ends{} without an error; look for a kill \
-                     or a reboot in `journalctl -k`",
-                    on(log.member.last)
-                )),
-            });
-        }
     }
     // A member with peers gets its data back from them.
     if let Some(time) = log.member.last_start.as_ref().and_then(|start| start.lost_data)
@@ -189,14 +226,16 @@ fn check_log(member: &Member<'_>, log: &Log<'_>, data: &mut Diagnosis, found: &m
 }
 
 fn merge(member: &Member<'_>, mut found: Findings, diagnosis: &mut Diagnosis) {
-    found.faults.sort_by_key(|fault| Reverse(fault.effect));
+    found.faults.sort_by_key(|fault| (Reverse(fault.effect), fault.cause));
     let worst = found.faults.first().map_or(Start::Starts, |fault| fault.effect);
     let causes: Vec<_> = found.faults.iter().map(|fault| fault.text.clone()).collect();
+    let ids: Vec<_> = found.faults.iter().map(|fault| fault.cause).collect();
     let repair = combine(member, found.faults, diagnosis);
     diagnosis.has_fault |= !causes.is_empty();
-    diagnosis.is_inconclusive |= found.is_inconclusive;
+    diagnosis.is_inconclusive |= found.is_inconclusive || found.is_restarting;
     let at = if worst >= diagnosis.start { 0 } else { diagnosis.causes.len() };
     diagnosis.causes.splice(at..at, causes);
+    diagnosis.cause_ids.splice(at..at, ids);
     diagnosis.start =
         diagnosis.start.max(if found.is_inconclusive { worst.max(Start::Unknown) } else { worst });
     diagnosis.steps.splice(0..0, repair);
@@ -210,26 +249,32 @@ fn merge(member: &Member<'_>, mut found: Findings, diagnosis: &mut Diagnosis) {
 }
 
 /// Joins the repairs into one step, because steps are alternatives and every fault needs its repair.
-fn combine(member: &Member<'_>, mut faults: Vec<Fault>, data: &Diagnosis) -> Option<Step> {
-    use ProblemKind::{DiskFull, NoLeader, OwnCertificateRejected, PermissionDenied, StorageError};
+fn combine(member: &Member<'_>, faults: Vec<Fault>, data: &Diagnosis) -> Option<Step> {
+    use CauseId::{
+        DiskFull, MemberDown, NoLeader, OwnCertificateRejected, PermissionDenied, StorageError,
+    };
     let is_in_files = |kind| {
         matches!(
             kind,
-            DiskFull | NoLeader | OwnCertificateRejected | PermissionDenied | StorageError
+            DiskFull
+                | MemberDown
+                | NoLeader
+                | OwnCertificateRejected
+                | PermissionDenied
+                | StorageError
         )
     };
     let has_new_settings = faults.iter().any(|fault| !is_in_files(fault.kind));
     // A start could change damaged files, or remove the other members.
-    let must_stay_down = faults
-        .iter()
-        .any(|it| it.kind.concerns_data() || it.kind == ProblemKind::ClusterIdMismatch);
-    faults.sort_by_key(|fault| fault.repair.is_complete);
+    let must_stay_down =
+        faults.iter().any(|it| it.kind.concerns_data() || it.kind == CauseId::LeftoverForceFlag);
     let mut repairs: Vec<Step> = Vec::new();
-    for fault in faults {
-        if !repairs.contains(&fault.repair) {
-            repairs.push(fault.repair);
+    for repair in faults.into_iter().filter_map(|fault| fault.repair) {
+        if !repairs.contains(&repair) {
+            repairs.push(repair);
         }
     }
+    repairs.sort_by_key(|repair| repair.is_complete);
     let repair = repairs.into_iter().reduce(Step::then)?;
     let site = &member.for_repair().site;
     let ending = match member.is_running() {

@@ -5,10 +5,11 @@ use std::path::{Path, PathBuf};
 
 use super::Node;
 use super::findings::Findings;
+use super::logged_settings::logged_wal_dir;
+use crate::causes::CauseId;
 use crate::doctor::offline::subject::Subject;
 use crate::doctor::offline::{Start, Step};
 use crate::recovery::Input;
-use crate::server_log::ProblemKind;
 
 /// Returns the data directory, and the WAL directory if it is elsewhere.
 pub(super) fn locate_data(
@@ -41,15 +42,18 @@ pub(super) fn locate_data(
                          from {}.",
                         settings.place()
                     );
-                    found.fault(
-                        ProblemKind::AlreadyBootstrapped,
-                        Start::Fails,
-                        text,
-                        Step::new(repair, []),
-                    );
+                    found.fault(CauseId::WrongWalDir, Start::Fails, text, Step::new(repair, []));
                     inside
                 }
-                None => inside,
+                None => match node.log.and_then(|log| logged_wal_dir(settings, log, &data)) {
+                    Some(wal) if !wal.exists() => {
+                        return Err(format!(
+                            "the log says that the WAL is in {}; pass --wal-dir",
+                            wal.display()
+                        ));
+                    }
+                    logged => logged.unwrap_or(inside),
+                },
             }
         }
     };

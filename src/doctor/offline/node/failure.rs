@@ -4,9 +4,10 @@ use super::findings::Findings;
 use super::log::{Log, cite, on};
 use super::member::Member;
 use super::membership::{correct_initial_cluster, recover_lost_data, replace, restore};
+use crate::causes::CauseId;
 use crate::doctor::offline::{Diagnosis, EtcdVersion, Start, Step};
 use crate::doctor::repair::Deployment;
-use crate::server_log::{Phase, Problem, ProblemKind};
+use crate::server_log::{Phase, Problem};
 
 /// `data` is the diagnosis of the data directory alone.
 pub(super) fn check(
@@ -16,7 +17,7 @@ pub(super) fn check(
     data: &mut Diagnosis,
     found: &mut Findings,
 ) {
-    use ProblemKind::*;
+    use CauseId::*;
     let (name, kind) = (member.name, failure.kind);
     let (event, mut effect) = match failure.phase {
         Phase::FailedStart => ("failed to start", Start::Fails),
@@ -77,7 +78,7 @@ pub(super) fn check(
             if member.data().is_some() =>
         {
             let text = "The member's files do not explain this error, so keep them. Read the log at \
-                that line, and look for disk errors in `dmesg`.";
+                that line. If the error concerns a file, look for disk errors in `dmesg`.";
             (failure.meaning, Step::new(text, []))
         }
         _ => (failure.meaning, Step::new(failure.next_step, [])),
@@ -100,10 +101,10 @@ fn recover_unread(member: &Member<'_>, found: &mut Findings) -> Step {
         Deployment::StatefulSet(_) if member.has_peers() && member.settings.peers.is_empty() => {
             found.last_resort = Some(restore(member, "If this is the only member, salvage it."));
             Step::new("If this is the only member, go to the last step.", [])
-                .then(replace(member, ProblemKind::DamagedDatabase))
+                .then(replace(member, CauseId::DamagedDatabase))
         }
         _ if member.has_peers() || !member.settings.peers.is_empty() => {
-            replace(member, ProblemKind::DamagedDatabase)
+            replace(member, CauseId::DamagedDatabase)
         }
         Deployment::StatefulSet(_) => restore(member, "No other member has this data."),
         _ => Step::new(
@@ -121,7 +122,7 @@ fn is_gone(
     data: &Diagnosis,
     found: &Findings,
 ) -> bool {
-    use ProblemKind::*;
+    use CauseId::*;
     let settings = member.settings;
     let error = failure.detail.as_deref().unwrap_or_default();
     let has_changed = |file: &std::path::PathBuf| member.has_changed(file, failure.span.last);
@@ -176,7 +177,10 @@ fn is_gone(
                     || log.member.cluster_id.is_some_and(|id| id.0 != writer.cluster_id)
                     || error.contains("[lastIndex(0)]")
             }
-            None => member.is_empty && failure.kind == RemovedMember,
+            // A start with the old flags writes a new WAL under the removed ID.
+            None => {
+                member.is_empty && member.wal_files().is_empty() && failure.kind == RemovedMember
+            }
         },
         _ => false,
     }

@@ -1,15 +1,17 @@
 //! Collects the results of the checks of a node.
 
+use crate::causes::CauseId;
 use crate::doctor::offline::{Start, Step};
-use crate::server_log::ProblemKind;
 
 /// Something that keeps the member from starting, joining or serving.
 pub(super) struct Fault {
+    pub(super) cause: CauseId,
     /// How etcd would log it.
-    pub(super) kind: ProblemKind,
+    pub(super) kind: CauseId,
     pub(super) effect: Start,
     pub(super) text: String,
-    pub(super) repair: Step,
+    /// `None` if the advice for the data is the repair.
+    pub(super) repair: Option<Step>,
 }
 
 #[derive(Default)]
@@ -21,19 +23,33 @@ pub(super) struct Findings {
     /// The checks that did not run, each with the reason.
     pub(super) skipped: Vec<String>,
     /// The problems that a complete check has ruled out for the present.
-    pub(super) ruled_out: Vec<ProblemKind>,
+    pub(super) ruled_out: Vec<CauseId>,
+    /// Nothing shows that a series of restarts is over.
+    pub(super) is_restarting: bool,
     /// The doctor lacks the permission to read a file.
     pub(super) is_inconclusive: bool,
 }
 
 impl Findings {
-    pub(super) fn fault(&mut self, kind: ProblemKind, effect: Start, text: String, repair: Step) {
+    pub(super) fn fault(
+        &mut self,
+        cause: CauseId,
+        effect: Start,
+        text: String,
+        repair: impl Into<Option<Step>>,
+    ) {
         if self.faults.iter().all(|fault| fault.text != text) {
-            self.faults.push(Fault { kind, effect, text, repair });
+            self.faults.push(Fault {
+                cause,
+                kind: cause.as_logged(),
+                effect,
+                text,
+                repair: repair.into(),
+            });
         }
     }
 
-    pub(super) fn has(&self, kind: ProblemKind) -> bool {
+    pub(super) fn has(&self, kind: CauseId) -> bool {
         self.faults.iter().any(|fault| fault.kind == kind)
     }
 

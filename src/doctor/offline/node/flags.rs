@@ -3,10 +3,10 @@
 use super::findings::Findings;
 use super::member::Member;
 use super::{Installer, Rejection};
+use crate::causes::CauseId;
 use crate::doctor::offline::{EtcdVersion, Start, Step};
 use crate::doctor::upgrade::{Release, find_flags};
 use crate::server_config::legacy::first_release;
-use crate::server_log::ProblemKind;
 
 /// The newest minor version whose flags are all known.
 const NEWEST_MINOR: i64 = 7;
@@ -24,7 +24,7 @@ pub(super) fn check(
     let place = settings.place();
     let mut reject = |text: String, repair: String| {
         let repair = Step::new(format!("In {place}, {repair}."), []);
-        found.fault(ProblemKind::InvalidSettings, Start::Fails, text, repair);
+        found.fault(CauseId::InvalidSettings, Start::Fails, text, repair);
     };
     let release = minor.and_then(Release::up_to);
     let removed =
@@ -106,7 +106,7 @@ fn check_forced_cluster(member: &Member<'_>, found: &mut Findings) {
             "Unless the others are lost for good, remove that setting from {place} before the \
              next start."
         );
-        found.fault(ProblemKind::ClusterIdMismatch, Start::Starts, text, Step::new(repair, []));
+        found.fault(CauseId::LeftoverForceFlag, Start::Starts, text, Step::new(repair, []));
     } else {
         found.warnings.push(format!(
             "{text}; remove it from {place}, and if former members still run, check for a split \

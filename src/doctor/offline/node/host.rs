@@ -8,8 +8,8 @@ use rustix::fs::{StatVfsMountFlags, statvfs};
 
 use super::findings::Findings;
 use super::member::Member;
+use crate::causes::CauseId;
 use crate::doctor::offline::{Start, Step};
-use crate::server_log::ProblemKind;
 use crate::shell::quote_path;
 use crate::text::count;
 
@@ -61,7 +61,7 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
     // The doctor and etcd can have different mounts of one file system.
     let is_read_only = stats.f_flag.contains(StatVfsMountFlags::RDONLY);
     let is_read_only_for_etcd = is_read_only
-        && (member.failed_with(ProblemKind::StorageError)
+        && (member.failed_with(CauseId::StorageError)
             || member.is_in_place() && has_read_only_superblock(mount));
     let mount = quote_path(mount);
     let free = if is_root { stats.f_bfree } else { stats.f_bavail }.saturating_mul(stats.f_frsize);
@@ -77,12 +77,7 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
              make it writable.",
             [format!("mount -o remount,rw {mount}")],
         );
-        found.fault(
-            ProblemKind::StorageError,
-            Start::Fails,
-            format!("{subject} is read-only"),
-            repair,
-        );
+        found.fault(CauseId::StorageError, Start::Fails, format!("{subject} is read-only"), repair);
     } else if lacks_inodes || is_low && (!has_next_segment || free < GROWTH_BYTES) {
         let (state, unit) = match lacks_inodes {
             true => ("it has no free inode".to_owned(), "--inodes"),
@@ -96,7 +91,7 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
             [format!("du -x {unit} {mount} | sort -rh | head -20")],
         );
         let effect = if free == 0 || lacks_inodes { Start::Fails } else { Start::Unknown };
-        found.fault(ProblemKind::DiskFull, effect, format!("{subject} is full: {state}"), repair);
+        found.fault(CauseId::DiskFull, effect, format!("{subject} is full: {state}"), repair);
     } else {
         if is_low {
             found.warnings.push(format!(
@@ -106,9 +101,9 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
             ));
         }
         if !member.may_be_copy() {
-            found.ruled_out.push(ProblemKind::DiskFull);
+            found.ruled_out.push(CauseId::DiskFull);
             let is_writable = !is_read_only && member.settings.workload.is_none();
-            found.ruled_out.extend(is_writable.then_some(ProblemKind::StorageError));
+            found.ruled_out.extend(is_writable.then_some(CauseId::StorageError));
         }
     }
 }
@@ -137,7 +132,7 @@ fn check_access(member: &Member<'_>, data_dir: &Path, user: u32, found: &mut Fin
         .filter_map(|(file, need)| Some((file, *need, file.metadata().ok()?)))
         .collect();
 
-    let is_logged = member.failed_with(ProblemKind::PermissionDenied);
+    let is_logged = member.failed_with(CauseId::PermissionDenied);
     if member.may_be_copy() && !is_logged && files.iter().all(|(.., it)| it.uid() != user) {
         if !files.is_empty() {
             found
@@ -149,7 +144,7 @@ fn check_access(member: &Member<'_>, data_dir: &Path, user: u32, found: &mut Fin
     let denied: Vec<_> =
         files.iter().filter(|(_, need, it)| !may_access(it, user, *need, is_logged)).collect();
     let Some((file, _, metadata)) = denied.first() else {
-        return found.ruled_out.push(ProblemKind::PermissionDenied);
+        return found.ruled_out.push(CauseId::PermissionDenied);
     };
     let mut text = format!(
         "{} belongs to user {} and has mode {:o}, so user {user} lacks the permission to use it",
@@ -187,7 +182,7 @@ fn check_access(member: &Member<'_>, data_dir: &Path, user: u32, found: &mut Fin
         }
     }
     let repair = Step::new("Give etcd's user access to its files.", commands);
-    found.fault(ProblemKind::PermissionDenied, Start::Fails, text, repair);
+    found.fault(CauseId::PermissionDenied, Start::Fails, text, repair);
 }
 
 /// The user's groups and ACLs are unknown. The group's bits limit both, so they count as granted.

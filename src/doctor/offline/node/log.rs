@@ -3,11 +3,14 @@
 use std::time::Duration;
 
 use crate::calendar::utc_minute;
+use crate::causes::CauseId;
 use crate::doctor::offline::evidence::Evidence;
-use crate::server_log::{self, Phase, Problem, ProblemKind, Report, Time};
+use crate::server_log::{self, Phase, Problem, Report, Time};
 
 /// etcd repeats the record of a lasting problem every few seconds.
 const MAX_QUIET_SECONDS: u64 = 30;
+/// A rejected client retries at least this often.
+const CURRENT: Duration = Duration::from_secs(300);
 const RECENT: Duration = Duration::from_secs(3600);
 
 pub(super) struct Log<'a> {
@@ -47,6 +50,37 @@ impl<'a> Log<'a> {
         self.end.since(time) <= RECENT
     }
 
+    pub(super) fn age(&self, time: Time) -> Duration {
+        self.end.since(time)
+    }
+
+    pub(super) fn is_current(&self, time: Time) -> bool {
+        self.age(time) <= CURRENT
+    }
+
+    /// Returns every problem that nothing shows to be over, and the exits of the last hour.
+    pub(super) fn current(&self) -> impl Iterator<Item = &'a Problem> {
+        let failure = self.failure().map(|it| it.kind);
+        let own = self.report.problems.iter().filter(|it| it.member == self.member.name);
+        own.filter(move |it| match it.phase {
+            _ if Some(it.kind) == failure => false,
+            // A later start proves that the data was repaired, but not that a crash will not recur.
+            Phase::Exit => self.is_recent(it.span.last) && !it.kind.concerns_data(),
+            _ if it.ended.is_some() => false,
+            _ if matches!(it.kind, CauseId::RestartLoop | CauseId::Eviction) => {
+                self.is_recent(it.span.last)
+            }
+            // The last member of a cluster that is shut down loses its peers.
+            _ if self.stopped().is_some() && it.kind.concerns_peers() && !it.kind.is_tls() => false,
+            // An alarm lasts without further records.
+            _ => {
+                it.since_last_start
+                    && (self.is_current(it.span.last)
+                        || matches!(it.kind, CauseId::QuotaExceeded | CauseId::Divergence))
+            }
+        })
+    }
+
     fn unended(&self) -> impl Iterator<Item = &'a Problem> {
         self.report.problems.iter().filter(|it| it.member == self.member.name && it.ended.is_none())
     }
@@ -55,7 +89,7 @@ impl<'a> Log<'a> {
     pub(super) fn failure(&self) -> Option<&'a Problem> {
         let exits = self
             .unended()
-            .filter(|it| it.phase != Phase::Running && it.kind != ProblemKind::UnloggedStop);
+            .filter(|it| it.phase != Phase::Running && it.kind != CauseId::UnloggedStop);
         // In a crash loop, the log can end in the middle of the next attempt.
         let is_undecided = !self.is_running
             && self.ongoing().next().is_none()
@@ -76,7 +110,7 @@ impl<'a> Log<'a> {
         })
     }
 
-    pub(super) fn find(&self, kind: ProblemKind) -> Option<&'a Problem> {
+    pub(super) fn find(&self, kind: CauseId) -> Option<&'a Problem> {
         self.ongoing().find(|problem| problem.kind == kind)
     }
 
@@ -88,7 +122,7 @@ impl<'a> Log<'a> {
     pub(super) fn never_joined(&self) -> bool {
         match &self.member.last_start {
             Some(start) => start.ready.is_none(),
-            None => self.find(ProblemKind::NotJoined).is_some(),
+            None => self.find(CauseId::NotJoined).is_some(),
         }
     }
 
@@ -97,7 +131,7 @@ impl<'a> Log<'a> {
             _ if self.failure().is_some() => false,
             true => self.ongoing().any(|it| it.kind.concerns_peers()),
             // The last member of a cluster that is shut down loses its leader too.
-            false => self.stopped().is_none() && self.find(ProblemKind::NoLeader).is_some(),
+            false => self.stopped().is_none() && self.find(CauseId::NoLeader).is_some(),
         }
     }
 }

@@ -5,11 +5,12 @@ use std::path::{Path, PathBuf};
 
 use super::log::Log;
 use super::{Settings, find_site};
+use crate::causes::CauseId;
 use crate::doctor::offline::connection::Connection;
 use crate::doctor::offline::evidence::Evidence;
 use crate::doctor::offline::subject::Subject;
 use crate::doctor::repair::{self, Identity};
-use crate::server_log::{ProblemKind, Time};
+use crate::server_log::Time;
 
 pub(super) struct Member<'a> {
     pub(super) name: &'a str,
@@ -22,6 +23,8 @@ pub(super) struct Member<'a> {
     pub(super) is_empty: bool,
     pub(super) log: Option<Log<'a>>,
     pub(super) now: Time,
+    /// A server answered at the client URL, and the data cannot show whether it is this member.
+    pub(super) is_known_by_answer: bool,
 }
 
 impl Member<'_> {
@@ -53,7 +56,8 @@ impl Member<'_> {
     pub(super) fn is_running(&self) -> bool {
         let is_etcd =
             self.settings.arguments.is_some() || self.log.is_some() || self.data().is_some();
-        self.subject.is_some_and(|subject| subject.evidence.report.live)
+        self.is_known_by_answer
+            || self.subject.is_some_and(|subject| subject.evidence.report.live)
             || self.settings.state.as_ref().is_some_and(|it| it.is_running)
                 && is_etcd
                 && !self.has_failed()
@@ -78,7 +82,7 @@ impl Member<'_> {
             || has_other_place && !self.is_in_place()
     }
 
-    pub(super) fn failed_with(&self, kind: ProblemKind) -> bool {
+    pub(super) fn failed_with(&self, kind: CauseId) -> bool {
         self.log.as_ref().and_then(Log::failure).is_some_and(|failure| failure.kind == kind)
     }
 

@@ -4,11 +4,11 @@ use std::net::IpAddr;
 
 use super::findings::Findings;
 use super::member::Member;
+use crate::causes::CauseId;
 use crate::client::Endpoint;
 use crate::doctor::offline::advice::{compare_first, rejoin};
 use crate::doctor::offline::{Start, Step};
 use crate::doctor::repair::{Fix, Plan, Repair, Restore};
-use crate::server_log::ProblemKind;
 
 pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
     let Member { name, settings, .. } = member;
@@ -22,7 +22,7 @@ pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
     {
         let text = format!("--initial-cluster has no entry for {name}");
         found.fault(
-            ProblemKind::WrongInitialCluster,
+            CauseId::WrongInitialCluster,
             Start::Fails,
             text,
             correct_initial_cluster(member),
@@ -36,7 +36,7 @@ pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
                  the rest.",
                 [],
             );
-            let kind = ProblemKind::LostEntries;
+            let kind = CauseId::ForeignData;
             found.fault(kind, Start::Hangs, text, repair.then(replace(member, kind)));
         }
         None => check_peer_urls(member, found),
@@ -61,7 +61,7 @@ fn other_owner(member: &Member<'_>) -> Option<String> {
 /// etcd ignores `--initial-advertise-peer-urls` once it has a WAL, so the listeners decide.
 fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
     let Member { name, settings, .. } = member;
-    let Some(id) = member.data().and_then(|data| data.own_id).filter(|_| member.has_peers()) else {
+    let Some(id) = member.data().and_then(|data| data.own_id) else {
         return;
     };
     let stored = member.peer_urls();
@@ -74,6 +74,13 @@ fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
         host == "localhost" || host.parse::<IpAddr>().is_ok_and(|it| it.is_loopback())
     };
     let is_hidden = listeners.iter().all(is_local) && !stored.iter().any(is_local);
+    let address = |url: &String| {
+        Endpoint::parse(url, false).name.parse::<IpAddr>().ok().filter(|it| !it.is_unspecified())
+    };
+    let has_other_address = stored.iter().all(|url| {
+        !advertised.contains(url)
+            && listeners.iter().all(|it| address(it).zip(address(url)).is_some_and(|(a, b)| a != b))
+    });
     if stored.is_empty() || listeners.is_empty() {
         return;
     }
@@ -81,13 +88,32 @@ fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
         [stored, listeners, advertised].map(|urls| urls.join(","));
     let text =
         format!("the cluster dials {name} at the peer URL {stored}, but it listens on {listeners}");
+    if let Some(installer) =
+        settings.installer.filter(|it| has_other_address && it.supervisor().is_some())
+    {
+        let program = installer.name();
+        let repair = format!(
+            "{program} does not start with another address than the stored one. Give the node its \
+             old address. Otherwise, replace this server, or if no quorum is left, stop {program} \
+             and run `{program} server --cluster-reset`."
+        );
+        return found.fault(CauseId::WrongPeerUrl, Start::Unknown, text, Step::new(repair, []));
+    }
+    if !member.has_peers() {
+        return found.warnings.extend((has_moved || has_other_address).then(|| {
+            format!(
+                "{name}'s stored peer URL, {stored}, does not fit its settings; run `ekctl member \
+                 update` before you add a member"
+            )
+        }));
+    }
     // A proxy can forward to a loopback address, so a member that serves is left alone.
     if is_hidden && (!member.is_running() || member.lacks_quorum()) {
         let repair = format!(
             "Add that address to --listen-peer-urls in {}, and restart etcd.",
             settings.place()
         );
-        found.fault(ProblemKind::UnreachablePeer, Start::Unknown, text, Step::new(repair, []));
+        found.fault(CauseId::WrongPeerUrl, Start::Unknown, text, Step::new(repair, []));
     } else if has_moved && !is_served && !is_hidden {
         let repair = member.connection().via_peers(Plan::ekctl(
             format!(
@@ -104,10 +130,10 @@ fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
                 "{name}'s data has its old peer URL, {stored}; unless `ekctl member list` shows \
                  {advertised}, run `ekctl member update`"
             )),
-            false => found.fault(ProblemKind::UnreachablePeer, Start::Unknown, text, repair),
+            false => found.fault(CauseId::WrongPeerUrl, Start::Unknown, text, repair),
         }
-    } else if member.lacks_quorum() && (has_moved || !is_served) {
-        // Address translation can explain either, so they matter only during an outage.
+    } else if has_other_address || member.lacks_quorum() && (has_moved || !is_served) {
+        // Address translation can explain the last two, so they matter only during an outage.
         found.warnings.push(if has_moved {
             format!("{text} and advertises {advertised}")
         } else {
@@ -133,7 +159,7 @@ pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
     let Some(directory) = member.data_dir else { return };
     let state = format!("{} has no data in {}", member.name, directory.display());
     let has_served = member.log.as_ref().is_some_and(|log| match log.failure() {
-        Some(failure) if failure.kind.concerns_data() => failure.kind != ProblemKind::RemovedMember,
+        Some(failure) if failure.kind.concerns_data() => failure.kind != CauseId::RemovedMember,
         _ => (log.member.last_start.is_some() || log.member.id.is_some()) && !log.never_joined(),
     });
     let has_tried = member.subject.is_some() && member.log.is_none() && found.faults.is_empty();
@@ -147,7 +173,7 @@ pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
                 Step::new("If the cluster is new, start all its members and skip the rest.", [])
                     .then(repair);
         }
-        found.fault(ProblemKind::LostEntries, Start::Unknown, text, repair);
+        found.fault(CauseId::LostEntries, Start::Unknown, text, repair);
     } else if found.faults.is_empty() {
         found.warnings.push(match member.has_peers() {
             true => format!("{state}, so it can join only as a new member"),
@@ -168,7 +194,7 @@ pub(super) fn recover_lost_data(member: &Member<'_>, found: &mut Findings) -> St
             "If this was the only member, go to the last step."
         }
     };
-    Step::new(format!("{find} {otherwise}"), []).then(replace(member, ProblemKind::LostEntries))
+    Step::new(format!("{find} {otherwise}"), []).then(replace(member, CauseId::LostEntries))
 }
 
 /// Plans the restore of a member whose data is gone or out of reach.
@@ -187,8 +213,8 @@ pub(super) fn restore(member: &Member<'_>, introduction: &str) -> Step {
 }
 
 /// Plans how the member joins under a new ID, after a problem of this kind.
-pub(super) fn replace(member: &Member<'_>, kind: ProblemKind) -> Step {
-    use ProblemKind::{ClusterIdMismatch, Divergence, RemovedMember};
+pub(super) fn replace(member: &Member<'_>, kind: CauseId) -> Step {
+    use CauseId::{ClusterIdMismatch, Divergence, RemovedMember};
     let target = member.for_repair();
     let may_be_ahead =
         !member.is_empty && matches!(kind, ClusterIdMismatch | Divergence | RemovedMember);

@@ -3,7 +3,9 @@
 //! The files show the present, and the log shows the past. The checks of the files therefore run
 //! first. A logged failure becomes a cause only if none of them explains it, and if nothing shows
 //! that it is over. A value that is unknown is never a fault: its checks are listed as skipped.
+//! Whatever the log shows about the present is at least a warning.
 
+mod answer;
 mod certificates;
 mod diagnosis;
 mod directories;
@@ -11,8 +13,10 @@ mod failure;
 mod findings;
 mod flags;
 mod host;
+mod identity;
 mod installer;
 mod log;
+mod logged_settings;
 mod member;
 mod membership;
 mod peers;
@@ -23,9 +27,15 @@ mod runtime;
 mod settings;
 mod site;
 mod slowness;
+mod supervisor;
+mod unexplained;
 
+pub(crate) use answer::{Answer, ClusterCheck, Reply, Request};
 pub(crate) use diagnosis::{Node, NodeReport, diagnose_node};
+pub(crate) use identity::ClusterSummary;
 pub(crate) use installer::Installer;
+pub(crate) use logged_settings::add_logged_settings;
 pub(crate) use root::Root;
 pub(crate) use settings::{Mount, Rejection, Settings, UNKNOWN};
+pub(crate) use site::request_flags;
 pub(super) use site::{find_site, tls_flags};

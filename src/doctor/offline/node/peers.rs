@@ -6,20 +6,21 @@ use super::findings::Findings;
 use super::log::{Log, cite, on};
 use super::member::Member;
 use super::membership::replace;
+use crate::causes::CauseId;
 use crate::client::Endpoint;
 use crate::doctor::offline::{Start, Step};
 use crate::schema::quorum;
-use crate::server_log::{Problem, ProblemKind};
+use crate::server_log::Problem;
 use crate::shell::quote_path;
 
 pub(super) fn check(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
     let name = member.name;
-    let mismatch = log.find(ProblemKind::ClusterIdMismatch).filter(|_| !member.is_empty);
+    let mismatch = log.find(CauseId::ClusterIdMismatch);
     let is_alone = member.data().is_some() && !member.has_peers();
     if let Some(problem) = mismatch.filter(|_| is_alone || log.lacks_quorum()) {
         return other_cluster(member, problem, is_alone, found);
     }
-    if let Some(problem) = log.find(ProblemKind::LockedData).filter(|_| member.is_running()) {
+    if let Some(problem) = log.find(CauseId::LockedData).filter(|_| member.is_running()) {
         let text = format!("{name} waits, because {} {}", problem.meaning, cite(problem));
         return found.fault(problem.kind, Start::Hangs, text, Step::new(problem.next_step, []));
     }
@@ -28,21 +29,6 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
             Some(problem) => failed_tls(member, problem, found),
             None => no_quorum(member, log, found),
         }
-    } else if log.stopped().is_none() {
-        found.warnings.extend(mismatch.map(|problem| {
-            format!(
-                "a member of another cluster contacts {name} {}; `ekctl doctor` names it",
-                cite(problem)
-            )
-        }));
-        found.warnings.extend(broken_links(log).into_iter().map(|(peer, problem)| {
-            format!(
-                "{name} could not reach {peer} at its peer URL{} {}; run `sudo ekutl doctor` on \
-                 that node",
-                on(problem.span.last),
-                cite(problem)
-            )
-        }));
     }
 }
 
@@ -50,7 +36,7 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
 fn broken_links<'a>(log: &Log<'a>) -> BTreeMap<&'a str, &'a Problem> {
     let mut errors: Vec<_> = log
         .ongoing()
-        .filter(|it| it.kind.is_tls() || it.kind == ProblemKind::UnreachablePeer)
+        .filter(|it| it.kind.is_tls() || it.kind == CauseId::UnreachablePeer)
         .collect();
     errors.sort_by_key(|problem| problem.span.last);
     errors.into_iter().filter_map(|problem| Some((problem.peer.as_deref()?, problem))).collect()
@@ -72,6 +58,24 @@ fn is_with_peer(member: &Member<'_>, log: &Log<'_>, problem: &Problem) -> bool {
 
 fn other_cluster(member: &Member<'_>, problem: &Problem, is_alone: bool, found: &mut Findings) {
     let name = member.name;
+    if member.is_empty {
+        let text = format!(
+            "{name} has no data, and derives another cluster ID than its peers {}",
+            cite(problem)
+        );
+        let compare = Step::new(
+            "Compare --initial-cluster and --initial-cluster-token on all members. If the cluster \
+             is new, make them equal, rename this member's `member` directory, restart it, and skip \
+             the rest. If the others have served without it, replace it.",
+            [],
+        );
+        return found.fault(
+            problem.kind,
+            Start::Hangs,
+            text,
+            compare.then(replace(member, problem.kind)),
+        );
+    }
     let (effect, state) = match is_alone {
         true => {
             (Start::Starts, "forms its own cluster, and members of another cluster still dial it")
@@ -92,7 +96,7 @@ fn other_cluster(member: &Member<'_>, problem: &Problem, is_alone: bool, found: 
 
 fn failed_tls(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
     let Member { name, settings, .. } = member;
-    let is_valid = found.ruled_out.contains(&ProblemKind::OwnCertificateRejected);
+    let is_valid = found.ruled_out.contains(&CauseId::OwnCertificateRejected);
     let is_renewed =
         member.tls_files().iter().any(|file| member.has_changed(file, problem.span.last));
     if is_valid && is_renewed {
@@ -103,7 +107,7 @@ fn failed_tls(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
         ));
     }
     let peer = problem.peer.clone().unwrap_or_else(|| problem.addresses.join(", "));
-    let is_distrust = problem.kind == ProblemKind::OwnCertificateRejected
+    let is_distrust = problem.kind == CauseId::OwnCertificateRejected
         || problem.detail.as_ref().is_some_and(|it| it.contains("unknown authority"));
     let (text, repair) = match settings.path("peer-trusted-ca-file") {
         Ok(Some(ca)) if is_valid && is_distrust => (
@@ -151,5 +155,5 @@ fn no_quorum(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
         repair.description += " Only if most members have lost their data for good, run `ekutl doctor \
             --quorum-lost DIR...` on all data directories that are left.";
     }
-    found.fault(ProblemKind::NoLeader, Start::Unknown, text, repair);
+    found.fault(CauseId::LostQuorum, Start::Unknown, text, repair);
 }

@@ -6,11 +6,11 @@ use std::path::Path;
 use super::Installer;
 use super::findings::Findings;
 use super::member::Member;
+use crate::causes::CauseId;
 use crate::container::Workload;
 use crate::disk::parent_of;
 use crate::doctor::offline::{Start, Step};
 use crate::doctor::repair::{rename, unused};
-use crate::server_log::ProblemKind;
 
 pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
     check_mounts(member, found);
@@ -43,20 +43,10 @@ fn check_mounts(member: &Member<'_>, found: &mut Findings) {
             let text = format!("{text}, so etcd loses that directory at every restart");
             let repair =
                 format!("If etcd runs, first save its data with `ekctl snapshot save`. {repair}");
-            found.fault(
-                ProblemKind::AlreadyBootstrapped,
-                Start::Unknown,
-                text,
-                Step::new(repair, []),
-            );
+            found.fault(CauseId::NoVolume, Start::Unknown, text, Step::new(repair, []));
         } else if flag.ends_with("-file") && settings.installer == Some(Installer::Kubeadm) {
             // Another installer's image could contain the file.
-            found.fault(
-                ProblemKind::UnusableCertificate,
-                Start::Fails,
-                text,
-                Step::new(repair, []),
-            );
+            found.fault(CauseId::UnusableCertificate, Start::Fails, text, Step::new(repair, []));
         }
     }
 }
@@ -90,6 +80,6 @@ fn check_manifests(member: &Member<'_>, found: &mut Findings) {
             );
             Step::new(text, [])
         };
-        found.fault(ProblemKind::UnknownError, Start::Unknown, text, repair);
+        found.fault(CauseId::SecondManifest, Start::Unknown, text, repair);
     }
 }

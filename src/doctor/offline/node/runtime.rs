@@ -5,8 +5,9 @@ use chrono::{DateTime, TimeDelta, Utc};
 use super::Settings;
 use super::findings::Findings;
 use super::member::Member;
+use crate::causes::CauseId;
 use crate::doctor::offline::{Start, Step};
-use crate::server_log::{ProblemKind, Time};
+use crate::server_log::Time;
 
 /// The kubelet also regards a crash loop as over when the container has run for this long.
 const STABLE_UPTIME: TimeDelta = TimeDelta::minutes(10);
@@ -29,12 +30,18 @@ pub(super) fn is_up(settings: &Settings, now: Time) -> bool {
 pub(super) fn check(member: &Member<'_>, is_explained: bool, found: &mut Findings) {
     let Some(state) = &member.settings.state else { return };
     let subject = member.settings.workload.as_ref().map_or("the Pod".into(), ToString::to_string);
-    let fault = |found: &mut Findings, effect, text: String, repair: &str| {
-        found.fault(ProblemKind::UnknownError, effect, text, Step::new(repair, []));
+    let fault = |found: &mut Findings, cause, effect, text: String, repair: &str| {
+        found.fault(cause, effect, text, Step::new(repair, []));
     };
     if let Some(obstacle) = &state.obstacle {
         let repair = "Correct what that message names. This failure does not concern etcd's data.";
-        return fault(found, Start::Fails, format!("{subject} cannot start: {obstacle}"), repair);
+        return fault(
+            found,
+            CauseId::StarterFailed,
+            Start::Fails,
+            format!("{subject} cannot start: {obstacle}"),
+            repair,
+        );
     }
     if state.status == "paused" {
         found.is_inconclusive = true;
@@ -49,6 +56,7 @@ pub(super) fn check(member: &Member<'_>, is_explained: bool, found: &mut Finding
     let history = format!("{subject} {}", state.history());
     let kill = if state.last_exit.is_some_and(|exit| exit.is_out_of_memory) {
         Some((
+            CauseId::OutOfMemory,
             format!("{history}; it was killed because it ran out of memory"),
             "Raise its memory limit. When etcd runs again, `ekctl doctor` shows the size of the \
              database and any heavy reads.",
@@ -56,9 +64,9 @@ pub(super) fn check(member: &Member<'_>, is_explained: bool, found: &mut Finding
     } else {
         state.fatal_probe.filter(|(_, time)| is_recent(*time)).map(|(probe, _)| {
             (
+                CauseId::FailedProbe,
                 format!("{history}; the kubelet stopped it because its {probe} failed"),
-                "Read the probe's error in `kubectl describe pod`. Correct the probe's port, scheme \
-                 and credentials, or allow it more time if etcd is only slow.",
+                CauseId::FailedProbe.entry().repair,
             )
         })
     };
@@ -66,12 +74,13 @@ pub(super) fn check(member: &Member<'_>, is_explained: bool, found: &mut Finding
         || !state.is_running
             && state.last_exit.is_some_and(|it| (1..SIGNAL_BASE).contains(&it.code));
     match kill {
-        Some((text, repair)) if is_unstable && !is_explained => {
-            fault(found, Start::Unknown, text, repair);
+        Some((cause, text, repair)) if is_unstable && !is_explained => {
+            fault(found, cause, Start::Unknown, text, repair);
         }
-        Some((text, _)) => found.warnings.push(text),
+        Some((_, text, _)) => found.warnings.push(text),
         None if has_failed && !is_explained => fault(
             found,
+            CauseId::MemberDown,
             Start::Unknown,
             format!("{history}; the doctor found no error of etcd that explains this"),
             "Read the end of the container's log. A start script may fail before it runs etcd.",

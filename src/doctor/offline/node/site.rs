@@ -3,12 +3,13 @@
 use std::path::{Path, PathBuf};
 
 use super::{Installer, Settings};
+use crate::client::Endpoint;
 use crate::container::Workload;
 use crate::disk::{OnDisk, Storage as _, parent_of};
 use crate::doctor::repair::{Deployment, Files, Kubeadm, Rancher, Site};
+use crate::host::{is_loopback, is_wildcard};
 use crate::inspect::MemberFacts;
 use crate::server_log::Time;
-use crate::shell::quote_path;
 use crate::tls::{Chain, PemFile, Roots, Usage};
 
 /// `data` and `wal` are the examined directories, if a command can change them.
@@ -86,8 +87,8 @@ impl Settings {
     }
 }
 
-/// Returns the flags with which `ekctl` passes the member's handshake, each after a space.
-pub(in crate::doctor::offline) fn tls_flags(settings: &Settings) -> Option<String> {
+/// Returns the flags with which `ekctl` passes the member's handshake.
+pub(in crate::doctor::offline) fn tls_flags(settings: &Settings) -> Option<Vec<String>> {
     let now = Time::now().utc()?.timestamp();
     let path = |flag: &str| settings.path(flag).ok()?.filter(|it| it.is_file());
     let is_trusted = |file: &Path, ca: &Path, usage| {
@@ -102,7 +103,7 @@ pub(in crate::doctor::offline) fn tls_flags(settings: &Settings) -> Option<Strin
     let is_installed = settings.installer.is_some_and(|it| !it.client_certificates().is_empty());
     let issuer =
         authorities.iter().find(|ca| is_installed || is_trusted(&server, ca, Usage::Server));
-    let mut flags = format!(" --cacert {}", quote_path(issuer.unwrap_or(&server)));
+    let mut flags = vec!["--cacert".to_owned(), issuer.unwrap_or(&server).display().to_string()];
     if !settings.is_set("trusted-ca-file") && !settings.is_on("client-cert-auth") {
         return Some(flags);
     }
@@ -117,7 +118,53 @@ pub(in crate::doctor::offline) fn tls_flags(settings: &Settings) -> Option<Strin
     });
     let valid =
         installed.iter().cloned().chain(own).find(|[cert, _]| is_trusted(cert, &ca, Usage::Client));
-    let [cert, key] = valid.or(installed.first().cloned())?.map(|it| quote_path(&it));
-    flags += &format!(" --cert {cert} --key {key}");
+    let [cert, key] = valid.or(installed.first().cloned())?.map(|it| it.display().to_string());
+    flags.extend(["--cert".to_owned(), cert, "--key".to_owned(), key]);
     Some(flags)
+}
+
+/// Returns the flags with which `ekctl doctor` asks this member, unless it cannot be asked.
+pub(crate) fn request_flags(settings: &Settings) -> Option<Vec<String>> {
+    let uses_tls = |url: &String| url.starts_with("https://");
+    let listeners = settings.list("listen-client-urls");
+    let (mut flags, is_secure) = match &settings.workload {
+        Some(workload) if !workload.state().is_running => return None,
+        Some(workload) => (workload.flags(), listeners.iter().any(uses_tls)),
+        None => {
+            let endpoint = own_endpoint(settings, &listeners)?;
+            let metrics = settings.list("listen-metrics-urls").into_iter().find(|it| !uses_tls(it));
+            let mut flags = vec![format!("--endpoints={endpoint}")];
+            flags.extend(metrics.map(|url| format!("--metrics-urls={}", on_this_host(&url))));
+            (flags, uses_tls(&endpoint))
+        }
+    };
+    flags.extend(is_secure.then(|| tls_flags(settings)).flatten().unwrap_or_default());
+    Some(flags)
+}
+
+/// Prefers a listener that the certificate names. An advertised URL can lead to a load balancer.
+fn own_endpoint(settings: &Settings, listeners: &[String]) -> Option<String> {
+    let certificate = settings
+        .path("cert-file")
+        .ok()
+        .flatten()
+        .filter(|it| it.is_file())
+        .and_then(|it| Chain::read(&it).ok());
+    let mut urls: Vec<_> = listeners.iter().map(|url| on_this_host(url)).collect();
+    urls.sort_by_key(|url| !is_loopback(&Endpoint::parse(url, false).name));
+    urls.extend(settings.list("advertise-client-urls"));
+    urls.into_iter().filter(|url| url.starts_with("http")).min_by_key(|url| {
+        let url = Endpoint::parse(url, false);
+        url.tls && certificate.as_ref().is_some_and(|it| !it.leaf.is_valid_for(&url.name))
+    })
+}
+
+fn on_this_host(listener: &str) -> String {
+    let url = Endpoint::parse(listener, false);
+    match (listener.split_once("://"), url.port()) {
+        (Some((scheme, _)), Some(port)) if is_wildcard(&url.name) => {
+            format!("{scheme}://127.0.0.1:{port}")
+        }
+        _ => listener.to_owned(),
+    }
 }

@@ -1,14 +1,13 @@
 //! Warns about the elections, slow syncs and expensive reads of the last hour.
 
-use super::log::{Log, cite, on};
+use super::log::{Log, on};
 use crate::doctor::elections::many_elections;
-use crate::server_log::{LeaderChange, ProblemKind};
+use crate::server_log::LeaderChange;
 use crate::text::count;
 
 const MAX_PREFIXES: usize = 3;
-/// Healthy members log an occasional slow sync and late heartbeat.
+/// Healthy members log an occasional slow sync.
 const MANY_SLOW_SYNCS: u64 = 3;
-const MANY_STALLS: u64 = 10;
 
 pub(super) fn warnings(log: &Log<'_>, name: &str, voters: usize) -> Vec<String> {
     let mut warnings = Vec::new();
@@ -31,16 +30,6 @@ pub(super) fn warnings(log: &Log<'_>, name: &str, voters: usize) -> Vec<String> 
         warnings.push(format!(
             "{name}'s disk was slow: {} took over a second; look for other I/O on that disk",
             count(syncs, "WAL sync")
-        ));
-    } else if let Some(stall) =
-        log.find(ProblemKind::Stalled).filter(|it| it.span.count >= MANY_STALLS)
-    {
-        warnings.push(format!(
-            "{name} logged {} late heartbeats or other stalls, last{} {}; `ekctl doctor` tells a \
-             slow disk from a lack of CPU",
-            stall.span.count,
-            on(stall.span.last),
-            cite(stall)
         ));
     }
     let reads = log.report.slow_requests.expensive.iter();

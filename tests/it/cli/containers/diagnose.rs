@@ -64,7 +64,7 @@ fn local_files_are_not_taken_for_those_of_another_machine() {
 fn another_program_does_not_count_as_a_running_etcd() {
     let scene = Scene::new();
     scene.container(|it| it["Path"] = json!("nginx"));
-    let report = scene.run("ekutl doctor --container store").exits(2).stdout;
+    let report = scene.run("ekutl doctor --container store --offline").exits(2).stdout;
     assert!(!report.contains("is running"), "{report}");
 }
 

@@ -1,0 +1,11 @@
+//! The catalog of what can go wrong with etcd. Both doctors and `ekutl logs` name these causes.
+//!
+//! To add a cause, add its entry to `catalog.rs`, the check that finds it, and a test. Then run
+//! `UPDATE=1 cargo test generated`, which writes `docs/causes.md`.
+
+mod catalog;
+mod entry;
+
+pub(crate) use catalog::CauseId;
+#[cfg(test)]
+pub(crate) use entry::Reference;

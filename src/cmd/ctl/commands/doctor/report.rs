@@ -1,0 +1,226 @@
+//! Prints the findings of `doctor`, and their commands.
+
+use std::io::{self, IsTerminal as _, Write};
+
+use serde_json::{Value, json};
+
+use crate::cmd::ctl::globals::Globals;
+use crate::cmd::output::{Format, OutputOptions, Show, fit, humanize, single_line, table};
+use crate::container::Routes;
+use crate::doctor::live::{self, Command, Finding, Member, Severity, Survey};
+
+pub(super) struct Report {
+    pub(super) survey: Survey,
+    pub(super) routes: Routes,
+    pub(super) findings: Vec<Finding>,
+    /// The connection settings from all sources.
+    pub(super) settings: Globals,
+    /// Those from the command line, which override a context.
+    pub(super) typed: Globals,
+    pub(super) output: OutputOptions,
+    pub(super) lists_all_checks: bool,
+}
+
+impl Report {
+    pub(super) fn severity(&self) -> Severity {
+        self.findings.iter().map(|finding| finding.severity).fold(Severity::Ok, Ord::max)
+    }
+
+    /// Formats commands of `finding` for a shell.
+    pub(super) fn commands(&self, finding: &Finding, commands: &[Command]) -> Vec<String> {
+        // A context stops working when the last member that it leads to is removed. With --member,
+        // the survey does not know which members those are.
+        let use_context = self.routes.target().is_none()
+            && !self.settings.context.is_empty()
+            && (self.settings.member.is_empty() || finding.removes.is_empty())
+            && self.survey.reachable().any(|(member, _)| {
+                member.is_seed && !member.is_learner && !finding.removes.contains(&member.id)
+            });
+        let line = |command: &Command| {
+            let (fix, via) = match command {
+                Command::Ekctl { fix, via } => (fix, via),
+                Command::Shell(line) => return line.clone(),
+            };
+            let via = via.iter().filter_map(|id| self.survey.member(*id));
+            let names: Vec<_> = via.clone().map(|member| self.selector(member)).collect();
+            let workload = via.clone().find_map(|member| member.workload.as_ref());
+            let mut flags = if let Some(workload) = workload {
+                [workload.flags(), vec!["--member".to_owned(), names.join(",")]].concat()
+            } else if use_context {
+                let context = self.settings.context.clone();
+                vec!["--context".to_owned(), context, "--member".to_owned(), names.join(",")]
+            } else {
+                let endpoints: Vec<_> = via.map(|member| member.endpoint.as_str()).collect();
+                vec![format!("--endpoints={}", endpoints.join(","))]
+            };
+            flags.extend(credential_flags(if use_context { &self.typed } else { &self.settings }));
+            let flags: Vec<_> = flags.iter().map(|flag| crate::shell::quote(flag)).collect();
+            format!("ekctl {fix} {}", flags.join(" "))
+        };
+        commands.iter().map(line).collect()
+    }
+
+    /// Returns the member's name if that is enough for `--member`, and otherwise its ID.
+    fn selector(&self, member: &Member) -> String {
+        let is_plain = member.name.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c));
+        let uses = self.survey.members.iter().filter(|other| other.name == member.name).count();
+        if is_plain && uses == 1 { member.name.clone() } else { format!("{:x}", member.id) }
+    }
+}
+
+impl Show for Report {
+    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json, Format::Table];
+
+    fn simple(&self, _: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        self.table(out)
+    }
+
+    fn table(&self, out: &mut dyn Write) -> io::Result<()> {
+        let (is_terminal, width) =
+            (io::stdout().is_terminal(), fit::terminal_width().unwrap_or(usize::MAX));
+        let urgent = live::most_urgent(&self.findings);
+        let verdict = |out: &mut dyn Write| match urgent {
+            Some(first) => fit::paragraph(
+                out,
+                &format!("Fix first ({}): ", first.check),
+                &single_line(&first.message),
+                width,
+            ),
+            None => writeln!(out, "No check found a problem."),
+        };
+        if is_terminal {
+            verdict(out)?;
+        }
+        let headings = ["member", "endpoint", "role", "version", "size", "in use", "quota", "lag"];
+        table::list(
+            out,
+            &headings,
+            &self.survey.members.iter().map(member_row).collect::<Vec<_>>(),
+        )?;
+        let folds = is_terminal && !self.lists_all_checks;
+        let (folded, listed): (Vec<_>, Vec<_>) = self
+            .findings
+            .iter()
+            .partition(|it| folds && it.severity <= Severity::Ok && it.hint.is_none());
+        for finding in listed {
+            let severity = finding.severity.name();
+            let message = single_line(&finding.message);
+            fit::paragraph(out, &format!("{severity:<8} {:<14} ", finding.check), &message, width)?;
+            let first = finding.hint.iter().map(|hint| ("hint", hint, &finding.commands));
+            let rest =
+                finding.then.iter().map(|stage| ("then", &stage.description, &stage.commands));
+            for (label, text, commands) in first.chain(rest) {
+                fit::paragraph(out, &format!("         {label}: "), &single_line(text), width)?;
+                for command in self.commands(finding, commands) {
+                    writeln!(out, "           {}", single_line(&command))?;
+                }
+            }
+        }
+        if !folded.is_empty() {
+            let passed = folded.iter().filter(|it| it.severity == Severity::Ok).count();
+            writeln!(
+                out,
+                "Other checks: {passed} passed, {} skipped. --all lists them.",
+                folded.len() - passed
+            )?;
+        }
+        if !is_terminal && urgent.is_some() {
+            writeln!(out)?;
+            verdict(out)?;
+        }
+        Ok(())
+    }
+
+    fn json(&self, _: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        let finding_json = |finding: &Finding| {
+            let then = finding.then.iter().map(|stage| {
+                let commands = self.commands(finding, &stage.commands);
+                json!({ "description": stage.description, "commands": commands })
+            });
+            json!({
+                "check": finding.check,
+                "status": finding.severity.name(),
+                "message": finding.message,
+                "hint": finding.hint,
+                "commands": self.commands(finding, &finding.commands),
+                "then": then.collect::<Value>(),
+                "cause_id": finding.cause(),
+            })
+        };
+        let report = json!({
+            "status": self.severity().name(),
+            "cluster": {
+                "id": format!("{:x}", self.survey.cluster_id),
+                "members": self.survey.members.iter().map(member_json).collect::<Value>(),
+            },
+            "findings": self.findings.iter().map(finding_json).collect::<Value>(),
+            "fix_first": live::most_urgent(&self.findings).map(finding_json),
+        });
+        write!(out, "{report}")
+    }
+}
+
+fn role(member: &Member) -> &'static str {
+    match &member.state {
+        Err(_) => "unreachable",
+        Ok(_) if member.is_leader() => "leader",
+        Ok(_) if member.is_learner => "learner",
+        Ok(_) => "follower",
+    }
+}
+
+fn member_row(member: &Member) -> Vec<String> {
+    let size = |bytes: i64| humanize(bytes.try_into().unwrap_or(0));
+    let details = member.state.as_ref().map(|state| {
+        [
+            state.status.version.clone(),
+            size(state.status.db_size),
+            size(state.status.db_size_in_use),
+            state.quota_percent().map(|percent| format!("{percent}%")).unwrap_or_default(),
+            state.lag.to_string(),
+        ]
+    });
+    let identity = [member.name.clone(), member.endpoint.clone(), role(member).to_owned()];
+    identity.into_iter().chain(details.unwrap_or_default()).collect()
+}
+
+fn member_json(member: &Member) -> Value {
+    let state = member.state.as_ref().ok();
+    json!({
+        "id": format!("{:x}", member.id),
+        "name": member.name,
+        "endpoint": member.endpoint,
+        "role": role(member),
+        "error": member.state.as_ref().err(),
+        "version": state.map(|state| &state.status.version),
+        "revision": state.map(|state| state.revision()),
+        "lag": state.map(|state| state.lag),
+        "db_size": state.map(|state| state.status.db_size),
+        "db_size_in_use": state.map(|state| state.status.db_size_in_use),
+        "quota": state.and_then(|state| state.quota),
+        "fsync_p99_seconds": member.fsync_p99(),
+        "certificate_expiry": member.certificate_expiry(),
+        "peer_certificate_expiry": member.peer_certificate_expiry(),
+    })
+}
+
+/// Returns the flags that connect as the same user. Omits passwords and tokens.
+fn credential_flags(globals: &Globals) -> Vec<String> {
+    let mut flags = Vec::new();
+    for (name, path) in
+        [("cacert", &globals.cacert), ("cert", &globals.cert), ("key", &globals.key)]
+    {
+        flags.extend(path.as_ref().map(|path| format!("--{name}={}", path.display())));
+    }
+    flags.extend(globals.tls_server_name.iter().map(|name| format!("--tls-server-name={name}")));
+    if !globals.insecure_transport {
+        flags.push("--insecure-transport=false".to_owned());
+    }
+    if globals.insecure_skip_tls_verify {
+        flags.push("--insecure-skip-tls-verify".to_owned());
+    }
+    let user = globals.user.split(':').next().filter(|user| !user.is_empty());
+    flags.extend(user.map(|user| format!("--user={user}")));
+    flags.extend(globals.password_file.iter().map(|file| format!("--password-file={file}")));
+    flags
+}

@@ -1,0 +1,103 @@
+//! The lines of `ekutl doctor` that say what was read on a node, and the state of its etcd.
+
+use std::io::{self, IsTerminal as _, Write};
+
+use super::common::{paragraph, section};
+use crate::cmd::output::escape_controls;
+use crate::doctor::offline::node::{ClusterSummary, NodeReport, Request};
+use crate::doctor::offline::{Diagnosis, Start};
+use crate::text::count;
+
+/// `outcome` is the prediction for a start. On a terminal, the verdict comes first.
+pub(super) fn write_heading(
+    out: &mut dyn Write,
+    diagnosis: &Diagnosis,
+    node: &NodeReport,
+    outcome: &str,
+) -> io::Result<()> {
+    let installer = node.installer.map(|name| format!(" ({name})")).unwrap_or_default();
+    let more = match node.logs.len() {
+        ..=1 => String::new(),
+        all => format!(" and {} more", all - 1),
+    };
+    let sources = [
+        ("Config:", node.config_files.join(", "), installer),
+        ("Log:", node.logs.last().cloned().unwrap_or_default(), more),
+        ("Data:", diagnosis.path.clone(), format!(" ({})", diagnosis.verdict)),
+    ];
+    let sources = sources.iter().filter(|(_, value, _)| !value.is_empty());
+    let mut lines: Vec<_> =
+        sources.map(|(label, value, note)| format!("{label:8}{value}{note}")).collect();
+    let at = if io::stdout().is_terminal() { 0 } else { lines.len() };
+    lines.insert(at, verdict(diagnosis, node, outcome));
+    lines.extend(node.cluster.as_ref().map(summary));
+    lines.iter().try_for_each(|line| writeln!(out, "{}", escape_controls(line)))
+}
+
+fn verdict(diagnosis: &Diagnosis, node: &NodeReport, outcome: &str) -> String {
+    let state = match (node.running, diagnosis.start) {
+        (true, _) if node.lacks_quorum => "is running, but is not part of a quorum",
+        (true, _) if node.request == Request::Unanswered => "is running, but does not answer",
+        (true, Start::Hangs | Start::Fails) => "is running, but may not serve after a restart",
+        (true, _) if diagnosis.has_fault || diagnosis.damaged => "is running, but needs a repair",
+        (true, _) if node.is_restarting => "is running, but was restarted repeatedly",
+        (true, _) => match node.request {
+            Request::Answered if diagnosis.warnings.is_empty() => "is running. It answers requests",
+            Request::Answered => "is running. It answers requests, but there are warnings",
+            Request::NotTried => "is running. No request was tried",
+            _ => "is running. The doctor could not check whether it serves",
+        },
+        (false, Start::Starts) if diagnosis.has_fault => "would start, but needs a repair",
+        (false, _) => outcome,
+    };
+    match node.knows_version && !node.running {
+        true => format!("etcd {} {state}.", diagnosis.etcd_version),
+        false => format!("etcd {state}."),
+    }
+}
+
+fn summary(ClusterSummary { members, keys, revision }: &ClusterSummary) -> String {
+    let mut text = match members.len() {
+        0 => "The cluster has unknown members".to_owned(),
+        all => format!("The cluster has {} ({})", count(all as u64, "member"), members.join(", ")),
+    };
+    text.extend(keys.map(|keys| format!(" and {}", count(keys, "key"))));
+    text.extend(revision.map(|revision| format!(" at revision {revision}")));
+    text + "."
+}
+
+/// Writes the cluster checks that found nothing, and the command that runs all of them.
+pub(super) fn write_checks(
+    out: &mut dyn Write,
+    diagnosis: &Diagnosis,
+    node: &NodeReport,
+) -> io::Result<()> {
+    let with = |status| node.checks.iter().filter(move |check| check.status == status);
+    if node.lists_all_checks {
+        for (heading, status) in [("Passed", "ok"), ("Skipped", "skipped")] {
+            let lines: Vec<_> =
+                with(status).map(|it| format!("{}: {}", it.check, it.message)).collect();
+            section(out, heading, &lines)?;
+        }
+    } else if !node.checks.is_empty() {
+        let [passed, skipped] = ["ok", "skipped"].map(|status| with(status).count());
+        writeln!(out, "\nCluster checks: {passed} passed, {skipped} skipped. --all lists them.")?;
+    }
+    let text = match node.request {
+        _ if diagnosis.steps.first().is_some_and(|step| step.is_complete) => return Ok(()),
+        Request::NotTried => "No request was tried. This command checks whether etcd answers.",
+        Request::NoAccess if node.running => {
+            "This command checks the cluster, if you add what it needs to connect."
+        }
+        _ if node.checks.iter().any(|check| check.cause_id.is_some()) => {
+            "This command prints the advice of the cluster checks."
+        }
+        _ => return Ok(()),
+    };
+    writeln!(out)?;
+    paragraph(out, "", &format!("{text}{}", node.cluster_doctor.description))?;
+    node.cluster_doctor
+        .commands
+        .iter()
+        .try_for_each(|it| writeln!(out, "  {}", escape_controls(it)))
+}

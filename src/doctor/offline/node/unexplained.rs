@@ -1,0 +1,105 @@
+//! Shows what the log says about the present, and no check has explained.
+
+use std::collections::BTreeMap;
+
+use super::findings::Findings;
+use super::log::{Log, cite, on};
+use super::member::Member;
+use super::supervisor;
+use crate::causes::CauseId;
+use crate::server_log::{Phase, Problem};
+use crate::text::count;
+
+const MAX_UNKNOWN_WARNINGS: usize = 3;
+const MIN_RESTARTS_IN_LOOP: u64 = 3;
+
+pub(super) fn check(member: &Member<'_>, log: &Log<'_>, is_failing: bool, found: &mut Findings) {
+    let name = member.name;
+    let mut latest = BTreeMap::new();
+    let mut problems: Vec<_> = log.current().filter(|it| !found.has(it.kind)).collect();
+    problems.sort_by_key(|problem| problem.span.last);
+    for problem in problems {
+        let text = problem.detail.as_ref().filter(|_| problem.kind == CauseId::UnknownError);
+        latest.insert((problem.kind, &problem.peer, text), problem);
+    }
+    for problem in latest.into_values() {
+        let mut text = describe(name, problem);
+        if may_be_looping(member, log, problem) {
+            found.is_restarting = true;
+            text +=
+                &format!("; unless you restarted it yourself, read {}", supervisor::log_of(member));
+        }
+        found.warnings.push(text);
+    }
+    let is_unexplained = found.has(CauseId::MemberDown) || found.has(CauseId::NoAnswer);
+    found.warnings.extend(unknown_warnings(name, log, is_unexplained));
+    if is_failing || found.is_restarting {
+        found.warnings.extend(changed_settings(name, log));
+    }
+}
+
+fn describe(name: &str, problem: &Problem) -> String {
+    let what = match (&problem.peer, &problem.addresses[..]) {
+        (Some(peer), _) if problem.kind == CauseId::UnreachablePeer => {
+            format!("it could not reach {peer} at its peer URL")
+        }
+        (Some(peer), _) => format!("{} ({peer})", problem.meaning),
+        (None, []) => problem.meaning.to_owned(),
+        (None, addresses) => format!("{} ({})", problem.meaning, addresses.join(", ")),
+    };
+    let when = match problem.span.count {
+        1 => "once".to_owned(),
+        times => format!("{times} times, last"),
+    };
+    format!("{name}'s log shows that {what}: {when}{} {}", on(problem.span.last), cite(problem))
+}
+
+/// A series of restarts is over only when a process has run for much longer than the earlier ones.
+fn may_be_looping(member: &Member<'_>, log: &Log<'_>, problem: &Problem) -> bool {
+    let span = &problem.span;
+    // A container runtime counts only its own restarts.
+    let is_manual = member.settings.state.as_ref().is_some_and(|state| state.restarts == 0);
+    (problem.kind == CauseId::RestartLoop || problem.phase == Phase::Exit)
+        && span.count >= MIN_RESTARTS_IN_LOOP
+        && member.is_running()
+        && !is_manual
+        && log.age(span.last).as_secs()
+            <= (3 * span.last.since(span.first).as_secs() / (span.count - 1)).max(60)
+}
+
+/// Every start logs warnings about its settings. They matter only if nothing else explains a failure.
+fn unknown_warnings(name: &str, log: &Log<'_>, is_unexplained: bool) -> Vec<String> {
+    let start = log.member.last_start.as_ref();
+    let since =
+        start.map(|it| if is_unexplained { it.time } else { it.ready.unwrap_or(log.member.last) });
+    let recent = log.report.warnings.iter().filter(|it| {
+        let last = it.span.last;
+        it.members.contains(&log.member.name)
+            && Some(last) > since
+            && (is_unexplained || log.is_current(last) && log.stopped().is_none())
+    });
+    let more = recent.clone().skip(MAX_UNKNOWN_WARNINGS).count() as u64;
+    let lines = recent.take(MAX_UNKNOWN_WARNINGS).map(|it| {
+        let error = it.error.as_ref().map(|error| format!(": {error}")).unwrap_or_default();
+        let span = &it.span;
+        format!(
+            "{name} logged \"{}{error}\"{} ({}:{})",
+            it.message,
+            on(span.last),
+            span.file,
+            span.line
+        )
+    });
+    lines
+        .chain((more > 0).then(|| format!("`ekutl logs` shows {}", count(more, "more warning"))))
+        .collect()
+}
+
+fn changed_settings(name: &str, log: &Log<'_>) -> Option<String> {
+    let own = log.report.settings.changed.iter().filter(|it| it.member == log.member.name);
+    let time = own.clone().next_back()?.span.last;
+    let latest = own.filter(|it| time.since(it.span.last).as_secs() == 0);
+    let changes: Vec<_> =
+        latest.map(|it| format!("{} from {:?} to {:?}", it.setting, it.from, it.to)).collect();
+    Some(format!("{name}'s settings last changed{}: {}", on(time), changes.join(", ")))
+}

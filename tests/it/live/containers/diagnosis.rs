@@ -1,0 +1,56 @@
+//! `ekutl doctor` asks its member.
+
+use serde_json::json;
+
+use crate::support::assertions::assert_has;
+use crate::support::host::{self, Host};
+
+/// Runs a command with a terminal as its stdout.
+fn on_terminal(host: &Host, command: &str) -> String {
+    host.bash(&format!("script -qec '{command}' /dev/null"))
+}
+
+/// The private host has its own process IDs, and only one etcd.
+fn assert_silence_is_a_cause(host: &Host, doctor: &str) {
+    host.bash("kill -STOP $(pgrep -x etcd)");
+    let report = host.run(&format!("{doctor} -w json")).exits(1).json_lines().remove(0);
+    assert_eq!(report["causeIds"], json!(["no-answer"]));
+    assert_has(&host.bash(report["steps"][0]["commands"][0].as_str().unwrap()), " T");
+    assert_has(&host.bash(&format!("{doctor} --offline")), "No request was tried");
+    host.bash("kill -CONT $(pgrep -x etcd)");
+}
+
+#[test]
+#[ignore = "needs root and Docker's packages"]
+fn docker_member_must_answer() {
+    host::docker(|host| {
+        host.bash(
+            "docker run -d --name etcd -v data:/etcd $IMAGE_ETCD etcd --data-dir /etcd \
+              --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://etcd:2379",
+        );
+        host.wait_for("docker exec etcd etcdctl put color blue");
+        let doctor = "ETCDCTL_ENDPOINTS=127.0.0.1:1 ekutl doctor --container etcd";
+        let report = on_terminal(host, doctor);
+        assert!(report.lines().next().unwrap().contains("etcd is running. It answers"), "{report}");
+        assert_has(&report, "1 member (default) and 1 key at revision 2");
+        for command in [doctor, "ekctl doctor --sample 0 --container etcd"] {
+            assert!(!on_terminal(host, command).contains("members respond"));
+            assert_has(&on_terminal(host, &format!("{command} --all")), "1 of 1 members respond");
+        }
+        assert_silence_is_a_cause(host, doctor);
+
+        host.bash("for step in 'user add root:pw' 'user grant-role root root' 'auth enable'; do docker exec etcd etcdctl $step; done");
+        assert_eq!(host.run(&format!("{doctor} -w json")).json()["causes"], json!([]));
+    });
+}
+
+#[test]
+#[ignore = "needs root and Kubernetes"]
+fn manual_kube_healthy_node_gets_a_short_report() {
+    host::kube(|host| {
+        let report = host.bash("ekutl doctor");
+        assert_has(&report, "etcd is running. It answers requests.");
+        assert!(report.lines().count() <= 10 && !report.contains("Warnings"), "{report}");
+        assert_silence_is_a_cause(host, "ekutl doctor");
+    });
+}

@@ -1,0 +1,145 @@
+//! The node doctor shows what it has read, also if no rule explains it.
+
+use std::fs::File;
+
+use serde_json::{Value, json};
+
+use super::doctor_node::{
+    DOCTOR, MANIFEST, POD_LOG, READY, START, fatal, kubeadm_node, write, write_log,
+};
+use super::workspace::{DB, Workspace};
+use crate::support::assertions::assert_has;
+
+const STOP: &str = r#""level":"info","msg":"received signal; shutting down","signal":"terminated""#;
+
+fn text(report: &Value, field: &str) -> String {
+    report[field].to_string()
+}
+
+/// Writes `etcd.log`, with one record per second up to the present.
+fn write_recent_log(work: &Workspace, records: &[&str]) {
+    let lines = records.iter().rev().zip(1..).map(|(fields, age)| {
+        let time = (chrono::Utc::now() - chrono::TimeDelta::seconds(age)).format("%FT%T%.3fZ");
+        let (level, rest) = fields.split_once(',').unwrap();
+        format!("{{{level},\"ts\":\"{time}\",\"caller\":\"etcdmain/etcd.go:1\",{rest}}}\n")
+    });
+    write(work, "etcd.log", &Vec::from_iter(lines).into_iter().rev().collect::<String>());
+}
+
+#[test]
+fn ongoing_problems_and_unknown_warnings_are_shown() {
+    let (work, _) = kubeadm_node();
+    for (record, expected) in [
+        (
+            r#""rejected connection on client endpoint","remote-addr":"10.0.0.9:1","error":"x509: certificate has expired""#,
+            "10.0.0.9",
+        ),
+        (r#""prober found high clock drift","remote-peer-id":"1","clock-drift":"1m30s""#, "clock"),
+        (
+            r#""failed to revoke lease","error":"some reason""#,
+            "failed to revoke lease: some reason",
+        ),
+    ] {
+        write_log(&work, &[START, READY, &format!(r#""level":"warn","msg":{record}"#)]);
+        assert_has(&text(&work.json(0, DOCTOR), "warnings"), expected);
+    }
+}
+
+#[test]
+fn running_process_alone_proves_nothing() {
+    let work = Workspace::fixture("data-3.5");
+    let database = File::open(work.path(DB)).unwrap();
+    database.lock().unwrap();
+    let doctor = "ekutl doctor data --log etcd.log";
+    write_recent_log(&work, &[START, READY]);
+    let report = work.expect(0, doctor).stdout;
+    assert_has(&report, "etcd is running. No request was tried.");
+    assert_has(&report, "ekctl --endpoints http://127.0.0.1:21100 doctor");
+    for turn in [&[START, READY, STOP][..], &[START, READY]] {
+        write_recent_log(&work, &[&turn.repeat(4)[..], &[START, READY]].concat());
+        let report = work.expect(2, doctor).stdout;
+        assert_has(&report, "but was restarted repeatedly");
+        assert_has(&report, "4 times");
+    }
+}
+
+#[test]
+fn member_that_is_down_without_a_cause_names_its_supervisor() {
+    let work = Workspace::fixture("data-3.5");
+    let data = work.path("data").display().to_string();
+    write(
+        &work,
+        "etcd.service",
+        &format!("[Service]\nExecStart=/bin/etcd --name m0 --data-dir {data}\n"),
+    );
+    let doctor = "ekutl doctor --config etcd.service --log etcd.log";
+    write_recent_log(&work, &[START, READY, STOP]);
+    work.expect(0, doctor);
+
+    let [old, new] = [10, 99].map(|count| format!(r#"{START},"snapshot-count":{count}"#));
+    write_recent_log(&work, &[&old, READY, STOP, &new, READY]);
+    let report = work.json(1, doctor);
+    assert_eq!(report["causeIds"], json!(["member-down"]));
+    assert_has(&text(&report, "steps"), "journalctl -u etcd.service");
+    assert_has(&text(&report, "warnings"), "snapshot-count from");
+
+    let error = "etcd.service: Failed at step EXEC spawning /bin/etcd: No such file or directory";
+    write(&work, "etcd.log", &format!("2024-01-02T03:04:05+0000 host (etcd)[7]: {error}\n"));
+    let report = work.json(1, doctor);
+    assert_eq!(report["causeIds"], json!(["starter-failed"]));
+    assert_has(&text(&report, "causes"), "EXEC");
+
+    write(
+        &work,
+        MANIFEST,
+        &format!("spec: {{containers: [{{command: [etcd, '--data-dir={data}']}}]}}"),
+    );
+    let report = work.json(1, &format!("ekutl doctor --config {MANIFEST}"));
+    assert_has(&text(&report, "steps"), "journalctl -u kubelet");
+}
+
+#[test]
+fn report_says_which_cluster_this_is() {
+    let work = Workspace::fixture("data-3.6");
+    let settings = "ETCD_INITIAL_CLUSTER=snapped=http://10.0.0.1:1,b=http://10.0.0.2:1\n\
+        ETCD_LISTEN_PEER_URLS=http://10.0.0.1:1\n";
+    write(&work, "etcd.env", settings);
+    let report = work.json(0, "ekutl doctor data --config etcd.env");
+    assert_eq!(
+        report["node"]["cluster"],
+        json!({"members": ["snapped"], "keys": 96, "revision": 711})
+    );
+    assert_has(&text(&report, "warnings"), "lists b, snapped, but this data has only had snapped");
+    assert_has(&text(&report, "warnings"), "stored peer URL, http://127.0.0.1:21201");
+
+    let config = "var/lib/rancher/k3s/server/db/etcd/config";
+    write(&work, config, "listen-peer-urls: https://10.0.0.1:2380\n");
+    let report = work.json(1, &format!("ekutl doctor data --config {config}"));
+    assert_has(&text(&report, "steps"), "k3s server --cluster-reset");
+}
+
+#[test]
+fn log_supplies_the_directories_of_its_own_member() {
+    let work = Workspace::fixture("data-3.5");
+    work.expect(0, "mkdir node; mv data/member/wal data; mv data node");
+    let start = format!(r#"{START},"data-dir":"/data","wal-dir":"/data/wal""#);
+    for (id, code, verdict) in [("706535fb64ef728f", 0, "sound"), ("1234", 2, "unknown")] {
+        let restart =
+            format!(r#""level":"info","msg":"restarting local member","local-member-id":"{id}""#);
+        write_recent_log(&work, &[&start, &restart, READY, STOP]);
+        assert_eq!(work.json(code, "ekutl doctor --root node --log etcd.log")["verdict"], verdict);
+    }
+    assert_eq!(work.json(0, "ekutl doctor node/data --log etcd.log")["verdict"], "sound");
+}
+
+#[test]
+fn empty_member_keeps_the_cause_in_its_log() {
+    let work = Workspace::archived("wiped-3.5");
+    let mismatch = r#""level":"warn","msg":"request cluster ID mismatch""#;
+    let removed = fatal("the member has been permanently removed from the cluster");
+    for (record, cause) in [(mismatch, "cluster-id-mismatch"), (&removed, "removed-member")] {
+        write_log(&work, &[START, record]);
+        let report = work.json(1, &format!("ekutl doctor data --log {POD_LOG}"));
+        assert_eq!(report["causeIds"], json!([cause]));
+    }
+}
