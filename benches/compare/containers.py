@@ -1,5 +1,6 @@
 """Compares `ekctl get` through --container or --pod with a script that does the same.
 
+It also compares the combined report of `ekutl doctor` with the two doctors run in turn.
 Run it inside tests/hosts/docker_host.sh or tests/hosts/kube_node.sh.
 """
 
@@ -44,11 +45,15 @@ def main() -> None:
     while subprocess.run([ekctl, flag, "endpoint", "health", "--cluster"], capture_output=True, check=False).returncode:
         time.sleep(1)
     output(ekctl, flag, "put", "color", "blue")
-    scripts = [f'"$0" {flag} get color', script]
-    runs = [[seconds("bash", "-ec", each, ekctl) for each in scripts] for _ in range(args.rounds)]
-    ours, theirs = (median(column) for column in zip(*runs, strict=True))
-    print("| Target | With the flag | Script | Ratio |\n|---|--:|--:|--:|")
-    print(f"| `{flag}` | {ours * 1000:.0f} ms | {theirs * 1000:.0f} ms | {ours / theirs:.2f} |")
+    ekutl = ekctl.with_name("ekutl")
+    print("| Command | Time | Script | Ratio |\n|---|--:|--:|--:|")
+    for name, rounds, scripts in (
+        ("ekctl get", args.rounds, [f'"$0" {flag} get color', script]),
+        ("ekutl doctor", 5, [f'"$1" doctor {flag}', f'"$1" doctor {flag} --offline; "$0" doctor {flag}']),
+    ):
+        runs = [[seconds("bash", "-ec", each, ekctl, ekutl) for each in scripts] for _ in range(rounds)]
+        ours, theirs = (median(column) for column in zip(*runs, strict=True))
+        print(f"| `{name} {flag}` | {ours * 1000:.0f} ms | {theirs * 1000:.0f} ms | {ours / theirs:.2f} |")
 
 
 if __name__ == "__main__":
