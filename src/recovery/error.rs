@@ -84,7 +84,10 @@ impl Error {
                  helps if the WAL reaches back to that backup; for a continuous backup, pass \
                  LOCATION@REVISION"
             }
-            Self::RevisionUnavailable { .. } => "omit --to-rev to recover the newest revision",
+            Self::RevisionUnavailable { .. } => {
+                "omit --to-rev to recover the newest revision; if a backup holds the revision, \
+                 salvage that backup separately"
+            }
             Self::Incomplete(_) => "run `ekutl salvage` first, then use its output as the input",
             _ => return None,
         })

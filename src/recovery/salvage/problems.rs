@@ -108,8 +108,11 @@ pub(super) fn of_bases(sources: &Sources<'_>, wanted: Option<i64>, report: &mut 
                 format!("is proven only up to revision {last}, so its later writes"),
             ),
         };
-        // Without a database, only the replay shows the last revision of the input.
-        let is_newer = base.is_newer && (base.file.is_some() || base.revision > report.revision);
+        let is_newer = match base.file {
+            Some(_) => base.is_newer,
+            // Without a database, only the replay shows the last revision of the input.
+            None => wanted.is_none() && (base.revision > report.revision || base.has_later_entries),
+        };
         let usage = match (base.file, is_newer) {
             (Some(_), _) if base.is_rewound => {
                 "; they were left out, and the WAL was used instead, so salvage the base \

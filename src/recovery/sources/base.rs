@@ -39,6 +39,8 @@ pub(in crate::recovery) struct UnprovenBase {
     pub(in crate::recovery) proven: i64,
     pub(in crate::recovery) revision: i64,
     pub(in crate::recovery) is_newer: bool,
+    /// Its raft index is after the input's last entry. An auth change adds no revision.
+    pub(in crate::recovery) has_later_entries: bool,
     /// The members of the base and of the input, if the two share no write and no member ID.
     pub(in crate::recovery) other_members: Option<String>,
     /// The base stands in for writes of the input that it may not hold.
@@ -159,6 +161,7 @@ impl<'i> Sources<'i> {
             let is_after_wal = proven == 0
                 && matches!(position, Position::Unplaced { latest: Some(AFTER_WAL), .. });
             let is_inside = matches!(position, Position::Stored) && base.index() <= last_index;
+            let has_later_entries = matches!(position, Position::Stored) && !is_inside;
             let mut is_newer = !is_inside && wanted.is_none() && Some(base.revision()) > last_row;
             // An unproven backup must not replace a whole result. Its checksum can still expose a
             // changed byte in a database that looks healthy.
@@ -183,6 +186,7 @@ impl<'i> Sources<'i> {
                 proven,
                 revision,
                 is_newer,
+                has_later_entries,
                 other_members,
                 may_drop_writes,
                 is_rewound,

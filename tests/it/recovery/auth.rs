@@ -109,3 +109,23 @@ fn name_in_the_wal_enables_auth_only_if_accounts_existed() {
         assert_eq!(has_accounts, is_enabled, "{rows}");
     }
 }
+
+#[test]
+fn login_in_the_wal_enables_auth() {
+    let full = Workspace::serving([put("old", "x")]);
+    let start = full.serve([]);
+    let last = full.serve([put("new", "x"), put("replaced", "x")]);
+    let login = InternalRaftRequest {
+        header: Some(Default::default()),
+        authenticate: Some(Default::default()),
+        ..Default::default()
+    };
+    let with_login = full.rewritten(|records| {
+        let at = entry_position(records, last);
+        let term = decoded(&records[at]).unwrap().term;
+        records[at] = entry(0, term, last, &login.encode_to_vec());
+    });
+    let work = with_login.purged(start);
+    std::fs::remove_file(work.path(DB)).unwrap();
+    assert_eq!(work.salvage(1, "data")["authEnabled"], true);
+}

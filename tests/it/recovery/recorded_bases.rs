@@ -225,3 +225,22 @@ fn location_supplies_its_snapshot_if_there_is_room() {
     work.salvage(0, &format!("data {}", base.repeat(8)));
     assert_eq!(work.keys("out.db"), full.keys("data"));
 }
+
+#[test]
+fn whole_wal_does_not_hide_a_newer_unproven_backup() {
+    let full = Workspace::serving(beats(8));
+    let record = "ekd run --data-dir data -- ekctl backup run location --once";
+    full.expect(0, record);
+    let work = Workspace::copy_of(&full.path("data"));
+    // This snapshot has a later entry at the same revision.
+    let save = "ekctl role add app && ekctl snapshot save role.db";
+    full.expect(0, &format!("cp -r data copy && ekd run --data-dir copy -- sh -c '{save}'"));
+    // The location has later revisions, but its raft index is inside the WAL.
+    full.serve(beats(12));
+    full.expect(0, record);
+    for base in ["role.db", "location"] {
+        work.expect(0, &format!("rm -f out.db {DB}"));
+        let report = work.salvage(1, &format!("data --base '{}'", full.path(base).display()));
+        assert!(report["problems"][0].as_str().unwrap().contains("it was left out"), "{report}");
+    }
+}
