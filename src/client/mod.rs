@@ -29,7 +29,7 @@
 //! | Read a large range | [`Client::pages`] |
 //! | Follow changes | [`Client::watch`], [`Syncer`] |
 //! | Keep a lease alive | [`Client::keep_alive`], [`Session`] |
-//! | Coordinate processes | [`Mutex`], [`Election`], [`transact`] |
+//! | Coordinate processes | [`LockGuard`], [`Mutex`], [`Election`], [`transact`] |
 //! | Back up a member | [`Client::save_snapshot`] |
 //! | Find and reach a cluster | [`discover()`], [`Tls`], [`Identity`], [`Proxy`] |
 //! | Handle partitions and restores | [`ClientBuilder::check_members`], [`ClientBuilder::detect_restores`] |
@@ -91,6 +91,7 @@ mod watch;
 pub use crate::pb::status::Code;
 pub use builder::ClientBuilder;
 pub use concurrency::election::{Election, Observer, leader};
+pub use concurrency::lock_guard::LockGuard;
 pub use concurrency::loss::LockLost;
 pub use concurrency::mutex::Mutex;
 pub use concurrency::session::{RecipeError, Session};

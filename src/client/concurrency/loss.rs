@@ -13,7 +13,8 @@ use crate::client::KeepAliveError;
 
 /// Why the holder of a lock, or a leader, must stop its work.
 ///
-/// Returned by [`Mutex::lost`](crate::client::Mutex::lost) and
+/// Returned by [`LockGuard::lost`](crate::client::LockGuard::lost),
+/// [`Mutex::lost`](crate::client::Mutex::lost) and
 /// [`Election::lost`](crate::client::Election::lost).
 #[derive(Debug, Clone, thiserror::Error)]
 #[error("lost the lock: {reason}")]

@@ -8,6 +8,10 @@ use crate::pb::etcdserverpb::{Compare, ResponseHeader};
 
 /// A distributed lock. It is compatible with clientv3's `Mutex` and `etcdctl lock`.
 ///
+/// The session holds the lock, not the handle. As in clientv3, **two handles with the same session
+/// and name both hold the lock**, and either one releases it. If tasks share a session, use
+/// [`LockGuard`](crate::client::LockGuard).
+///
 /// Stop working when [`lost`](Self::lost) completes. A holder that is paused cannot do that in time,
 /// so also protect writes to etcd with [`guard`](Self::guard), and pass
 /// [`revision`](Self::revision) to other systems as a fencing token. Dropping a `Mutex` does not

@@ -1,7 +1,7 @@
 //! Sessions, and the queue that locks and elections share.
 //!
-//! Each contender has the key `<name>/<lease ID in hex>`, as in clientv3. The queue is ordered by
-//! creation revision.
+//! Each contender has the key `<name>/<lease ID in hex>`, as in clientv3. A `LockGuard` adds a
+//! suffix. The queue is ordered by creation revision.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,7 +23,7 @@ use crate::pb::etcdserverpb::{
 };
 use crate::pb::mvccpb::{KeyValue, event::EventType};
 
-const RETRY_DELAY: Duration = Duration::from_millis(200);
+pub(super) const RETRY_DELAY: Duration = Duration::from_millis(200);
 
 /// An error from a lock or an election.
 #[derive(Debug, Clone, thiserror::Error)]

@@ -1,6 +1,7 @@
 //! Tests of the client against scripted servers.
 
 mod discovery;
+mod lock_guard;
 mod long_calls;
 mod members;
 mod mutex;

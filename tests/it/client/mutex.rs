@@ -69,3 +69,13 @@ async fn holder_that_is_cut_off_has_a_third_of_the_ttl_to_stop() {
     assert_eq!(lost.time_left().as_secs_f64().round(), 20.0);
     assert!(cut_off_at.elapsed() + lost.time_left() <= Duration::from_secs(60));
 }
+
+#[tokio::test]
+async fn handles_of_one_session_share_the_lock() {
+    let server = Server::start().unwrap();
+    let session = Session::new(&server.client(), 600).await.unwrap();
+    let (mut first, mut second) = (Mutex::new(&session, b"lock"), Mutex::new(&session, b"lock"));
+    first.try_lock().await.unwrap();
+    second.try_lock().await.unwrap();
+    assert_eq!(first.revision(), second.revision());
+}

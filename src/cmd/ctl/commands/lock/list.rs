@@ -76,10 +76,14 @@ pub(crate) async fn holder(name: &[u8], client: &Client) -> Result<Option<i64>, 
     Ok(client.range(request).await?.kvs.first().map(|pair| pair.lease))
 }
 
-/// Recognizes a key of `lock` or `elect`, which ends in the ID of its own lease.
+/// Recognizes a key of `lock` or `elect`, which ends in the ID of its own lease. The key of a
+/// `LockGuard` also has a dash and 16 hex digits.
 fn contender(pair: KeyValue) -> Option<Contender> {
     let slash = pair.key.iter().rposition(|byte| *byte == b'/')?;
-    let own = pair.lease != 0 && pair.key[slash + 1..] == *format!("{:x}", pair.lease).as_bytes();
+    let suffix = pair.key[slash + 1..].strip_prefix(format!("{:x}", pair.lease).as_bytes())?;
+    let is_guard =
+        matches!(suffix, [b'-', id @ ..] if id.len() == 16 && id.iter().all(u8::is_ascii_hexdigit));
+    let own = pair.lease != 0 && (suffix.is_empty() || is_guard);
     own.then(|| Contender {
         name: pair.key[..slash].to_vec(),
         lease: pair.lease,
