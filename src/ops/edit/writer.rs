@@ -66,6 +66,11 @@ impl<'a> Writer<'a> {
         Self { on_split, ..self }
     }
 
+    /// Returns the revision of the last reply, or 0 before the first.
+    pub(crate) fn revision(&self) -> i64 {
+        self.revision
+    }
+
     /// Applies `changes`, whose keys must be distinct. Passes each to `done` with its final action.
     ///
     /// After an error, the changes that `done` has not received may or may not be applied.

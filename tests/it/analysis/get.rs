@@ -61,7 +61,8 @@ fn a_kubernetes_selection_keeps_the_header() {
 #[test]
 fn both_tools_show_deleted_keys() {
     let sandbox = KubernetesSandbox::with_ekd("");
-    sandbox.script("put ka 1; put kb 2; put kc 3; put kd 4; del ka kd; snapshot save now.db");
+    sandbox
+        .script("put ka 1; put kb 2; put kc 3; put kd 4; del ka kd --range; snapshot save now.db");
     for (line, expected) in [
         ("kb", "# deleted at revision 6, last written at revision 3\nkb\n2\n"),
         ("k --prefix --print-value-only", "1\n2\n3\n"),

@@ -72,7 +72,7 @@ fn oversized_responses(setup: &mut Setup) {
     let files = setup.run("ls b/*/*.changes").lines().count();
     assert!(files >= 8, "the backlog is stored in only {files} files");
     // The later runs begin by receiving the deletion again.
-    setup.run("ekctl del 0 a; once; once; ekctl put a 107; once");
+    setup.run("ekctl del 0 a --range; once; once; ekctl put a 107; once");
     assert_eq!(setup.restore("")["changes"], 20_801);
     assert_same_hash(setup);
 }
@@ -86,7 +86,7 @@ fn many_small_events_do_not_stall_the_watch() {
     for batch in 0..1000 {
         setup.write((0..128).map(|key| put(&format!("{batch}/{key}"), "", 0)).collect());
     }
-    setup.run("once; ekctl del 0 a; once");
+    setup.run("once; ekctl del 0 a --range; once");
     assert_eq!(setup.restore("")["changes"], 256_000);
     assert_same_hash(&setup);
 }

@@ -2,6 +2,7 @@
 
 mod control_plane;
 mod copy;
+mod del;
 mod edit;
 mod encode;
 mod harness;

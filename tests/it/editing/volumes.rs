@@ -50,7 +50,7 @@ fn every_command_names_the_volumes_of_the_namespace() {
         "import old --prune --prefix /".into(),
         format!("mv {key} /elsewhere --force --overwrite"),
         format!("del {key}"),
-        format!("del {key} /registry/f"),
+        format!("del {key} /registry/f --range"),
         "del /registry/example.com/ --prefix".into(),
         "del --namespace shop --resource databases".into(),
     ] {

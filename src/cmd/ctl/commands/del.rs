@@ -1,5 +1,6 @@
 //! `del`: deletes a key, range or prefix.
 
+mod matching;
 mod selected;
 
 use std::ffi::OsString;
@@ -7,6 +8,7 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 use std::time::Duration;
 
+use crate::analysis::{ObjectFilter, Selector};
 use crate::client::Client;
 use crate::cmd::analysis::{ObjectArgs, escape};
 use crate::cmd::analysis::{exclude, range_of};
@@ -32,6 +34,7 @@ use crate::text;
     after_long_help = concat!(
         "  ekctl del /app/port\n",
         "  ekctl del /app/ --prefix --dry-run\n",
+        "  ekctl del /app/ --prefix --match '[.]tmp$'\n",
         "  ekctl del --namespace shop --resource events",
     ),
     arg = formats::response()
@@ -49,6 +52,9 @@ pub struct DelArgs {
     /// Confirm that two arguments mean a range, which excludes range_end
     #[arg(long)]
     pub range: bool,
+    /// With --prefix, delete only the keys that match this regular expression
+    #[arg(long = "match", value_name = "regex", help_heading = NATIVE_ONLY)]
+    pattern: Vec<String>,
     /// List the matching keys without deleting them
     #[arg(long, help_heading = NATIVE_ONLY)]
     pub dry_run: bool,
@@ -65,12 +71,18 @@ pub struct DelArgs {
 }
 
 /// The time to interrupt a range deletion that lacks `--range`.
-const GRACE: Duration = Duration::from_secs(2);
+pub(super) const GRACE: Duration = Duration::from_secs(2);
 
 impl DelArgs {
     /// Builds the request. Like etcdctl, it warns and waits if it gets two keys without `--range`.
     pub(crate) fn request(&self) -> Result<DeleteRangeRequest, Error> {
         let request = self.request_without_delay()?;
+        self.warn_and_wait();
+        Ok(request)
+    }
+
+    /// Gives the user time to interrupt, if two keys without `--range` may not mean a range.
+    fn warn_and_wait(&self) {
         if let [key, end] = &self.args[..]
             && !self.range
         {
@@ -82,7 +94,6 @@ impl DelArgs {
             ));
             std::thread::sleep(GRACE);
         }
-        Ok(request)
     }
 
     pub(crate) fn request_without_delay(&self) -> Result<DeleteRangeRequest, Error> {
@@ -98,6 +109,28 @@ impl DelArgs {
             range_end: range_end.into(),
             prev_kv: self.prev_kv,
         })
+    }
+
+    /// Returns the keys to scan, or `None` if the arguments name a plain key or range.
+    fn selector(&self) -> Result<Option<Selector>, Error> {
+        if self.objects.is_set() {
+            return self
+                .objects
+                .selector(&self.args, self.prefix, self.from_key)
+                .map_err(Error::usage);
+        }
+        if self.pattern.is_empty() {
+            return Ok(None);
+        }
+        let ([prefix], true) = (&self.args[..], self.prefix) else {
+            return Err(Error::usage("--match needs one key with --prefix")
+                .hint("to match against all keys, pass --prefix ''"));
+        };
+        let range = self.request_without_delay()?;
+        let root =
+            self.objects.root_of([&range.key[..], &range.range_end]).map_err(Error::usage)?;
+        let objects = ObjectFilter { root, ..ObjectFilter::default() };
+        Ok(Some(Selector::new(vec![prefix.as_bytes().to_vec()], Vec::new(), objects)))
     }
 }
 
@@ -119,14 +152,12 @@ pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
 /// On a terminal, asks before it deletes more than one key, or if a volume is at risk.
 fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     const NOT_A_KEY: &str = "--if-rev applies to a single key, not a range";
-    if args.objects.is_set()
-        && let Some(selector) =
-            args.objects.selector(&args.args, args.prefix, args.from_key).map_err(Error::usage)?
-    {
+    let pattern = matching::pattern(&args.pattern)?;
+    if let Some(selector) = args.selector()? {
         if args.if_rev.is_some() {
             return Err(Error::usage(NOT_A_KEY));
         }
-        return selected::run(args, &selector, &connect(args, context)?, context);
+        return selected::run(args, &selector, pattern.as_ref(), &connect(args, context)?, context);
     }
     let request = args.request_without_delay()?;
     let range = [&request.key[..], &request.range_end];
@@ -146,6 +177,7 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     }
     warn_about_volumes(&volumes);
     let is_risky = !volumes.is_empty();
+    let mut is_confirmed = args.yes;
     if (is_risky || !request.range_end.is_empty()) && !args.yes && is_interactive() {
         let first = RangeRequest {
             keys_only: true,
@@ -153,9 +185,15 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
             ..range_to_delete(&request)
         };
         let first = session.block_on(session.call("KV/Range", client.range(first)))?;
-        if (is_risky || first.count > 1) && !confirm(&question(args, &first, &session))? {
-            return Err(Error::with(Exit::Interrupted, "nothing was deleted"));
+        if is_risky || first.count > 1 {
+            is_confirmed = confirm(&question(args, &first, &session))?;
+            if !is_confirmed {
+                return Err(Error::with(Exit::Interrupted, "nothing was deleted"));
+            }
         }
+    }
+    if !is_confirmed {
+        args.warn_and_wait();
     }
     let response = match condition {
         None => session.block_on(session.call("KV/DeleteRange", client.delete_range(request)))?,

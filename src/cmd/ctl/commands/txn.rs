@@ -117,6 +117,9 @@ pub(crate) fn run(args: &TxnArgs, context: &mut Context) -> Result<(), Error> {
     for warning in reader.warnings() {
         warn(warning);
     }
+    if reader.has_unconfirmed_range() {
+        std::thread::sleep(super::del::GRACE);
+    }
     let client = session.client_with_timeout();
     let response = session.block_on(session.call("KV/Txn", client.txn(request)))?;
     context.show(&session.output, &response)

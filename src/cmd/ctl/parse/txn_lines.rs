@@ -69,16 +69,30 @@ pub(crate) struct TxnReader<R> {
     line_number: usize,
     at_end: bool,
     warnings: Vec<String>,
+    has_unconfirmed_range: bool,
 }
 
 impl<R: Read> TxnReader<R> {
     pub(crate) fn new(input: R, mode: Mode, terminal: bool) -> Self {
         let input = BufReader::with_capacity(BUFFER_SIZE, input);
-        Self { input, mode, terminal, line_number: 0, at_end: false, warnings: Vec::new() }
+        Self {
+            input,
+            mode,
+            terminal,
+            line_number: 0,
+            at_end: false,
+            warnings: Vec::new(),
+            has_unconfirmed_range: false,
+        }
     }
 
     pub(crate) fn input_mut(&mut self) -> &mut R {
         self.input.get_mut()
+    }
+
+    /// Returns whether one of the warnings is about a `del` of two keys without `--range`.
+    pub(crate) fn has_unconfirmed_range(&self) -> bool {
+        self.has_unconfirmed_range
     }
 
     pub(crate) fn warnings(&self) -> &[String] {
@@ -218,11 +232,11 @@ impl<R: Read> TxnReader<R> {
             LineRequest::Get(args) => Request::RequestRange(args.request()?),
             LineRequest::Del(args) => {
                 if args.args.len() == 2 && !args.range {
+                    self.has_unconfirmed_range = true;
+                    let hint = "interrupt within 2 seconds to cancel; add --range to confirm this";
                     let text =
                         format!("line {number}: del with two keys deletes the range between them");
-                    self.warnings.push(
-                        Diagnostic::new(text).hint("add --range to confirm this").to_string(),
-                    );
+                    self.warnings.push(Diagnostic::new(text).hint(hint).to_string());
                 }
                 Request::RequestDeleteRange(args.request_without_delay()?)
             }

@@ -1,9 +1,13 @@
-//! `del` with `--namespace` or `--resource`, which deletes one range per resource.
+//! `del` with `--namespace`, `--resource` or `--match`.
+//!
+//! The command deletes one range per resource. With a pattern, it deletes single keys instead.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 
-use super::DelArgs;
+use regex::bytes::Regex;
+
+use super::{DelArgs, matching};
 use crate::analysis::{Fetch, NO_PROGRESS, ObjectFilter, Scope, Selector, Source, SourceError};
 use crate::client::prefix_end;
 use crate::cmd::analysis::{Coverage, count, escape, note};
@@ -23,6 +27,7 @@ const MAX_RANGES: usize = 128;
 pub(super) fn run(
     args: &DelArgs,
     selector: &Selector,
+    pattern: Option<&Regex>,
     session: &Session,
     context: &mut Context,
 ) -> Result<(), Error> {
@@ -35,12 +40,24 @@ pub(super) fn run(
     let mut preview = Group::default();
     let mut keys = 0;
     let mut exposure = Exposure::default();
-    for pair in source.scan(selector, Fetch::Keys, NO_PROGRESS).map_err(explain)? {
-        let key = pair.map_err(explain)?.key;
-        coverage.add(&key);
+    let mut matches = Vec::new();
+    let needs_values = pattern.is_some() && args.prev_kv && !args.dry_run;
+    let fetch = if needs_values { Fetch::Values } else { Fetch::Keys };
+    for pair in source.scan(selector, fetch, NO_PROGRESS).map_err(explain)? {
+        let pair = pair.map_err(explain)?;
+        coverage.add(&pair.key);
+        if let Some(pattern) = pattern {
+            if !pattern.is_match(&pair.key) {
+                continue;
+            }
+            if !args.dry_run {
+                matches.push(matching::detach(&pair));
+            }
+        }
+        let key = pair.key;
         exposure.add(selector.root(), &key);
         keys += 1;
-        if !scopes.last().is_some_and(|scope| scope.contains(&key)) {
+        if args.objects.is_set() && !scopes.last().is_some_and(|scope| scope.contains(&key)) {
             scopes.push(selector.exact_scope_of(&key));
             samples.push(key.to_vec());
         }
@@ -53,8 +70,9 @@ pub(super) fn run(
     context.out.flush()?;
     coverage.warn();
     warn_shared_names(selector, &samples);
-    // Only a prefix makes the selector guess a root.
+    // Only a prefix makes the selector guess a root. Only a range can delete too much.
     if args.prefix
+        && pattern.is_none()
         && let Some(key) = find_unselected(&source, selector, &scopes).map_err(explain)?
     {
         let text =
@@ -69,10 +87,15 @@ pub(super) fn run(
         return Ok(());
     }
     if (keys > 1 || !volumes.is_empty()) && !args.yes && is_interactive() {
+        let scope = if selector.is_all() { String::new() } else { format!(" of the {selector}") };
+        let filter = pattern.map(|it| format!(" that match '{it}'")).unwrap_or_default();
+        let caution = if args.objects.is_set() {
+            "This skips finalizers. Deleting a claim can make Kubernetes erase its volume.\n"
+        } else {
+            ""
+        };
         let question = format!(
-            "Keys of the {selector} on {}:{}\n\
-             This skips finalizers. Deleting a claim can make Kubernetes erase its volume.\n\
-             Delete {}?",
+            "Keys{scope}{filter} on {}:{}\n{caution}Delete {}?",
             cluster_name(session),
             preview.list(),
             count(keys, "key")
@@ -82,15 +105,24 @@ pub(super) fn run(
         }
     }
     let mut all = DeleteRangeResponse { header: Some(source.header()), ..Default::default() };
-    for batch in scopes.chunks(MAX_RANGES) {
-        delete(batch, args.prev_kv, &mut all, session).map_err(|failure| match all.deleted {
-            0 => failure,
-            done => failure.hint(format!(
-                "{done} of {keys} keys were deleted; run the command again for the rest"
-            )),
-        })?;
+    let skipped = if pattern.is_some() {
+        matching::delete(&matches, args.prev_kv, &mut all, session)
+    } else {
+        let mut batches = scopes.chunks(MAX_RANGES);
+        batches.try_for_each(|batch| delete(batch, args.prev_kv, &mut all, session)).map(|()| 0)
+    };
+    let skipped = skipped.map_err(|failure| match all.deleted {
+        0 => failure,
+        done => failure.hint(format!(
+            "{done} of {keys} keys were deleted; run the command again for the rest"
+        )),
+    })?;
+    context.show(&session.output, &all)?;
+    if skipped > 0 {
+        context.out.flush()?;
+        return Err(Error::with(Exit::Conflict, format!("skipped {}", count(skipped, "key"))));
     }
-    context.show(&session.output, &all)
+    Ok(())
 }
 
 /// Warns if `--resource` matches resources of one name in several API groups.

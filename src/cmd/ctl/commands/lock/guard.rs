@@ -1,7 +1,8 @@
 //! `lock --on-loss stop`: keeps the command and its descendants from outliving the lock.
 //!
-//! After a signal, the lock is held until they have all exited. If renewals fail, they are stopped
-//! on this schedule, which starts when the last acknowledged renewal was sent:
+//! After a signal or a failure of the command, the lock is held until they have all exited. If
+//! renewals fail, they are stopped on this schedule, which starts when the last acknowledged
+//! renewal was sent:
 //!
 //! ```text
 //! sent                       2/3 TTL    9/10 TTL   TTL
@@ -75,7 +76,7 @@ pub(super) async fn run(
 
 /// Returns the command's status once the lock may be released.
 ///
-/// A command that exits by itself may have started a daemon on purpose, which is left running.
+/// A command that succeeds may have started a daemon on purpose, which is left running.
 async fn supervise(
     tree: &mut ProcessTree,
     signals: &mut Signals<'_>,
@@ -94,20 +95,17 @@ async fn supervise(
             _ = signals.next() => {}
         }
     }
-    let has_exited =
-        matches!(command.as_mut().output_mut(), Some(Ok(status)) if !is_from_signal(*status));
+    let has_succeeded =
+        matches!(command.as_mut().output_mut(), Some(Ok(status)) if status.success());
     // A command that handles a signal to the whole group can exit before this process sees it.
-    if interruption.is_some() || !has_exited || timeout(POLL_INTERVAL, signals.next()).await.is_ok()
+    if interruption.is_some()
+        || !has_succeeded
+        || timeout(POLL_INTERVAL, signals.next()).await.is_ok()
     {
         stop_and_wait(tree, grace).await;
     }
     command.as_mut().await;
     command.take_output().expect("the future has completed")
-}
-
-/// A shell exits with 128 plus the number of the signal that ended its last command.
-fn is_from_signal(status: ExitStatus) -> bool {
-    matches!(status.code(), None | Some(129..=192))
 }
 
 /// Stops the tree, and waits for any process that cannot be killed, such as another user's.

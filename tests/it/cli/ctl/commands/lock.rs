@@ -180,9 +180,10 @@ for signal in TERM INT HUP; do run "kill -$signal \$ekctl"; done
 run 'kill -TERM 0'
 run 'kill -KILL $wrapper'
 run 'kill -TERM $wrapper' 'trap "exit 143" TERM; '
+run 'kill -TERM $wrapper' 'trap "exit 1" TERM; '
 run 'kill -TERM 0' 'trap "exit 0" TERM; '"#,
     );
-    assert_eq!(output, "1\nexit 255\n".repeat(5) + "1\nexit 143\n1\nexit 0\n");
+    assert_eq!(output, "1\nexit 255\n".repeat(5) + "1\nexit 143\n1\nexit 1\n1\nexit 0\n");
 }
 
 #[test]

@@ -1,0 +1,77 @@
+//! `del --match`: the pattern, and the conditional deletion of each key that it matches.
+
+use bytes::Bytes;
+use regex::bytes::Regex;
+
+use crate::cmd::Error;
+use crate::cmd::analysis::escape;
+use crate::cmd::ctl::session::Session;
+use crate::cmd::output::warn;
+use crate::ops::edit::{Action, Change, Writer};
+use crate::pb::etcdserverpb::DeleteRangeResponse;
+use crate::pb::mvccpb::KeyValue;
+
+/// The number of changes that are in memory at once. The writer splits them into transactions.
+const BATCH_KEYS: usize = 1024;
+
+/// Compiles the value of `--match`, if the flag is set.
+pub(super) fn pattern(values: &[String]) -> Result<Option<Regex>, Error> {
+    match values {
+        [] => Ok(None),
+        [text] if text.is_empty() => Err(Error::usage("--match must not be empty")),
+        [text] => Regex::new(text).map(Some).map_err(|error| {
+            Error::usage(format!("invalid --match: {error}"))
+                .hint(r"--match takes a regular expression, such as '\.tmp$'")
+        }),
+        _ => Err(Error::usage("--match can be given only once")
+            .hint("separate alternatives with |, as in 'a|b'")),
+    }
+}
+
+/// Copies a pair, so that it does not keep its whole page of the scan in memory.
+pub(super) fn detach(pair: &KeyValue) -> KeyValue {
+    let (key, value) = (Bytes::copy_from_slice(&pair.key), Bytes::copy_from_slice(&pair.value));
+    KeyValue { key, value, ..*pair }
+}
+
+/// Deletes each key that still has its mod revision, and adds the result to `all`. `pairs` must be
+/// sorted by key. Returns the number of skipped keys.
+pub(super) fn delete(
+    pairs: &[KeyValue],
+    prev_kv: bool,
+    all: &mut DeleteRangeResponse,
+    session: &Session,
+) -> Result<u64, Error> {
+    let client = session.client_with_timeout();
+    let mut writer = Writer::new(&client);
+    let mut skipped = 0;
+    for batch in pairs.chunks(BATCH_KEYS) {
+        let changes = batch.iter().map(|pair| Change {
+            action: Action::Delete.into(),
+            key: pair.key.clone(),
+            revision: pair.mod_revision,
+            ..Change::default()
+        });
+        let mut done = |change: Change| match change.action() {
+            Action::Delete => {
+                all.deleted += 1;
+                if prev_kv && let Ok(at) = batch.binary_search_by(|it| it.key.cmp(&change.key)) {
+                    all.prev_kvs.push(batch[at].clone());
+                }
+            }
+            // Another client has deleted the key.
+            Action::Keep => {}
+            action => {
+                skipped += 1;
+                let reason = match action {
+                    Action::TooLarge => "the request would be too large",
+                    _ => "another client changed it",
+                };
+                warn(format_args!("skipped {}: {reason}", escape(&change.key)));
+            }
+        };
+        session.block_on(session.call("KV/Txn", writer.write(changes.collect(), &mut done)))?;
+        all.header.get_or_insert_default().revision = writer.revision();
+    }
+    Ok(skipped)
+}

@@ -1,0 +1,86 @@
+//! Tests of `del` with two keys, and with `--match`.
+
+use super::harness::EmbeddedServer;
+use super::prompts::converse;
+
+const PAIRS: &str = "/app/a.tmp=1 /app/db=2 /app/z.tmp=3 /b.tmp=4";
+const DELETE: &str = "ekctl del --prefix /app/ --match '[.]tmp$'";
+
+#[test]
+fn unconfirmed_range_is_deleted_after_a_warning() {
+    let cluster = EmbeddedServer::with(PAIRS);
+    let warning = r#"Warning: Keys between "/app/a.tmp" and "/app/z.tmp" will be deleted."#;
+    let script = "ekctl grep -l --in keys tmp /app/ | xargs ekctl del";
+    assert_eq!(cluster.exits(script, 0, warning), "2\n");
+    // On a terminal, a range with one key gets no prompt.
+    assert_eq!(converse(&cluster, "ekctl del /b /c", "avoid the delay.", &|| "").1, 0);
+    assert_eq!(cluster.state(), "/app/z.tmp=3");
+}
+
+#[test]
+fn confirmed_range_gets_no_warning() {
+    let cluster = EmbeddedServer::with(PAIRS);
+    assert_eq!(cluster.ok("exec 2>&1; ekctl del a b --range; ekctl del a b --yes"), "0\n0\n");
+    let (screen, code) = converse(&cluster, "ekctl del /a /b", "[y/N] ", &|| "y\n");
+    assert!(code == 0 && !screen.contains("Warning"), "{screen}");
+}
+
+#[test]
+fn match_deletes_only_the_matching_keys_of_the_prefix() {
+    let cluster = EmbeddedServer::with(PAIRS);
+    let listed = cluster.exits(&format!("{DELETE} --dry-run"), 0, "2 keys would be deleted");
+    assert_eq!((&*listed, &*cluster.state()), ("/app/a.tmp\n/app/z.tmp\n", PAIRS));
+    assert_eq!(cluster.ok(&format!("{DELETE} --prev-kv")), "2\n/app/a.tmp\n1\n/app/z.tmp\n3\n");
+    assert_eq!(cluster.ok(DELETE), "0\n");
+    let response = cluster.json("ekctl del --prefix '' --match 'b{1,2}[.]' -w json");
+    assert_eq!(response["header"]["revision"], cluster.revision());
+    assert_eq!(cluster.state(), "/app/db=2");
+}
+
+#[test]
+fn match_narrows_a_kubernetes_selection() {
+    let kept = "/registry/pods/a/db=1 /registry/pods/b/web=1";
+    let cluster = EmbeddedServer::with(&format!("{kept} /registry/pods/a/web=1"));
+    assert_eq!(cluster.ok("ekctl del --namespace a --match web"), "1\n");
+    assert_eq!(cluster.state(), kept);
+}
+
+#[test]
+fn match_spans_many_transactions() {
+    let cluster = EmbeddedServer::with("");
+    cluster.ok("seq -f 'k%g: v' 3000 | ekctl import");
+    assert_eq!(cluster.ok("ekctl del k --prefix --match '[02468]$'"), "1500\n");
+    assert_eq!(cluster.ok("ekctl grep -c --in keys '[13579]$'"), "1500\n");
+}
+
+#[test]
+fn match_skips_keys_that_change_during_the_prompt() {
+    let cluster = EmbeddedServer::with(PAIRS);
+    assert_eq!(converse(&cluster, DELETE, "Delete 2 keys? [y/N] ", &|| "\n").1, 5);
+    assert_eq!(cluster.state(), PAIRS);
+    let (screen, code) = converse(&cluster, DELETE, "[y/N] ", &|| {
+        cluster.ok("ekctl put /app/a.tmp new; ekctl put /app/n.tmp new");
+        "y\n"
+    });
+    assert!(code == 7 && screen.contains("skipped /app/a.tmp"), "{screen}");
+    assert_eq!(cluster.state(), "/app/a.tmp=new /app/db=2 /app/n.tmp=new /b.tmp=4");
+}
+
+#[test]
+fn invalid_match_deletes_nothing() {
+    let cluster = EmbeddedServer::with(PAIRS);
+    for (arguments, message) in [
+        ("/ --prefix --match ''", "must not be empty"),
+        ("/ --prefix --match=", "must not be empty"),
+        ("/ --prefix --match '*.tmp'", "takes a regular expression"),
+        ("/ --prefix --match a --match b", "only once"),
+        ("/ --prefix --match a --if-rev 2", "single key"),
+        ("/ --prefix --from-key --match a", "--from-key"),
+        ("/a /z --match a", "needs one key with --prefix"),
+        ("--prefix --match a", "needs one key with --prefix"),
+    ] {
+        cluster.exits(&format!("ekctl del {arguments}"), 128, message);
+    }
+    cluster.exits(r"printf '\ndel / --prefix --match x\n\n\n' | ekctl txn", 3, "--match");
+    assert_eq!(cluster.state(), PAIRS);
+}
