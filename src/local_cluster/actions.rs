@@ -14,6 +14,7 @@ use super::directory::{self, Seat, Stage};
 use super::error::Error;
 use super::flags;
 use super::member::Member;
+use super::ports::Port;
 use super::process::State;
 use super::status::Status;
 use super::supervisor::{self, Supervisor};
@@ -227,11 +228,12 @@ impl Supervisor {
         if name.is_empty() || name == "fixtures" || !name.bytes().all(is_plain) {
             return Err(Error::InvalidName(name.to_owned()));
         }
+        let port = Port::assigned(self.options.first_port, name)?;
         let listed = self.membership().await.unwrap_or_default();
         let Some(peer_url) = self.relay_added(name, &listed)? else { return Ok(None) };
         let seat =
             Seat { name: name.to_owned(), peer_url, client_port: None, data_dir: name.into() };
-        let member = Member::new(seat, &self.root, &self.options.etcd);
+        let member = Member::new(seat, port, &self.root, &self.options.etcd);
         let member = member.map_err(Error::system("open a port"))?;
         self.store(&member);
         Ok(Some(member))

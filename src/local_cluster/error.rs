@@ -38,6 +38,8 @@ pub(crate) enum Error {
     ForeignData(PathBuf),
     #[error("{} holds a cluster of {found} members, but --size is {wanted}", root.display())]
     SizeDiffers { root: PathBuf, found: usize, wanted: usize },
+    #[error("the client port of {name}, {port}, is unavailable: {source}")]
+    ClientPortTaken { name: String, port: u32, source: io::Error },
     #[error("the peer URL of {name}, {url}, is unavailable: {source}")]
     PeerUrlTaken { name: String, url: String, source: io::Error },
     #[error(transparent)]
@@ -126,6 +128,9 @@ impl Error {
                 quote_path(path)
             ),
             Self::SizeDiffers { .. } => "remove --size, or choose another --data-dir".to_owned(),
+            Self::ClientPortTaken { .. } => {
+                "choose another --port; the members use consecutive ports".to_owned()
+            }
             Self::PeerUrlTaken { .. } => {
                 "the membership records this URL, so stop the program that uses its port".to_owned()
             }

@@ -14,6 +14,7 @@ use super::data::has_data;
 use super::directory::{Directory, Layout, Stage};
 use super::error::Error;
 use super::member::Member;
+use super::ports::Port;
 use super::status::Status;
 use super::supervisor::{self, Options, Supervisor};
 use super::watchdog::Watchdog;
@@ -88,8 +89,12 @@ async fn launch(
     relays: Vec<TcpListener>,
 ) -> Result<Status, Error> {
     let membership = [format!("--initial-cluster={}", layout.initial_cluster())];
-    for (seat, relay) in layout.members.into_iter().zip(relays) {
-        let member = Member::new(seat, &supervisor.root, &supervisor.options.etcd);
+    // Reserve these first, so that the kernel does not hand them out as free ports.
+    let first_port = supervisor.options.first_port;
+    let ports = layout.members.iter().map(|seat| Port::assigned(first_port, &seat.name));
+    let ports = ports.collect::<Result<Vec<_>, _>>()?;
+    for ((seat, relay), port) in layout.members.into_iter().zip(relays).zip(ports) {
+        let member = Member::new(seat, port, &supervisor.root, &supervisor.options.etcd);
         let member = member.map_err(Error::system("open a port"))?;
         supervisor.store(&member);
         supervisor.start_relay(&member.name, relay)?;

@@ -37,9 +37,14 @@ pub(super) struct Member {
 }
 
 impl Member {
-    pub(super) fn new(seat: Seat, root: &Path, etcd: &Etcd) -> io::Result<Self> {
+    pub(super) fn new(
+        seat: Seat,
+        assigned: Option<Port>,
+        root: &Path,
+        etcd: &Etcd,
+    ) -> io::Result<Self> {
         Ok(Self {
-            client_port: Port::reserve(seat.client_port)?.into(),
+            client_port: assigned.map_or_else(|| Port::reserve(seat.client_port), Ok)?.into(),
             peer_port: Port::reserve(None)?.into(),
             metrics_port: Port::reserve(None)?.into(),
             data_dir: root.join(seat.data_dir),

@@ -6,6 +6,8 @@ use std::ops::Range;
 
 use tokio::net::TcpSocket;
 
+use super::error::Error;
+
 /// Peer ports are part of the stored membership, so a later run needs the same ones. Ports below
 /// the ephemeral range are not taken by outgoing connections in the meantime.
 const PEER_PORTS: Range<u16> = 20_000..30_000;
@@ -25,14 +27,26 @@ pub(super) struct Port {
 impl Port {
     /// Reserves `preferred` if it is free, and otherwise any port.
     pub(super) fn reserve(preferred: Option<u16>) -> io::Result<Self> {
-        let bind = |number| {
-            let socket = TcpSocket::new_v4()?;
-            socket.set_reuseaddr(true)?;
-            socket.bind(loopback(number))?;
-            let number = socket.local_addr()?.port();
-            Ok(Self { number, _reservation: cfg!(target_os = "linux").then_some(socket) })
-        };
-        bind(preferred.unwrap_or(0)).or_else(|_: io::Error| bind(0))
+        Self::exactly(preferred.unwrap_or(0)).or_else(|_| Self::exactly(0))
+    }
+
+    /// Reserves the client port that `--port` assigns: `first + N` for the member `mN`. Returns `None`
+    /// without that flag, or for a member with another name.
+    pub(super) fn assigned(first: Option<u16>, name: &str) -> Result<Option<Self>, Error> {
+        let index = name.strip_prefix('m').and_then(|digits| digits.parse::<u16>().ok());
+        let Some((first, index)) = first.zip(index) else { return Ok(None) };
+        let port = u32::from(first) + u32::from(index);
+        let number = u16::try_from(port).map_err(|_| io::Error::other("the highest port is 65535"));
+        let unavailable = |source| Error::ClientPortTaken { name: name.to_owned(), port, source };
+        number.and_then(Self::exactly).map(Some).map_err(unavailable)
+    }
+
+    fn exactly(number: u16) -> io::Result<Self> {
+        let socket = TcpSocket::new_v4()?;
+        socket.set_reuseaddr(true)?;
+        socket.bind(loopback(number))?;
+        let number = socket.local_addr()?.port();
+        Ok(Self { number, _reservation: cfg!(target_os = "linux").then_some(socket) })
     }
 }
 

@@ -37,6 +37,8 @@ const MAX_PORT_ATTEMPTS: usize = 5;
 pub(crate) struct Options {
     pub(crate) etcd: Etcd,
     pub(crate) flags: Vec<String>,
+    /// The client port of `m0`, if the user chose it.
+    pub(crate) first_port: Option<u16>,
     /// The certificates, if clients must use mutual TLS.
     pub(crate) tls: Option<MutualTlsFiles>,
     /// The inherited variables that etcd must not see.
@@ -168,7 +170,8 @@ impl Supervisor {
             if !lost_port || attempt == MAX_PORT_ATTEMPTS {
                 return Err(process.exit_error(&member.name));
             }
-            member.change_ports(has_run).map_err(Error::system("open a port"))?;
+            let keep_client_port = has_run || self.options.first_port.is_some();
+            member.change_ports(keep_client_port).map_err(Error::system("open a port"))?;
             attempt += 1;
         }
     }

@@ -358,3 +358,18 @@ fn leader_stops_while_another_member_is_isolated() {
         ekd cluster heal leader"#;
     User::new(&etcd).in_cluster("", script).exits(1).warns("named earlier has that fault");
 }
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn port_sets_consecutive_client_ports() {
+    let bind = |port: u16| TcpListener::bind(("127.0.0.1", port));
+    // These ports are below those of the relays, and those that the kernel assigns.
+    let port = (19_000..19_900).find(|port| bind(*port).and(bind(port + 1)).is_ok()).unwrap();
+    let flags = format!("--size 2 --port {port}");
+    let etcd = etcd::newest();
+    let user = User::new(&etcd);
+    let endpoints = user.in_cluster(&flags, "on m1 put k v; echo $ETCDCTL_ENDPOINTS").ok();
+    assert_eq!(endpoints, format!("OK\nhttp://127.0.0.1:{port},http://127.0.0.1:{}\n", port + 1));
+    let _taken = bind(port + 1).unwrap();
+    user.in_cluster(&flags, "true").exits(1).warns("the client port of m1");
+}

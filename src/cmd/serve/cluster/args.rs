@@ -19,6 +19,7 @@ const SIZES: RangeInclusive<usize> = 1..=9;
 #[derive(Debug, Default)]
 pub(super) struct RunArgs<'a> {
     pub(super) size: Option<usize>,
+    pub(super) port: Option<u16>,
     pub(super) etcd: Option<PathBuf>,
     /// The flags that `ekd` has too.
     pub(super) values: Values,
@@ -47,6 +48,14 @@ pub(in crate::cmd::serve) fn main(args: &[OsString]) -> Exit {
         Ok(Invocation::Help { long: false }) => print(help::command().render_help()),
         Err(error) => usage_error(&format!("{error}\n\nSee `ekd cluster --help`.")),
     }
+}
+
+/// As in `ekd`, port 0 selects free ports.
+fn port(text: &str) -> Result<Option<u16>, String> {
+    let port: u16 = text
+        .parse()
+        .map_err(|_| format!("--port must be a number from 0 to 65535, found {text:?}"))?;
+    Ok((port != 0).then_some(port))
 }
 
 fn parse(args: &[OsString]) -> Result<Invocation<'_>, String> {
@@ -83,6 +92,7 @@ fn parse(args: &[OsString]) -> Result<Invocation<'_>, String> {
         };
         match name {
             "size" => run.size = Some(size(value()?)?),
+            "port" => run.port = port(value()?)?,
             "etcd" => run.etcd = Some(value()?.into()),
             _ if SHARED_FLAGS.iter().any(|(shared, _)| *shared == name) => {
                 // An unset shell variable must not turn into an empty or temporary cluster.

@@ -21,7 +21,7 @@ pub(super) const SHARED_FLAGS: [(&str, Option<&str>); 10] = [
 
 const ABOUT: &str = "Run a cluster of real etcd processes on this machine
 
-The members are named m0, m1 and so on, and use free loopback ports. ekd stays in the foreground \
+The members are named m0, m1 and so on, and use loopback ports. ekd stays in the foreground \
 until it gets a signal or the command exits. No member outlives it. Any flag that is not listed \
 here is passed to every member.
 
@@ -59,6 +59,7 @@ pub(in crate::cmd::serve) fn command() -> Command {
         )
     });
     let size = Arg::new("size").long("size").value_name("N");
+    let port = Arg::new("port").long("port").value_name("PORT");
     let command = Arg::new("command").value_name("COMMAND").last(true).num_args(1..);
     described("cluster", ABOUT)
         .override_usage(
@@ -67,6 +68,7 @@ pub(in crate::cmd::serve) fn command() -> Command {
         )
         .after_help(EXAMPLES)
         .arg(size.help("Number of members, from 1 to 9 [default: 3]"))
+        .arg(port.help("Client port of m0; m1 gets the next one, and so on [default: free ports]"))
         .arg(etcd().help("The etcd program, of version 3.4 to 3.7 [default: etcd in PATH]"))
         .args(shared)
         .arg(command.help("Program to run while the cluster is up, and its arguments"))

@@ -112,7 +112,14 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
     }
     let credentials = Credentials::for_cluster(directory.root(), tls.as_ref(), password);
     let version = etcd.version.to_string();
-    let options = Options { etcd, flags: args.etcd_flags, tls, hidden_variables, report };
+    let options = Options {
+        etcd,
+        flags: args.etcd_flags,
+        first_port: args.port,
+        tls,
+        hidden_variables,
+        report,
+    };
     let (_cluster, status) =
         Cluster::start(directory, options, socket, Arc::clone(&watchdog), data_dir.is_some())?;
     drop(startup);

@@ -87,6 +87,8 @@ fn invalid_arguments_are_explained() {
     run(&dir, "cp -R $FIXTURES/data-3.5 old; mkdir -p other/m1").ok();
     for (arguments, code, message) in [
         ("--size 0", 2, "--size must be a number from 1 to 9"),
+        ("--port 70000", 2, "--port must be a number"),
+        ("--etcd ./etcd --port 65535", 1, "the client port of m1, 65536, is unavailable"),
         ("--from ''", 2, "--from needs a value"),
         ("--", 2, "missing command"),
         ("stauts", 2, "did you mean `status`?"),
