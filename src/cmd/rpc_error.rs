@@ -89,7 +89,10 @@ pub(super) fn hint(error: &client::Error) -> Option<&'static str> {
     let text = error.status().map(|status| status.message.as_str()).unwrap_or_default();
     match text {
         errors::USER_EMPTY => {
-            return Some("authentication is enabled; pass --user NAME or a client certificate");
+            return Some(
+                "authentication is enabled; pass --user NAME or a client certificate \
+                 (for a backup whose password you lack, see `ekutl auth reset-root`)",
+            );
         }
         errors::NO_SPACE => {
             return Some(

@@ -4,11 +4,12 @@ use std::ffi::OsStr;
 use std::io::{self, Write};
 use std::path::Path;
 
-use super::escape;
-use crate::cmd::Output;
+use super::{RangeArgs, escape};
 use crate::cmd::output::{stderr, write_hint, write_stderr_line};
+use crate::cmd::{Error, Output};
 use crate::diagnostic::Diagnostic;
 use crate::inspect::{GetRequest, Keys, SortBy};
+use crate::shell::quote_path;
 
 /// Warns if a range end names a file or a data directory. Other directories, such as `/etc`, are
 /// plausible keys.
@@ -33,9 +34,30 @@ pub(crate) fn partial_sort(request: &GetRequest) {
     }
 }
 
-/// Explains the empty result for a single key, or else for a range.
-pub(crate) fn not_found(key: Option<&[u8]>) {
-    let Some(key) = key.map(escape) else { return super::note("note: no keys match") };
+/// Adds a hint to the error for a missing key, if the flags ask for a range.
+pub(crate) fn missing_key(error: Error, range: &RangeArgs) -> Error {
+    if range.prefix || range.from_key {
+        error.hint("to get all keys, pass '' as the key")
+    } else {
+        error
+    }
+}
+
+/// Explains an empty result. `key` is the single key, or else the start of the range.
+pub(crate) fn not_found(key: &[u8], is_single: bool) {
+    if let Some(star) = key.iter().position(|byte| *byte == b'*') {
+        super::note("note: no keys match, and * is not a wildcard");
+        return match str::from_utf8(&key[..star]) {
+            Ok(prefix) if star + 1 == key.len() => {
+                write_hint(format_args!("use `get {} --prefix`", quote_path(Path::new(prefix))))
+            }
+            _ => write_hint("`grep --in keys REGEX` finds keys by a pattern"),
+        };
+    }
+    if !is_single {
+        return super::note("note: no keys match");
+    }
+    let key = escape(key);
     let _ = writeln!(
         stderr(),
         "note: key {key} not found; add --prefix for the keys that start with it"

@@ -117,6 +117,10 @@ impl GrepFlags {
         ))
     }
 
+    pub(crate) fn arguments(&self) -> &[OsString] {
+        &self.args
+    }
+
     fn searches_only(&self, part: &str) -> bool {
         self.part.as_deref() == Some(part)
     }

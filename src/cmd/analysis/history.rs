@@ -31,6 +31,10 @@ pub(crate) struct HistoryFlags {
 }
 
 impl HistoryFlags {
+    pub(crate) fn arguments(&self) -> &[OsString] {
+        &self.args
+    }
+
     /// Also returns the `inputs` files from the arguments.
     pub(crate) fn selector(&self, inputs: usize) -> Result<(Selector, Vec<OsString>), Diagnostic> {
         if self.keys.is_set() || self.args.len() == inputs + 1 {

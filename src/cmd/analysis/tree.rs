@@ -46,6 +46,10 @@ impl TreeFlags {
         Ok(self.keys.parse(&self.args, inputs, Positional::Prefix)?)
     }
 
+    pub(crate) fn arguments(&self) -> &[OsString] {
+        &self.args
+    }
+
     pub(crate) fn revision(&self) -> i64 {
         self.rev.max(0)
     }
@@ -60,6 +64,7 @@ impl TreeFlags {
             _ => Vec::new(),
         };
         let depth = if self.depth == 0 { usize::MAX } else { self.depth };
+        let delimiter = self.delimiter.as_bytes();
         let mut root = KeyTree::default();
         let progress = Progress::start(Mode::Native, "reading keys");
         let coverage = Coverage::new(selector);
@@ -68,7 +73,10 @@ impl TreeFlags {
         {
             let key = pair?.key;
             coverage.add(&key);
-            root.add(key.get(name.len()..).unwrap_or_default(), self.delimiter.as_bytes(), depth);
+            let rest = key.get(name.len()..).unwrap_or_default();
+            // The delimiter that completes the prefix is not a level: `/app` lists as deep as `/app/`.
+            let completes_prefix = rest.starts_with(delimiter) && !name.ends_with(delimiter);
+            root.add(rest, delimiter, depth.saturating_add(completes_prefix.into()));
         }
         drop(progress);
         coverage.warn();

@@ -8,7 +8,7 @@ use std::process::ExitCode;
 use super::error::Error;
 use super::log::{self, Log, LogError};
 use super::process::{self, Ended, Plan};
-use super::settings::Settings;
+use super::settings::{NO_ADVERTISED_URL, Settings};
 use super::{cluster, file_limit, help, load, parent, signals};
 use crate::cmd::compat::go_error;
 use crate::cmd::{Exit, Mode, Output, completion};
@@ -69,7 +69,12 @@ fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
         Parsed::Stray(arg) => return Err(reject(super::error::stray_argument(&arg))),
     };
     let mut values = load::load(values, command.is_some()).map_err(reject)?;
-    let settings = Settings::new(&mut values).map_err(reject)?;
+    let settings = Settings::new(&mut values).map_err(|error| {
+        // Programs match on the message in a JSON log.
+        let hint = (!as_etcd && Log::early().is_plain_text() && error == NO_ADVERTISED_URL)
+            .then_some("set it to the URL that clients use, or replace both flags with --port");
+        reject(Diagnostic::new(error).hints(hint).to_string())
+    })?;
     let log = Log::new(&values, as_etcd).map_err(|error| match error {
         LogError::Level(_) => usage_error(&error.to_string()),
         LogError::Other(text) => reject(text),

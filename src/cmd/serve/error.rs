@@ -98,7 +98,8 @@ impl Error {
     fn hint(&self) -> Option<String> {
         match self {
             Self::Bind { source, .. } if source.kind() == io::ErrorKind::AddrInUse => Some(
-                "stop the other server, or choose another address with --port or --listen-client-urls"
+                "stop the other server, or choose another address with --port or --listen-client-urls; \
+                 a second server also needs --ephemeral or its own --data-dir"
                     .to_owned(),
             ),
             Self::TempDir(_) => Some("set TMPDIR to a writable directory".to_owned()),

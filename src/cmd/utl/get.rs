@@ -4,10 +4,10 @@ mod print;
 
 use std::ffi::OsString;
 use std::io::Write;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use super::Context;
-use super::analysis::SourceArgs;
+use super::analysis::{SourceArgs, explain_order};
 use crate::analysis::Selector;
 use crate::analysis::seed::Verify;
 use crate::cmd::analysis::{
@@ -16,7 +16,7 @@ use crate::cmd::analysis::{
 use crate::cmd::compat::cobra;
 use crate::cmd::offline::{KeyInput, Purpose, Source};
 use crate::cmd::utl::cli::reader_timeout;
-use crate::cmd::{Error, ErrorKind, Exit, formats};
+use crate::cmd::{Error, Exit, formats};
 use crate::inspect::{self, Database, GetRequest, Keys};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::ResponseHeader;
@@ -94,12 +94,7 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
         true => context.reader.database(file).map(KeyInput::Database),
         false => KeyInput::open(file, verify, &context.reader),
     };
-    let input = input.map_err(|failure| match failure {
-        _ if *failure.kind() == ErrorKind::NoInput && Path::new(&args.args[0]).exists() => {
-            failure.hint("the file is the last argument: `ekutl get KEY FILE`")
-        }
-        failure => failure,
-    })?;
+    let input = input.map_err(|failure| explain_order(failure, &args.args, "get KEY"))?;
     let path = match input {
         KeyInput::Database(path) => path,
         file => {
@@ -162,7 +157,8 @@ fn request(args: &GetArgs) -> Result<(GetRequest, &OsString), Error> {
     let Some((file, keys)) =
         args.args.split_last().filter(|(_, keys)| !keys.is_empty() || args.objects.is_set())
     else {
-        return bad("get command needs a key, an optional range_end, and a file or data directory");
+        let text = "get command needs a key, an optional range_end, and a file or data directory";
+        return Err(get_hints::missing_key(Error::usage(text), &args.range));
     };
     let request = args.range.request(keys)?;
     if keys.len() > 2 {

@@ -35,6 +35,12 @@ pub(super) fn converse(
 }
 
 #[test]
+fn lone_listen_url_gets_a_hint_on_a_terminal() {
+    let script = "ekd --listen-client-urls http://127.0.0.1:0";
+    assert_eq!(converse(&EmbeddedServer::with(""), script, "both flags with --port", &|| "").1, 1);
+}
+
+#[test]
 fn prompt_names_the_context_the_range_and_the_keys() {
     let pairs = "/app/1=x /app/2=x /app/3=x /app/4=x /apple=x /apps=x";
     let cluster = EmbeddedServer::with(pairs);

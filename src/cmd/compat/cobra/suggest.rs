@@ -51,6 +51,9 @@ const FLAG_SYNONYMS: &[(&str, &[&str])] = &[
     ("insecure-skip-tls-verify", &["insecure"]),
 ];
 
+/// Guesses at the command that prints the WAL, which is a separate program.
+const WAL_COMMANDS: [&str; 3] = ["wal", "dump-wal", "dump-logs"];
+
 /// These only print a pointer to `ekutl`.
 const MOVED: [&str; 2] = ["ekctl snapshot status", "ekctl snapshot restore"];
 
@@ -68,6 +71,9 @@ impl<'c> Grammar<'c> {
             if let Some((name, other)) = self.in_sibling(path) {
                 found.extend(search(&other, &name, 2, &is_synonym));
             }
+        }
+        if path.len() == 1 && WAL_COMMANDS.contains(&typed) {
+            found.push("ek-dump-logs".to_owned());
         }
         found
     }

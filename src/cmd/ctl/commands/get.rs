@@ -77,9 +77,10 @@ pub(crate) fn serializable(consistency: &str, shown: &str) -> Result<bool, Error
 impl GetArgs {
     pub(crate) fn request(&self) -> Result<RangeRequest, Error> {
         if self.args.is_empty() && !self.objects.is_set() {
-            return Err(Error::usage(
+            let error = Error::usage(
                 "get command needs one argument as key and an optional argument as range_end",
-            ));
+            );
+            return Err(get_hints::missing_key(error, &self.range));
         }
         let request = self.range.request(&self.args)?;
         let serializable = serializable(&self.consistency, &self.consistency)?;
@@ -141,7 +142,8 @@ impl GetArgs {
     fn note_empty(&self, context: &Context) {
         if context.behavior.warns && context.out.is_terminal() {
             let is_single = self.args.len() == 1 && !self.range.prefix && !self.range.from_key;
-            get_hints::not_found(is_single.then(|| self.args[0].as_encoded_bytes()));
+            let key = self.args.first().map_or(&[][..], |key| key.as_encoded_bytes());
+            get_hints::not_found(key, is_single);
         }
     }
 }

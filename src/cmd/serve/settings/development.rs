@@ -1,6 +1,7 @@
 //! The rules of the flags for development and tests.
 
 use super::listeners::Listener;
+use crate::diagnostic::Diagnostic;
 use crate::server::{Address, ListenerKind};
 use crate::server_config::Values;
 
@@ -32,7 +33,10 @@ pub(crate) fn check(values: &Values, listeners: &[Listener]) -> Result<(), Strin
     if seed || values.boolean("auto-auth") {
         let flag = if seed { "--seed" } else { "--auto-auth" };
         if from {
-            return Err(format!("{flag} applies only to a new store; remove it or --from"));
+            let text = format!("{flag} applies only to a new store; remove it or --from");
+            let hint = "if you lack the backup's password, start from the copy that \
+                        `ekutl auth reset-root BACKUP --out FILE` writes";
+            return Err(Diagnostic::new(text).hints((!seed).then_some(hint)).to_string());
         }
         if values.path("wal-dir").is_some() {
             return Err(format!("{flag} needs the WAL in the data directory; remove --wal-dir"));

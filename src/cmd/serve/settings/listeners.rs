@@ -59,12 +59,14 @@ pub(super) fn listeners(values: &Values) -> Result<Vec<Listener>, String> {
     Ok(listeners)
 }
 
+/// etcd's message, which scripts match on.
+pub(crate) const NO_ADVERTISED_URL: &str =
+    "--advertise-client-urls is required when --listen-client-urls is set explicitly";
+
 fn client_urls(values: &Values) -> Result<Vec<String>, &'static str> {
     let explicit = values.is_set("listen-client-urls");
     if explicit && !values.is_set("advertise-client-urls") && !values.for_command {
-        return Err(
-            "--advertise-client-urls is required when --listen-client-urls is set explicitly",
-        );
+        return Err(NO_ADVERTISED_URL);
     }
     if !values.is_set("port") {
         return Ok(values.list("listen-client-urls"));

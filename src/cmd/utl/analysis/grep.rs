@@ -1,6 +1,6 @@
 //! `grep`: searches the keys and values of a database.
 
-use super::source::{SourceArgs, native_output};
+use super::source::{SourceArgs, explain_order, native_output};
 use crate::cmd::analysis::{GrepFlags, SummaryFormat};
 use crate::cmd::offline::Purpose;
 use crate::cmd::utl::Context;
@@ -24,7 +24,8 @@ fn search(args: &GrepArgs, context: &mut Context) -> Result<Exit, Error> {
     let [input] = &files[..] else {
         return Err(Error::new("grep takes a pattern and a file or data directory"));
     };
-    let input = args.source.input(input, context)?;
+    let explain = |failure| explain_order(failure, args.flags.arguments(), "grep PATTERN");
+    let input = args.source.input(input, context).map_err(explain)?;
     args.source.read(&input, grep.revision, Purpose::Complete, context, |keys, context| {
         Ok(grep.run(keys.source(), format, &mut context.out)?)
     })

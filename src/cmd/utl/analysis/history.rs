@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::deleted::FROM_WAL_HINT;
-use super::source::{SourceArgs, native_output, one_input};
+use super::source::{SourceArgs, explain_order, native_output, one_input};
 use super::who::WhoFinder;
 use crate::analysis::{KeyHistory, Selector, Source};
 use crate::backup::WriteTimes;
@@ -46,7 +46,9 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
         args.flags.style(&selector, &context.write_out, &output, true).map(|style| (style, None))
     }
     .map_err(Error::usage)?;
-    let KeyInput::Database(path) = args.source.input(one_input("history", &files)?, context)?
+    let explain = |failure| explain_order(failure, args.flags.arguments(), "history KEY");
+    let KeyInput::Database(path) =
+        args.source.input(one_input("history", &files)?, context).map_err(explain)?
     else {
         return Err(
             Error::new("a key file has no history").hint("use a snapshot or a data directory")

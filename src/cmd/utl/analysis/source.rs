@@ -4,11 +4,11 @@ use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
 
 use crate::analysis::seed::Verify;
-use crate::cmd::Error;
 use crate::cmd::analysis::ChecksumArgs;
 use crate::cmd::offline::{KeyInput, Purpose, Source, StoredKeys};
 use crate::cmd::output::{Format, OutputOptions};
 use crate::cmd::utl::Context;
+use crate::cmd::{Error, ErrorKind};
 use crate::inspect::analysis::Rows;
 
 #[derive(Debug, clap::Args)]
@@ -90,6 +90,14 @@ pub(in crate::cmd::utl) fn one_input<'a>(
         [input] => Ok(input),
         _ => Err(Error::usage(format!("{command} takes one snapshot, database or data directory"))),
     }
+}
+
+/// Adds a hint if the input is missing, but the first argument exists as a path.
+pub(in crate::cmd::utl) fn explain_order(failure: Error, args: &[OsString], usage: &str) -> Error {
+    let is_swapped = *failure.kind() == ErrorKind::NoInput
+        && matches!(args, [first, _, ..] if Path::new(first).exists());
+    failure
+        .hints(is_swapped.then(|| format!("the file is the last argument: `ekutl {usage} FILE`")))
 }
 
 /// Returns the format that `--write-out` names, including those that etcdutl lacks.

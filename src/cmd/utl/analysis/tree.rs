@@ -1,6 +1,6 @@
 //! `tree`: shows the keys of a database as a directory tree.
 
-use super::source::{SourceArgs, native_output, one_input};
+use super::source::{SourceArgs, explain_order, native_output, one_input};
 use crate::cmd::analysis::{Tree, TreeFlags};
 use crate::cmd::offline::Purpose;
 use crate::cmd::utl::Context;
@@ -18,7 +18,8 @@ pub(super) fn run(args: &TreeArgs, context: &mut Context) -> Result<Exit, Error>
     let (selector, files) = args.flags.selector(1).map_err(Error::usage)?;
     let output = native_output(context)?;
     output.allows::<Tree>()?;
-    let input = args.source.input(one_input("tree", &files)?, context)?;
+    let explain = |failure| explain_order(failure, args.flags.arguments(), "tree PREFIX");
+    let input = args.source.input(one_input("tree", &files)?, context).map_err(explain)?;
     let revision = args.flags.revision();
     let tree = args.source.read(&input, revision, Purpose::Inspect, context, |keys, _| {
         Ok(args.flags.read(keys.source(), &selector)?)

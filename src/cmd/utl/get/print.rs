@@ -170,10 +170,8 @@ impl Printer {
             return Ok(found.count > 0);
         }
         if self.terminal && found.count == 0 {
-            get_hints::not_found(match &request.keys {
-                Keys::One(key) => Some(key),
-                _ => None,
-            });
+            let (Keys::One(key) | Keys::Range(key, _) | Keys::From(key)) = &request.keys;
+            get_hints::not_found(key, matches!(request.keys, Keys::One(_)));
         }
         let mut has_keys = false;
         let mut writer = RangeWriter::begin(self.output, Some(&header), out)?;

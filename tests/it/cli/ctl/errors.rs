@@ -232,7 +232,7 @@ async fn each_cause_has_its_message_in_both_modes() {
         (
             "put k v --endpoints=EP",
             nobody.endpoint(),
-            "Error: EP: etcdserver: user name is empty\nhint: authentication is enabled; pass --user NAME or a client certificate",
+            "Error: EP: etcdserver: user name is empty\nhint: authentication is enabled; pass --user NAME or a client certificate (for a backup whose password you lack, see `ekutl auth reset-root`)",
             1,
             "Error: etcdserver: user name is empty",
             1,

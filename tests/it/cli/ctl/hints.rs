@@ -29,6 +29,13 @@ fn common_mistakes_get_advice() {
             "ekctl lock job --ttl 3 -- sh -c 'ekctl lease revoke ${ETCD_LOCK_KEY#*/}; until grep -q hint log; do sleep 0.1; done' 2>log; cat log >&2",
             "hint: use --on-loss stop",
         ),
+        ("ekctl get --prefix --keys-only", "pass '' as the key"),
+        ("ekutl get --prefix a.db", "pass '' as the key"),
+        ("touch a.db; ekutl tree a.db /absent/", "`ekutl tree PREFIX FILE`"),
+        ("touch a.db; ekutl grep a.db text", "`ekutl grep PATTERN FILE`"),
+        ("touch a.db; ekutl history a.db key", "`ekutl history KEY FILE`"),
+        ("ekd --from a.db --auto-auth", "ekutl auth reset-root"),
+        ("ekd run --port $EKD_PORT -- true", "also needs --ephemeral"),
         ("ekctl lock list true", "run `ekctl lock ls`"),
         ("ekctl --endpoints unix:none --user a:b doctor", "a password login needs a quorum"),
     ] {

@@ -16,6 +16,7 @@ fn mistakes_name_the_right_spelling() {
         ("ekctl member rm a", 1, "\tekctl member remove\n"),
         ("ekctl member lsit", 1, "\tlist\n"),
         ("ekutl restore", 1, "\tekutl snapshot restore\n"),
+        ("ekutl wal", 1, "\tek-dump-logs\n"),
         ("ekutl status", 1, "\tekutl snapshot status\n"),
         ("ekutl snapshot save x", 1, "\tekctl snapshot save\n"),
         ("ek-dump-db ls", 1, "\tek-dump-db list-bucket\n"),

@@ -5,6 +5,7 @@ use etcdkit::pb::etcdserverpb::*;
 use crate::cli::ctl::harness::{call, outcome};
 use crate::support::fake_server::{Exchange, FakeServer};
 use crate::support::responses::{header, pair};
+use crate::support::shell::bash;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn keys_are_grouped_by_delimiter() {
@@ -22,4 +23,12 @@ async fn keys_are_grouped_by_delimiter() {
     ] {
         assert_eq!(call("ekctl", &fake, args, "").await, outcome(tree, "", 0));
     }
+}
+
+#[test]
+fn delimiter_after_the_prefix_is_not_a_level() {
+    let script = "echo '{/app/db/host: x, /app/port: x, /apps/a: x}' >keys.yaml
+        ekd run --seed keys.yaml -- ekctl tree /app --depth 1";
+    let tree = bash(tempfile::tempdir().unwrap().path(), script);
+    assert_eq!(tree, "/app\n├── /\n│   ├── db/\n│   └── port\n└── s/\n");
 }
