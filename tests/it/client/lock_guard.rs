@@ -68,6 +68,20 @@ async fn release_is_retried() {
     wait_for_queue(session.client(), 0).await;
 }
 
+#[test]
+fn guard_can_be_dropped_outside_its_runtime() {
+    let server = Server::start().unwrap();
+    let runtime = tokio::runtime::Runtime::new().unwrap();
+    let session = runtime.block_on(async { Session::new(&server.client(), TTL).await.unwrap() });
+    drop(runtime.block_on(LockGuard::acquire(&session, b"job")).unwrap());
+    runtime.block_on(wait_for_queue(session.client(), 0));
+
+    let lock = runtime.block_on(LockGuard::acquire(&session, b"job")).unwrap();
+    drop(runtime);
+    // This cannot release the lock, but it must not panic.
+    drop(lock);
+}
+
 /// Drops `future` if it is still pending after `polls` polls.
 async fn cancel_after<T>(mut polls: usize, future: impl Future<Output = T>) -> Option<T> {
     let mut future = pin!(future);

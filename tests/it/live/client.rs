@@ -7,8 +7,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use etcdkit::client::{
-    Commit, Election, Error, Identity, Isolation, KeepAliveError, Mutex, Observer, Outcome,
-    RecipeError, Session, Stm, Syncer, WatchError, Watcher, leader, transact,
+    Commit, Election, Error, Identity, Isolation, KeepAliveError, LockGuard, Mutex, Observer,
+    Outcome, RecipeError, Session, Stm, Syncer, WatchError, Watcher, leader, transact,
 };
 use etcdkit::pb::etcdserverpb::*;
 use rustix::process::Signal;
@@ -349,6 +349,30 @@ async fn mutex_and_etcdctl_lock_exclude_each_other() {
     assert!(another.revision() > ours.revision());
     another.unlock().await.unwrap();
     session.close().await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+async fn lock_guard_and_etcdctl_lock_exclude_each_other() {
+    for (version, binary) in etcd::servers() {
+        let cluster = Cluster::start(&binary, 1, &[]).await;
+        let client = cluster.client().within(Duration::from_secs(20));
+        let session = Session::new(&client, 3600).await.unwrap();
+        let first = LockGuard::acquire(&session, b"lock").await.unwrap();
+        let log = cluster.directory().join("holders");
+        let job = ["lock", "lock", "--", "sh", "-c", "echo etcdctl >>\"$0\""];
+        let mut theirs = etcdctl(&binary, &cluster, &job).arg(&log).spawn().unwrap();
+        let queue = || RangeRequest::prefix("lock/");
+        until("both queue", async || client.range(queue()).await.unwrap().count == 2).await;
+        let second = tokio::spawn(async move { LockGuard::acquire(&session, b"lock").await });
+        until("all queue", async || client.range(queue()).await.unwrap().count == 3).await;
+        std::fs::write(&log, "guard\n").unwrap();
+        drop(first);
+        let second = second.await.unwrap().unwrap();
+        assert_eq!(std::fs::read_to_string(&log).unwrap(), "guard\netcdctl\n", "etcd {version}");
+        assert!(theirs.wait().unwrap().success());
+        second.unlock().await.unwrap();
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
