@@ -76,6 +76,8 @@ fn invalid_match_deletes_nothing() {
         ("/ --prefix --match a --match b", "only once"),
         ("/ --prefix --match a --if-rev 2", "single key"),
         ("/ --prefix --from-key --match a", "--from-key"),
+        ("/app/ --match a", "the keys that start with this key"),
+        ("/app/ --prefix --match a.tmp z.tmp", "quote the pattern"),
         ("/a /z --match a", "needs one key with --prefix"),
         ("--prefix --match a", "needs one key with --prefix"),
     ] {

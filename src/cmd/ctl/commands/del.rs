@@ -123,8 +123,12 @@ impl DelArgs {
             return Ok(None);
         }
         let ([prefix], true) = (&self.args[..], self.prefix) else {
-            return Err(Error::usage("--match needs one key with --prefix")
-                .hint("to match against all keys, pass --prefix ''"));
+            let hint = match self.args.len() {
+                0 => "name a prefix, as in --prefix /app/; --prefix '' selects all keys",
+                1 => "use --prefix to match against the keys that start with this key",
+                _ => "pass one prefix, and quote the pattern so that the shell does not expand it",
+            };
+            return Err(Error::usage("--match needs one key with --prefix").hint(hint));
         };
         let range = self.request_without_delay()?;
         let root =
