@@ -299,6 +299,7 @@ pub(super) static MESSAGES: &[(&str, Meaning)] = {
     ("Running http and grpc server on single port", Harmless("HTTP and gRPC on one port")),
     ("setting up serving from embedded etcd failed", Harmless("listeners closed by a stop")),
     ("failed to update storage version", HarmlessIf("missing term information", "no storage version on a new member")),
+    ("Failed to detect schema version", HarmlessIf("missing term information", "no storage version on a new member")),
     ("[WARNING] Deprecated '--logger=capnslog'", Harmless("the deprecated log format")),
     ]
 };

@@ -2,7 +2,7 @@
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{ChildStdout, Command, Stdio};
 
 use super::{load, unit};
 use crate::cmd::workload::{CONTAINER_HINT, read_logs};
@@ -129,6 +129,17 @@ fn read_file(file: &Path, reader: &mut LogReader) -> Result<(), String> {
 
 /// Returns a name for the journal of `unit`.
 fn read_journal(unit: &str, root: &Root, reader: &mut LogReader) -> Result<String, String> {
+    with_journal(unit, root, |name, output| {
+        reader.read(name, output);
+    })
+}
+
+/// Passes a name for the journal of `unit` and its text to `read`, and returns that name.
+pub(super) fn with_journal(
+    unit: &str,
+    root: &Root,
+    read: impl FnOnce(&str, ChildStdout),
+) -> Result<String, String> {
     let mut command = Command::new("journalctl");
     command.args(["--no-pager", "--quiet", "--all", "--output=short-iso-precise"]);
     command.arg(format!("--lines={MAX_LOG_LINES}"));
@@ -145,7 +156,7 @@ fn read_journal(unit: &str, root: &Root, reader: &mut LogReader) -> Result<Strin
     let mut child = command.spawn().map_err(failed)?;
     let name = format!("the journal of {unit}");
     if let Some(output) = child.stdout.take() {
-        reader.read(&name, output);
+        read(&name, output);
     }
     match child.wait().map_err(failed)? {
         status if status.success() => Ok(name),

@@ -1,8 +1,10 @@
 //! Gives the commands the configuration and the log of a real etcd.
 
 mod discover;
+mod kubelet;
 
 pub(super) use discover::{NoLog, discover, read_log};
+pub(super) use kubelet::kubelet_error;
 
 use super::{Error, Exit};
 use crate::doctor::member_config::{self, unit};

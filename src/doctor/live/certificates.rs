@@ -113,18 +113,18 @@ impl Problem {
     }
 }
 
-/// Judges the certificate of a client port. `rejected_at` is the endpoint, if this client refused
-/// the certificate there. Otherwise only the dates are left to check.
+/// Judges the certificate of a client port. `rejected_for` is the host name, if this client refused
+/// the certificate. Otherwise only the dates are left to check.
 pub(super) fn server_problems(
     chain: &Chain,
-    rejected_at: Option<&str>,
+    rejected_for: Option<&str>,
     local: &LocalCertificates,
     now: i64,
 ) -> Vec<Problem> {
-    let hosts = Vec::from_iter(rejected_at.map(|url| Endpoint::parse(url, true).name));
-    let roots = if rejected_at.is_some() { local.roots() } else { local.roots_of(chain, now) };
+    let hosts = Vec::from_iter(rejected_for.map(str::to_owned));
+    let roots = if rejected_for.is_some() { local.roots() } else { local.roots_of(chain, now) };
     let usages: &[_] =
-        if rejected_at.is_some() || roots.is_some() { &[Usage::Server] } else { &[] };
+        if rejected_for.is_some() || roots.is_some() { &[Usage::Server] } else { &[] };
     let found = defects(chain, Requirements { usages, hosts: &hosts, roots }, now);
     let problems = found.into_iter().filter(|defect| !local.explains(defect)).map(|defect| {
         let alternative = match defect {
@@ -147,7 +147,8 @@ pub(super) fn check(survey: &Survey, local: &LocalCertificates, now: i64) -> Vec
         problems.extend(found.into_iter().map(|problem| (("peer", problem), member)));
         let Some(chain) = &member.server_certificate else { continue };
         let rejection = member.cause.as_ref().filter(|cause| cause.is_bad_server_certificate());
-        let found = server_problems(chain, rejection.map(|_| &*member.endpoint), local, now);
+        let name = rejection.map(|_| Endpoint::parse(&member.endpoint, true).name);
+        let found = server_problems(chain, name.as_deref(), local, now);
         problems.extend(found.into_iter().map(|problem| (("server", problem), member)));
     }
     let mut findings = local.check(true, now);

@@ -9,7 +9,7 @@ use super::certificates::{LocalCertificates, server_problems};
 use super::finding::{Finding, Severity};
 use super::ports;
 use super::reachability::CHECK;
-use crate::client::{Client, Failure, prometheus};
+use crate::client::{Client, Endpoint, Failure, prometheus};
 
 /// Returns the errors that the ports of the failed endpoints and the metrics URLs show.
 pub(crate) async fn explain_outage(
@@ -36,9 +36,13 @@ async fn examine(
 ) -> Vec<Finding> {
     let mut findings = Vec::new();
     if let Some(chain) = ports::server_certificate(client, endpoint, Some(cause), deadline).await {
-        let rejected_at = cause.is_bad_server_certificate().then_some(endpoint.as_str());
+        // The endpoint of a container or a Pod is only a label.
+        let name = client
+            .service_at(endpoint)
+            .map_or_else(|| Endpoint::parse(endpoint, true).name, |it| it.server_name.clone());
+        let rejected_for = cause.is_bad_server_certificate().then_some(name.as_str());
         let subject = format!("the server certificate at {endpoint}");
-        let problems = server_problems(&chain, rejected_at, local, now);
+        let problems = server_problems(&chain, rejected_for, local, now);
         findings.extend(problems.into_iter().map(|problem| problem.about(&subject)));
     }
     findings

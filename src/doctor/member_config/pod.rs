@@ -28,6 +28,11 @@ pub(super) fn read(manifest: &Value, container: &Value, settings: &mut Settings)
     let user = [container, spec].iter().find_map(|it| it["securityContext"]["runAsUser"].as_u64());
     settings.user_id = user.and_then(|id| id.try_into().ok());
     settings.mounts = items(&container["volumeMounts"]).filter_map(|it| mount(it, spec)).collect();
+    // A second container could serve the probes.
+    if items(&spec["containers"]).chain(items(&spec["initContainers"])).count() == 1 {
+        let probes = ["startupProbe", "livenessProbe"].into_iter();
+        settings.probe_urls = probes.filter_map(|name| probe_url(container, name)).collect();
+    }
 
     let mut environment = Environment::new();
     for variable in items(&container["env"]) {
@@ -62,6 +67,17 @@ pub(super) fn read(manifest: &Value, container: &Value, settings: &mut Settings)
         settings.skipped.push("the variables of envFrom: they are not in the manifest".to_owned());
     }
     Launch { command: words, arguments, environment, has_all_variables }
+}
+
+/// Returns `None` unless the probe is an HTTP request to a given host, as in a static Pod.
+fn probe_url(container: &Value, probe: &str) -> Option<String> {
+    let request = &container[probe]["httpGet"];
+    let host = request["host"].as_str()?;
+    let host = if host.contains(':') { format!("[{host}]") } else { host.to_owned() };
+    let named = items(&container["ports"]).find(|port| port["name"] == request["port"]);
+    let port = named.map_or(&request["port"], |port| &port["containerPort"]).as_u64()?;
+    let scheme = if request["scheme"] == "HTTPS" { "https" } else { "http" };
+    Some(format!("{scheme}://{host}:{port}"))
 }
 
 /// Returns a field such as `status.podIP`. Only a Pod that has a status has its final values.

@@ -143,3 +143,25 @@ fn empty_member_keeps_the_cause_in_its_log() {
         assert_eq!(report["causeIds"], json!([cause]));
     }
 }
+
+#[test]
+fn probe_must_reach_a_listener() {
+    let (work, _) = kubeadm_node();
+    let pod = std::fs::read_to_string(work.path(MANIFEST)).unwrap();
+    let probe = "    ports: [{name: probe-port, containerPort: 2381}]
+    livenessProbe: {httpGet: {host: 127.0.0.1, port: probe-port}}";
+    for (address, code) in [
+        ("127.0.0.1:2381", 0),
+        ("0.0.0.0:2381", 0),
+        ("$(IP):2381", 0),
+        ("10.0.0.1:2381", 1),
+        ("127.0.0.1:2382", 1),
+    ] {
+        write(
+            &work,
+            MANIFEST,
+            &format!("{pod}    - --listen-metrics-urls=http://{address}\n{probe}"),
+        );
+        assert_eq!(work.json(code, DOCTOR)["causeIds"] == json!(["failed-probe"]), code == 1);
+    }
+}

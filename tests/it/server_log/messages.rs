@@ -38,6 +38,7 @@ disk-full - failed to save state and entries error: no space left on device
 damaged-database panic execute job failed|"panic":"page 3 already freed"
 unknown-fatal - SIGABRT: abort
 harmless error failed to update storage version|"error":"missing term information"
+harmless warn Failed to detect schema version|"error":"missing term information"
 unknown-error error failed to update storage version|"error":"cannot downgrade storage"
 storage-error - cannot commit tx (input/output error)
 out-of-memory - fatal error: runtime: out of memory

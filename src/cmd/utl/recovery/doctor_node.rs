@@ -4,13 +4,14 @@ use std::path::{Path, PathBuf};
 
 use super::common::SourceArgs;
 use super::{Context, Error, Exit, container_data};
+use crate::causes::CauseId;
 use crate::cmd::ctl::ask_member;
 use crate::cmd::member_config::NoLog;
 use crate::cmd::workload::WorkloadArgs;
 use crate::cmd::{Progress, member_config};
 use crate::container::Workload;
 use crate::doctor::offline::node::{
-    Node, Root, Settings, add_logged_settings, diagnose_node, request_flags,
+    Installer, Node, Root, Settings, add_logged_settings, diagnose_node, request_flags,
 };
 use crate::doctor::offline::{Diagnosis, EtcdVersion};
 use crate::server_log::{self, LogReader, Options, Report, Time};
@@ -149,6 +150,13 @@ impl NodeArgs {
             return Ok(copy.diagnose(&node));
         }
         let mut diagnosis = diagnose_node(&node);
+        if is_discovery
+            && workload.is_none()
+            && settings.installer == Some(Installer::Kubeadm)
+            && diagnosis.cause_ids.contains(&CauseId::MemberDown)
+        {
+            diagnosis.warnings.splice(0..0, member_config::kubelet_error(&root));
+        }
         diagnosis.path = context.reader.name_of(Path::new(&diagnosis.path)).display().to_string();
         Ok(diagnosis)
     }

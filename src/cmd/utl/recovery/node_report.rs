@@ -36,6 +36,7 @@ pub(super) fn write_heading(
 
 fn verdict(diagnosis: &Diagnosis, node: &NodeReport, outcome: &str) -> String {
     let state = match (node.running, diagnosis.start) {
+        _ if node.is_paused => "is paused",
         (true, _) if node.lacks_quorum => "is running, but is not part of a quorum",
         (true, _) if node.request == Request::Unanswered => "is running, but does not answer",
         (true, Start::Hangs | Start::Fails) => "is running, but may not serve after a restart",

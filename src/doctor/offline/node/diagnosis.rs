@@ -60,6 +60,8 @@ pub(crate) struct NodeReport {
     #[serde(skip)]
     pub(crate) is_restarting: bool,
     #[serde(skip)]
+    pub(crate) is_paused: bool,
+    #[serde(skip)]
     pub(crate) knows_version: bool,
     #[serde(skip)]
     pub(crate) lacks_quorum: bool,
@@ -143,6 +145,7 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
         cluster_doctor: member.connection().cluster_doctor(),
         lists_all_checks: node.lists_all_checks,
         is_restarting: found.is_restarting,
+        is_paused: runtime::is_paused(settings),
         installer: settings.installer.map(Installer::name),
         config_files: settings.files.iter().map(|file| file.display().to_string()).collect(),
         logs: member.log.iter().flat_map(|log| log.member.files.clone()).collect(),

@@ -174,6 +174,25 @@ pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
                     .then(repair);
         }
         found.fault(CauseId::LostEntries, Start::Unknown, text, repair);
+    } else if has_served
+        && member.settings.is_complete
+        && member.is_in_place()
+        && !member.may_be_copy()
+        && directory.exists()
+    {
+        let text =
+            format!("{state}, although it runs; its files were deleted or moved after its start");
+        let repair = Plan::ekctl(
+            "Do not stop etcd, because it still has its database open. Save a snapshot at once. \
+             If the files were moved, move them back.",
+            [Fix::Backup { file: "rescued.db".to_owned() }],
+        );
+        found.fault(
+            CauseId::LostEntries,
+            Start::Unknown,
+            text,
+            member.connection().via_member(repair),
+        );
     } else if found.faults.is_empty() {
         found.warnings.push(match member.has_peers() {
             true => format!("{state}, so it can join only as a new member"),

@@ -1,4 +1,4 @@
-//! Checks a static Pod for paths outside its volumes, and for a second manifest.
+//! Checks a static Pod for paths outside its volumes, probes that miss etcd, and a second manifest.
 
 use std::fs;
 use std::path::Path;
@@ -6,6 +6,7 @@ use std::path::Path;
 use super::Installer;
 use super::findings::Findings;
 use super::member::Member;
+use super::membership::may_serve;
 use crate::causes::CauseId;
 use crate::container::Workload;
 use crate::disk::parent_of;
@@ -14,7 +15,35 @@ use crate::doctor::repair::{rename, unused};
 
 pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
     check_mounts(member, found);
+    check_probes(member, found);
     check_manifests(member, found);
+}
+
+/// etcd answers between the restarts that such a probe causes, and logs each one as a normal stop.
+fn check_probes(member: &Member<'_>, found: &mut Findings) {
+    let settings = member.settings;
+    let flags = ["listen-metrics-urls", "listen-client-urls", "listen-client-http-urls"];
+    let is_unknown = |flag| settings.is_set(flag) && settings.text(flag).is_none();
+    if !settings.is_complete
+        || !settings.is_set("listen-client-urls")
+        || flags.into_iter().any(is_unknown)
+    {
+        return;
+    }
+    let listeners = flags.map(|flag| settings.list(flag)).concat();
+    for url in
+        settings.probe_urls.iter().filter(|url| !listeners.iter().any(|it| may_serve(it, url)))
+    {
+        let text = format!(
+            "the kubelet probes {url}, and stops etcd when that fails, but etcd listens only on {}",
+            listeners.join(", ")
+        );
+        let repair = format!(
+            "In {}, add {url} to --listen-metrics-urls, or correct the probes.",
+            settings.place()
+        );
+        found.fault(CauseId::FailedProbe, Start::Starts, text, Step::new(repair, []));
+    }
 }
 
 fn check_mounts(member: &Member<'_>, found: &mut Findings) {

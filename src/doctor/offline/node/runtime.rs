@@ -26,6 +26,10 @@ pub(super) fn is_up(settings: &Settings, now: Time) -> bool {
     })
 }
 
+pub(super) fn is_paused(settings: &Settings) -> bool {
+    settings.state.as_ref().is_some_and(|state| state.status == "paused")
+}
+
 /// `is_explained` says whether the data or the log shows why etcd fails.
 pub(super) fn check(member: &Member<'_>, is_explained: bool, found: &mut Findings) {
     let Some(state) = &member.settings.state else { return };
@@ -43,9 +47,14 @@ pub(super) fn check(member: &Member<'_>, is_explained: bool, found: &mut Finding
             repair,
         );
     }
-    if state.status == "paused" {
+    if is_paused(member.settings) {
         found.is_inconclusive = true;
         return found.warnings.push(format!("{subject} is paused, so etcd serves no clients"));
+    }
+    if state.status == "exited" && member.data().is_some_and(|data| data.report.live) {
+        found
+            .warnings
+            .push(format!("{subject} has exited, but another process has locked its database"));
     }
     found.warnings.extend(state.failing_check.map(|it| format!("{subject} fails its {it}")));
 

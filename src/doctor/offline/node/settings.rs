@@ -41,6 +41,8 @@ pub(crate) struct Settings {
     pub(crate) user_id: Option<u32>,
     pub(crate) working_directory: Option<PathBuf>,
     pub(crate) mounts: Vec<Mount>,
+    /// The URLs, without paths, of the probes whose failure makes the kubelet stop etcd.
+    pub(crate) probe_urls: Vec<String>,
     /// The other files in the manifest's directory that define the same Pod, with their data.
     pub(crate) rival_manifests: Vec<(PathBuf, Option<PathBuf>)>,
     /// Another program starts etcd, possibly in a container with other paths.

@@ -45,12 +45,62 @@ fn docker_member_must_answer() {
 }
 
 #[test]
+#[ignore = "needs root and Docker's packages"]
+fn docker_cluster_with_authentication_gets_usable_advice() {
+    host::docker(|host| {
+        host.bash(
+            "docker network create net
+            for m in m1 m2 m3; do
+              docker run -d --name $m --network net -v $m:/etcd $IMAGE_ETCD etcd --name $m \
+                --data-dir /etcd --listen-client-urls http://0.0.0.0:2379 \
+                --advertise-client-urls http://$m:2379 --listen-peer-urls http://0.0.0.0:2380 \
+                --initial-advertise-peer-urls http://$m:2380 \
+                --initial-cluster m1=http://m1:2380,m2=http://m2:2380,m3=http://m3:2380
+            done",
+        );
+        host.wait_for("docker exec m1 etcdctl endpoint health --cluster");
+        host.bash(
+            "for step in 'user add root:pw' 'user grant-role root root' 'user add app:pw' 'auth enable'
+            do docker exec m1 etcdctl $step; done",
+        );
+        assert_has(
+            &host.bash("ekctl --container m1 --user app:pw doctor --sample 0"),
+            "skipped hashes",
+        );
+
+        host.bash(
+            "ekctl context add prod --container m1 --user root:pw --store-password; docker stop m3",
+        );
+        let report = host.run("ekctl doctor --sample 0").exits(1).stdout;
+        let removal = report.lines().find(|line| line.contains("ekctl member remove")).unwrap();
+        assert_has(removal, "--context prod");
+        assert_has(&host.bash(removal), "removed");
+
+        host.bash("docker pause m2");
+        assert_has(&host.run("ekutl doctor --container m2").exits(2).stdout, "etcd is paused.");
+
+        // Otherwise etcd could notice the missing directory, and exit.
+        host.bash("kill -STOP $(docker inspect -f '{{.State.Pid}}' m1); rm -r /var/lib/docker/volumes/m1/_data/member");
+        assert_has(
+            &host.run("ekutl doctor --container m1 --offline").exits(1).stdout,
+            "snapshot save",
+        );
+    });
+}
+
+#[test]
 #[ignore = "needs root and Kubernetes"]
 fn manual_kube_healthy_node_gets_a_short_report() {
     host::kube(|host| {
         let report = host.bash("ekutl doctor");
         assert_has(&report, "etcd is running. It answers requests.");
         assert!(report.lines().count() <= 10 && !report.contains("Warnings"), "{report}");
+        // The exit code is 2 until the Pod has passed its startup probe.
+        let report = host.bash("ekutl doctor --pod kube-system/etcd-node1 || [ $? = 2 ]");
+        assert!(!report.contains("reissue"), "{report}");
         assert_silence_is_a_cause(host, "ekutl doctor");
+
+        host.bash("cd /etc/kubernetes/manifests; mv kube-* ..; sed -i s/100Mi/2GB/ etcd.yaml");
+        host.wait_for("(ekutl doctor -w json || true) | grep 'quantities must match'");
     });
 }

@@ -28,14 +28,7 @@ impl Report {
 
     /// Formats commands of `finding` for a shell.
     pub(super) fn commands(&self, finding: &Finding, commands: &[Command]) -> Vec<String> {
-        // A context stops working when the last member that it leads to is removed. With --member,
-        // the survey does not know which members those are.
-        let use_context = self.routes.target().is_none()
-            && !self.settings.context.is_empty()
-            && (self.settings.member.is_empty() || finding.removes.is_empty())
-            && self.survey.reachable().any(|(member, _)| {
-                member.is_seed && !member.is_learner && !finding.removes.contains(&member.id)
-            });
+        let use_context = self.can_use_context(finding);
         let line = |command: &Command| {
             let (fix, via) = match command {
                 Command::Ekctl { fix, via } => (fix, via),
@@ -44,11 +37,11 @@ impl Report {
             let via = via.iter().filter_map(|id| self.survey.member(*id));
             let names: Vec<_> = via.clone().map(|member| self.selector(member)).collect();
             let workload = via.clone().find_map(|member| member.workload.as_ref());
-            let mut flags = if let Some(workload) = workload {
-                [workload.flags(), vec!["--member".to_owned(), names.join(",")]].concat()
-            } else if use_context {
-                let context = self.settings.context.clone();
-                vec!["--context".to_owned(), context, "--member".to_owned(), names.join(",")]
+            let members = vec!["--member".to_owned(), names.join(",")];
+            let mut flags = if use_context {
+                [self.context_flags(), members].concat()
+            } else if let Some(workload) = workload {
+                [workload.flags(), members].concat()
             } else {
                 let endpoints: Vec<_> = via.map(|member| member.endpoint.as_str()).collect();
                 vec![format!("--endpoints={}", endpoints.join(","))]
@@ -58,6 +51,42 @@ impl Report {
             format!("ekctl {fix} {}", flags.join(" "))
         };
         commands.iter().map(line).collect()
+    }
+
+    /// A context stops working when the last member that it leads to is removed.
+    fn can_use_context(&self, finding: &Finding) -> bool {
+        let stays = |member: &Member| !finding.removes.contains(&member.id);
+        match self.routes.target() {
+            _ if self.settings.context.is_empty() => false,
+            Some(target) => {
+                finding.removes.is_empty()
+                    || self
+                        .survey
+                        .members
+                        .iter()
+                        .any(|it| it.endpoint == target.endpoint() && stays(it))
+            }
+            // With --member, the survey does not know which members the context leads to.
+            None => {
+                (self.settings.member.is_empty() || finding.removes.is_empty())
+                    && self
+                        .survey
+                        .reachable()
+                        .any(|(it, _)| it.is_seed && !it.is_learner && stays(it))
+            }
+        }
+    }
+
+    /// A context may hold only credentials, so this repeats a container or Pod from the command line.
+    fn context_flags(&self) -> Vec<String> {
+        let Globals { container, pod, kube_context, .. } = &self.typed;
+        let mut flags = vec!["--context".to_owned(), self.settings.context.clone()];
+        for (name, value) in
+            [("container", container), ("pod", pod), ("kube-context", kube_context)]
+        {
+            flags.extend(value.iter().map(|value| format!("--{name}={value}")));
+        }
+        flags
     }
 
     /// Returns the member's name if that is enough for `--member`, and otherwise its ID.
