@@ -1,8 +1,11 @@
 //! Finds what an operator must know before a restore, and before starting a cluster on its result.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 
-use super::{Database, MemberFacts, MembersReport, OpenError};
+use super::{
+    Database, MemberFacts, MembersReport, OpenError, Opening, database_path, members, unapplied,
+};
 use crate::kubernetes::ObjectKey;
 use crate::mvcc::{KeyValue, RowKey};
 use crate::pb::etcdserverpb::AlarmType;
@@ -50,6 +53,21 @@ pub(crate) fn newest_revision(database: &Database<'_>) -> Result<u64, OpenError>
     cursor.last()?;
     let row = cursor.entry()?.and_then(|entry| RowKey::decode(entry.key).ok());
     Ok(row.map_or(0, |row| row.revision.main.unsigned_abs()))
+}
+
+/// Reads the members of a data directory. It skips the old WAL segments if the database has applied
+/// every entry, and lists only the WAL's writer.
+pub(crate) fn current_members(data_dir: &Path, opening: &Opening) -> Option<MembersReport> {
+    let from_database = || {
+        let mut report = MembersReport::of_file(&database_path(data_dir), opening).ok()?;
+        let stored = report.database.as_ref().ok()?;
+        let rest = unapplied(data_dir, None, stored.index)?;
+        report.writer = Some(rest.metadata?);
+        // Early releases of 3.5 never update a member's record, which then lacks its client URLs.
+        let urls = stored.members.get(&only_member(&report)?)?.client_urls.as_ref()?;
+        (!urls.is_empty() && rest.ahead.ok()?.entries == 0).then_some(report)
+    };
+    from_database().or_else(|| members(data_dir, None, opening).ok())
 }
 
 /// Takes the members from the most reliable source, and missing details from the others.

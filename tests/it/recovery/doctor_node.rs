@@ -449,6 +449,7 @@ fn changed_configuration_leaves_the_outcome_open() {
 #[ignore = "needs the right to mount a file system"]
 fn manual_full_and_read_only_file_systems_are_causes() {
     let work = Workspace::fixture("data-3.6");
+    write(&work, "etcd.env", &format!("ETCD_DATA_DIR={}\n", work.path("disk").display()));
     for (code, change, expected) in [
         (1, "fallocate -l 70M disk/other", "is full"),
         (0, "fallocate -l 70M disk/member/wal/0.tmp", "has allocated its next WAL segment"),
@@ -457,8 +458,7 @@ fn manual_full_and_read_only_file_systems_are_causes() {
         let setup = format!(
             "mkdir -p disk; mount -t tmpfs -o size=100M none disk; cp -R data/member disk; {change}"
         );
-        let line =
-            format!("unshare -m sh -ec '{setup}; \"$@\"' - ekutl doctor disk --log /dev/null");
+        let line = format!("unshare -m sh -ec '{setup}; \"$@\"' - ekutl doctor --config etcd.env");
         assert_has(&work.json(code, &line), expected);
     }
 }

@@ -8,7 +8,9 @@ use super::{Context, RestoreArgs, advice, parse_cluster, plan, report};
 use crate::cmd::{Error, Progress};
 use crate::diagnostic::Diagnostic;
 use crate::doctor::repair::{Identity, REVISION_BUMP};
-use crate::inspect::restored::{has_kubernetes_keys, newest_revision, only_member, stored_members};
+use crate::inspect::restored::{
+    current_members, has_kubernetes_keys, newest_revision, only_member, stored_members,
+};
 use crate::inspect::{self, MembersReport};
 use crate::maintain::{
     InPlaceError, InitialCluster, OnDisk, RestoreError, RestoreOptions, Storage, expect_stopped,
@@ -27,7 +29,7 @@ pub(super) fn run(args: &RestoreArgs, input: &Path, context: &Context) -> Result
     let (disk, opening) = (OnDisk::default(), &context.reader.opening);
     check_layout(args, data_dir)?;
     expect_stopped(&disk, data_dir, opening.timeout).map_err(explain)?;
-    let stored = inspect::members(data_dir, None, opening).ok();
+    let stored = current_members(data_dir, opening);
     let (name, cluster) = choose_cluster(args, stored.as_ref(), context)?;
     let source = Source::open(input, args, context)?;
     check_revision(args, &source, context)?;
