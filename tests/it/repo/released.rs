@@ -1,9 +1,12 @@
 //! Checks that the data, commands and flags of each release still work.
 
 use std::fs;
+use std::path::PathBuf;
 
 use serde_json::Value;
+use tempfile::TempDir;
 
+use crate::support::etcd;
 use crate::support::fixtures::fixture;
 use crate::support::shell::bash;
 
@@ -20,7 +23,8 @@ fn released_commands_and_flags_still_exist() {
         for flag in flags {
             let has_flag = |arg: &clap::Arg| match flag.strip_prefix("--") {
                 Some(long) => {
-                    arg.get_long_and_visible_aliases().is_some_and(|all| all.contains(&long))
+                    arg.get_long() == Some(long)
+                        || arg.get_all_aliases().is_some_and(|all| all.contains(&long))
                 }
                 None => arg
                     .get_short_and_visible_aliases()
@@ -31,26 +35,117 @@ fn released_commands_and_flags_still_exist() {
     }
 }
 
-#[test]
-fn data_from_every_release_opens() {
-    let releases: Vec<_> = fs::read_dir(fixture("released")).unwrap().collect();
-    assert!(!releases.is_empty());
-    for release in releases {
-        let (release, home) = (release.unwrap().path(), tempfile::tempdir().unwrap());
-        let packed = fs::File::open(release.join("stored.tar.zst")).unwrap();
-        tar::Archive::new(zstd::Decoder::new(packed).unwrap()).unpack(home.path()).unwrap();
+const GET: &str = "get '' --from-key -w json";
+const REVISIONS: [(u32, &str); 2] = [(0, "kvs.json"), (100, "kvs-at-100.json")];
 
-        for source in ["--data-dir data", "--from snapshot.db"] {
-            for (revision, file) in [(0, "kvs.json"), (100, "kvs-at-100.json")] {
-                let get =
-                    format!("ekd run {source} -- ekctl get '' --from-key -w json --rev {revision}");
-                let found: Value = serde_json::from_str(&bash(home.path(), &get)).unwrap();
-                let expected: Value =
-                    serde_json::from_slice(&fs::read(release.join(file)).unwrap()).unwrap();
-                assert_eq!(found["kvs"], expected, "{}: {get}", release.display());
-            }
+/// The files that one release wrote, unpacked.
+struct Release {
+    fixture: PathBuf,
+    home: TempDir,
+}
+
+impl Release {
+    /// Returns the releases that have stored `name`. At least `count` must have.
+    fn with(name: &str, count: usize) -> Vec<Self> {
+        let all = fs::read_dir(fixture("released")).unwrap().map(|entry| {
+            let (fixture, home) = (entry.unwrap().path(), tempfile::tempdir().unwrap());
+            let packed = fs::File::open(fixture.join("stored.tar.zst")).unwrap();
+            tar::Archive::new(zstd::Decoder::new(packed).unwrap()).unpack(home.path()).unwrap();
+            Self { fixture, home }
+        });
+        let found: Vec<_> = all.filter(|it| it.home.path().join(name).exists()).collect();
+        assert!(found.len() >= count, "{name}");
+        found
+    }
+
+    fn run(&self, script: &str) -> String {
+        let key = "[ ! -f test-identity.txt ] || export ETCDKIT_IDENTITY_FILE=test-identity.txt";
+        bash(self.home.path(), &format!("{key}\n{script}"))
+    }
+
+    /// Returns the keys that `script` prints, and those in a file of expected keys.
+    fn keys(&self, script: &str, expected: &str) -> [Value; 2] {
+        let mut found: Value = serde_json::from_str(&self.run(script)).unwrap();
+        let expected = fs::read(self.fixture.join(expected)).unwrap();
+        [found["kvs"].take(), serde_json::from_slice(&expected).unwrap()]
+    }
+
+    fn assert_keys(&self, script: &str, expected: &str) {
+        let [found, expected] = self.keys(script, expected);
+        assert_eq!(found, expected, "{}: {script}", self.fixture.display());
+    }
+
+    /// Serves `source`, and logs in as the user of the release's context, if it has one.
+    fn assert_serves(&self, source: &str) {
+        let has_user = self.run("cat config/ekctl/config.yaml").contains("user: app");
+        let login = if has_user { "--user app:example-app --command-timeout 1m" } else { "" };
+        for (revision, file) in REVISIONS {
+            self.assert_keys(
+                &format!("ekd run {source} -- ekctl {login} {GET} --rev {revision}"),
+                file,
+            );
         }
-        let context = bash(home.path(), "XDG_CONFIG_HOME=$PWD/config ekctl context show");
+        if has_user {
+            self.run(&format!("ekd run {source} -- ekctl get a 2>&1 | grep 'user name is empty'"));
+        }
+    }
+}
+
+#[test]
+fn data_directories_snapshots_and_contexts_open() {
+    for release in Release::with("data", 6) {
+        release.assert_serves("--data-dir data");
+        release.assert_serves("--from snapshot.db");
+        let context = release.run("XDG_CONFIG_HOME=$PWD/config ekctl context show");
         assert!(context.contains("local") && context.contains("127.0.0.1:34011"), "{context}");
+        if release.run("cat config/ekctl/config.yaml").contains("reader:") {
+            release.run(
+                "XDG_CONFIG_HOME=$PWD/config ekctl --context reader put a b 2>&1 | grep read-only",
+            );
+        }
+    }
+}
+
+#[test]
+fn export_and_seed_files_load() {
+    for release in Release::with("export.ndjson", 5) {
+        let script = format!("ekd run -- sh -c \"ekctl import export.ndjson >&2 && ekctl {GET}\"");
+        let [found, expected] = release.keys(&script, "kvs.json").map(|keys| {
+            let keys = keys.as_array().unwrap().iter();
+            Vec::from_iter(keys.map(|it| ["key", "value", "lease"].map(|field| it[field].clone())))
+        });
+        assert_eq!(found, expected, "{}", release.fixture.display());
+    }
+    for release in Release::with("seed.yaml", 4) {
+        release.assert_keys(&format!("ekd run --seed seed.yaml -- ekctl {GET}"), "seed-kvs.json");
+    }
+}
+
+#[test]
+fn plain_and_encrypted_backups_restore() {
+    for (backup, count) in [("backup", 4), ("encrypted", 2)] {
+        for release in Release::with(backup, count) {
+            release.run(&format!(
+                "ekutl backup verify {backup}; ekutl backup restore {backup} --out new.db"
+            ));
+            release.assert_keys(&format!("ekutl {GET} {backup}@100"), "kvs-at-100.json");
+            release.assert_serves("--from new.db");
+        }
+    }
+    for release in Release::with("snapshot.db.age", 2) {
+        release.assert_serves("--from snapshot.db.age");
+    }
+}
+
+#[test]
+#[ignore = "needs etcd 3.5 in ETCDKIT_LIVE"]
+fn manual_local_clusters_resume() {
+    let etcd = etcd::binary("3.5", "etcd");
+    for release in Release::with("cluster", 2) {
+        let script = format!(
+            "ekd cluster --etcd '{}' --data-dir cluster -- ekctl get color",
+            etcd.display()
+        );
+        assert_eq!(release.run(&script), "color\nblue\n");
     }
 }
