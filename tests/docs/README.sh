@@ -1,2 +1,0 @@
-# The README examines the same broken node as the guide.
-. "$FIXTURES/../docs/etcd-does-not-start.sh"
