@@ -84,7 +84,8 @@ impl fmt::Display for Fix {
             Self::ListMembers => f.write_str("member list"),
             Self::ShowStatus => f.write_str("endpoint status -w table"),
             Self::Compare { data } => write!(f, "diff {}", quote_path(data)),
-            Self::AwaitAnswer => write!(f, "member list {WAIT}"),
+            // The search for a current member has its own, short timeout.
+            Self::AwaitAnswer => write!(f, "member list --consistency s {WAIT}"),
             Self::AwaitHealth { whole_cluster: false } => write!(f, "endpoint health {WAIT}"),
             Self::AwaitHealth { whole_cluster: true } => {
                 write!(f, "endpoint health --cluster {WAIT}")

@@ -122,6 +122,7 @@ async fn contend(session: Session, resource: Arc<Resource>, mut random: fastrand
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[expect(clippy::print_stdout, reason = "a failure shows its seed")]
 async fn random_cancellations_cause_no_overlap_and_no_stall() {
     for seed in 0..seeds(3) {
         println!("seed {seed}");

@@ -2,11 +2,11 @@
 
 use std::fs;
 
-use catalog::{CauseId, Reference};
+use source::{CauseId, Reference};
 
 #[path = "../../../src/causes/mod.rs"]
 #[expect(dead_code, reason = "the catalog is private to the library, which uses the rest")]
-mod catalog;
+mod source;
 
 const INTRODUCTION: &str = "# Causes
 

@@ -290,7 +290,7 @@ impl TrackedCluster {
                 } else if text.starts_with(&format!("start m{at} with the settings")) {
                     self.settle();
                     self.start_with(at, &settings);
-                } else if text.starts_with(&format!("start m{at} with its usual settings")) {
+                } else if text.contains(&format!("start m{at} with its usual settings")) {
                     self.start(at);
                 } else if let Some((names, _)) = text.split_once(" with the existing data")
                     && names.contains(&format!("m{at}"))
