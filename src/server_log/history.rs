@@ -55,6 +55,8 @@ struct Process {
     term: u64,
     /// Since when each working link to a peer has been active.
     links: BTreeMap<u64, Time>,
+    /// Failed probes that could be older than their link. They count if the failures continue.
+    doubtful_probes: BTreeMap<Subject, Span>,
     /// Its latest start had `--force-new-cluster`.
     is_forced: bool,
     restarts: Restarts,
@@ -311,6 +313,7 @@ impl History<'_> {
         if is_side_effect && member < self.roster.known && process.is_ending(span.last) {
             return;
         }
+        let mut span = span.clone();
         if kind == CauseId::UnreachablePeer || kind.is_tls() {
             let is_removed = self
                 .changes
@@ -319,7 +322,17 @@ impl History<'_> {
             let active = peer.and_then(|peer| process.links.get(&peer));
             let is_stale = symptom.proof == Proof::Periodic
                 && active.is_some_and(|since| span.last.since(*since) < MAX_PROBE_AGE);
-            if is_removed || is_stale {
+            if is_removed {
+                return;
+            }
+            if symptom.proof == Proof::Periodic
+                && let Some(earlier) = process.doubtful_probes.remove(&symptom.subject)
+                && span.first.since(earlier.last) < MAX_PROBE_AGE
+            {
+                span.merge(&earlier);
+            }
+            if is_stale {
+                process.doubtful_probes.insert(symptom.subject, span);
                 return;
             }
             process.links.retain(|id, _| Some(*id) != peer);
@@ -343,6 +356,6 @@ impl History<'_> {
             }
             _ => false,
         };
-        self.problem(member, Phase::Running, symptom.clone(), span, is_expected);
+        self.problem(member, Phase::Running, symptom.clone(), &span, is_expected);
     }
 }

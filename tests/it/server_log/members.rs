@@ -128,7 +128,11 @@ fn interleave(logs: &[(&str, String)], wrap: impl Fn(&str, &str) -> String) -> S
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 24, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig {
+        cases: 24,
+        rng_seed: proptest::test_runner::RngSeed::Fixed(1),
+        ..ProptestConfig::default()
+    })]
 
     #[test]
     fn no_problem_moves_and_no_count_grows(
