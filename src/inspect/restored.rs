@@ -3,8 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use super::keyspace::history::read_meta;
 use super::{
     Database, MemberFacts, MembersReport, OpenError, Opening, database_path, members, unapplied,
+    with_database,
 };
 use crate::kubernetes::ObjectKey;
 use crate::mvcc::{KeyValue, RowKey};
@@ -59,11 +61,15 @@ pub(crate) fn newest_revision(database: &Database<'_>) -> Result<u64, OpenError>
 /// every entry, and lists only the WAL's writer.
 pub(crate) fn current_members(data_dir: &Path, opening: &Opening) -> Option<MembersReport> {
     let from_database = || {
-        let mut report = MembersReport::of_file(&database_path(data_dir), opening).ok()?;
+        let path = database_path(data_dir);
+        // Early releases of 3.5 never update a member's record. A storage version proves 3.6 or later.
+        let (meta, _) =
+            with_database(&path, opening, |it| Ok::<_, OpenError>(read_meta(&it.tx())?)).ok()?;
+        meta.storage_version?.ok()?;
+        let mut report = MembersReport::of_file(&path, opening).ok()?;
         let stored = report.database.as_ref().ok()?;
         let rest = unapplied(data_dir, None, stored.index)?;
         report.writer = Some(rest.metadata?);
-        // Early releases of 3.5 never update a member's record, which then lacks its client URLs.
         let urls = stored.members.get(&only_member(&report)?)?.client_urls.as_ref()?;
         (!urls.is_empty() && rest.ahead.ok()?.entries == 0).then_some(report)
     };
