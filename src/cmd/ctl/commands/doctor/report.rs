@@ -147,11 +147,9 @@ impl Show for Report {
         }
         if !folded.is_empty() {
             let passed = folded.iter().filter(|it| it.severity == Severity::Ok).count();
-            writeln!(
-                out,
-                "Other checks: {passed} passed, {} skipped. --all lists them.",
-                folded.len() - passed
-            )?;
+            let skipped = folded.len() - passed;
+            let text = format!("{passed} passed, {skipped} skipped. --all lists them.");
+            fit::paragraph(out, "Other checks: ", &text, width)?;
         }
         if !is_terminal && urgent.is_some() {
             writeln!(out)?;
