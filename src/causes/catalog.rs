@@ -9,8 +9,8 @@ const ASK_DOCTORS: &str = "Keep its files. Run `sudo ekutl doctor` on that node,
 catalog! {
     Eviction {
         meaning: "a start with --force-new-cluster evicted members that were running",
-        repair: "Take that flag out of the settings. The evicted members can have newer writes, \
-            so compare all data directories with `ekutl doctor DIR...`.",
+        repair: "Take that flag out of the settings. Members that were still running can have newer \
+            writes, so compare all data directories with `ekutl doctor DIR...`.",
         page: "guides/lost-quorum.md",
         messages: ["forcing restart member"],
     }
@@ -26,7 +26,8 @@ catalog! {
     }
     NoVolume {
         meaning: "the data is outside the Pod's volumes, so every restart loses it",
-        repair: "Save a snapshot. Then make --data-dir and the volume's mountPath agree.",
+        repair: "Save a snapshot outside the Pod. Make --data-dir and the volume's mountPath agree. \
+            The Pod then restarts without data, so restore the snapshot or replace the member.",
         page: "guides/containers.md",
     }
     SecondManifest {
@@ -183,14 +184,15 @@ catalog! {
     }
     TooManyLearners {
         meaning: "the member counts more learners than it allows",
-        repair: "Compare --max-learners with `ekctl member list`. After an upgrade, the database \
-            can list voters as learners, so also run `ekutl doctor DATA_DIR`.",
+        repair: "etcd allows one learner, unless --max-learners raises the limit. After an upgrade, \
+            the database can list voters as learners, so run `ekutl doctor DATA_DIR`.",
         page: "guides/replace-member.md",
         exits: ["too many learner members in cluster"],
     }
     V2Data {
         meaning: "the member has keys of the v2 API, which this etcd does not accept",
-        repair: "Start the version that ran before, and migrate those keys before you upgrade.",
+        repair: "Start the version that ran before. Copy the v2 keys that you need, and delete all \
+            of them before you upgrade.",
         page: "recovery.md",
         exits: ["detected disallowed custom content in v2store"],
     }
@@ -253,7 +255,8 @@ catalog! {
     }
     InvalidCertificate {
         meaning: "a certificate has wrong dates, names or usages, or the wrong CA",
-        repair: "Run `sudo ekutl doctor` on the node that has it, which prints how to reissue it.",
+        repair: "Run `sudo ekutl doctor` on the node with that certificate. The doctor prints how \
+            to reissue it.",
         page: "cluster-doctor.md",
         messages: [
             "x509: certificate is valid for ..., not ...",
@@ -267,7 +270,7 @@ catalog! {
     }
     MemberListsDiffer {
         meaning: "the members disagree about who the members are",
-        repair: "Change no member, and continue no upgrade. `ekutl doctor DATA_DIR` shows what \
+        repair: "Do not add, remove or upgrade members. `ekutl doctor DATA_DIR` shows what \
             each has stored.",
         page: "cluster-doctor.md",
     }
@@ -323,6 +326,9 @@ catalog! {
         messages: [
             "connection refused",
             "CrashLoopBackOff",
+            "etcd.service: Start request repeated too quickly",
+            "Failed to start etcd",
+            "is unhealthy: failed to commit proposal",
             "etcdserver: unhealthy cluster",
             "etcdserver: re-configuration failed due to not enough started members"
         ],
@@ -343,7 +349,7 @@ catalog! {
     RejectedCertificate {
         meaning: "the member rejected the other side's certificate",
         repair: "Check the CA, the names and the key usage in the certificate of that peer or \
-            client.",
+            client. If a client prints the error, check its --cacert.",
         page: "cluster-doctor.md",
         messages: [
             "x509: certificate signed by unknown authority",
@@ -368,8 +374,9 @@ catalog! {
     }
     WrongPeerUrl {
         meaning: "the member does not listen at the peer URL that the cluster has stored",
-        repair: "If it has moved, run `ekctl member update`. On k3s and RKE2, restore the old \
-            address or use --cluster-reset.",
+        repair: "If the member has moved, run `ekctl member update`. On k3s and RKE2, restore the \
+            old address. Use --cluster-reset only without a quorum, because it removes all other \
+            members.",
         page: "cluster-doctor.md",
         messages: ["this server is a not a member of the etcd cluster"],
     }
@@ -429,7 +436,8 @@ catalog! {
         exits: ["cannot fetch cluster info from peer urls"],
         messages: [
             "failed to publish local member to cluster through raft",
-            "publish error: etcdserver: request timed out"
+            "publish error",
+            "unstarted"
         ],
     }
     NoLeader {
@@ -439,12 +447,13 @@ catalog! {
         messages: ["etcdserver: no leader", "is starting a new election at term"],
     }
     Stalled {
-        meaning: "the member stalled, and the message does not prove why",
+        meaning: "the member stalled, and the cause is unknown",
         repair: "Look for slow I/O, a lack of CPU or a paused VM. `ekctl doctor` times the syncs.",
         page: "guides/etcd-is-slow.md",
         messages: [
             "leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow disk",
-            "server is likely overloaded"
+            "server is likely overloaded",
+            "etcdserver: request timed out"
         ],
     }
     ReadTimeout {
@@ -453,8 +462,7 @@ catalog! {
         page: "guides/etcd-is-slow.md",
         messages: [
             "timed out waiting for read index response",
-            "waiting for ReadIndex response took too long, retrying",
-            "etcdserver: request timed out"
+            "waiting for ReadIndex response took too long, retrying"
         ],
     }
     FrequentElections {
@@ -482,7 +490,7 @@ catalog! {
     }
     ExpiringCertificate {
         meaning: "a certificate expires soon, or has a defect that does not matter yet",
-        repair: "Renew it. etcd loads a new certificate without a restart.",
+        repair: "Renew the certificate. etcd loads it without a restart, but a new CA needs one.",
         page: "cluster-doctor.md",
     }
     LaggingMember {
@@ -491,7 +499,7 @@ catalog! {
         page: "guides/etcd-is-slow.md",
     }
     WrongClientUrl {
-        meaning: "a client URL does not lead to exactly its member",
+        meaning: "a client URL is unreachable, is shared, or leads to another member",
         repair: "Correct --advertise-client-urls, or the endpoints of the client.",
         page: "cluster-doctor.md",
     }
@@ -508,7 +516,8 @@ catalog! {
     }
     Fragmentation {
         meaning: "much of the database file is free space",
-        repair: "Run `ekctl defrag --cluster`.",
+        repair: "Run `ekctl defrag --cluster --move-leader`. A member serves no requests while it \
+            defragments.",
         page: "guides/database-full.md",
     }
     ManyLeases {

@@ -13,7 +13,8 @@ const INTRODUCTION: &str = "# Causes
 <!-- Generated from src/causes/catalog.rs by `UPDATE=1 cargo test generated`. -->
 
 Search this page for a few words of etcd's error. `...` stands for an ID, a path or a number.
-Causes come before their symptoms, so start with the first one that matches.
+If several entries match, start with the first, because causes come before their symptoms.
+A line alone proves no cause. For example, every normal stop logs `received signal`.
 
 Each heading is a stable identifier. In JSON, it is `causeIds` for `ekutl doctor`, `cause_id` for `ekctl doctor`,
 and `kind` for `ekutl logs`. For etcd in a container or a Pod, add `--container NAME` or `--pod NAME` to these commands.
