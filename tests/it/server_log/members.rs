@@ -112,6 +112,18 @@ fn counts(report: &Value) -> BTreeMap<(String, String), u64> {
     counts
 }
 
+#[test]
+fn failed_probes_count_wherever_an_excerpt_begins() {
+    let log = recorded("3.5-partition/m2");
+    let probe = "prober detected unhealthy status";
+    for (at, _) in log.match_indices(probe) {
+        let excerpt = log[at..].split_once('\n').unwrap().1.to_owned();
+        let found = counts(&report_of(&[("a", excerpt), ("b", log.clone())]));
+        let key = ("unreachable-peer".to_owned(), "m2".to_owned());
+        assert_eq!(found[&key], log.matches(probe).count() as u64, "byte {at}");
+    }
+}
+
 /// Merges logs by time, as a collector does. A line without a time follows its predecessor.
 fn interleave(logs: &[(&str, String)], wrap: impl Fn(&str, &str) -> String) -> String {
     let mut lines = Vec::new();
