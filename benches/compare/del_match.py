@@ -1,28 +1,19 @@
 """Times `ekctl del --match --dry-run` against `ekctl grep -l --in keys`."""
 
-import argparse
 import tempfile
 from pathlib import Path
 from statistics import median
 
 from processes import measure, output, serve
 from prune import PREFIX, TARGET, write_keys
+from verify import parse_arguments
 
 # Each pattern matches one key in this many.
 PATTERNS = {"000$": 1000, "0$": 10}
 
 
-def arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("etcd", type=Path, help="directory with etcd")
-    parser.add_argument("--etcdkit", type=Path, default=TARGET / "release", help="default: target/release")
-    parser.add_argument("--keys", type=int, default=1_000_000, help="default: 1000000")
-    parser.add_argument("--rounds", type=int, default=3, help="default: 3")
-    return parser.parse_args()
-
-
 def main() -> None:
-    args = arguments()
+    args = parse_arguments(__doc__)
     TARGET.mkdir(exist_ok=True)
     with (
         tempfile.TemporaryDirectory(dir=TARGET) as scratch,
