@@ -48,7 +48,7 @@ pub(crate) fn has_kubernetes_keys(database: &Database<'_>) -> Result<bool, OpenE
     Ok(false)
 }
 
-/// Returns the revision of the last row, or 0 if there is none.
+/// Returns the revision of the last row in the `key` bucket, or 0 if the bucket is empty.
 pub(crate) fn newest_revision(database: &Database<'_>) -> Result<u64, OpenError> {
     let Some(bucket) = database.tx().bucket(Bucket::Key.name().as_bytes())? else { return Ok(0) };
     let mut cursor = bucket.cursor();
