@@ -16,18 +16,16 @@ pub(crate) struct Reference {
     pub(crate) id: CauseId,
     pub(crate) page: &'static str,
     pub(crate) exits: &'static [&'static str],
-    pub(crate) messages: &'static [&'static str],
 }
 
-/// Defines [`CauseId`]. An entry has its meaning, its repair, a page of the manual, the errors with
-/// which etcd exits, and the other messages of etcd, its clients and its supervisors.
+/// Defines [`CauseId`]. An entry has its meaning, its repair, a page of the manual, and the errors
+/// with which etcd exits. `docs/causes.md` has its other messages and its usual reasons.
 macro_rules! catalog {
     ($($name:ident {
         meaning: $meaning:expr,
         repair: $repair:expr,
         page: $page:expr,
         $(exits: [$($exit:expr),*],)?
-        $(messages: [$($message:expr),*],)?
     })*) => {
         /// A cause. Its name in kebab case is a stable identifier, and its order is its rank.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize)]
@@ -46,7 +44,6 @@ macro_rules! catalog {
                 id: Self::$name,
                 page: $page,
                 exits: &[$($($exit),*)?],
-                messages: &[$($($message),*)?],
             }),*];
         }
     };

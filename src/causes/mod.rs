@@ -1,7 +1,8 @@
 //! The catalog of what can go wrong with etcd. Both doctors and `ekutl logs` name these causes.
 //!
 //! To add a cause, add its entry to `catalog.rs`, the check that finds it, and a test. Then run
-//! `UPDATE=1 cargo test generated`, which writes `docs/causes.md`.
+//! `UPDATE=1 cargo test generated`, which adds its section to `docs/causes.md`. List its
+//! messages there.
 
 mod catalog;
 mod entry;

@@ -1,5 +1,6 @@
-//! Generates `docs/causes.md` from the catalog.
+//! Generates each heading of `docs/causes.md` and its first paragraph from the catalog.
 
+use std::collections::BTreeMap;
 use std::fs;
 
 use source::{CauseId, Reference};
@@ -8,46 +9,48 @@ use source::{CauseId, Reference};
 #[expect(dead_code, reason = "the catalog is private to the library, which uses the rest")]
 mod source;
 
-const INTRODUCTION: &str = "# Causes
-
-<!-- Generated from src/causes/catalog.rs by `UPDATE=1 cargo test generated`. -->
-
-Search this page for a few words of etcd's error. `...` stands for an ID, a path or a number.
-If several entries match, start with the first, because causes come before their symptoms.
-A line alone proves no cause. For example, every normal stop logs `received signal`.
-If only one client fails, [check its connection](errors.md#connections) first. That page also lists the errors of requests and tools.
-If nothing matches, run [the command for your installation](troubleshooting.md).
-For any other panic or sign of data corruption, keep the files and follow [etcd does not start](guides/etcd-does-not-start.md).
-
-Each heading is a stable identifier. In JSON, it is `causeIds` for `ekutl doctor`, `cause_id` for `ekctl doctor`,
-and `kind` for `ekutl logs`. For etcd in a container or a Pod, add `--container NAME` or `--pod NAME` to these commands.
-";
-
-fn section(Reference { id, page, exits, messages }: &Reference) -> String {
-    let (name, entry) = (serde_json::to_value(id).unwrap(), id.entry());
-    let mut meaning = entry.meaning.to_owned();
-    if !meaning.starts_with("etcd") {
-        meaning[..1].make_ascii_uppercase();
-    }
-    let lines = [*exits, *messages].concat().join("\n");
-    let quoted = if lines.is_empty() { lines } else { format!("```text\n{lines}\n```\n\n") };
-    let text = fs::read_to_string(path(page)).unwrap();
-    let title = text.lines().next().unwrap().trim_start_matches("# ");
-    let (name, repair) = (name.as_str().unwrap(), entry.repair);
-    format!("\n## {name}\n\n{meaning}.\n\n{quoted}{repair} See [{title}]({page}).\n")
-}
+const HEADING: &str = "\n## ";
 
 fn path(page: &str) -> String {
     format!("{}/docs/{page}", env!("CARGO_MANIFEST_DIR"))
 }
 
+fn summary(Reference { id, page, .. }: &Reference) -> String {
+    let mut meaning = id.entry().meaning.to_owned();
+    if !meaning.starts_with("etcd") {
+        meaning[..1].make_ascii_uppercase();
+    }
+    let text = fs::read_to_string(path(page)).unwrap();
+    let title = text.lines().next().unwrap().trim_start_matches("# ");
+    format!("{meaning}. {} See [{title}]({page}).", id.entry().repair)
+}
+
+/// Returns the name of a section, and the text that follows its summary.
+fn split_section(section: &str) -> (&str, &str) {
+    let (name, body) = section.split_once("\n\n").expect("a summary follows each heading");
+    (name, body.split_once('\n').map_or("", |(_, notes)| notes))
+}
+
 #[test]
 fn generated_page_is_current() {
-    let page =
-        INTRODUCTION.to_owned() + &CauseId::REFERENCE.iter().map(section).collect::<String>();
+    let current = fs::read_to_string(path("causes.md")).unwrap();
+    let mut parts = current.split(HEADING);
+    let mut sections = vec![parts.next().unwrap().to_owned()];
+    let mut notes: BTreeMap<_, _> = parts.map(split_section).collect();
+    let mut unquoted = Vec::<&str>::new();
+    for reference in CauseId::REFERENCE {
+        let name = serde_json::to_value(reference.id).unwrap();
+        let name = name.as_str().unwrap();
+        let notes = notes.remove(name).unwrap_or_default();
+        unquoted.extend(reference.exits.iter().filter(|exit| !notes.contains(**exit)));
+        sections.push(format!("{name}\n\n{}\n{notes}", summary(reference)));
+    }
+    assert!(notes.is_empty(), "the catalog lacks these sections: {:?}", notes.keys());
+    let page = sections.join(HEADING);
     if std::env::var_os("UPDATE").is_some() {
         fs::write(path("causes.md"), &page).unwrap();
+    } else {
+        assert!(current == page, "run `UPDATE=1 cargo test generated`");
     }
-    let is_current = fs::read_to_string(path("causes.md")).unwrap() == page;
-    assert!(is_current, "run `UPDATE=1 cargo test generated`");
+    assert!(unquoted.is_empty(), "quote these errors under their causes: {unquoted:?}");
 }
