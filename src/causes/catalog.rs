@@ -367,7 +367,7 @@ catalog! {
         meaning: "the member could not join a quorum after its start",
         repair: "Check that the other members run, and that they accept its connections. If it \
             has run before, check that its data is still mounted.",
-        page: "guides/lost-quorum.md",
+        page: "guides/etcd-does-not-start.md",
         exits: ["cannot fetch cluster info from peer urls"],
     }
     NoLeader {
