@@ -36,7 +36,10 @@ fn generated_page_is_current() {
     let current = fs::read_to_string(path("causes.md")).unwrap();
     let mut parts = current.split(HEADING);
     let mut sections = vec![parts.next().unwrap().to_owned()];
-    let mut notes: BTreeMap<_, _> = parts.map(split_section).collect();
+    let mut notes = BTreeMap::new();
+    for (name, text) in parts.map(split_section) {
+        assert!(notes.insert(name, text).is_none(), "the page has two sections named {name}");
+    }
     let mut unquoted = Vec::<&str>::new();
     for reference in CauseId::REFERENCE {
         let name = serde_json::to_value(reference.id).unwrap();
