@@ -118,6 +118,18 @@ pub(crate) fn first_release(name: &str) -> (i64, i64) {
     }
 }
 
+/// Returns the first minor version that accepts this spelling of a valid `--log-level`, and the
+/// spelling that every version accepts. Returns `None` if `level` is that spelling.
+pub(crate) fn newer_log_level(level: &str) -> Option<(i64, &'static str)> {
+    match level.to_lowercase().as_str() {
+        "warning" => Some((7, "warn")),
+        lowercase => ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"]
+            .into_iter()
+            .find(|name| *name == lowercase && *name != level)
+            .map(|name| (5, name)),
+    }
+}
+
 /// Returns whether etcd 3.5 and older lack this flag of the table.
 pub(crate) fn is_new_in_3_6(name: &str) -> bool {
     match name {

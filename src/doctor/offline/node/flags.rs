@@ -6,7 +6,7 @@ use super::{Installer, Rejection};
 use crate::causes::CauseId;
 use crate::doctor::offline::{EtcdVersion, Start, Step};
 use crate::doctor::upgrade::{Release, find_flags};
-use crate::server_config::legacy::first_release;
+use crate::server_config::legacy::{first_release, newer_log_level};
 
 /// The newest minor version whose flags are all known.
 const NEWEST_MINOR: i64 = 7;
@@ -77,6 +77,15 @@ pub(super) fn check(
                 format!("the configuration needs {}, which does not exist", file.display()),
                 "correct that path, or restore the file".to_owned(),
             ),
+        }
+    }
+    if let Some((since, level)) = settings.text("log-level").and_then(newer_log_level)
+        && minor < Some(since)
+    {
+        let text = format!("--log-level must be spelled `{level}` before etcd 3.{since}");
+        match is_exact {
+            true => reject(text, format!("set --log-level to {level}")),
+            false => warnings.push(text),
         }
     }
     found.warnings.extend(warnings);

@@ -23,6 +23,8 @@ const INVALID: [&str; 9] = [
     "heartbeat-interval=0",
     "feature-gates=Unknown=true",
 ];
+/// Each setting is valid from this minor version.
+const NEWER: [(&str, &str); 2] = [("log-level=INFO", "3.5"), ("log-level=warning", "3.7")];
 
 #[track_caller]
 fn run(directory: &Path, code: i32, line: &str) -> Outcome {
@@ -56,7 +58,17 @@ fn doctor_and_etcd_reject_the_same_values() {
         };
         doctor(0, VALID);
         start(&etcd, &data, &VALID.split(' ').collect::<Vec<_>>()).stop();
-        for setting in INVALID {
+        let mut invalid = INVALID.to_vec();
+        for (setting, since) in NEWER {
+            if minor(version) < since {
+                invalid.push(setting);
+            } else {
+                let flag = format!("--{setting}");
+                assert!(!doctor(0, &flag).contains("must be"), "{version} accepts {setting}");
+                start(&etcd, &data, &[&flag]).stop();
+            }
+        }
+        for setting in invalid {
             let mut command = Command::new("timeout");
             add_member_flags(command.arg("20").arg(&etcd), &data);
             let output = command.arg(format!("--{setting}")).output().unwrap();
