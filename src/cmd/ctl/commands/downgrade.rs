@@ -4,8 +4,9 @@ use std::ffi::OsString;
 
 use crate::cmd::ctl::args::text;
 use crate::cmd::ctl::session::Context;
-use crate::cmd::output::Note;
+use crate::cmd::output::{Note, write_stderr_line};
 use crate::cmd::{Error, formats};
+use crate::diagnostic::Diagnostic;
 use crate::pb::etcdserverpb::downgrade_request::DowngradeAction;
 use crate::pb::etcdserverpb::{DowngradeRequest, DowngradeResponse};
 
@@ -47,6 +48,9 @@ pub(crate) fn run(command: &DowngradeCommand, context: &mut Context) -> Result<(
     };
     let setup = context.configure()?;
     setup.can_show::<Note<'_, DowngradeResponse>>()?;
+    if setup.behavior.warns && version.split('.').take(2).eq(["3", "4"]) {
+        warn_about_etcd_3_5();
+    }
     let session = setup.connect(&setup.globals.endpoints)?;
     let client = session.client_with_deadline(context.deadline());
     let request = DowngradeRequest { action: action as i32, version };
@@ -54,6 +58,14 @@ pub(crate) fn run(command: &DowngradeCommand, context: &mut Context) -> Result<(
     let answer = session.block_on(session.call("Maintenance/Downgrade", answer))?;
     let line = format!("Downgrade {name} success, cluster version {}", answer.version);
     context.show(&session.output, &Note { line, message: &answer })
+}
+
+/// etcd 3.5 validates and stores a downgrade, but never lowers the cluster version.
+fn warn_about_etcd_3_5() {
+    let text = "after `downgrade enable 3.4`, etcd 3.5 members cannot restart";
+    let hint = "if the downgrade is enabled, run `ekctl downgrade cancel` before any member stops; \
+                etcd 3.5 applies both requests although they time out";
+    write_stderr_line(Diagnostic::warning(text).hint(hint));
 }
 
 fn target(args: &DowngradeArgs) -> Result<String, Error> {

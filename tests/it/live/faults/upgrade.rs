@@ -112,6 +112,22 @@ fn from_3_4_to_3_5_1() {
 }
 
 #[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn downgrade_from_3_5_warns_and_can_be_canceled() {
+    let etcd = binary("3.5.1", "etcd");
+    let cluster = Cluster::launch(&etcd, 3, &[]);
+    wait_for_cluster_version(&cluster, "3.5");
+    let run = |command| run_at(&cluster, &cluster.url(0), command);
+    run("ekctl downgrade validate 3.4.0").exits(0).warns("members cannot restart");
+    assert_eq!(run("exec -a etcdctl ekctl downgrade validate 3.4").exits(0).stderr, "");
+    run("ekctl downgrade enable 3.4").warns("run `ekctl downgrade cancel`");
+    run("ekctl downgrade validate 3.4").warns("downgrade job in progress");
+    run("ekctl downgrade cancel").warns("timed out");
+    upgrade(&cluster, 2, &etcd);
+    assert_all_serve(&cluster);
+}
+
+#[test]
 #[ignore = "needs etcd 3.5 in ETCDKIT_LIVE"]
 fn manual_from_3_4_to_3_5() {
     check_upgrade_from_3_4("3.5");
