@@ -11,6 +11,7 @@ use super::member::Member;
 use crate::causes::CauseId;
 use crate::doctor::offline::{Start, Step};
 use crate::shell::quote_path;
+use crate::snap::FileKind;
 use crate::text::count;
 
 /// etcd allocates each WAL segment at this size before it needs it.
@@ -63,6 +64,7 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
     let is_read_only_for_etcd = is_read_only
         && (member.failed_with(CauseId::StorageError)
             || member.is_in_place() && has_read_only_superblock(mount));
+    let reclaimable = defrag_copy_bytes(member, mount);
     let mount = quote_path(mount);
     let free = if is_root { stats.f_bfree } else { stats.f_bavail }.saturating_mul(stats.f_frsize);
     let lacks_inodes = stats.f_files > 0 && stats.f_ffree == 0;
@@ -85,12 +87,22 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
                 (format!("{} MB are free, and a WAL segment needs 64 MB", free / 1_000_000), "-ah")
             }
         };
+        let restart = match reclaimable {
+            0 => String::new(),
+            bytes => format!(
+                "An unfinished defragmentation takes {} MB, which etcd frees when it restarts. ",
+                bytes.div_ceil(1_000_000)
+            ),
+        };
         let repair = Step::new(
-            "Free some space there, or enlarge the file system. Delete nothing in etcd's `member` \
-             and WAL directories. This command lists what takes the most.",
+            format!(
+                "Free some space there, or enlarge the file system. {restart}Delete nothing in \
+                 etcd's `member` and WAL directories. This command lists what takes the most."
+            ),
             [format!("du -x {unit} {mount} | sort -rh | head -20")],
         );
-        let effect = if free == 0 || lacks_inodes { Start::Fails } else { Start::Unknown };
+        let is_exhausted = (free == 0 || lacks_inodes) && reclaimable == 0;
+        let effect = if is_exhausted { Start::Fails } else { Start::Unknown };
         found.fault(CauseId::DiskFull, effect, format!("{subject} is full: {state}"), repair);
     } else {
         if is_low {
@@ -106,6 +118,20 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
             found.ruled_out.extend(is_writable.then_some(CauseId::StorageError));
         }
     }
+}
+
+/// Returns the space that unfinished defragmentations take at `mount`. etcd keeps the partial copy
+/// after a failure, and deletes it at its next start.
+fn defrag_copy_bytes(member: &Member<'_>, mount: &Path) -> u64 {
+    let root = &member.settings.root;
+    let snap = member.data_dir.map(|it| root.confine(&it.join("member/snap")));
+    snap.iter()
+        .filter(|snap| mount_point(snap).as_deref() == Some(mount))
+        .flat_map(|snap| root.list(snap))
+        .filter(|(name, _)| FileKind::of(name) == FileKind::DefragScratch)
+        .filter_map(|(_, file)| file.metadata().ok())
+        .map(|it| it.blocks() * 512)
+        .sum()
 }
 
 /// Returns whether every mount of the file system at `mount` is read-only.
