@@ -310,6 +310,7 @@ pub(super) static EXIT_CAUSES: &[(CauseId, &[&str])] = {
     use CauseId::*;
     &[
     (InvalidSettings, &["verify flags", "verifying flags", "conflicting environment variable"]),
+    (InvalidSettings, &["panic: unrecognized level", "panic: unknown level"]),
     (DiskFull, &["no space left on device", "disk quota exceeded"]),
     (StorageError, &["input/output error", "read-only file system"]),
     (PermissionDenied, &["permission denied", "operation not permitted"]),

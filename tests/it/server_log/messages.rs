@@ -7,6 +7,8 @@ use super::harness::{explain, report, rows, zap};
 const CASES: &str = r#"
 invalid-settings - flag provided but not defined: -enable-v2
 invalid-settings - invalid value "canary" for flag -snapshot-count: parse error
+invalid-settings - panic: unrecognized level: "warning"
+invalid-settings - panic: unknown level "INFO"
 invalid-settings warn failed to verify flags|"error":"'canary' is not a valid flag"
 invalid-settings E error verifying flags, 'canary' is not a valid flag. See 'etcd --help'.
 invalid-settings fatal conflicting environment variable is shadowed|"environment-variable":"ETCD_NAME=canary"

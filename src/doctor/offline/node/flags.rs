@@ -82,7 +82,9 @@ pub(super) fn check(
     if let Some((since, level)) = settings.text("log-level").and_then(newer_log_level)
         && minor < Some(since)
     {
-        let text = format!("--log-level must be spelled `{level}` before etcd 3.{since}");
+        let text = format!(
+            "--log-level must be spelled `{level}`, or etcd before 3.{since} does not start"
+        );
         match is_exact {
             true => reject(text, format!("set --log-level to {level}")),
             false => warnings.push(text),
