@@ -322,14 +322,15 @@ impl<'e> Boot<'e> {
             |reason, remedy| blockers.push(Blocker { reason, remedy, effect: Start::Fails });
         if let Some(required) = evidence.required_version().filter(|version| version.minor > minor)
         {
+            let downgrade = match required.minor {
+                5 => "use etcd 3.4.32 or later with --next-cluster-version-compatible",
+                _ => "first run `ekctl downgrade enable` on the running cluster",
+            };
             block(
                 format!(
                     "the storage or cluster version is {required}, which is newer than 3.{minor}"
                 ),
-                format!(
-                    "Start etcd {required}. To downgrade, first run `ekctl downgrade enable` on \
-                     the running cluster."
-                ),
+                format!("Start etcd {required}. To downgrade, {downgrade}."),
             );
         }
         let is_cut = evidence.findings().any(|(finding, cause)| {

@@ -236,3 +236,15 @@ fn cut_wal_record_needs_a_release_that_repairs_it() {
     let report = work.json(1, "ekutl doctor data --etcd-version 3.5.5");
     assert!(report["steps"].to_string().contains("3.5.7"), "{report}");
 }
+
+#[test]
+fn downgrade_advice_fits_the_stored_version() {
+    for (fixture, older, advice) in [
+        ("killed-3.5", "3.4", "--next-cluster-version-compatible"),
+        ("data-3.6", "3.5", "ekctl downgrade enable"),
+    ] {
+        let line = format!("ekutl doctor data --etcd-version {older}");
+        let report = Workspace::fixture(fixture).json(1, &line);
+        assert!(report["steps"].to_string().contains(advice), "{report}");
+    }
+}

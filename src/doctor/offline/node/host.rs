@@ -87,17 +87,18 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
                 (format!("{} MB are free, and a WAL segment needs 64 MB", free / 1_000_000), "-ah")
             }
         };
-        let restart = match reclaimable {
-            0 => String::new(),
+        let deletion = match reclaimable {
+            0 => "Delete nothing".to_owned(),
             bytes => format!(
-                "An unfinished defragmentation takes {} MB, which etcd frees when it restarts. ",
+                "An unfinished defragmentation takes {} MB. If it no longer runs, delete \
+                 `member/snap/db.tmp*`. Delete nothing else",
                 bytes.div_ceil(1_000_000)
             ),
         };
         let repair = Step::new(
             format!(
-                "Free some space there, or enlarge the file system. {restart}Delete nothing in \
-                 etcd's `member` and WAL directories. This command lists what takes the most."
+                "Free some space there, or enlarge the file system. {deletion} in etcd's `member` \
+                 and WAL directories. This command lists what takes the most."
             ),
             [format!("du -x {unit} {mount} | sort -rh | head -20")],
         );
@@ -121,7 +122,7 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
 }
 
 /// Returns the space that unfinished defragmentations take at `mount`. etcd keeps the partial copy
-/// after a failure, and deletes it at its next start.
+/// after a failure. Versions before 3.7 delete it at their next start.
 fn defrag_copy_bytes(member: &Member<'_>, mount: &Path) -> u64 {
     let root = &member.settings.root;
     let snap = member.data_dir.map(|it| root.confine(&it.join("member/snap")));

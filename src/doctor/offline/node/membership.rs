@@ -117,8 +117,9 @@ fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
     } else if has_moved && !is_served && !is_hidden {
         let repair = member.connection().via_peers(Plan::ekctl(
             format!(
-                "If {name} has moved, tell the other members. That needs their quorum; without \
-                 one, run `ekutl doctor --quorum-lost DIR...`. If it has not moved, correct \
+                "If {name} has moved, tell the other members. That needs their quorum. Without \
+                 one, start each member with its stored peer URL. If those addresses are gone, run \
+                 `ekutl doctor --quorum-lost DIR...`. If {name} has not moved, correct \
                  --listen-peer-urls and --data-dir in {}.",
                 settings.place()
             ),
