@@ -2,6 +2,7 @@
 //!
 //! `ekd` serves the data directories of those versions, so it also takes their command lines.
 
+use super::rules::LOG_LEVELS;
 use super::table::{Flag, Kind, Support, flag};
 use super::values::Values;
 use crate::go::go_flags;
@@ -118,12 +119,12 @@ pub(crate) fn first_release(name: &str) -> (i64, i64) {
     }
 }
 
-/// Returns the first minor version that accepts this spelling of a valid `--log-level`, and the
-/// spelling that every version accepts. Returns `None` if `level` is that spelling.
+/// Recognizes a `--log-level` that only newer versions accept, such as `warning` or `INFO`.
+/// Returns the first minor version that accepts it, and the spelling that works in every version.
 pub(crate) fn newer_log_level(level: &str) -> Option<(i64, &'static str)> {
     match level.to_lowercase().as_str() {
         "warning" => Some((7, "warn")),
-        lowercase => ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"]
+        lowercase => LOG_LEVELS
             .into_iter()
             .find(|name| *name == lowercase && *name != level)
             .map(|name| (5, name)),

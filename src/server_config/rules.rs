@@ -194,6 +194,10 @@ pub(crate) fn log_outputs(values: &Values) -> BTreeSet<&str> {
     values.text("log-outputs").split(',').collect()
 }
 
+/// etcd's log levels in ascending severity.
+pub(crate) const LOG_LEVELS: [&str; 7] =
+    ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"];
+
 /// As in zap, case is ignored and the empty level is info.
 pub(crate) fn log_level(values: &Values) -> Option<Level> {
     match values.text("log-level").to_lowercase().as_str() {

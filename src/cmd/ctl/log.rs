@@ -10,6 +10,7 @@ use super::super::output::json::Object;
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::compat::zap;
 use crate::cmd::output::{stderr, write_stderr};
+use crate::server_config::rules::LOG_LEVELS;
 
 /// A zap log line. Its members are `level`, `ts`, `logger` if named, `caller`, `msg`, the fields,
 /// and `stacktrace` from the error level up.
@@ -31,14 +32,11 @@ pub(crate) enum Field<'a> {
 /// The variable that sets the log level of etcd's client.
 const CLIENT_LEVEL: &str = "ETCD_CLIENT_DEBUG";
 
-/// The log levels in ascending severity.
-const LEVELS: [&str; 7] = ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"];
-
 fn level_of(text: &str) -> Option<usize> {
     match text.to_ascii_lowercase().as_str() {
         "" => Some(1),
         _ if text == "true" => Some(1),
-        lower => LEVELS.iter().position(|level| *level == lower),
+        lower => LOG_LEVELS.iter().position(|level| *level == lower),
     }
 }
 

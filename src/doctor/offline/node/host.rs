@@ -64,8 +64,7 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
     let is_read_only_for_etcd = is_read_only
         && (member.failed_with(CauseId::StorageError)
             || member.is_in_place() && has_read_only_superblock(mount));
-    let reclaimable = defrag_copy_bytes(member, mount);
-    let mount = quote_path(mount);
+    let quoted = quote_path(mount);
     let free = if is_root { stats.f_bfree } else { stats.f_bavail }.saturating_mul(stats.f_frsize);
     let lacks_inodes = stats.f_files > 0 && stats.f_ffree == 0;
     let is_low = stats.f_blocks > 0 && free < SEGMENT_BYTES;
@@ -77,7 +76,7 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
         let repair = Step::new(
             "Look for disk errors in `dmesg`, and repair the file system if there are any. Then \
              make it writable.",
-            [format!("mount -o remount,rw {mount}")],
+            [format!("mount -o remount,rw {quoted}")],
         );
         found.fault(CauseId::StorageError, Start::Fails, format!("{subject} is read-only"), repair);
     } else if lacks_inodes || is_low && (!has_next_segment || free < GROWTH_BYTES) {
@@ -87,6 +86,7 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
                 (format!("{} MB are free, and a WAL segment needs 64 MB", free / 1_000_000), "-ah")
             }
         };
+        let reclaimable = defrag_copy_bytes(member, mount);
         let deletion = match reclaimable {
             0 => "Delete nothing".to_owned(),
             bytes => format!(
@@ -100,7 +100,7 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
                 "Free some space there, or enlarge the file system. {deletion} in etcd's `member` \
                  and WAL directories. This command lists what takes the most."
             ),
-            [format!("du -x {unit} {mount} | sort -rh | head -20")],
+            [format!("du -x {unit} {quoted} | sort -rh | head -20")],
         );
         let is_exhausted = (free == 0 || lacks_inodes) && reclaimable == 0;
         let effect = if is_exhausted { Start::Fails } else { Start::Unknown };
