@@ -64,7 +64,7 @@ pub(crate) fn run(command: &DowngradeCommand, context: &mut Context) -> Result<(
 fn warn_about_etcd_3_5() {
     let text = "after `downgrade enable 3.4`, etcd 3.5 members cannot restart";
     let hint = "if the downgrade is enabled, run `ekctl downgrade cancel` before any member stops; \
-                etcd 3.5 applies both requests although they time out";
+                `enable` and `cancel` time out on etcd 3.5, but take effect";
     write_stderr_line(Diagnostic::warning(text).hint(hint));
 }
 
