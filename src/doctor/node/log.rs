@@ -1,6 +1,6 @@
 //! Selects what a log says about the present state of one member.
 
-use std::time::Duration;
+use std::time::{Duration, UNIX_EPOCH};
 
 use super::Reply;
 use crate::calendar::utc_minute;
@@ -18,8 +18,8 @@ pub(super) struct Log<'a> {
     pub(super) report: &'a Report,
     pub(super) member: &'a server_log::Member,
     is_running: bool,
-    /// The member has answered with a leader. A log at level `warn` does not record that it joined.
-    has_quorum: bool,
+    /// The member has been in a quorum since the log's errors, which level `warn` does not record.
+    has_joined: bool,
     /// The present for a running member, and otherwise the end of the log.
     end: Time,
 }
@@ -46,15 +46,30 @@ impl<'a> Log<'a> {
             [only] if !id(only).is_some_and(is_peer) => Some(only),
             _ => None,
         })?;
-        let has_quorum = is_running
-            && matches!(reply, Some(Reply::Status { id, has_quorum: true, .. }) if own_id.is_none_or(|own| own == *id));
-        Some(Self {
-            report,
-            member,
-            is_running,
-            has_quorum,
-            end: if is_running { now } else { member.last },
-        })
+        let end = if is_running { now } else { member.last };
+        let log = Self { report, member, is_running, has_joined: false, end };
+        let has_joined = match reply {
+            _ if !is_running => false,
+            Some(Reply::Status { id, has_quorum, .. }) => {
+                *has_quorum && own_id.is_none_or(|own| own == *id)
+            }
+            _ => member.last_start.is_none() && log.has_stopped_waiting(data),
+        };
+        Some(Self { has_joined, ..log })
+    }
+
+    /// Returns whether a running member no longer waits to join. Until it has joined, it repeats its
+    /// error, and commits nothing to its database.
+    fn has_stopped_waiting(&self, data: Option<&Evidence>) -> bool {
+        let Some(error) = self.find(CauseId::NotJoined) else { return false };
+        let committed = data.filter(|data| data.report.live).and_then(|data| {
+            let modified = data.directory.as_ref()?.snap().join("db").metadata().ok()?.modified();
+            Time::from_seconds(modified.ok()?.duration_since(UNIX_EPOCH).ok()?.as_secs_f64())
+        });
+        match committed {
+            Some(time) => time > error.span.last.end_of_whole_second(),
+            None => self.age(error.span.last).as_secs() > MAX_QUIET_SECONDS,
+        }
     }
 
     /// Returns whether `time` is within the last hour.
@@ -150,7 +165,7 @@ impl<'a> Log<'a> {
 
     pub(super) fn lacks_quorum(&self) -> bool {
         match self.never_joined() {
-            _ if self.has_quorum
+            _ if self.has_joined
                 || self.failure().is_some()
                 || self.receiving_since().is_some() =>
             {

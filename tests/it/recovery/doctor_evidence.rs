@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::doctor_node::{
     DOCTOR, MANIFEST, POD_LOG, READY, START, fatal, kubeadm_node, write, write_log,
 };
-use super::workspace::Workspace;
+use super::workspace::{DB, Workspace};
 use crate::support::assertions::assert_has;
 
 const STOP: &str = r#""level":"info","msg":"received signal; shutting down","signal":"terminated""#;
@@ -186,6 +186,19 @@ fn member_that_receives_a_snapshot_has_not_lost_its_quorum() {
         write_recent_log(&work, &[&[START], &attempts[..], &[NOT_PUBLISHED]].concat());
         assert_eq!(work.json(1, doctor)["causeIds"], json!(["not-joined"]));
     }
+}
+
+#[test]
+fn later_commit_outranks_the_start_errors_of_a_quiet_log() {
+    let work = Workspace::fixture("data-3.5");
+    let _files = work.lock_as_etcd();
+    let doctor = "ekutl doctor data --log etcd.log";
+    write_recent_log(&work, &[NOT_PUBLISHED; 2]);
+    let waiting = work.expect(1, &format!("touch -t 202001010000 {DB}; {doctor}"));
+    assert_has(&waiting.stdout, "had no quorum at the end of its log");
+    let joined = work.json(0, &format!("touch {DB}; {doctor}"));
+    assert_eq!(joined["causes"], json!([]));
+    assert_has(&text(&joined, "warnings"), "could not join a quorum after its start");
 }
 
 #[test]

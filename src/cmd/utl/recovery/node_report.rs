@@ -38,7 +38,10 @@ pub(super) fn write_heading(
 
 fn verdict(diagnosis: &Diagnosis, node: &NodeReport, outcome: &str) -> String {
     let usual = match (node.running, diagnosis.start) {
-        (true, _) if node.lacks_quorum => "is running, but is not part of a quorum",
+        (true, _) if node.lacks_quorum => match node.request {
+            Request::Answered | Request::Unanswered => "is running, but is not part of a quorum",
+            _ => "is running, but had no quorum at the end of its log",
+        },
         (true, _) if node.request == Request::Unanswered => "is running, but does not answer",
         (true, Start::Hangs | Start::Fails) => "is running, but may not serve after a restart",
         (true, _) if diagnosis.has_fault || diagnosis.damaged => "is running, but needs a repair",
