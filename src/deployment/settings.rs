@@ -40,6 +40,8 @@ pub(crate) struct Settings {
     pub(crate) rejections: Vec<Rejection>,
     /// [`NEXT_VERSION_FLAG`] is on. No later version has that flag, so it is not among the values.
     pub(crate) accepts_next_version: bool,
+    /// `--discovery` is set. etcd 3.7 lacks that flag, so it is not among the values either.
+    pub(crate) uses_v2_discovery: bool,
     /// The version in the name of the image.
     pub(crate) version: Option<EtcdVersion>,
     pub(crate) user_id: Option<u32>,
@@ -221,6 +223,7 @@ impl Settings {
         let mut names = entries.iter().map(|entry| entry.split('=').next());
         names.next().is_some_and(|first| names.any(|name| name != first))
             || self.text("initial-cluster-state") == Some("existing")
+            || self.uses_v2_discovery
             || ["discovery-srv", "discovery-token"].iter().any(|flag| self.is_set(flag))
     }
 

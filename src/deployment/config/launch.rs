@@ -93,8 +93,8 @@ impl Launch {
                 settings.rejections.push(Rejection::Conflict { flag, variable });
             } else if let Some(flag) = etcd_flag(&flag) {
                 set(flag, &variable, &value, settings);
-            } else if flag == NEXT_VERSION_FLAG {
-                settings.accepts_next_version = go_flags::boolean(value.as_bytes()) == Ok(true);
+            } else {
+                set_removed(&flag, &value, settings);
             }
         }
         let flag = "advertise-client-urls";
@@ -115,6 +115,7 @@ impl Launch {
 pub(super) fn apply_yaml(document: &Value, settings: &mut Settings) {
     settings.is_complete = true;
     settings.accepts_next_version = document[NEXT_VERSION_FLAG] == true;
+    settings.uses_v2_discovery = document["discovery"].as_str().is_some_and(|url| !url.is_empty());
     for (flag, value) in etcd_settings(document) {
         let expected = match (flag.kind, value) {
             (Kind::Urls, Value::Array(_)) => Some("one string with commas, not a list"),
@@ -155,9 +156,7 @@ fn apply_flag(name: &str, value: &str, settings: &mut Settings) {
         settings.rejections.extend(is_new.then_some(Rejection::TooNew(flag.name)));
         set(flag, &format!("--{name}"), value, settings);
     } else if let Some(legacy) = legacy::find(name) {
-        if name == NEXT_VERSION_FLAG {
-            settings.accepts_next_version = go_flags::boolean(value.as_bytes()) == Ok(true);
-        }
+        set_removed(name, value, settings);
         let successor = match legacy {
             Legacy::Renamed(flag) => Some(format!("--{}", flag.name)),
             Legacy::Gate(gate) => go_flags::boolean(value.as_bytes())
@@ -172,6 +171,17 @@ fn apply_flag(name: &str, value: &str, settings: &mut Settings) {
         settings.is_complete = false;
         let similar = closest(name, names);
         settings.rejections.push(Rejection::Undefined { similar, flag: name.to_owned() });
+    }
+}
+
+/// Keeps what a diagnosis needs from a flag that only older versions have.
+fn set_removed(name: &str, value: &str, settings: &mut Settings) {
+    match name {
+        NEXT_VERSION_FLAG => {
+            settings.accepts_next_version = go_flags::boolean(value.as_bytes()) == Ok(true);
+        }
+        "discovery" => settings.uses_v2_discovery = !value.is_empty(),
+        _ => {}
     }
 }
 

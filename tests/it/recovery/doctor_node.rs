@@ -113,6 +113,8 @@ fn healthy_node_has_no_findings() {
     work.expect(0, "rm -r node/var");
     write(&work, MANIFEST, &POD.replace("ignored", "m0"));
     assert_has(&work.json(0, DOCTOR)["warnings"], "would create a new, empty cluster");
+    write(&work, MANIFEST, &POD.replace("--initial-cluster=ignored", "--discovery"));
+    assert_has(&work.json(2, DOCTOR)["warnings"], "can join only as a new member");
 }
 
 #[test]
