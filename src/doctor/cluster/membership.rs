@@ -45,6 +45,10 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
         };
         let newest = survey.reachable().filter(|(member, _)| !member.is_learner);
         let newest = newest.max_by_key(|(_, state)| state.status.raft_applied_index);
+        if let Some(plan) = newest.and_then(|(it, _)| Some(repair::rescue(&it.site)?.via(&[it.id])))
+        {
+            return finding(Severity::Error, message).then(plan);
+        }
         return finding(Severity::Error, message)
             .hint(hint)
             .step(

@@ -9,7 +9,7 @@ use super::membership::replace;
 use crate::causes::{CauseId, Group};
 use crate::client::Endpoint;
 use crate::doctor::Start;
-use crate::doctor::repair::{Fix, Plan, Step, Storage};
+use crate::doctor::repair::{Fix, Plan, Step, rescue};
 use crate::schema::quorum;
 use crate::server_log::Problem;
 use crate::shell::quote_path;
@@ -181,21 +181,8 @@ fn no_quorum(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
     for urls in unnamed.flat_map(|voter| &voter.peer_urls) {
         text += &format!("; the voter at {} was added, but has not started", urls.join(","));
     }
-    if let Storage::Volatile(kind) = member.for_repair().site.storage
-        && member.is_running()
-    {
-        let save = Plan::ekctl(
-            format!(
-                "Do not stop this member, because its data is on {kind}. If it has ever served, save a snapshot."
-            ),
-            [Fix::Backup { file: "rescued.db".to_owned() }],
-        );
-        let rest = Plan::text(
-            "If the others run, open the network between the peer URLs in both directions. If most \
-             have stopped and lost their data, restore the snapshot on lasting volumes, as the guide \
-             \"Back up and restore\" describes (docs/guides/backup-restore.md).",
-        );
-        let repair = Step { is_complete: true, ..member.connection().via_member(save.then(rest)) };
+    if let Some(plan) = rescue(&member.for_repair().site).filter(|_| member.is_running()) {
+        let repair = Step { is_complete: true, ..member.connection().via_member(plan) };
         return found.fault(CauseId::LostQuorum, Start::Unknown, text, repair);
     }
     let mut repair = Step::new(

@@ -4,6 +4,7 @@ use super::member::access_note;
 use super::plan::check_all;
 use super::{
     Command, Deployment, Files, Fix, Identity, Member, Plan, Site, Storage, check, set_aside,
+    without_quorum,
 };
 use crate::shell::quote_path;
 
@@ -37,20 +38,6 @@ impl Replace {
             "Stop if a command fails. This needs a quorum of the other members. Without one, {otherwise}."
         ));
         steps.fold(note, Plan::then).then(check_all())
-    }
-}
-
-/// Says how to go on if a cluster has lost its quorum. Its members probably have the same storage.
-pub(crate) fn without_quorum<'a>(mut sites: impl Iterator<Item = &'a Site>) -> &'static str {
-    match sites.any(|site| matches!(site.storage, Storage::Volatile(_))) {
-        true => {
-            "do not stop a member that runs, because that erases its data; restore its `ekctl \
-             snapshot save` on a lasting volume"
-        }
-        false => {
-            "stop all members, and run `ekutl doctor --quorum-lost DIR...` on all data directories \
-             that are left"
-        }
     }
 }
 

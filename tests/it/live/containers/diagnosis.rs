@@ -64,10 +64,16 @@ fn manual_docker_answer_outranks_old_errors_in_a_quiet_log() {
         );
         host.wait_for("docker logs m1 2>&1 | grep 'failed to publish'");
         let doctor = "ekutl doctor --container m1 -w json";
-        assert_has(&host.run(doctor).exits(1).stdout, "Do not stop this member");
+        assert_has(&host.run(doctor).exits(1).stdout, "Do not stop a member");
         host.bash("docker start m2");
         host.wait_for("docker exec m1 etcdctl put color blue");
         assert_eq!(host.run(doctor).json_lines()[0]["causes"], json!([]));
+
+        host.bash("docker kill m2");
+        host.wait_for("docker exec m1 etcdctl endpoint status 2>&1 | grep 'no leader'");
+        let advice = host.run("ekctl doctor --container m1").exits(1).stdout.clone();
+        assert_has(&advice, "snapshot save rescued.db");
+        assert!(!advice.contains("without loss"), "{advice}");
     });
 }
 
