@@ -127,10 +127,13 @@ impl Trouble {
                  now, and keep its data directory, which holds their writes"
             }
             Self::CannotCheckLogin => "check the network between the peer URLs",
-            Self::NotStarted => "start it with the settings that `member add` printed",
+            Self::NotStarted => {
+                "start it with the settings that `member add` printed; if you mistyped its peer URL \
+                 there, correct that with `ekctl member update` first"
+            }
             Self::NotJoined => {
-                "unless it is still loading its data, it cannot reach enough voters; run `sudo \
-                 ekutl doctor` on its node"
+                "it may be loading its data, catching up with the leader or cut off from the voters; \
+                 its log tells these apart, so run `sudo ekutl doctor` on its node"
             }
             Self::Silent => {
                 "it may be frozen, busy or waiting for a quorum; its log tells these apart, so run \

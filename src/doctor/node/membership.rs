@@ -254,7 +254,8 @@ pub(super) fn correct_initial_cluster(member: &Member<'_>) -> Step {
     let text = format!(
         "Set --initial-cluster in {} to NAME=PEER_URL for every member, including this one with \
          its --name and --initial-advertise-peer-urls. A running cluster must list exactly those \
-         peer URLs. If it lacks this member, run `ekctl member add` first.",
+         peer URLs. If it lacks this member, run `ekctl member add` first. If it has a \
+         mistyped URL, correct that with `ekctl member update`.",
         member.settings.place()
     );
     member.connection().via_peers(

@@ -50,12 +50,8 @@ pub(in crate::cmd) fn ask_member(settings: &Settings, flags: &[String]) -> Answe
     match examine(args, &mut Context::isolated(line.args.globals, line.inherited), &mut failures) {
         Ok(report) => answer(&report, access),
         Err(error) => {
-            let text = error
-                .without_hints()
-                .render(Mode::Native)
-                .split_whitespace()
-                .collect::<Vec<_>>()
-                .join(" ");
+            let text = error.without_hints().render(Mode::Native);
+            let text = Vec::from_iter(text.lines().map(str::trim)).join("; ").replace(":; ", ": ");
             let cause = failures.first().map(|it: &Failure| &it.cause);
             Answer { reply: failed(cause, text, access), checks: Vec::new() }
         }
