@@ -1,6 +1,40 @@
-//! Quotes the arguments of the commands that messages suggest.
+//! The shell syntax in suggested commands and in environment files: quotes, words and assignments.
 
 use std::path::Path;
+use std::sync::LazyLock;
+
+use regex::Regex;
+
+/// Matches a line of an environment file.
+///
+/// It captures `export`, the name, the value and a comment. A quoted value can span lines.
+pub(crate) static ASSIGNMENT: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(
+        r#"(?m)^[ \t]*(export[ \t]+)?([A-Za-z_][A-Za-z0-9_]*)[ \t]*=((?:[ \t]*"(?:[^"\\]|\\(?s:.))*"|[ \t]*'[^']*')?(?:\\\n|[^\\\n]|\\.)*?)([ \t]+#.*)?$"#,
+    )
+    .expect("the pattern is valid")
+});
+
+/// Splits at spaces outside quotes, and removes the quotes and backslashes.
+pub(crate) fn split(text: &str) -> Vec<String> {
+    let (mut words, mut word, mut quote) = (Vec::new(), None::<String>, None);
+    let mut chars = text.chars();
+    while let Some(next) = chars.next() {
+        match (next, quote) {
+            ('\\', None | Some('"')) => {
+                if let Some(escaped) = chars.next().filter(|it| *it != '\n') {
+                    word.get_or_insert_default().push(escaped);
+                }
+            }
+            ('"' | '\'', None) => (quote, word) = (Some(next), Some(word.unwrap_or_default())),
+            _ if quote == Some(next) => quote = None,
+            (_, None) if next.is_whitespace() => words.extend(word.take()),
+            _ => word.get_or_insert_default().push(next),
+        }
+    }
+    words.extend(word);
+    words
+}
 
 /// Quotes one word for a POSIX shell. Member names and URLs can come from untrusted files.
 pub(crate) fn quote(word: &str) -> String {

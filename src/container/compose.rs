@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use super::workload::text;
 use super::{Container, Runner};
+use crate::shell::{ASSIGNMENT, split};
 
 /// The names that Compose looks for, in its order.
 const FILE_NAMES: [&str; 4] =
@@ -84,9 +85,7 @@ impl Project {
 
 fn value_in_env_file(file: &Path, variable: &str) -> Option<String> {
     let text = fs::read_to_string(file).ok()?;
-    let mut entries =
-        text.trim_start_matches('\u{feff}').lines().filter_map(|it| it.split_once('='));
-    let (_, value) =
-        entries.rfind(|(name, _)| name.trim().trim_start_matches("export ") == variable)?;
-    Some(value.split_whitespace().next()?.trim_matches(['"', '\'']).to_owned())
+    let lines = ASSIGNMENT.captures_iter(text.trim_start_matches('\u{feff}'));
+    let line = lines.filter(|line| &line[2] == variable).last()?;
+    Some(split(&line[3]).join(" ")).filter(|value| !value.is_empty())
 }

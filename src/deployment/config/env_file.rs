@@ -1,20 +1,10 @@
 //! Reads `NAME=VALUE` lines, as they are written for systemd, Docker or a shell.
 
 use std::collections::BTreeMap;
-use std::sync::LazyLock;
 
-use regex::Regex;
-
-use super::words::{Environment, expand, split};
+use super::words::{Environment, expand};
 use crate::deployment::UNKNOWN;
-
-/// Captures `export`, the name, the value and a comment. A quoted value can span lines.
-static ASSIGNMENT: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(
-        r#"(?m)^[ \t]*(export[ \t]+)?([A-Za-z_][A-Za-z0-9_]*)[ \t]*=((?:[ \t]*"(?:[^"\\]|\\(?s:.))*"|[ \t]*'[^']*')?(?:\\\n|[^\\\n]|\\.)*?)([ \t]+#.*)?$"#,
-    )
-    .expect("the pattern is valid")
-});
+use crate::shell::{ASSIGNMENT, split};
 
 /// Returns whether the first line that is not a comment, if there is one, belongs in such a file.
 pub(super) fn is_env_file(text: &str) -> bool {

@@ -7,9 +7,10 @@ use std::path::{Path, PathBuf};
 use super::env_file;
 use super::launch::Launch;
 use super::load::read_named;
-use super::words::{Environment, etcd_arguments, expand, split};
+use super::words::{Environment, etcd_arguments, expand};
 use crate::deployment::error::unreadable;
 use crate::deployment::{Error, Rejection, Root, Settings, UNKNOWN};
+use crate::shell::split;
 
 /// An earlier directory overrides a later one.
 const DIRECTORIES: [&str; 5] = [

@@ -6,6 +6,7 @@ use std::sync::LazyLock;
 use regex::{Captures, Regex};
 
 use crate::deployment::UNKNOWN;
+use crate::shell::split;
 
 pub(super) type Environment = BTreeMap<String, String>;
 
@@ -26,27 +27,6 @@ pub(super) fn expand(text: &str, value: impl Fn(&str, &str) -> Option<String>) -
     };
     let text = REFERENCE.replace_all(text, replace);
     if text.len() > MAX_BYTES { UNKNOWN.to_owned() } else { text.into_owned() }
-}
-
-/// Splits at spaces outside quotes, and removes the quotes and backslashes.
-pub(super) fn split(text: &str) -> Vec<String> {
-    let (mut words, mut word, mut quote) = (Vec::new(), None::<String>, None);
-    let mut chars = text.chars();
-    while let Some(next) = chars.next() {
-        match (next, quote) {
-            ('\\', None | Some('"')) => {
-                if let Some(escaped) = chars.next().filter(|it| *it != '\n') {
-                    word.get_or_insert_default().push(escaped);
-                }
-            }
-            ('"' | '\'', None) => (quote, word) = (Some(next), Some(word.unwrap_or_default())),
-            _ if quote == Some(next) => quote = None,
-            (_, None) if next.is_whitespace() => words.extend(word.take()),
-            _ => word.get_or_insert_default().push(next),
-        }
-    }
-    words.extend(word);
-    words
 }
 
 /// Returns etcd's arguments if `command` runs etcd, directly or as the only command of `sh -c`.

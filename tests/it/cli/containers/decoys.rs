@@ -240,6 +240,6 @@ fn a_compose_service_means_the_project_of_this_directory() {
     let unknown = "echo 'COMPOSE_PROJECT_NAME=${STACK:-own}' >.env";
     scene.run(&format!("{unknown}; {get}")).exits(2).warns("runs it as other-db");
     scene.run(&format!("rm compose.yaml; {get}")).warns("selects container other-db\n").ok();
-    let listed = "echo COMPOSE_FILE=compose.override.yaml >.env";
+    let listed = r#"mv compose.override.yaml 'a b.yaml'; echo 'COMPOSE_FILE="a b.yaml"' >.env"#;
     scene.run(&format!("{listed}; {get}")).exits(2).warns("runs it as other-db");
 }
