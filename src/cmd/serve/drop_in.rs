@@ -76,7 +76,7 @@ impl DropIn {
         let is_fixed =
             if has_config_file { values.is_set("data-dir") } else { self.has_data_dir_flag };
         if !values.boolean("ephemeral") && values.path("from").is_none() {
-            choose_data_dir(values, is_fixed, &Volumes::read());
+            choose_data_dir(values, is_fixed, &Volumes::read(is_enabled()));
         }
         Ok(self.root_password)
     }

@@ -14,7 +14,7 @@ use nix::sys::signal::{SigSet, Signal};
 use tempfile::TempDir;
 
 use super::credentials::Credentials;
-use super::drop_in::ROOT_PASSWORD;
+use super::drop_in::{self, ROOT_PASSWORD};
 use super::error::Error;
 use super::ready::{self, ReadyFile};
 use super::settings::Settings;
@@ -67,12 +67,12 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
     log_start(&settings);
     let (data_dir, wal_dir) = (&settings.options.data_dir, settings.options.wal_dir.as_deref());
     data_dir::check(data_dir, settings.data_dir_mistake.as_deref());
+    let volumes = || Volumes::read(drop_in::is_enabled());
     if temporary.is_none() && command.is_none() {
-        Volumes::read().check(data_dir, wal_dir);
+        volumes().check(data_dir, wal_dir);
     }
     let explain =
-        |error: Error| match data_dir::access_hint(data_dir, wal_dir, Volumes::read().is_container)
-        {
+        |error: Error| match data_dir::access_hint(data_dir, wal_dir, volumes().is_container) {
             Some(hint) => Error::Unwritable { message: error.to_string(), hint },
             None => error,
         };

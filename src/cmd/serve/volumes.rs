@@ -4,7 +4,6 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::data_dir::has_store;
-use super::drop_in;
 use crate::shell::quote_path;
 
 /// Where Bitnami's image keeps its data.
@@ -39,12 +38,12 @@ pub(super) struct Volumes {
 
 impl Volumes {
     /// Finds no volumes outside a container.
-    pub(super) fn read() -> Self {
+    pub(super) fn read(is_drop_in: bool) -> Self {
         let table = fs::read("/proc/self/mountinfo").unwrap_or_default();
         let has_marker =
             ["/.dockerenv", "/run/.containerenv"].iter().any(|it| Path::new(it).exists());
         // The drop-in image declares no volume, so the user has added even the anonymous ones.
-        Self::parse(&String::from_utf8_lossy(&table), has_marker, drop_in::is_enabled())
+        Self::parse(&String::from_utf8_lossy(&table), has_marker, is_drop_in)
     }
 
     fn parse(table: &str, has_marker: bool, counts_anonymous: bool) -> Self {
