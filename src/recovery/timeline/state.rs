@@ -131,6 +131,8 @@ impl Replay<'_> {
                 };
             }
         }
+        // If the order of a put and a stored deletion is open, the estimate decides. Otherwise, the
+        // deletion would drop a put that the WAL alone recovers.
         let follows_deletion = |guess: &u32| {
             let write = &self.writes[*guess as usize];
             write.record.is_some()
