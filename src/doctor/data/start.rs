@@ -84,7 +84,8 @@ impl<'e> Boot<'e> {
             Cause::UnknownVersion => return Start::Unknown,
             Cause::ZeroedValue(_) | Cause::StaleRoot => false,
             Cause::SnapshotHash | Cause::NoWalMetadata | Cause::ReceivedDatabase => true,
-            Cause::DatabaseMissing => minor <= 5 || self.database_is_behind(),
+            // Without a snapshot, every version rebuilds the database from the WAL.
+            Cause::DatabaseMissing => minor <= 5 && self.snapshot > 0 || self.database_is_behind(),
             Cause::Structure(wrong) => self.rejects_page(wrong),
             Cause::Undecodable(Bucket::Meta | Bucket::Auth) => false,
             Cause::Undecodable(Bucket::Members | Bucket::MembersRemoved | Bucket::Cluster)

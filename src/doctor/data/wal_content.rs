@@ -75,9 +75,10 @@ impl WalContent {
             committed_term: buckets.meta().term.filter(|_| applied > Some(last)).unwrap_or(0),
             ..Self::default()
         };
-        // etcd 2 has no database, so only its v2 store keeps the version after a purge of the WAL.
+        // Without a database, as in etcd 2, only the v2 store keeps the version after a purge of the WAL.
         let stored = log.v2_store().and_then(|store| Version::parse(&store.version?));
-        content.cluster_version = stored.filter(|version| version.major == 2);
+        content.cluster_version =
+            stored.filter(|version| version.major == 2 || buckets.cluster_version().is_none());
         let settled = log.summary.commit.min(applied.unwrap_or(0));
         let late = log.summary.changes.iter().filter(|change| change.index > settled);
         content.late_changes = late.map(|change| change.node).collect();

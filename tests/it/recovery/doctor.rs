@@ -150,6 +150,13 @@ fn risk_includes_a_lost_end_of_the_wal() {
 }
 
 #[test]
+fn snap_file_gives_the_version_without_a_database() {
+    let work = Workspace::archived("reused-root-purged-3.5.1");
+    fs::remove_file(work.path(DB)).unwrap();
+    assert_eq!(work.json(1, "ekutl doctor data")["etcdVersion"], "3.5");
+}
+
+#[test]
 fn truncated_snapshot_names_the_flags_that_help() {
     let work = Workspace::fixture("data-3.6");
     work.salvage(0, "data");

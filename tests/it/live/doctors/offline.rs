@@ -218,3 +218,16 @@ fn both_doctors_report_a_split_by_force_new_cluster() {
         assert_has(&cluster.expect(1, "ekutl doctor m0 m2"), "Cannot tell which to keep");
     });
 }
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn member_without_a_snapshot_rebuilds_its_database() {
+    each_version(|cluster| {
+        cluster.launch(&[]);
+        cluster.stop(&[2]);
+        cluster.shell("rm m2/member/snap/db");
+        assert_has(&cluster.expect(1, "ekutl doctor m2"), "would start");
+        cluster.start(2);
+        cluster.settle();
+    });
+}
