@@ -87,13 +87,18 @@ impl Evidence {
         let sources = || [&report.log, &report.database, &report.snap].into_iter().flatten();
         self.members = stored_members(&report);
         self.members_index = sources().find(|it| !it.members.is_empty()).map_or(0, |it| it.index);
-        // The WAL's commit index is not synced, so the database can know of a later removal.
+        // The WAL's commit index is not synced, so the database can know of a later change.
         if let Ok(database) = &report.database
             && database.index > self.members_index
         {
             self.members.retain(|id, _| {
                 database.members.contains_key(id) || !database.removed.contains(id)
             });
+            for (id, facts) in &database.members {
+                if self.wal.late_changes.contains(id) {
+                    self.members.entry(*id).or_insert_with(|| facts.clone());
+                }
+            }
             self.members_index = database.index;
         }
         self.removed = sources().flat_map(|source| &source.removed).copied().collect();

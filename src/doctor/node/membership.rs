@@ -255,7 +255,7 @@ pub(super) fn correct_initial_cluster(member: &Member<'_>) -> Step {
         "Set --initial-cluster in {} to NAME=PEER_URL for every member, including this one with \
          its --name and --initial-advertise-peer-urls. A running cluster must list exactly those \
          peer URLs. If it lacks this member, run `ekctl member add` first. If it has a \
-         mistyped URL, correct that with `ekctl member update`.",
+         mistyped URL, run `ekctl member update ID --peer-urls URL`. Both need a quorum.",
         member.settings.place()
     );
     member.connection().via_peers(

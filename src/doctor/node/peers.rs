@@ -192,8 +192,8 @@ fn no_quorum(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
         [],
     );
     if member.data().is_some() {
-        repair.description += " Only if most members have lost their data for good, run `ekutl doctor \
-            --quorum-lost DIR...` on all data directories that are left.";
+        repair.description += " Only if no majority can ever start, because data is lost or an added \
+            peer URL is wrong, run `ekutl doctor --quorum-lost DIR...` on all data directories that are left.";
     }
     found.fault(CauseId::LostQuorum, Start::Unknown, text, repair);
 }

@@ -132,3 +132,20 @@ fn authorization_bypasses_are_reported_only_with_authentication() {
         assert_eq!(report.contains("bypasses"), !is_fixed, "{report}");
     }
 }
+
+/// The WAL records the commit of the addition only with the next entry, which never comes.
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn voter_whose_addition_ends_the_quorum_is_counted() {
+    for (_, etcd) in servers() {
+        let work = tempfile::tempdir().unwrap();
+        let mut server = start(&etcd, &work.path().join("data"), &[]);
+        let added = server.ctl(&["member", "add", "new", "--peer-urls=http://127.0.0.1:1"]);
+        assert!(added.status.success(), "{added:?}");
+        std::fs::write(work.path().join("etcd.env"), "").unwrap();
+        server.wait_until("the doctor counts both members", |_| {
+            let report = run(work.path(), 0, "ekutl doctor data --config etcd.env").stdout;
+            report.contains("The cluster has 2 members").then_some(())
+        });
+    }
+}
