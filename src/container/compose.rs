@@ -84,7 +84,8 @@ impl Project {
 }
 
 fn value_in_env_file(file: &Path, variable: &str) -> Option<String> {
-    let text = fs::read_to_string(file).ok()?;
+    // Unlike a shell, Compose does not continue a line that ends with a backslash.
+    let text = fs::read_to_string(file).ok()?.replace("\\\n", "\n");
     let lines = ASSIGNMENT.captures_iter(text.trim_start_matches('\u{feff}'));
     let line = lines.filter(|line| &line[2] == variable).last()?;
     Some(split(&line[3]).join(" ")).filter(|value| !value.is_empty())
