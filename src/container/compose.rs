@@ -84,8 +84,8 @@ impl Project {
 }
 
 fn value_in_env_file(file: &Path, variable: &str) -> Option<String> {
-    // Unlike a shell, Compose does not continue a line that ends with a backslash.
-    let text = fs::read_to_string(file).ok()?.replace("\\\n", "\n");
+    // Unlike a shell, Compose keeps a backslash, even at the end of a line.
+    let text = fs::read_to_string(file).ok()?.replace('\\', r"\\");
     let lines = ASSIGNMENT.captures_iter(text.trim_start_matches('\u{feff}'));
     let line = lines.filter(|line| &line[2] == variable).last()?;
     Some(split(&line[3]).join(" ")).filter(|value| !value.is_empty())

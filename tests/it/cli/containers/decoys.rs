@@ -235,7 +235,8 @@ fn a_compose_service_means_the_project_of_this_directory() {
     let moved = "mv compose.yaml compose.override.yaml; echo 'services: {}' >compose.yaml";
     scene.run(&format!("{moved}; {get}")).exits(2).warns("runs it as other-db");
     scene.run(&format!("echo 'name: other-db' >>compose.yaml; {get}")).ok();
-    let renamed = r#"printf 'DATA=C:\\\nexport COMPOSE_PROJECT_NAME="own-db" # local\r\n' >.env"#;
+    let renamed =
+        r#"printf 'A=C:\\\nB=C:\\\\\nexport COMPOSE_PROJECT_NAME="own-db" # local\r\n' >.env"#;
     scene.run(&format!("{renamed}; {get}")).exits(2).warns("runs it as other-db");
     let unknown = "echo 'COMPOSE_PROJECT_NAME=${STACK:-own}' >.env";
     scene.run(&format!("{unknown}; {get}")).exits(2).warns("runs it as other-db");
