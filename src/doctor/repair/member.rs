@@ -56,7 +56,11 @@ impl Identity {
     pub(super) fn placeholder_note(&self) -> Plan {
         Plan::text(match self.is_known() {
             true => "",
-            false => "Fill in the capitalized words from the member's configuration.",
+            // A member has no name until it has joined, which a mistyped URL prevents.
+            false => {
+                "Fill in the capitalized words from the member's configuration. If that has \
+                 another peer URL, use it instead."
+            }
         })
     }
 }
