@@ -228,7 +228,7 @@ fn manual_docker_quota_is_raised_for_every_member_on_its_own_volume() {
         let report = diagnose(host, "ekutl doctor --container memory", "NOSPACE").to_string();
         assert!(!report.contains("docker stop") && !report.contains("docker restart"), "{report}");
         host.bash("ekctl --container memory defrag --compact --disarm; docker exec memory etcdctl member add gone --peer-urls http://127.0.0.1:1");
-        diagnose(host, "ekctl doctor --container memory", "do not stop a member that runs");
+        diagnose(host, "ekctl doctor --container memory", "Do not stop a member that runs");
     });
 }
 
