@@ -129,8 +129,8 @@ impl Trouble {
             Self::CannotCheckLogin => "check the network between the peer URLs",
             Self::NotStarted => {
                 "start it with the settings that `member add` printed; if you mistyped its peer URL, \
-                 run `ekctl member update ID --peer-urls URL` first; that needs a quorum, and without \
-                 one, the member counts as lost for good"
+                 run `ekctl member update ID --peer-urls URL` first; if that update has no quorum, \
+                 follow the advice for voters that are lost for good"
             }
             Self::NotJoined => {
                 "it may be loading its data, catching up with the leader or cut off from the voters; \

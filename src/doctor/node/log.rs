@@ -18,7 +18,7 @@ pub(super) struct Log<'a> {
     pub(super) report: &'a Report,
     pub(super) member: &'a server_log::Member,
     is_running: bool,
-    /// The member has been in a quorum since the log's errors, which level `warn` does not record.
+    /// The member joined a quorum after the log's errors. A log at level `warn` does not record that.
     has_joined: bool,
     /// The present for a running member, and otherwise the end of the log.
     end: Time,
@@ -63,7 +63,7 @@ impl<'a> Log<'a> {
     fn has_stopped_waiting(&self, data: Option<&Evidence>) -> bool {
         let Some(error) = self.find(CauseId::NotJoined) else { return false };
         let committed = data.filter(|data| data.report.live).and_then(|data| {
-            let modified = data.directory.as_ref()?.snap().join("db").metadata().ok()?.modified();
+            let modified = data.directory.as_ref()?.database().metadata().ok()?.modified();
             Time::from_seconds(modified.ok()?.duration_since(UNIX_EPOCH).ok()?.as_secs_f64())
         });
         match committed {

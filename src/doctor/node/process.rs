@@ -31,7 +31,7 @@ pub(super) fn find(
     if settings.root.directory().is_some() {
         return None;
     }
-    let process = Process::locking(&evidence.directory.as_ref()?.snap().join("db"));
+    let process = Process::locking(&evidence.directory.as_ref()?.database());
     if process.is_none() && evidence.report.live {
         let reason = "the process: /proc does not show which one has locked the database";
         found.skipped.push(reason.to_owned());

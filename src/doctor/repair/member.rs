@@ -58,8 +58,8 @@ impl Identity {
             true => "",
             // A member has no name until it has joined, which a mistyped URL prevents.
             false => {
-                "Fill in the capitalized words from the member's configuration. If that has \
-                 another peer URL, use it instead."
+                "Fill in the capitalized words from the member's configuration. If the printed peer \
+                 URL differs from the configured one, use the configured one."
             }
         })
     }
