@@ -195,3 +195,24 @@ pub(super) fn cite(problem: &Problem) -> String {
         None => format!("({place})"),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::server_log::{LogReader, Options};
+
+    #[test]
+    fn without_the_database_a_member_has_joined_once_its_error_stops() {
+        let record = r#"{"level":"warn","ts":"2023-11-14T22:13:20.000Z","caller":"etcdserver/server.go:1","msg":"failed to publish local member to cluster through raft"}"#;
+        for (silence, is_running, lacks_quorum) in
+            [(8.0, true, true), (40.0, true, false), (40.0, false, true)]
+        {
+            let now = Time::from_seconds(1_700_000_000.0 + silence).unwrap();
+            let mut reader = LogReader::new(Options::new(now));
+            reader.read("m1", format!("{record}\n").as_bytes());
+            let report = reader.finish().unwrap();
+            let log = Log::of(&report, "m1", None, is_running, None, now).unwrap();
+            assert_eq!(log.lacks_quorum(), lacks_quorum, "{silence} s, running: {is_running}");
+        }
+    }
+}
