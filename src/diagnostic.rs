@@ -61,6 +61,16 @@ impl Diagnostic {
         }
     }
 
+    /// Returns the text and the notes as one line, for a report that gives its own advice.
+    pub(crate) fn reason(&self) -> String {
+        let lines = self.text.lines().chain(self.notes.iter().map(String::as_str));
+        lines.fold(String::new(), |all, line| match all.chars().last() {
+            None => line.trim().to_owned(),
+            Some(':') => format!("{all} {}", line.trim()),
+            Some(_) => format!("{all}; {}", line.trim()),
+        })
+    }
+
     /// Rewrites the text, and keeps the hints.
     pub(crate) fn map_text(self, map: impl FnOnce(&str) -> String) -> Self {
         Self { text: map(&self.text), ..self }
@@ -112,6 +122,12 @@ mod tests {
         let first = Diagnostic::new("a").hint("one").note("background");
         let joined = first.join(Diagnostic::new("b").hint("two"));
         assert_eq!(joined.to_string(), "a\nb\nhint: one\nhint: two\nnote: background");
+    }
+
+    #[test]
+    fn reason_is_one_line_without_the_hints() {
+        let error = Diagnostic::new("all failed:\n  a\n  b").hint("one").note("two");
+        assert_eq!(error.reason(), "all failed: a; b; two");
     }
 
     #[test]

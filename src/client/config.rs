@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::error::{ConfigError, Error};
 use super::transport::dial::Peer;
-use super::transport::endpoint::without_credentials;
+use crate::excerpt::Url;
 use crate::pb::redact::Redacted;
 
 /// The settings of a [`Client`](super::Client).
@@ -77,7 +77,7 @@ pub struct Config {
 impl fmt::Debug for Config {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let endpoints: Vec<_> =
-            self.endpoints.iter().map(|text| without_credentials(text)).collect();
+            self.endpoints.iter().map(|text| Url::new(text).to_string()).collect();
         f.debug_struct("Config")
             .field("endpoints", &endpoints)
             .field("tls", &self.tls)

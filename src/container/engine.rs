@@ -4,7 +4,7 @@ use std::path::Path;
 
 use super::runner::Call;
 use super::{Error, Runner};
-use crate::excerpt::without_logins;
+use crate::excerpt::Url;
 use crate::host::is_loopback;
 
 /// The address of an engine whose program names none.
@@ -79,6 +79,7 @@ impl Engine {
 fn canonical(url: &str) -> String {
     match url.strip_prefix("unix://").and_then(|path| Path::new(path).canonicalize().ok()) {
         Some(path) => format!("unix://{}", path.display()),
-        None => without_logins(url),
+        None if url.contains("://") => Url::new(url).to_string(),
+        None => url.to_owned(),
     }
 }

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use crate::excerpt::Url;
 use crate::pb::etcdserverpb::Member;
 
 /// The member ID of every etcd that starts with the default peer URL and cluster token.
@@ -14,7 +15,7 @@ const DEFAULT_MEMBER_ID: u64 = 0x8e9e_05c5_2164_694d;
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Identity {
     pub(crate) name: Option<String>,
-    pub(crate) client_urls: Vec<String>,
+    pub(crate) client_urls: Vec<Url>,
     pub(crate) member_id: Option<u64>,
     pub(crate) cluster_id: Option<u64>,
 }
@@ -23,7 +24,7 @@ impl Identity {
     pub(crate) fn of(member: &Member) -> Self {
         Self {
             name: Some(member.name.clone()).filter(|name| !name.is_empty()),
-            client_urls: member.client_ur_ls.clone(),
+            client_urls: member.client_ur_ls.iter().map(Url::new).collect(),
             member_id: Some(member.id).filter(|id| *id != 0),
             cluster_id: None,
         }
@@ -58,7 +59,7 @@ impl Identity {
 
 impl fmt::Display for Identity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut details = self.client_urls.clone();
+        let mut details: Vec<_> = self.client_urls.iter().map(Url::to_string).collect();
         details.extend(self.member_id.map(|id| format!("ID {id:x}")));
         details.extend(self.cluster_id.map(|id| format!("cluster {id:x}")));
         match &self.name {

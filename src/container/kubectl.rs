@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::runner::Call;
 use super::workload::{items, text};
 use super::{Error, Runner, State};
-use crate::excerpt::without_logins;
+use crate::excerpt::Url;
 
 /// The labels that name an application. The Pods of one StatefulSet agree on them.
 const APPLICATION_LABELS: [&str; 3] = ["component", "app.kubernetes.io/name", "app"];
@@ -211,7 +211,7 @@ pub(super) fn current_context(runner: Runner) -> Result<Option<String>, Error> {
 /// Returns the URL of a context's API server. This reads only the kubeconfig.
 pub(crate) fn api_server(context: &str, runner: Runner) -> Result<String, Error> {
     let words = ["config", "view", "--minify", "-o", "jsonpath={.clusters[0].cluster.server}"];
-    Ok(without_logins(&kubectl(&words, Some(context), None, runner).text()?))
+    Ok(Url::new(kubectl(&words, Some(context), None, runner).text()?).to_string())
 }
 
 pub(super) fn default_namespace(context: &str, runner: Runner) -> Result<String, Error> {

@@ -1,6 +1,7 @@
 //! What a workload's settings say about the etcd in it, and which workloads form one cluster.
 
 use super::{Identity, Workload};
+use crate::excerpt::Url;
 use crate::pb::etcdserverpb::Member;
 
 /// The etcd in a workload. A setting that cannot be read is `None` or empty.
@@ -16,9 +17,9 @@ pub(crate) struct Service {
     /// The name to expect in the server certificate.
     pub(crate) server_name: String,
     pub(crate) requires_client_certificate: bool,
-    pub(crate) peer_urls: Vec<String>,
+    pub(crate) peer_urls: Vec<Url>,
     /// The peer URLs of the other members in `--initial-cluster`.
-    pub(crate) initial_peers: Vec<String>,
+    pub(crate) initial_peers: Vec<Url>,
     /// The settings start a cluster of one member.
     pub(crate) starts_alone: bool,
     /// Reads the settings again, after a restart. Higher layers know etcd's flags and its log.
@@ -96,21 +97,22 @@ impl Service {
             Workload::Pod(pod) => pod.manifest["status"]["podIP"].as_str(),
             Workload::Container(_) => None,
         };
-        let has_own_host = |url: &String| {
+        let has_own_host = |url: &Url| {
             url.split(['/', '.', ':']).nth(3) == Some(name)
                 || address
                     .is_some_and(|it| url.replace(['[', ']'], "").contains(&format!("/{it}:")))
         };
-        if overlap(&self.peer_urls, &member.peer_ur_ls) {
+        let urls: Vec<_> = member.peer_ur_ls.iter().map(Url::new).collect();
+        if overlap(&self.peer_urls, &urls) {
             Some(2)
         } else if self.identity.name.as_deref().unwrap_or(name) == member.name {
             Some(1)
         } else {
-            (self.peer_urls.is_empty() && member.peer_ur_ls.iter().any(has_own_host)).then_some(0)
+            (self.peer_urls.is_empty() && urls.iter().any(has_own_host)).then_some(0)
         }
     }
 }
 
-fn overlap(one: &[String], other: &[String]) -> bool {
+fn overlap(one: &[Url], other: &[Url]) -> bool {
     one.iter().any(|url| other.contains(url))
 }

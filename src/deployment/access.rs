@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use super::{Installer, Settings, UNKNOWN, service};
 use crate::client::Endpoint;
+use crate::excerpt::Url;
 use crate::host::{is_loopback, is_wildcard};
 use crate::server_log::Time;
 use crate::tls::{Chain, PemFile, Revoked, Roots, Usage, read_certificates};
@@ -99,14 +100,14 @@ fn is_trusted(file: &Path, ca: &Path, usage: Usage) -> bool {
 
 /// Returns the flags with which `ekctl doctor` asks this member, unless it cannot be asked.
 pub(crate) fn request_flags(settings: &Settings) -> Option<Vec<String>> {
-    let uses_tls = |url: &String| url.starts_with("https://");
-    let listeners = settings.list("listen-client-urls");
+    let uses_tls = |url: &Url| url.starts_with("https://");
+    let listeners = settings.urls("listen-client-urls");
     let (mut flags, is_secure) = match &settings.workload {
         Some(workload) if !workload.state().is_running => return None,
         Some(workload) => (workload.flags(), listeners.iter().any(uses_tls)),
         None => {
             let endpoint = local_endpoint(settings)?;
-            let metrics = settings.list("listen-metrics-urls").into_iter().find(|it| !uses_tls(it));
+            let metrics = settings.urls("listen-metrics-urls").into_iter().find(|it| !uses_tls(it));
             let mut flags = vec![format!("--endpoints={endpoint}")];
             flags.extend(metrics.map(|url| format!("--metrics-urls={}", on_this_host(&url))));
             (flags, uses_tls(&endpoint))
@@ -124,26 +125,26 @@ pub(crate) fn request_flags(settings: &Settings) -> Option<Vec<String>> {
 /// Returns the URL at which the member's own node reaches it.
 ///
 /// Prefers a listener that the certificate names. An advertised URL can lead to a load balancer.
-pub(crate) fn local_endpoint(settings: &Settings) -> Option<String> {
+pub(crate) fn local_endpoint(settings: &Settings) -> Option<Url> {
     let certificate = file(settings, "cert-file").and_then(|it| Chain::read(&it).ok());
     let listeners =
         settings.values.get("listen-client-urls").into_iter().flat_map(|it| it.split(','));
     let listeners = listeners.filter(|url| !url.contains(UNKNOWN));
     let mut urls: Vec<_> = listeners.map(|url| on_this_host(url.trim())).collect();
     urls.sort_by_key(|url| !is_loopback(&Endpoint::parse(url, false).name));
-    urls.extend(settings.list("advertise-client-urls"));
+    urls.extend(settings.urls("advertise-client-urls"));
     urls.into_iter().filter(|url| url.starts_with("http")).min_by_key(|url| {
         let url = Endpoint::parse(url, false);
         url.tls && certificate.as_ref().is_some_and(|it| !it.leaf.is_valid_for(&url.name))
     })
 }
 
-fn on_this_host(listener: &str) -> String {
+fn on_this_host(listener: &str) -> Url {
     let url = Endpoint::parse(listener, false);
     match (listener.split_once("://"), url.port()) {
         (Some((scheme, _)), Some(port)) if is_wildcard(&url.name) => {
-            format!("{scheme}://127.0.0.1:{port}")
+            Url::new(format!("{scheme}://127.0.0.1:{port}"))
         }
-        _ => listener.to_owned(),
+        _ => Url::new(listener),
     }
 }

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::Settings;
+use crate::excerpt::Url;
 use crate::inspect::restored::stored_members;
 use crate::inspect::{self, Opening};
 use crate::server_log::{Member, Report};
@@ -25,7 +26,7 @@ pub(crate) fn add_logged_settings(
 ) {
     let Some(member) = logged_member(settings, log) else { return };
     let is_open = |settings: &Settings, flag| {
-        settings.text(flag).is_none() && (!settings.is_complete || settings.is_set(flag))
+        !settings.is_known(flag) && (!settings.is_complete || settings.is_set(flag))
     };
     let (data, wal) = (value(member, "data-dir"), value(member, "wal-dir"));
     let directory = match data_dir {
@@ -96,7 +97,7 @@ fn belongs_to(member: &Member, data: &Path, wal: Option<&Path>, opening: &Openin
     let Ok(stored) = inspect::members(data, wal, opening) else { return false };
     let Some(writer) = stored.writer else { return false };
     let facts = stored_members(&stored).remove(&writer.node_id).unwrap_or_default();
-    let has_name = facts.name.filter(|it| !it.is_empty()).map(|name| name == member.name);
+    let has_name = facts.name.as_ref().filter(|it| !it.is_empty()).map(|name| *name == member.name);
     match member.id {
         Some(id) => {
             id.0 == writer.node_id
@@ -105,8 +106,8 @@ fn belongs_to(member: &Member, data: &Path, wal: Option<&Path>, opening: &Openin
         }
         None => {
             has_name == Some(true)
-                && facts.peer_urls.map(|urls| urls.join(",")).as_deref()
-                    == value(member, "initial-advertise-peer-urls")
+                && facts.redacted_peer_urls()
+                    == Url::list(value(member, "initial-advertise-peer-urls").unwrap_or_default())
         }
     }
 }

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use super::{CommandLine, Installer, Root};
 use crate::container::{State, Workload};
 use crate::disk::{OnDisk, Storage as _};
-use crate::excerpt::is_key_data;
+use crate::excerpt::{Url, is_key_data};
 use crate::inspect::MemberFacts;
 use crate::release::EtcdVersion;
 
@@ -32,7 +32,7 @@ pub(crate) struct Settings {
     /// The files that were read, the main one first.
     pub(crate) files: Vec<PathBuf>,
     /// The values that apply, by flag name. A boolean is `true` or `false`.
-    pub(crate) values: BTreeMap<&'static str, String>,
+    pub(super) values: BTreeMap<&'static str, String>,
     /// Every source of settings was read, so a flag without a value has its default.
     pub(crate) is_complete: bool,
     /// `None` if the command line is unknown.
@@ -48,7 +48,7 @@ pub(crate) struct Settings {
     pub(crate) working_directory: Option<PathBuf>,
     pub(crate) mounts: Vec<Mount>,
     /// The URLs, without paths, of the probes whose failure makes the kubelet stop etcd.
-    pub(crate) probe_urls: Vec<String>,
+    pub(crate) probe_urls: Vec<Url>,
     /// The other files in the manifest's directory that define the same Pod, with their data.
     pub(crate) rival_manifests: Vec<(PathBuf, Option<PathBuf>)>,
     /// Another program starts etcd, possibly in a container with other paths.
@@ -96,6 +96,12 @@ pub(crate) enum Rejection {
 }
 
 impl Settings {
+    /// Returns empty settings, for a node whose configuration was not found.
+    pub(crate) fn unavailable(root: &Root, reason: &str) -> Self {
+        let skipped = vec![format!("the settings and certificates: {reason}")];
+        Self { root: root.clone(), skipped, ..Self::default() }
+    }
+
     /// Takes the paths for those of the node, and supplies the installer's CA if they name none.
     pub(crate) fn installed_by(self, installer: Installer, root: &Root) -> Self {
         let mut settings =
@@ -118,9 +124,35 @@ impl Settings {
         self.command_line.as_ref().is_some_and(|line| line.has(flag))
     }
 
-    /// Returns a value that is set and known.
-    pub(crate) fn text(&self, flag: &str) -> Option<&str> {
+    /// Returns the names of the flags that are set.
+    pub(crate) fn flags(&self) -> impl Iterator<Item = &'static str> {
+        self.values.keys().copied()
+    }
+
+    pub(crate) fn is_known(&self, flag: &str) -> bool {
+        self.raw(flag).is_some()
+    }
+
+    /// Returns a value that is set and known, with any secret in it.
+    pub(super) fn raw(&self, flag: &str) -> Option<&str> {
         self.values.get(flag).map(String::as_str).filter(|value| !value.contains(UNKNOWN))
+    }
+
+    /// Returns a value that is set and known. It must not be one that holds URLs.
+    pub(crate) fn text(&self, flag: &str) -> Option<&str> {
+        debug_assert!(!flag.ends_with("-urls") && flag != "initial-cluster", "--{flag} holds URLs");
+        self.raw(flag)
+    }
+
+    pub(crate) fn urls(&self, flag: &str) -> Vec<Url> {
+        Url::list(self.raw(flag).unwrap_or_default())
+    }
+
+    /// Returns the name and the URL of each entry of `--initial-cluster` that has a name.
+    pub(crate) fn initial_cluster(&self) -> Vec<(&str, Url)> {
+        let entries = self.raw("initial-cluster").unwrap_or_default().split(',');
+        let entries = entries.filter_map(|entry| entry.trim().split_once('='));
+        entries.map(|(name, url)| (name, Url::new(url))).collect()
     }
 
     pub(crate) fn is_on(&self, flag: &str) -> bool {
@@ -207,20 +239,21 @@ impl Settings {
     /// Returns the configured name and peer URLs, or etcd's defaults if they apply.
     pub(crate) fn member_facts(&self) -> MemberFacts {
         let value = |flag, default| {
-            self.text(flag).or((self.is_complete && !self.is_set(flag)).then_some(default))
+            self.raw(flag).or((self.is_complete && !self.is_set(flag)).then_some(default))
         };
         let urls = value("initial-advertise-peer-urls", "http://localhost:2380");
         MemberFacts {
             name: value("name", "default").map(str::to_owned),
-            peer_urls: urls.map(|urls| urls.split(',').map(|it| it.trim().to_owned()).collect()),
+            peer_urls: urls.map(|urls| Url::list(urls).iter().map(Url::to_string).collect()),
             ..MemberFacts::default()
         }
     }
 
     /// Returns whether a member without data would look for other members.
     pub(crate) fn has_peers(&self) -> bool {
-        let entries = self.list("initial-cluster");
-        let mut names = entries.iter().map(|entry| entry.split('=').next());
+        let entries = self.raw("initial-cluster").unwrap_or_default().split(',').map(str::trim);
+        let mut names =
+            entries.filter(|entry| !entry.is_empty()).map(|entry| entry.split('=').next());
         names.next().is_some_and(|first| names.any(|name| name != first))
             || self.text("initial-cluster-state") == Some("existing")
             || self.uses_v2_discovery

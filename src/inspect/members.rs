@@ -17,6 +17,7 @@ use std::path::{Path, PathBuf};
 use super::unapplied::{UnappliedError, unreadable};
 use super::{OpenError, Opening, with_database};
 use crate::data_dir::DataDir;
+use crate::excerpt::Url;
 use crate::pb::raftpb::ConfState;
 use crate::schema::{self, Bucket, LoggedChange, Membership as _, Roster, Row};
 use crate::snap::{self, Attributes, FileKind, Snap};
@@ -36,6 +37,14 @@ pub struct MemberFacts {
 }
 
 impl MemberFacts {
+    pub(crate) fn redacted_peer_urls(&self) -> Vec<Url> {
+        self.peer_urls.iter().flatten().map(Url::new).collect()
+    }
+
+    pub(crate) fn redacted_client_urls(&self) -> Vec<Url> {
+        self.client_urls.iter().flatten().map(Url::new).collect()
+    }
+
     /// Copies the settings that this record lacks from another record of the same member.
     pub(crate) fn fill_in(&mut self, other: &Self) {
         fn fill<T: Clone + Default + PartialEq>(value: &mut Option<T>, other: &Option<T>) {

@@ -9,7 +9,7 @@ use super::error::AttemptError;
 use super::method::{DuplexRpc, StubFuture};
 use super::stub::Stub;
 use crate::client::error::{Error, Outcome};
-use crate::client::transport::endpoint::without_credentials;
+use crate::excerpt::Url;
 
 /// A stream that is waiting for a token or a connection.
 pub(crate) type Opening<R> = BoxFuture<'static, Result<Duplex<R>, Error>>;
@@ -59,7 +59,7 @@ impl<R: DuplexRpc> Duplex<R> {
     pub(crate) fn log_interruption(&self, error: Option<&AttemptError>) {
         tracing::debug!(
             method = R::METHOD.path,
-            endpoint = without_credentials(&self.stub.channel.endpoint.text),
+            endpoint = &*Url::new(&self.stub.channel.endpoint.text),
             cause = error.map(tracing::field::display),
             "stream interrupted"
         );

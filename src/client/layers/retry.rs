@@ -17,7 +17,7 @@ use crate::client::grpc::method::Shape;
 use crate::client::rpc::rpc_errors;
 use crate::client::state::login::MAX_LOGIN_ATTEMPTS;
 use crate::client::transport::conn::Broken;
-use crate::client::transport::endpoint::without_credentials;
+use crate::excerpt::Url;
 
 /// A write is retried only if this much time remains between the end of the backoff delay and the
 /// deadline. With less time, the retry would probably time out and leave the outcome unknown. If
@@ -77,7 +77,7 @@ where
                 }
                 tracing::debug!(
                     method = call.method.path,
-                    endpoint = without_credentials(&failed.endpoint),
+                    endpoint = &*Url::new(&failed.endpoint),
                     attempt = counts.attempts + counts.logins,
                     cause = %failed.error,
                     "retrying call"

@@ -23,13 +23,14 @@ use tokio::time::Instant;
 use super::checked::{Checked, check};
 use super::conn::{self, Conn, Health, Times};
 use super::dial::{Peer, answers_to_tls, dial};
-use super::endpoint::{Endpoint, without_credentials};
+use super::endpoint::Endpoint;
 use super::proxy::Proxy;
 use super::tls::{CLOSED_AFTER_CERTIFICATE, NO_CLIENT_CERTIFICATE, Trust};
 use crate::client::config::Identity;
 use crate::client::error::{Cause, Failure};
 use crate::client::state::tasks::Tasks;
 use crate::container::{Route, Routes};
+use crate::excerpt::Url;
 use crate::tls::Chain;
 
 /// The base of the redial backoff. grpc-go waits 1 s to 120 s, which is too long for a client that
@@ -363,7 +364,7 @@ impl Channel {
             if let State::Failed { cause, .. } = &to { Some(cause.clone()) } else { None };
         let is_ready = matches!(to, State::Ready(_));
         let before = std::mem::replace(&mut *self.state(), to);
-        let endpoint = without_credentials(&self.endpoint.text);
+        let endpoint = Url::new(&self.endpoint.text).to_string();
         match (&before, failure) {
             (State::Ready(conn), Some(cause)) if conn.is_established() => {
                 *self.shared.last_loss.lock().expect("no panic while it is held") =

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use http::uri::{Authority, Scheme, Uri};
 
+use crate::excerpt::Url;
 use crate::host::{is_loopback, is_wildcard};
 
 /// A parsed endpoint.
@@ -34,20 +35,11 @@ pub struct Endpoint {
 
 impl fmt::Debug for Endpoint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let text = without_credentials(&self.text);
+        let text = Url::new(&self.text).to_string();
         f.debug_struct("Endpoint")
             .field("text", &text)
             .field("tls", &self.tls)
             .finish_non_exhaustive()
-    }
-}
-
-/// Removes `user:password@` from an endpoint, for logs.
-pub(crate) fn without_credentials(text: &str) -> String {
-    let (scheme, rest) = split(text);
-    match rest.rsplit_once('@').filter(|_| !scheme.starts_with("unix")) {
-        Some((_, address)) => [&text[..text.len() - rest.len()], address].concat(),
-        None => text.to_owned(),
     }
 }
 

@@ -21,7 +21,6 @@ mod stdout;
 pub mod table;
 mod terminal;
 mod text;
-mod without_logins;
 pub(crate) mod yaml;
 
 pub use crate::pb::base64::decode as decode_base64;
@@ -36,7 +35,6 @@ pub(crate) use terminal::{
 };
 pub use text::{escape_controls, humanize};
 pub(crate) use text::{printable_bytes, single_line};
-pub(crate) use without_logins::WithoutLogins;
 
 // Former names, kept for compatibility.
 #[doc(hidden)]

@@ -76,7 +76,7 @@ pub(super) fn finish(settings: &mut Settings) {
         }
     }
     for flag in LISTENERS {
-        if settings.list(flag).iter().any(|url| rules::is_tcp(url) && rules::bind_ip(url).is_err())
+        if settings.urls(flag).iter().any(|url| rules::is_tcp(url) && rules::bind_ip(url).is_err())
         {
             reject(flag, &format!("the host in --{flag}"), "an IP address or localhost", settings);
         }
@@ -101,7 +101,7 @@ pub(super) fn finish(settings: &mut Settings) {
 fn known_values(flags: &[&str], settings: &Settings) -> Option<Values> {
     let mut values = Values::default();
     for name in flags.iter().filter(|name| settings.is_set(name)) {
-        let value = settings.text(name).filter(|value| legacy::removal(name, value).is_none())?;
+        let value = settings.raw(name).filter(|value| legacy::removal(name, value).is_none())?;
         values.set(etcd_flag(name)?, value).ok()?;
     }
     Some(values)

@@ -9,6 +9,7 @@ use super::load::read_text;
 use super::words::{Environment, etcd_arguments, expand};
 use crate::container::{etcd_container, items};
 use crate::deployment::{Mount, Root, Settings, UNKNOWN};
+use crate::excerpt::Url;
 use crate::release::EtcdVersion;
 use crate::server_config::config_file::document;
 
@@ -70,14 +71,14 @@ pub(super) fn read(manifest: &Value, container: &Value, settings: &mut Settings)
 }
 
 /// Returns `None` unless the probe is an HTTP request to a given host, as in a static Pod.
-fn probe_url(container: &Value, probe: &str) -> Option<String> {
+fn probe_url(container: &Value, probe: &str) -> Option<Url> {
     let request = &container[probe]["httpGet"];
     let host = request["host"].as_str()?;
     let host = if host.contains(':') { format!("[{host}]") } else { host.to_owned() };
     let named = items(&container["ports"]).find(|port| port["name"] == request["port"]);
     let port = named.map_or(&request["port"], |port| &port["containerPort"]).as_u64()?;
     let scheme = if request["scheme"] == "HTTPS" { "https" } else { "http" };
-    Some(format!("{scheme}://{host}:{port}"))
+    Some(Url::new(format!("{scheme}://{host}:{port}")))
 }
 
 /// Returns a field such as `status.podIP`. Only a Pod that has a status has its final values.

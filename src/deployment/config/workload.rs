@@ -6,6 +6,7 @@ use super::{checks, docker, pod};
 use crate::client::Endpoint;
 use crate::container::{self, Identity, Service, Workload, items};
 use crate::deployment::{Error, Installer, Mount, Settings, UNKNOWN};
+use crate::excerpt::Url;
 use crate::host::{is_loopback, is_wildcard};
 use crate::server_log::{LogReader, Member, Options, Time};
 
@@ -72,13 +73,13 @@ pub(crate) fn target_service(workload: Workload) -> Service {
     let mut settings = running_settings(&workload);
     if workload.uses_host_network()
         && !settings.is_complete
-        && settings.text(FLAGS[0]).is_none()
+        && !settings.is_known(FLAGS[0])
         && let Some(Member { name, last_start: Some(mut start), .. }) = logged_member(&workload)
     {
         let logged = FLAGS.into_iter().filter_map(|flag| start.settings.remove_entry(flag));
         settings.values.extend(logged.chain([("name", name)]));
         // etcd 3.4 and ekd log only the advertised URLs.
-        let advertised = settings.list(FLAGS[1]).first().map(|url| Endpoint::parse(url, false));
+        let advertised = settings.urls(FLAGS[1]).first().map(|url| Endpoint::parse(url, false));
         if let Some((url, port)) = advertised.and_then(|url| url.port().map(|port| (url, port))) {
             let scheme = if url.tls { "https" } else { "http" };
             settings.values.entry(FLAGS[0]).or_insert(format!("{scheme}://0.0.0.0:{port}"));
@@ -112,9 +113,8 @@ fn describe(settings: &Settings, workload: Workload) -> Service {
     let advertised = urls("advertise-client-urls")
         .filter(|url| !url.name.contains(UNKNOWN) && !is_wildcard(&url.name))
         .min_by_key(|url| !url.tls);
-    let peer_urls = settings.list("initial-advertise-peer-urls");
-    let entries = settings.list("initial-cluster");
-    let initial = entries.iter().filter_map(|entry| Some(entry.split_once('=')?.1.to_owned()));
+    let peer_urls = settings.urls("initial-advertise-peer-urls");
+    let initial = settings.initial_cluster().into_iter().map(|(_, url)| url);
     let host = listener.as_ref().map(|url| url.name.clone()).filter(|it| !it.contains(UNKNOWN));
     Service {
         identity: identity(settings),
@@ -129,7 +129,7 @@ fn describe(settings: &Settings, workload: Workload) -> Service {
         requires_client_certificate: settings.is_set("trusted-ca-file"),
         initial_peers: initial.filter(|url| !peer_urls.contains(url)).collect(),
         starts_alone: settings.is_complete
-            && settings.is_set("initial-cluster") == settings.text("initial-cluster").is_some()
+            && settings.is_set("initial-cluster") == settings.is_known("initial-cluster")
             && !settings.has_peers(),
         peer_urls,
         workload,
@@ -140,10 +140,10 @@ fn describe(settings: &Settings, workload: Workload) -> Service {
 
 /// Returns the name and the client URLs that a member with these settings publishes.
 pub(crate) fn identity(settings: &Settings) -> Identity {
-    let mut client_urls = settings.list("advertise-client-urls");
+    let mut client_urls = settings.urls("advertise-client-urls");
     // With these two settings, etcd publishes the address of its default route, if it has one.
-    if client_urls == ["http://localhost:2379"]
-        && settings.text("listen-client-urls").is_none_or(|urls| urls.contains("//0.0.0.0:"))
+    if client_urls == [Url::new("http://localhost:2379")]
+        && settings.raw("listen-client-urls").is_none_or(|urls| urls.contains("//0.0.0.0:"))
     {
         client_urls.clear();
     }
@@ -165,7 +165,7 @@ fn logged_identity(workload: &Workload) -> Option<Identity> {
     let urls = last_start?.settings.remove("advertise-client-urls").unwrap_or_default();
     Some(Identity {
         name: Some(name),
-        client_urls: urls.split(',').filter(|it| it.contains("://")).map(str::to_owned).collect(),
+        client_urls: urls.split(',').filter(|it| it.contains("://")).map(Url::new).collect(),
         member_id: id.map(|id| id.0),
         cluster_id: cluster_id.map(|id| id.0),
     })

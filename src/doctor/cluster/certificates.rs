@@ -9,6 +9,7 @@ use super::survey::{Member, Survey, names};
 use crate::client::Endpoint;
 use crate::doctor::Severity;
 use crate::doctor::certificate::{Defect, Expiry, Requirements, defects};
+use crate::excerpt::Url;
 use crate::tls::{Chain, Distrust, PemFile, Roots, Usage};
 
 /// The certificates that the doctor itself uses.
@@ -192,7 +193,7 @@ fn first_expiry(survey: &Survey, local: &LocalCertificates) -> Option<(i64, Stri
 
 /// Names the certificates that exist, but that the doctor did not see.
 fn unchecked(survey: &Survey, local: &LocalCertificates, now: i64) -> Option<String> {
-    let is_tls = |url: &String| Endpoint::parse(url, false).tls;
+    let is_tls = |url: &Url| Endpoint::parse(url, false).tls;
     let gap = |subject: &str, applies: &dyn Fn(&Member) -> bool| {
         let members: Vec<_> = survey.members.iter().filter(|member| applies(member)).collect();
         (!members.is_empty()).then(|| format!("{subject} of {}", names(&members)))

@@ -10,6 +10,7 @@ use super::survey::{Member, WRONG_SENDER};
 use crate::client::Client;
 use crate::client::members::reason;
 use crate::client::prometheus::{self, Filter, Histogram, Page};
+use crate::excerpt::Url;
 use crate::text::count;
 
 pub(super) const FSYNC: &str = "etcd_disk_wal_fsync_duration_seconds";
@@ -120,7 +121,7 @@ impl Uptime {
 
 /// Takes the first reading, from `urls` or else from the client ports. Returns an error for each
 /// of `urls` that is unusable.
-pub(super) async fn start(client: &Client, members: &mut [Member], urls: &[String]) -> Vec<String> {
+pub(super) async fn start(client: &Client, members: &mut [Member], urls: &[Url]) -> Vec<String> {
     let mut errors = Vec::new();
     let readings = join_all(urls.iter().map(|url| Metrics::fetch(client, url))).await;
     for (url, reading) in urls.iter().zip(readings) {

@@ -11,12 +11,13 @@ use super::finding::Finding;
 use super::ports;
 use crate::client::{Client, Endpoint, Failure, prometheus};
 use crate::doctor::Severity;
+use crate::excerpt::Url;
 
 /// Returns the errors that the ports of the failed endpoints and the metrics URLs show.
 pub(crate) async fn explain_outage(
     client: &Client,
     failures: &[Failure],
-    metrics_urls: &[String],
+    metrics_urls: &[Url],
     local: &LocalCertificates,
     now: i64,
 ) -> Vec<Finding> {

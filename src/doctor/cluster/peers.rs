@@ -16,6 +16,7 @@ use super::survey::{Member, Survey, names};
 use crate::client::Client;
 use crate::client::members::{display_name, reason};
 use crate::doctor::Severity;
+use crate::excerpt::Url;
 use crate::pb::etcdserverpb::{self as pb, MemberListRequest};
 
 /// Lists that differ are requested again after this time, because a change may be in progress.
@@ -139,7 +140,7 @@ pub(super) fn list_differences(members: &[Member]) -> Vec<String> {
 fn describe_entry(entry: Option<&pb::Member>) -> String {
     let Some(member) = entry else { return "missing".to_owned() };
     let role = if member.is_learner { "learner" } else { "voter" };
-    let urls: BTreeSet<_> = member.peer_ur_ls.iter().map(String::as_str).collect();
+    let urls: BTreeSet<_> = member.peer_ur_ls.iter().map(Url::new).collect();
     format!("a {role} at {}", Vec::from_iter(urls).join(" and "))
 }
 

@@ -96,8 +96,8 @@ async fn peer_port(client: &Client, member: &Member, has_peers: bool, by: Instan
         return PeerPort::default();
     }
     // The loopback address of a remote member would lead to this machine.
-    let is_local = |url: &String| Endpoint::parse(url, false).is_local();
-    let is_local = is_local(&member.endpoint) && client.endpoints().iter().any(is_local);
+    let is_local = |url: &str| Endpoint::parse(url, false).is_local();
+    let is_local = is_local(&member.endpoint) && client.endpoints().iter().any(|url| is_local(url));
     let urls = member.peer_urls.iter().map(|url| Endpoint::parse(url, false));
     let urls = urls.filter(|url| (is_local || !url.is_local()) && (has_peers || url.tls));
     let ports = join_all(urls.map(async |url| {

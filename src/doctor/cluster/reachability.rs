@@ -9,6 +9,7 @@ use crate::causes::CauseId;
 use crate::client::Cause;
 use crate::client::members::{OUTSIDE_HINT, same_address};
 use crate::doctor::Severity;
+use crate::excerpt::Url;
 
 /// Why a member does not report its status.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -228,7 +229,7 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
             &format!("only if {} {obstacle}, ", names(&lost)),
         ));
     }
-    let is_reported = |url: &String| strays.iter().any(|it| same_address(&it.endpoint, url));
+    let is_reported = |url: &Url| strays.iter().any(|it| same_address(&it.endpoint, url));
     for endpoint in survey.foreign_endpoints.iter().filter(|url| !is_reported(url)) {
         let message = format!("{endpoint} belongs to another cluster");
         findings.push(

@@ -22,6 +22,7 @@ use crate::client::{Cause, Client, Endpoint, Error, prometheus};
 use crate::container::Workload;
 use crate::doctor::repair::Site;
 use crate::doctor::upgrade::Flags;
+use crate::excerpt::Url;
 use crate::host::is_loopback;
 use crate::ops::space::{lease_space, quota_of};
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
@@ -37,7 +38,7 @@ const LEADER_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 pub(crate) struct SurveyOptions<'a> {
     pub(crate) compare_hashes: bool,
     /// The URLs of separate `/metrics` listeners (`--listen-metrics-urls`), in any order.
-    pub(crate) metrics_urls: &'a [String],
+    pub(crate) metrics_urls: &'a [Url],
     /// The least time between the two readings of the metrics.
     pub(crate) sample: Duration,
     pub(crate) upgrade: Option<EtcdVersion>,
@@ -53,9 +54,9 @@ pub(crate) struct Survey {
     /// One error per failed metrics URL, and per failed client endpoint that matches no member.
     pub(super) failed_endpoints: Vec<String>,
     /// The client's endpoints that belong to another cluster.
-    pub(super) foreign_endpoints: Vec<String>,
+    pub(super) foreign_endpoints: Vec<Url>,
     /// The client's endpoints that report this cluster's ID, but are not in the member list.
-    pub(super) unlisted_endpoints: Vec<String>,
+    pub(super) unlisted_endpoints: Vec<Url>,
     pub(super) client_urls: ClientUrls,
     pub(super) comparison: Comparison,
     /// `None` if there is no leader, or if it does not list its leases.
@@ -70,7 +71,7 @@ pub(crate) struct Member {
     pub(crate) id: u64,
     /// The member's name, or its ID if it has none.
     pub(crate) name: String,
-    pub(crate) endpoint: String,
+    pub(crate) endpoint: Url,
     pub(crate) is_learner: bool,
     /// One of the client's own endpoints leads to this member.
     pub(crate) is_seed: bool,
@@ -83,7 +84,7 @@ pub(crate) struct Member {
     pub(super) has_started: bool,
     /// The member runs, but it has no leader and does not accept the login token.
     pub(super) is_cut_off: bool,
-    pub(super) peer_urls: Vec<String>,
+    pub(super) peer_urls: Vec<Url>,
     /// The member's state, or why it is unreachable.
     pub(crate) state: Result<State, String>,
     /// Why the first request to `endpoint` failed.
@@ -307,7 +308,11 @@ impl State {
 ///
 /// Fails only if none of the client's endpoints reports its status.
 pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Result<Survey, Error> {
-    let topology = Topology::discover(client).await?;
+    let mut topology = Topology::discover(client).await?;
+    // The client quotes the URLs that it dials, and keeps each server's certificate by its URL.
+    for url in topology.members.iter_mut().flat_map(|member| &mut member.client_ur_ls) {
+        *url = Url::new(&url).to_string();
+    }
     let locations = join_all(topology.members.iter().map(|it| topology.locate(client, it))).await;
     let is_outside = is_outside(&locations);
     let located = topology.members.iter().zip(locations);
@@ -316,21 +321,22 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     let mut failed_endpoints = Vec::new();
     let mut unlisted_endpoints = Vec::new();
     for (seed, status) in &topology.seeds {
+        let url = Url::new(seed);
         match status {
             _ if topology.foreign.contains(seed) => {}
             _ if topology.proxies.contains(seed) => {
-                failed_endpoints.push(format!("{seed}: it is a gRPC proxy, not a member"));
+                failed_endpoints.push(format!("{url}: it is a gRPC proxy, not a member"));
             }
-            _ if topology.split.contains(seed) => unlisted_endpoints.push(seed.clone()),
+            _ if topology.split.contains(seed) => unlisted_endpoints.push(url),
             Ok(status) if members.iter().all(|member| member.id != header(status).member_id) => {
-                unlisted_endpoints.push(seed.clone());
+                unlisted_endpoints.push(url);
             }
             Err(error) if !members.iter().any(|member| same_address(&member.endpoint, seed)) => {
                 let is_unlisted = topology.list_error.is_none()
                     && client.service_at(seed).is_none()
                     && !topology.members.iter().any(|member| advertises(member, seed));
                 let note = if is_unlisted { "; no member advertises that address" } else { "" };
-                failed_endpoints.push(format!("{seed}: {}{note}", reason(error)));
+                failed_endpoints.push(format!("{url}: {}{note}", reason(error)));
             }
             _ => {}
         }
@@ -355,7 +361,7 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
         members,
         member_list_error: topology.list_error.map(|error| error.to_string()),
         failed_endpoints,
-        foreign_endpoints: topology.foreign,
+        foreign_endpoints: topology.foreign.iter().map(Url::new).collect(),
         upgrade: options.upgrade,
         unlisted_endpoints,
     })
@@ -377,7 +383,7 @@ async fn describe(
         name: display_name(listed),
         workload: client.service_at(&location.endpoint).map(|it| it.workload.clone()),
         is_out_of_reach: is_outside && location.is_out_of_reach(),
-        endpoint: location.endpoint,
+        endpoint: Url::new(location.endpoint),
         is_learner: listed.is_learner,
         is_seed: topology.seeds.iter().any(|seed| topology.reaches(seed, listed)),
         has_started: !listed.name.is_empty(),
@@ -388,7 +394,7 @@ async fn describe(
         site: Site::default(),
         peer_port: PeerPort::default(),
         metrics: None,
-        peer_urls: listed.peer_ur_ls.clone(),
+        peer_urls: listed.peer_ur_ls.iter().map(Url::new).collect(),
         state: location.status.map(|status| State { status, ..State::default() }),
     }
 }

@@ -188,7 +188,8 @@ fn find_twins(subjects: &[Subject<'_>]) -> Vec<String> {
     let alone = subjects.iter().filter_map(|subject| {
         let Evidence { members, own_facts, wal, .. } = &subject.evidence;
         // A member records its client URLs at its first start.
-        let urls = own_facts.client_urls.as_ref().filter(|urls| !urls.is_empty())?.join(",");
+        let urls =
+            Some(own_facts.redacted_client_urls()).filter(|urls| !urls.is_empty())?.join(",");
         let identity = format!("{} at {urls}", own_facts.name.as_ref()?);
         (members.len() == 1 && !subject.evidence.is_empty()).then_some((
             wal.writer?.node_id,

@@ -5,6 +5,7 @@ use crate::client::Endpoint;
 use crate::container::Workload;
 use crate::deployment::{Settings, tls_flags};
 use crate::doctor::repair::{Command, Fix, Plan, Step};
+use crate::excerpt::Url;
 use crate::inspect::MemberFacts;
 use crate::shell::quote;
 
@@ -16,7 +17,7 @@ pub(crate) struct Connection<'a> {
 
 /// Where the commands go.
 enum Target {
-    Urls(Vec<String>),
+    Urls(Vec<Url>),
     Flags(String),
     /// Flags that end with a placeholder, and its meaning.
     Unknown(&'static str, &'static str),
@@ -33,7 +34,7 @@ impl Connection<'_> {
     /// Sends the commands to the examined member.
     pub(crate) fn via_member(self, plan: Plan) -> Step {
         let mut urls = self.urls(self.evidence.map(|it| &it.own_facts).as_slice());
-        let configured = self.settings.list("advertise-client-urls");
+        let configured = self.settings.urls("advertise-client-urls");
         if !configured.is_empty() && !urls.iter().any(|url| configured.contains(url)) {
             urls = configured[..1].to_vec();
         }
@@ -67,7 +68,7 @@ impl Connection<'_> {
         plan.expecting(self.evidence.map_or(0, Evidence::proven_revision))
     }
 
-    fn urls(self, members: &[&MemberFacts]) -> Vec<String> {
+    fn urls(self, members: &[&MemberFacts]) -> Vec<Url> {
         let all = self.evidence.iter().flat_map(|evidence| evidence.members.values());
         let all = all.flat_map(|member| &member.client_urls).flatten();
         // A URL that several members advertise belongs to a load balancer.
@@ -75,7 +76,7 @@ impl Connection<'_> {
         members
             .iter()
             .filter_map(|it| it.client_urls.as_ref()?.iter().min_by_key(uses))
-            .cloned()
+            .map(Url::new)
             .collect()
     }
 
@@ -123,7 +124,7 @@ impl Connection<'_> {
     fn credentials(self, target: &Target) -> (String, String) {
         let urls = match target {
             Target::Urls(urls) => urls.clone(),
-            _ => self.settings.list("listen-client-urls"),
+            _ => self.settings.urls("listen-client-urls"),
         };
         let uses_tls = urls.iter().any(|url| url.starts_with("https://"));
         let (mut flags, note) = match uses_tls.then(|| tls_flags(self.settings)) {

@@ -6,6 +6,7 @@ use super::wal_content::WalContent;
 use crate::bolt::Metas;
 use crate::bolt::check::Problem;
 use crate::data_dir::DataDir;
+use crate::excerpt::{Excerpt, Origin};
 use crate::inspect::restored::stored_members;
 use crate::inspect::verify::{Cause, Examination, Finding, Report, Severity, StartFiles};
 use crate::inspect::{self, MemberFacts, MembersReport};
@@ -33,7 +34,7 @@ pub(crate) struct Evidence {
     /// Its settings, as far as any file has them.
     pub(crate) own_facts: MemberFacts,
     /// Differences in membership between the files.
-    pub(crate) disagreements: Vec<String>,
+    pub(crate) disagreements: Vec<Excerpt>,
 }
 
 /// What a member's files show about its removal from the cluster.
@@ -115,7 +116,8 @@ impl Evidence {
         {
             self.take_former_id(&database.members);
         }
-        self.disagreements = report.disagreements;
+        self.disagreements =
+            report.disagreements.iter().map(|it| Excerpt::new(it, Origin::Setting)).collect();
     }
 
     /// Finds this member among the `stored` ones, if etcd has written a new WAL under another ID.

@@ -13,7 +13,7 @@ use crate::deployment::Installer;
 use crate::doctor::Start;
 use crate::doctor::certificate::{Defect, Expiry, Requirements, defects};
 use crate::doctor::repair::Step;
-use crate::excerpt::is_key_data;
+use crate::excerpt::{Url, is_key_data};
 use crate::release::EtcdVersion;
 use crate::tls::{self, Chain, PemFile, Revoked, Roots, Usage};
 
@@ -57,9 +57,9 @@ pub(super) fn check(member: &Member<'_>, version: Option<EtcdVersion>, found: &m
         (Role::Server, "listen-client-urls", "auto-tls"),
     ] {
         let [cert, key, _] = role.flags();
-        let uses_tls = !tls_hosts(&settings.list(listeners)).is_empty();
+        let uses_tls = !tls_hosts(&settings.urls(listeners)).is_empty();
         match [cert, key].into_iter().find(|flag| !settings.is_set(flag)) {
-            None if uses_tls || settings.text(listeners).is_none() => {
+            None if uses_tls || !settings.is_known(listeners) => {
                 Check { member, version, role, found }.run()
             }
             Some(flag)
@@ -90,7 +90,7 @@ pub(super) fn check(member: &Member<'_>, version: Option<EtcdVersion>, found: &m
 }
 
 /// Returns the hosts of the URLs that use TLS over TCP.
-fn tls_hosts(urls: &[String]) -> Vec<String> {
+fn tls_hosts(urls: &[Url]) -> Vec<String> {
     let urls = urls.iter().filter(|url| url.starts_with("https://"));
     urls.map(|url| Endpoint::parse(url, false).name).collect()
 }
@@ -245,10 +245,10 @@ impl Check<'_> {
             Role::PeerClient => return Vec::new(),
         };
         // The data of a member that has moved still has its old URLs.
-        let listeners = settings.list("listen-peer-urls");
+        let listeners = settings.urls("listen-peer-urls");
         urls.retain(|url| listeners.is_empty() || listeners.iter().any(|it| may_serve(it, url)));
         if urls.is_empty() {
-            urls = settings.list(flag);
+            urls = settings.urls(flag);
         }
         if urls.is_empty() && settings.is_set(flag) {
             let role = self.role.name();

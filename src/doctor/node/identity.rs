@@ -46,8 +46,8 @@ pub(super) fn check(member: &Member<'_>, summary: &ClusterSummary, found: &mut F
             "{name} has no keys; unless this Kubernetes cluster is new, check --data-dir and its volume"
         ));
     }
-    let entries = settings.list("initial-cluster");
-    let listed: BTreeSet<_> = entries.iter().filter_map(|it| Some(it.split_once('=')?.0)).collect();
+    let listed: BTreeSet<_> =
+        settings.initial_cluster().into_iter().map(|(name, _)| name).collect();
     let Some(data) = member.data().filter(|data| !data.members.is_empty()) else { return };
     if listed.len() > data.members.len() + data.removed.len() {
         found.warnings.push(format!(

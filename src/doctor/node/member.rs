@@ -11,6 +11,7 @@ use crate::doctor::data::connection::Connection;
 use crate::doctor::data::evidence::Evidence;
 use crate::doctor::data::subject::Subject;
 use crate::doctor::repair::{self, Identity, find_site};
+use crate::excerpt::Url;
 use crate::server_log::Time;
 
 pub(super) struct Member<'a> {
@@ -110,9 +111,12 @@ impl Member<'_> {
     }
 
     /// Returns the URLs at which the peers dial this member.
-    pub(super) fn peer_urls(&self) -> Vec<String> {
-        let stored = self.data().and_then(|data| data.own_facts.peer_urls.clone());
-        stored.unwrap_or_else(|| self.settings.list("initial-advertise-peer-urls"))
+    pub(super) fn peer_urls(&self) -> Vec<Url> {
+        let stored = self
+            .data()
+            .map(|data| data.own_facts.redacted_peer_urls())
+            .filter(|urls| !urls.is_empty());
+        stored.unwrap_or_else(|| self.settings.urls("initial-advertise-peer-urls"))
     }
 
     /// Returns whether the content, owner or mode of a file is known to have changed after `time`.
@@ -126,10 +130,10 @@ impl Member<'_> {
 
     /// Returns the certificates and keys that the settings name.
     pub(super) fn tls_files(&self) -> Vec<PathBuf> {
-        let is_tls = |flag: &&&str| {
+        let is_tls = |flag: &&str| {
             ["cert-file", "key-file", "ca-file"].iter().any(|end| flag.ends_with(end))
         };
-        let flags = self.settings.values.keys().filter(is_tls);
+        let flags = self.settings.flags().filter(is_tls);
         flags.filter_map(|flag| self.settings.path(flag).ok()?).collect()
     }
 

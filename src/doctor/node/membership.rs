@@ -9,16 +9,16 @@ use crate::client::Endpoint;
 use crate::doctor::Start;
 use crate::doctor::data::advice::{compare_first, rejoin};
 use crate::doctor::repair::{Fix, Plan, Repair, Restore, Step, revision_bump};
+use crate::excerpt::Url;
 
 pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
     let Member { name, settings, .. } = member;
     let has_wal = !member.wal_files().is_empty();
-    let entries = settings.list("initial-cluster");
     if member.is_empty
         && !has_wal
         && settings.text("name").is_some()
-        && !entries.is_empty()
-        && entries.iter().all(|entry| entry.split('=').next() != Some(name))
+        && settings.is_known("initial-cluster")
+        && settings.initial_cluster().iter().all(|(listed, _)| listed != name)
     {
         let text = format!("--initial-cluster has no entry for {name}");
         found.fault(
@@ -47,14 +47,15 @@ pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
 fn other_owner(member: &Member<'_>) -> Option<String> {
     let (data, settings) = (member.data()?, member.settings);
     let own = data.own_id.filter(|id| data.members.contains_key(id))?;
-    let listeners = settings.list("listen-peer-urls");
-    let mut urls = settings.list("initial-advertise-peer-urls");
+    let listeners = settings.urls("listen-peer-urls");
+    let mut urls = settings.urls("initial-advertise-peer-urls");
     urls.retain(|url| listeners.iter().any(|it| may_serve(it, url)));
     let others = data
         .members
         .iter()
         .filter(|(id, it)| **id != own && it.name.as_deref() == Some(member.name));
-    let is_other = others.flat_map(|(_, it)| &it.peer_urls).flatten().any(|url| urls.contains(url));
+    let is_other =
+        others.flat_map(|(_, it)| it.redacted_peer_urls()).any(|url| urls.contains(&url));
     is_other.then(|| format!("{own:x} at {}", member.peer_urls().join(",")))
 }
 
@@ -65,16 +66,16 @@ fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
         return;
     };
     let stored = member.peer_urls();
-    let listeners = settings.list("listen-peer-urls");
-    let advertised = settings.list("initial-advertise-peer-urls");
+    let listeners = settings.urls("listen-peer-urls");
+    let advertised = settings.urls("initial-advertise-peer-urls");
     let has_moved = !advertised.is_empty() && !advertised.iter().any(|url| stored.contains(url));
     let is_served = stored.iter().any(|url| listeners.iter().any(|it| may_serve(it, url)));
-    let is_local = |url: &String| {
+    let is_local = |url: &Url| {
         let host = Endpoint::parse(url, false).name;
         host == "localhost" || host.parse::<IpAddr>().is_ok_and(|it| it.is_loopback())
     };
     let is_hidden = listeners.iter().all(is_local) && !stored.iter().any(is_local);
-    let address = |url: &String| {
+    let address = |url: &Url| {
         Endpoint::parse(url, false).name.parse::<IpAddr>().ok().filter(|it| !it.is_unspecified())
     };
     let has_other_address = stored.iter().all(|url| {
@@ -84,6 +85,7 @@ fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
     if stored.is_empty() || listeners.is_empty() {
         return;
     }
+    let update = Fix::UpdatePeerUrls { id, peer_urls: advertised.clone() };
     let [stored, listeners, advertised] =
         [stored, listeners, advertised].map(|urls| urls.join(","));
     let text =
@@ -123,10 +125,7 @@ fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
                  --listen-peer-urls and --data-dir in {}.",
                 settings.place()
             ))
-            .then(Plan::ekctl(
-                format!("If {name} has moved, tell the other members."),
-                [Fix::UpdatePeerUrls { id, peer_urls: advertised.clone() }],
-            )),
+            .then(Plan::ekctl(format!("If {name} has moved, tell the other members."), [update])),
         );
         // A member learns of its own update only after it has joined.
         match found.prevent_start() {

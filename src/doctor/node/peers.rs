@@ -178,7 +178,7 @@ fn no_quorum(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
         text += &format!("; it cannot reach {peer} at its peer URL {}", cite(problem));
     }
     let unnamed = voters.iter().filter(|voter| voter.name.as_ref().is_none_or(String::is_empty));
-    for urls in unnamed.flat_map(|voter| &voter.peer_urls) {
+    for urls in unnamed.map(|voter| voter.redacted_peer_urls()).filter(|urls| !urls.is_empty()) {
         text += &format!("; the voter at {} was added, but has not started", urls.join(","));
     }
     if let Some(plan) = rescue(&member.for_repair().site).filter(|_| member.is_running()) {

@@ -23,14 +23,14 @@ pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
 fn check_probes(member: &Member<'_>, found: &mut Findings) {
     let settings = member.settings;
     let flags = ["listen-metrics-urls", "listen-client-urls", "listen-client-http-urls"];
-    let is_unknown = |flag| settings.is_set(flag) && settings.text(flag).is_none();
+    let is_unknown = |flag| settings.is_set(flag) && !settings.is_known(flag);
     if !settings.is_complete
         || !settings.is_set("listen-client-urls")
         || flags.into_iter().any(is_unknown)
     {
         return;
     }
-    let listeners = flags.map(|flag| settings.list(flag)).concat();
+    let listeners = flags.map(|flag| settings.urls(flag)).concat();
     for url in
         settings.probe_urls.iter().filter(|url| !listeners.iter().any(|it| may_serve(it, url)))
     {
@@ -56,7 +56,7 @@ fn check_mounts(member: &Member<'_>, found: &mut Findings) {
             && (has_volumes || settings.workload.is_some())
             && !settings.mounts.iter().any(|mount| Path::new(path).starts_with(&mount.container))
     };
-    for flag in settings.values.keys() {
+    for flag in settings.flags().filter(|flag| flag.ends_with("-dir") || flag.ends_with("-file")) {
         let Some(path) = settings.text(flag).filter(is_outside) else { continue };
         let text = format!("--{flag} is {path}, which is outside the Pod's volumes");
         let repair = format!(
@@ -73,7 +73,7 @@ fn check_mounts(member: &Member<'_>, found: &mut Findings) {
             let repair =
                 format!("If etcd runs, first save its data with `ekctl snapshot save`. {repair}");
             found.fault(CauseId::NoVolume, Start::Unknown, text, Step::new(repair, []));
-        } else if flag.ends_with("-file") && settings.installer == Some(Installer::Kubeadm) {
+        } else if settings.installer == Some(Installer::Kubeadm) {
             // Another installer's image could contain the file.
             found.fault(CauseId::UnusableCertificate, Start::Fails, text, Step::new(repair, []));
         }

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::path::PathBuf;
 
+use crate::excerpt::Url;
 use crate::shell::{quote, quote_path};
 
 /// An operation on a cluster. It displays as `ekctl` arguments, quoted for a shell.
@@ -28,14 +29,14 @@ pub(crate) enum Fix {
     },
     AddLearner {
         name: String,
-        peer_urls: String,
+        peer_urls: Vec<Url>,
     },
     Promote {
         member: String,
     },
     UpdatePeerUrls {
         id: u64,
-        peer_urls: String,
+        peer_urls: Vec<Url>,
     },
     ListMembers,
     ShowStatus,
@@ -78,7 +79,7 @@ impl fmt::Display for Fix {
                 write!(f, "defrag{flags} --command-timeout=10m")
             }
             Self::UpdatePeerUrls { id, peer_urls } => {
-                write!(f, "member update {id:x} --peer-urls {}", quote(peer_urls))
+                write!(f, "member update {id:x} --peer-urls {}", quote(&peer_urls.join(",")))
             }
             Self::ListMembers => f.write_str("member list"),
             Self::ShowStatus => f.write_str("endpoint status -w table"),
@@ -100,7 +101,7 @@ impl fmt::Display for Fix {
             Self::Remove { member } => write!(f, "member remove {} --wait=1m", word(member)),
             Self::AddLearner { name, peer_urls } => {
                 let name = word(name);
-                let urls = quote(peer_urls);
+                let urls = quote(&peer_urls.join(","));
                 write!(f, "member add {name} --peer-urls {urls} --learner --wait=1m")
             }
             Self::Promote { member } => write!(f, "member promote {} --wait=10m", word(member)),

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::{Deployment, Plan, container, stateful_set};
 use crate::container::Workload;
+use crate::excerpt::Url;
 use crate::inspect::MemberFacts;
 use crate::shell::{quote, quote_path};
 
@@ -20,36 +21,35 @@ pub(crate) struct Member {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Identity {
     pub(crate) name: String,
-    pub(super) peer_urls: String,
+    pub(super) peer_urls: Vec<Url>,
     pub(crate) is_learner: bool,
 }
 
 impl Identity {
-    pub(crate) fn new(name: Option<&str>, peer_urls: &[String], is_learner: bool) -> Self {
+    pub(crate) fn new(name: Option<&str>, peer_urls: &[Url], is_learner: bool) -> Self {
         let name = name.filter(|name| !name.is_empty()).unwrap_or(UNKNOWN_NAME).to_owned();
         let peer_urls =
-            if peer_urls.is_empty() { UNKNOWN_URLS.to_owned() } else { peer_urls.join(",") };
+            if peer_urls.is_empty() { vec![Url::new(UNKNOWN_URLS)] } else { peer_urls.to_vec() };
         Self { name, peer_urls, is_learner }
     }
 
     pub(crate) fn stored(member: &MemberFacts) -> Self {
-        let urls = member.peer_urls.as_deref().unwrap_or_default();
-        Self::new(member.name.as_deref(), urls, member.is_learner)
+        Self::new(member.name.as_deref(), &member.redacted_peer_urls(), member.is_learner)
     }
 
     pub(crate) fn is_known(&self) -> bool {
-        self.name != UNKNOWN_NAME && self.peer_urls != UNKNOWN_URLS
+        self.name != UNKNOWN_NAME && self.peer_urls != [Url::new(UNKNOWN_URLS)]
     }
 
     /// Returns this member's part of `--initial-cluster`.
     pub(crate) fn cluster_entries(&self) -> String {
-        let entries = self.peer_urls.split(',').map(|url| format!("{}={url}", self.name));
+        let entries = self.peer_urls.iter().map(|url| format!("{}={url}", self.name));
         entries.collect::<Vec<_>>().join(",")
     }
 
     /// Returns the flags that restore this member into `cluster`.
     pub(crate) fn restore_flags(&self, cluster: &str) -> String {
-        let [name, cluster, urls] = [&self.name, cluster, &self.peer_urls].map(quote);
+        let [name, cluster, urls] = [&self.name, cluster, &self.peer_urls.join(",")].map(quote);
         format!("--name {name} --initial-cluster {cluster} --initial-advertise-peer-urls {urls}")
     }
 

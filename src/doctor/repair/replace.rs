@@ -151,11 +151,12 @@ fn empty(name: &str, site: &Site) -> Plan {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::excerpt::Url;
 
     #[test]
     fn members_on_a_tmpfs_are_never_told_to_stop_together() {
         for (storage, stops) in [(Storage::Lasting, true), (Storage::Volatile("a tmpfs"), false)] {
-            let identity = Identity::new(Some("m1"), &["http://m1:2380".to_owned()], false);
+            let identity = Identity::new(Some("m1"), &[Url::new("http://m1:2380")], false);
             let member = Member { identity, site: Site { storage, ..Site::default() } };
             let note = Replace { add: vec![member], ..Replace::default() }.plan().description;
             assert_eq!(note.contains("stop all members"), stops, "{note}");

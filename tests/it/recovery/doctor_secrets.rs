@@ -6,6 +6,9 @@ use super::doctor_node::{DOCTOR, MANIFEST, POD_LOG, START, fatal, kubeadm_node, 
 use super::workspace::Workspace;
 use crate::support::assertions::assert_has;
 
+const RESTORE: &str = "ekutl snapshot restore node/var/lib/etcd/member/snap/db --skip-hash-check \
+    --data-dir restored";
+
 /// Runs a command in each of its forms. Each must print `evidence`, and none the secret.
 #[track_caller]
 fn assert_hidden(work: &Workspace, command: &str, evidence: &str) {
@@ -45,6 +48,21 @@ fn planted_secrets_stay_out_of_every_report() {
     );
     assert_hidden(&work, doctor, "m0");
 
+    // A member has a login in its stored peer URL, and another one in the URL that it moved to.
+    let (old, new) = ("http://root:canary@10.0.0.1:2380", "http://root:canary@10.0.0.3:2380");
+    let cluster = format!("--initial-cluster a={old},b=http://root:canary@10.0.0.2:2380");
+    work.expect(0, &format!("{RESTORE} {cluster} --name a --initial-advertise-peer-urls {old}"));
+    let settings =
+        format!("name: a\nlisten-peer-urls: {new}\ninitial-advertise-peer-urls: {new}\n");
+    write(&work, "moved.yml", &settings);
+    let moved = "ekutl doctor restored --config moved.yml FORM";
+    assert_hidden(&work, moved, "--peer-urls http://10.0.0.3:2380");
+    assert_hidden(&work, "ekutl doctor restored --quorum-lost FORM", "a=http://10.0.0.1:2380");
+    let listed = format!("--initial-advertise-peer-urls {old} --advertise-client-urls {old}");
+    let listed = listed.replace("10.0.0.1:2380", "127.0.0.1:1");
+    let served = format!("ekd run {listed} -- ekctl doctor --sample 0 FORM");
+    assert_hidden(&work, &served, "http://127.0.0.1:1 of default is a peer URL");
+
     let key = format!("LS0tLS1CRUdJT{}", "canary".repeat(20));
     write(&work, "key.env", &format!("ETCD_CERT_FILE=/{key}\nETCD_KEY_FILE={key}\n"));
     assert_hidden(&work, "ekutl doctor --config key.env FORM", "instead of its path");
@@ -64,10 +82,39 @@ fn planted_secrets_stay_out_of_every_report() {
     assert_hidden(&work, &container("doctor"), "executable file not found");
     assert_hidden(&work, &container("logs"), "permission denied");
 
-    for url in ["http://root:canary@127.0.0.1:1", "root:canary@127.0.0.1:1"] {
+    for url in [
+        "http://root:canary@127.0.0.1:1",
+        "root:canary@127.0.0.1:1",
+        "http://root:canary,canary/@127.0.0.1:1",
+        "http://127.0.0.1:1?token=canary",
+    ] {
         let flags = "--dial-timeout 1s --command-timeout 1s --sample 0 FORM";
-        assert_hidden(&work, &format!("ekctl doctor --endpoints {url} {flags}"), "127.0.0.1:1");
+        assert_hidden(
+            &work,
+            &format!("ekctl doctor --debug --endpoints {url} {flags}"),
+            "127.0.0.1:1",
+        );
         let served = format!("ekd run -- ekctl doctor --metrics-urls {url} {flags}");
         assert_hidden(&work, &served, "127.0.0.1:1");
     }
+}
+
+#[test]
+fn doctor_accepts_only_the_logins_that_other_commands_ignore() {
+    let work = Workspace::fixture("data-3.5");
+    for (login, works) in [("http://u:p", true), ("http://u:p/q", false), ("u:p", false)] {
+        for (command, failure) in [("get a", 1), ("doctor --sample 0", 2)] {
+            let line = format!("ekctl {command} --endpoints {login}@${{ETCDCTL_ENDPOINTS#*//}}");
+            work.expect(if works { 0 } else { failure }, &format!("ekd run -- sh -c '{line}'"));
+        }
+    }
+}
+
+#[test]
+fn restore_in_place_keeps_the_login_of_a_stored_url() {
+    let (work, _) = kubeadm_node();
+    let url = "http://root:canary@10.0.0.1:2380";
+    let flags = format!("--name a --initial-cluster a={url} --initial-advertise-peer-urls {url}");
+    work.expect(0, &format!("{RESTORE} {flags} && {RESTORE} --in-place"));
+    assert_has(&work.expect(0, "ekutl members restored -w json").stdout, url);
 }

@@ -15,7 +15,7 @@ use crate::client::Failure;
 use crate::client::choice::ClusterPin;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::session::Context;
-use crate::cmd::output::{WithoutLogins, single_line};
+use crate::cmd::output::single_line;
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::container::Routes;
 use crate::deployment::connection_settings;
@@ -23,7 +23,7 @@ use crate::doctor::Severity;
 use crate::doctor::cluster::{self, Finding, LocalCertificates, Member, SurveyOptions};
 use crate::doctor::repair::{Deployment, Rancher, Site, find_site};
 use crate::doctor::upgrade::parse_target;
-use crate::excerpt::without_logins;
+use crate::excerpt::Url;
 use crate::release::UPGRADE_TARGETS;
 
 const DETAILS: &str =
@@ -74,8 +74,7 @@ pub struct DoctorArgs {
 }
 
 pub(in crate::cmd::ctl) fn run(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
-    let result = check(args, context).map_err(|failure| failure.map_text(without_logins));
-    result.map_err(|failure| match failure {
+    check(args, context).map_err(|failure| match failure {
         _ if args.strict_exit && failure.exit(Mode::Native) == Exit::Error => {
             failure.with_exit(Exit::CannotTell)
         }
@@ -85,7 +84,7 @@ pub(in crate::cmd::ctl) fn run(args: &DoctorArgs, context: &mut Context) -> Resu
 
 fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
     let report = examine(args, context, &mut Vec::new())?;
-    context.show(&report.output, &WithoutLogins(&report))?;
+    context.show(&report.output, &report)?;
     if report.severity() == Severity::Error { Err(Error::reported(Exit::Error)) } else { Ok(()) }
 }
 
@@ -109,6 +108,8 @@ fn examine(
         })
     };
     let upgrade = args.etcd_version.as_ref().map(parse).transpose()?;
+    let metrics_urls = Url::list(&args.metrics_urls.join(","));
+    context.redact_endpoints();
     let mut setup = context.configure()?;
     setup.pin = ClusterPin::lenient();
     setup.can_show::<Report>()?;
@@ -120,7 +121,7 @@ fn examine(
     let client = session.client.within(session.timeout());
     let options = SurveyOptions {
         compare_hashes: !args.skip_hash,
-        metrics_urls: &args.metrics_urls,
+        metrics_urls: &metrics_urls,
         sample: args.sample.wait(),
         upgrade,
     };
@@ -134,7 +135,7 @@ fn examine(
             return failure;
         }
         let mut findings = local.check(false, now());
-        let outage = cluster::explain_outage(&client, failures, &args.metrics_urls, &local, now());
+        let outage = cluster::explain_outage(&client, failures, &metrics_urls, &local, now());
         findings.extend(session.block_on(outage));
         // A member that takes part in a handshake is not down.
         if setup.routes.target().is_some()

@@ -10,6 +10,7 @@ use clap::{Args, FromArgMatches};
 
 use super::{Behavior, Reach, Session, Setup, password_file, runtime, workload};
 use crate::client::choice::ClusterPin;
+use crate::client::members::same_address;
 use crate::client::{self, Identity, Tls};
 use crate::cmd::analysis::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
 use crate::cmd::compat::cobra::Inherited;
@@ -21,6 +22,7 @@ use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::output::{Format, Output, OutputOptions, Show, stderr, warn, write_stderr};
 use crate::cmd::{Error, Exit, Mode, password};
 use crate::container::{Origin, Routes};
+use crate::excerpt::Url;
 use crate::pb::redact::debug_only;
 
 const PREFIX: &str = "ETCDCTL";
@@ -44,6 +46,7 @@ pub(crate) struct Context {
     may_prompt: bool,
     reads_variables: bool,
     kubernetes_formats: bool,
+    redacts_endpoints: bool,
     /// Set by `select_kubernetes_printer` if a Kubernetes format was requested.
     pub(crate) kubernetes: Option<KubernetesPrinter>,
     /// Arguments beyond the usage line that have not been reported yet.
@@ -78,6 +81,7 @@ impl Context {
             may_prompt: true,
             reads_variables: true,
             kubernetes_formats: false,
+            redacts_endpoints: false,
             kubernetes: None,
             surplus,
         }
@@ -130,6 +134,11 @@ impl Context {
     /// resulting `OutputOptions` is then `Simple`, and `globals.write_out` has the name.
     pub(crate) fn allow_kubernetes_formats(&mut self) {
         self.kubernetes_formats = self.behavior.has_extra_formats;
+    }
+
+    /// Makes `configure` pass each endpoint through [`Url`], so that no message can quote a login.
+    pub(crate) fn redact_endpoints(&mut self) {
+        self.redacts_endpoints = true;
     }
 
     /// Creates the printer for a Kubernetes format. Any other format rejects the decoding flags.
@@ -195,6 +204,9 @@ impl Context {
         if globals.endpoints.iter().any(|endpoint| !endpoint.trim().is_empty()) {
             globals.endpoints.retain(|endpoint| !endpoint.trim().is_empty());
         }
+        if self.redacts_endpoints {
+            globals.endpoints.iter_mut().try_for_each(redact)?;
+        }
         let mut tls = self.tls(&globals)?;
         if !globals.discovery_srv.is_empty() {
             discover(&mut globals, &mut tls)?;
@@ -236,7 +248,10 @@ impl Context {
             self.started = Instant::now();
         }
         if !setup.globals.member.is_empty() {
-            let members = setup.member_endpoints()?;
+            let mut members = setup.member_endpoints()?;
+            if self.redacts_endpoints {
+                members.iter_mut().try_for_each(|(endpoint, _)| redact(endpoint))?;
+            }
             setup.globals.endpoints =
                 members.iter().map(|(endpoint, _)| endpoint.clone()).collect();
             setup.expected_members = members.into_iter().collect();
@@ -400,6 +415,18 @@ impl Context {
     }
 }
 
+/// Removes an endpoint's login. Fails if other commands would not reach the remaining address.
+fn redact(endpoint: &mut String) -> Result<(), Error> {
+    let url = Url::new(&endpoint);
+    if endpoint.contains('@') && !same_address(endpoint, &url) {
+        let text = format!("the user or password in front of endpoint {url} makes it invalid");
+        return Err(Error::with(Exit::BadConnection, text)
+            .hint("remove them from the endpoint, and log in with --user"));
+    }
+    *endpoint = url.to_string();
+    Ok(())
+}
+
 /// Lists every setting for `--debug`, as a variable. A context supplies secrets that the user never
 /// typed, so they are hidden wherever contexts apply.
 fn debug_lines(inherited: &Inherited, known: &[&str], hides_secrets: bool) -> String {
@@ -413,6 +440,10 @@ fn debug_lines(inherited: &Inherited, known: &[&str], hides_secrets: bool) -> St
             _ if !hides_secrets || value.is_empty() => value,
             ("PASSWORD" | "AUTH_JWT_TOKEN", _) => "***".to_owned(),
             ("USER", Some((user, _))) => format!("{user}:***"),
+            ("ENDPOINTS", _) => {
+                let list = value.strip_prefix('[').and_then(|it| it.strip_suffix(']'));
+                format!("[{}]", Url::list(list.unwrap_or(&value)).join(","))
+            }
             _ => value,
         };
         format!("{PREFIX}_{name}={value}\n")

@@ -9,9 +9,7 @@ use super::node_report::{write_checks, write_heading, write_slow_requests};
 use super::{Context, Error, Exit};
 use crate::cmd::Progress;
 use crate::cmd::compat::cobra;
-use crate::cmd::output::{
-    Format, OutputOptions, Show, WithoutLogins, escape_controls, humanize, table,
-};
+use crate::cmd::output::{Format, OutputOptions, Show, escape_controls, humanize, table};
 use crate::deployment::{self, Root, Settings};
 use crate::doctor::data::subject::adjacent_wal;
 use crate::doctor::data::{ClusterDiagnosis, compare_members, diagnose};
@@ -150,7 +148,6 @@ fn output(context: &Context) -> Result<OutputOptions, Error> {
 }
 
 fn show(output: &OutputOptions, report: &impl Show, context: &mut Context) -> Result<(), Error> {
-    let report = &WithoutLogins(report);
     if !matches!(output.format, Format::Ndjson | Format::Yaml) {
         return context.show(output, report);
     }

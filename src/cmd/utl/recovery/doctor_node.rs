@@ -101,10 +101,10 @@ impl NodeArgs {
                 given_log
                     .as_ref()
                     .is_some_and(has_evidence)
-                    .then(|| without_config(&root, &reason))
+                    .then(|| Settings::unavailable(&root, &reason))
                     .ok_or(error)
             })?,
-            _ => without_config(&root, "pass --config FILE"),
+            _ => Settings::unavailable(&root, "pass --config FILE"),
         };
         let log = match given_log {
             Some(log) => log,
@@ -173,11 +173,6 @@ impl NodeArgs {
             Err(error) => Err(Error::from(error).with_exit(Exit::CannotTell)),
         }
     }
-}
-
-fn without_config(root: &Root, reason: &str) -> Settings {
-    let skipped = vec![format!("the settings and certificates: {reason}")];
-    Settings { root: root.clone(), skipped, ..Settings::default() }
 }
 
 fn read_logs(files: &[PathBuf], root: &Root, now: Time) -> Result<Report, server_log::Error> {

@@ -127,12 +127,18 @@ fn choose_cluster(
     let members = stored.map(stored_members).unwrap_or_default();
     let only = stored.and_then(only_member);
     let own = only.or(stored.and_then(|stored| Some(stored.writer?.node_id)));
-    let own = Identity::stored(&own.and_then(|id| members.get(&id).cloned()).unwrap_or_default());
+    let facts = own.and_then(|id| members.get(&id).cloned()).unwrap_or_default();
+    let own = Identity::stored(&facts);
     let reason = match members.len() {
         2.. => "the old data has several members",
         _ if only.is_none() || !own.is_known() => "the old data does not show which member this is",
         _ if given.contains(&true) => "these flags must be given together or not at all",
-        _ => return Ok((own.name.clone(), InitialCluster::parse(&own.cluster_entries())?)),
+        _ => {
+            // The member ID depends on the exact URLs, and those of `own` are redacted.
+            let entries = facts.peer_urls.iter().flatten().map(|url| format!("{}={url}", own.name));
+            let cluster = InitialCluster::parse(&Vec::from_iter(entries).join(","))?;
+            return Ok((own.name, cluster));
+        }
     };
     // A restore would make a learner a voter.
     let voters = members.values().map(Identity::stored).filter(|it| !it.is_learner);

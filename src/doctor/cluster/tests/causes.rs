@@ -6,6 +6,7 @@ use super::metrics::sampled;
 use super::{Gateway, State, Survey, causes, cluster, lines, parse_target};
 use crate::analysis::LeaseSpace;
 use crate::client::Cause;
+use crate::excerpt::Url;
 
 type Change = fn(&mut Survey);
 
@@ -29,7 +30,7 @@ fn each_fault_has_its_identifier() {
         ("many-leases", |it| it.leases = Some(LeaseSpace::of(1_000_000)), "aaa"),
         ("lost-quorum", |it| first(it).status.leader = 0, "a--"),
         ("fragile-quorum", |_| {}, "aa"),
-        ("split-cluster", |it| it.unlisted_endpoints.push("m4:2379".into()), "aaa"),
+        ("split-cluster", |it| it.unlisted_endpoints.push(Url::new("m4:2379")), "aaa"),
         (
             "no-answer",
             |it| it.members[2].cause = Some(Cause::Silent(Duration::from_secs(5))),
@@ -104,7 +105,7 @@ fn quorum_is_lost_only_if_the_silent_voters_cannot_have_one() {
         let mut survey = cluster("a--");
         first(&mut survey).status.leader = 0;
         for member in &mut survey.members[1..] {
-            (member.endpoint, member.cause) = (endpoint.to_owned(), Some(cause.clone()));
+            (member.endpoint, member.cause) = (Url::new(endpoint), Some(cause.clone()));
         }
         assert!(lines(&survey).contains(expected), "{}", lines(&survey));
     }

@@ -9,6 +9,7 @@ use rcgen::{
 
 use super::{DAY, NOW, Survey, causes, cluster, diagnose, lines, problem_lines};
 use crate::doctor::cluster::most_urgent;
+use crate::excerpt::Url;
 use crate::tls::{Chain, Handshake};
 
 struct Authority(CertifiedIssuer<'static, KeyPair>);
@@ -43,7 +44,7 @@ impl Authority {
     fn cluster(&self, data: &str, change: Change) -> Survey {
         let mut survey = cluster(data);
         for member in &mut survey.members {
-            member.peer_urls = vec![format!("https://{}:2380", member.name)];
+            member.peer_urls = vec![Url::new(format!("https://{}:2380", member.name))];
             member.peer_port.handshake = Some(self.handshake(&member.name, change));
         }
         survey

@@ -14,6 +14,7 @@ use crate::doctor::Severity;
 use crate::doctor::agreement::Relation;
 use crate::doctor::repair::{Command, Fix, Step};
 use crate::doctor::upgrade::parse_target;
+use crate::excerpt::Url;
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
 
 const DAY: i64 = 86_400;
@@ -44,7 +45,7 @@ fn cluster(data: &str) -> Survey {
         Member {
             id,
             name: format!("m{id}"),
-            endpoint: String::new(),
+            endpoint: Url::default(),
             is_learner: kind == 'L',
             is_seed: true,
             site: Default::default(),
@@ -58,7 +59,7 @@ fn cluster(data: &str) -> Survey {
             peer_port: PeerPort::default(),
             metrics: (kind != '-')
                 .then(|| metrics::sampled(|m| m.peers.clone_from(&running), |_| {})),
-            peer_urls: vec![format!("http://m{id}:2380")],
+            peer_urls: vec![Url::new(format!("http://m{id}:2380"))],
             state: if kind == '-' { Err("refused".to_owned()) } else { Ok(state) },
         }
     };
@@ -69,7 +70,7 @@ fn cluster(data: &str) -> Survey {
     let entry = |member: &Member| pb::Member {
         id: member.id,
         name: member.name.clone(),
-        peer_ur_ls: member.peer_urls.clone(),
+        peer_ur_ls: member.peer_urls.iter().map(Url::to_string).collect(),
         is_learner: member.is_learner,
         ..pb::Member::default()
     };

@@ -124,7 +124,7 @@ fn explain(error: deployment::Error) -> Error {
 }
 
 fn endpoint(settings: &Settings) -> String {
-    deployment::local_endpoint(settings).unwrap_or_else(|| {
+    deployment::local_endpoint(settings).map(|url| url.to_string()).unwrap_or_else(|| {
         let uses_tls = settings.is_set("cert-file") || settings.is_set("trusted-ca-file");
         let default = format!("{}://127.0.0.1:2379", if uses_tls { "https" } else { "http" });
         write_stderr(&format!("note: found no client URL; assuming {default}\n"));

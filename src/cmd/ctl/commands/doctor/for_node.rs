@@ -50,8 +50,7 @@ pub(in crate::cmd) fn ask_member(settings: &Settings, flags: &[String]) -> Answe
     match examine(args, &mut Context::isolated(line.args.globals, line.inherited), &mut failures) {
         Ok(report) => answer(&report, access),
         Err(error) => {
-            let text = error.without_hints().render(Mode::Native);
-            let text = Vec::from_iter(text.lines().map(str::trim)).join("; ").replace(":; ", ": ");
+            let text = error.diagnostic().reason();
             let cause = failures.first().map(|it: &Failure| &it.cause);
             Answer { reply: failed(cause, text, access), checks: Vec::new() }
         }
@@ -81,7 +80,7 @@ fn failed(cause: Option<&Cause>, text: String, access: Access) -> Reply {
 fn answer(report: &Report, access: Access) -> Answer {
     let members = &report.survey.members;
     let is_own = |member: &&Member| match report.routes.target() {
-        Some(target) => member.endpoint == target.endpoint(),
+        Some(target) => *member.endpoint == target.endpoint(),
         None => member.is_seed,
     };
     let reply = match members.iter().find(is_own).map(|own| (own, &own.state)) {

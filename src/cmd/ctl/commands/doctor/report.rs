@@ -45,7 +45,7 @@ impl Report {
             } else if let Some(workload) = workload {
                 [workload.flags(), members].concat()
             } else {
-                let endpoints: Vec<_> = via.map(|member| member.endpoint.as_str()).collect();
+                let endpoints: Vec<_> = via.map(|member| &*member.endpoint).collect();
                 vec![format!("--endpoints={}", endpoints.join(","))]
             };
             flags.extend(credential_flags(if use_context { &self.typed } else { &self.settings }));
@@ -66,7 +66,7 @@ impl Report {
                         .survey
                         .members
                         .iter()
-                        .any(|it| it.endpoint == target.endpoint() && stays(it))
+                        .any(|it| *it.endpoint == target.endpoint() && stays(it))
             }
             // With --member, the survey does not know which members the context leads to.
             None => {
@@ -208,7 +208,7 @@ fn member_row(member: &Member) -> Vec<String> {
             state.lag.to_string(),
         ]
     });
-    let identity = [member.name.clone(), member.endpoint.clone(), role(member).to_owned()];
+    let identity = [member.name.clone(), member.endpoint.to_string(), role(member).to_owned()];
     identity.into_iter().chain(details.unwrap_or_default()).collect()
 }
 

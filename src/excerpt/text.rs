@@ -1,4 +1,4 @@
-//! The one way in which the text of another program gets into a report.
+//! Redacts the text of another program.
 
 use std::fmt;
 use std::ops::Deref;
@@ -216,7 +216,7 @@ fn split_reason(text: &str) -> (&str, &str) {
     }
 }
 
-fn escape(text: String) -> String {
+pub(super) fn escape(text: String) -> String {
     if !text.contains(char::is_control) {
         return text;
     }
@@ -224,36 +224,18 @@ fn escape(text: String) -> String {
     text.chars().map(escaped).collect()
 }
 
-/// Removes the user and the password from every URL in `text`, and leaves the URLs usable.
-///
-/// A report names the URLs of settings, flags and member lists in many places, so it passes through
-/// this function as a whole.
-pub(crate) fn without_logins(text: &str) -> String {
+/// Removes the `user:password@` before an address that has no scheme.
+fn without_logins(text: &str) -> String {
     static LOGIN: LazyLock<Regex> = LazyLock::new(|| {
-        let url = r#"(://)(?:[^/\s"]*|[^/\s":\[]+:[0-9]*[^0-9/\s,"][^\s,"]*)@"#;
-        let bare = r#"(^|[\s=,('"])[A-Za-z0-9_.-]+:[^/\s,"]+@"#;
-        compile(&format!("(?:{url}|{bare})(sha256:)?"))
+        let before_port = format!("{LOGIN_BEFORE_PORT}@({HOST}:[0-9])");
+        compile(&format!(r#"(^|[\s=,('"])(?:{before_port}|[A-Za-z0-9_.-]+:[^/\s,"]+@(sha256:)?)"#))
     });
-    static BEFORE_PORT: LazyLock<Regex> = LazyLock::new(|| {
-        compile(&format!(r#"(://|^|[\s=,('"]){LOGIN_BEFORE_PORT}@({HOST})(:[0-9])"#))
-    });
-    let keep_address = |it: &Captures<'_>| match &it[2] {
-        "sha256" => it[0].to_owned(),
-        host => [&it[1], host, &it[3]].concat(),
-    };
-    let replace = |it: &Captures<'_>| match it.get(3).is_some() || it[0].ends_with("[hidden]@") {
+    let keep_address = |it: &Captures<'_>| match it.get(2).or(it.get(3)).map(|it| it.as_str()) {
         // An image has a tag and a digest.
-        true => it[0].to_owned(),
-        false => it.get(1).or(it.get(2)).map_or("", |start| start.as_str()).to_owned(),
+        Some(end) if end.starts_with("sha256:") => it[0].to_owned(),
+        address => [&it[1], address.unwrap_or_default()].concat(),
     };
-    // A `#` or `?` ends the host, so a lookup takes the start of the password for a port.
-    static PORT: LazyLock<[Regex; 1]> = LazyLock::new(|| [compile(r"(lookup tcp/)[^\s:]+()")]);
-    let remove =
-        || LOGIN.replace_all(&BEFORE_PORT.replace_all(text, keep_address), replace).into_owned();
-    match text.contains('@').then(remove) {
-        Some(changed) if changed != text => hide(&*PORT, changed),
-        _ => text.to_owned(),
-    }
+    if text.contains('@') { LOGIN.replace_all(text, keep_address).into() } else { text.into() }
 }
 
 /// Bounds a text that is redacted later. It cuts between words, so that each pattern still matches.
@@ -264,7 +246,7 @@ pub(crate) fn clip(text: &str) -> &str {
     }
 }
 
-fn shorten(text: String, max_bytes: usize) -> String {
+pub(super) fn shorten(text: String, max_bytes: usize) -> String {
     if text.len() <= max_bytes {
         return text;
     }
@@ -336,16 +318,17 @@ mod tests {
     }
 
     #[test]
-    fn urls_lose_only_their_logins() {
+    fn addresses_lose_only_their_logins() {
+        let redact = |text| Excerpt::new(text, Origin::Known).to_string();
         for (text, expected) in [
-            ("http://a:1,https://u:p@b:2/x", "http://a:1,https://b:2/x"),
-            ("m=http://u:p/q@a:1", "m=http://a:1"),
-            ("http://u:7/q+=@a:1,http://u:/q@b:2", "http://a:1,http://b:2"),
-            ("u:p/q@[::1]:1 and http://u:p@x/y,z@b:2", "[::1]:1 and http://b:2"),
-            ("http://u:p#q@a:1: lookup tcp/p: unknown", "http://a:1: lookup tcp/[hidden]: unknown"),
+            ("http://a:1,https://u:p@b:2/x", "http://a:1,https://[hidden]@b:2/x"),
+            ("m=http://u:p/q@a:1", "m=http://[hidden]@a:1"),
+            ("http://u:7/q+=@a:1,http://u:/q@b:2", "http://[hidden]@a:1,http://[hidden]@b:2"),
+            ("u:p/q@[::1]:1 and http://u:p@x/y,z@b:2", "[::1]:1 and http://[hidden]@b:2"),
+            ("lookup u:p@a: no such host", "lookup a: no such host"),
             ("address u:p@a:1: too many colons", "address a:1: too many colons"),
         ] {
-            assert_eq!(without_logins(text), expected);
+            assert_eq!(redact(text), expected);
         }
         for text in [
             "etcd:3.6@sha256:ab",
@@ -354,7 +337,7 @@ mod tests {
             "http://a:1/x@y",
             "backup@100",
         ] {
-            assert_eq!(without_logins(text), text);
+            assert_eq!(redact(text), text);
         }
     }
 }
