@@ -86,6 +86,15 @@ pub(super) fn file(path: &std::path::Path) -> std::io::Result<Vec<u8>> {
 
 /// Parses YAML or JSON. The error includes the position.
 pub(super) fn yaml<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, String> {
+    serde_saphyr::from_str(text).map_err(|error| describe(&error))
+}
+
+/// Like [`yaml`], for a file that can hold passwords. The error does not show the lines around it.
+fn private_yaml<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, String> {
+    serde_saphyr::from_str(text).map_err(|error| describe(error.without_snippet()))
+}
+
+fn describe(error: &serde_saphyr::Error) -> String {
     // These library messages address programmers, so reword them for the file's author.
     const REWORDINGS: [(&str, &str); 4] = [
         (
@@ -99,9 +108,7 @@ pub(super) fn yaml<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, Stri
             "each list item must hold exactly one request",
         ),
     ];
-    serde_saphyr::from_str(text).map_err(|error| {
-        REWORDINGS.iter().fold(error.to_string(), |text, (theirs, ours)| text.replace(theirs, ours))
-    })
+    REWORDINGS.iter().fold(error.to_string(), |text, (theirs, ours)| text.replace(theirs, ours))
 }
 
 /// Reads a text file of requests, or stdin for `-`. The error names the file.

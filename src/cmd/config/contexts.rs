@@ -170,7 +170,7 @@ impl Contexts {
         if text.lines().all(|line| line.trim().is_empty() || line.trim_start().starts_with('#')) {
             return Ok(Self::default());
         }
-        super::yaml(text)
+        super::private_yaml(text)
     }
 
     /// Reads, modifies and rewrites the file while holding its lock.
