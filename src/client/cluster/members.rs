@@ -9,6 +9,7 @@ use crate::client::choice::{Candidate, Standing, majority};
 use crate::client::transport::endpoint::Endpoint;
 use crate::client::{Cause, Client, Error};
 use crate::diagnostic::Diagnostic;
+use crate::excerpt::Url;
 use crate::pb::etcdserverpb::{
     Member, MemberListRequest, MemberListResponse, ResponseHeader, StatusResponse,
 };
@@ -46,7 +47,8 @@ pub(crate) fn select<'m>(members: &'m [Member], wanted: &str) -> Result<&'m Memb
     }
     let named: Vec<_> =
         members.iter().filter(|member| !wanted.is_empty() && member.name == wanted).collect();
-    let wanted = wanted.to_owned();
+    let wanted =
+        if wanted.contains("://") { Url::new(wanted).to_string() } else { wanted.to_owned() };
     match named[..] {
         [member] => Ok(member),
         [] => Err(SelectError::Unknown { wanted, members: describe(members) }),

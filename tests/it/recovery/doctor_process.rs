@@ -118,12 +118,14 @@ fn manual_member_that_rejects_its_own_certificates_is_a_cause() {
         cp old/* .; sleep 0.1; env $(cat etc/etcd.env) {} 2>log & trap 'kill $!' EXIT
         ekctl --endpoints {url} --cacert ca.pem --cert cert.pem --key key.pem --wait-for-ready \
             --command-timeout 20s put a 1 >&2
+        ekctl --endpoints {url} get a || true
         ekutl doctor >&2; cp new/ca.pem .; ekutl doctor >&2 || echo \"without a certificate: $?\" >&2
         cp new/* .; ekutl doctor -w json",
         etcd::newest().display()
     );
     write(&work, "script", &script);
     let outcome = work.expect(1, "unshare -mn sh -e script").warns("without a certificate: 2");
+    assert_has(&outcome.stderr, "`sudo ekctl context import --use`");
     let report: Value = serde_json::from_str(&outcome.stdout).unwrap();
     assert_eq!(report["causeIds"], json!(["rejected-certificate"]));
     assert_has(&report["warnings"].to_string(), "ca.pem has changed since process");

@@ -419,9 +419,9 @@ impl Context {
 fn redact(endpoint: &mut String) -> Result<(), Error> {
     let url = Url::new(&endpoint);
     if endpoint.contains('@') && !same_address(endpoint, &url) {
-        let text = format!("the user or password in front of endpoint {url} makes it invalid");
+        let text = format!("endpoint {url} is invalid with the hidden text before its @");
         return Err(Error::with(Exit::BadConnection, text)
-            .hint("remove them from the endpoint, and log in with --user"));
+            .hint("put the login in --user, and separate endpoints with commas"));
     }
     *endpoint = url.to_string();
     Ok(())

@@ -12,6 +12,7 @@ use crate::cmd::workload::{report_choice, runner};
 use crate::cmd::{Error, Exit, Mode};
 use crate::container::{self, OTHER_ETCD, Origin, Selector, Service, Workload};
 use crate::deployment::{self, Root, Settings};
+use crate::excerpt::Url;
 use crate::host::is_loopback;
 use crate::shell::quote;
 
@@ -219,13 +220,13 @@ impl Session {
             ));
         }
         let used = Endpoint::parse(&failure.endpoint, false);
-        let is_used = |url: &String| {
+        let is_used = |url: &Url| {
             let url = Endpoint::parse(url, false);
             url.port() == used.port() && (url.name == used.name || is_loopback(&used.name))
         };
         let is_own = match deployment::discover(&Root::default()) {
             Ok(it) => {
-                it.is_set("cert-file") && it.list("advertise-client-urls").iter().any(is_used)
+                it.is_set("cert-file") && it.urls("advertise-client-urls").iter().any(is_used)
             }
             Err(error) => {
                 matches!(error, deployment::Error::Unreadable { .. }) && is_loopback(&used.name)
