@@ -237,6 +237,8 @@ impl Settings {
     }
 
     /// Returns the configured name and peer URLs, or etcd's defaults if they apply.
+    ///
+    /// Like those of a stored member, these URLs are exact, for comparisons.
     pub(crate) fn member_facts(&self) -> MemberFacts {
         let value = |flag, default| {
             self.raw(flag).or((self.is_complete && !self.is_set(flag)).then_some(default))
@@ -244,7 +246,7 @@ impl Settings {
         let urls = value("initial-advertise-peer-urls", "http://localhost:2380");
         MemberFacts {
             name: value("name", "default").map(str::to_owned),
-            peer_urls: urls.map(|urls| Url::list(urls).iter().map(Url::to_string).collect()),
+            peer_urls: urls.map(|urls| urls.split(',').map(|it| it.trim().to_owned()).collect()),
             ..MemberFacts::default()
         }
     }

@@ -14,8 +14,13 @@ const MAX_BYTES: usize = 1024;
 /// A URL or `host:port` without its user, password, query and fragment.
 ///
 /// A client of etcd uses none of those parts, so a valid URL still leads to the same server.
-#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-pub(crate) struct Url(String);
+#[derive(Debug, Clone, Default, Eq, Serialize)]
+#[serde(transparent)]
+pub(crate) struct Url {
+    text: String,
+    #[serde(skip)]
+    is_redacted: bool,
+}
 
 impl Url {
     /// Redacts, escapes and cuts `text`, which does not have to be valid.
@@ -27,7 +32,13 @@ impl Url {
             rest = rest.rsplit('@').next().unwrap_or_default();
             rest = rest.split(['?', '#']).next().unwrap_or_default();
         }
-        Self(shorten(escape([scheme, rest].concat()), MAX_BYTES))
+        let shown = shorten(escape([scheme, rest].concat()), MAX_BYTES);
+        Self { is_redacted: shown != text, text: shown }
+    }
+
+    /// Returns whether this differs from the original, and so cannot stand for it in etcd's settings.
+    pub(crate) fn is_redacted(&self) -> bool {
+        self.is_redacted
     }
 
     /// Splits a list at the commas that are not in a password, and skips empty items.
@@ -62,24 +73,30 @@ fn ends_in_password(text: &str) -> bool {
     end.is_some_and(|(_, end)| end.split('/').next().unwrap_or(end).trim().parse::<u16>().is_err())
 }
 
+impl PartialEq for Url {
+    fn eq(&self, other: &Self) -> bool {
+        self.text == other.text
+    }
+}
+
 impl Deref for Url {
     type Target = str;
 
     fn deref(&self) -> &str {
-        &self.0
+        &self.text
     }
 }
 
 /// `join` needs this.
 impl Borrow<str> for Url {
     fn borrow(&self) -> &str {
-        &self.0
+        &self.text
     }
 }
 
 impl fmt::Display for Url {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
+        f.write_str(&self.text)
     }
 }
 

@@ -140,7 +140,7 @@ pub(super) fn list_differences(members: &[Member]) -> Vec<String> {
 fn describe_entry(entry: Option<&pb::Member>) -> String {
     let Some(member) = entry else { return "missing".to_owned() };
     let role = if member.is_learner { "learner" } else { "voter" };
-    let urls: BTreeSet<_> = member.peer_ur_ls.iter().map(Url::new).collect();
+    let urls: BTreeSet<_> = member.peer_ur_ls.iter().map(|url| Url::new(url).to_string()).collect();
     format!("a {role} at {}", Vec::from_iter(urls).join(" and "))
 }
 

@@ -177,15 +177,19 @@ pub(crate) fn rejoin(
 ) -> Plan {
     let data = subject.map(|subject| &subject.evidence).filter(|data| !data.is_empty());
     let staying = data.into_iter().flat_map(|data| {
-        let others = data.members.iter().filter(|(id, _)| Some(**id) != data.own_id);
-        others.map(|(_, facts)| Identity::stored(facts))
+        let listed = || data.members.iter().map(|(id, facts)| (*id, Identity::stored(facts)));
+        // The WAL that names the owner can be lost, or be a copy of another member's.
+        let by_url = listed().find(|(_, it)| it.peer_urls == member.identity.peer_urls);
+        let by_name = listed().find(|(_, it)| it.name == member.identity.name);
+        let own = by_url.map(|it| it.0).or(data.own_id).or(by_name.map(|it| it.0));
+        listed().filter(move |(id, _)| Some(*id) != own).map(|(_, identity)| identity)
     });
+    let staying = staying.collect();
     let mut between = Vec::from_iter(subject.and_then(Subject::learner_note));
     between
         .extend(data.filter(|data| !data.alarmed(AlarmType::Corrupt).is_empty()).map(|_| disarm()));
     let remove = Vec::from_iter(selector.map(|selector| (member.clone(), selector)));
-    Repair::Replace(Replace { remove, between, add: vec![member], staying: staying.collect() })
-        .plan()
+    Repair::Replace(Replace { remove, between, add: vec![member], staying }).plan()
 }
 
 /// Compares a member that may hold the only copy of some writes with the other members.

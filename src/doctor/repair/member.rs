@@ -21,7 +21,7 @@ pub(crate) struct Member {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Identity {
     pub(crate) name: String,
-    pub(super) peer_urls: Vec<Url>,
+    pub(crate) peer_urls: Vec<Url>,
     pub(crate) is_learner: bool,
 }
 
@@ -39,6 +39,12 @@ impl Identity {
 
     pub(crate) fn is_known(&self) -> bool {
         self.name != UNKNOWN_NAME && self.peer_urls != [Url::new(UNKNOWN_URLS)]
+    }
+
+    /// Returns whether etcd accepts [`Self::cluster_entries`] from a joining member. Before 3.7, it
+    /// also compares the logins of the URLs.
+    pub(super) fn is_exact(&self) -> bool {
+        self.is_known() && !self.peer_urls.iter().any(Url::is_redacted)
     }
 
     /// Returns this member's part of `--initial-cluster`.

@@ -65,7 +65,7 @@ pub(super) fn join_all(
         let entries: Vec<_> = cluster.iter().map(Identity::cluster_entries).collect();
         join(
             &member,
-            (is_listed && cluster.iter().all(Identity::is_known)).then(|| entries.join(",")),
+            (is_listed && cluster.iter().all(Identity::is_exact)).then(|| entries.join(",")),
         )
     })
 }

@@ -63,6 +63,12 @@ fn planted_secrets_stay_out_of_every_report() {
     let served = format!("ekd run {listed} -- ekctl doctor --sample 0 FORM");
     assert_hidden(&work, &served, "http://127.0.0.1:1 of default is a peer URL");
 
+    let selected = format!("ekd run -- ekctl doctor --member {old} FORM");
+    assert_hidden(&work, &selected, "no member has the name");
+    let contexts = format!("contexts:\n  a:\n    endpoints: {old}\n    password: canary\n");
+    write(&work, "home/ekctl/config.yaml", &contexts);
+    assert_hidden(&work, "XDG_CONFIG_HOME=$PWD/home ekctl doctor --context a FORM", "line 3");
+
     let key = format!("LS0tLS1CRUdJT{}", "canary".repeat(20));
     write(&work, "key.env", &format!("ETCD_CERT_FILE=/{key}\nETCD_KEY_FILE={key}\n"));
     assert_hidden(&work, "ekutl doctor --config key.env FORM", "instead of its path");
@@ -117,4 +123,32 @@ fn restore_in_place_keeps_the_login_of_a_stored_url() {
     let flags = format!("--name a --initial-cluster a={url} --initial-advertise-peer-urls {url}");
     work.expect(0, &format!("{RESTORE} {flags} && {RESTORE} --in-place"));
     assert_has(&work.expect(0, "ekutl members restored -w json").stdout, url);
+}
+
+/// etcd rejects a list that has a URL twice, or that lacks the login of a member's URL.
+#[test]
+fn member_without_its_wal_rejoins_with_a_list_that_etcd_accepts() {
+    let plain = "m1=https://10.0.0.2:2380,m0=https://10.0.0.1:2380";
+    for (login, is_copy, list) in
+        [("", false, plain), ("", true, plain), ("root:canary@", false, "ETCD_INITIAL_CLUSTER")]
+    {
+        let (work, _) = kubeadm_node();
+        let own = format!("--initial-advertise-peer-urls=https://{login}10.0.0.1:2380");
+        let rest = match is_copy {
+            true => "--name m1 --initial-advertise-peer-urls https://10.0.0.2:2380".to_owned(),
+            false => format!("--name m0 {own}; rm restored/member/wal/*"),
+        };
+        let cluster = plain.replace("//", &format!("//{login}"));
+        work.expect(
+            0,
+            &format!(
+            "{RESTORE} --initial-cluster {cluster} {rest}
+            rm -r node/var/lib/etcd; mv restored node/var/lib/etcd; echo '    - {own}' >>{MANIFEST}"
+        ),
+        );
+        let report = work.expect(1, DOCTOR).stdout;
+        assert_has(&report, "member remove m0 ");
+        assert_has(&report, &format!(r"|\1={list}\n"));
+        assert!(!report.contains("canary"), "{report}");
+    }
 }
