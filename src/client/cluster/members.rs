@@ -48,7 +48,7 @@ pub(crate) fn select<'m>(members: &'m [Member], wanted: &str) -> Result<&'m Memb
     let named: Vec<_> =
         members.iter().filter(|member| !wanted.is_empty() && member.name == wanted).collect();
     let wanted =
-        if wanted.contains("://") { Url::new(wanted).to_string() } else { wanted.to_owned() };
+        if wanted.contains(':') { Url::new(wanted).to_string() } else { wanted.to_owned() };
     match named[..] {
         [member] => Ok(member),
         [] => Err(SelectError::Unknown { wanted, members: describe(members) }),
