@@ -177,12 +177,9 @@ pub(crate) fn rejoin(
 ) -> Plan {
     let data = subject.map(|subject| &subject.evidence).filter(|data| !data.is_empty());
     let staying = data.into_iter().flat_map(|data| {
-        let listed = || data.members.iter().map(|(id, facts)| (*id, Identity::stored(facts)));
-        // The WAL that names the owner can be lost, or be a copy of another member's.
-        let by_url = listed().find(|(_, it)| it.peer_urls == member.identity.peer_urls);
-        let by_name = listed().find(|(_, it)| it.name == member.identity.name);
-        let own = by_url.map(|it| it.0).or(data.own_id).or(by_name.map(|it| it.0));
-        listed().filter(move |(id, _)| Some(*id) != own).map(|(_, identity)| identity)
+        let own = data.listed_id(&member.identity);
+        let others = data.members.iter().filter(move |(id, _)| Some(**id) != own);
+        others.map(|(_, facts)| Identity::stored(facts))
     });
     let staying = staying.collect();
     let mut between = Vec::from_iter(subject.and_then(Subject::learner_note));
@@ -216,6 +213,20 @@ pub(crate) fn compare_first(member: &Member) -> Plan {
 
 fn replace(subject: &Subject<'_>, introduction: &str) -> Step {
     let evidence = &subject.evidence;
+    let configured = Identity::stored(&subject.settings.member_facts());
+    // A removal by the ID in a copy would remove the healthy original.
+    let is_other = |id: &u64| {
+        evidence.members.contains_key(id) && evidence.listed_id(&configured) != Some(*id)
+    };
+    if let Some(owner) = evidence.own_id.filter(is_other) {
+        let (name, owner) = (configured.name, evidence.name_of(owner));
+        let text = format!(
+            "These files are those of {owner}, but the settings are those of {name}. If the files \
+             are a copy, replace {name}: `sudo ekutl doctor` on its node prints the steps. \
+             Otherwise, correct the settings, and run the doctor again."
+        );
+        return Step::new(text, []);
+    }
     if evidence.other_voters().len() < quorum(evidence.voters().len()) {
         return Step::new(
             "The other voter has no quorum without this member, so it cannot replace it. Stop \

@@ -4,7 +4,7 @@ use super::evidence::Evidence;
 use crate::client::Endpoint;
 use crate::container::Workload;
 use crate::deployment::{Settings, tls_flags};
-use crate::doctor::repair::{Command, Fix, Plan, Step};
+use crate::doctor::repair::{Command, Fix, Identity, Plan, Step};
 use crate::excerpt::Url;
 use crate::inspect::MemberFacts;
 use crate::shell::quote;
@@ -44,7 +44,9 @@ impl Connection<'_> {
 
     /// Sends the commands to the other voters.
     pub(crate) fn via_peers(self, plan: Plan) -> Step {
-        let peers = self.evidence.map(Evidence::other_voters).unwrap_or_default();
+        let own = Identity::stored(&self.settings.member_facts());
+        let peers =
+            self.evidence.map(|it| it.voters_except(it.listed_id(&own))).unwrap_or_default();
         let target = match (self.settings.peers.first(), &self.settings.workload) {
             (Some(peer), _) => Target::Flags(peer.quoted_flags()),
             (None, Some(Workload::Pod(_))) => {

@@ -6,6 +6,7 @@ use super::wal_content::WalContent;
 use crate::bolt::Metas;
 use crate::bolt::check::Problem;
 use crate::data_dir::DataDir;
+use crate::doctor::repair::Identity;
 use crate::excerpt::{Excerpt, Origin};
 use crate::inspect::restored::stored_members;
 use crate::inspect::verify::{Cause, Examination, Finding, Report, Severity, StartFiles};
@@ -268,13 +269,28 @@ impl Evidence {
         name.filter(|name| !name.is_empty()).unwrap_or_else(|| format!("{id:x}"))
     }
 
+    /// Returns the listed member that has the name and a peer URL of `identity`, or else `own_id`.
+    ///
+    /// The two differ if the WAL is lost, or if it is a copy of another member's. A name alone
+    /// proves nothing, because people copy the settings of a peer.
+    pub(super) fn listed_id(&self, identity: &Identity) -> Option<u64> {
+        let found = self.members.iter().find(|(_, member)| {
+            member.name.as_ref() == Some(&identity.name)
+                && member.redacted_peer_urls().iter().any(|url| identity.peer_urls.contains(url))
+        });
+        found.map(|(id, _)| *id).or(self.own_id)
+    }
+
     pub(crate) fn voters(&self) -> Vec<&MemberFacts> {
         self.members.values().filter(|member| !member.is_learner).collect()
     }
 
     /// Returns the voters other than this member.
     pub(crate) fn other_voters(&self) -> Vec<&MemberFacts> {
-        let own = self.own_id;
+        self.voters_except(self.own_id)
+    }
+
+    pub(super) fn voters_except(&self, own: Option<u64>) -> Vec<&MemberFacts> {
         let others =
             self.members.iter().filter(|(id, member)| Some(**id) != own && !member.is_learner);
         others.map(|(_, member)| member).collect()

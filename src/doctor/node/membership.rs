@@ -125,6 +125,10 @@ fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
                  --listen-peer-urls and --data-dir in {}.",
                 settings.place()
             ))
+            .then(Plan::text(format!(
+                "If another etcd still runs at {stored}, this data may be a copy of its data. In \
+                 that case, do not start {name} on it, and skip the rest."
+            )))
             .then(Plan::ekctl(format!("If {name} has moved, tell the other members."), [update])),
         );
         // A member learns of its own update only after it has joined.

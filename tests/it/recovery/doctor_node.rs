@@ -457,7 +457,18 @@ fn data_of_another_member_is_not_adopted() {
     );
     let report = assert_cause(&work, "data of another member");
     assert_eq!(report["causeIds"], json!(["foreign-data"]));
-    assert_has(&report["steps"], &format!("remove {name}"));
+    let own_endpoint = other.client_urls.unwrap().remove(0);
+    for damage in ["true", "truncate -s 9000 snap/db", "cp ../db snap; rm wal/*"] {
+        work.expect(
+            0,
+            &format!("cd node/var/lib/etcd/member; test -e ../db || cp snap/db ..; {damage}"),
+        );
+        let text = work.expect(1, DOCTOR).stdout;
+        let removals: Vec<_> = text.lines().filter(|it| it.contains(" member remove ")).collect();
+        let [removal] = removals[..] else { panic!("{damage}: {text}") };
+        assert!(removal.contains(&format!("remove {name} ")), "{removal}");
+        assert!(!removal.contains(&own_endpoint), "{removal}");
+    }
 }
 
 #[test]
