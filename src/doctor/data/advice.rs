@@ -221,7 +221,7 @@ fn replace(subject: &Subject<'_>, introduction: &str) -> Step {
     if let Some(owner) = evidence.own_id.filter(is_other) {
         let (name, owner) = (configured.name, evidence.name_of(owner));
         let text = format!(
-            "These files are those of {owner}, but the settings are those of {name}. If the files \
+            "These files belong to {owner}, but the settings describe {name}. If the files \
              are a copy, replace {name}: `sudo ekutl doctor` on its node prints the steps. \
              Otherwise, correct the settings, and run the doctor again."
         );

@@ -126,8 +126,8 @@ fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
                 settings.place()
             ))
             .then(Plan::text(format!(
-                "If another etcd still runs at {stored}, this data may be a copy of its data. In \
-                 that case, do not start {name} on it, and skip the rest."
+                "If another etcd still runs at {stored}, these files may be a copy of its data. In \
+                 that case, do not start {name} on them, and skip the rest."
             )))
             .then(Plan::ekctl(format!("If {name} has moved, tell the other members."), [update])),
         );

@@ -419,7 +419,7 @@ impl Context {
 fn redact(endpoint: &mut String) -> Result<(), Error> {
     let url = Url::new(&endpoint);
     if endpoint.contains('@') && !same_address(endpoint, &url) {
-        let text = format!("endpoint {url} is invalid with the hidden text before its @");
+        let text = format!("endpoint {url} has an invalid user:password@ prefix (not shown)");
         return Err(Error::with(Exit::BadConnection, text)
             .hint("put the login in --user, and separate endpoints with commas"));
     }
