@@ -1,6 +1,7 @@
 //! The client on a real three-member cluster whose members are killed, frozen or partitioned.
 
 use std::collections::{BTreeMap, HashMap};
+use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -37,6 +38,8 @@ struct Workload {
     writers: JoinSet<Vec<PutResult>>,
     readers: JoinSet<u64>,
     prefix: &'static str,
+    /// The endpoint of a frozen member, and the period in which it resumed.
+    resumed: Option<(String, Range<Instant>)>,
 }
 
 impl Workload {
@@ -73,7 +76,7 @@ impl Workload {
                 count
             });
         }
-        Self { stop, acknowledged, writers, readers, prefix }
+        Self { stop, acknowledged, writers, readers, prefix, resumed: None }
     }
 
     /// Waits until 200 more puts are acknowledged.
@@ -84,10 +87,35 @@ impl Workload {
         more.await.expect("puts succeed").unwrap().forget();
     }
 
+    /// Resumes a frozen member, and waits until it acknowledges a write.
+    async fn resume(&mut self, cluster: &Cluster, at: usize) {
+        let (endpoint, began) = (cluster.endpoint(at), Instant::now());
+        cluster.inject("resume", at);
+        let member = cluster.client().at(&endpoint).within(Duration::from_secs(1));
+        let rejoined = async {
+            leader_of(cluster, &[0, 1, 2]).await;
+            until("a write succeeds", async || member.put(put("ready", "1")).await.is_ok()).await;
+        };
+        tokio::time::timeout(Duration::from_secs(30), rejoined).await.expect("the member rejoins");
+        self.resumed = Some((endpoint, began..Instant::now()));
+    }
+
+    /// A resumed etcd accepts puts before its peer connections are back, and can drop them.
+    fn timed_out_during_resume(&self, began: Instant, error: &Error) -> bool {
+        let Error::Status { endpoint, status, outcome: Outcome::Unknown } = error else {
+            return false;
+        };
+        let Some((member, period)) = &self.resumed else { return false };
+        endpoint == member
+            && period.contains(&began)
+            && status.message.starts_with("etcdserver: request timed out")
+    }
+
     /// Stops the workload, and compares the result of each put with the stored keys.
     ///
-    /// No put that began after `recovered_at` may have failed. Returns the numbers of puts that
-    /// were acknowledged, were not applied, and have an unknown outcome.
+    /// No put that began after `recovered_at` may have failed, except by a timeout on a member
+    /// that was resuming. Returns the numbers of puts that were acknowledged, were not applied, and
+    /// have an unknown outcome.
     async fn end(mut self, client: &Client, recovered_at: Instant) -> [usize; 3] {
         self.stop.store(true, Ordering::SeqCst);
         while let Some(count) = self.readers.join_next().await {
@@ -126,7 +154,9 @@ impl Workload {
                 (Some(Outcome::Unknown), _) => counts[2] += 1,
                 (Some(Outcome::Applied), _) => panic!("{key}: {:?}", result.error),
             }
-            if let Some(error) = &result.error {
+            if let Some(error) = &result.error
+                && !self.timed_out_during_resume(result.began, error)
+            {
                 let delay = result.began.saturating_duration_since(recovered_at);
                 assert!(delay.is_zero(), "{key} began {delay:?} after the recovery: {error}");
             }
@@ -195,7 +225,7 @@ async fn put_outcomes_are_accurate_while_a_member_is_killed_or_frozen() {
         ] {
             let first = leader_of(&cluster, &[0, 1, 2]).await;
             let victim = if leader { first } else { (first + 1) % 3 };
-            let workload = Workload::begin(&client, prefix);
+            let mut workload = Workload::begin(&client, prefix);
             workload.progress().await;
             if killed {
                 cluster.kill(victim);
@@ -213,7 +243,7 @@ async fn put_outcomes_are_accurate_while_a_member_is_killed_or_frozen() {
                 // Every writer may be waiting on the frozen member, so there is no event to wait
                 // for. The member stays frozen to show that new puts avoid it.
                 tokio::time::sleep(4 * PAUSE).await;
-                cluster.inject("resume", victim);
+                workload.resume(&cluster, victim).await;
             }
             let all = leader_of(&cluster, &[0, 1, 2]);
             tokio::time::timeout(Duration::from_secs(30), all).await.expect("the member rejoins");
