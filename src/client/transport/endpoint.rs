@@ -8,6 +8,9 @@ use http::uri::{Authority, Scheme, Uri};
 use crate::excerpt::Url;
 use crate::host::{is_loopback, is_wildcard};
 
+/// Stands for an invalid address in [`hide_invalid_logins`].
+const HIDDEN: &str = "[hidden]";
+
 /// A parsed endpoint.
 ///
 /// | form | TLS | name verified in the certificate |
@@ -111,6 +114,27 @@ impl Endpoint {
     }
 }
 
+/// Hides the endpoints that a login makes invalid, and returns their addresses.
+///
+/// They stay in the list and stay invalid, so a client dials the same servers in the same way.
+/// A comma in a password splits it over several items, so the other invalid items are hidden too.
+pub(crate) fn hide_invalid_logins(endpoints: &mut [String]) -> Vec<Url> {
+    let target = |text: &str| Endpoint::parse(text, false).target;
+    let has_invalid_login = |it: &str| it.contains('@') && target(it) != target(&Url::new(it));
+    let found = Vec::from_iter(endpoints.iter().filter(|it| has_invalid_login(it)).map(Url::new));
+    if found.is_empty() {
+        return found;
+    }
+    for text in endpoints {
+        let Endpoint { target, tls, .. } = Endpoint::parse(text, false);
+        if has_invalid_login(text) || matches!(target, Target::Bad(_)) {
+            // The first endpoint's scheme can turn on TLS for the others.
+            *text = format!("{}{HIDDEN}", if tls { "https://" } else { "" });
+        }
+    }
+    found
+}
+
 /// Splits off the scheme, which ends in `://`. `unix:` and `unixs:` need no slashes.
 fn split(text: &str) -> (&str, &str) {
     if let Some((scheme, rest)) = text.split_once("://") {
@@ -129,6 +153,9 @@ fn address_of(address: &str) -> Target {
     let bad = |what: &str| Target::Bad(format!("address {address}: {what}"));
     if address.is_empty() {
         return Target::Bad("missing address".to_owned());
+    }
+    if address == HIDDEN {
+        return Target::Bad("the address is invalid, and may contain a password".to_owned());
     }
     let (host, port) = if let Some(rest) = address.strip_prefix('[') {
         let Some((host, after)) = rest.split_once(']') else {
@@ -187,6 +214,21 @@ mod tests {
             assert_eq!(endpoint.target, target, "{text}");
             assert_eq!((endpoint.tls, endpoint.name.as_str()), (tls, name), "{text}");
             assert_eq!(endpoint.authority.as_str(), authority, "{text}");
+        }
+    }
+
+    #[test]
+    fn invalid_logins_are_hidden_in_place() {
+        for (list, expected, addresses) in [
+            ("a:1,b:x,http://u:p@c:1", "a:1,b:x,http://u:p@c:1", ""),
+            ("u:p@a,u:p@b", "[hidden],[hidden]", "a,b"),
+            ("a:x,b:1,u:p@c:1", "[hidden],b:1,[hidden]", "c:1"),
+            ("http://u:p,q,r@a:1,b:1", "[hidden],[hidden],[hidden],b:1", "a:1"),
+            ("https://u:1/p@a:1,b:1", "https://[hidden],b:1", "https://a:1"),
+        ] {
+            let mut endpoints = Vec::from_iter(list.split(',').map(str::to_owned));
+            assert_eq!(hide_invalid_logins(&mut endpoints).join(","), addresses);
+            assert_eq!(endpoints.join(","), expected);
         }
     }
 

@@ -10,7 +10,6 @@ use clap::{Args, FromArgMatches};
 
 use super::{Behavior, Reach, Session, Setup, password_file, runtime, workload};
 use crate::client::choice::ClusterPin;
-use crate::client::members::same_address;
 use crate::client::{self, Identity, Tls};
 use crate::cmd::analysis::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
 use crate::cmd::compat::cobra::Inherited;
@@ -205,7 +204,13 @@ impl Context {
             globals.endpoints.retain(|endpoint| !endpoint.trim().is_empty());
         }
         if self.redacts_endpoints {
-            globals.endpoints.iter_mut().try_for_each(redact)?;
+            for url in client::hide_invalid_logins(&mut globals.endpoints) {
+                warn(format!(
+                    "endpoint {url} has an invalid user:password@ prefix; put the login in --user, \
+                     and separate endpoints with commas"
+                ));
+            }
+            globals.endpoints.iter_mut().for_each(redact);
         }
         let mut tls = self.tls(&globals)?;
         if !globals.discovery_srv.is_empty() {
@@ -250,7 +255,7 @@ impl Context {
         if !setup.globals.member.is_empty() {
             let mut members = setup.member_endpoints()?;
             if self.redacts_endpoints {
-                members.iter_mut().try_for_each(|(endpoint, _)| redact(endpoint))?;
+                members.iter_mut().for_each(|(endpoint, _)| redact(endpoint));
             }
             setup.globals.endpoints =
                 members.iter().map(|(endpoint, _)| endpoint.clone()).collect();
@@ -415,16 +420,8 @@ impl Context {
     }
 }
 
-/// Removes an endpoint's login. Fails if other commands would not reach the remaining address.
-fn redact(endpoint: &mut String) -> Result<(), Error> {
-    let url = Url::new(&endpoint);
-    if endpoint.contains('@') && !same_address(endpoint, &url) {
-        let text = format!("endpoint {url} has an invalid user:password@ prefix (not shown)");
-        return Err(Error::with(Exit::BadConnection, text)
-            .hint("put the login in --user, and separate endpoints with commas"));
-    }
-    *endpoint = url.to_string();
-    Ok(())
+fn redact(endpoint: &mut String) {
+    *endpoint = Url::new(&endpoint).to_string();
 }
 
 /// Lists every setting for `--debug`, as a variable. A context supplies secrets that the user never
