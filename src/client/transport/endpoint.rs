@@ -8,8 +8,8 @@ use http::uri::{Authority, Scheme, Uri};
 use crate::excerpt::Url;
 use crate::host::{is_loopback, is_wildcard};
 
-/// Stands for an invalid address in [`hide_invalid_logins`].
-const HIDDEN: &str = "[hidden]";
+/// Starts the placeholder of [`hide_invalid_logins`], which ends with a position in the list.
+const HIDDEN: &str = "[hidden item";
 
 /// A parsed endpoint.
 ///
@@ -125,11 +125,11 @@ pub(crate) fn hide_invalid_logins(endpoints: &mut [String]) -> Vec<Url> {
     if found.is_empty() {
         return found;
     }
-    for text in endpoints {
+    for (position, text) in (1..).zip(endpoints) {
         let Endpoint { target, tls, .. } = Endpoint::parse(text, false);
         if has_invalid_login(text) || matches!(target, Target::Bad(_)) {
             // The first endpoint's scheme can turn on TLS for the others.
-            *text = format!("{}{HIDDEN}", if tls { "https://" } else { "" });
+            *text = format!("{}{HIDDEN} {position}]", if tls { "https://" } else { "" });
         }
     }
     found
@@ -154,7 +154,7 @@ fn address_of(address: &str) -> Target {
     if address.is_empty() {
         return Target::Bad("missing address".to_owned());
     }
-    if address == HIDDEN {
+    if address.starts_with(HIDDEN) {
         return Target::Bad("the address is invalid, and may contain a password".to_owned());
     }
     let (host, port) = if let Some(rest) = address.strip_prefix('[') {
@@ -221,14 +221,14 @@ mod tests {
     fn invalid_logins_are_hidden_in_place() {
         for (list, expected, addresses) in [
             ("a:1,b:x,http://u:p@c:1", "a:1,b:x,http://u:p@c:1", ""),
-            ("u:p@a,u:p@b", "[hidden],[hidden]", "a,b"),
-            ("a:x,b:1,u:p@c:1", "[hidden],b:1,[hidden]", "c:1"),
-            ("http://u:p,q,r@a:1,b:1", "[hidden],[hidden],[hidden],b:1", "a:1"),
-            ("https://u:1/p@a:1,b:1", "https://[hidden],b:1", "https://a:1"),
+            ("u:p@a,u:p@b", "[1],[2]", "a,b"),
+            ("a:x,b:1,u:p@c:1", "[1],b:1,[3]", "c:1"),
+            ("http://u:p,q,r@a:1,b:1", "[1],[2],[3],b:1", "a:1"),
+            ("https://u:1/p@a:1,b:1", "https://[1],b:1", "https://a:1"),
         ] {
             let mut endpoints = Vec::from_iter(list.split(',').map(str::to_owned));
             assert_eq!(hide_invalid_logins(&mut endpoints).join(","), addresses);
-            assert_eq!(endpoints.join(","), expected);
+            assert_eq!(endpoints.join(","), expected.replace('[', "[hidden item "));
         }
     }
 

@@ -121,10 +121,11 @@ fn invalid_login_is_a_warning_if_another_endpoint_works() {
     let work = Workspace::fixture("data-3.5");
     for login in ["u:canary", "http://u:canary/canary", "http://u:canary,canary"] {
         for (other, code) in [("$ETCDCTL_ENDPOINTS", 0), ("127.0.0.1:2", 2)] {
-            let line = format!("ekctl doctor --sample 0 --endpoints {other},{login}@127.0.0.1:1");
+            let line = format!("ekctl doctor --sample 0 --endpoints {other},a,{login}@127.0.0.1:1");
             let outcome = work.expect(code, &format!("ekd run -- sh -c '{line}'"));
             let report = if code == 0 { &outcome.stdout } else { &outcome.stderr };
-            assert_has(report, "[hidden]: the address is invalid");
+            assert_has(report, "[hidden item 2]");
+            assert_has(report, "[hidden item 3]: the address is invalid");
             assert_has(&outcome.stderr, "127.0.0.1:1 has an invalid user:password@ prefix");
             let text = outcome.stdout + &outcome.stderr;
             assert!(!text.contains("canary"), "{text}");
