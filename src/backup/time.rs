@@ -3,7 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use chrono::{DateTime, SecondsFormat, Utc};
+use crate::calendar::Timestamp;
 
 /// Microseconds since the Unix epoch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -11,7 +11,7 @@ pub(crate) struct Time(pub(super) i64);
 
 impl Time {
     pub(crate) fn now() -> Self {
-        Self(Utc::now().timestamp_micros())
+        Self(Timestamp::now().unix_micros())
     }
 
     /// Parses RFC 3339, `now`, or a form such as `2m ago` or `two minutes ago`.
@@ -20,7 +20,7 @@ impl Time {
             "now" => Some(now),
             text => match text.strip_suffix("ago") {
                 Some(age) => parse_age(age).map(|age| now.minus(age)),
-                None => text.parse().ok().map(|time: DateTime<Utc>| Self(time.timestamp_micros())),
+                None => Timestamp::parse_typed(text).map(|time| Self(time.unix_micros())),
             },
         };
         match time {
@@ -60,8 +60,7 @@ fn parse_age(text: &str) -> Option<Duration> {
 
 impl fmt::Display for Time {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let time = DateTime::from_timestamp_micros(self.0).unwrap_or(DateTime::<Utc>::MIN_UTC);
-        f.write_str(&time.to_rfc3339_opts(SecondsFormat::AutoSi, true))
+        Timestamp::from_unix_micros(self.0).fmt(f)
     }
 }
 

@@ -3,11 +3,11 @@
 use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 
-use chrono::Utc;
 use serde_json::Value;
 
 use super::workload::text;
 use super::{Container, State};
+use crate::calendar::Timestamp;
 use crate::host::process_age;
 
 /// How far the engine's record of a start can be from the kernel's, in seconds.
@@ -19,7 +19,7 @@ impl Container {
     /// A process is known by its ID and its start time. That of a remote engine is not found.
     pub(crate) fn running_command(&self) -> Option<Vec<String>> {
         let pid = self.inspect["State"]["Pid"].as_u64()?;
-        let age = (Utc::now() - State::of_container(&self.inspect).started?).as_seconds_f64();
+        let age = Timestamp::now().since(State::of_container(&self.inspect).started?).as_secs_f64();
         let is_own = (process_age(pid)? - age).abs() < START_TOLERANCE;
         is_own.then(|| {
             Process(pid).read("cmdline").split_terminator('\0').map(str::to_owned).collect()

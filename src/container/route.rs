@@ -6,12 +6,11 @@ use std::sync::{Arc, Mutex, MutexGuard, Once, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use chrono::Utc;
-
 use super::address::Basis;
 use super::forward::Forward;
 use super::process::Process;
 use super::{Address, Error, Identity, Service, Workload};
+use crate::calendar::Timestamp;
 use crate::host::{is_loopback, is_wildcard};
 
 /// How long a description or a failure is reused. This limits the rate of calls to the runtime.
@@ -191,7 +190,7 @@ impl Link {
     /// An etcd that is about to fail on a taken port can have the same settings as the port's owner.
     fn outlasts_startup(&mut self) -> Result<bool, Error> {
         let started = self.service.workload.state().started;
-        let age = started.map(|time| (Utc::now() - time).to_std().unwrap_or_default());
+        let age = started.map(|time| Timestamp::now().since(time));
         let Some(rest) = age.and_then(|age| STARTUP_TIME.checked_sub(age)) else { return Ok(true) };
         thread::sleep(rest);
         Ok(!self.refresh()?)

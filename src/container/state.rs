@@ -1,11 +1,10 @@
 //! The runtime's own verdict on etcd's container.
 
-use chrono::{DateTime, Utc};
 use serde_json::Value;
 
 use super::etcd_container;
 use super::workload::{items, text};
-use crate::calendar::utc_minute;
+use crate::calendar::{Timestamp, utc_minute};
 use crate::excerpt::{Excerpt, Origin};
 use crate::text::count;
 
@@ -16,7 +15,7 @@ pub(crate) struct State {
     /// The runtime's word for the state, such as `exited` or `CrashLoopBackOff`.
     pub(crate) status: String,
     /// When the running process started.
-    pub(crate) started: Option<DateTime<Utc>>,
+    pub(crate) started: Option<Timestamp>,
     pub(crate) restarts: u64,
     /// The container has exited, and the runtime will start it again.
     pub(crate) is_restarting: bool,
@@ -26,14 +25,14 @@ pub(crate) struct State {
     /// The check that the running container fails, such as `health check`.
     pub(crate) failing_check: Option<&'static str>,
     /// The probe for which the kubelet last restarted the container, and when.
-    pub(crate) fatal_probe: Option<(&'static str, DateTime<Utc>)>,
+    pub(crate) fatal_probe: Option<(&'static str, Timestamp)>,
 }
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Exit {
     pub(crate) code: i64,
     pub(crate) is_out_of_memory: bool,
-    pub(crate) time: Option<DateTime<Utc>>,
+    pub(crate) time: Option<Timestamp>,
 }
 
 impl State {
@@ -105,7 +104,7 @@ impl State {
         if let Some(exit) = self.last_exit {
             text += &format!(", and its last run ended with exit code {}", exit.code);
             text.extend(exit.is_out_of_memory.then_some(" (OOMKilled)"));
-            text.extend(exit.time.map(|time| format!(" on {}", utc_minute(time.timestamp()))));
+            text.extend(exit.time.map(|time| format!(" on {}", utc_minute(time.unix_seconds()))));
         }
         text
     }
@@ -164,6 +163,6 @@ fn explain(status: &Value) -> Option<String> {
 }
 
 /// Docker writes the year 1 for an event that has not happened.
-fn time(value: &Value) -> Option<DateTime<Utc>> {
-    text(value)?.parse().ok().filter(|time| *time > DateTime::UNIX_EPOCH)
+fn time(value: &Value) -> Option<Timestamp> {
+    Timestamp::parse_rfc3339(text(value)?).filter(|time| *time > Timestamp::UNIX_EPOCH)
 }

@@ -95,7 +95,7 @@ fn is_trusted(file: &Path, ca: &Path, usage: Usage) -> bool {
     };
     // The issuer of an expired server certificate is still the right CA for a client.
     let last_valid = if usage == Usage::Server { chain.leaf.not_after - 1 } else { i64::MAX };
-    chain.allows(usage) && chain.verify(&roots, usage, now.timestamp().min(last_valid)).is_ok()
+    chain.allows(usage) && chain.verify(&roots, usage, now.unix_seconds().min(last_valid)).is_ok()
 }
 
 /// Returns the flags with which `ekctl doctor` asks this member, unless it cannot be asked.

@@ -7,7 +7,6 @@
 use std::fmt;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use chrono::DateTime;
 use prost::encoding::{WireType, encode_key, encode_varint};
 use serde_json::{Map, Value};
 
@@ -15,6 +14,7 @@ use super::field_types::QUANTITY;
 use super::protobuf::MAGIC;
 use super::schema::{Element, Field, Rule, SCHEMA, Shape};
 use super::secret::find_masked;
+use crate::calendar::Timestamp;
 
 /// Returns whether the objects of an API group in the field table are written as JSON.
 ///
@@ -300,11 +300,11 @@ fn put_leaf(number: u32, element: Element, value: &Value, out: &mut Vec<u8>) -> 
             put_bytes(number, &BASE64_STANDARD.decode(text).ok()?, out);
         }
         Element::Time | Element::MicroTime => {
-            let time = DateTime::parse_from_rfc3339(value.as_str()?).ok()?;
-            let nanoseconds = time.timestamp_subsec_nanos();
+            let time = Timestamp::parse_rfc3339(value.as_str()?)?;
+            let nanoseconds = time.subsec_nanos();
             let is_exact = element == Element::MicroTime && nanoseconds.is_multiple_of(1000);
             (nanoseconds == 0 || is_exact).then_some(())?;
-            put_int(1, time.timestamp(), &mut body);
+            put_int(1, time.unix_seconds(), &mut body);
             put_int(2, nanoseconds.into(), &mut body);
             put_bytes(number, &body, out);
         }

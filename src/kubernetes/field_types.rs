@@ -3,12 +3,12 @@
 use std::sync::LazyLock;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use chrono::DateTime;
 use regex::Regex;
 use serde_json::Value;
 
 use super::encoder::{Path, describe};
 use super::schema::{Element, Field, Rule, SCHEMA, Shape};
+use crate::calendar::Timestamp;
 
 pub(super) static QUANTITY: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(r"^ *[+-]?[0-9]*\.?[0-9]*([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)? *$")
@@ -68,7 +68,7 @@ fn check_element(element: Element, value: &Value, path: &Path<'_>, report: Repor
         (Element::IntOrString, _) => value.is_i64() || value.is_string(),
         (Element::String, _) => value.is_string(),
         (Element::Time | Element::MicroTime, _) => {
-            value.as_str().is_some_and(|text| DateTime::parse_from_rfc3339(text).is_ok())
+            value.as_str().and_then(Timestamp::parse_rfc3339).is_some()
         }
         (Element::Bytes, Value::String(text)) => BASE64_STANDARD.decode(text).is_ok(),
         (Element::Quantity, Value::String(text)) => QUANTITY.is_match(text),

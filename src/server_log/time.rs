@@ -2,9 +2,7 @@
 
 use std::time::Duration;
 
-use chrono::{DateTime, SecondsFormat, Utc};
-
-use crate::calendar;
+use crate::calendar::{self, Timestamp};
 
 const SECOND: i64 = 1_000_000;
 const DAY_SECONDS: i64 = 86_400;
@@ -18,7 +16,7 @@ impl Time {
     pub(super) const UNKNOWN: Self = Self(i64::MAX);
 
     pub(crate) fn now() -> Self {
-        Self(Utc::now().timestamp_micros())
+        Self(Timestamp::now().unix_micros())
     }
 
     pub(crate) fn from_seconds(seconds: f64) -> Option<Self> {
@@ -45,8 +43,9 @@ impl Time {
     }
 
     /// Returns `None` if the log does not tell the time.
-    pub(crate) fn utc(self) -> Option<DateTime<Utc>> {
-        DateTime::from_timestamp_micros(self.0)
+    pub(crate) fn utc(self) -> Option<Timestamp> {
+        // `UNKNOWN` stays unknown when it is rounded down to the start of a period.
+        (self.0 < Self::UNKNOWN.0 / 2).then(|| Timestamp::from_unix_micros(self.0))
     }
 
     /// Returns zero if `earlier` is later, or if either time is unknown.
@@ -79,7 +78,7 @@ impl Time {
 
 impl serde::Serialize for Time {
     fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        self.utc().map(|it| it.to_rfc3339_opts(SecondsFormat::Micros, true)).serialize(serializer)
+        self.utc().map(Timestamp::to_rfc3339_micros).serialize(serializer)
     }
 }
 

@@ -1,17 +1,14 @@
 //! Formats timestamps and strings as the zap logger does.
 
 use std::fmt::Write as _;
-use std::time::{SystemTime, UNIX_EPOCH};
+use std::time::SystemTime;
 
-use crate::calendar::date_time;
+use crate::calendar::Timestamp;
 use crate::pb::json_escape::{Escaped, Escapes};
 
 /// Formats a time such as `2026-01-02T15:04:05.000000Z`. Using UTC avoids loading time zone data.
 pub(crate) fn stamp(at: SystemTime) -> String {
-    let since = at.duration_since(UNIX_EPOCH).unwrap_or_default();
-    let ((year, month, day), hour, minute, second) = date_time(since.as_secs().cast_signed());
-    let micros = since.subsec_micros();
-    format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}.{micros:06}Z")
+    Timestamp::from(at).to_rfc3339_micros()
 }
 
 /// Appends a JSON string.
@@ -21,7 +18,7 @@ pub(crate) fn string(out: &mut String, text: &str) {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
+    use std::time::{Duration, UNIX_EPOCH};
 
     use super::*;
 

@@ -124,7 +124,7 @@ impl Check<'_> {
             });
         }
 
-        let now = member.now.utc().map_or(0, |now| now.timestamp());
+        let now = member.now.utc().map_or(0, |now| now.unix_seconds());
         let roots = authority.as_ref().map(|(_, roots)| roots);
         let hosts = self.hosts();
         let mut defects =

@@ -180,7 +180,7 @@ impl<'a> Log<'a> {
 
 /// Formats a time as " on DATE", or as nothing if the log has none.
 pub(super) fn on(time: Time) -> String {
-    time.utc().map(|time| format!(" on {}", utc_minute(time.timestamp()))).unwrap_or_default()
+    time.utc().map(|time| format!(" on {}", utc_minute(time.unix_seconds()))).unwrap_or_default()
 }
 
 /// Quotes a problem's error, and says where it first appears.

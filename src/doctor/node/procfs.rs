@@ -94,7 +94,7 @@ impl Process {
     }
 
     pub(super) fn started(&self, now: Time) -> Option<Time> {
-        let now = now.utc()?.timestamp_micros() as f64 / 1e6;
+        let now = now.utc()?.unix_micros() as f64 / 1e6;
         Time::from_seconds(now - process_age(self.pid.into())?)
     }
 

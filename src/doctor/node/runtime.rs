@@ -1,6 +1,6 @@
 //! Reports what Docker or the kubelet knows, and etcd's log cannot show.
 
-use chrono::{DateTime, TimeDelta, Utc};
+use std::time::Duration;
 
 use super::findings::Findings;
 use super::member::Member;
@@ -11,18 +11,18 @@ use crate::doctor::repair::Step;
 use crate::server_log::Time;
 
 /// The kubelet also regards a crash loop as over when the container has run for this long.
-const STABLE_UPTIME: TimeDelta = TimeDelta::minutes(10);
+const STABLE_UPTIME: Duration = Duration::from_secs(10 * 60);
 
 /// A runtime reports the end by signal N as this code plus N.
 const SIGNAL_BASE: i64 = 128;
 
 /// A container in a crash loop also runs for a moment.
-const MIN_UPTIME: TimeDelta = TimeDelta::seconds(5);
+const MIN_UPTIME: Duration = Duration::from_secs(5);
 
 /// Returns whether the runtime shows that etcd got past its start.
 pub(super) fn is_up(settings: &Settings, now: Time) -> bool {
     settings.state.as_ref().is_some_and(|state| {
-        let uptime = state.started.zip(now.utc()).map(|(started, now)| now - started);
+        let uptime = state.started.zip(now.utc()).map(|(started, now)| now.since(started));
         state.is_running && uptime.is_none_or(|uptime| uptime >= MIN_UPTIME)
     })
 }
@@ -60,7 +60,7 @@ pub(super) fn check(member: &Member<'_>, is_explained: bool, found: &mut Finding
     found.warnings.extend(state.failing_check.map(|it| format!("{subject} fails its {it}")));
 
     let now = member.now.utc().unwrap_or_default();
-    let is_recent = |time: DateTime<Utc>| now - time < STABLE_UPTIME;
+    let is_recent = |time| now.since(time) < STABLE_UPTIME;
     let is_unstable =
         !state.is_running || state.restarts > 1 && state.started.is_some_and(is_recent);
     let history = format!("{subject} {}", state.history());

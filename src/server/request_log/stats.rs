@@ -3,10 +3,10 @@
 use std::time::SystemTime;
 
 use bytes::Bytes;
-use chrono::{DateTime, Utc};
 use prost::Message;
 
 use super::{etcd_text, replies};
+use crate::calendar::Timestamp;
 use crate::go::go_flags::GoDuration;
 use crate::pb::etcdserverpb::TxnRequest;
 use crate::pb::nested::Deep;
@@ -36,12 +36,12 @@ pub(crate) fn log(call: &Ended, is_slow: bool, request: Option<&Bytes>, reply: O
         response_size: -1,
         content: String::new(),
     });
-    let start = DateTime::<Utc>::from(SystemTime::now() - call.took);
+    let start = Timestamp::from(SystemTime::now() - call.took);
     let took = GoDuration::from(call.took);
     macro_rules! log {
         ($level:ident) => {
             tracing::$level!(
-                "start time" = start.to_rfc3339_opts(chrono::SecondsFormat::Micros, true),
+                "start time" = start.to_rfc3339_micros(),
                 "time spent" = %took,
                 // Go prints `@` for the client of a Unix socket.
                 "remote" = call.peer.map_or_else(|| "@".to_owned(), |peer| peer.to_string()),

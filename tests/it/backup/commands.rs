@@ -162,7 +162,7 @@ fn history_says_when_each_revision_was_written() {
     let history = setup.json("ekutl history a b --who");
     let who = |at: usize| &history["events"][at]["who"];
     assert_eq!(who(0)["unknown"]["time"], "the backup did not see this write");
-    let time = |text: &str| text.parse::<chrono::DateTime<chrono::Utc>>().unwrap();
+    let time = |text: &str| humantime::parse_rfc3339(text).unwrap();
     let period = |at| ["after", "by"].map(|end| time(who(at)["time"][end].as_str().unwrap()));
     assert!(period(1)[0] < time(&latest) && time(&earliest) < period(1)[1], "{history}");
     assert!(time(&latest) < period(2)[1], "{history}");

@@ -4,6 +4,7 @@ use std::fs;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::{Child, ExitStatus, Stdio};
+use std::time::SystemTime;
 
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::*;
@@ -89,18 +90,18 @@ pub(super) fn delete(key: &str, end: &str) -> Request {
 }
 
 pub(super) fn now() -> String {
-    chrono::Utc::now().to_rfc3339()
+    humantime::format_rfc3339(SystemTime::now()).to_string()
 }
 
 /// Waits until `list`, which prints a JSON listing, shows that everything so far is stored.
 pub(super) fn wait_for_backup(list: impl Fn() -> String) {
-    let mut since = chrono::Utc::now().fixed_offset();
+    let mut since = SystemTime::now();
     // `current_at` is when a read of the revision ended. The first such read may have begun before
     // the last write, so wait for a second one.
     for _ in 0..2 {
         eventually("the backup is up to date", || {
             let listing: Value = serde_json::from_str(&list()).unwrap_or_default();
-            let time = listing["current_at"].as_str().map(chrono::DateTime::parse_from_rfc3339);
+            let time = listing["current_at"].as_str().map(humantime::parse_rfc3339);
             let Some(time) = time.map(Result::unwrap) else { return false };
             let has_advanced = time > since && listing["problems"][0].is_null();
             if has_advanced {

@@ -1,5 +1,7 @@
 //! The node doctor shows what it has read, also if no rule explains it.
 
+use std::time::{Duration, SystemTime};
+
 use serde_json::{Value, json};
 
 use super::doctor_node::{
@@ -17,7 +19,7 @@ fn text(report: &Value, field: &str) -> String {
 /// Writes `etcd.log`, with one record per second up to the present.
 pub(super) fn write_recent_log(work: &Workspace, records: &[&str]) {
     let lines = records.iter().rev().zip(1..).map(|(fields, age)| {
-        let time = (chrono::Utc::now() - chrono::TimeDelta::seconds(age)).format("%FT%T%.3fZ");
+        let time = humantime::format_rfc3339_millis(SystemTime::now() - Duration::from_secs(age));
         let (level, rest) = fields.split_once(',').unwrap();
         format!("{{{level},\"ts\":\"{time}\",\"caller\":\"etcdmain/etcd.go:1\",{rest}}}\n")
     });

@@ -2,10 +2,8 @@
 
 use std::time::Duration;
 
+use crate::calendar::Timestamp;
 use crate::server_log::{Options, Report, Span, Time};
-
-const DATE_AND_TIME: &str = "%Y-%m-%d %H:%M:%S";
-const TIME: &str = "%H:%M:%S";
 
 pub(super) struct Clock {
     /// The first and the last time that the report covers.
@@ -23,7 +21,7 @@ impl Clock {
     pub(super) fn time(&self, time: Time) -> String {
         let is_clear =
             self.period.is_some_and(|(a, b)| is_same_day(a, time) && is_same_day(b, time));
-        format(time, if is_clear { TIME } else { DATE_AND_TIME })
+        format(time, if is_clear { Timestamp::clock } else { date_and_clock })
     }
 
     pub(super) fn span(&self, span: &Span) -> String {
@@ -36,14 +34,14 @@ impl Clock {
 
 pub(super) fn dated_range(first: Time, last: Time) -> String {
     match first.utc() {
-        Some(_) => format!("{} to {} UTC", format(first, DATE_AND_TIME), after(first, last)),
+        Some(_) => format!("{} to {} UTC", format(first, date_and_clock), after(first, last)),
         None => "no timestamps".to_owned(),
     }
 }
 
 /// Formats a time that is printed after `earlier`.
 pub(super) fn after(earlier: Time, time: Time) -> String {
-    format(time, if is_same_day(earlier, time) { TIME } else { DATE_AND_TIME })
+    format(time, if is_same_day(earlier, time) { Timestamp::clock } else { date_and_clock })
 }
 
 pub(super) fn duration(duration: Duration) -> String {
@@ -57,10 +55,14 @@ pub(super) fn duration(duration: Duration) -> String {
     }
 }
 
-fn format(time: Time, pattern: &str) -> String {
-    time.utc().map_or("unknown time".to_owned(), |time| time.format(pattern).to_string())
+fn format(time: Time, layout: fn(Timestamp) -> String) -> String {
+    time.utc().map_or("unknown time".to_owned(), layout)
+}
+
+fn date_and_clock(time: Timestamp) -> String {
+    format!("{} {}", time.date(), time.clock())
 }
 
 fn is_same_day(a: Time, b: Time) -> bool {
-    a.utc().map(|it| it.date_naive()) == b.utc().map(|it| it.date_naive())
+    a.utc().map(Timestamp::date) == b.utc().map(Timestamp::date)
 }

@@ -75,7 +75,7 @@ fn summary(ClusterSummary { members, keys, revision }: &ClusterSummary) -> Strin
 pub(super) fn write_slow_requests(out: &mut dyn Write, node: &NodeReport) -> io::Result<()> {
     let line = |SlowMethod { method, span, longest, main_client, .. }: &SlowMethod| {
         let mut text = format!("{method}: {}", count(span.count, "request"));
-        text.extend(span.first.utc().map(|it| format!(" since {}", utc_minute(it.timestamp()))));
+        text.extend(span.first.utc().map(|it| format!(" since {}", utc_minute(it.unix_seconds()))));
         text.extend(longest.map(|it| format!(", up to {:.1} s", it.as_secs_f64())));
         text.extend(main_client.as_ref().map(|host| format!(", most from {host}")));
         text

@@ -10,10 +10,10 @@ use std::fmt::{self, Display, Formatter, Write};
 use std::time::SystemTime;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use chrono::{DateTime, Utc};
 use serde_json::{Value, json};
 
 use crate::analysis::TreeNode;
+use crate::calendar::{Timestamp, utc_minute};
 use crate::cmd::analysis::escape;
 use crate::cmd::analysis::tables::{self, Cell, Table, shorten};
 use crate::cmd::output::escape_controls;
@@ -93,7 +93,7 @@ impl Display for Page<'_> {
 
 impl Page<'_> {
     fn write_origin(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let date = |time| DateTime::<Utc>::from(time).format("%Y-%m-%d %H:%M UTC");
+        let date = |time| utc_minute(Timestamp::from(time).unix_seconds());
         match &self.overview.cluster_version {
             Some(version) => write!(f, "<p>etcd {}.{}", version.major, version.minor)?,
             None => write!(f, "<p>etcd version not recorded")?,

@@ -1,0 +1,187 @@
+//! Parses and prints a point in time.
+
+use std::fmt;
+use std::sync::LazyLock;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+use regex::Regex;
+use time::OffsetDateTime;
+use time::format_description::well_known::Rfc3339;
+
+use super::date_time;
+
+const SECOND: i128 = 1_000_000_000;
+
+/// The forms of RFC 3339 that people type, and that programs such as `date` and `git` print.
+static TYPED_TIME: LazyLock<Regex> = LazyLock::new(|| {
+    let pattern = r"(?xi) ^ \s* \+? ([0-9]{1,4}) \s*-\s* ([0-9]{1,2}) \s*-\s* ([0-9]{1,2})
+        [T\ ] \s* ([0-9]{1,2}) \s*:\s* ([0-9]{1,2}) \s*:\s* ([0-9]{1,2}) (\.[0-9]+|)
+        \s* (Z | UTC | [-+−] [0-9]{2} [:\s]* [0-9]{2}) \s* $";
+    Regex::new(pattern).expect("the pattern is valid")
+});
+
+/// Nanoseconds since the Unix epoch. It is displayed as RFC 3339, with the fraction that it needs.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Timestamp(i128);
+
+impl Timestamp {
+    pub(crate) const UNIX_EPOCH: Self = Self(0);
+
+    pub(crate) fn now() -> Self {
+        SystemTime::now().into()
+    }
+
+    pub(crate) fn from_unix_micros(micros: i64) -> Self {
+        Self(i128::from(micros) * 1000)
+    }
+
+    /// Parses a time that a program wrote, such as `2026-01-02T03:04:05.678+01:00`.
+    pub(crate) fn parse_rfc3339(text: &str) -> Option<Self> {
+        // The `time` crate accepts any character after the date.
+        if !matches!(text.as_bytes().get(10), Some(b'T' | b't' | b' ')) {
+            return None;
+        }
+        Some(Self(OffsetDateTime::parse(text, &Rfc3339).ok()?.unix_timestamp_nanos()))
+    }
+
+    /// Parses a time that a person typed, such as `2026-1-2 3:04:05 +0100`. It must have a zone.
+    pub(crate) fn parse_typed(text: &str) -> Option<Self> {
+        let (_, [year, month, day, hour, minute, second, fraction, zone]) =
+            TYPED_TIME.captures(text)?.extract();
+        let zone_digits: String = zone.matches(|it: char| it.is_ascii_digit()).collect();
+        let offset = match zone_digits.split_at_checked(2) {
+            Some((hours, minutes)) if zone.starts_with('+') => format!("+{hours}:{minutes}"),
+            Some((hours, minutes)) => format!("-{hours}:{minutes}"),
+            None => "Z".to_owned(),
+        };
+        // Unix time has no leap seconds, so second 60 is the first one of the next minute.
+        let (second, carry) = if second == "60" { ("59", SECOND) } else { (second, 0) };
+        let time = Self::parse_rfc3339(&format!(
+            "{year:0>4}-{month:0>2}-{day:0>2}T{hour:0>2}:{minute:0>2}:{second:0>2}{fraction}{offset}"
+        ))?;
+        Some(Self(time.0 + carry))
+    }
+
+    pub(crate) fn unix_seconds(self) -> i64 {
+        self.0.div_euclid(SECOND) as i64
+    }
+
+    pub(crate) fn unix_micros(self) -> i64 {
+        self.0.div_euclid(1000) as i64
+    }
+
+    pub(crate) fn subsec_nanos(self) -> u32 {
+        self.0.rem_euclid(SECOND) as u32
+    }
+
+    /// Returns zero if `earlier` is later.
+    pub(crate) fn since(self, earlier: Self) -> Duration {
+        Duration::from_nanos((self.0 - earlier.0).max(0).try_into().unwrap_or(u64::MAX))
+    }
+
+    /// Formats the date as `2026-01-02`.
+    pub(crate) fn date(self) -> String {
+        let ((year, month, day), ..) = date_time(self.unix_seconds());
+        format!("{year:04}-{month:02}-{day:02}")
+    }
+
+    /// Formats the time of day as `03:04:05`.
+    pub(crate) fn clock(self) -> String {
+        let (_, hour, minute, second) = date_time(self.unix_seconds());
+        format!("{hour:02}:{minute:02}:{second:02}")
+    }
+
+    /// Formats the time as `2026-01-02T03:04:05.000000Z`.
+    pub(crate) fn to_rfc3339_micros(self) -> String {
+        let ((year, month, day), hour, minute, second) = date_time(self.unix_seconds());
+        let micros = self.subsec_nanos() / 1000;
+        format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}.{micros:06}Z")
+    }
+}
+
+impl From<SystemTime> for Timestamp {
+    fn from(time: SystemTime) -> Self {
+        Self(match time.duration_since(UNIX_EPOCH) {
+            Ok(after) => after.as_nanos().cast_signed(),
+            Err(before) => -before.duration().as_nanos().cast_signed(),
+        })
+    }
+}
+
+impl fmt::Display for Timestamp {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let fraction = format!(".{:09}", self.subsec_nanos());
+        let fraction = fraction.trim_end_matches("000").trim_end_matches('.');
+        write!(f, "{}T{}{fraction}Z", self.date(), self.clock())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// `date -u -d 2026-03-29T01:00:00Z +%s`. Summer time begins in Europe at this instant.
+    const SUMMER: i64 = 1_774_746_000;
+
+    #[test]
+    fn typed_spellings_name_one_instant() {
+        for text in [
+            "2026-03-29T01:00:00Z",
+            "2026-03-29t01:00:00z",
+            "2026-03-29 01:00:00 UTC",
+            "2026-03-29 01:00:00utc",
+            "2026-3-29  1:0:0Z",
+            "2026-03-29T02:00:00+01:00",
+            "2026-03-29 03:00:00 +0200",
+            "2026-03-28T21:30:00-03:30",
+            "2026-03-28T20:00:00−05:00",
+            "2026-03-29T00:59:60Z",
+            "2026-03-29T01:00:00.0000000001Z",
+        ] {
+            let expected = Timestamp::from_unix_micros(SUMMER * 1_000_000);
+            assert_eq!(Timestamp::parse_typed(text), Some(expected), "{text}");
+        }
+    }
+
+    #[test]
+    fn incomplete_and_impossible_times_are_rejected() {
+        for text in [
+            "2026-03-29",
+            "2026-03-29T01:00:00",
+            "2026-03-29T01:00Z",
+            "2026-03-29T01:00:00 CET",
+            "2026-03-29T01:00:00+01",
+            "2026-03-29T01:00:00+24:00",
+            "2026-03-29T24:00:00Z",
+            "2026-03-29_01:00:00Z",
+            "2026-02-29T01:00:00Z",
+        ] {
+            assert_eq!(Timestamp::parse_typed(text), None, "{text}");
+            assert_eq!(Timestamp::parse_rfc3339(text), None, "{text}");
+        }
+    }
+
+    proptest::proptest! {
+        #[test]
+        fn typed_times_mean_what_chrono_reads(
+            date in "(19|20)?[0-9]{2} ?-(0?[1-9]|1[0-3])- ?(0?[1-9]|2[89]|3[01])",
+            clock in r"[Tt ] ?[0-2]?[0-4]:[0-5]?[09] ?:[056]?[09](\.[0-9]{0,11})?",
+            zone in " ?(Z|z|UTC|utc|GMT|[-+−][0-2][0-4][: ]?(00|30|45|60|)) ?",
+        ) {
+            let text = date + &clock + &zone;
+            let expected = text.parse::<chrono::DateTime<chrono::Utc>>().ok();
+            let found = Timestamp::parse_typed(&text).map(Timestamp::unix_micros);
+            assert_eq!(found, expected.map(|time| time.timestamp_micros()), "{text}");
+        }
+    }
+
+    #[test]
+    fn fraction_is_printed_in_groups_of_three_digits() {
+        for (micros, fraction) in [(0, ""), (100_000, ".100"), (100, ".000100"), (1, ".000001")] {
+            let time = Timestamp::from_unix_micros(SUMMER * 1_000_000 + micros);
+            assert_eq!(time.to_string(), format!("2026-03-29T01:00:00{fraction}Z"));
+        }
+        let before_epoch = Timestamp::from(UNIX_EPOCH - Duration::from_millis(1));
+        assert_eq!(before_epoch.to_rfc3339_micros(), "1969-12-31T23:59:59.999000Z");
+    }
+}
