@@ -377,8 +377,8 @@ async fn lock_guard_and_etcdctl_lock_exclude_each_other() {
 
 /// A follower forwards the first attempt to a paused leader, which passes it on when it resumes.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn late_request_of_a_lock_guard_does_not_block_the_lock() {
+#[ignore = "needs etcd in ETCDKIT_LIVE, and must win a race"]
+async fn manual_late_request_of_a_lock_guard_does_not_block_the_lock() {
     let cluster = Cluster::start(&etcd::newest(), 3, &[]).await;
     // The old leader drops the request if it reads it before it learns of its successor.
     for _ in 0..10 {

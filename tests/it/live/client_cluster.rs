@@ -190,6 +190,13 @@ async fn leader_of(cluster: &Cluster, members: &[usize]) -> usize {
     }
 }
 
+/// Sends reads to every endpoint in turn. A read on a frozen member returns only after the client
+/// has marked that connection as unresponsive, and has retried on another.
+async fn wait_until_frozen_member_is_avoided(client: &Client) {
+    let reads = (0..2 * WRITERS).map(|_| client.range(get("ready")));
+    futures_util::future::try_join_all(reads).await.expect("a read does not fail");
+}
+
 async fn id_of(cluster: &Cluster, at: usize) -> u64 {
     let client = cluster.client().at(&cluster.endpoint(at)).within(Duration::from_secs(5));
     client.status().await.unwrap().header.unwrap().member_id
@@ -233,8 +240,9 @@ async fn put_outcomes_are_accurate_while_a_member_is_killed_or_frozen() {
                 cluster.inject("pause", victim);
             }
             leader_of(&cluster, &others(victim)).await;
-            // The client detects a frozen connection by a timeout, shortly after the election.
-            tokio::time::sleep(if killed { Duration::ZERO } else { 2 * PAUSE }).await;
+            if !killed {
+                wait_until_frozen_member_is_avoided(&client).await;
+            }
             let recovered_at = Instant::now();
             if killed {
                 workload.progress().await;
