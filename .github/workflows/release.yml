@@ -13,6 +13,9 @@ jobs:
   ci:
     uses: ./.github/workflows/ci.yml
 
+  macos-tests:
+    uses: ./.github/workflows/macos.yml
+
   source:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
@@ -26,7 +29,8 @@ jobs:
         run: |
           grep -x "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
           grep "^## ${GITHUB_REF_NAME#v}, [0-9]" CHANGELOG.md
-      - run: .ci/release
+      # The macOS jobs compile that code, and their failure must not fail this job.
+      - run: .ci/release msrv fuzz crate git semver
       - uses: actions/upload-artifact@v4
         with:
           name: part-source
@@ -63,6 +67,7 @@ jobs:
           if-no-files-found: error
 
   macos:
+    needs: macos-tests
     runs-on: macos-15
     timeout-minutes: 90
     steps:
@@ -79,8 +84,11 @@ jobs:
           path: target/packages/etcdkit*
           if-no-files-found: error
 
+  # The draft waits for macOS, but needs only the other jobs to succeed.
   draft:
-    if: github.ref_type == 'tag'
+    if: >-
+      !cancelled() && github.ref_type == 'tag' &&
+      needs.ci.result == 'success' && needs.source.result == 'success' && needs.packages.result == 'success'
     needs: [ci, source, packages, macos]
     runs-on: ubuntu-24.04
     permissions:

@@ -26,7 +26,7 @@ fn every_file_is_attached_to_a_draft() {
     );
     assert!(output.contains("\n--notes\nThis release reaches etcd in Docker"), "{output}");
     assert!(output.contains("(https://example.com/owner/name/blob/v0.6.0/docs/causes.md)"));
-    assert!(!output.contains("Before you upgrade"), "{output}");
+    assert!(!output.contains("Before you upgrade") && !output.contains("has no"), "{output}");
     assert_eq!(output.matches("\netcdkit-0.6.0-aarch64-apple-darwin.tar.gz\n").count(), 1);
     assert_eq!(
         (output.matches(": OK\n").count(), output.matches("\nSHA256SUMS\n").count()),
@@ -35,11 +35,22 @@ fn every_file_is_attached_to_a_draft() {
 }
 
 #[test]
-fn an_incomplete_release_is_refused() {
-    let output =
-        run(r#"rm files/*macosx*; ! "$draft" v0.6.0 files 2>&1; ! "$draft" v9.9.9 files 2>&1"#);
+fn a_draft_without_macos_says_so() {
+    let output = run(r#"rm files/*macosx* files/*darwin*; "$draft" v0.6.0 files"#);
+    let notes =
+        "**This release has no tarball for macOS.**\n\n**This release has no wheel for macOS.**";
+    assert!(output.contains(notes), "{output}");
+    assert!(output.contains("\netcdkit_0.6.0-1_amd64.deb\n"), "{output}");
+}
+
+#[test]
+fn a_release_without_a_linux_file_or_a_date_is_refused() {
     assert_eq!(
-        output,
-        "files lacks etcdkit-0.6.0-*macosx*_arm64.whl\nCHANGELOG.md has no section \"## 9.9.9, DATE\"\n"
+        run(r#"rm files/*_aarch64.whl; ! "$draft" v0.6.0 files 2>&1"#),
+        "files lacks etcdkit-0.6.0-*linux*_aarch64.whl\n"
+    );
+    assert_eq!(
+        run(r#"! "$draft" v9.9.9 files 2>&1"#),
+        "CHANGELOG.md has no section \"## 9.9.9, DATE\"\n"
     );
 }
