@@ -77,6 +77,10 @@ impl<C: Cluster> Survey<'_, C> {
         let Some(Tip { newest, furthest: Some(furthest), end: Some(end) }) = tip else {
             return self.begin_without_history(vote, tip).await;
         };
+        #[cfg(test)]
+        if recorder.report().stored.is_some_and(|it| it.revision != end.state.revision) {
+            cov_mark::hit!(stored_revision_moves_during_the_survey);
+        }
         // The other writer may have moved the end during the wait.
         recorder.status.found(&end);
         let mut comparison = Comparison::new(recorder, &furthest, furthest.head()?);
@@ -212,6 +216,10 @@ impl<C: Cluster> Survey<'_, C> {
         let is_current = recorder.now().since(Time(end.state.confirmed.time)) < MAX_READER_SKEW;
         let overtaken = &self.memory.overtaken_surveys;
         overtaken.set(if is_current && verdict.is_compacted() { overtaken.get() + 1 } else { 0 });
+        #[cfg(test)]
+        if overtaken.get() >= MAX_OVERTAKEN_SURVEYS {
+            cov_mark::hit!(other_writer_stays_behind_the_compactions);
+        }
         if verdict == Match::Different || overtaken.get() >= MAX_OVERTAKEN_SURVEYS {
             // A writer whose cluster was replaced stores its last changes, and then falls silent.
             if !recorder.has_live_writer(&end, Patience::Full).await? {

@@ -78,6 +78,10 @@ pub(in crate::recovery) fn salvage_with(
     let is_whole = |found: &Timeline<'_>| {
         // A base that has replaced rows can hide that the tree contradicts the WAL.
         let has_conflicts = !found.replay.journal.sources.conflicts.is_empty();
+        #[cfg(test)]
+        if has_conflicts {
+            cov_mark::hit!(rows_contradict_the_base);
+        }
         is_settled(found) && !found.finds_lost_rows() && !has_conflicts
     };
     if let Some(report) = attempt(Distrust::None, Accept::If(&is_whole))? {

@@ -75,6 +75,10 @@ pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result
     let fork = trace.filter(|Trace { put, last, is_certain }| {
         let goes_on = is_older || writes.count_puts(last.index + 1..=input.last_index) >= MIN_PUTS;
         let can_rewind = base.holds(put.revision) && base.logs.all.is_empty();
+        #[cfg(test)]
+        if goes_on && can_rewind && !is_certain {
+            cov_mark::hit!(uncertain_put_could_rewind_the_base);
+        }
         goes_on && can_rewind && *is_certain
     });
     Ok(match difference {

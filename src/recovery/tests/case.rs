@@ -131,12 +131,24 @@ impl<'m> Case<'m> {
         let page = random.usize(2..old.len() / PAGE);
         match (random.u8(..3), key_root(&self.commit.file)) {
             // The disk lost the write of the root, which every commit makes.
-            (0, Some(root)) => revert(root..root + 1),
+            (0, Some(root)) => {
+                if self.repeats_an_alarm_request() {
+                    cov_mark::hit!(root_is_outdated_after_repeated_alarm_requests);
+                }
+                revert(root..root + 1);
+            }
             // `cp` read the start of the file before its end.
             (1, _) => revert(0..page),
             _ => revert(page..page + random.usize(1..4)),
         }
         fs::write(self.path(DB), file).unwrap();
+    }
+
+    fn repeats_an_alarm_request(&self) -> bool {
+        let applied = self.logged.range(..=self.commit.index);
+        let alarms: Vec<_> =
+            applied.filter_map(|at| self.model.entry(*at).request()?.alarm).collect();
+        alarms.windows(2).any(|pair| pair[0] == pair[1])
     }
 
     /// Replaces the database with an earlier commit, or the WAL with an earlier copy, or both.

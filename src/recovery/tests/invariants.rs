@@ -66,36 +66,43 @@ fn inputs_depend_only_on_the_seed() {
 
 #[test]
 fn changed_value_is_found_despite_wrong_estimates() {
+    cov_mark::check!(row_is_disputed_under_wrong_estimates);
     for_each_case([107, 214], changed_value_far_into_the_wal_is_found);
 }
 
 #[test]
 fn changed_value_is_found_despite_a_put_that_ignores_the_value() {
+    cov_mark::check!(row_matches_only_a_put_without_a_value);
     for_each_case([104, 236], changed_value_far_into_the_wal_is_found);
 }
 
 #[test]
 fn valid_backup_is_used_although_mixed_pages_contradict_it() {
+    cov_mark::check!(rows_contradict_the_base);
     for_each_case([200, 480, 507, 588], stale_pages_never_pass_unnoticed);
 }
 
 #[test]
 fn outdated_root_is_found_despite_repeated_alarm_requests() {
+    cov_mark::check!(root_is_outdated_after_repeated_alarm_requests);
     for_each_case([449], stale_pages_never_pass_unnoticed);
 }
 
 #[test]
 fn put_that_repeats_one_from_a_gap_does_not_move_a_backup() {
+    cov_mark::check!(few_shared_puts_in_a_wal_with_a_gap);
     for_each_case([111], backup_that_the_wal_reaches_repairs_everything);
 }
 
 #[test]
 fn backup_without_a_shared_put_keeps_its_index() {
+    cov_mark::check!(base_shares_none_of_the_earlier_puts);
     for_each_case([121, 350, 380, 433, 438], backup_that_the_wal_reaches_repairs_everything);
 }
 
 #[test]
 fn failed_put_that_repeats_an_old_row_does_not_rewind_a_backup() {
+    cov_mark::check!(uncertain_put_could_rewind_the_base);
     for_each_case([128, 419, 598], backup_that_the_wal_reaches_repairs_everything);
     for_each_case([95, 482], disagreement_is_reported);
     for_each_case([440], healthy_input_comes_out_unchanged);
@@ -104,6 +111,7 @@ fn failed_put_that_repeats_an_old_row_does_not_rewind_a_backup() {
 
 #[test]
 fn backup_or_damaged_tree_does_not_undo_a_likely_put() {
+    cov_mark::check!(likely_put_replaces_a_row_of_the_base);
     for_each_case_of(
         Model::run_eventful,
         [10, 23, 439, 491, 584],

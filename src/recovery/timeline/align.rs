@@ -118,6 +118,10 @@ impl Journal<'_> {
         let [exact, loose] =
             self.patterns_of(row).map(|pattern| self.matches(&pattern?, steps.clone(), bounds));
         if exact.is_none() && !self.sources.table.rows[row].tombstone {
+            #[cfg(test)]
+            if loose.is_some() {
+                cov_mark::hit!(row_matches_only_a_put_without_a_value);
+            }
             return None;
         }
         let entries = enclose([exact, loose])?;

@@ -76,6 +76,10 @@ pub(in crate::recovery) fn solve<'j>(journal: &'j Journal<'j>) -> Result<Timelin
         let Replay { bounds, settings, findings, .. } = { timeline.replay };
         let settings = Settings { distrust_estimates: true, ..settings };
         timeline.replay = Replay::run(journal, bounds, settings)?;
+        #[cfg(test)]
+        if !findings.disputed_rows.is_empty() {
+            cov_mark::hit!(row_is_disputed_under_wrong_estimates);
+        }
         // The second pass proves less, so it may miss a row that the first one disputed.
         timeline.replay.findings.disputed_rows.extend(findings.disputed_rows);
         journal.find_unexplained(&mut timeline.replay);

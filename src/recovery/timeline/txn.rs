@@ -349,6 +349,13 @@ impl Replay<'_> {
             _ if runs.likely && !is_protected => Outcome::Guessed,
             _ => Outcome::Possible,
         };
+        #[cfg(test)]
+        if matches!((outcome, runs.doubt), (Outcome::Guessed, Doubt::Unknown | Doubt::Key(_)))
+            && record.is_some()
+            && matches!(state.origin, Origin::Row(row) if rows[row].file > 0)
+        {
+            cov_mark::hit!(likely_put_replaces_a_row_of_the_base);
+        }
         let step = step as u32;
         self.push(Write {
             step,

@@ -279,7 +279,7 @@ fn value_under_a_retired_key_is_named() {
     let warning = "warning: 12 keys (secrets: 12): the API server may be unable to decrypt the value, \
                    because no live object of its resource uses key aescbc:key1\n";
     for command in ["ekctl import old --overwrite", "ekctl revert --resource secrets --rev 2"] {
-        let warnings = cluster.ok(&format!("{command} --dry-run 2>&1 | sed '/^hint/q'"));
+        let warnings = cluster.ok(&format!("{command} --dry-run 2>&1 | sed -n '1,/^hint/p'"));
         assert!(warnings.starts_with(warning), "{warnings}");
         assert_eq!(warnings.matches("  ~ /registry/secrets/shop/").count(), 12);
     }

@@ -55,7 +55,7 @@ impl<'a> User<'a> {
 
     /// Runs `script` as the command of a cluster.
     fn in_cluster(&self, flags: &str, script: &str) -> Outcome {
-        let line = format!("ekd cluster {flags} -- bash -ec \"$SCRIPT\"");
+        let line = format!("ekd cluster {flags} -- bash -o pipefail -ec \"$SCRIPT\"");
         self.command(&line).env("SCRIPT", script).output().unwrap().into()
     }
 
@@ -135,8 +135,8 @@ fn each_command_returns_when_its_effect_is_visible() {
                 old=$(ekd cluster ${pair%:*} leader -w json | jq -r '.affected[0]')
                 rest=$(printf '%s\n' m0 m1 m2 | grep -v $old)
                 echo $(field $old state) $(view $rest)
-                on $(echo "$rest" | head -1) put last $pair >/dev/null
-                ekd cluster ${pair#*:} leader | grep -q " $old; the leader is m"
+                on $(echo "$rest" | sed -n 1p) put last $pair >/dev/null
+                ekd cluster ${pair#*:} leader | grep " $old; the leader is m" >/dev/null
                 on $old get last --consistency s --print-value-only
             done
             ekd cluster kill m0 >/dev/null
@@ -179,9 +179,9 @@ fn seed_and_credentials_reach_the_command_and_survive_a_rerun() {
             on m1 get color --print-value-only
             on m1 put color blue
             [ "$ETCDCTL_USER" = "root:$(cat d/fixtures/root-password)" ]
-            ETCDCTL_USER=root:wrong on m0 get color 2>&1 | grep -c 'invalid user ID or password'
+            (! ETCDCTL_USER=root:wrong on m0 get color 2>&1) | grep -c 'invalid user ID or password'
             unset ETCDCTL_CERT ETCDCTL_KEY
-            on m0 get color 2>&1 | grep -q certificate"#;
+            (! on m0 get color 2>&1) | grep certificate >/dev/null"#;
         assert_eq!(user.in_cluster(flags, script).ok(), "green\nOK\n1\n");
         let again = user.in_cluster(flags, "on m2 get color --print-value-only");
         assert_eq!(again.warns("the seed is not loaded").ok(), "blue\n");

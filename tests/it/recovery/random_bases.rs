@@ -89,7 +89,8 @@ fn orders(bases: &[String]) -> Vec<String> {
     }
 }
 
-fn check(seed: u64) {
+/// Returns whether a base from before a restore gave a complete result with a purged WAL.
+fn check(seed: u64) -> bool {
     let random = &mut Rng::with_seed(seed);
     let (full, mut history) = (Workspace::serving([]), History::default());
     let first = history.write(&full, random);
@@ -99,16 +100,17 @@ fn check(seed: u64) {
     full.expect(0, "cp -r data disk");
     history.clone().write(&full, random);
     back_up(&full, "abandoned", first);
-    let undo = ["ekutl snapshot restore fork.db --data-dir data", "mv disk data"];
-    full.expect(0, &format!("rm -r data; {}", undo[seed as usize % 2]));
+    let (is_restored, is_purged) = (seed.is_multiple_of(2), seed % 4 < 2);
+    let undo =
+        if is_restored { "ekutl snapshot restore fork.db --data-dir data" } else { "mv disk data" };
+    full.expect(0, &format!("rm -r data; {undo}"));
     let restart = full.serve([]);
     let start = history.write(&full, random);
     full.serve([compact(history.revision() - random.i64(0..20))]);
     history.write(&full, random);
     back_up(&full, "reached", restart);
     history.write(&full, random);
-    let work =
-        if seed % 4 < 2 { full.purged(start) } else { Workspace::copy_of(&full.path("data")) };
+    let work = if is_purged { full.purged(start) } else { Workspace::copy_of(&full.path("data")) };
     let end = history.revision();
     history.write(&full, random);
     back_up(&full, "newer", start);
@@ -135,6 +137,7 @@ fn check(seed: u64) {
             "seed {seed}, {base}"
         );
     }
+    let mut accepts_early_base = false;
     for count in [1, 1, 1, 1, 2, 2, 3] {
         let mut names = ["old", "fork", "abandoned", "reached", "newer"];
         random.shuffle(&mut names);
@@ -156,16 +159,20 @@ fn check(seed: u64) {
         }
         if let (0, keys) = &results[0] {
             assert_eq!(*keys, history.listing(revision), "{label}");
+            accepts_early_base |= names[..count].iter().any(|name| ["old", "fork"].contains(name));
         }
     }
+    is_restored && is_purged && accepts_early_base
 }
 
 #[test]
 fn complete_result_is_right_and_valid_bases_are_accepted_in_any_order() {
-    (0..seeds(4)).for_each(check);
+    for seed in 0..seeds(4) {
+        check(seed);
+    }
 }
 
 #[test]
 fn index_from_before_a_restore_raises_no_alarm_after_a_wal_purge() {
-    check(92);
+    assert!(check(92), "this seed no longer has that situation");
 }

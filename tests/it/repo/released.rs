@@ -86,7 +86,9 @@ impl Release {
             );
         }
         if has_user {
-            self.run(&format!("ekd run {source} -- ekctl get a 2>&1 | grep 'user name is empty'"));
+            self.run(&format!(
+                "(! ekd run {source} -- ekctl get a 2>&1) | grep 'user name is empty'"
+            ));
         }
     }
 }
@@ -100,7 +102,7 @@ fn data_directories_snapshots_and_contexts_open() {
         assert!(context.contains("local") && context.contains("127.0.0.1:34011"), "{context}");
         if release.run("cat config/ekctl/config.yaml").contains("reader:") {
             release.run(
-                "XDG_CONFIG_HOME=$PWD/config ekctl --context reader put a b 2>&1 | grep read-only",
+                "(! XDG_CONFIG_HOME=$PWD/config ekctl --context reader put a b 2>&1) | grep read-only",
             );
         }
     }

@@ -6,9 +6,12 @@ use std::process::Command;
 use super::sandbox::{self, Outcome};
 
 /// Builds a [`sandbox::command`] for a bash script that stops at its first failing command.
+///
+/// A failure inside a pipeline counts too, so a reader such as `head` or `grep -q` must not end early.
+/// bash ignores the result of `! COMMAND` and of `A && B` unless it ends the script.
 pub(crate) fn bash_command(directory: &Path, script: &str) -> Command {
     let mut command = sandbox::command(directory, "bash");
-    command.args(["-ec", script]);
+    command.args(["-o", "pipefail", "-ec", script]);
     command
 }
 

@@ -16,6 +16,8 @@ use crate::backup::{Error, Time};
 
 pub(super) struct Bucket {
     pub(super) files: BTreeMap<String, Vec<u8>>,
+    /// The chains whose snapshot was removed.
+    pruned: Vec<String>,
     /// Only writes use this, because a replay reads from several threads.
     random: fastrand::Rng,
     pub(super) is_down: bool,
@@ -43,6 +45,7 @@ impl MemoryStore {
     pub(super) fn new(random: fastrand::Rng) -> Arc<Self> {
         Arc::new(Self(Mutex::new(Bucket {
             files: BTreeMap::new(),
+            pruned: Vec::new(),
             random,
             is_down: false,
             outage_error: None,
@@ -131,6 +134,9 @@ impl Store for MemoryStore {
             if bucket.ignores_conditions {
                 bucket.files.remove(name);
             }
+            if bucket.pruned.iter().any(|chain| name.starts_with(chain)) {
+                cov_mark::hit!(file_is_created_in_a_pruned_chain);
+            }
             let is_free = !bucket.files.contains_key(name);
             bucket.files.entry(name.to_owned()).or_insert_with(|| content.to_vec());
             is_free
@@ -157,7 +163,10 @@ impl Store for MemoryStore {
         }
         self.change(directory, |bucket| {
             for name in names {
-                bucket.is_full &= !is_snapshot(name);
+                if is_snapshot(name) {
+                    bucket.is_full = false;
+                    bucket.pruned.push(format!("{directory}/"));
+                }
                 bucket.files.remove(&format!("{directory}/{name}"));
             }
         })

@@ -15,7 +15,7 @@ fn assert_refused(host: &Host, target: &str, message: &str) {
         let outcome = host.run(&format!("{target} {command}"));
         assert!(outcome.code != 0 && outcome.stderr.contains(message), "{outcome:?}");
     }
-    host.bash("! find . -name decoy.db | grep .");
+    assert_eq!(host.bash("find . -name decoy.db"), "");
 }
 
 #[track_caller]

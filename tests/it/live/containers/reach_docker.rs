@@ -77,7 +77,7 @@ fn docker_watch_ignores_the_next_owner_of_an_address() {
         host.bash("docker start one");
         host.wait_for("ekctl --container one put color green");
         host.wait_for("cat watch.log; grep green events");
-        host.bash("! grep red events");
+        host.run("grep red events").exits(1);
     });
 }
 

@@ -68,7 +68,7 @@ fn repair_container(host: &Host, volume: &str, create: &str) {
     // Like a health check, this logs an alarm request before the first write.
     host.wait_for("docker exec etcd etcdctl alarm list");
     let mut keys = Keys::write(host, "docker exec -i etcd etcdctl");
-    let damage_wal = "at=$(grep -abo value-200-end member/wal/*.wal | head -1 | cut -d: -f1)
+    let damage_wal = "at=$(grep -abo value-200-end member/wal/*.wal | sed -n 1p | cut -d: -f1)
         printf X | dd of=$(ls member/wal/*.wal) bs=1 seek=$at conv=notrunc status=none";
     // Docker can restart the container by itself after `chown`. After three stops, that would look
     // like a restart loop, so this damage comes first.

@@ -53,7 +53,10 @@ fn unused_simple_token_expires() {
 #[test]
 fn jwt_expires_while_in_use() {
     let server = AuthHarness::with_auth(&[&format!("{HS256},ttl=2s")]);
-    let token = server.token("app");
+    // On a busy machine, a token can expire before its first use.
+    let token = wait_until("a new token works", || {
+        Some(server.token("app")).filter(|token| read(&server, token).is_ok())
+    });
     wait_until("the token expires", || {
         read(&server, &token).err().filter(|error| error == BAD_TOKEN)
     });

@@ -41,7 +41,8 @@ fn import_finds_a_unit_with_an_environment_file() {
         import.warns("connected to member \"m0\"").warns("/key.pem").ok();
         assert_eq!(run("ekctl put a b; ekctl get a").ok(), "OK\na\nb\n");
     }
-    run("! grep PRIVATE .config/ekctl/config.yaml; sed -i s/m0/m1/ settings").ok();
+    run("grep PRIVATE .config/ekctl/config.yaml").exits(1);
+    run("sed -i s/m0/m1/ settings").ok();
     run("ekctl context import --root . --force").exits(1).warns("leads to another etcd");
     run(&format!("ekctl context import --root . --force --endpoints {url}")).ok();
     run("rm key.pem; ekctl context import --root . --force").exits(1).warns("--cert and --key");
