@@ -47,10 +47,6 @@ pub(super) fn trace(input: &Sources, base: &Base, writes: &Writes) -> Result<Opt
     // or else the puts around it.
     let is_at_index = is_whole && index <= logs.last_index() && writes.is_last(last, index);
     let has_enough = puts.len() == MIN_PUTS || input.has_whole_wal();
-    #[cfg(test)]
-    if logs.starts_empty() && !has_enough {
-        cov_mark::hit!(few_shared_puts_in_a_wal_with_a_gap);
-    }
     let retained = (put.revision - base.trees[0].compacted).max(0).cast_unsigned();
     let distance = retained.max(put.index.saturating_sub(index)).min(LOOKBACK);
     let around = put.index.saturating_sub(distance)..=if has_enough { put.index } else { index };

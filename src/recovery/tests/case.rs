@@ -144,6 +144,16 @@ impl<'m> Case<'m> {
         fs::write(self.path(DB), file).unwrap();
     }
 
+    /// Returns whether the WAL begins at entry 1, and skips a put that recurs after `backup`.
+    pub(super) fn repeats_a_put_from_a_gap_after(&self, backup: &Commit) -> bool {
+        let puts = || self.model.events.iter().filter(|event| event.pair.version > 0);
+        let skipped = puts().filter(|put| !self.logged.contains(&put.index));
+        let skipped: BTreeSet<_> = skipped.map(|put| (&put.pair.key, &put.pair.value)).collect();
+        let mut later = puts().filter(|put| put.index > backup.index);
+        self.logged.contains(&1)
+            && later.any(|put| skipped.contains(&(&put.pair.key, &put.pair.value)))
+    }
+
     fn repeats_an_alarm_request(&self) -> bool {
         let applied = self.logged.range(..=self.commit.index);
         let alarms: Vec<_> =

@@ -90,7 +90,7 @@ fn outdated_root_is_found_despite_repeated_alarm_requests() {
 
 #[test]
 fn put_that_repeats_one_from_a_gap_does_not_move_a_backup() {
-    cov_mark::check!(few_shared_puts_in_a_wal_with_a_gap);
+    cov_mark::check!(put_repeats_one_from_a_gap);
     for_each_case([111], backup_that_the_wal_reaches_repairs_everything);
 }
 
@@ -223,6 +223,9 @@ fn healthy_input_comes_out_unchanged(case: &mut Case<'_>, random: &mut Rng) {
 fn backup_that_the_wal_reaches_repairs_everything(case: &mut Case<'_>, random: &mut Rng) {
     let model = case.model;
     let commit = model.commits.iter().find(|commit| case.reaches(commit.index)).unwrap();
+    if case.repeats_a_put_from_a_gap_after(commit) {
+        cov_mark::hit!(put_repeats_one_from_a_gap);
+    }
     let mut options = SalvageOptions { bases: case.backup(commit), ..SalvageOptions::default() };
     case.lose_pages(random);
     let result = case.salvage("data", &options).unwrap();

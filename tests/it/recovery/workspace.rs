@@ -20,7 +20,8 @@ use crate::support::fixtures::fixture;
 use crate::support::node::serve;
 use crate::support::requests;
 use crate::support::runtime::block_on;
-use crate::support::sandbox::{self, Outcome};
+use crate::support::sandbox::Outcome;
+use crate::support::shell::bash_command;
 use crate::support::wal_records::{
     Record, RewrittenWal, entry_position, purge, snapshot_record, term_of,
 };
@@ -167,7 +168,7 @@ impl Workspace {
 
     /// Runs a shell command with our binaries in `PATH`.
     pub(super) fn run(&self, line: &str) -> Outcome {
-        sandbox::command(self.0.path(), "sh").args(["-c", line]).output().unwrap().into()
+        bash_command(self.0.path(), line).output().unwrap().into()
     }
 
     #[track_caller]

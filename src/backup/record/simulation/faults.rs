@@ -50,7 +50,7 @@ impl Faults {
     }
 
     /// Like [`Faults::of`], without encryption and without the faults that fill the spool.
-    pub(super) fn basic(seed: u64) -> Self {
+    fn basic(seed: u64) -> Self {
         let mut random = fastrand::Rng::with_seed(seed);
         let (pruning, storage_errors) = (random.bool(), random.bool());
         let rate = [0, 2, 3, 6][random.usize(..4)];

@@ -36,24 +36,6 @@ fn manual_long_many_seeds() {
 }
 
 #[test]
-fn a_losing_recorder_writes_to_its_pruned_chain() {
-    cov_mark::check!(file_is_created_in_a_pruned_chain);
-    simulate(3164, Faults::basic(3164));
-}
-
-#[test]
-fn a_later_snapshot_has_other_data_at_a_recorded_revision() {
-    cov_mark::check!(restore_warns_about_other_data);
-    simulate(4346, Faults::of(4346));
-}
-
-#[test]
-fn a_busy_copy_stays_behind_the_compactions_of_production() {
-    cov_mark::check!(other_writer_stays_behind_the_compactions);
-    simulate(4889, Faults::of(4889));
-}
-
-#[test]
 fn the_stored_revision_moves_during_a_survey() {
     cov_mark::check!(stored_revision_moves_during_the_survey);
     simulate(6546, Faults::of(6546));

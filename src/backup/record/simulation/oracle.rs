@@ -122,9 +122,6 @@ pub(super) fn check(run: &Run) -> Result<(), String> {
         ensure!(run.faults.can_break_watch(), "revision {revision} is lost: {is_restored:?}");
         // A revision number with two meanings gets an error or a warning, and `--chain` finds it.
         if is_ambiguous && matches.values().any(|revisions| revisions.contains(&revision)) {
-            if is_restored.is_ok() {
-                cov_mark::hit!(restore_warns_about_other_data);
-            }
             continue;
         }
         let was_buffered = run.services.iter().any(|it| it.buffered.contains(&revision));

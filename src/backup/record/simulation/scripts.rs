@@ -7,6 +7,7 @@ use tokio::time::sleep;
 use super::faults::Faults;
 use super::oracle::load;
 use super::scenario::{Run, with_run};
+use crate::backup::Target;
 use crate::backup::record::host::Host;
 use crate::backup::record::{Failure, Report, Role, Settings};
 use crate::backup::restore::with_replay;
@@ -250,6 +251,67 @@ fn a_takeover_is_reported_after_production_has_compacted_the_copied_revision() {
         until(run, 3, |report| report.role == Role::Active).await;
         assert_eq!(reasons(run), ["first", "history-changed", "history-changed"]);
         assert_eq!(load(run).list().unwrap().displaced, None);
+    });
+}
+
+#[test]
+fn a_busy_copy_stays_behind_the_compactions_of_production() {
+    cov_mark::check!(other_writer_stays_behind_the_compactions);
+    with_recorder(async |run| {
+        write(run, 10);
+        pass(5).await;
+        run.services[0].process.abort();
+        let copy = run.add_history(run.production().restored(5));
+        run.world.serve(1, Some(copy));
+        run.add_service("drill", vec![1]);
+        until(run, 1, |report| report.role == Role::Active).await;
+        write_and_compact(run);
+        run.add_service("first", vec![0]);
+        for second in 0..300 {
+            run.world.histories.borrow_mut()[copy].write("drill", Some(second));
+            write_under_compaction(run, 1).await;
+        }
+        assert!(load(run).list().unwrap().displaced.is_some());
+    });
+}
+
+#[test]
+fn a_losing_recorder_writes_to_its_pruned_chain() {
+    cov_mark::check!(file_is_created_in_a_pruned_chain);
+    with_settings(
+        |settings| settings.keep = Some(1),
+        async |run| {
+            run.add_service("second", vec![1]);
+            // The first recorder's next upload comes only after the takeover and the prune.
+            run.host.store.bucket().freezes = Some("first");
+            write(run, 3);
+            until(run, 1, |report| report.role == Role::Active).await;
+            run.services[1].recorder.request_snapshot();
+            pass(20).await;
+            write(run, 3);
+            until(run, 0, |report| report.role == Role::Standby).await;
+            pass(10).await;
+            assert_eq!(reasons(run), ["requested"]);
+            assert_complete(run, 1);
+        },
+    );
+}
+
+#[test]
+fn a_later_snapshot_has_other_data_at_a_recorded_revision() {
+    with_recorder(async |run| {
+        write(run, 10);
+        pass(5).await;
+        let mut restored = run.production().restored(5);
+        (0..20).for_each(|value| restored.write("other", Some(value)));
+        assert_ne!(restored.keys(10), run.production().keys(10));
+        restored.compacted = restored.revision();
+        run.world.serve(0, Some(run.add_history(restored)));
+        pass(30).await;
+        let (backup, target) = (load(run), Target::Revision(10));
+        let found = backup.select(target).unwrap();
+        assert_eq!((found.index, backup.chains.len()), (0, 2));
+        assert!(backup.history_warning(target, 0, 10).unwrap().contains("restored or replaced"));
     });
 }
 

@@ -9,7 +9,7 @@ use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
 use tokio::time::{Instant, sleep};
 
-use crate::backup::format::is_snapshot;
+use crate::backup::format::{LATEST, is_snapshot};
 use crate::backup::record::host::{Host, Work};
 use crate::backup::storage::{Download, Store};
 use crate::backup::{Error, Time};
@@ -25,6 +25,8 @@ pub(super) struct Bucket {
     pub(super) outage_error: Option<fn() -> io::Error>,
     /// The name of a recorder for which alone the storage is down.
     pub(super) cut_off: Option<&'static str>,
+    /// A recorder that freezes for a minute after it has next read which chain is the newest.
+    pub(super) freezes: Option<&'static str>,
     /// The recorder whose calls are running.
     caller: &'static str,
     pub(super) rejects_snapshots: bool,
@@ -50,6 +52,7 @@ impl MemoryStore {
             is_down: false,
             outage_error: None,
             cut_off: None,
+            freezes: None,
             caller: "",
             rejects_snapshots: false,
             rejects_removals: false,
@@ -121,7 +124,11 @@ impl Store for MemoryStore {
     }
 
     fn open(&self, name: &str) -> Result<Option<Download>, Error> {
-        let content = self.available(name)?.files.get(name).cloned();
+        let mut bucket = self.available(name)?;
+        if name == LATEST && bucket.freezes == Some(bucket.caller) {
+            (bucket.freezes, bucket.owed) = (None, Duration::from_secs(60));
+        }
+        let content = bucket.files.get(name).cloned();
         Ok(content.map(|content| {
             let size = content.len() as u64;
             (Box::new(Cursor::new(content)) as Box<dyn Read>, size)
