@@ -40,8 +40,13 @@ def round_trip(binaries: Path, document: object) -> object:
 
 
 def check(binaries: Path, version: str) -> int:
-    download = ["go", "mod", "download", "-json", f"k8s.io/api@{version}"]
-    directory = Path(json.loads(subprocess.check_output(download))["Dir"], "testdata/HEAD")
+    # If the module asks for a newer Go, the command fails after it has unpacked the files.
+    module = f"k8s.io/api@{version}"
+    download = subprocess.run(["go", "mod", "download", module], capture_output=True, text=True)
+    cache = subprocess.check_output(["go", "env", "GOMODCACHE"], text=True).strip()
+    directory = Path(cache, module, "testdata/HEAD")
+    if not directory.is_dir():
+        raise SystemExit(f"cannot download {module}: {download.stderr}")
     expected = {}
     for file in sorted(directory.glob("*.json")):
         document = json.loads(file.read_text())

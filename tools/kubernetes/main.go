@@ -20,7 +20,7 @@ import (
 // Module v0.N is Kubernetes 1.N. If releases define a field differently, the first one listed
 // wins. The first is the release that the decoder is compared with, on a real API server.
 var releases = []string{
-	"v0.34.3", "v0.37.0", "v0.36.0", "v0.35.0", "v0.33.0", "v0.32.0", "v0.31.0",
+	"v0.34.3", "v0.38.0", "v0.37.0", "v0.36.0", "v0.35.0", "v0.33.0", "v0.32.0", "v0.31.0",
 	"v0.30.0", "v0.29.0", "v0.28.4", "v0.27.4", "v0.26.0", "v0.25.4", "v0.24.2", "v0.23.5",
 	"v0.22.5", "v0.21.1", "v0.20.6",
 }
@@ -109,7 +109,7 @@ func main() {
 	for i, version := range releases {
 		modules := []string{"k8s.io/api", "k8s.io/apimachinery"}
 		// API servers store these kinds as JSON, so recent definitions are enough.
-		if i < 2 {
+		if i == 0 || version >= "v0.37" {
 			modules = append(modules, "k8s.io/apiextensions-apiserver", "k8s.io/kube-aggregator")
 		}
 		roots := map[string]string{}

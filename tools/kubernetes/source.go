@@ -3,12 +3,12 @@
 package main
 
 import (
-	"encoding/json"
 	"go/ast"
 	"go/parser"
 	"go/token"
 	"io/fs"
 	"log"
+	"os"
 	"os/exec"
 	"path"
 	"path/filepath"
@@ -55,14 +55,17 @@ func check(err error) {
 	}
 }
 
+// download returns the directory of a module. If the module asks for a newer Go, the go command
+// unpacks it and then fails. This program only parses the source, so that is no obstacle.
 func download(module string) string {
-	out, _ := exec.Command("go", "mod", "download", "-json", module).Output()
-	var result struct{ Dir, Error string }
-	check(json.Unmarshal(out, &result))
-	if result.Dir == "" {
-		log.Fatalf("cannot download %s: %s", module, result.Error)
+	message, _ := exec.Command("go", "mod", "download", module).CombinedOutput()
+	cache, err := exec.Command("go", "env", "GOMODCACHE").Output()
+	check(err)
+	dir := filepath.Join(strings.TrimSpace(string(cache)), module)
+	if _, err := os.Stat(dir); err != nil {
+		log.Fatalf("cannot download %s: %s", module, message)
 	}
-	return result.Dir
+	return dir
 }
 
 // readRelease takes the directory of each module.
