@@ -78,7 +78,11 @@ impl Release {
     /// Serves `source`, and logs in as the user of the release's context, if it has one.
     fn assert_serves(&self, source: &str) {
         let has_user = self.run("cat config/ekctl/config.yaml").contains("user: app");
-        let login = if has_user { "--user app:example-app --command-timeout 1m" } else { "" };
+        let login = if has_user {
+            "--user app:example-app --dial-timeout 1m --command-timeout 1m"
+        } else {
+            ""
+        };
         for (revision, file) in REVISIONS {
             self.assert_keys(
                 &format!("ekd run {source} -- ekctl {login} {GET} --rev {revision}"),
@@ -95,7 +99,7 @@ impl Release {
 
 #[test]
 fn data_directories_snapshots_and_contexts_open() {
-    for release in Release::with("data", 7) {
+    for release in Release::with("data", 8) {
         release.assert_serves("--data-dir data");
         release.assert_serves("--from snapshot.db");
         let context = release.run("XDG_CONFIG_HOME=$PWD/config ekctl context show");
@@ -109,8 +113,18 @@ fn data_directories_snapshots_and_contexts_open() {
 }
 
 #[test]
+fn contexts_keep_their_pod_and_api_server() {
+    let releases = Release::with("config", 8);
+    let release = releases.iter().find(|it| it.fixture.ends_with("50b48e1")).unwrap();
+    let context = release.run("XDG_CONFIG_HOME=$PWD/config ekctl context show gateway");
+    for value in ["apisix/etcd-0", "prod", "https://127.0.0.1:34012"] {
+        assert!(context.contains(value), "{context}");
+    }
+}
+
+#[test]
 fn export_and_seed_files_load() {
-    for release in Release::with("export.ndjson", 6) {
+    for release in Release::with("export.ndjson", 7) {
         let script = format!("ekd run -- sh -c \"ekctl import export.ndjson >&2 && ekctl {GET}\"");
         let [found, expected] = release.keys(&script, "kvs.json").map(|keys| {
             let keys = keys.as_array().unwrap().iter();
@@ -118,14 +132,14 @@ fn export_and_seed_files_load() {
         });
         assert_eq!(found, expected, "{}", release.fixture.display());
     }
-    for release in Release::with("seed.yaml", 5) {
+    for release in Release::with("seed.yaml", 6) {
         release.assert_keys(&format!("ekd run --seed seed.yaml -- ekctl {GET}"), "seed-kvs.json");
     }
 }
 
 #[test]
 fn plain_and_encrypted_backups_restore() {
-    for (backup, count) in [("backup", 5), ("encrypted", 3)] {
+    for (backup, count) in [("backup", 6), ("encrypted", 4)] {
         for release in Release::with(backup, count) {
             release.run(&format!(
                 "ekutl backup verify {backup}; ekutl backup restore {backup} --out new.db"
@@ -134,7 +148,7 @@ fn plain_and_encrypted_backups_restore() {
             release.assert_serves("--from new.db");
         }
     }
-    for release in Release::with("snapshot.db.age", 3) {
+    for release in Release::with("snapshot.db.age", 4) {
         release.assert_serves("--from snapshot.db.age");
     }
 }
@@ -143,7 +157,7 @@ fn plain_and_encrypted_backups_restore() {
 #[ignore = "needs etcd 3.5 in ETCDKIT_LIVE"]
 fn manual_local_clusters_resume() {
     let etcd = etcd::binary("3.5", "etcd");
-    for release in Release::with("cluster", 3) {
+    for release in Release::with("cluster", 4) {
         let script = format!(
             "ekd cluster --etcd '{}' --data-dir cluster -- ekctl get color",
             etcd.display()
