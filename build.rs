@@ -18,7 +18,10 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let set = protox::compile(&files, ["proto"])?;
     let out = PathBuf::from(env::var("OUT_DIR")?);
     std::fs::write(out.join("fields.rs"), tables(&set))?;
-    std::fs::write(out.join("descriptors.bin"), prost::Message::encode_to_vec(&set))?;
+    std::fs::write(
+        out.join("descriptors.bin"),
+        prost::Message::encode_to_vec(&without_comments(&set)),
+    )?;
     generate_clients(set.clone(), &out.join("clients"))?;
     prost_build::Config::new()
         .bytes(["."])
@@ -29,6 +32,13 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         "generated code is where pb expects it"
     );
     Ok(())
+}
+
+/// Only rustdoc needs the comments. The gateway decodes these descriptors at run time.
+fn without_comments(set: &FileDescriptorSet) -> FileDescriptorSet {
+    let mut set = set.clone();
+    set.file.iter_mut().for_each(|file| file.source_code_info = None);
+    set
 }
 
 /// Returns the messages that hold a password or a token. `pb::redact` implements their `Debug`.

@@ -31,7 +31,9 @@
 //! # Feature flags
 //!
 //! All features are on by default. `test-util` adds a fault-injecting file system and the fuzzing
-//! entry points. `browse`, `encryption` and `s3` affect only the command-line tools.
+//! entry points. `browse`, `encryption` and `s3` affect only the command-line tools, so a
+//! program that uses the library can set `default-features = false`. Every build needs a C compiler,
+//! for TLS, compression and the allocator.
 
 #![cfg_attr(
     not(all(feature = "browse", feature = "test-util")),

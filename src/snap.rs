@@ -9,6 +9,21 @@
 //!
 //! [`Snap::read`] decodes a file, and [`list`] classifies the files of a `snap` directory. The
 //! newest file is the last by name. Unlike etcd, reading never renames or deletes a file.
+//!
+//! # Examples
+//!
+//! Find the WAL entry after which a server would replay, and who voted at that time:
+//!
+//! ```
+//! use std::path::Path;
+//! use etcdkit::snap::Snap;
+//!
+//! let directory = Path::new("tests/fixtures/data-3.6/member/snap");
+//! let snap = Snap::read(&directory.join("0000000000000002-00000000000002ca.snap"))?;
+//! assert_eq!((snap.term, snap.index), (2, 714));
+//! assert_eq!(snap.conf_state.voters, [0x9174365267f7af9]);
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
 
 // To write a file, build the JSON with `generate` or `update_membership`, then call `encode` and
 // `save`. The file must be durable before its snapshot record is added to the WAL.

@@ -30,9 +30,13 @@ use crate::wal::{
 /// A member according to one source. Attributes that the source lacks are `None`.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct MemberFacts {
+    /// The name that the member published when it started.
     pub name: Option<String>,
+    /// The URLs at which the other members reach it.
     pub peer_urls: Option<Vec<String>>,
+    /// The URLs that it advertises to clients.
     pub client_urls: Option<Vec<String>>,
+    /// Whether it receives entries without having a vote.
     pub is_learner: bool,
 }
 
@@ -61,10 +65,13 @@ impl MemberFacts {
 /// The membership according to one source.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Membership {
+    /// The database, `.snap` file or WAL directory that was read.
     pub file: PathBuf,
     /// The index of the last entry that the source includes.
     pub index: u64,
+    /// The voters and learners, by member ID.
     pub members: BTreeMap<u64, MemberFacts>,
+    /// The IDs of former members, which cannot join again.
     pub removed: Vec<u64>,
     /// Members whose record cannot be read.
     pub unread: Vec<u64>,
@@ -73,8 +80,11 @@ pub struct Membership {
 /// The result of [`members`]: each source's membership, or why it could not be read.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MembersReport {
+    /// The membership in the database's buckets.
     pub database: Result<Membership, String>,
+    /// The membership in the newest usable `.snap` file.
     pub snap: Result<Membership, String>,
+    /// The membership that results from the changes in the WAL.
     pub log: Result<Membership, String>,
     /// The member and cluster IDs in the WAL.
     pub writer: Option<Metadata>,

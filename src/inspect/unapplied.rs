@@ -15,6 +15,7 @@ use crate::wal::{
 /// The result of [`unapplied`].
 #[derive(Debug)]
 pub struct Unapplied {
+    /// How far the WAL is ahead of the database, or why that is unknown.
     pub ahead: Result<UnappliedCount, UnappliedError>,
     /// The member and cluster IDs in the WAL.
     pub metadata: Option<Metadata>,
@@ -23,6 +24,7 @@ pub struct Unapplied {
 /// The number of WAL entries that the database has not applied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct UnappliedCount {
+    /// The number of entries after the database's consistent index.
     pub entries: u64,
     /// How many of `entries` are known to be committed. This is a lower bound, because the commit
     /// index reaches the disk after the entries do. Clients may have had replies for the rest too.

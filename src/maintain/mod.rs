@@ -10,6 +10,38 @@
 //!
 //! An interrupted operation leaves the old data intact. Partial results have names that end in
 //! `.unfinished` or `.tmp.defrag`.
+//!
+//! # Examples
+//!
+//! Restore a database as the only member of a new cluster:
+//!
+//! ```
+//! use std::path::Path;
+//! use std::sync::Arc;
+//! use etcdkit::maintain::{self, InitialCluster, OnDisk, Release, Restore, Storage};
+//!
+//! let directory = tempfile::tempdir()?;
+//! let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
+//! let plan = Restore {
+//!     snapshot: Path::new("tests/fixtures/data-3.6/member/snap/db"),
+//!     // A member's own database has no checksum. Use `false` for a saved snapshot.
+//!     skip_hash_check: true,
+//!     name: "default",
+//!     cluster: &InitialCluster::parse("default=http://localhost:2380")?,
+//!     token: "etcd-cluster",
+//!     data_dir: &directory.path().join("data"),
+//!     wal_dir: None,
+//!     placed: false,
+//!     bump_revision: 0,
+//!     release: Release::V3_6,
+//!     segment_bytes: maintain::SEGMENT_BYTES,
+//! };
+//! let restored = maintain::restore(&storage, &plan)?;
+//!
+//! // etcd derives the same ID from this URL and token.
+//! assert_eq!(restored.member_id, 0x8e9e05c52164694d);
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
 
 mod cluster;
 mod defrag;

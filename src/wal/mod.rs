@@ -21,6 +21,24 @@
 //! The writer allocates the first segment with `fallocate`, for a quick start. Later ones are
 //! zeroed in the background once the current one is half full, which makes their fsyncs faster.
 //! Without fsync, the segments stay sparse.
+//!
+//! # Examples
+//!
+//! Find what a server would replay after the snapshot at index 714:
+//!
+//! ```
+//! use std::path::Path;
+//! use etcdkit::wal::{self, Access, Listing, Start, Wal};
+//!
+//! let start = Start { index: 714, term: 2 };
+//! let listing = Listing::read(Path::new("tests/fixtures/data-3.6/member/wal"))?;
+//! let log = Wal::open(&listing, listing.select(start.index)?, Access::Mapped)?;
+//!
+//! let summary = wal::read_all(&log, start).expect("the log is intact");
+//! assert_eq!((summary.entries, summary.last_index), (4, Some(718)));
+//! assert!(wal::check(&log).findings.is_empty());
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
 
 #![cfg_attr(
     not(test),

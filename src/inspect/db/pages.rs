@@ -6,6 +6,7 @@ use crate::bolt::{self, PageHeader, Pgid, Tx};
 /// A page that [`each_page`] visits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PageRow {
+    /// The number of the page.
     pub id: Pgid,
     /// `None` for a free page.
     pub header: Option<PageHeader>,

@@ -18,12 +18,14 @@ pub struct RowPlace {
     pub element: usize,
     /// The file offset of the value.
     pub byte: Option<u64>,
+    /// Whether the row's bucket is stored inside a leaf of its parent.
     pub inline: bool,
 }
 
 /// A top-level bucket, with what is needed to find the file location of each row.
 #[derive(Debug)]
 pub struct Rows<'i> {
+    /// The bucket whose rows are read.
     pub bucket: Bucket<'i>,
     /// The leaf of the root bucket that holds this bucket's name.
     home: Pgid,

@@ -25,11 +25,13 @@ pub struct ScanPlace {
     pub page: Pgid,
     /// The index of the element in that leaf or inline bucket.
     pub index: usize,
+    /// The number of elements in that leaf or inline bucket, according to its header.
     pub count: usize,
     /// The file offset of the key.
     pub byte: u64,
     /// The file offset of the value.
     pub value: u64,
+    /// Whether the element's bucket is stored inside a leaf of its parent.
     pub inline: bool,
 }
 

@@ -9,20 +9,31 @@ use crate::parallel::in_ranges;
 /// Page and key counts of one or more buckets.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Stats {
+    /// The number of branch pages, without their overflow pages.
     pub branch_pages: u64,
+    /// The number of pages that continue a branch page.
     pub branch_overflow: u64,
+    /// The number of leaf pages, without their overflow pages.
     pub leaf_pages: u64,
+    /// The number of pages that continue a leaf page.
     pub leaf_overflow: u64,
+    /// The number of leaf elements. The name of a nested bucket counts as one.
     pub keys: u64,
     /// The depth of the deepest tree.
     pub depth: u64,
-    /// The bytes allocated to branch pages. All `alloc` and `in_use` fields count bytes.
+    /// The bytes allocated to branch pages.
     pub branch_alloc: u64,
+    /// The bytes of branch pages that hold headers and keys.
     pub branch_in_use: u64,
+    /// The bytes allocated to leaf pages.
     pub leaf_alloc: u64,
+    /// The bytes of leaf pages that hold headers, keys and values.
     pub leaf_in_use: u64,
+    /// The number of buckets, including the outer one and inline ones.
     pub buckets: u64,
+    /// The number of buckets that are stored inside a leaf of their parent.
     pub inline_buckets: u64,
+    /// The bytes that inline buckets take in those leaves.
     pub inline_in_use: u64,
 }
 

@@ -8,9 +8,11 @@ use crate::inspect::keyspace::leaves::{Leaves, absent, bucket_in};
 /// A bucket and its nested buckets.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Node {
+    /// The name of the bucket, which need not be UTF-8.
     pub name: Vec<u8>,
     /// The number of keys, not counting nested buckets or their keys.
     pub keys: u64,
+    /// The buckets directly inside this one.
     pub buckets: Vec<Node>,
 }
 

@@ -78,7 +78,9 @@ pub enum Order {
 /// An inclusive range of revisions. A bound of 0 is open.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Between {
+    /// The lowest revision that matches.
     pub least: i64,
+    /// The highest revision that matches.
     pub most: i64,
 }
 
@@ -95,16 +97,23 @@ impl Between {
 /// The parameters of [`get`], which match those of etcd's range request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct GetRequest {
+    /// The key or the range to read.
     pub keys: Keys,
     /// The revision to read at. Zero or less means the latest.
     pub revision: i64,
     /// The maximum number of pairs. Zero or less means no limit.
     pub limit: i64,
+    /// The field to sort by.
     pub sort_by: SortBy,
+    /// The direction of the sort.
     pub order: Order,
+    /// Whether to leave the values out.
     pub keys_only: bool,
+    /// Whether to return only the number of keys.
     pub count_only: bool,
+    /// Keeps only the keys that were created at one of these revisions.
     pub created: Between,
+    /// Keeps only the keys that were last written at one of these revisions.
     pub modified: Between,
 }
 

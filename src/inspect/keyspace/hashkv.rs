@@ -8,6 +8,7 @@ use crate::parallel::{self, ranges};
 /// The result of [`hashkv`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct HashKvReport {
+    /// The CRC-32C of the history. Two hashes are comparable only if both revisions below agree.
     pub hash: u32,
     /// The last revision that the hash covers.
     pub revision: i64,

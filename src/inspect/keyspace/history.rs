@@ -41,7 +41,9 @@ pub enum HistoryError {
 pub struct BadRow {
     /// The row's key in the bucket.
     pub key: Vec<u8>,
+    /// The row's value, as it is stored.
     pub value: Vec<u8>,
+    /// What is wrong with the row.
     pub fault: RowFault,
 }
 

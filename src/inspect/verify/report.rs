@@ -97,9 +97,13 @@ impl From<&check::Finding> for Place {
 /// One problem or note.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Finding {
+    /// How the finding affects the verdict.
     pub severity: Severity,
+    /// The file or directory that the finding concerns.
     pub file: PathBuf,
+    /// The position inside `file`, as far as it is known.
     pub place: Place,
+    /// A description for people. Its wording can change between releases.
     pub what: String,
 }
 
@@ -135,21 +139,31 @@ pub enum As {
 /// Facts about the readable part of a database.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct DatabaseFacts {
+    /// The number of pages that the current commit uses.
     pub pages_in_use: u64,
+    /// The number of pages that the database has allocated, including free ones.
     pub high_water_mark: u64,
     /// Rows of bucket `key`.
     pub revisions: u64,
     /// The number of keys at the last revision.
     pub keys: u64,
+    /// The revision of the last row in bucket `key`, if there is one.
     pub last_revision: Option<i64>,
+    /// The revision of the last compaction, even if it has not finished.
     pub compacted: Option<i64>,
+    /// The index of the last WAL entry that the database has applied.
     pub consistent_index: Option<u64>,
+    /// The raft term of that entry. etcd 3.4 does not store it.
     pub term: Option<u64>,
+    /// The version of the format, which etcd stores since 3.6.
     pub storage_version: Option<Version>,
+    /// The voters and learners in bucket `members`.
     pub members: Vec<Member>,
     /// Whether `members` is incomplete because some rows could not be read.
     pub members_in_part: bool,
+    /// The IDs in bucket `members_removed`.
     pub removed: Vec<u64>,
+    /// The SHA-256 that is stored at the end of a snapshot, whether or not it matches.
     pub trailer: Option<[u8; 32]>,
     /// The file has neither a meta page nor a leaf page, so it is probably not a database.
     pub foreign: bool,
@@ -162,13 +176,18 @@ pub struct DatabaseFacts {
 /// Facts about the readable part of a WAL.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct LogFacts {
+    /// The number of segment files.
     pub segments: usize,
+    /// The number of records of all types, not only entries.
     pub records: u64,
+    /// The index of the first entry, if there is one.
     pub first_index: Option<u64>,
     /// The first index after the WAL's last gap, or else `first_index`. A snapshot from a leader
     /// can leave a gap.
     pub whole_from: Option<u64>,
+    /// The index of the last entry, if there is one. It may not be committed.
     pub last_index: Option<u64>,
+    /// The last recorded commit index. The real one can be higher.
     pub commit: u64,
     /// The newest snapshot a server may start from.
     pub snapshot_index: u64,
@@ -196,7 +215,9 @@ impl LogFacts {
 /// The result of [`verify`](super::verify).
 #[derive(Debug)]
 pub struct Report {
+    /// The input that was verified.
     pub path: PathBuf,
+    /// What the input was verified as.
     pub kind: Kind,
     /// The file was detected as a plain database, so it has no SHA-256 to check.
     ///
@@ -205,8 +226,11 @@ pub struct Report {
     pub without_hash: bool,
     /// Another process has the database open for writing.
     pub live: bool,
+    /// Facts about the database, if one was read.
     pub database: Option<DatabaseFacts>,
+    /// Facts about the WAL, if one was read.
     pub log: Option<LogFacts>,
+    /// Every problem and note. A sound input can have notes.
     pub findings: Vec<Finding>,
 }
 
