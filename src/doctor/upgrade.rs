@@ -40,10 +40,9 @@ pub(super) struct Flags {
 pub(super) fn find_flags(line: &CommandLine, target: EtcdVersion) -> Flags {
     // No release had a flag with one of these characters.
     let flags = line.flags().filter(|(name, _)| !name.contains(['_', '.']));
-    let removals = flags.filter_map(|(name, value)| legacy::removal(name, value));
-    let removed = removals.filter(|(minor, _)| *minor <= target.minor());
+    let removed = flags.filter_map(|(name, value)| legacy::removed_by(target.minor(), name, value));
     Flags {
-        removed: removed.map(|(_, flag)| format!("--{flag}")).collect(),
+        removed: removed.map(|flag| format!("--{flag}")).collect(),
         has_config_file: line.has("config-file"),
     }
 }
@@ -73,6 +72,6 @@ mod tests {
             removed("3.7"),
             format!("{by_3_6} --experimental-initial-corrupt-check --discovery")
         );
-        assert_eq!(["3.8", "4.6", "3"].map(parse_target), [None, None, None]);
+        assert_eq!(["3.9", "4.6", "3"].map(parse_target), [None, None, None]);
     }
 }

@@ -26,9 +26,12 @@ use std::io;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
+use super::keyspace::history::read_meta;
+use super::{Opening, with_database};
 use crate::disk;
 use crate::pb::raftpb::HardState;
 use crate::pb::wire::Bad;
+use crate::schema::StorageVersion;
 use crate::snap::{self, FileKind};
 use crate::wal::{self, Access, Wal};
 
@@ -49,7 +52,9 @@ pub(crate) use touches::each_put;
 /// A `.snap` file that could not be read.
 #[derive(Debug)]
 pub struct Skipped {
+    /// The path of the file.
     pub file: PathBuf,
+    /// Why it could not be read.
     pub error: SnapError,
 }
 
@@ -85,6 +90,21 @@ pub fn find_snapshot(folder: &Path) -> io::Result<Found> {
         }
     }
     Ok(found)
+}
+
+/// Returns whether the database beside the `.snap` files shows an etcd that always writes them.
+///
+/// etcd 3.8 writes none. It keeps the storage version 3.7 until every member is upgraded.
+pub(crate) fn expects_snap_files(folder: &Path, no_mmap: bool) -> bool {
+    let opening = Opening { no_mmap, ..Opening::default() };
+    let version = with_database(&folder.join("db"), &opening, |database| {
+        Ok::<_, super::OpenError>(read_meta(&database.tx())?.0.version())
+    });
+    match version {
+        Ok(StorageVersion::Stored(version)) => (version.major, version.minor) < (3, 7),
+        Ok(StorageVersion::V3_5 | StorageVersion::Unmarked) => true,
+        Err(_) => false,
+    }
 }
 
 /// A write-ahead log that is open for reading.
@@ -154,6 +174,11 @@ impl Log {
     /// Like [`Log::summarize`], but can start after any entry. See [`wal::read_across`].
     pub fn summarize_across(&self, index: u64) -> Result<Summary, ReadAllError> {
         wal::read_across(&self.wal, index)
+    }
+
+    /// Returns the last committed snapshot record, unless the log is damaged.
+    pub(crate) fn last_snapshot(&self) -> Option<SnapshotRecord> {
+        wal::valid_snapshots(&self.wal).ok()?.pop()
     }
 
     /// Checks the whole log and returns every finding.
@@ -289,7 +314,9 @@ pub fn open_raw(folder: &Path, no_mmap: bool) -> Result<RawLog, OpenError> {
 /// A filter on the index and the keys of an entry.
 #[derive(Debug, Clone, Default)]
 pub struct Wanted {
+    /// The indexes to keep. `None` keeps all.
     pub indexes: Option<RangeInclusive<u64>>,
+    /// The keys that an entry must read or write. `None` keeps all entries.
     pub keys: Option<KeyFilter>,
 }
 

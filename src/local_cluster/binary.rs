@@ -10,6 +10,7 @@ use rustix::fs::{Access, access};
 use super::error::Error;
 use super::watchdog::Watchdog;
 use crate::pb::write::Release;
+use crate::release::READABLE;
 use crate::schema::Version;
 
 /// A real etcd server of a supported version.
@@ -69,12 +70,10 @@ impl Etcd {
             let first = text.lines().next().unwrap_or_default();
             return Err(Error::NotEtcd { path, reason: format!("`--version` printed {first:?}") });
         };
-        let is_supported =
-            |release: &Release| (3, release.minor()) == (version.major, version.minor);
-        match Release::ALL.into_iter().find(is_supported) {
-            Some(release) => Ok(Self { path, version, release }),
-            None => Err(Error::EtcdVersion { path, version: Box::new(version) }),
+        if !READABLE.contains(&version) {
+            return Err(Error::EtcdVersion { path, version: Box::new(version) });
         }
+        Ok(Self { path, release: Release::read_by(version.minor), version })
     }
 }
 
@@ -87,7 +86,8 @@ mod tests {
         let read = |text| Etcd::from_version_text("etcd".into(), text).map(|etcd| etcd.release);
         assert_eq!(read("etcd Version: 3.4.23\nGit SHA: Not provided\n").unwrap(), Release::V3_4);
         assert_eq!(read("a warning\netcd Version: 3.7.0-rc.1\n").unwrap(), Release::V3_7);
-        for text in ["etcd Version: 3.3.27\n", "etcd Version: 3.8.0\n", "etcd Version: 4.5.0\n"] {
+        assert_eq!(read("etcd Version: 3.8.0-alpha.0\n").unwrap(), Release::V3_7);
+        for text in ["etcd Version: 3.3.27\n", "etcd Version: 3.9.0\n", "etcd Version: 4.5.0\n"] {
             assert!(matches!(read(text), Err(Error::EtcdVersion { .. })), "{text}");
         }
         let link = "etcd Version: 3.7.0\nGit SHA: ekd 0.2.0\n";

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use crate::inspect::{DataDirError, OpenError};
 use crate::maintain::RestoreError;
-use crate::release::WRITABLE;
+use crate::release::READABLE;
 use crate::schema::Version;
 use crate::shell::{quote, quote_path};
 use crate::store::ReplayError;
@@ -23,7 +23,7 @@ pub(crate) enum Error {
     EtcdIsEkd(PathBuf),
     #[error("{} is not a usable etcd server: {reason}", path.display())]
     NotEtcd { path: PathBuf, reason: String },
-    #[error("{} is etcd {version}, but only {WRITABLE} are supported", path.display())]
+    #[error("{} is etcd {version}, but only {READABLE} are supported", path.display())]
     EtcdVersion { path: PathBuf, version: Box<Version> },
     #[error(
         "{} has data of etcd 3.{minor}, which is too new for etcd {version} ({})",
@@ -120,7 +120,7 @@ impl Error {
             | Self::EtcdIsEkd(_)
             | Self::NotEtcd { .. }
             | Self::EtcdVersion { .. } => {
-                format!("install etcd {WRITABLE}, and name its `etcd` program with --etcd")
+                format!("install etcd {READABLE}, and name its `etcd` program with --etcd")
             }
             Self::TooNew { minor, .. } => format!("name etcd 3.{minor} or later with --etcd"),
             Self::DirectoryInUse(_) => "stop that cluster, or choose another --data-dir".to_owned(),

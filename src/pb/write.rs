@@ -45,6 +45,11 @@ impl Release {
         Self::ALL.into_iter().find(|release| release.minor() == minor)
     }
 
+    /// Returns the encoding that etcd 3.`minor` reads. etcd 3.8 has kept that of 3.7.
+    pub(crate) fn read_by(minor: i64) -> Self {
+        Self::of_minor(minor).unwrap_or(Self::V3_7)
+    }
+
     /// Returns whether this release writes the unset scalars of a proto2 message.
     pub fn writes_unset(self) -> bool {
         self < Self::V3_7

@@ -11,7 +11,7 @@ mod version;
 
 pub(crate) use etcd_version::{EtcdVersion, skipped_minor};
 pub(crate) use supported::{
-    API_VERSION, MIGRATABLE, NEWEST, READABLE, RELEASED, UPGRADE_TARGETS, WRITABLE,
+    API_VERSION, MIGRATABLE, Minors, NEWEST, READABLE, RELEASED, UPGRADE_TARGETS, WRITABLE,
 };
 pub(crate) use version::Support;
 pub use version::Version;

@@ -10,16 +10,16 @@ pub(crate) const NEWEST: &str = "3.7.1";
 pub(crate) const API_VERSION: &str = "3.7";
 const NEWEST_MINOR: i64 = 7;
 
-/// The releases whose flags and behavior the doctors know.
+/// The published releases.
 pub(crate) const RELEASED: Minors = Minors { oldest: 4, newest: NEWEST_MINOR };
-/// The versions whose files the offline tools read. A development build stores the next version.
+/// The versions that the tools read, diagnose and start. A development build has the next version.
 pub(crate) const READABLE: Minors = Minors { newest: NEWEST_MINOR + 1, ..RELEASED };
 /// The formats in which `ekd` and a restore write. Each has a variant in `pb::write::Release`.
 pub(crate) const WRITABLE: Minors = Minors { oldest: 4, newest: 7 };
 /// The storage versions between which `ekutl migrate` converts.
 pub(crate) const MIGRATABLE: Minors = Minors { oldest: 5, ..RELEASED };
 /// The releases to which `ekctl doctor` checks an upgrade.
-pub(crate) const UPGRADE_TARGETS: Minors = Minors { oldest: RELEASED.oldest + 1, ..RELEASED };
+pub(crate) const UPGRADE_TARGETS: Minors = Minors { oldest: READABLE.oldest + 1, ..READABLE };
 
 /// An inclusive range of minor versions of etcd 3. It displays as "3.4 to 3.7".
 #[derive(Debug, Clone, Copy)]

@@ -47,11 +47,22 @@ pub(crate) enum Legacy {
 const REMOVED_VALUES: [(&str, i64); 3] =
     [("logger=capnslog", 5), ("discovery-fallback=proxy", 6), ("v2-deprecation=not-yet", 6)];
 
+/// The flags of etcd 3.7 that 3.8 rejects. `ekd` still has them.
+const REMOVED_IN_3_8: [&str; 2] = ["max-snapshots", "v2-deprecation"];
+
 pub(crate) fn find(name: &str) -> Option<Legacy> {
     history(name).map(|(_, legacy)| legacy)
 }
 
-/// Returns the minor version that removed a flag or this value of it, and `NAME` or `NAME=VALUE`.
+/// Returns `NAME` or `NAME=VALUE` if etcd 3.`minor` no longer accepts a flag or this value of it.
+pub(crate) fn removed_by<'a>(minor: i64, name: &'a str, value: &str) -> Option<&'a str> {
+    if minor >= 8 && REMOVED_IN_3_8.contains(&name) {
+        return Some(name);
+    }
+    removal(name, value).filter(|(since, _)| *since <= minor).map(|(_, flag)| flag)
+}
+
+/// Returns the version up to 3.7 that removed a flag or this value of it, and `NAME` or `NAME=VALUE`.
 pub(crate) fn removal<'a>(name: &'a str, value: &str) -> Option<(i64, &'a str)> {
     let minor = history(name).map(|(minor, _)| minor);
     // etcd 3.7 has no experimental flag at all.

@@ -2,13 +2,13 @@
 //!
 //! A flag with a clap `ValueEnum`, and an argument written as `<a|b>`, need no entry here.
 
-use crate::release::{MIGRATABLE, RELEASED, UPGRADE_TARGETS};
+use crate::release::{MIGRATABLE, READABLE, UPGRADE_TARGETS};
 
 /// Returns the values of a flag (`--name`) or of a placeholder in a usage line.
 pub(in crate::cmd) fn fixed_values(tool: &str, name: &str) -> Vec<String> {
     match (tool, name) {
         ("ekctl", "--etcd-version") => UPGRADE_TARGETS.names(),
-        (_, "--etcd-version") => RELEASED.names(),
+        (_, "--etcd-version") => READABLE.names(),
         (_, "--target-version") => MIGRATABLE.names(),
         _ => words(tool, name).iter().map(ToString::to_string).collect(),
     }

@@ -16,6 +16,7 @@ mod run;
 
 pub use cli::DumpDb;
 pub use run::main;
+pub(super) use run::run_for_utl;
 
 use errors::{DumpError, failure};
 use job::{Form, Job, Name};

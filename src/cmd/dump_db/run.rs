@@ -29,6 +29,11 @@ pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
     run(name, &line).into()
 }
 
+/// Runs the arguments of `ekutl bbolt`. Under the name `etcdutl`, the output is that of `bbolt`.
+pub(in crate::cmd) fn run_for_utl(mode: Mode, line: &[OsString]) -> Exit {
+    run(if mode == Mode::Native { Name::Native } else { Name::Bbolt }, line)
+}
+
 fn run(name: Name, line: &[OsString]) -> Exit {
     if name == Name::Bbolt
         && let [only] = line

@@ -12,7 +12,8 @@ use crate::inspect::logs::{
 
 use super::args::{Format, Options};
 use super::errors::DumpError;
-use super::normal::{Notes, conf_state_json, entry_types};
+use super::normal::entry_types;
+use super::open::{Notes, conf_state_json};
 use super::row::{self, Shape, Types};
 use super::{Paths, base, json, kubernetes};
 use crate::cmd::output::escape_for_terminal;

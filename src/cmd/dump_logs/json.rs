@@ -23,7 +23,8 @@ use crate::pb::json::{base64, string, write};
 use super::all::State;
 use super::args::Options;
 use super::errors::DumpError;
-use super::normal::{Notes, conf_state_json, entry_types, open};
+use super::normal::entry_types;
+use super::open::{Notes, conf_state_json, open};
 use super::row::{Shape, V2Request, method};
 use super::{Paths, base, kubernetes};
 
@@ -48,7 +49,7 @@ pub(super) fn dump(
             r#"{{"term":{},"index":{},"conf_state":{}}}"#,
             snapshot.term,
             snapshot.index,
-            conf_state_json(&snapshot.conf_state)
+            conf_state_json(&snapshot.conf_state.clone().unwrap_or_default())
         )
     });
     writeln!(

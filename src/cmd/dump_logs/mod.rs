@@ -14,6 +14,7 @@ mod errors;
 mod json;
 mod kubernetes;
 mod normal;
+mod open;
 mod paths;
 mod raw;
 mod row;

@@ -74,6 +74,8 @@ pub(super) enum Command {
             ekutl get /app/color '/var/backups/etcd@2m ago'"
     )]
     Backup(super::backup::BackupArgs),
+    #[command(next_help_heading = cobra::NATIVE_ONLY)]
+    Bbolt(super::bbolt::BboltArgs),
     Check(super::check::CheckArgs),
     Defrag(defrag::DefragArgs),
     Hashkv(hashkv::HashkvArgs),
@@ -121,7 +123,7 @@ pub const STYLE: Style = Style {
     our_name: "ekutl",
     groups: &[
         ("Diagnose", &["doctor", "logs"]),
-        ("Inspect", &["verify", "get", "hashkv", "members", "snap"]),
+        ("Inspect", &["verify", "get", "hashkv", "members", "snap", "bbolt"]),
         (
             "Analyze",
             &["browse", "tree", "grep", "top", "churn", "history", "diff", "export", "report"],

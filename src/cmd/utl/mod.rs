@@ -4,6 +4,7 @@
 
 mod analysis;
 mod backup;
+mod bbolt;
 mod check;
 mod cli;
 mod context;

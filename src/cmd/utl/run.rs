@@ -13,7 +13,7 @@ use crate::cmd::compat::cobra;
 use crate::cmd::exit::print_message;
 use crate::cmd::offline::Reader;
 use crate::cmd::output::{escape_controls, stderr};
-use crate::cmd::{Error, ErrorKind, Exit, Mode, Output, completion};
+use crate::cmd::{Error, ErrorKind, Exit, Mode, Output, completion, dump_db};
 use crate::inspect::Opening;
 use crate::release::{API_VERSION, NEWEST};
 
@@ -30,6 +30,9 @@ pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
 
 fn run(arguments: &[OsString], mode: Mode) -> Exit {
     mode.prepare_stderr();
+    if let Some(line) = bbolt_line(arguments, mode) {
+        return dump_db::run_for_utl(mode, &line);
+    }
     // etcdutl lists its commands without groups.
     let style = if mode == Mode::Native { STYLE } else { cobra::Style { groups: &[], ..STYLE } };
     let (line, surplus) =
@@ -84,6 +87,7 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
         Command::Verify(args) => verify::run(&args, &mut context),
         Command::Analysis(command) => analysis::run(&command, &mut context),
         Command::Backup(args) => super::backup::run(&args, &mut context),
+        Command::Bbolt(line) => return dump_db::run_for_utl(mode, &line.args),
         Command::Recovery(command) => recovery::run(&command, &mut context),
         Command::Version(_) => version(&mut context).map(|()| Exit::Success).map_err(Error::from),
         Command::Completion(args) => completion::script(&args.args, &STYLE, mode, &mut context.out)
@@ -130,6 +134,14 @@ fn positionals(arguments: &[OsString]) -> impl Iterator<Item = (usize, &OsString
         is_value = !was_value && GLOBAL_VALUE_FLAGS.contains(&&*text);
         !was_value && !text.starts_with('-')
     })
+}
+
+/// Returns the line without `bbolt`, if it runs one of those commands. They have their own flags.
+fn bbolt_line(arguments: &[OsString], mode: Mode) -> Option<Vec<OsString>> {
+    let mut names = positionals(arguments);
+    let (index, _) = names.next().filter(|(_, name)| *name == "bbolt")?;
+    let wants_own_help = mode == Mode::Native && names.next().is_none();
+    (!wants_own_help).then(|| [&arguments[..index], &arguments[index + 1..]].concat())
 }
 
 /// Keeps `snap status` and `snap restore` working as abbreviations of the `snapshot` commands.

@@ -183,7 +183,8 @@ fn leader(survey: &Survey) -> Finding {
 
 fn lag(survey: &Survey) -> Finding {
     let behind = describe(survey, |member, state| {
-        (state.lag > MAX_LAG).then(|| format!("{} is {} entries behind", member.name, state.lag))
+        let lag = state.lag.filter(|lag| *lag > MAX_LAG)?;
+        Some(format!("{} is {lag} entries behind", member.name))
     });
     if let Some(message) = behind {
         return Finding::new(Check::Lag, Severity::Warning, message)
@@ -192,7 +193,16 @@ fn lag(survey: &Survey) -> Finding {
     if !survey.members.iter().any(Member::is_leader) {
         return Finding::new(Check::Lag, Severity::Skipped, "there is no leader to compare with");
     }
-    let largest = survey.reachable().map(|(_, state)| state.lag).max().unwrap_or(0);
+    let unknown =
+        describe(survey, |member, state| state.lag.is_none().then(|| member.name.clone()));
+    if let Some(names) = unknown {
+        return Finding::new(
+            Check::Lag,
+            Severity::Skipped,
+            format!("the applied index is unknown for {names}"),
+        );
+    }
+    let largest = survey.reachable().filter_map(|(_, state)| state.lag).max().unwrap_or(0);
     let message =
         if largest == 0 { "none".to_owned() } else { format!("at most {largest} behind") };
     Finding::new(Check::Lag, Severity::Ok, message)

@@ -185,7 +185,7 @@ pub(super) fn without<'m>(
 
 fn ready_learners(survey: &Survey) -> Vec<&Member> {
     let ready = survey.reachable().filter(|(member, state)| {
-        member.is_learner && state.status.leader != 0 && state.lag <= MAX_LAG
+        member.is_learner && state.status.leader != 0 && state.lag.is_some_and(|lag| lag <= MAX_LAG)
     });
     ready.map(|(member, _)| member).collect()
 }

@@ -101,8 +101,9 @@ pub(crate) struct Member {
 #[derive(Debug, Default)]
 pub(crate) struct State {
     pub(crate) status: StatusResponse,
-    /// How many of the cluster's committed entries the member has not applied.
-    pub(crate) lag: u64,
+    /// How many of the cluster's committed entries the member has not applied. etcd 3.3 and older
+    /// report no applied index.
+    pub(crate) lag: Option<u64>,
     pub(crate) quota: Option<i64>,
     /// 0 if unknown.
     pub(super) compact_revision: i64,
@@ -416,7 +417,8 @@ async fn examine(client: &Client, members: &mut [Member], upgrade: Option<EtcdVe
 
     join_all(members.iter_mut().map(async |member| {
         let Ok(state) = &mut member.state else { return };
-        state.lag = committed.saturating_sub(state.status.raft_applied_index);
+        let applied = state.status.raft_applied_index;
+        state.lag = (applied > 0).then(|| committed.saturating_sub(applied));
         let page = member.metrics.as_ref().map_or("", |metrics| &metrics.text);
         state.quota = quota_of(&state.status, page);
         state.compact_revision = prometheus::value(page, COMPACTION_METRIC).unwrap_or(0.0) as i64;

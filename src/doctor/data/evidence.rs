@@ -14,7 +14,7 @@ use crate::inspect::{self, MemberFacts, MembersReport};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::recovery::{Buckets, Depth, Error, Input, assess, infer_auth_flag, read_buckets};
-use crate::release::{EtcdVersion, Support};
+use crate::release::{EtcdVersion, Support, Version};
 use crate::schema::{Bucket, Row};
 
 pub(crate) struct Evidence {
@@ -184,8 +184,7 @@ impl Evidence {
 
     /// Returns the cluster version, if it is 2.x.
     pub(crate) fn etcd_2_version(&self) -> Option<EtcdVersion> {
-        let version =
-            self.buckets.cluster_version().or_else(|| self.wal.cluster_version.clone())?;
+        let version = self.cluster_version()?;
         (version.major == 2).then(|| EtcdVersion::new(version.major, version.minor))
     }
 
@@ -296,12 +295,15 @@ impl Evidence {
         others.map(|(_, member)| member).collect()
     }
 
+    /// Returns the cluster version in the database, or else in the WAL.
+    pub(super) fn cluster_version(&self) -> Option<Version> {
+        self.buckets.cluster_version().or_else(|| self.wal.cluster_version.clone())
+    }
+
     /// Returns the oldest etcd version that accepts the recorded storage and cluster versions.
     pub(crate) fn required_version(&self) -> Option<EtcdVersion> {
         let storage = self.buckets.meta().storage_version.and_then(Result::ok);
-        let cluster = self.buckets.cluster_version();
-        let cluster = cluster.or_else(|| self.wal.cluster_version.clone());
-        [storage, cluster].iter().flatten().filter_map(EtcdVersion::of).max()
+        [storage, self.cluster_version()].iter().flatten().filter_map(EtcdVersion::of).max()
     }
 
     /// Returns the etcd version that most likely wrote the data.

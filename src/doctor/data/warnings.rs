@@ -6,8 +6,8 @@ use super::subject::Subject;
 use crate::analysis::LeaseSpace;
 use crate::inspect::verify::Cause;
 use crate::pb::etcdserverpb::AlarmType;
-use crate::release::EtcdVersion;
 use crate::release::faults::production_warning;
+use crate::release::{EtcdVersion, READABLE};
 use crate::schema::{Bucket, Row, quorum};
 
 pub(super) fn about_data(evidence: &Evidence) -> Vec<String> {
@@ -55,12 +55,19 @@ pub(super) fn about_version(evidence: &Evidence, requested: Option<EtcdVersion>)
     let is_assumed = evidence.required_version().is_none()
         && !evidence.has(&Cause::UnknownVersion)
         && evidence.etcd_2_version().is_none();
-    is_assumed.then(|| {
-        format!(
-            "the input records no readable etcd version, so {} is assumed; set yours with \
-             --etcd-version",
-            evidence.written_by()
-        )
+    let assumed = evidence.written_by();
+    // Every new cluster records 3.0 until all of its members have answered.
+    let old = evidence.cluster_version().filter(|it| it.major == 3 && it.minor > 0);
+    is_assumed.then(|| match old {
+        Some(old) => format!(
+            "the data is from etcd 3.{}, but the doctor knows only {READABLE}, so it checks for \
+             {assumed}",
+            old.minor
+        ),
+        None => format!(
+            "the input records no readable etcd version, so {assumed} is assumed; set yours with \
+             --etcd-version"
+        ),
     })
 }
 

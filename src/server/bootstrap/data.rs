@@ -9,6 +9,7 @@ use super::error::Error;
 use super::from_backup::{self, at, copy_except, on_backup};
 use super::start::{Parts, start_with_auth};
 use crate::disk::{OnDisk, Storage};
+use crate::release::{READABLE, WRITABLE};
 use crate::server::auth::AuthOptions;
 use crate::server::options::Options;
 
@@ -44,7 +45,9 @@ impl Data {
 
     /// Opens or creates the data directory.
     pub(crate) fn open(&self) -> Result<Parts, Error> {
-        start_with_auth(&self.storage, &self.options, self.auth.clone())
+        // The format of an unreleased etcd is not final, so only a temporary copy may be modified.
+        let versions = if self.backup.is_some() { READABLE } else { WRITABLE };
+        start_with_auth(&self.storage, &self.options, self.auth.clone(), versions)
     }
 
     /// Copies a seeded store for [`Data::reset`]. Must run before the first [`Data::open`].

@@ -19,6 +19,7 @@ use crate::bolt::Db;
 use crate::disk::Storage;
 use crate::pb::raftpb::HardState;
 use crate::pb::write::Release;
+use crate::release::Minors;
 use crate::schema::{self, Bucket, Member, Row, Version};
 use crate::snap::{self, Snap, SnapName};
 use crate::store::auth::AuthState;
@@ -83,6 +84,7 @@ pub(crate) fn recover(
     storage: &Arc<dyn Storage>,
     options: &Options,
     paths: &Paths,
+    versions: Minors,
 ) -> Result<Option<OpenedDir>, Error> {
     let found = create::open(&**storage, &paths.db, &options.bolt)?;
     let wal = wal::open_read_only_if_exists(&**storage, &paths.wal)?;
@@ -97,7 +99,7 @@ pub(crate) fn recover(
                 return Err(Refused::NoDatabase { db, snapshot: newest, wanted }.into());
             }
             let db = create::database(&**storage, &paths.db, &options.bolt)?;
-            open_existing(storage, options, paths, db, &wal).map(Some)
+            open_existing(storage, options, paths, db, &wal, versions).map(Some)
         }
         (Some(mut db), None) => {
             let database = Database::read(&mut db)?;
@@ -108,7 +110,9 @@ pub(crate) fn recover(
             }
             Ok(None)
         }
-        (Some(db), Some(wal)) => open_existing(storage, options, paths, db, &wal).map(Some),
+        (Some(db), Some(wal)) => {
+            open_existing(storage, options, paths, db, &wal, versions).map(Some)
+        }
     }
 }
 
@@ -131,6 +135,7 @@ fn open_existing(
     paths: &Paths,
     mut db: Db,
     wal: &Wal,
+    versions: Minors,
 ) -> Result<OpenedDir, Error> {
     let mut database = Database::read(&mut db)?;
     let snapshots = locate_error(wal, wal::valid_snapshots(wal))?;
@@ -145,7 +150,7 @@ fn open_existing(
         db_path.clone_from(&wanted);
         received = Some(newer);
     }
-    let release = detect_release(options, paths, &db_path, &database, wal, &snapshots)?;
+    let release = detect_release(options, paths, &db_path, &database, wal, &snapshots, versions)?;
     for bucket in &database.damaged_auth {
         if database.auth.enabled() {
             return Err(Refused::AuthOn { db: db_path }.into());
@@ -170,7 +175,7 @@ fn open_existing(
     let from = database.index();
     let term = database.meta.term.unwrap_or(0);
     let recovery = Recovery { options, paths, release, base, from, term, opened };
-    let plan = recovery.plan()?;
+    let plan = recovery.plan(versions)?;
     if let Some(newer) = received {
         drop((db, newer));
         storage.rename(&wanted, &paths.db)?;
@@ -264,7 +269,7 @@ impl Recovery<'_> {
     }
 
     /// Validates the WAL before any entry is applied.
-    fn plan(&self) -> Result<Plan, Refused> {
+    fn plan(&self, versions: Minors) -> Result<Plan, Refused> {
         let summary = self.summary();
         let start = self.base.start;
         let wal = || self.paths.wal.clone();
@@ -310,7 +315,7 @@ impl Recovery<'_> {
             }
             match entry::cluster_change(entry) {
                 Ok(Some(change)) if entry.index > self.from => match change {
-                    ClusterChange::Version(found) if minor(&found) > 7 => {
+                    ClusterChange::Version(found) if minor(&found) > versions.newest => {
                         Err(Refused::NewerCluster { place: wal(), found })
                     }
                     _ => Ok(()),

@@ -4,7 +4,7 @@
 
 use std::path::PathBuf;
 
-use crate::release::WRITABLE;
+use crate::release::{READABLE, WRITABLE};
 use crate::schema::{Member, Version};
 use crate::server::cluster::members;
 use crate::server::write::entry::UnsupportedEntry;
@@ -37,10 +37,10 @@ pub enum Refused {
         wal.display(), snap.display()
     )]
     V2 { wal: PathBuf, index: u64, reason: UnsupportedEntry, snap: PathBuf },
-    #[error("{}: version {:?} is not supported: ekd supports {WRITABLE}", db.display(), version.to_string())]
+    #[error("{}: version {:?} is not supported: ekd supports {WRITABLE}, or {READABLE} with --from", db.display(), version.to_string())]
     Newer { db: PathBuf, version: Version },
     #[error(
-        "{}: cluster version {found} is not supported: ekd supports {WRITABLE}",
+        "{}: cluster version {found} is not supported: ekd supports {WRITABLE}, or {READABLE} with --from",
         place.display()
     )]
     NewerCluster { place: PathBuf, found: Version },

@@ -16,6 +16,7 @@ use crate::disk::{self, AtomicFile, Storage, parent_of};
 use crate::key_file::seed::{self, Role, Seed, User};
 use crate::pb::authpb::UserAddOptions;
 use crate::pb::etcdserverpb as pb;
+use crate::release::WRITABLE;
 use crate::server::auth::{AuthOptions, random_secret};
 use crate::server::blocking::block_on;
 use crate::server::bootstrap::error::Error;
@@ -152,7 +153,7 @@ fn build(
     auth: &AuthOptions,
     seed: &Seed,
 ) -> Result<(), SeedError> {
-    let parts = start_with_auth(storage, options, auth.clone())?;
+    let parts = start_with_auth(storage, options, auth.clone(), WRITABLE)?;
     let (node, running) = parts.run(Arc::clone(storage))?;
     let applied = block_on(apply(&node, seed));
     drop(node);

@@ -13,6 +13,7 @@ use std::time::Instant;
 
 use crate::disk::Storage;
 use crate::pb::write::Release;
+use crate::release::{Minors, WRITABLE};
 use crate::snap;
 use crate::store::Committer;
 
@@ -47,21 +48,23 @@ pub struct Parts {
 /// On success, the member is the leader and every previously acknowledged write is visible. Fails
 /// if the directory cannot be read, written or served.
 pub fn start(storage: &Arc<dyn Storage>, options: &Options) -> Result<Parts, Error> {
-    start_with_auth(storage, options, AuthOptions::default())
+    start_with_auth(storage, options, AuthOptions::default(), WRITABLE)
 }
 
-/// Like [`start`], with explicit token and password settings.
+/// Like [`start`], with explicit token and password settings. It rejects data after `versions`.
 pub(crate) fn start_with_auth(
     storage: &Arc<dyn Storage>,
     options: &Options,
     auth: AuthOptions,
+    versions: Minors,
 ) -> Result<Parts, Error> {
     let member = options.data_dir.join("member");
     let snap = member.join("snap");
     let wal = options.wal_dir.clone().unwrap_or_else(|| member.join("wal"));
     let paths = Paths { db: snap.join("db"), snap, wal };
     storage.create_dir_all(&paths.snap, DIR_MODE)?;
-    let opened = match (recover::recover(storage, options, &paths)?, &options.new.refused) {
+    let opened = match (recover::recover(storage, options, &paths, versions)?, &options.new.refused)
+    {
         (Some(opened), _) => opened,
         (None, Some(reason)) => return Err(Error::NotMade { reason: reason.clone() }),
         (None, None) => create::create(storage, options, &paths)?,

@@ -11,5 +11,6 @@ mod faults;
 mod interchange;
 mod listing;
 mod offline_tools;
+mod old_release;
 mod request_stats;
 mod written_files;

@@ -15,6 +15,7 @@ mod foreign_bases;
 mod forked_bases;
 mod from_wal;
 mod hidden_keys;
+mod next_release;
 mod random_bases;
 mod random_damage;
 mod recorded_bases;

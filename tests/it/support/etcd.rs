@@ -13,10 +13,16 @@ use super::sandbox::{self, Outcome};
 /// Compare a name with a minor version only by `<` or `>=`, because `"3.5.1" > "3.5"`.
 const VERSIONS: [&str; 5] = ["3.4", "3.5.1", "3.5", "3.6", "3.7"];
 
+/// A version that no loop includes. One test checks how it is rejected.
+pub(crate) const UNSUPPORTED: &str = "3.2";
+
 const REQUIRED: [&str; 2] = ["3.4", "3.5.1"];
 
 fn directory(version: &str) -> PathBuf {
-    assert!(VERSIONS.contains(&version), "etcd {version} is not one of {VERSIONS:?}");
+    assert!(
+        VERSIONS.contains(&version) || version == UNSUPPORTED,
+        "etcd {version} is not one of {VERSIONS:?}"
+    );
     let root = env::var_os("ETCDKIT_LIVE");
     PathBuf::from(root.expect("set ETCDKIT_LIVE as CONTRIBUTING.md describes")).join(version)
 }

@@ -11,7 +11,8 @@ use crate::backup::Error;
 use crate::backup::format::Hash;
 use crate::backup::record::source::{Events, Member, SCAN_TIMEOUT, STALL_TIMEOUT, add_row};
 use crate::client::choice::revision_read;
-use crate::client::{self, Client, ConnectionId, PinnedWatch, SaveError, Saving};
+use crate::client::{self, Client, Code, ConnectionId, PinnedWatch, SaveError, Saving};
+use crate::diagnostic::Diagnostic;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{HashKvRequest, LeaseTimeToLiveRequest, RangeRequest};
 use crate::release::Version;
@@ -116,7 +117,16 @@ impl Member for EtcdMember {
 
     async fn hash(&self, revision: i64) -> Result<Option<Hash>, Error> {
         let client = self.client.within(SCAN_TIMEOUT);
-        let reply = unless_compacted(client.hash_kv(HashKvRequest { revision }).await)?;
+        let reply = match client.hash_kv(HashKvRequest { revision }).await {
+            Err(error) if error.code() == Code::Unimplemented => {
+                let text = format!(
+                    "a continuous backup needs the HashKV call of etcd 3.3 and later: {error}"
+                );
+                let hint = "back up this server with `ekctl snapshot save`";
+                return Err(Error::invalid(Diagnostic::new(text).hint(hint)));
+            }
+            result => unless_compacted(result)?,
+        };
         self.check_connection().await?;
         Ok(reply.map(|reply| Hash {
             revision,

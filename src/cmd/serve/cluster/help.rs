@@ -3,7 +3,7 @@
 use clap::{Arg, ArgAction, Command, ValueHint, value_parser};
 
 use crate::cmd::serve::help::{argument, described};
-use crate::release::WRITABLE;
+use crate::release::READABLE;
 use crate::server_config::flag;
 
 /// The flags that `ekd cluster` shares with `ekd`, with their help if it differs.
@@ -75,7 +75,7 @@ pub(in crate::cmd::serve) fn command() -> Command {
         .arg(size.help("Number of members, from 1 to 9 [default: 3]"))
         .arg(port.help("Client port of m0; m1 gets the next one, and so on [default: free ports]"))
         .arg(
-            etcd().help(format!("The etcd program, of version {WRITABLE} [default: etcd in PATH]")),
+            etcd().help(format!("The etcd program, of version {READABLE} [default: etcd in PATH]")),
         )
         .args(shared)
         .arg(command.help("Program to run while the cluster is up, and its arguments"))

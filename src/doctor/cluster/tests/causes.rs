@@ -38,7 +38,7 @@ fn each_fault_has_its_identifier() {
         ),
         ("read-timeout", |it| first(it).peers.read = Some(Err("timeout".into())), "aaa"),
         ("wrong-client-url", |it| it.client_urls.problems.push("a URL is shared".into()), "aaa"),
-        ("lagging-member", |it| first(it).lag = 1001, "aaa"),
+        ("lagging-member", |it| first(it).lag = Some(1001), "aaa"),
         ("broken-gateway", |it| first(it).gateway = Some(Gateway::Rejected), "aaa"),
         (
             "wrong-peer-url",

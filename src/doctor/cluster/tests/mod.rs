@@ -30,6 +30,7 @@ fn cluster(data: &str) -> Survey {
     let running: Vec<_> = members.clone().filter(|it| it.1 != '-').map(|(id, _)| id).collect();
     let member = |(id, kind)| {
         let state = State {
+            lag: Some(0),
             status: StatusResponse {
                 header: Some(ResponseHeader { revision: 9, ..Default::default() }),
                 version: "3.7.1".to_owned(),
@@ -145,7 +146,7 @@ fn plan(data: &str, fault: impl Fn(&mut State)) -> String {
 fn each_fault_has_one_finding() {
     use Severity::{Error, Skipped, Warning};
     assert_eq!(problems(|_| {}), []);
-    let cases: [(Fault, _, _); 14] = [
+    let cases: [(Fault, _, _); 15] = [
         (
             |m| drop(m.peers.members.as_mut().unwrap().remove(0)),
             Error,
@@ -156,7 +157,8 @@ fn each_fault_has_one_finding() {
             Error,
             "m2 (2) is a voter at http://m2:2380 on m1, m2, but a voter at http://old:2380 on m3",
         ),
-        (|m| m.lag = 1001, Warning, "m3 is 1001 entries behind"),
+        (|m| m.lag = None, Skipped, "the applied index is unknown for m3"),
+        (|m| m.lag = Some(1001), Warning, "m3 is 1001 entries behind"),
         (|m| m.status.version = "3.6.0".into(), Warning, "3.6.0, 3.7.1"),
         (|m| m.quota = Some(500_000_000), Warning, "m3 uses 80%"),
         (|m| m.quota = Some(400_000_000), Error, "m3 uses 100%"),

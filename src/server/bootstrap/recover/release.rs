@@ -4,6 +4,7 @@ use std::path::Path;
 
 use super::Database;
 use crate::pb::write::Release;
+use crate::release::Minors;
 use crate::schema::{StorageVersion, Version};
 use crate::server::bootstrap::refused::Refused;
 use crate::server::options::Options;
@@ -20,14 +21,16 @@ pub(super) fn detect_release(
     database: &Database,
     wal: &Wal,
     snapshots: &[SnapshotRecord],
+    versions: Minors,
 ) -> Result<Release, Refused> {
+    let release_of = |minor| (minor <= versions.newest).then(|| Release::read_by(minor));
     let cluster_version = database.cluster.version.clone();
-    if let Some(found) = cluster_version.clone().filter(|found| minor(found) > 7) {
+    if let Some(found) = cluster_version.clone().filter(|found| minor(found) > versions.newest) {
         return Err(Refused::NewerCluster { place: db.to_owned(), found });
     }
     let stored = database.meta.version();
     if let StorageVersion::Stored(version) = stored {
-        return Release::of_minor(minor(&version))
+        return release_of(minor(&version))
             .ok_or_else(|| Refused::Newer { db: db.to_owned(), version });
     }
     // Look for a cluster version in the WAL, because the database alone is ambiguous. A 3.6 or 3.7
@@ -51,14 +54,15 @@ pub(super) fn detect_release(
             .flatten()
             .map(|version| minor(&version))
             .max();
-        let raised = raised.and_then(Release::of_minor).unwrap_or(Release::V3_5);
+        let raised = raised.and_then(release_of).unwrap_or(Release::V3_5);
         return Ok(raised.max(Release::V3_5));
     }
     let cluster_version = cluster_version.or(logged_version);
     let first = snapshots.iter().find(|snapshot| snapshot.index > 0);
     Ok(match (cluster_version, first) {
-        (Some(version), _) => Release::of_minor(minor(&version)).ok_or_else(|| {
-            Refused::NewerCluster { place: paths.wal.clone(), found: version.clone() }
+        (Some(version), _) => release_of(minor(&version)).ok_or_else(|| Refused::NewerCluster {
+            place: paths.wal.clone(),
+            found: version.clone(),
         })?,
         (None, Some(record)) if record.conf_state.is_none() => Release::V3_4,
         (None, Some(_)) => Release::V3_5,

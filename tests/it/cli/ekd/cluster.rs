@@ -35,10 +35,10 @@ fn unusable_etcd_is_rejected_before_anything_is_created() {
         ("links", "", "links/etcd is ekd, which cannot form a cluster"),
         ("links", "--etcd ./missing", "cannot find ./missing\n"),
         ("links", "--etcd ./links", "it is a directory"),
-        ("links", "--etcd ./etcd", "is etcd 3.3.27, but only 3.4 to 3.7 are supported"),
+        ("links", "--etcd ./etcd", "is etcd 3.3.27, but only 3.4 to 3.8 are supported"),
     ] {
         let line = format!("PATH={path} {EKD} cluster --data-dir data {flags} -- true");
-        run(&dir, &line).exits(1).warns(message).warns("hint: install etcd 3.4 to 3.7");
+        run(&dir, &line).exits(1).warns(message).warns("hint: install etcd 3.4 to 3.8");
         assert!(!dir.path().join("data").exists());
     }
 }

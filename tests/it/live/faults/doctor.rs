@@ -56,7 +56,7 @@ fn upgrade_check_names_only_the_removed_flags() {
     );
     assert!(!report.contains("secret"), "{report}");
     doctor("3.5").ok();
-    doctor("3.8").exits(128);
+    doctor("3.9").exits(128);
 }
 
 #[test]

@@ -205,7 +205,7 @@ fn member_row(member: &Member) -> Vec<String> {
             size(state.status.db_size),
             size(state.status.db_size_in_use),
             state.quota_percent().map(|percent| format!("{percent}%")).unwrap_or_default(),
-            state.lag.to_string(),
+            state.lag.map(|lag| lag.to_string()).unwrap_or_default(),
         ]
     });
     let identity = [member.name.clone(), member.endpoint.to_string(), role(member).to_owned()];
@@ -222,7 +222,7 @@ fn member_json(member: &Member) -> Value {
         "error": member.state.as_ref().err(),
         "version": state.map(|state| &state.status.version),
         "revision": state.map(|state| state.revision()),
-        "lag": state.map(|state| state.lag),
+        "lag": state.and_then(|state| state.lag),
         "db_size": state.map(|state| state.status.db_size),
         "db_size_in_use": state.map(|state| state.status.db_size_in_use),
         "quota": state.and_then(|state| state.quota),

@@ -1,0 +1,18 @@
+//! `ekutl bbolt`, which is etcdutl's name for the commands of `ek-dump-db`.
+
+use std::ffi::OsString;
+
+use crate::cmd::formats;
+
+/// Read pages and buckets, as ek-dump-db does
+#[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "bbolt <command> <file>",
+    after_help = "`ek-dump-db --help` lists the commands. None of them modifies the file.",
+    after_long_help = "  ekutl bbolt check backup.db\n  ekutl bbolt buckets backup.db",
+    arg = formats::no_effect()
+)]
+pub(super) struct BboltArgs {
+    #[arg(hide = true)]
+    pub(super) args: Vec<OsString>,
+}
