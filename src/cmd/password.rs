@@ -8,6 +8,8 @@ use rustix::termios::{
     LocalModes, OptionalActions, SpecialCodeIndex, Termios, tcgetattr, tcsetattr,
 };
 
+pub(crate) use crate::text::first_line;
+
 /// The bytes that Ctrl-C and Ctrl-\ send.
 const INTERRUPT: u8 = 3;
 const QUIT: u8 = 0x1c;
@@ -26,14 +28,6 @@ pub(crate) fn ask(prompt: &str, out: &mut dyn Write) -> io::Result<Vec<u8>> {
     out.write_all(b"\n")?;
     out.flush()?;
     Ok(answer)
-}
-
-/// Returns the password in the content of a file or the output of a command.
-pub(crate) fn first_line(bytes: &[u8]) -> io::Result<String> {
-    match super::config::decode_text(bytes)?.lines().next() {
-        None | Some("") => Err(io::Error::other("the first line is empty")),
-        Some(password) => Ok(password.to_owned()),
-    }
 }
 
 /// Returns stdin without the buffer of [`io::stdin`], which would read past the password.

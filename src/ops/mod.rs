@@ -3,6 +3,7 @@
 //! Nothing here prints. Each operation returns a result or reports events, and `cmd` formats them.
 
 pub(crate) mod analysis;
+pub(crate) mod auth;
 pub(crate) mod defrag;
 pub(crate) mod edit;
 pub(crate) mod mirror;

@@ -9,6 +9,7 @@ use super::log::Tail;
 use super::salvage::{ensure_root, infer_auth_flag, salvage_with};
 use super::scratch::replay_without_keys;
 use super::{Error, Input, SalvageOptions, SalvageReport};
+use crate::key_file::seed::Accounts;
 use crate::pb::authpb::{Role, UserAddOptions};
 use crate::schema::{Bucket, keys};
 use crate::store::auth::{DEFAULT_BCRYPT_COST, MAX_PASSWORD_BYTES, ROOT, hash_password};
@@ -30,6 +31,18 @@ pub(crate) struct User {
     pub(crate) name: String,
     pub(crate) roles: Vec<String>,
     pub(crate) has_password: bool,
+}
+
+impl From<AuthListing> for Accounts {
+    fn from(AuthListing { enabled, users, roles, .. }: AuthListing) -> Self {
+        let role = |role: Role| (String::from_utf8_lossy(&role.name).into(), role.key_permission);
+        let user = |user: User| (user.name, user.roles.into_iter().collect());
+        Self {
+            auth_enabled: enabled,
+            roles: roles.into_iter().map(role).collect(),
+            users: users.into_iter().map(user).collect(),
+        }
+    }
 }
 
 /// Reads the auth configuration, including changes that are only in the WAL.

@@ -1,5 +1,6 @@
 //! The client's method for each RPC, and the errors that etcd answers with.
 
+mod identity;
 pub(super) mod rpc_errors;
 pub(super) mod stream;
 pub(super) mod unary;

@@ -71,7 +71,7 @@ commands! {
         "lock" Lock(lock::LockArgs);
         /// Campaign in an election, or follow its leader
         "elect" Elect(elect::ElectArgs);
-        /// Turn authentication on or off
+        /// Set up authentication
         "auth" Auth(auth::Auth);
         /// Manage users and their roles
         "user" User(user::User);

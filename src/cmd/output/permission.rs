@@ -223,3 +223,15 @@ impl Show for AuthUserListResponse {
         Ok(self.encode_to_vec())
     }
 }
+
+/// Names the keys of a permission, such as `prefix /app/`.
+pub(crate) fn describe_keys(grant: &Permission, escape: fn(&[u8]) -> String) -> String {
+    let key = escape(&grant.key);
+    match (&grant.key[..], KeyRange::new(&grant.key, &grant.range_end).end) {
+        (_, End::One) => format!("key {key}"),
+        ([] | [0], End::Open) => "all keys".to_owned(),
+        (_, End::Open) => format!("from {key}"),
+        (start, End::Before(end)) if prefix_end(start) == end => format!("prefix {key}"),
+        (_, End::Before(end)) => format!("range [{key}, {})", escape(end)),
+    }
+}

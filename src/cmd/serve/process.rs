@@ -21,7 +21,7 @@ use super::settings::Settings;
 use super::signals::{self, Event};
 use super::volumes::Volumes;
 use super::{child, data_dir, sockets};
-use crate::cmd::{Mode, Progress};
+use crate::cmd::{Mode, Progress, config};
 use crate::input::Input;
 use crate::server::{
     self, Address, Data, GRACE, Launch, Listen, ListenerKind, Node, RequestSink, Running, Socket,
@@ -181,7 +181,8 @@ fn log_start(settings: &Settings) {
 /// Applies `--seed` and `--auto-auth`. Returns root's password, if it is known.
 fn seed(settings: &Settings, mode: Mode) -> Result<Option<String>, Error> {
     let file = settings.seed.as_deref();
-    let Some(seed) = server::read_seed(file, settings.auto_auth).map_err(Error::Seed)? else {
+    let seed = server::read_seed(file, settings.auto_auth, Some(config::variable));
+    let Some(seed) = seed.map_err(Error::Seed)? else {
         return Ok(None);
     };
     let _progress = Progress::start(mode, "loading the seed");

@@ -204,6 +204,11 @@ impl Node {
             .map_err(|_| self.error(format!("{subject} is not UTF-8")))
     }
 
+    pub(super) fn boolean(&self, subject: &str) -> Result<bool, Error> {
+        let text = self.text(subject)?.to_lowercase();
+        text.parse().map_err(|_| self.error(format!("{subject} must be true or false")))
+    }
+
     /// Returns the items of a list. A single value counts as a list of one.
     pub(super) fn items(&self) -> &[Self] {
         match &self.value {

@@ -1,4 +1,5 @@
 //! Key files: YAML, JSON, an export or the output of `get`. `ekd --seed` and `ekctl import` load them.
+//! `auth apply` reads their users and roles, and `auth export` writes those.
 //!
 //! `docs/formats/seed.md` specifies the format.
 
@@ -8,11 +9,16 @@ mod error;
 mod form;
 mod json;
 mod key_file;
+mod password;
 mod reader;
 mod source;
+mod stored;
+mod writer;
 
 pub(crate) use accounts::{Role, User};
 pub(crate) use error::Error;
 pub(crate) use json::check_json;
 pub(crate) use key_file::{KeyFile, Verify};
+pub(crate) use password::{Environment, Password, PasswordReader};
 pub(crate) use reader::Seed;
+pub(crate) use stored::{Accounts, Range, access_by_range};

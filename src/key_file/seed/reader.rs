@@ -22,6 +22,8 @@ pub(crate) struct Seed {
     pub(crate) users: Vec<User>,
     /// Whether to enable authentication.
     pub(crate) auth: bool,
+    /// The line of the `auth` field, if the file has one.
+    pub(crate) auth_line: Option<usize>,
     /// The syntax error of a file that starts like JSON and was read as YAML.
     pub(crate) warning: Option<Error>,
 }
@@ -33,14 +35,23 @@ impl Seed {
     /// with the seed file of an earlier release.
     pub(crate) fn parse(text: &str) -> Result<Self, Error> {
         let file = KeyFile::read_with(&mut text.as_bytes(), None, Verify::IfHeader, true);
-        file.and_then(Self::from_file).map_err(|error| match error {
+        let seed = file.and_then(Self::from_file).map_err(|error| match error {
             ReadError::Empty => Error::new(None, "the file is empty; write {} for no keys"),
             ReadError::Invalid { line, reason } => Error::new(usize::try_from(line).ok(), reason),
             ReadError::Count { .. } | ReadError::Checksum { .. } | ReadError::AfterEnd { .. } => {
                 Error::new(None, format!("{error}; if you edited it, remove its header line"))
             }
             _ => Error::new(None, error),
-        })
+        })?;
+        match seed.roles.iter().find_map(|role| role.invalid_ranges.first()) {
+            Some((_, error)) => Err(error.clone()),
+            None => Ok(seed),
+        }
+    }
+
+    /// Returns the value of the `auth` field, if the file has one.
+    pub(crate) fn explicit_auth(&self) -> Option<bool> {
+        self.auth_line.map(|_| self.auth)
     }
 
     fn from_file(file: KeyFile) -> Result<Self, ReadError> {
@@ -88,12 +99,13 @@ impl Seed {
         for entry in entries(roles, "roles")? {
             seed.roles.push(accounts::role(&entry)?);
         }
+        let defined = seed.roles.iter().map(|role| role.name.as_str()).collect();
         for entry in entries(users, "users")? {
-            seed.users.push(accounts::user(&entry, &seed.roles)?);
+            seed.users.push(accounts::user(&entry, &defined)?);
         }
+        seed.auth_line = auth.as_ref().map(|node| node.line);
         seed.auth = match auth {
-            Some(node) => (node.text("auth")?.to_lowercase().parse())
-                .map_err(|_| node.error("auth must be true or false"))?,
+            Some(node) => node.boolean("auth")?,
             None => !seed.users.is_empty(),
         };
         Ok(seed)

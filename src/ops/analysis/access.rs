@@ -1,10 +1,9 @@
 //! Finds out which keys a user may read.
 
 use crate::analysis::Selector;
-use crate::client::{Client, Identity, prefix_end};
+use crate::client::{Client, prefix_end};
 use crate::pb::authpb::permission::Type;
 use crate::pb::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest};
-use crate::tls::{common_name, read_certificates};
 
 /// Fails unless the cluster responds and the user may read all selected keys.
 ///
@@ -32,12 +31,7 @@ pub(crate) async fn check_access(
 ///
 /// Returns `None` if the selector would be empty, or if the roles cannot be fetched.
 pub(crate) async fn readable_keys(client: &Client) -> Option<(Selector, u64)> {
-    let config = client.config();
-    let name = match &config.identity {
-        Identity::Password { user, .. } => user.clone(),
-        Identity::None => common_name(read_certificates(config.tls.cert.as_ref()?).ok()?.first()?)?,
-        Identity::Token(_) => return None,
-    };
+    let name = client.user_name()?;
     let mut prefixes = Vec::new();
     let mut keys = Vec::new();
     let mut others = 0;

@@ -13,7 +13,7 @@ use futures_util::future::try_join_all;
 use super::create::DIR_MODE;
 use super::start::start_with_auth;
 use crate::disk::{self, AtomicFile, Storage, parent_of};
-use crate::key_file::seed::{self, Role, Seed, User};
+use crate::key_file::seed::{self, Password, Role, Seed, User};
 use crate::pb::authpb::UserAddOptions;
 use crate::pb::etcdserverpb as pb;
 use crate::release::WRITABLE;
@@ -90,7 +90,7 @@ pub(crate) fn create_seeded(
         storage.create_dir_all(parent_of(&password_file), DIR_MODE)?;
         AtomicFile::write(&password_file, password.as_bytes()).map_err(at(&password_file))?;
         let name = ROOT.to_owned();
-        let password = Some(password);
+        let password = Password::Text(password);
         seed.users.push(User { line: None, name, password, roles: Vec::new() });
     }
     add_root_role(&mut seed);
@@ -133,7 +133,7 @@ fn has_store(member: &Path) -> bool {
 }
 
 fn root_password(seed: &Seed) -> Option<String> {
-    seed.users.iter().find(|user| user.name == ROOT)?.password.clone()
+    seed.users.iter().find(|user| user.name == ROOT)?.password.text().map(str::to_owned)
 }
 
 /// Grants the root role to the root user, and defines the role if any user has it.
@@ -143,7 +143,7 @@ fn add_root_role(seed: &mut Seed) {
         root.roles.push(ROOT.to_owned());
     }
     if seed.users.iter().any(has_role) && !seed.roles.iter().any(|role| role.name == ROOT) {
-        seed.roles.push(Role { line: None, name: ROOT.to_owned(), permissions: Vec::new() });
+        seed.roles.push(Role { name: ROOT.to_owned(), ..Role::default() });
     }
 }
 
@@ -224,9 +224,9 @@ async fn add_role(node: &Node, Role { name, permissions, .. }: &Role) -> Result<
 }
 
 async fn add_user(node: &Node, user: &User) -> Result<(), Refused> {
-    let options = Some(UserAddOptions { no_password: user.password.is_none() });
+    let options = Some(UserAddOptions { no_password: user.password.text().is_none() });
     let mut add = pb::AuthUserAddRequest { name: user.name.clone(), options, ..Default::default() };
-    if let Some(password) = &user.password {
+    if let Some(password) = user.password.text() {
         add.hashed_password = node.auth().passwords.hash(password).await?;
     }
     change(node, AuthChange::UserAdd(add)).await?;

@@ -5,13 +5,19 @@ use std::io::Read as _;
 use std::path::Path;
 
 use crate::input::{decode_text, decompress};
-use crate::key_file::seed::{Error, Seed};
+use crate::key_file::seed::{Environment, Error, Password, PasswordReader, Seed};
 
 const MAX_BYTES: u64 = 1 << 30;
 
 /// Returns the seed for a new store, or `None` if there is no `file` and `enable_auth` is false.
-pub(crate) fn read_seed(file: Option<&Path>, enable_auth: bool) -> Result<Option<Seed>, String> {
-    let read = |file| read_file(file).map_err(|error| error.in_file(file));
+///
+/// Every password of the result is in memory. `environment` serves `password-env`.
+pub(crate) fn read_seed(
+    file: Option<&Path>,
+    enable_auth: bool,
+    environment: Option<Environment>,
+) -> Result<Option<Seed>, String> {
+    let read = |file| read_file(file, environment).map_err(|error| error.in_file(file));
     let mut seed = file.map(read).transpose()?;
     if enable_auth {
         seed.get_or_insert_default().auth = true;
@@ -19,7 +25,7 @@ pub(crate) fn read_seed(file: Option<&Path>, enable_auth: bool) -> Result<Option
     Ok(seed)
 }
 
-fn read_file(path: &Path) -> Result<Seed, Error> {
+fn read_file(path: &Path, environment: Option<Environment>) -> Result<Seed, Error> {
     let mut bytes = Vec::new();
     File::open(path)
         .and_then(|file| decompress(file)?.take(MAX_BYTES + 1).read_to_end(&mut bytes))
@@ -35,7 +41,11 @@ fn read_file(path: &Path) -> Result<Seed, Error> {
         return Err(Error::new(line, reason));
     };
     drop(bytes);
-    let seed = Seed::parse(&text)?;
+    let mut seed = Seed::parse(&text)?;
+    let passwords = PasswordReader::new(path, environment);
+    for user in &mut seed.users {
+        user.password = passwords.read(user)?.map_or(Password::Disabled, Password::Text);
+    }
     if let Some(warning) = &seed.warning {
         tracing::warn!(error = warning.in_file(path), "reading the seed as YAML");
     }

@@ -111,7 +111,8 @@ impl Builder {
 
     /// Loads keys, users and roles from YAML, JSON or an export, as `ekd --seed` does.
     ///
-    /// A data directory that already has a store is left as it is.
+    /// A data directory that already has a store is left as it is. The library does not read the
+    /// environment, so `password-env` is an error.
     pub fn seed(self, path: impl Into<PathBuf>) -> Self {
         Self { seed: Some(path.into()), ..self }
     }
@@ -214,7 +215,7 @@ impl Builder {
         if (self.seed.is_some() || self.auto_auth) && matches!(self.data, Source::Backup(_)) {
             return Err(Error::Conflict("seed and auto_auth require a new store; remove backup"));
         }
-        server::read_seed(self.seed.as_deref(), self.auto_auth).map_err(Error::Seed)
+        server::read_seed(self.seed.as_deref(), self.auto_auth, None).map_err(Error::Seed)
     }
 
     fn data(&self, options: Options, auth: AuthOptions) -> Result<(Data, Option<Input>), Error> {

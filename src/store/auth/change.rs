@@ -20,7 +20,7 @@ use crate::schema::{Bucket, keys};
 use crate::store::{KeyRange, Writer};
 
 /// User and role names are database keys, so bbolt's maximum key size applies.
-const MAX_NAME_BYTES: usize = 32_768;
+pub(crate) const MAX_NAME_BYTES: usize = 32_768;
 
 /// Declares [`AuthChange`] and the field of [`InternalRaftRequest`] that carries each variant.
 macro_rules! auth_changes {

@@ -15,7 +15,7 @@ mod password;
 mod permission_check;
 mod state;
 
-pub(crate) use change::AuthChange;
+pub(crate) use change::{AuthChange, MAX_NAME_BYTES};
 pub(crate) use error::AuthError;
 pub(crate) use key_set::KeySet;
 pub(crate) use logged::{Ambiguity, Verdict, is_from_ekd, mark_request_id};

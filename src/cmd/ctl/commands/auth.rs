@@ -1,11 +1,18 @@
-//! `auth`: turns authentication on and off.
+//! `auth`: turns authentication on and off, and keeps users and roles in a file.
+
+mod apply;
+mod report;
 
 use std::ffi::OsString;
 use std::io::Write;
 
 use crate::client;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::compat::cobra::NATIVE_ONLY;
+use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::output::{Format, ShowError};
 use crate::cmd::{Error, formats};
+use crate::key_file::seed::Accounts;
+use crate::ops::auth::read_accounts;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{AuthRoleAddRequest, AuthStatusResponse, AuthUserGrantRoleRequest};
 
@@ -30,6 +37,29 @@ pub enum AuthCommand {
     #[command(override_usage = "disable")]
     #[command(after_long_help = "  ekctl auth disable --user root")]
     Disable(AuthArgs),
+    /// Print all users, roles and permissions as YAML, without passwords
+    #[command(
+        override_usage = "export",
+        next_help_heading = NATIVE_ONLY,
+        after_long_help = "  ekctl auth export > access.yaml",
+        arg = formats::of(&["simple", "yaml"])
+    )]
+    Export(AuthArgs),
+    /// Make users and roles match a file
+    #[command(
+        override_usage = "apply [options] <file>",
+        next_help_heading = NATIVE_ONLY,
+        after_help = "The file is YAML or JSON with the sections that `ekctl auth export` prints, \
+                      or - for stdin. A new user needs password-file, password-env, password or \
+                      `no-password: true`. Authentication is turned on only for `auth: true`, and \
+                      is never turned off. To finish an interrupted run, repeat it.\n\n\
+                      Exit codes: 3 if the file is invalid or unsafe to apply. With --exit-code, \
+                      1 if the cluster differs, and 2 if the comparison failed.",
+        after_long_help = "  ekctl auth apply access.yaml\n  \
+                           ekctl auth apply access.yaml --prune --dry-run --exit-code",
+        arg = formats::report()
+    )]
+    Apply(apply::ApplyArgs),
 }
 
 #[derive(Debug, clap::Args)]
@@ -43,6 +73,8 @@ pub(crate) fn run(command: &AuthCommand, context: &mut Context) -> Result<(), Er
         AuthCommand::Status(args) => status(args, context),
         AuthCommand::Enable(args) => enable(args, context),
         AuthCommand::Disable(args) => disable(args, context),
+        AuthCommand::Export(args) => export(args, context),
+        AuthCommand::Apply(args) => apply::run(args, context),
     }
 }
 
@@ -98,4 +130,23 @@ fn disable(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
     let client = session.client_with_deadline(context.deadline());
     session.block_on(session.call("Auth/AuthDisable", client.auth_disable()))?;
     Ok(context.out.write_all(b"Authentication Disabled\n")?)
+}
+
+fn export(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
+    no_args(args, "export")?;
+    let session = context.connect()?;
+    match session.output.format {
+        Format::Simple | Format::Yaml => Ok(read_cluster(&session)?.write_seed(&mut context.out)?),
+        other => Err(ShowError::Unsupported(other).into()),
+    }
+}
+
+fn read_cluster(session: &Session) -> Result<Accounts, Error> {
+    let client = session.client_with_timeout();
+    session.block_on(session.call("Auth/UserList", read_accounts(&client))).map_err(|error| {
+        if error.is(errors::PERMISSION_DENIED) {
+            return error.without_hints().hint("only a user with the root role can list users");
+        }
+        error
+    })
 }

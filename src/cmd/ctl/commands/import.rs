@@ -114,7 +114,7 @@ fn read(args: &ImportArgs, path: Option<&OsStr>, session: &Session) -> Result<Ke
         write_stderr_line(Diagnostic::warning(format_args!("{} {reason}", name(path))).hint(hint));
     }
     if file.has_accounts() {
-        let hint = "remove those sections, or load the file with `ekd --seed`";
+        let hint = "remove those sections, and load them with `ekctl auth apply`";
         return Err(rejected(path, "import does not set up users, roles or auth", hint));
     }
     Ok(file)
@@ -231,7 +231,8 @@ fn name(path: Option<&OsStr>) -> String {
     path.map_or("stdin".into(), |path| escape(path.as_encoded_bytes()))
 }
 
-fn open(path: Option<&OsStr>, verify: Verify) -> Result<KeyFile, ReadError> {
+/// Reads a key file, or stdin if there is no `path`.
+pub(super) fn open(path: Option<&OsStr>, verify: Verify) -> Result<KeyFile, ReadError> {
     let input: Box<dyn Read> = match path.map(File::open).transpose()? {
         Some(file) if KeyFile::starts_with_json(&file) => return KeyFile::open(file, verify),
         Some(file) => Box::new(file),

@@ -8,7 +8,7 @@ use super::args::RunArgs;
 use crate::backup::split_location;
 use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::error::Error;
-use crate::cmd::{Mode, Progress};
+use crate::cmd::{Mode, Progress, config};
 use crate::local_cluster::{self, Directory, Etcd, flags};
 use crate::maintain::AtomicFile;
 use crate::server::auth::AuthOptions;
@@ -87,7 +87,8 @@ pub(super) fn seed(
 ) -> Result<Option<String>, Error> {
     let file = args.values.path("seed");
     let auto_auth = args.values.boolean("auto-auth");
-    let seed = server::read_seed(file.as_deref(), auto_auth).map_err(Error::Seed)?;
+    let seed = server::read_seed(file.as_deref(), auto_auth, Some(config::variable))
+        .map_err(Error::Seed)?;
     let password = match seed {
         _ if !directory.is_new() => {
             server::existing_root_password(directory.root(), &seed.unwrap_or_default())

@@ -1,4 +1,4 @@
-//! `ekutl auth`: lists users and roles, and resets the root password, without a server.
+//! `ekutl auth`: lists and exports users and roles, and resets the root password, without a server.
 
 use std::io::{self, IsTerminal, Write};
 use std::path::{Path, PathBuf};
@@ -10,15 +10,15 @@ use serde_json::json;
 use super::common::{self, SourceArgs};
 use super::salvage::Written;
 use super::{Context, Error, Exit};
-use crate::client::prefix_end;
 use crate::cmd::compat::cobra;
+use crate::cmd::output::permission::describe_keys;
 use crate::cmd::output::{Format, OutputOptions, Show, stderr, table};
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Progress, formats, password};
+use crate::key_file::seed::Accounts;
 use crate::pb::authpb::Permission;
 use crate::recovery::auth::{self, AuthListing};
 use crate::store::auth::ROOT;
-use crate::store::{End, KeyRange};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct AuthArgs {
@@ -41,6 +41,19 @@ enum Command {
         arg = formats::json_report()
     )]
     Show(SourceArgs),
+    /// Print all users, roles and permissions as YAML, without passwords
+    ///
+    /// "ekctl auth apply" reads the result. Includes changes that are only in the WAL.
+    #[command(
+        override_usage = "export [options] <data-dir|file>",
+        next_help_heading = cobra::NATIVE_ONLY,
+        after_help = "Exit codes: 0 on success, 1 if damage makes the list incomplete, 2 if the \
+             input cannot be read.",
+        after_long_help = "  ekutl auth export backup.db > access.yaml",
+        arg = reader_timeout(),
+        arg = formats::of(&["simple", "yaml"])
+    )]
+    Export(SourceArgs),
     /// Write a snapshot in which root has a new password
     ///
     /// Asks for the password, or reads it from the first line of stdin. The input is not changed:
@@ -69,18 +82,38 @@ struct ResetRootArgs {
 pub(super) fn run(args: &AuthArgs, context: &mut Context) -> Result<Exit, Error> {
     match &args.command {
         Command::Show(source) => show(source, context),
+        Command::Export(source) => export(source, context),
         Command::ResetRoot(args) => reset_root(args, context),
     }
 }
 
 fn show(source: &SourceArgs, context: &mut Context) -> Result<Exit, Error> {
     let output = common::output::<AuthListing>(context)?;
+    list(source, context, |listing, context| context.show(&output, &listing))
+}
+
+fn export(source: &SourceArgs, context: &mut Context) -> Result<Exit, Error> {
+    if !matches!(context.write_out.as_str(), "simple" | "yaml") {
+        return Err(Error::unknown_format());
+    }
+    list(source, context, |listing, context| {
+        Ok(Accounts::from(listing).write_seed(&mut context.out)?)
+    })
+}
+
+/// Reads and prints the users and roles, and warns if they may be incomplete.
+fn list(
+    source: &SourceArgs,
+    context: &mut Context,
+    print: impl FnOnce(AuthListing, &mut Context) -> Result<(), Error>,
+) -> Result<Exit, Error> {
     let path = source.unpack(context)?;
     let progress = Progress::start(context.mode, "reading");
     let listing = auth::list(source.input(&path, context)).map_err(common::failure)?;
     drop(progress);
-    context.show(&output, &listing)?;
-    if listing.partial {
+    let is_partial = listing.partial;
+    print(listing, context)?;
+    if is_partial {
         context.warn("the input is damaged, so this list may be incomplete; run `ekutl doctor`");
         return Ok(Exit::Error);
     }
@@ -137,6 +170,7 @@ impl Show for AuthListing {
             vec![user.name.clone(), password.to_owned(), user.roles.join(", ")]
         });
         table::list(out, &["user", "password", "roles"], &users.collect::<Vec<_>>())?;
+        let escape = |key: &[u8]| key.escape_ascii().to_string();
         let mut rows = Vec::new();
         for role in &self.roles {
             let name = String::from_utf8_lossy(&role.name);
@@ -149,9 +183,9 @@ impl Show for AuthListing {
                 rows.push(row("none", ""));
             }
             rows.extend(
-                role.key_permission
-                    .iter()
-                    .map(|grant| row(grant.perm_type().as_str_name(), &describe_keys(grant))),
+                role.key_permission.iter().map(|grant| {
+                    row(grant.perm_type().as_str_name(), &describe_keys(grant, escape))
+                }),
             );
         }
         table::list(out, &["role", "access", "keys"], &rows)
@@ -177,16 +211,5 @@ impl Show for AuthListing {
             "roles": roles.collect::<Vec<_>>(),
         });
         Ok(serde_json::to_writer(out, &listing)?)
-    }
-}
-
-fn describe_keys(grant: &Permission) -> String {
-    let key = grant.key.escape_ascii();
-    match (&grant.key[..], KeyRange::new(&grant.key, &grant.range_end).end) {
-        (_, End::One) => format!("key {key}"),
-        ([] | [0], End::Open) => "all keys".to_owned(),
-        (_, End::Open) => format!("from {key}"),
-        (start, End::Before(end)) if prefix_end(start) == end => format!("prefix {key}"),
-        (_, End::Before(end)) => format!("range [{key}, {})", end.escape_ascii()),
     }
 }

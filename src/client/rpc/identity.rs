@@ -1,0 +1,46 @@
+//! Finds the user behind a client's credentials, and checks other users' passwords.
+
+use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
+
+use crate::client::layers::call::TokenChoice;
+use crate::client::state::login::Token;
+use crate::client::{Client, Error, Identity};
+use crate::pb::errors;
+use crate::pb::etcdserverpb::AuthenticateRequest;
+use crate::tls::{common_name, read_certificates};
+
+impl Client {
+    /// Returns the user that the credentials name. A simple token names none.
+    pub(crate) fn user_name(&self) -> Option<String> {
+        match &self.config().identity {
+            Identity::Password { user, .. } if self.core.login.can_log_in() => Some(user.clone()),
+            Identity::Token(token) => jwt_user(token),
+            Identity::Password { .. } | Identity::None => self.certificate_name(),
+        }
+    }
+
+    /// Returns the common name in the file of the client certificate.
+    pub(crate) fn certificate_name(&self) -> Option<String> {
+        common_name(read_certificates(self.config().tls.cert.as_ref()?).ok()?.first()?)
+    }
+
+    /// Tries a login. The client keeps its own token.
+    pub(crate) async fn is_password_valid(
+        &self,
+        user: &str,
+        password: &str,
+    ) -> Result<bool, Error> {
+        let request = AuthenticateRequest { name: user.into(), password: password.into() };
+        match self.core.unary(&self.options, request, TokenChoice::Fixed(Token::default())).await {
+            Err(error) if error.is(errors::AUTH_FAILED) => Ok(false),
+            result => result.map(|_| true),
+        }
+    }
+}
+
+/// Reads the `username` claim. Only the server verifies the signature.
+fn jwt_user(token: &str) -> Option<String> {
+    let payload = BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(1)?).ok()?;
+    let claims: serde_json::Value = serde_json::from_slice(&payload).ok()?;
+    Some(claims.get("username")?.as_str()?.to_owned())
+}

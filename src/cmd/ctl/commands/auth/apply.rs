@@ -1,0 +1,224 @@
+//! `auth apply`: makes users and roles match a file.
+
+use std::ffi::{OsStr, OsString};
+use std::io::{self, IsTerminal};
+use std::path::Path;
+
+use super::read_cluster;
+use super::report::{Report, describe};
+use crate::cmd::analysis::{SummaryFormat, count};
+use crate::cmd::ctl::args::Stop;
+use crate::cmd::ctl::commands::import;
+use crate::cmd::ctl::confirm::{can_ask, cluster_name, confirm};
+use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::output::{warn, write_stderr_line};
+use crate::cmd::{Error, Exit, Progress, config};
+use crate::diagnostic::Diagnostic;
+use crate::key_file::export::ReadError;
+use crate::key_file::seed::{self, Accounts, KeyFile, PasswordReader, Seed, Verify};
+use crate::ops::auth::{Change, Options, PasswordError, Passwords, plan};
+use crate::store::auth::ROOT;
+
+#[derive(Debug, clap::Args)]
+pub struct ApplyArgs {
+    /// List the changes, and apply none
+    #[arg(long)]
+    dry_run: bool,
+    /// Exit with 1 if there are changes (needs --dry-run)
+    #[arg(long)]
+    exit_code: bool,
+    /// Delete the users and roles that the file omits, except root
+    #[arg(long)]
+    prune: bool,
+    /// Also set the passwords of users that exist
+    #[arg(long)]
+    update_passwords: bool,
+    /// Skip the confirmation prompt
+    #[arg(long, short = 'y')]
+    yes: bool,
+    #[arg(hide = true)]
+    args: Vec<OsString>,
+}
+
+pub(super) fn run(args: &ApplyArgs, context: &mut Context) -> Result<(), Error> {
+    let [path] = &args.args[..] else {
+        return Err(Error::usage("auth apply takes one file, or - for stdin"));
+    };
+    if args.exit_code && !args.dry_run {
+        return Err(Error::usage("--exit-code needs --dry-run"));
+    }
+    match apply(args, (path != "-").then_some(path), context) {
+        Ok(1..) if args.exit_code => Err(Error::reported(Exit::Error)),
+        // As in `diff`, a failure must not look like a difference.
+        Err(error) if args.exit_code => Err(error.with_exit(Exit::CannotTell)),
+        result => result.map(drop),
+    }
+}
+
+/// Returns the number of changes. `path` is `None` for stdin.
+fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Result<usize, Error> {
+    let session = context.connect()?;
+    let format = session.output.format;
+    SummaryFormat::of(format)?;
+    let name = path.map_or(Path::new("stdin"), Path::new);
+    let file = read_file(path).map_err(|error| rejected(name, &error))?;
+    let cluster = read_cluster(&session)?;
+    let passwords = read_passwords(args, name, &file, &cluster, &session)?;
+    let caller = session.client.user_name();
+    let certificate = session.client.certificate_name();
+    let options = Options {
+        prune: args.prune,
+        caller: caller.as_deref(),
+        certificate: certificate.as_deref(),
+        passwords: &passwords,
+    };
+    let changes = plan(&file, &cluster, &options).map_err(|error| rejected(name, &error))?;
+    note_ignored_input(&file);
+    note_auth_state(&file, &cluster, &changes);
+
+    let mut report =
+        Report { changes: &changes, dry_run: args.dry_run, complete: true, is_listed: false };
+    let mut result = Ok(());
+    if let Some(first) = changes.first().filter(|_| !args.dry_run) {
+        session.client.check_writable(first.method()).map_err(|error| session.advise(&error))?;
+        if !args.yes && can_ask(path.is_none()) {
+            ask(name, &changes, &session)?;
+            report.is_listed = io::stdout().is_terminal();
+        }
+        let mut applied = 0;
+        result = send(&changes, &passwords, &session, &mut applied)
+            .map_err(|error| unfinished(error, &changes, applied));
+        report.changes = &changes[..applied];
+        report.complete = result.is_ok();
+    }
+    // The report follows the last call, so that a closed pipe cannot stop a plan halfway.
+    let written = report.write(format, &mut context.out);
+    result.and(written).map(|()| changes.len())
+}
+
+fn read_file(path: Option<&OsStr>) -> Result<Seed, seed::Error> {
+    let file = import::open(path, Verify::Never).map_err(|error| match error {
+        ReadError::Empty => seed::Error::new(None, "the file is empty"),
+        ReadError::Invalid { line, reason } => seed::Error::new(usize::try_from(line).ok(), reason),
+        error => seed::Error::new(None, error),
+    })?;
+    let has_only_keys = file.key_count() > 0 && !file.has_accounts();
+    match file {
+        KeyFile::Document(seed) if !has_only_keys => Ok(seed),
+        _ => {
+            let reason = "the file has no users or roles; to load keys, use `ekctl import`";
+            Err(seed::Error::new(None, reason))
+        }
+    }
+}
+
+fn read_passwords<'a>(
+    args: &ApplyArgs,
+    name: &Path,
+    file: &'a Seed,
+    cluster: &Accounts,
+    session: &Session,
+) -> Result<Passwords<'a>, Error> {
+    let reader = PasswordReader::new(name, Some(config::variable));
+    let mut passwords = Passwords::default();
+    // A missing user is drift whatever its password is, so that check needs no secrets.
+    if !args.exit_code {
+        passwords.add_new(file, cluster, &reader).map_err(|error| rejected(name, &error))?;
+    }
+    if args.update_passwords {
+        let _progress = Progress::start(session.mode, "checking passwords");
+        let client = session.client_with_timeout();
+        let checked = session.block_on(passwords.add_changed(file, cluster, &reader, &client));
+        checked.map_err(|error| match error {
+            PasswordError::File(error) => rejected(name, &error),
+            PasswordError::Rpc(error) => session.advise(&error),
+        })?;
+    }
+    Ok(passwords)
+}
+
+fn rejected(name: &Path, error: &seed::Error) -> Error {
+    Error::with(
+        Exit::InvalidInput,
+        Diagnostic::new(error.in_file(name)).note("nothing was changed"),
+    )
+}
+
+fn note_ignored_input(file: &Seed) {
+    if !file.keys.is_empty() {
+        write_stderr_line(
+            "note: ignored the keys section; `ekctl import` loads keys from a file of their own",
+        );
+    }
+    if file.roles.iter().any(|role| role.name == ROOT && !role.permissions.is_empty()) {
+        write_stderr_line("note: ignored the permissions of role root, which permits everything");
+    }
+}
+
+fn note_auth_state(file: &Seed, cluster: &Accounts, changes: &[Change<'_>]) {
+    if cluster.auth_enabled {
+        if file.explicit_auth() == Some(false) {
+            write_stderr_line(
+                Diagnostic::warning("authentication stays on, although the file has `auth: false`")
+                    .hint("to turn it off, run `ekctl auth disable`"),
+            );
+        }
+        return;
+    }
+    if changes.iter().any(|change| matches!(change, Change::SetPassword { .. })) {
+        write_stderr_line(
+            "note: passwords cannot be checked while authentication is off, and etcd ignores a \
+             password for a user who was created without one",
+        );
+    }
+    if !changes.contains(&Change::EnableAuth) {
+        write_stderr_line("note: authentication stays off; to turn it on, set `auth: true`");
+    } else if cluster.users.contains_key(ROOT)
+        && !changes.contains(&Change::SetPassword { user: ROOT })
+    {
+        warn("root already exists, and logs in with the password that it has now");
+    }
+}
+
+fn ask(name: &Path, changes: &[Change<'_>], session: &Session) -> Result<(), Error> {
+    let list = changes.iter().map(describe).collect::<Vec<_>>().join("\n  ");
+    let total = count(changes.len() as u64, "change");
+    let cluster = cluster_name(session);
+    if confirm(&format!("Apply {} on {cluster}:\n  {list}\n{total}. Continue?", name.display()))? {
+        return Ok(());
+    }
+    Err(Error::with(Exit::Interrupted, "nothing was changed"))
+}
+
+/// Makes the calls in order, until one fails or a signal arrives. `applied` counts the successes.
+fn send(
+    changes: &[Change<'_>],
+    passwords: &Passwords<'_>,
+    session: &Session,
+    applied: &mut usize,
+) -> Result<(), Error> {
+    let client = session.client_with_timeout();
+    let progress = Progress::start(session.mode, "applying");
+    session.block_on(async {
+        let mut stop = Stop::listen()?;
+        for change in changes {
+            let method = format!("Auth/{}", change.method());
+            tokio::select! {
+                biased;
+                () = stop.wanted() => return Err(Error::with(Exit::Status(130), "interrupted")),
+                sent = session.call(&method, change.send(&client, passwords)) => sent?,
+            }
+            *applied += 1;
+            progress.update(*applied as u64, changes.len() as u64);
+        }
+        Ok(())
+    })
+}
+
+/// Adds to an error how far the plan got, and how to finish it.
+fn unfinished(error: Error, changes: &[Change<'_>], applied: usize) -> Error {
+    let total = count(changes.len() as u64, "change");
+    let next = describe(&changes[applied]);
+    let note = format!("applied {applied} of {total}; the next one is not confirmed: {next}");
+    error.map_diagnostic(|it| it.note(note)).hint("to finish, run the command again")
+}

@@ -1,0 +1,118 @@
+//! Prints the changes of `auth apply`.
+
+use std::io::{self, Write};
+
+use serde_json::{Value, json};
+
+use crate::analysis::json::member;
+use crate::cmd::Error;
+use crate::cmd::analysis::{SummaryFormat, count, escape};
+use crate::cmd::output::Format;
+use crate::cmd::output::permission::describe_keys;
+use crate::ops::auth::Change;
+use crate::pb::authpb::Permission;
+
+pub(super) struct Report<'a> {
+    /// The changes that were applied, or that a dry run found.
+    pub(super) changes: &'a [Change<'a>],
+    pub(super) dry_run: bool,
+    /// No change of the plan is missing from `changes`.
+    pub(super) complete: bool,
+    /// A prompt has just listed the changes on the same screen.
+    pub(super) is_listed: bool,
+}
+
+impl Report<'_> {
+    pub(super) fn write(&self, format: Format, out: &mut dyn Write) -> Result<(), Error> {
+        let changes: Vec<_> = self.changes.iter().map(to_json).collect();
+        if format == Format::Ndjson {
+            changes.iter().try_for_each(|change| writeln!(out, "{change}"))?;
+        } else {
+            let report =
+                json!({"dry_run": self.dry_run, "complete": self.complete, "changes": changes});
+            SummaryFormat::of(format)?.write(&report, out, |_, out| self.write_text(out))?;
+        }
+        Ok(out.flush()?)
+    }
+
+    fn write_text(&self, out: &mut dyn Write) -> io::Result<()> {
+        if !self.is_listed {
+            self.changes.iter().try_for_each(|change| writeln!(out, "{}", describe(change)))?;
+        }
+        match self.changes.len() as u64 {
+            _ if !self.complete => Ok(()),
+            0 => writeln!(out, "No changes"),
+            total if self.dry_run => writeln!(out, "Dry run: {}", count(total, "change")),
+            total => writeln!(out, "Applied {}", count(total, "change")),
+        }
+    }
+}
+
+/// Formats a change as one line, with the markers of `import`.
+pub(super) fn describe(change: &Change<'_>) -> String {
+    let name = |name: &str| escape(name.as_bytes());
+    let of_role = |marker, role: &str, permission: &Permission, temporary| {
+        let keys = describe_keys(permission, escape);
+        let suffix = if temporary { " (temporary)" } else { "" };
+        format!("{marker} role {}: {} {keys}{suffix}", name(role), access(permission))
+    };
+    match change {
+        Change::AddRole { role } => format!("+ role {}", name(role)),
+        Change::DeleteRole { role } => format!("- role {}", name(role)),
+        Change::GrantPermission { role, permission, temporary } => {
+            of_role('+', role, permission, *temporary)
+        }
+        Change::UpdatePermission { role, permission } => of_role('~', role, permission, false),
+        Change::RevokePermission { role, permission, temporary } => {
+            of_role('-', role, permission, *temporary)
+        }
+        Change::AddUser { user } => format!("+ user {}", name(user)),
+        Change::DeleteUser { user } => format!("- user {}", name(user)),
+        Change::SetPassword { user } => format!("~ user {}: password", name(user)),
+        Change::GrantRole { user, role } => format!("+ user {}: role {}", name(user), name(role)),
+        Change::RevokeRole { user, role } => format!("- user {}: role {}", name(user), name(role)),
+        Change::EnableAuth => "~ auth: enabled".to_owned(),
+    }
+}
+
+fn to_json(change: &Change<'_>) -> Value {
+    let of_role = |change: &str, role: &str, permission: &Permission, temporary: bool| {
+        let (key_field, key) = member("key", &permission.key);
+        let (end_field, end) = member("range_end", &permission.range_end);
+        json!({
+            "change": change,
+            "role": role,
+            "access": access(permission),
+            key_field: key,
+            end_field: end,
+            "temporary": temporary,
+        })
+    };
+    match change {
+        Change::AddRole { role } => json!({"change": "add_role", "role": role}),
+        Change::DeleteRole { role } => json!({"change": "delete_role", "role": role}),
+        Change::GrantPermission { role, permission, temporary } => {
+            of_role("grant_permission", role, permission, *temporary)
+        }
+        Change::UpdatePermission { role, permission } => {
+            of_role("update_permission", role, permission, false)
+        }
+        Change::RevokePermission { role, permission, temporary } => {
+            of_role("revoke_permission", role, permission, *temporary)
+        }
+        Change::AddUser { user } => json!({"change": "add_user", "user": user}),
+        Change::DeleteUser { user } => json!({"change": "delete_user", "user": user}),
+        Change::SetPassword { user } => json!({"change": "set_password", "user": user}),
+        Change::GrantRole { user, role } => {
+            json!({"change": "grant_role", "user": user, "role": role})
+        }
+        Change::RevokeRole { user, role } => {
+            json!({"change": "revoke_role", "user": user, "role": role})
+        }
+        Change::EnableAuth => json!({"change": "enable_auth"}),
+    }
+}
+
+fn access(permission: &Permission) -> String {
+    permission.perm_type().as_str_name().to_lowercase()
+}

@@ -1,0 +1,16 @@
+//! Makes the users and roles of a cluster match a seed file.
+//!
+//! [`read_accounts`] reads the cluster, [`plan()`] compares it with the file, and [`Change::send`]
+//! makes one call. etcd has no transaction for these calls. Every prefix of a plan therefore keeps
+//! the access that both states allow, and leaves a state from which a new plan can finish.
+
+mod change;
+mod cluster;
+mod passwords;
+mod permissions;
+mod plan;
+
+pub(crate) use change::Change;
+pub(crate) use cluster::read_accounts;
+pub(crate) use passwords::{PasswordError, Passwords};
+pub(crate) use plan::{Options, plan};
