@@ -1,6 +1,7 @@
 //! The one integration-test binary; a module a subject.
 
 mod analysis;
+mod auth_file;
 mod backup;
 mod cli;
 mod client;

@@ -1,0 +1,7 @@
+//! Tests of `auth apply` and `auth export`.
+
+mod commands;
+mod convergence;
+mod harness;
+mod model;
+mod proxy;
