@@ -34,6 +34,7 @@ const ARGUMENTS: &[(&str, &str)] = &[
     ("elect", "e me"),
     ("diff", "$REPO/tests/fixtures/db/auth-3.7.1.db"),
     ("import", "<keys.yaml"),
+    ("auth apply", "- <<<{}"),
     ("cp", "a b"),
     ("mv", "a b"),
     ("revert", "k --rev 1"),
