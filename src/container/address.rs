@@ -1,7 +1,6 @@
 //! Where this machine reaches the port of a container, and how sure that is.
 
 use super::process::Process;
-use super::workload::{items, text};
 use super::{Container, Error};
 use crate::host::{is_loopback, is_wildcard};
 
@@ -22,11 +21,18 @@ pub(super) enum Basis {
     Guessed,
 }
 
-impl Container {
-    pub(super) fn network_mode(&self) -> &str {
-        text(&self.inspect["HostConfig"]["NetworkMode"]).unwrap_or_default()
-    }
+/// Where an engine runs, as seen from this machine.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Placement {
+    /// The engine uses this machine's network.
+    Local,
+    /// The engine's URL names this other host.
+    Remote(String),
+    /// The engine's socket is local, but it may lead into a virtual machine or a tunnel.
+    Unknown,
+}
 
+impl Container {
     /// Returns whether the engine is known to use this machine's network.
     pub(super) fn has_local_engine(&self) -> bool {
         Process::of(&self.inspect).is_some_and(|it| it.has_engine_in_our_network())
@@ -34,57 +40,86 @@ impl Container {
 
     /// Returns where this machine reaches a port that etcd has bound on the address `listener`.
     pub(super) fn address(&self, listener: &str, port: u16) -> Result<Address, Error> {
-        let unreachable = |reason: String, hint: &str| Error::Unreachable {
-            workload: format!("container {}", self.name),
-            reason,
-            hint: hint.to_owned(),
-        };
-        let mode = self.network_mode();
-        if let Some(owner) = mode.strip_prefix("container:") {
+        if let Some(owner) = self.inspect.network_owner() {
             return Self::inspect_one(&self.engine, owner)?.address(listener, port);
         }
-        if mode != "host" && is_loopback(listener) {
-            return Err(unreachable(
+        let placement = match self.remote_host()? {
+            Some(host) => Placement::Remote(host),
+            None if self.has_local_engine() => Placement::Local,
+            None => Placement::Unknown,
+        };
+        self.choose_address(listener, port, &placement)
+    }
+
+    /// Prefers a port of the engine's host, because only that host can reach a private address.
+    pub(super) fn choose_address(
+        &self,
+        listener: &str,
+        port: u16,
+        placement: &Placement,
+    ) -> Result<Address, Error> {
+        if !self.inspect.uses_host_network() && is_loopback(listener) {
+            return Err(self.unreachable(
                 format!("etcd listens only on {listener}, the container's own loopback address"),
                 "start etcd with 0.0.0.0 in --listen-client-urls",
             ));
         }
-        let bindings = items(&self.inspect["NetworkSettings"]["Ports"][format!("{port}/tcp")]);
-        let published = bindings.filter_map(|it| {
-            Some((text(&it["HostIp"]).unwrap_or("0.0.0.0"), text(&it["HostPort"])?.parse().ok()?))
-        });
-        let remote = self.remote_host()?;
-        for (host, port) in published.chain((mode == "host").then_some((listener, port))) {
-            let host = match &remote {
-                Some(_) if is_loopback(host) => continue,
-                Some(engine) if is_wildcard(host) => engine,
-                None if host == "::" => "::1",
-                None if is_wildcard(host) => "127.0.0.1",
-                _ => host,
-            };
-            let is_published_here = mode != "host" && self.has_local_engine();
-            let basis = if is_published_here { Basis::Vouched } else { Basis::Guessed };
-            return Ok(Address { host: host.to_owned(), port, basis });
+        if let Some(address) = self.host_address(listener, port, placement) {
+            return Ok(address);
         }
         // The private address of a remote container could belong to another container here.
-        if let Some(engine) = remote {
-            return Err(unreachable(
+        if let Placement::Remote(engine) = placement {
+            return Err(self.unreachable(
                 format!("it runs on {engine}, and port {port} is not published to other machines"),
                 "run the command on that machine, or use an SSH tunnel with --endpoints",
             ));
         }
-        let mut own = self.networks().filter_map(|(_, network)| {
-            text(&network["IPAddress"]).or(text(&network["GlobalIPv6Address"]))
-        });
-        match own.next() {
-            Some(own) => {
-                let host = if is_wildcard(listener) { own } else { listener };
-                Ok(Address { host: host.to_owned(), port, basis: Basis::Private })
-            }
-            None => Err(unreachable(
+        self.private_address(listener, port).ok_or_else(|| {
+            self.unreachable(
                 format!("it has no IP address, and port {port} is not published"),
                 &format!("publish the port, as with `--publish 127.0.0.1::{port}`"),
-            )),
+            )
+        })
+    }
+
+    /// Returns the first port of the engine's host that leads to etcd from this machine.
+    fn host_address(&self, listener: &str, port: u16, placement: &Placement) -> Option<Address> {
+        let shares_network = self.inspect.uses_host_network();
+        // On the host's network, any process can hold the port.
+        let is_vouched = !shares_network && *placement == Placement::Local;
+        let basis = if is_vouched { Basis::Vouched } else { Basis::Guessed };
+        for (host, port) in self.published(port).chain(shares_network.then_some((listener, port))) {
+            let host = match placement {
+                Placement::Remote(_) if is_loopback(host) => continue,
+                Placement::Remote(engine) if is_wildcard(host) => engine,
+                _ if host == "::" => "::1",
+                _ if is_wildcard(host) => "127.0.0.1",
+                _ => host,
+            };
+            return Some(Address { host: host.to_owned(), port, basis });
+        }
+        None
+    }
+
+    fn published(&self, port: u16) -> impl Iterator<Item = (&str, u16)> {
+        let bindings = self.inspect.network_settings.ports.get(&format!("{port}/tcp"));
+        bindings.into_iter().flatten().filter_map(|binding| {
+            Some((binding.host_ip.as_deref().unwrap_or("0.0.0.0"), binding.host_port.parse().ok()?))
+        })
+    }
+
+    fn private_address(&self, listener: &str, port: u16) -> Option<Address> {
+        let mut networks = self.inspect.network_settings.networks.values();
+        let own = networks.find_map(|it| it.ipv4.as_deref().or(it.ipv6.as_deref()))?;
+        let host = if is_wildcard(listener) { own } else { listener };
+        Some(Address { host: host.to_owned(), port, basis: Basis::Private })
+    }
+
+    fn unreachable(&self, reason: String, hint: &str) -> Error {
+        Error::Unreachable {
+            workload: format!("container {}", self.name),
+            reason,
+            hint: hint.to_owned(),
         }
     }
 }

@@ -1,11 +1,13 @@
 //! The Compose project of the working directory.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use serde_json::Value;
+use serde::Deserialize;
+use serde::de::IgnoredAny;
 
-use super::workload::text;
+use super::reply::{or_default, valid_items};
 use super::{Container, Runner};
 use crate::shell::{ASSIGNMENT, split};
 
@@ -14,13 +16,41 @@ const FILE_NAMES: [&str; 4] =
     ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
 const NAME_VARIABLE: &str = "COMPOSE_PROJECT_NAME";
 
+/// The parts of a Compose file that etcdkit reads.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct ComposeFile {
+    #[serde(deserialize_with = "or_default")]
+    name: Option<String>,
+    #[serde(deserialize_with = "or_default")]
+    services: BTreeMap<String, Option<ComposeService>>,
+    include: Option<IgnoredAny>,
+}
+
+#[derive(Deserialize)]
+struct ComposeService {
+    #[serde(default, deserialize_with = "valid_items")]
+    profiles: Vec<String>,
+}
+
+impl ComposeFile {
+    pub(crate) fn parse(text: &str) -> Option<Self> {
+        serde_json::from_value(serde_saphyr::from_str(text).ok()?).ok()
+    }
+
+    /// Returns a profile that enables `service`, if it needs one.
+    pub(crate) fn profile_of(&self, service: &str) -> Option<&str> {
+        self.services.get(service)?.as_ref()?.profiles.first().map(String::as_str)
+    }
+}
+
 pub(super) struct Project {
     /// The main file.
     pub(super) file: PathBuf,
     /// The content of all files.
-    documents: Vec<Value>,
+    pub(super) documents: Vec<ComposeFile>,
     /// The value of `COMPOSE_PROJECT_NAME`, which overrides the name in the files.
-    name: Option<String>,
+    pub(super) name: Option<String>,
 }
 
 impl Project {
@@ -41,8 +71,7 @@ impl Project {
                 vec![main, long, short]
             }
         };
-        let read =
-            |file: &PathBuf| serde_saphyr::from_str::<Value>(&fs::read_to_string(file).ok()?).ok();
+        let read = |file: &PathBuf| ComposeFile::parse(&fs::read_to_string(file).ok()?);
         let documents: Vec<_> = files.iter().filter_map(read).collect();
         let file = files.into_iter().next()?;
         let name = variable(NAME_VARIABLE)
@@ -55,10 +84,8 @@ impl Project {
     /// The variable decides, or else the directory in which they were started, or else the name in the files.
     pub(super) fn select(&self, containers: &[Container]) -> Vec<Container> {
         let with = |label: &str, is_wanted: &dyn Fn(&str) -> bool| -> Vec<_> {
-            let label = format!("com.docker.compose.{label}");
-            let has_label = |it: &&Container| {
-                text(&it.inspect["Config"]["Labels"][&label]).is_some_and(is_wanted)
-            };
+            let has_label =
+                |it: &&Container| it.inspect.compose_label(label).is_some_and(is_wanted);
             containers.iter().filter(has_label).cloned().collect()
         };
         // A name that refers to another variable is unknown, but still overrides the files.
@@ -68,18 +95,22 @@ impl Project {
         let resolve = |directory: &Path| directory.canonicalize().ok();
         let own = self.file.parent().and_then(resolve);
         let here = with("project.working_dir", &|it| own.is_some() && resolve(it.as_ref()) == own);
-        let name = self.documents.iter().rev().find_map(|it| text(&it["name"]));
+        let name = self.documents.iter().rev().find_map(|it| it.name.as_deref());
         let name = name.filter(|_| self.name.is_none());
         if here.is_empty() { with("project", &|it| Some(it) == name) } else { here }
     }
 
+    pub(super) fn owns(&self, container: &Container) -> bool {
+        !self.select(std::slice::from_ref(container)).is_empty()
+    }
+
     pub(super) fn defines(&self, service: &str) -> bool {
-        self.documents.iter().any(|it| it["services"].get(service).is_some())
+        self.documents.iter().any(|it| it.services.contains_key(service))
     }
 
     /// An included file can define any service.
     pub(super) fn may_define(&self, service: &str) -> bool {
-        self.defines(service) || self.documents.iter().any(|it| it.get("include").is_some())
+        self.defines(service) || self.documents.iter().any(|it| it.include.is_some())
     }
 }
 

@@ -4,14 +4,13 @@ use std::fs::{self, File};
 use std::io::{self, Read as _};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
-use std::slice;
+use std::sync::Arc;
 
-use serde_json::Value;
-
+use super::choice::Candidates;
 use super::compose::Project;
+use super::inspect::Inspect;
 use super::process::Process;
 use super::runner::Call;
-use super::workload::{items, text};
 use super::{Engine, Error};
 
 const SERVICE_LABEL: &str = "com.docker.compose.service";
@@ -21,60 +20,31 @@ pub(crate) struct Container {
     pub(crate) engine: Engine,
     pub(crate) name: String,
     /// The container's object in the output of `inspect`.
-    pub(crate) inspect: Value,
+    pub(crate) inspect: Arc<Inspect>,
     /// Says which container the user's name was taken for, unless that is obvious.
     pub(crate) note: Option<String>,
 }
 
 impl Container {
-    /// Finds a container by its name, its Compose service or its ID, in that order.
-    ///
-    /// A service of the working directory's project comes before that of another project.
+    /// Returns `None` if the description has no name.
+    pub(super) fn new(engine: &Engine, inspect: Inspect) -> Option<Self> {
+        let name = inspect.name.as_ref()?.trim_start_matches('/').to_owned();
+        Some(Self { engine: engine.clone(), name, inspect: inspect.into(), note: None })
+    }
+
+    /// Finds a container by its name, its Compose service or its ID.
     pub(super) fn find(engine: &Engine, name: &str) -> Result<Self, Error> {
         let inspected = match Self::inspect_one(engine, name) {
             Err(error) if error.is_not_found() => None,
             result => Some(result?),
         };
         let project = Project::find(engine.runner);
-        let is_own = |it: &Self| {
-            project.as_ref().is_some_and(|project| !project.select(slice::from_ref(it)).is_empty())
-        };
-        // Outside a project, a container's own name needs no second run of the program.
-        let mut services = match &inspected {
-            Some(it) if it.name == name && (project.is_none() || is_own(it)) => Vec::new(),
-            _ => Self::of_service(engine, name).unwrap_or_default(),
-        };
-        let mut all: Vec<_> = inspected.iter().chain(&services).map(|it| it.name.clone()).collect();
-        if let Some(own) =
-            project.as_ref().map(|it| it.select(&services)).filter(|it| !it.is_empty())
-        {
-            services = own;
+        let mut candidates = Candidates { name, inspected, services: Vec::new(), project };
+        if !candidates.is_settled() {
+            candidates.services = Self::of_service(engine, name).unwrap_or_default();
         }
-        let names = || services.iter().map(|it| &*it.name).collect::<Vec<_>>().join(", ");
-        let name = name.to_owned();
-        let mut chosen = match (inspected, &services[..], &project) {
-            (Some(it), ..) if it.name == name || services.is_empty() => it,
-            (_, [], _) => return Err(Error::UnknownContainer { program: engine.program, name }),
-            (_, [first, ..], Some(project)) if !is_own(first) && project.may_define(&name) => {
-                let file = project.file.display().to_string();
-                return Err(Error::OtherProject { name, file, containers: names() });
-            }
-            (_, [only], _) => only.clone(),
-            _ => return Err(Error::AmbiguousService { name, containers: names() }),
-        };
-        all.retain(|other| *other != chosen.name);
-        // The project's service is also a rival while it has no container.
-        if let Some(project) = project.as_ref().filter(|it| it.defines(&name))
-            && !is_own(&chosen)
-            && !services.iter().any(is_own)
-        {
-            all.push(format!("the service in {}", project.file.display()));
-        }
-        let rivals =
-            if all.is_empty() { String::new() } else { format!(", not {}", all.join(" or ")) };
-        chosen.note = (chosen.name != name || !all.is_empty())
-            .then(|| format!("--container {name} selects container {}{rivals}", chosen.name));
-        Ok(chosen)
+        let unknown = || Error::UnknownContainer { program: engine.program, name: name.to_owned() };
+        candidates.choose()?.ok_or_else(unknown)
     }
 
     /// Finds a container by its name only. `inspect` would also take the start of an ID.
@@ -90,7 +60,7 @@ impl Container {
         let names = list(engine, &[format!("label={SERVICE_LABEL}={service}")])?;
         let mut found = Self::inspect_all(engine, &names)?;
         // `docker compose run` creates such containers.
-        found.retain(|it| it.inspect["Config"]["Labels"]["com.docker.compose.oneoff"] != "True");
+        found.retain(|it| it.inspect.compose_label("oneoff") != Some("True"));
         Ok(found)
     }
 
@@ -101,11 +71,8 @@ impl Container {
         }
         let names: Vec<_> = names.iter().map(String::as_str).collect();
         let call = engine.call(&["inspect", "--type", "container"]).args(&names);
-        let describe = |inspect: &Value| {
-            let name = text(&inspect["Name"])?.trim_start_matches('/').to_owned();
-            Some(Self { engine: engine.clone(), name, inspect: inspect.clone(), note: None })
-        };
-        let found: Vec<_> = items(&call.json()?).filter_map(describe).collect();
+        let described: Vec<Inspect> = call.json()?;
+        let found: Vec<_> = described.into_iter().filter_map(|it| Self::new(engine, it)).collect();
         if found.is_empty() { Err(call.failure("it describes no container")) } else { Ok(found) }
     }
 
@@ -113,22 +80,22 @@ impl Container {
         Ok(Self::inspect_all(engine, &[name.to_owned()])?.swap_remove(0))
     }
 
-    pub(super) fn networks(&self) -> impl Iterator<Item = (&String, &Value)> {
-        self.inspect["NetworkSettings"]["Networks"].as_object().into_iter().flatten()
+    fn networks(&self) -> impl Iterator<Item = &String> {
+        self.inspect.network_settings.networks.keys()
     }
 
     /// Returns whether two containers are in one Compose project. Without one, their networks decide.
     pub(super) fn is_deployed_with(&self, other: &Self) -> bool {
         let both = [self, other];
-        match both.map(|it| text(&it.inspect["Config"]["Labels"]["com.docker.compose.project"])) {
+        match both.map(|it| it.inspect.compose_label("project")) {
             [Some(one), Some(other)] => one == other,
-            _ => self.networks().map(|(name, _)| name).eq(other.networks().map(|(name, _)| name)),
+            _ => self.networks().eq(other.networks()),
         }
     }
 
     /// Lists the other containers on this container's networks.
     pub(super) fn neighbors(&self) -> Result<Vec<Self>, Error> {
-        let filters: Vec<_> = self.networks().map(|(name, _)| format!("network={name}")).collect();
+        let filters: Vec<_> = self.networks().map(|name| format!("network={name}")).collect();
         let mut names = if filters.is_empty() { Vec::new() } else { list(&self.engine, &filters)? };
         names.retain(|name| *name != self.name);
         Self::inspect_all(&self.engine, &names)
@@ -143,7 +110,7 @@ impl Container {
     pub(super) fn current_log(&self) -> Call {
         // The engine can record the start after the process has logged its first lines.
         let finished =
-            text(&self.inspect["State"]["FinishedAt"]).filter(|it| !it.starts_with("0001"));
+            self.inspect.state.finished_at.as_deref().filter(|it| !it.starts_with("0001"));
         self.engine.call(&["logs", "--timestamps"]).option("--since", finished).args(&[&self.name])
     }
 
@@ -170,13 +137,13 @@ impl Container {
     /// Returns whether the engine's paths are known to be paths of this machine.
     pub(crate) fn shares_files(&self) -> bool {
         // This path contains the container's ID, so no other machine has it.
-        text(&self.inspect["HostnamePath"]).is_some_and(|path| Path::new(path).exists())
+        self.inspect.hostname_path.as_ref().is_some_and(|path| Path::new(path).exists())
             && matches!(self.remote_host(), Ok(None))
     }
 
     /// Returns whether the container's user IDs differ from the host's, as on a rootless engine.
     pub(crate) fn maps_users(&self) -> bool {
-        let file = text(&self.inspect["HostnamePath"]).and_then(|path| fs::metadata(path).ok());
+        let file = self.inspect.hostname_path.as_ref().and_then(|path| fs::metadata(path).ok());
         file.is_some_and(|file| file.uid() != 0)
     }
 

@@ -3,10 +3,9 @@
 use std::fs::File;
 use std::sync::{Arc, OnceLock};
 
-use serde_json::Value;
-
+use super::manifest::{List, Manifest, Owner, PodContainer, StatefulSet};
+use super::pod_status::Event;
 use super::runner::Call;
-use super::workload::{items, text};
 use super::{Error, Runner, State};
 use crate::excerpt::Url;
 
@@ -21,10 +20,10 @@ pub(crate) struct Pod {
     pub(crate) server: Option<String>,
     pub(crate) namespace: String,
     pub(crate) name: String,
-    pub(crate) manifest: Value,
+    pub(crate) manifest: Arc<Manifest>,
     pub(crate) runner: Runner,
     /// Only a repair needs the owner, and reading it costs a run of kubectl.
-    pub(crate) owner_manifest: Arc<OnceLock<Value>>,
+    pub(crate) owner_manifest: Arc<OnceLock<StatefulSet>>,
 }
 
 impl Pod {
@@ -47,9 +46,9 @@ impl Pod {
 
     fn read(&self) -> Result<Self, Error> {
         let call = self.call(&["get", "pod", &self.name, "-o", "json"]);
-        let pod = self.with(&call.json()?).ok_or_else(|| call.failure("it describes no Pod"))?;
+        let pod = self.with(call.json()?).ok_or_else(|| call.failure("it describes no Pod"))?;
         if pod.etcd_container().is_none() {
-            let names = items(&pod.manifest["spec"]["containers"]).flat_map(|it| text(&it["name"]));
+            let names = pod.manifest.spec.containers.iter().map(|it| &*it.name);
             let containers = names.collect::<Vec<_>>().join(", ");
             let pod = format!("{}/{}", pod.namespace, pod.name);
             return Err(Error::AmbiguousPod { pod, containers });
@@ -58,20 +57,20 @@ impl Pod {
     }
 
     /// Describes another Pod of the same Kubernetes cluster.
-    fn with(&self, manifest: &Value) -> Option<Self> {
+    pub(super) fn with(&self, manifest: Manifest) -> Option<Self> {
         Some(Self {
             context: self.context.clone(),
             server: self.server.clone(),
-            namespace: text(&manifest["metadata"]["namespace"])?.to_owned(),
-            name: text(&manifest["metadata"]["name"])?.to_owned(),
-            manifest: manifest.clone(),
+            namespace: manifest.metadata.namespace.clone()?,
+            name: manifest.metadata.name.clone()?,
+            manifest: manifest.into(),
             runner: self.runner,
             owner_manifest: Arc::default(),
         })
     }
 
-    pub(crate) fn etcd_container(&self) -> Option<&Value> {
-        etcd_container(&self.manifest)
+    pub(crate) fn etcd_container(&self) -> Option<&PodContainer> {
+        self.manifest.etcd_container()
     }
 
     pub(super) fn call(&self, words: &[&str]) -> Call {
@@ -80,48 +79,49 @@ impl Pod {
         kubectl(words, self.context.as_deref(), namespace, self.runner)
     }
 
-    /// Returns the StatefulSet that owns the Pod, or null if it cannot be read.
-    pub(crate) fn stateful_set(&self) -> &Value {
+    /// Returns the StatefulSet that owns the Pod. It is empty if it cannot be read.
+    pub(crate) fn stateful_set(&self) -> &StatefulSet {
         self.owner_manifest.get_or_init(|| {
-            let name = self.owner()["name"].as_str().unwrap_or_default();
+            let name = self.owner().map_or("", |owner| &owner.name);
             let call = self.call(&["get", &format!("statefulset/{name}"), "-o", "json"]);
             call.json().unwrap_or_default()
         })
     }
 
-    fn owner(&self) -> &Value {
-        &self.manifest["metadata"]["ownerReferences"][0]
+    fn owner(&self) -> Option<&Owner> {
+        self.manifest.metadata.owner()
     }
 
     /// Returns whether the Pods have one owner, or are the same static Pod on two nodes.
     pub(super) fn is_sibling(&self, other: &Self) -> bool {
         match self.static_name() {
             Some(name) => other.static_name() == Some(name),
-            None => {
-                let is_same = |key: &&str| self.owner()[key] == other.owner()[key];
-                !self.owner().is_null() && ["kind", "name"].iter().all(is_same)
-            }
+            None => self.owner().is_some() && self.owner() == other.owner(),
         }
     }
 
     /// Returns the name of a static Pod without the name of its node.
     fn static_name(&self) -> Option<&str> {
-        let node = text(&self.owner()["name"]).filter(|_| self.owner()["kind"] == "Node")?;
-        Some(self.name.strip_suffix(node).unwrap_or(&self.name))
+        let node = self.owner().filter(|owner| owner.kind == "Node")?;
+        Some(self.name.strip_suffix(&node.name).unwrap_or(&self.name))
     }
 
     /// Lists the other Pods of the namespace that may run etcd.
     pub(super) fn neighbors(&self) -> Result<Vec<Self>, Error> {
-        let labels = &self.manifest["metadata"]["labels"];
-        // A selector only shortens the reply. Other owners can give each member its own labels.
-        let selector = APPLICATION_LABELS
-            .iter()
-            .find_map(|key| Some(format!("{key}={}", text(&labels[key])?)))
-            .filter(|_| matches!(text(&self.owner()["kind"]), Some("StatefulSet" | "Node")));
-        let list = self.call(&["get", "pods", "-o", "json"]).option("-l", selector.as_deref());
-        let list = list.json()?;
-        let pods = items(&list["items"]).filter_map(|manifest| self.with(manifest));
+        let selector = self.neighbor_selector();
+        let call = self.call(&["get", "pods", "-o", "json"]).option("-l", selector.as_deref());
+        let list: List<Manifest> = call.json()?;
+        let pods = list.items.into_iter().filter_map(|manifest| self.with(manifest));
         Ok(pods.filter(|pod| pod.name != self.name && pod.etcd_container().is_some()).collect())
+    }
+
+    /// A selector only shortens the reply. Other owners can give each member its own labels.
+    pub(super) fn neighbor_selector(&self) -> Option<String> {
+        if !matches!(self.owner()?.kind.as_str(), "StatefulSet" | "Node") {
+            return None;
+        }
+        let metadata = &self.manifest.metadata;
+        APPLICATION_LABELS.iter().find_map(|key| Some(format!("{key}={}", metadata.label(key)?)))
     }
 
     /// Reads the Pod again. A Deployment gives the successor of a Pod another name.
@@ -139,8 +139,8 @@ impl Pod {
     }
 
     fn has_ended(&self) -> bool {
-        !self.manifest["metadata"]["deletionTimestamp"].is_null()
-            || matches!(text(&self.manifest["status"]["phase"]), Some("Failed" | "Succeeded"))
+        self.manifest.metadata.deletion_timestamp.is_some()
+            || matches!(self.manifest.status.phase.as_deref(), Some("Failed" | "Succeeded"))
     }
 
     /// Lists the other Pods of a Deployment that have not ended.
@@ -155,18 +155,19 @@ impl Pod {
         self.deployment().filter(|name| self.replicas(name).is_ok_and(|pods| pods.is_empty()))
     }
 
-    fn deployment(&self) -> Option<&str> {
-        let hash = text(&self.manifest["metadata"]["labels"]["pod-template-hash"])?;
-        text(&self.owner()["name"])?.strip_suffix(hash)?.strip_suffix('-')
+    /// A Deployment names its ReplicaSet after itself and the hash of the template.
+    pub(super) fn deployment(&self) -> Option<&str> {
+        let hash = self.manifest.metadata.label("pod-template-hash")?;
+        self.owner()?.name.strip_suffix(hash)?.strip_suffix('-')
     }
 
     fn created(&self) -> Option<&str> {
-        text(&self.manifest["metadata"]["creationTimestamp"])
+        self.manifest.metadata.creation_timestamp.as_deref()
     }
 
     /// Returns the call that prints the log since the container's last start.
     pub(super) fn current_log(&self) -> Call {
-        let container = self.etcd_container().and_then(|it| text(&it["name"]));
+        let container = self.etcd_container().map(|it| &*it.name);
         self.call(&["logs", &self.name, "--timestamps"]).option("-c", container)
     }
 
@@ -187,12 +188,13 @@ impl Pod {
 
     /// Returns the Pod's state, with the failed probes and mounts that only its events show.
     pub(crate) fn state_with_events(&self) -> Result<State, Error> {
-        let uid = text(&self.manifest["metadata"]["uid"]).unwrap_or_default();
+        let metadata = &self.manifest.metadata;
         // The events of a static Pod carry the UID that the kubelet gave it.
-        let mirror = text(&self.manifest["metadata"]["annotations"]["kubernetes.io/config.mirror"]);
-        let selector = format!("involvedObject.uid={}", mirror.unwrap_or(uid));
-        let list = self.call(&["get", "events", "-o", "json", "--field-selector", &selector]);
-        Ok(State::of_pod(&self.manifest).with_events(&self.manifest, &list.json()?["items"]))
+        let uid = metadata.annotations.get("kubernetes.io/config.mirror").or(metadata.uid.as_ref());
+        let selector = format!("involvedObject.uid={}", uid.map_or("", String::as_str));
+        let call = self.call(&["get", "events", "-o", "json", "--field-selector", &selector]);
+        let events: List<Event> = call.json()?;
+        Ok(State::of_pod(&self.manifest).with_events(&self.manifest, events.items))
     }
 }
 
@@ -218,22 +220,4 @@ pub(super) fn default_namespace(context: &str, runner: Runner) -> Result<String,
     let words = ["config", "view", "--minify", "-o", "jsonpath={.contexts[0].context.namespace}"];
     let name = kubectl(&words, Some(context), None, runner).text()?;
     Ok(if name.is_empty() { "default".to_owned() } else { name })
-}
-
-/// Returns etcd's container in a Pod manifest, or `None` if no sign singles one out.
-pub(crate) fn etcd_container(manifest: &Value) -> Option<&Value> {
-    fn base_name(path: &Value) -> &str {
-        text(path).and_then(|path| path.rsplit('/').next()).unwrap_or_default()
-    }
-    let signs: [fn(&Value) -> bool; 5] = [
-        |it| it["name"] == "etcd",
-        |it| base_name(&it["command"][0]) == "etcd",
-        |it| items(&it["ports"]).any(|port| port["containerPort"] == 2379),
-        |it| base_name(&it["image"]).contains("etcd"),
-        |_| true,
-    ];
-    let containers = &manifest["spec"]["containers"];
-    let sign = signs.iter().find(|sign| items(containers).any(sign))?;
-    let mut found = items(containers).filter(|it| sign(it));
-    found.next().filter(|_| found.next().is_none())
 }

@@ -3,36 +3,49 @@
 //! This is the only module that runs `docker`, `podman` or `kubectl`. It passes arguments without a
 //! shell. Its commands only read and forward: they create nothing, and they read no Secret.
 //!
+//! Each reply is deserialized once, into the types of `inspect`, `manifest` and `pod_status`. The
+//! choice of a container, an address or a volume is a function of those types, and runs no program.
+//!
 //! A name leads to an address, and another etcd can answer there. The runtime vouches for some
 //! addresses. Any other one is a [`Guess`], which the client must check before its first request.
 //!
 //! The description of a workload can hold passwords, so no message and no `Debug` output quotes it.
 
 mod address;
+mod choice;
 mod compose;
 mod docker;
 mod engine;
 mod error;
 mod forward;
 mod identity;
+pub(crate) mod inspect;
 mod kubectl;
+pub(crate) mod manifest;
+mod pod_status;
 mod process;
+#[cfg(test)]
+pub(crate) mod recorded;
+mod reply;
 mod route;
 mod routes;
 mod runner;
 mod selector;
 mod service;
 mod state;
+#[cfg(test)]
+mod tests;
 mod volume;
 mod workload;
 
 pub(crate) use address::Address;
+pub(crate) use compose::ComposeFile;
 pub(crate) use docker::Container;
 use engine::Engine;
 pub(crate) use error::{Error, OTHER_ETCD};
 pub(crate) use forward::forwarding_processes;
 pub(crate) use identity::Identity;
-pub(crate) use kubectl::{Pod, api_server, etcd_container};
+pub(crate) use kubectl::{Pod, api_server};
 pub(crate) use route::{Guess, Route};
 pub(crate) use routes::Routes;
 pub(crate) use runner::Runner;
@@ -40,4 +53,4 @@ pub(crate) use selector::{Origin, Selector};
 pub(crate) use service::Service;
 pub(crate) use state::State;
 pub(crate) use volume::Volume;
-pub(crate) use workload::{Workload, items};
+pub(crate) use workload::Workload;

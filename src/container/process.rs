@@ -3,9 +3,7 @@
 use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 
-use serde_json::Value;
-
-use super::workload::text;
+use super::inspect::Inspect;
 use super::{Container, State};
 use crate::calendar::Timestamp;
 use crate::host::process_age;
@@ -18,7 +16,7 @@ impl Container {
     ///
     /// A process is known by its ID and its start time. That of a remote engine is not found.
     pub(crate) fn running_command(&self) -> Option<Vec<String>> {
-        let pid = self.inspect["State"]["Pid"].as_u64()?;
+        let pid = self.inspect.state.pid?;
         let age = Timestamp::now().since(State::of_container(&self.inspect).started?).as_secs_f64();
         let is_own = (process_age(pid)? - age).abs() < START_TOLERANCE;
         is_own.then(|| {
@@ -32,9 +30,9 @@ pub(super) struct Process(u64);
 
 impl Process {
     /// Returns `None` if this machine has no such process, as with a remote engine.
-    pub(super) fn of(inspect: &Value) -> Option<Self> {
-        let process = Self(inspect["State"]["Pid"].as_u64()?);
-        process.read("cgroup").contains(text(&inspect["Id"])?).then_some(process)
+    pub(super) fn of(inspect: &Inspect) -> Option<Self> {
+        let process = Self(inspect.state.pid?);
+        process.read("cgroup").contains(inspect.id.as_ref()?).then_some(process)
     }
 
     fn read(&self, file: &str) -> String {

@@ -9,9 +9,9 @@ use std::sync::mpsc::{self, RecvTimeoutError, SyncSender};
 use std::thread;
 use std::time::Duration;
 
-use serde_json::Value;
+use serde::de::DeserializeOwned;
 
-use super::Error;
+use super::{Error, reply};
 use crate::excerpt::{Excerpt, Origin};
 use crate::shell::quote;
 
@@ -76,8 +76,10 @@ impl Call {
         Ok(String::from_utf8_lossy(&output).trim().to_owned())
     }
 
-    pub(super) fn json(&self) -> Result<Value, Error> {
-        serde_json::from_str(&self.text()?).map_err(|_| self.failure("its output is not JSON"))
+    pub(super) fn json<T: DeserializeOwned>(&self) -> Result<T, Error> {
+        let document = serde_json::from_str(&self.text()?)
+            .map_err(|_| self.failure("its output is not JSON"))?;
+        reply::parse(document).ok_or_else(|| self.failure("its JSON has an unexpected structure"))
     }
 
     /// Returns the output in a temporary file that has no name.

@@ -94,7 +94,7 @@ impl Service {
     pub(super) fn likeness(&self, member: &Member) -> Option<u8> {
         let name = self.workload.name();
         let address = match &self.workload {
-            Workload::Pod(pod) => pod.manifest["status"]["podIP"].as_str(),
+            Workload::Pod(pod) => pod.manifest.status.pod_ip.as_deref(),
             Workload::Container(_) => None,
         };
         let has_own_host = |url: &Url| {

@@ -1,9 +1,10 @@
 //! The runtime's own verdict on etcd's container.
 
-use serde_json::Value;
-
-use super::etcd_container;
-use super::workload::{items, text};
+use super::inspect::Inspect;
+use super::manifest::Manifest;
+use super::pod_status::{
+    ContainerState, ContainerStatus, Event, Explanation, PodStatus, Terminated,
+};
 use crate::calendar::{Timestamp, utc_minute};
 use crate::excerpt::{Excerpt, Origin};
 use crate::text::count;
@@ -36,57 +37,59 @@ pub(crate) struct Exit {
 }
 
 impl State {
-    pub(super) fn of_container(inspect: &Value) -> Self {
-        let state = &inspect["State"];
+    pub(super) fn of_container(inspect: &Inspect) -> Self {
+        let state = &inspect.state;
         // Docker also sets `Running` between two restarts.
-        let is_restarting = state["Restarting"] == true;
-        let is_running = state["Running"] == true && !is_restarting && state["Paused"] != true;
+        let is_restarting = state.restarting;
+        let is_running = state.running && !is_restarting && !state.paused;
         let exit = Exit {
-            code: state["ExitCode"].as_i64().unwrap_or(0),
-            is_out_of_memory: state["OOMKilled"] == true,
-            time: time(&state["FinishedAt"]),
+            code: state.exit_code,
+            is_out_of_memory: state.oom_killed,
+            time: time(state.finished_at.as_deref()),
         };
-        let status = text(&state["Status"]).unwrap_or("unknown");
-        let is_unhealthy = is_running && state["Health"]["Status"] == "unhealthy";
+        let status = state.status.as_deref().unwrap_or("unknown");
+        let is_unhealthy = is_running && state.health.status == "unhealthy";
         Self {
             is_running,
             status: status.to_owned(),
-            started: time(&state["StartedAt"]).filter(|_| is_running),
-            restarts: inspect["RestartCount"].as_u64().unwrap_or(0),
+            started: time(state.started_at.as_deref()).filter(|_| is_running),
+            restarts: inspect.restart_count,
             is_restarting,
             // A start resets the exit code.
             last_exit: (!is_running && !matches!(status, "created" | "paused")).then_some(exit),
-            obstacle: text(&state["Error"]).filter(|_| !is_running).map(quote),
+            obstacle: state.error.as_deref().filter(|_| !is_running).map(quote),
             failing_check: is_unhealthy.then_some("health check"),
             fatal_probe: None,
         }
     }
 
-    pub(crate) fn of_pod(manifest: &Value) -> Self {
-        let (pod, container) = (&manifest["status"], etcd_container(manifest).unwrap_or_default());
-        let own = items(&pod["containerStatuses"]).find(|it| it["name"] == container["name"]);
-        let own = own.unwrap_or_default();
-        let [running, waiting, ended] =
-            ["running", "waiting", "terminated"].map(|key| &own["state"][key]);
-        let exit = if ended.is_null() { &own["lastState"]["terminated"] } else { ended };
-        let is_running = running.is_object() || own["state"].is_null() && pod["phase"] == "Running";
-        let reasons = [&waiting["reason"], &ended["reason"], &pod["phase"]];
-        let status = reasons.into_iter().find_map(text).unwrap_or("unknown");
-        let restarts = own["restartCount"].as_u64().unwrap_or(0);
-        let is_unready = is_running && own["ready"] == false;
-        let probe = if own["started"] == false { "startup probe" } else { "readiness probe" };
+    pub(crate) fn of_pod(manifest: &Manifest) -> Self {
+        let pod = &manifest.status;
+        let own = etcd_status(manifest).cloned().unwrap_or_default();
+        let ContainerState { waiting, running, terminated } = own.state.clone().unwrap_or_default();
+        let exit = terminated.as_ref().or(own.last_state.terminated.as_ref());
+        // The phase stays `Running` in a crash loop, so it counts only without the container's state.
+        let is_running =
+            running.is_some() || own.state.is_none() && pod.phase.as_deref() == Some("Running");
+        let explanation = waiting.as_ref().or(terminated.as_ref().map(|it| &it.explanation));
+        let reason = explanation.and_then(|it| it.reason.as_deref());
+        let status = reason.or(pod.phase.as_deref()).unwrap_or("unknown");
+        let restarts = own.restart_count;
+        let is_unready = is_running && own.ready == Some(false);
+        let probe = if own.started == Some(false) { "startup probe" } else { "readiness probe" };
+        let obstacle = if is_running { None } else { obstacle(pod, waiting.as_ref(), exit) };
         Self {
             is_running,
             status: status.to_owned(),
-            started: time(&running["startedAt"]),
+            started: running.and_then(|it| time(it.started_at.as_deref())),
             restarts,
-            is_restarting: status == "CrashLoopBackOff" || ended.is_object() && restarts > 0,
-            last_exit: exit["exitCode"].as_i64().map(|code| Exit {
-                code,
-                is_out_of_memory: exit["reason"] == "OOMKilled",
-                time: time(&exit["finishedAt"]),
+            is_restarting: status == "CrashLoopBackOff" || terminated.is_some() && restarts > 0,
+            last_exit: exit.map(|exit| Exit {
+                code: exit.exit_code,
+                is_out_of_memory: exit.explanation.is("OOMKilled"),
+                time: time(exit.finished_at.as_deref()),
             }),
-            obstacle: obstacle(pod, waiting, exit).filter(|_| !is_running).as_deref().map(quote),
+            obstacle: obstacle.as_deref().map(quote),
             failing_check: is_unready.then_some(probe),
             fatal_probe: None,
         }
@@ -109,60 +112,63 @@ impl State {
         text
     }
 
-    pub(super) fn with_events(mut self, manifest: &Value, events: &Value) -> Self {
-        let name = etcd_container(manifest).and_then(|it| text(&it["name"])).unwrap_or_default();
-        let mut events: Vec<_> = items(events).map(|it| (time(&it["lastTimestamp"]), it)).collect();
-        events.sort_by_key(|(time, _)| *time);
-        for (time, event) in events {
-            let message = text(&event["message"]).unwrap_or_default();
+    pub(super) fn with_events(mut self, manifest: &Manifest, mut events: Vec<Event>) -> Self {
+        let name = manifest.etcd_container().map_or("", |it| &it.name);
+        events.sort_by_key(|event| time(event.last_timestamp.as_deref()));
+        for Event { last_timestamp, explanation } in events {
+            let message = explanation.message.as_deref().unwrap_or_default();
             for probe in ["liveness probe", "startup probe"] {
                 if message.starts_with(&format!("Container {name} failed {probe}")) {
-                    self.fatal_probe = Some(probe).zip(time);
+                    self.fatal_probe = Some(probe).zip(time(last_timestamp.as_deref()));
                 }
             }
-            let is_failure = text(&event["reason"]).is_some_and(|it| it.starts_with("Failed"));
-            let is_outdated = event["reason"] == "FailedScheduling";
+            let is_failure = explanation.reason.as_ref().is_some_and(|it| it.starts_with("Failed"));
+            // A Pod whose container is being created has been scheduled since.
+            let is_outdated = explanation.is("FailedScheduling");
             if self.status == "ContainerCreating" && is_failure && !is_outdated {
-                self.obstacle = explain(event).as_deref().map(quote);
+                self.obstacle = explanation.text().as_deref().map(quote);
             }
         }
         self
     }
 }
 
+fn etcd_status(manifest: &Manifest) -> Option<&ContainerStatus> {
+    let name = &manifest.etcd_container()?.name;
+    manifest.status.container_statuses.iter().find(|it| it.name == *name)
+}
+
 /// Finds what keeps the kubelet from starting etcd's process.
-fn obstacle(pod: &Value, waiting: &Value, exit: &Value) -> Option<String> {
-    let is_stuck = |waiting: &Value| {
-        text(&waiting["reason"])
-            .is_some_and(|it| !matches!(it, "ContainerCreating" | "PodInitializing"))
-    };
-    if let Some(init) =
-        items(&pod["initContainerStatuses"]).find(|it| is_stuck(&it["state"]["waiting"]))
-    {
-        let reason = explain(&init["state"]["waiting"])?;
-        return Some(format!("its init container {} fails: {reason}", text(&init["name"])?));
+fn obstacle(
+    pod: &PodStatus,
+    waiting: Option<&Explanation>,
+    exit: Option<&Terminated>,
+) -> Option<String> {
+    for init in &pod.init_container_statuses {
+        if let Some(reason) = init.waiting().filter(|it| is_stuck(it)).and_then(Explanation::text) {
+            return Some(format!("its init container {} fails: {reason}", init.name));
+        }
     }
-    let sources = [
-        Some(waiting).filter(|it| is_stuck(it) && it["reason"] != "CrashLoopBackOff"),
-        Some(exit).filter(|it| it["reason"] == "StartError"),
-        items(&pod["conditions"])
-            .find(|it| it["type"] == "PodScheduled" && it["status"] == "False"),
-        // The Pod itself has a reason after an eviction.
-        Some(pod),
-    ];
-    sources.into_iter().flatten().find_map(explain)
+    // In a crash loop, the process does start.
+    let not_created = waiting.filter(|it| is_stuck(it) && !it.is("CrashLoopBackOff"));
+    let not_started = exit.map(|it| &it.explanation).filter(|it| it.is("StartError"));
+    let not_scheduled =
+        pod.conditions.iter().find(|it| it.kind == "PodScheduled" && it.status == "False");
+    let sources =
+        [not_created, not_started, not_scheduled.map(|it| &it.explanation), Some(&pod.explanation)];
+    sources.into_iter().flatten().find_map(Explanation::text)
+}
+
+/// Every container waits for one of these two reasons during a normal start.
+fn is_stuck(waiting: &Explanation) -> bool {
+    !waiting.is("ContainerCreating") && !waiting.is("PodInitializing")
 }
 
 fn quote(text: &str) -> Excerpt {
     Excerpt::new(text, Origin::Runtime)
 }
 
-fn explain(status: &Value) -> Option<String> {
-    let reason = text(&status["reason"])?;
-    Some(text(&status["message"]).map_or(reason.to_owned(), |it| format!("{reason}: {it}")))
-}
-
 /// Docker writes the year 1 for an event that has not happened.
-fn time(value: &Value) -> Option<Timestamp> {
-    Timestamp::parse_rfc3339(text(value)?).filter(|time| *time > Timestamp::UNIX_EPOCH)
+fn time(text: Option<&str>) -> Option<Timestamp> {
+    Timestamp::parse_rfc3339(text?).filter(|time| *time > Timestamp::UNIX_EPOCH)
 }

@@ -2,10 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use serde_json::Value;
-
 use super::Container;
-use super::workload::{items, text};
+use super::inspect::{Inspect, Mount, MountKind, NamedVolume};
 
 #[derive(Debug, Clone)]
 pub(crate) struct Volume {
@@ -21,42 +19,48 @@ impl Container {
     /// Lists the mounts. This asks the engine about each named volume.
     pub(crate) fn volumes(&self) -> Vec<Volume> {
         let names: Vec<_> =
-            items(&self.inspect["Mounts"]).filter_map(|it| text(&it["Name"])).collect();
-        let described = match names.is_empty() {
-            true => Value::Null,
-            false => {
-                self.engine.call(&["volume", "inspect"]).args(&names).json().unwrap_or_default()
-            }
-        };
-        let mounts = items(&self.inspect["Mounts"]).filter_map(|mount| {
-            let volume =
-                items(&described).find(|it| it["Name"] == mount["Name"]).unwrap_or_default();
-            let option = |name: &str| text(&volume["Options"][name]);
-            // The engine mounts a device at `Source` only while a container uses the volume.
-            let source = match option("device") {
-                Some(path) if option("o").is_some_and(|it| it.contains("bind")) => Some(path),
-                Some(_) => None,
-                None => text(&mount["Source"])
-                    .filter(|_| text(&volume["Driver"]).is_none_or(|it| it == "local")),
-            };
-            let is_volatile = mount["Type"] == "tmpfs" || option("type") == Some("tmpfs");
-            let destination = text(&mount["Destination"])?.into();
-            Some(Volume { destination, source: source.map(PathBuf::from), is_volatile })
-        });
-        let memory = self.inspect["HostConfig"]["Tmpfs"].as_object().into_iter().flatten();
-        let memory = memory.map(|(path, _)| Volume {
-            destination: path.into(),
-            source: None,
-            is_volatile: true,
-        });
-        mounts.chain(memory).collect()
+            self.inspect.mounts.iter().filter_map(|it| it.name.as_deref()).collect();
+        let call = self.engine.call(&["volume", "inspect"]).args(&names);
+        let named = if names.is_empty() { Vec::new() } else { call.json().unwrap_or_default() };
+        Volume::list(&self.inspect, &named)
     }
 }
 
 impl Volume {
+    /// Lists the mounts of a container. A volume that `named` lacks counts as a plain directory.
+    pub(crate) fn list(inspect: &Inspect, named: &[NamedVolume]) -> Vec<Self> {
+        let plain = NamedVolume::default();
+        let mut volumes = Vec::new();
+        for mount in &inspect.mounts {
+            let Some(destination) = &mount.destination else { continue };
+            let volume =
+                named.iter().find(|it| Some(&it.name) == mount.name.as_ref()).unwrap_or(&plain);
+            volumes.push(Self {
+                destination: destination.into(),
+                source: lasting_source(mount, volume).map(PathBuf::from),
+                is_volatile: mount.kind == MountKind::Tmpfs
+                    || volume.options.file_system == "tmpfs",
+            });
+        }
+        for path in inspect.host_config.tmpfs.keys() {
+            volumes.push(Self { destination: path.into(), source: None, is_volatile: true });
+        }
+        volumes
+    }
+
     /// Returns the innermost of `volumes` that holds `path`.
     pub(crate) fn holding<'v>(volumes: &'v [Self], path: &Path) -> Option<&'v Self> {
         let outer = volumes.iter().filter(|it| path.starts_with(&it.destination));
         outer.max_by_key(|it| it.destination.components().count())
+    }
+}
+
+/// The engine mounts a device or a plugin's volume at `Source` only while a container uses it.
+fn lasting_source<'a>(mount: &'a Mount, volume: &'a NamedVolume) -> Option<&'a str> {
+    let is_local = volume.driver.as_deref().is_none_or(|driver| driver == "local");
+    match &volume.options.device {
+        Some(directory) if volume.options.flags.contains("bind") => Some(directory),
+        None if is_local => mount.source.as_deref(),
+        _ => None,
     }
 }

@@ -4,8 +4,6 @@ use std::fmt;
 use std::fs::File;
 use std::io::{self, Write};
 
-use serde_json::Value;
-
 use super::runner::join;
 use super::{Container, Error, Pod, State};
 
@@ -67,8 +65,8 @@ impl Workload {
 
     pub(crate) fn uses_host_network(&self) -> bool {
         match self {
-            Self::Container(it) => it.network_mode() == "host",
-            Self::Pod(pod) => pod.manifest["spec"]["hostNetwork"] == true,
+            Self::Container(it) => it.inspect.uses_host_network(),
+            Self::Pod(pod) => pod.manifest.spec.host_network,
         }
     }
 
@@ -121,14 +119,4 @@ impl Write for Head {
     fn flush(&mut self) -> io::Result<()> {
         Ok(())
     }
-}
-
-/// Iterates over a JSON array that may be missing.
-pub(crate) fn items(list: &Value) -> impl Iterator<Item = &Value> {
-    list.as_array().into_iter().flatten()
-}
-
-/// Returns a JSON string, unless it is missing or empty.
-pub(super) fn text(value: &Value) -> Option<&str> {
-    value.as_str().filter(|text| !text.is_empty())
 }

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use super::{Installer, Settings, UNKNOWN, service};
 use crate::client::Endpoint;
+use crate::container::Workload;
 use crate::excerpt::Url;
 use crate::host::{is_loopback, is_wildcard};
 use crate::server_log::Time;
@@ -22,6 +23,10 @@ pub(crate) struct Credentials {
 }
 
 impl Credentials {
+    fn are_complete(&self) -> bool {
+        self.ca.is_some() && (!self.needs_client || self.client.is_some())
+    }
+
     fn flags(self) -> Vec<String> {
         let files = self
             .ca
@@ -69,7 +74,7 @@ fn other_server_name(settings: &Settings, certificate: &Path) -> Option<String> 
 /// Returns the flags with which `ekctl` passes the member's handshake.
 pub(crate) fn tls_flags(settings: &Settings) -> Option<Vec<String>> {
     let found = credentials(settings);
-    (found.ca.is_some() && (!found.needs_client || found.client.is_some())).then(|| found.flags())
+    found.are_complete().then(|| found.flags())
 }
 
 /// Returns the file on this machine that a flag names, if it exists.
@@ -98,28 +103,54 @@ fn is_trusted(file: &Path, ca: &Path, usage: Usage) -> bool {
     chain.allows(usage) && chain.verify(&roots, usage, now.unix_seconds().min(last_valid)).is_ok()
 }
 
-/// Returns the flags with which `ekctl doctor` asks this member, unless it cannot be asked.
-pub(crate) fn request_flags(settings: &Settings) -> Option<Vec<String>> {
-    let uses_tls = |url: &Url| url.starts_with("https://");
-    let listeners = settings.urls("listen-client-urls");
-    let (mut flags, is_secure) = match &settings.workload {
-        Some(workload) if !workload.state().is_running => return None,
-        Some(workload) => (workload.flags(), listeners.iter().any(uses_tls)),
-        None => {
-            let endpoint = local_endpoint(settings)?;
-            let metrics = settings.urls("listen-metrics-urls").into_iter().find(|it| !uses_tls(it));
-            let mut flags = vec![format!("--endpoints={endpoint}")];
-            flags.extend(metrics.map(|url| format!("--metrics-urls={}", on_this_host(&url))));
-            (flags, uses_tls(&endpoint))
+/// How the doctor of a node connects to its member.
+pub(crate) struct Access<'a> {
+    pub(crate) target: Target<'a>,
+    /// A metrics listener that needs no certificate.
+    pub(crate) metrics_url: Option<Url>,
+    pub(crate) ca: Option<PathBuf>,
+    /// A certificate and its key.
+    pub(crate) client: Option<[PathBuf; 2]>,
+}
+
+pub(crate) enum Target<'a> {
+    Workload(&'a Workload),
+    Endpoint(Url),
+}
+
+impl<'a> Access<'a> {
+    /// Returns `None` if the member is stopped, or has no known URL.
+    pub(crate) fn of(settings: &'a Settings) -> Option<Self> {
+        let uses_tls = |url: &Url| url.starts_with("https://");
+        let (target, metrics_url) = match &settings.workload {
+            Some(workload) if !workload.state().is_running => return None,
+            Some(workload) => (Target::Workload(workload), None),
+            None => {
+                let metrics =
+                    settings.urls("listen-metrics-urls").into_iter().find(|it| !uses_tls(it));
+                (Target::Endpoint(local_endpoint(settings)?), metrics.map(|url| on_this_host(&url)))
+            }
+        };
+        let is_secure = match &target {
+            Target::Workload(_) => settings.urls("listen-client-urls").iter().any(uses_tls),
+            Target::Endpoint(url) => uses_tls(url),
+        };
+        let mut access = Self { target, metrics_url, ca: None, client: None };
+        if is_secure {
+            access.add_certificates(settings);
         }
-    };
-    if is_secure {
-        // Without a client certificate, the CA still makes the error name what is missing.
-        let found = Some(credentials(settings));
-        let found = found.filter(|it| it.ca.is_some() && it.ca != file(settings, "cert-file"));
-        flags.extend(tls_flags(settings).or(found.map(Credentials::flags)).unwrap_or_default());
+        Some(access)
     }
-    Some(flags)
+
+    fn add_certificates(&mut self, settings: &Settings) {
+        let found = credentials(settings);
+        // Without a client certificate, the CA still makes the error name what is missing.
+        let has_issuer = found.ca.is_some() && found.ca != file(settings, "cert-file");
+        if found.are_complete() || has_issuer {
+            self.ca = found.ca;
+            self.client = found.client.filter(|_| found.needs_client);
+        }
+    }
 }
 
 /// Returns the URL at which the member's own node reaches it.

@@ -1,7 +1,7 @@
 //! Finds out how a real etcd is run, and how a client reaches it.
 //!
 //! The client and both doctors use this module. It reads files and asks the container runtime, but
-//! sends no request to etcd and judges no fault.
+//! judges no fault. Its only request to etcd is for the member list, in `peers`.
 //!
 //! ```text
 //!  discover, installer  find the configuration on a node, below a `Root`
@@ -9,6 +9,7 @@
 //!  command_line         split etcd's arguments, once
 //!  logged_settings      fill the gaps from the log's record of the last start
 //!  access               choose the endpoint and the certificates for a client
+//!  peers                find the containers or Pods of the other members
 //! ```
 
 mod access;
@@ -18,19 +19,20 @@ mod discover;
 mod error;
 mod installer;
 mod logged_settings;
+mod peers;
 mod root;
 mod settings;
 
-pub(crate) use access::{accepts, credentials, local_endpoint, request_flags, tls_flags};
+pub(crate) use access::{Access, Target, accepts, credentials, local_endpoint, tls_flags};
 pub(crate) use command_line::CommandLine;
 pub(crate) use config::{
-    connection_settings, identity, load, load_for_client, load_workload, peers, service,
-    target_service,
+    connection_settings, identity, load, load_for_client, load_workload, service, target_service,
 };
 pub(crate) use discover::{OTHER_CONFIGURATION, discover};
 pub(crate) use error::Error;
 pub(crate) use installer::Installer;
 pub(crate) use logged_settings::{add_logged_settings, logged_wal_dir};
+pub(crate) use peers::{PATIENCE, PeerSearch, peers};
 pub(crate) use root::Root;
 use settings::Mount;
 pub(crate) use settings::{NEXT_VERSION_FLAG, Rejection, Settings, UNKNOWN};

@@ -8,6 +8,7 @@ use serde_json::Value;
 
 use super::launch::{Launch, apply_yaml};
 use super::{checks, env_file, pod, unit};
+use crate::container::manifest::Manifest;
 use crate::container::{State, Workload};
 use crate::deployment::error::unreadable;
 use crate::deployment::{Error, Installer, Root, Settings};
@@ -44,8 +45,8 @@ pub(crate) fn load_for_client(file: &Path, root: &Root) -> Result<Settings, Erro
     let document = parse_yaml(file, &text)?;
     let mut settings =
         Settings { root: root.clone(), files: vec![file.to_owned()], ..Settings::default() };
-    match pod::container(&document) {
-        Some(container) => pod::read(&document, container, &mut settings).guess(&mut settings),
+    match Manifest::from_document(&document) {
+        Some(manifest) => pod::read(&manifest, &mut settings).guess(&mut settings),
         None => apply_yaml(&document, &mut settings),
     }
     Ok(settings)
@@ -66,16 +67,16 @@ fn read(file: &Path, root: &Root) -> Result<Settings, Error> {
         launch.apply(&mut settings)?;
     } else {
         let document = parse_yaml(file, &text)?;
-        if let Some(container) = pod::container(&document) {
-            if document["status"]["phase"].is_null() {
-                settings.rival_manifests = pod::rivals(file, &document, root);
+        if let Some(manifest) = Manifest::from_document(&document) {
+            if !manifest.is_live() {
+                settings.rival_manifests = pod::rivals(file, &manifest, root);
             } else {
                 // kubectl printed this manifest, possibly on another machine than the Pod's node.
                 settings.is_remote = root.directory().is_none()
-                    && document["spec"]["nodeName"] != unit::host_name(root);
-                settings.state = settings.is_remote.then(|| State::of_pod(&document));
+                    && manifest.spec.node_name != Some(unit::host_name(root));
+                settings.state = settings.is_remote.then(|| State::of_pod(&manifest));
             }
-            pod::read(&document, container, &mut settings).apply(&mut settings)?;
+            pod::read(&manifest, &mut settings).apply(&mut settings)?;
         } else if document["services"].is_object() {
             return Err(Error::Compose(file.to_owned()));
         } else if document["spec"]["template"].is_object() {

@@ -10,11 +10,11 @@ mod env_file;
 mod launch;
 mod load;
 mod pod;
+#[cfg(test)]
+mod tests;
 pub(super) mod unit;
 mod words;
 mod workload;
 
 pub(crate) use load::{load, load_for_client};
-pub(crate) use workload::{
-    connection_settings, identity, load_workload, peers, service, target_service,
-};
+pub(crate) use workload::{connection_settings, identity, load_workload, service, target_service};

@@ -2,68 +2,51 @@
 
 use std::path::{Path, PathBuf};
 
-use serde_json::Value;
-
 use super::launch::Launch;
 use super::load::read_text;
 use super::words::{Environment, etcd_arguments, expand};
-use crate::container::{etcd_container, items};
+use crate::container::manifest::{
+    Manifest, PodContainer, PodSpec, Probe, ProbePort, Variable, VolumeMount,
+};
 use crate::deployment::{Mount, Root, Settings, UNKNOWN};
 use crate::excerpt::Url;
 use crate::release::EtcdVersion;
 use crate::server_config::config_file::document;
 
-/// Returns etcd's container, if `manifest` is a Pod.
-pub(super) fn container(manifest: &Value) -> Option<&Value> {
-    etcd_container(manifest).or(manifest["spec"]["containers"].get(0))
-}
-
-fn command(container: &Value) -> impl Iterator<Item = &str> {
-    items(&container["command"]).chain(items(&container["args"])).filter_map(Value::as_str)
-}
-
-pub(super) fn read(manifest: &Value, container: &Value, settings: &mut Settings) -> Launch {
-    let spec = &manifest["spec"];
-    settings.version = container["image"].as_str().and_then(image_version);
-    settings.working_directory = container["workingDir"].as_str().map(PathBuf::from);
-    let user = [container, spec].iter().find_map(|it| it["securityContext"]["runAsUser"].as_u64());
-    settings.user_id = user.and_then(|id| id.try_into().ok());
-    settings.mounts = items(&container["volumeMounts"]).filter_map(|it| mount(it, spec)).collect();
+pub(super) fn read(manifest: &Manifest, settings: &mut Settings) -> Launch {
+    let spec = &manifest.spec;
+    let Some(container) = manifest.etcd_container().or(spec.containers.first()) else {
+        return Launch::default();
+    };
+    settings.version = image_version(&container.image);
+    settings.working_directory = container.working_dir.as_ref().map(PathBuf::from);
+    settings.user_id = container.security_context.run_as_user.or(spec.security_context.run_as_user);
+    settings.mounts = container.volume_mounts.iter().filter_map(|it| mount(it, spec)).collect();
     // A second container could serve the probes.
-    if items(&spec["containers"]).chain(items(&spec["initContainers"])).count() == 1 {
-        let probes = ["startupProbe", "livenessProbe"].into_iter();
-        settings.probe_urls = probes.filter_map(|name| probe_url(container, name)).collect();
+    if spec.containers.len() + spec.init_containers.len() == 1 {
+        let probes = [&container.startup_probe, &container.liveness_probe].into_iter();
+        settings.probe_urls = probes.filter_map(|probe| probe_url(container, probe)).collect();
     }
 
     let mut environment = Environment::new();
-    for variable in items(&container["env"]) {
-        let unset = if variable["valueFrom"].is_null() && variable["value"].is_null() {
-            ""
-        } else {
-            variable["valueFrom"]["fieldRef"]["fieldPath"]
-                .as_str()
-                .and_then(|path| field(manifest, path))
-                .unwrap_or(UNKNOWN)
-        };
-        let value = substitute(variable["value"].as_str().unwrap_or(unset), &environment);
-        environment.extend(variable["name"].as_str().map(|name| (name.to_owned(), value)));
+    for variable in &container.env {
+        let value = substitute(value_of(variable, manifest).unwrap_or(UNKNOWN), &environment);
+        environment.insert(variable.name.clone(), value);
     }
-    let mut words: Vec<_> = command(container).map(|word| substitute(word, &environment)).collect();
+    let mut words: Vec<_> = container.words().map(|word| substitute(word, &environment)).collect();
     // The image then supplies the program.
     if words.first().is_some_and(|word| word.starts_with('-')) {
         words.insert(0, "etcd".to_owned());
     }
     // The runtime sets this variable, so a shell expands it and the kubelet does not.
-    let host = match spec["hostNetwork"] == true {
-        true => None,
-        false => field(manifest, "spec.hostname").or(field(manifest, "metadata.name")),
-    };
-    environment.entry("HOSTNAME".to_owned()).or_insert(host.unwrap_or(UNKNOWN).to_owned());
+    environment
+        .entry("HOSTNAME".to_owned())
+        .or_insert(host_name(manifest).unwrap_or(UNKNOWN).to_owned());
     let arguments = etcd_arguments(&words, &mut environment);
     if arguments.is_none() {
         settings.skipped.push("the command line: the Pod does not run etcd directly".to_owned());
     }
-    let has_all_variables = container["envFrom"].is_null();
+    let has_all_variables = container.env_from.is_none();
     if !has_all_variables {
         settings.skipped.push("the variables of envFrom: they are not in the manifest".to_owned());
     }
@@ -71,24 +54,35 @@ pub(super) fn read(manifest: &Value, container: &Value, settings: &mut Settings)
 }
 
 /// Returns `None` unless the probe is an HTTP request to a given host, as in a static Pod.
-fn probe_url(container: &Value, probe: &str) -> Option<Url> {
-    let request = &container[probe]["httpGet"];
-    let host = request["host"].as_str()?;
+fn probe_url(container: &PodContainer, probe: &Probe) -> Option<Url> {
+    let request = probe.http_get.as_ref()?;
+    let host = request.host.as_deref()?;
     let host = if host.contains(':') { format!("[{host}]") } else { host.to_owned() };
-    let named = items(&container["ports"]).find(|port| port["name"] == request["port"]);
-    let port = named.map_or(&request["port"], |port| &port["containerPort"]).as_u64()?;
-    let scheme = if request["scheme"] == "HTTPS" { "https" } else { "http" };
+    let port = match request.port.as_ref()? {
+        ProbePort::Number(port) => *port,
+        ProbePort::Name(name) => {
+            container.ports.iter().find(|it| it.name == *name)?.container_port?
+        }
+    };
+    let scheme = if request.scheme == "HTTPS" { "https" } else { "http" };
     Some(Url::new(format!("{scheme}://{host}:{port}")))
 }
 
-/// Returns a field such as `status.podIP`. Only a Pod that has a status has its final values.
-fn field<'a>(manifest: &'a Value, path: &str) -> Option<&'a str> {
-    manifest["status"].get("phase")?;
-    let (path, key) = path
-        .trim_end_matches("']")
-        .split_once("['")
-        .map_or((path, None), |(path, key)| (path, Some(key)));
-    path.split('.').chain(key).fold(manifest, |value, key| &value[key]).as_str()
+/// Returns `None` if the value is not in the manifest, as with a Secret.
+fn value_of<'a>(variable: &'a Variable, manifest: &'a Manifest) -> Option<&'a str> {
+    match (&variable.value, &variable.value_from) {
+        (Some(value), _) => value.as_str(),
+        (None, Some(source)) => manifest.field(&source.field_ref.as_ref()?.field_path),
+        (None, None) => Some(""),
+    }
+}
+
+/// On the host's network, a Pod has the host name of its node, which the manifest does not give.
+fn host_name(manifest: &Manifest) -> Option<&str> {
+    if manifest.spec.host_network || !manifest.is_live() {
+        return None;
+    }
+    manifest.spec.hostname.as_deref().or(manifest.metadata.name.as_deref())
 }
 
 /// Expands `$(NAME)` as the kubelet does.
@@ -100,15 +94,13 @@ fn substitute(text: &str, environment: &Environment) -> String {
     })
 }
 
-fn mount(mount: &Value, spec: &Value) -> Option<Mount> {
-    let volume = items(&spec["volumes"]).find(|volume| volume["name"] == mount["name"]);
-    let host = volume
-        .and_then(|it| it["hostPath"]["path"].as_str())
-        .filter(|_| mount["subPathExpr"].is_null());
-    Some(Mount {
-        container: mount["mountPath"].as_str()?.into(),
-        host: host.map(|path| Path::new(path).join(mount["subPath"].as_str().unwrap_or_default())),
-    })
+fn mount(mount: &VolumeMount, spec: &PodSpec) -> Option<Mount> {
+    Some(Mount { container: mount.mount_path.as_ref()?.into(), host: host_path(mount, spec) })
+}
+
+fn host_path(mount: &VolumeMount, spec: &PodSpec) -> Option<PathBuf> {
+    let volume = spec.volume_of(mount)?.host_path.as_ref()?.path.as_ref()?;
+    mount.sub_path_expr.is_none().then(|| Path::new(volume).join(&mount.sub_path))
 }
 
 /// Reads a tag such as `3.5.21-0` or `v3.5.21-k3s1`.
@@ -120,7 +112,7 @@ pub(super) fn image_version(image: &str) -> Option<EtcdVersion> {
 /// Finds the other files that define this Pod. The kubelet loads every name without a leading dot.
 pub(super) fn rivals(
     file: &Path,
-    manifest: &Value,
+    manifest: &Manifest,
     root: &Root,
 ) -> Vec<(PathBuf, Option<PathBuf>)> {
     let directory = file.parent().filter(|it| *it != Path::new("")).unwrap_or(Path::new("."));
@@ -130,16 +122,15 @@ pub(super) fn rivals(
             && path.canonicalize().ok() != file.canonicalize().ok()
     });
     let rival = |(_, path): (String, PathBuf)| {
-        let other =
-            document(&read_text(&path).ok().filter(|it| it.contains("containers"))?).ok()?;
-        if ["name", "namespace"]
-            .iter()
-            .any(|key| other["metadata"][key] != manifest["metadata"][key])
+        let text = read_text(&path).ok().filter(|it| it.contains("containers"))?;
+        let other = Manifest::from_document(&document(&text).ok()?)?;
+        if other.metadata.name != manifest.metadata.name
+            || other.metadata.namespace != manifest.metadata.namespace
         {
             return None;
         }
         let mut settings = Settings { root: root.clone(), ..Settings::default() };
-        let applied = read(&other, container(&other)?, &mut settings).apply(&mut settings);
+        let applied = read(&other, &mut settings).apply(&mut settings);
         Some((path, applied.ok().and(settings.data_dir().ok())))
     };
     others.filter_map(rival).collect()

@@ -4,14 +4,13 @@ use super::launch::Launch;
 use super::words::etcd_arguments;
 use super::{checks, docker, pod};
 use crate::client::Endpoint;
-use crate::container::{self, Identity, Service, Workload, items};
-use crate::deployment::{Error, Installer, Mount, Settings, UNKNOWN};
+use crate::container::{Identity, Service, Workload};
+use crate::deployment::{Error, Installer, Mount, Settings, UNKNOWN, peers};
 use crate::excerpt::Url;
 use crate::host::{is_loopback, is_wildcard};
 use crate::server_log::{LogReader, Member, Options, Time};
 
 const DEFAULT_PORT: u16 = 2379;
-const KUBEADM_ANNOTATION: &str = "kubeadm.kubernetes.io/etcd.advertise-client-urls";
 
 /// Reads the settings for a diagnosis.
 pub(crate) fn load_workload(workload: &Workload) -> Result<Settings, Error> {
@@ -19,9 +18,7 @@ pub(crate) fn load_workload(workload: &Workload) -> Result<Settings, Error> {
     match workload {
         Workload::Container(container) => {
             settings.is_remote = !container.shares_files();
-            let volumes = container.volumes().into_iter();
-            settings.mounts =
-                volumes.map(|it| Mount { container: it.destination, host: it.source }).collect();
+            settings.mounts = container.volumes().into_iter().map(Mount::from).collect();
             settings.user_id.take_if(|_| container.maps_users());
         }
         Workload::Pod(pod) => match pod.state_with_events() {
@@ -46,17 +43,11 @@ fn read(workload: &Workload) -> (Settings, Launch) {
     let launch = match workload {
         Workload::Container(container) => docker::read(&container.inspect, &mut settings),
         Workload::Pod(it) => {
-            let annotation = it.manifest["metadata"]["annotations"].get(KUBEADM_ANNOTATION);
-            settings.installer = annotation.map(|_| Installer::Kubeadm);
-            pod::read(&it.manifest, it.etcd_container().unwrap_or_default(), &mut settings)
+            settings.installer = it.manifest.is_from_kubeadm().then_some(Installer::Kubeadm);
+            pod::read(&it.manifest, &mut settings)
         }
     };
     (settings, launch)
-}
-
-/// Finds the workloads that may be the other members, without a request to etcd.
-pub(crate) fn peers(own: &Service) -> Result<Vec<Service>, container::Error> {
-    Ok(own.peers_among(own.workload.neighbors()?.into_iter().map(service).collect()))
 }
 
 /// Derives how to connect to the etcd in `workload`.
@@ -182,14 +173,13 @@ pub(crate) fn connection_settings(workload: &Workload) -> Settings {
 /// Returns the port that a Pod declares for clients.
 fn declared_port(workload: &Workload) -> Option<u16> {
     let Workload::Pod(pod) = workload else { return None };
-    let mut ports = items(&pod.etcd_container()?["ports"]);
-    let port = ports.find(|port| port["name"].as_str().is_some_and(|it| it.contains("client")))?;
-    port["containerPort"].as_u64()?.try_into().ok()
+    pod.etcd_container()?.ports.iter().find(|port| port.name.contains("client"))?.container_port
 }
 
 /// Returns the DNS name of a Pod behind a headless Service.
 fn cluster_name(workload: &Workload) -> Option<String> {
     let Workload::Pod(pod) = workload else { return None };
-    let [host, service] = ["hostname", "subdomain"].map(|key| pod.manifest["spec"][key].as_str());
-    Some(format!("{}.{}.{}.svc.cluster.local", host?, service?, pod.namespace))
+    let spec = &pod.manifest.spec;
+    let (host, service) = spec.hostname.as_ref().zip(spec.subdomain.as_ref())?;
+    Some(format!("{host}.{service}.{}.svc.cluster.local", pod.namespace))
 }

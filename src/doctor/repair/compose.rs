@@ -8,7 +8,8 @@ use serde_json::Value;
 
 use super::Plan;
 use super::container::Container;
-use crate::container::items;
+use crate::container::ComposeFile;
+use crate::container::inspect::{Inspect, Mount, MountKind};
 use crate::shell::quote;
 
 /// Match the settings that decide the data directory. The first one that matches counts.
@@ -32,9 +33,8 @@ pub(super) struct Compose {
 
 impl Compose {
     /// Reads the labels of a container, and the Compose files that are on this machine.
-    pub(super) fn of(program: &str, inspect: &Value) -> Option<Self> {
-        let label =
-            |name: &str| inspect["Config"]["Labels"][format!("com.docker.compose.{name}")].as_str();
+    pub(super) fn of(program: &str, inspect: &Inspect) -> Option<Self> {
+        let label = |name: &str| inspect.compose_label(name);
         let values = |name| label(name).into_iter().flat_map(|list| list.split(','));
         let service = label("service")?;
         let files = label("project.config_files")?.split(',');
@@ -49,8 +49,8 @@ impl Compose {
         }
         // Compose rejects a file in which a service depends on one whose profile is off.
         command.extend(files.iter().rev().find_map(|text| {
-            let document = serde_saphyr::from_str::<Value>(text).ok()?;
-            let profile = document["services"][service]["profiles"][0].as_str()?;
+            let file = ComposeFile::parse(text)?;
+            let profile = file.profile_of(service)?;
             Some(format!(" --profile {}", quote(profile)))
         }));
         let has_variables =
@@ -58,7 +58,7 @@ impl Compose {
         Some(Self {
             command,
             service: quote(service),
-            mounts: items(&inspect["Mounts"]).filter_map(|it| mount(it, inspect)).collect(),
+            mounts: inspect.mounts.iter().filter_map(|it| mount(it, inspect)).collect(),
             directory: if has_variables { directory_settings(inspect) } else { Vec::new() },
         })
     }
@@ -106,36 +106,36 @@ fn or_fail(check: String, message: &str) -> String {
 }
 
 /// Returns how `compose config` names a mount. A new container keeps the anonymous volumes.
-fn mount(mount: &Value, inspect: &Value) -> Option<(&'static str, String)> {
+fn mount(mount: &Mount, inspect: &Inspect) -> Option<(&'static str, String)> {
     let is_anonymous =
         |name: &str| name.len() == 64 && name.bytes().all(|it| it.is_ascii_hexdigit());
-    match mount["Type"].as_str().filter(|_| mount["RW"] != false)? {
-        "bind" => {
+    match mount.kind {
+        _ if mount.is_writable == Some(false) => None,
+        MountKind::Bind => {
             // Compose keeps a trailing slash, which Docker has only in the request.
-            let (source, request) = (mount["Source"].as_str()?, &inspect["HostConfig"]);
-            let binds = items(&request["Binds"]).filter_map(|it| it.as_str()?.split(':').next());
-            let mounts = items(&request["Mounts"]).filter_map(|it| it["Source"].as_str());
+            let (source, request) = (mount.source.as_deref()?, &inspect.host_config);
+            let binds = request.binds.iter().filter_map(|it| it.split(':').next());
+            let mounts = request.mounts.iter().map(|it| it.source.as_str());
             let written = binds.chain(mounts).find(|it| it.trim_end_matches('/') == source);
             Some(("source", written.unwrap_or(source).to_owned()))
         }
-        "volume" => {
-            Some(("name", mount["Name"].as_str().filter(|it| !is_anonymous(it))?.to_owned()))
+        MountKind::Volume => {
+            Some(("name", mount.name.as_deref().filter(|it| !is_anonymous(it))?.to_owned()))
         }
         _ => None,
     }
 }
 
 /// Returns the setting as `inspect` prints it, and the variables that a shell would put into it.
-fn directory_settings(inspect: &Value) -> Vec<String> {
-    let words = |list| items(&inspect["Config"][list]).filter_map(Value::as_str);
-    let text =
-        ["Entrypoint", "Cmd", "Env"].into_iter().flat_map(words).collect::<Vec<_>>().join(" ");
+fn directory_settings(inspect: &Inspect) -> Vec<String> {
+    let config = &inspect.config;
+    let text = [&config.entrypoint[..], &config.cmd, &config.env].concat().join(" ");
     let Some(setting) = DIRECTORY_SETTINGS.iter().find_map(|pattern| pattern.find(&text)) else {
         return Vec::new();
     };
     let setting = setting.as_str();
     let references = setting.replace("${", "$");
-    let variables = words("Env").filter(|entry| {
+    let variables = config.env.iter().map(String::as_str).filter(|entry| {
         entry.split_once('=').is_some_and(|(name, _)| references.contains(&format!("${name}")))
     });
     [setting].into_iter().chain(variables).map(str::to_owned).collect()
@@ -160,7 +160,7 @@ mod tests {
             "HostConfig": {"Binds": ["/srv/etcd/:/data:rw"]},
             "Mounts": [{"Type": "bind", "Source": "/srv/etcd", "RW": true}],
         });
-        Compose::of("docker", &inspect).unwrap()
+        Compose::of("docker", &serde_json::from_value(inspect).unwrap()).unwrap()
     }
 
     #[test]

@@ -2,8 +2,6 @@
 
 use std::path::{Path, PathBuf};
 
-use serde_json::Value;
-
 use super::compose::Compose;
 use super::{Deployment, Files, Plan, Site, Storage, as_one, rename, unused};
 use crate::container::{self, Volume};
@@ -24,8 +22,8 @@ pub(crate) struct Container {
 pub(super) fn site(found: &container::Container, data: Option<&Path>) -> Site {
     let container::Container { engine, name, inspect, .. } = found;
     let program = engine.program;
-    let label = |name: &str| inspect["Config"]["Labels"][name].as_str();
-    let files = label("com.docker.compose.project.config_files");
+    let label = |name: &str| inspect.label(name);
+    let files = inspect.compose_label("project.config_files");
     let volumes = found.volumes();
     let storage = match data.and_then(|data| Volume::holding(&volumes, data)) {
         Some(volume) if volume.is_volatile => Storage::Volatile("a tmpfs"),
@@ -36,9 +34,9 @@ pub(super) fn site(found: &container::Container, data: Option<&Path>) -> Site {
         program,
         name: name.clone(),
         compose: Compose::of(program, inspect),
-        is_temporary: inspect["HostConfig"]["AutoRemove"] == true,
+        is_temporary: inspect.host_config.auto_remove,
         volumes,
-        started: inspect["State"]["StartedAt"].as_str().unwrap_or_default().to_owned(),
+        started: inspect.state.started_at.clone().unwrap_or_default(),
     };
     // An orchestrator replaces a container that is stopped.
     let is_orchestrated = label("com.docker.swarm.task.id").or(label("io.kubernetes.pod.name"));
@@ -49,7 +47,7 @@ pub(super) fn site(found: &container::Container, data: Option<&Path>) -> Site {
     };
     Site {
         deployment,
-        manager: bitnami_script([&inspect["Path"], &inspect["Config"]["Image"]]),
+        manager: bitnami_script(inspect.path.iter().chain(&inspect.config.image)),
         config: Some(files.unwrap_or("the command that creates the container").to_owned()),
         storage,
         ..Site::default()
@@ -57,9 +55,9 @@ pub(super) fn site(found: &container::Container, data: Option<&Path>) -> Site {
 }
 
 /// Names the script of Bitnami's image, if one of `names` belongs to that image.
-pub(super) fn bitnami_script<'a>(names: impl IntoIterator<Item = &'a Value>) -> Option<String> {
-    let mut names = names.into_iter().filter_map(Value::as_str);
+pub(super) fn bitnami_script<'a>(names: impl IntoIterator<Item = &'a String>) -> Option<String> {
     names
+        .into_iter()
         .any(|name| name.to_lowercase().contains("bitnami"))
         .then(|| "Bitnami's start script".to_owned())
 }

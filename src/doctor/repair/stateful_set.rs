@@ -6,7 +6,10 @@ use serde_json::{Value, json};
 
 use super::container::bitnami_script;
 use super::{Command, Deployment, Kubeadm, Plan, Rancher, Site, Storage, as_one};
-use crate::container::{Pod, items};
+use crate::container::Pod;
+use crate::container::manifest::{
+    Owner, PodContainer, StatefulSetSpec, UpdateStrategy, VolumeMount,
+};
 use crate::shell::quote;
 
 const STATE_FLAG: &str = "initial-cluster-state";
@@ -16,8 +19,8 @@ const STATE_VARIABLE: &str = "ETCD_INITIAL_CLUSTER_STATE";
 pub(crate) struct StatefulSet {
     pod: Pod,
     name: String,
-    /// The StatefulSet's `spec`, or null if it cannot be read.
-    spec: Value,
+    /// The StatefulSet's `spec`. It is empty if it cannot be read.
+    spec: StatefulSetSpec,
 }
 
 /// The manifests can hold passwords.
@@ -33,52 +36,49 @@ pub(super) fn site(pod: &Pod, data: Option<&Path>) -> Site {
 
 /// Without the data directory, any lasting volume that etcd can write to counts.
 fn storage(pod: &Pod, data: Option<&Path>) -> Storage {
-    const VOLATILE: [&str; 6] =
-        ["emptyDir", "ephemeral", "configMap", "secret", "projected", "downwardAPI"];
-    let mounts = items(&pod.etcd_container().unwrap_or(&Value::Null)["volumeMounts"]);
-    let mut mounts: Vec<_> =
-        mounts.filter_map(|it| Some((it["mountPath"].as_str()?, it))).collect();
-    mounts.retain(|(path, it)| {
-        it["readOnly"] != true && data.is_none_or(|data| data.starts_with(path))
-    });
-    mounts.sort_by_key(|(path, _)| std::cmp::Reverse(path.len()));
-    mounts.truncate(if data.is_some() { 1 } else { mounts.len() });
-    let volumes = items(&pod.manifest["spec"]["volumes"]);
-    let mut used =
-        volumes.filter(|volume| mounts.iter().any(|(_, it)| it["name"] == volume["name"]));
-    match used.any(|volume| VOLATILE.iter().all(|kind| volume.get(kind).is_none())) {
+    let writable = mounts(pod).iter().filter(|mount| !mount.read_only);
+    let mut candidates: Vec<_> =
+        writable.filter_map(|mount| Some((mount.mount_path.as_ref()?, mount))).collect();
+    if let Some(data) = data {
+        // The innermost mount holds the directory.
+        candidates.retain(|(path, _)| data.starts_with(path));
+        candidates.sort_by_key(|(path, _)| std::cmp::Reverse(path.len()));
+        candidates.truncate(1);
+    }
+    let mut volumes = candidates.iter().filter_map(|(_, mount)| pod.manifest.spec.volume_of(mount));
+    match volumes.any(|volume| !volume.ends_with_pod()) {
         true => Storage::Lasting,
         false => Storage::Volatile("an emptyDir or another volume that ends with its Pod"),
     }
 }
 
+fn mounts(pod: &Pod) -> &[VolumeMount] {
+    pod.etcd_container().map_or(&[], |container| &container.volume_mounts)
+}
+
 fn by_owner(pod: &Pod) -> Site {
-    let container = pod.etcd_container().unwrap_or(&Value::Null);
-    let owner = &pod.manifest["metadata"]["ownerReferences"][0];
-    let name = owner["name"].as_str().unwrap_or_default();
-    match owner["kind"].as_str() {
-        Some("Node") => static_pod(pod, container),
-        Some("StatefulSet") => {
+    let container = &pod.etcd_container().cloned().unwrap_or_default();
+    let managed_by = |manager| Site { manager, ..Site::default() };
+    let Some(owner) = pod.manifest.metadata.owner() else { return managed_by(script(container)) };
+    match owner.kind.as_str() {
+        "Node" => static_pod(pod, container),
+        "StatefulSet" => {
             let set = pod.stateful_set();
-            let manager =
-                operator(&set["metadata"]["ownerReferences"][0]).or_else(|| script(container));
+            let manager = set.metadata.owner().map(operator).or_else(|| script(container));
             let set =
-                StatefulSet { pod: pod.clone(), name: name.to_owned(), spec: set["spec"].clone() };
-            Site { deployment: Deployment::StatefulSet(Box::new(set)), manager, ..Site::default() }
+                StatefulSet { pod: pod.clone(), name: owner.name.clone(), spec: set.spec.clone() };
+            Site { deployment: Deployment::StatefulSet(Box::new(set)), ..managed_by(manager) }
         }
-        None | Some("ReplicaSet" | "DaemonSet") => {
-            Site { manager: script(container), ..Site::default() }
-        }
-        Some(_) => Site { manager: operator(owner), ..Site::default() },
+        "ReplicaSet" | "DaemonSet" => managed_by(script(container)),
+        _ => managed_by(Some(operator(owner))),
     }
 }
 
-fn static_pod(pod: &Pod, container: &Value) -> Site {
-    let config = words(container).find_map(|(_, word)| word.strip_prefix("--config-file="));
-    let annotations = &pod.manifest["metadata"]["annotations"];
+fn static_pod(pod: &Pod, container: &PodContainer) -> Site {
+    let config = container.words().find_map(|word| word.strip_prefix("--config-file="));
     let deployment = match config.and_then(|file| Rancher::of(Path::new(file))) {
         Some(rancher) => Deployment::Rancher(rancher),
-        None if annotations["kubeadm.kubernetes.io/etcd.advertise-client-urls"].is_string() => {
+        None if pod.manifest.is_from_kubeadm() => {
             Deployment::Kubeadm(Kubeadm { manifests: "/etc/kubernetes/manifests".into() })
         }
         None => return Site { manager: script(container), ..Site::default() },
@@ -86,28 +86,29 @@ fn static_pod(pod: &Pod, container: &Value) -> Site {
     Site { deployment, ..Site::default() }
 }
 
-fn operator(owner: &Value) -> Option<String> {
-    Some(format!("The operator of the {} {}", owner["kind"].as_str()?, owner["name"].as_str()?))
+fn operator(owner: &Owner) -> String {
+    format!("The operator of the {} {}", owner.kind, owner.name)
 }
 
 /// Names the program that starts etcd, unless the manifest shows that it does nothing else.
-fn script(container: &Value) -> Option<String> {
-    let names = items(&container["env"]).map(|variable| &variable["name"]);
-    let words: Vec<_> = words(container).map(|(_, word)| word).collect();
+fn script(container: &PodContainer) -> Option<String> {
+    let names = container.env.iter().map(|variable| &variable.name);
+    let words: Vec<_> = container.words().collect();
     let is_etcd = |word: &str| Path::new(word).ends_with("etcd");
     let is_direct = words.first().is_none_or(|first| first.starts_with('-') || is_etcd(first));
     let line = words.join(" ");
     let is_simple = line.split_whitespace().any(is_etcd) && !line.contains("etcdctl");
-    bitnami_script(names.chain([&container["image"]]))
+    bitnami_script(names.chain([&container.image]))
         .or((!is_direct && !is_simple).then(|| "The Pod's start script".to_owned()))
 }
 
 /// Returns the words of a container's command line, each with its JSON pointer.
-fn words(container: &Value) -> impl Iterator<Item = (String, &str)> {
-    ["command", "args"].into_iter().flat_map(move |list| {
-        let words = items(&container[list]).enumerate();
-        words.filter_map(move |(at, word)| Some((format!("/{list}/{at}"), word.as_str()?)))
-    })
+fn words(container: &PodContainer) -> impl Iterator<Item = (String, &str)> {
+    [("command", &container.command), ("args", &container.args)].into_iter().flat_map(
+        |(list, words)| {
+            words.iter().enumerate().map(move |(at, word)| (format!("/{list}/{at}"), word.as_str()))
+        },
+    )
 }
 
 /// How the template gets the cluster state `existing`.
@@ -140,23 +141,21 @@ impl StatefulSet {
         self.on_set("patch", &format!("--type json -p {}", quote(&patch.to_string())))
     }
 
-    fn set_strategy(&self, strategy: &Value) -> String {
+    fn set_strategy(&self, strategy: &UpdateStrategy) -> String {
         let patch = json!([{"op": "replace", "path": "/spec/updateStrategy", "value": strategy}]);
         self.on_set("patch", &format!("--type json -p {}", quote(&patch.to_string())))
     }
 
     pub(super) fn stop(&self) -> Plan {
         let text = "Stop etcd by scaling its StatefulSet to 0.";
-        if self.claims().is_empty()
-            || self.spec["persistentVolumeClaimRetentionPolicy"]["whenScaled"] != "Retain"
-        {
+        if self.claims().is_empty() || self.spec.claim_retention.when_scaled != "Retain" {
             return Plan::text(format!("Make sure that its volume outlives a scale-down. {text}"));
         }
         Plan::shell(text, [self.on_set("scale", "--replicas=0")])
     }
 
     pub(super) fn start(&self) -> Plan {
-        let replicas = self.spec["replicas"].as_u64().unwrap_or(1);
+        let replicas = self.spec.replicas.unwrap_or(1);
         Plan::shell("Start etcd.", [self.on_set("scale", &format!("--replicas={replicas}"))])
     }
 
@@ -171,7 +170,7 @@ impl StatefulSet {
     pub(super) fn repair_volume(&self) -> Plan {
         let volume =
             self.claims().first().map_or("its volume".to_owned(), |it| format!("the claim {it}"));
-        let others = match self.spec["replicas"] == 1 {
+        let others = match self.spec.replicas == Some(1) {
             true => "",
             false => {
                 " Restore the same snapshot on the volume of every Pod, with that Pod's name and \
@@ -187,15 +186,16 @@ impl StatefulSet {
 
     /// Returns the claims that the StatefulSet created for this Pod, and that etcd mounts.
     fn claims(&self) -> Vec<&str> {
-        let mounts = &self.pod.etcd_container().unwrap_or(&Value::Null)["volumeMounts"];
-        let volumes = items(&self.pod.manifest["spec"]["volumes"]);
-        let mounted = volumes.filter(|volume| items(mounts).any(|it| it["name"] == volume["name"]));
-        mounted
-            .filter_map(|volume| {
-                let own = format!("{}-{}", volume["name"].as_str()?, self.pod.name);
-                volume["persistentVolumeClaim"]["claimName"].as_str().filter(|it| *it == own)
-            })
-            .collect()
+        let mut claims = Vec::new();
+        for volume in &self.pod.manifest.spec.volumes {
+            if let Some(claim) = &volume.persistent_volume_claim
+                && claim.claim_name == format!("{}-{}", volume.name, self.pod.name)
+                && mounts(&self.pod).iter().any(|mount| mount.name == volume.name)
+            {
+                claims.push(claim.claim_name.as_str());
+            }
+        }
+        claims
     }
 
     /// Starts the Pod on an empty volume, without restarting the others.
@@ -204,11 +204,12 @@ impl StatefulSet {
         let join = add
             .then(if is_volatile { self.restart() } else { self.replace_volumes() })
             .then(promote);
-        let strategy = &self.spec["updateStrategy"];
-        let rolls = strategy["type"] != "OnDelete";
+        let strategy = self.spec.update_strategy.as_ref();
+        let on_delete = UpdateStrategy { kind: "OnDelete".to_owned(), ..UpdateStrategy::default() };
+        let rolls = strategy.is_none_or(|it| it.kind != on_delete.kind);
         let hold = Plan::shell(
             "Keep the other Pods from restarting. Pause any tool that reverts changes to the StatefulSet.",
-            rolls.then(|| self.set_strategy(&json!({"type": "OnDelete"}))),
+            rolls.then(|| self.set_strategy(&on_delete)),
         );
         let (prepare, undo) = match self.state_change() {
             StateChange::Unnecessary => return join,
@@ -231,9 +232,9 @@ impl StatefulSet {
             )));
         }
         let resume = match strategy {
-            Value::Null => Plan::text("Restore the update strategy."),
+            None => Plan::text("Restore the update strategy."),
             _ if !rolls => Plan::text(""),
-            _ => Plan::shell(
+            Some(strategy) => Plan::shell(
                 format!("Restore the update strategy, which restarts only {}.", self.pod.name),
                 [self.set_strategy(strategy)],
             )
@@ -274,13 +275,12 @@ impl StatefulSet {
     }
 
     fn state_change(&self) -> StateChange {
-        let name = &self.pod.etcd_container().unwrap_or(&Value::Null)["name"];
-        let mut containers = items(&self.spec["template"]["spec"]["containers"]).enumerate();
-        let Some((at, container)) = containers.find(|(_, it)| it["name"] == *name) else {
+        let name = self.pod.etcd_container().map_or("", |it| &it.name);
+        let mut containers = self.spec.template.spec.containers.iter().enumerate();
+        let Some((at, container)) = containers.find(|(_, it)| it.name == name) else {
             return StateChange::ByHand;
         };
-        let replace = |pointer: &str, new: Value| {
-            let old = container.pointer(pointer).unwrap_or(&Value::Null);
+        let replace = |pointer: &str, old: &Value, new: Value| {
             let path = format!("/spec/template/spec/containers/{at}{pointer}");
             match *old == new {
                 true => StateChange::Unnecessary,
@@ -290,8 +290,8 @@ impl StatefulSet {
                 },
             }
         };
-        let variable = |name: &str| items(&container["env"]).position(|it| it["name"] == name);
-        let mentions = |part: &str| words(container).any(|(_, word)| word.contains(part));
+        let variable = |name: &str| container.env.iter().position(|it| it.name == name);
+        let mentions = |part: &str| container.words().any(|word| word.contains(part));
         if mentions("config-file")
             || mentions(&format!("{STATE_VARIABLE}="))
             || variable("ETCD_CONFIG_FILE").is_some()
@@ -301,18 +301,21 @@ impl StatefulSet {
         let mut words = words(container).skip_while(|(_, word)| !word.contains(STATE_FLAG));
         if let Some((pointer, word)) = words.next() {
             return match (word.trim_start_matches('-').strip_prefix(STATE_FLAG), words.next()) {
-                (Some(""), Some((value, _))) => replace(&value, json!("existing")),
-                (Some(_), _) => replace(&pointer, json!(format!("--{STATE_FLAG}=existing"))),
+                (Some(""), Some((next, value))) => replace(&next, &json!(value), json!("existing")),
+                (Some(_), _) => {
+                    replace(&pointer, &json!(word), json!(format!("--{STATE_FLAG}=existing")))
+                }
                 (None, _) => StateChange::ByHand,
             };
         }
         if let Some(at) = variable(STATE_VARIABLE) {
             return replace(
                 &format!("/env/{at}"),
+                &json!(container.env[at]),
                 json!({"name": STATE_VARIABLE, "value": "existing"}),
             );
         }
-        let name = quote(name.as_str().unwrap_or_default());
+        let name = quote(name);
         let [apply, undo] = ["=existing", "-"]
             .map(|end| self.on_set("set env", &format!("-c {name} {STATE_VARIABLE}{end}")));
         StateChange::Commands { apply, undo }

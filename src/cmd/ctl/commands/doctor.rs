@@ -26,6 +26,8 @@ use crate::doctor::upgrade::parse_target;
 use crate::excerpt::Url;
 use crate::release::UPGRADE_TARGETS;
 
+const DEFAULT_SAMPLE: GoDuration = GoDuration(2_000_000_000);
+
 const DETAILS: &str =
     "Checks every member: reachability, quorum, membership, releases, space, alarms, data hashes,
 server and peer certificates, and the present state of its disk, peer links and load. If there
@@ -56,7 +58,7 @@ pub struct DoctorArgs {
     #[arg(long, value_name = "strings")]
     metrics_urls: Vec<String>,
     /// Least time between the two readings of the metrics; 0 does not wait
-    #[arg(long, value_name = "duration", default_value = "2s")]
+    #[arg(long, value_name = "duration", default_value_t = DEFAULT_SAMPLE)]
     sample: GoDuration,
     #[arg(long, value_name = "string", help = format!(
         "Also check whether the cluster is ready for an upgrade to this version: {}",
@@ -83,17 +85,6 @@ pub(in crate::cmd::ctl) fn run(args: &DoctorArgs, context: &mut Context) -> Resu
 }
 
 fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
-    let report = examine(args, context, &mut Vec::new())?;
-    context.show(&report.output, &report)?;
-    if report.severity() == Severity::Error { Err(Error::reported(Exit::Error)) } else { Ok(()) }
-}
-
-/// Runs the checks. If no endpoint answers, `failures` receives the reason for each.
-fn examine(
-    args: &DoctorArgs,
-    context: &mut Context,
-    failures: &mut Vec<Failure>,
-) -> Result<Report, Error> {
     if !args.args.is_empty() {
         return Err(Error::usage("doctor takes no arguments")
             .hint("choose a cluster with --endpoints, or check files with `ekutl doctor`"));
@@ -109,6 +100,27 @@ fn examine(
     };
     let upgrade = args.etcd_version.as_ref().map(parse).transpose()?;
     let metrics_urls = Url::list(&args.metrics_urls.join(","));
+    let options = SurveyOptions {
+        compare_hashes: !args.skip_hash,
+        metrics_urls: &metrics_urls,
+        sample: args.sample.wait(),
+        upgrade,
+    };
+    let mut report = examine(options, context, &mut Vec::new())?;
+    report.lists_all_checks = args.all;
+    if let Some(revision) = args.min_revision {
+        report.findings.push(cluster::check_revision(&report.survey, revision));
+    }
+    context.show(&report.output, &report)?;
+    if report.severity() == Severity::Error { Err(Error::reported(Exit::Error)) } else { Ok(()) }
+}
+
+/// Runs the checks. If no endpoint answers, `failures` receives the reason for each.
+fn examine(
+    options: SurveyOptions<'_>,
+    context: &mut Context,
+    failures: &mut Vec<Failure>,
+) -> Result<Report, Error> {
     context.redact_endpoints();
     let mut setup = context.configure()?;
     setup.pin = ClusterPin::lenient();
@@ -119,12 +131,7 @@ fn examine(
     let session = setup.connect(&setup.globals.endpoints);
     let session = session.map_err(|failure| with_findings(failure, local.check(false, now())))?;
     let client = session.client.within(session.timeout());
-    let options = SurveyOptions {
-        compare_hashes: !args.skip_hash,
-        metrics_urls: &metrics_urls,
-        sample: args.sample.wait(),
-        upgrade,
-    };
+    let metrics_urls = options.metrics_urls;
     let survey = session.block_on(cluster::survey(&client, options));
     let is_proxy = matches!(survey, Err(crate::client::Error::GrpcProxy { .. }));
     *failures = survey.as_ref().err().map(|error| error.failures()).unwrap_or_default();
@@ -135,7 +142,7 @@ fn examine(
             return failure;
         }
         let mut findings = local.check(false, now());
-        let outage = cluster::explain_outage(&client, failures, &metrics_urls, &local, now());
+        let outage = cluster::explain_outage(&client, failures, metrics_urls, &local, now());
         findings.extend(session.block_on(outage));
         // A member that takes part in a handshake is not down.
         if setup.routes.target().is_some()
@@ -146,7 +153,7 @@ fn examine(
         let hints = [
             (!setup.globals.user.is_empty())
                 .then_some("a password login needs a quorum; check that most members are running"),
-            args.metrics_urls
+            metrics_urls
                 .is_empty()
                 .then_some("pass --metrics-urls to learn whether the members run"),
             Some("run `sudo ekutl doctor` on each member's node to learn why it is down"),
@@ -163,10 +170,9 @@ fn examine(
     if lacks_quorum || !replaced.is_empty() {
         findings = cluster::diagnose(&survey, &local, now());
     }
-    findings.extend(args.min_revision.map(|revision| cluster::check_revision(&survey, revision)));
     Ok(Report {
         output: setup.output,
-        lists_all_checks: args.all,
+        lists_all_checks: false,
         routes: setup.routes.clone(),
         survey,
         findings,

@@ -20,7 +20,8 @@ use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::output::{Format, Output, OutputOptions, Show, stderr, warn, write_stderr};
 use crate::cmd::{Error, Exit, Mode, password};
-use crate::container::{Origin, Routes};
+use crate::container::{Origin, Routes, Workload};
+use crate::deployment::{Access, Target};
 use crate::excerpt::Url;
 use crate::pb::redact::debug_only;
 
@@ -96,10 +97,29 @@ impl Context {
     }
 
     /// Creates a native context for all members, which ignores variables and saved contexts.
-    pub(crate) fn isolated(globals: Globals, inherited: Inherited) -> Self {
+    fn isolated(globals: Globals, inherited: Inherited) -> Self {
         let mut context = Self::new(Mode::Native, &[], globals, inherited, Vec::new());
         context.behavior.uses_saved_settings = false;
         Self { reach: Reach::Configured, may_prompt: false, reads_variables: false, ..context }
+    }
+
+    /// Creates an isolated context that reaches a member as its own settings describe.
+    pub(crate) fn for_member(access: &Access<'_>) -> Result<Self, Error> {
+        let no_flags = Inherited::default();
+        let mut globals = globals_of(&no_flags)?;
+        match &access.target {
+            Target::Endpoint(url) => globals.endpoints = vec![url.to_string()],
+            Target::Workload(Workload::Container(it)) => globals.container = Some(it.name.clone()),
+            Target::Workload(Workload::Pod(pod)) => {
+                globals.pod = Some(format!("{}/{}", pod.namespace, pod.name));
+                globals.kube_context.clone_from(&pod.context);
+            }
+        }
+        globals.cacert = access.ca.as_ref().map(OsString::from);
+        if let Some([cert, key]) = &access.client {
+            (globals.cert, globals.key) = (Some(cert.into()), Some(key.into()));
+        }
+        Ok(Self::isolated(globals, no_flags))
     }
 
     /// Creates an isolated context with only the settings of `cluster`.

@@ -11,13 +11,10 @@ use crate::cmd::rpc_error::{NO_LEADER, hint};
 use crate::cmd::workload::{report_choice, runner};
 use crate::cmd::{Error, Exit, Mode};
 use crate::container::{self, OTHER_ETCD, Origin, Selector, Service, Workload};
-use crate::deployment::{self, Root, Settings};
+use crate::deployment::{self, PATIENCE, Root, Settings};
 use crate::excerpt::Url;
 use crate::host::is_loopback;
 use crate::shell::quote;
-
-/// How long the named member may take to open or to answer before the others are tried too.
-pub(super) const PATIENCE: Duration = Duration::from_secs(3);
 
 /// The members that a command needs. Each Pod costs one kubectl process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -10,7 +10,7 @@ use crate::cmd::ctl::ask_member;
 use crate::cmd::node_logs::{self, NoLog};
 use crate::cmd::workload::WorkloadArgs;
 use crate::container::Workload;
-use crate::deployment::{self, Installer, Root, Settings, add_logged_settings, request_flags};
+use crate::deployment::{self, Access, Installer, Root, Settings, add_logged_settings};
 use crate::doctor::Diagnosis;
 use crate::doctor::node::{Node, diagnose_node};
 use crate::release::EtcdVersion;
@@ -127,10 +127,8 @@ impl NodeArgs {
         settings.skipped.extend(copy.as_ref().err().map(|it| format!("a copy of the data: {it}")));
         let _progress = Progress::start(context.mode, "diagnosing");
         let asks = !self.offline && (workload.is_some() || source.is_empty() && !self.is_given());
-        let answer = asks
-            .then(|| request_flags(&settings))
-            .flatten()
-            .map(|flags| ask_member(&settings, &flags));
+        let access = if asks { Access::of(&settings) } else { None };
+        let answer = access.map(|access| ask_member(&settings, &access));
         let node = Node {
             answer: answer.as_ref(),
             lists_all_checks: self.all,

@@ -1,14 +1,14 @@
 //! The templates that the tests on a real node do not cover.
 
 use super::*;
+use crate::container::manifest::Manifest;
+use crate::container::recorded;
 use crate::doctor::repair::{Identity, Member, Repair, Replace};
 
 fn pod(owner: &str, container: &Value) -> Pod {
     let metadata = json!({"ownerReferences": [{"kind": owner, "name": "etcd"}]});
-    Pod {
-        manifest: json!({"metadata": metadata, "spec": {"containers": [container]}}),
-        ..Pod::default()
-    }
+    let document = json!({"metadata": metadata, "spec": {"containers": [container]}});
+    Pod { manifest: Manifest::from_document(&document).unwrap().into(), ..Pod::default() }
 }
 
 #[test]
@@ -48,7 +48,9 @@ fn cluster_state_changes_where_the_template_sets_it() {
         (json!({"args": ["sh", "-c", "etcd --initial-cluster-state new"]}), "by hand"),
     ] {
         let pod = pod("StatefulSet", &container);
-        let set = StatefulSet { spec: json!({"template": pod.manifest}), pod, name: "etcd".into() };
+        let spec =
+            StatefulSetSpec { template: Manifest::clone(&pod.manifest), ..Default::default() };
+        let set = StatefulSet { spec, pod, name: "etcd".into() };
         let found = match set.state_change() {
             StateChange::Commands { apply, .. } => apply,
             StateChange::Unnecessary => "unnecessary".to_owned(),
@@ -56,4 +58,26 @@ fn cluster_state_changes_where_the_template_sets_it() {
         };
         assert!(found.contains(expected), "{container}: {found}");
     }
+}
+
+#[test]
+fn recorded_stateful_set_gives_the_claim_the_replicas_and_the_strategy() {
+    let pod = recorded::pod("etcd-1");
+    assert_eq!(storage(&pod, Some("/data".as_ref())), Storage::Lasting);
+    assert_ne!(storage(&pod, Some("/tmp".as_ref())), Storage::Lasting);
+    assert_ne!(storage(&recorded::pod("no-secret"), None), Storage::Lasting);
+    let set = StatefulSet { pod, name: "etcd".into(), spec: recorded::stateful_set().spec };
+    assert_eq!(set.claims(), ["data-etcd-1"]);
+    assert!(format!("{:?}", set.stop()).contains("--replicas=0"));
+    assert!(format!("{:?}", set.start()).contains("--replicas=3"));
+    // A patch must restore these two values exactly.
+    assert_eq!(
+        json!(set.spec.update_strategy),
+        json!({"rollingUpdate": {"partition": 0}, "type": "RollingUpdate"})
+    );
+    let source = json!({"fieldRef": {"apiVersion": "v1", "fieldPath": "metadata.name"}});
+    assert_eq!(
+        json!(set.spec.template.spec.containers[0].env),
+        json!([{"name": "POD", "valueFrom": source}])
+    );
 }

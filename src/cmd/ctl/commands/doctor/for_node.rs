@@ -1,21 +1,16 @@
 //! Runs the cluster checks for `ekutl doctor`, and tells how one member fares in them.
 
-use std::ffi::OsString;
-
-use super::examine;
 use super::report::Report;
+use super::{DEFAULT_SAMPLE, examine};
 use crate::client::{Cause, Failure};
-use crate::cmd::Mode;
-use crate::cmd::compat::cobra;
-use crate::cmd::ctl::cli::{Command, Ctl, STYLE};
 use crate::cmd::ctl::session::Context;
-use crate::deployment::{Settings, accepts};
-use crate::doctor::cluster::{Member, urgency};
+use crate::deployment::{Access, Settings, accepts};
+use crate::doctor::cluster::{Member, SurveyOptions, urgency};
 use crate::doctor::node::{Answer, Reply};
 
 /// What the doctor knows about its own connection, which decides what a failure proves.
 #[derive(Clone, Copy)]
-struct Access {
+struct Connection {
     /// No port mapping lies between the doctor and the member.
     is_direct: bool,
     /// The CA comes from the member's settings.
@@ -24,52 +19,50 @@ struct Access {
     has_accepted_certificate: bool,
 }
 
-/// Runs `ekctl doctor` with `flags`. Variables and saved contexts could lead to another cluster, so
-/// they do not apply.
-pub(in crate::cmd) fn ask_member(settings: &Settings, flags: &[String]) -> Answer {
-    let value = |flag: &str| flags.iter().skip_while(|it| *it != flag).nth(1);
-    let certificate = value("--cert");
-    let access = Access {
+/// Runs the checks of `ekctl doctor`. Variables and saved contexts could lead to another cluster,
+/// so they do not apply.
+pub(in crate::cmd) fn ask_member(settings: &Settings, access: &Access<'_>) -> Answer {
+    let connection = Connection {
         is_direct: settings.workload.is_none() && !settings.is_wrapped,
-        has_ca: value("--cacert").is_some(),
-        has_accepted_certificate: certificate.is_some_and(|file| accepts(settings, file.as_ref()))
+        has_ca: access.ca.is_some(),
+        has_accepted_certificate: access
+            .client
+            .as_ref()
+            .is_some_and(|[cert, _]| accepts(settings, cert))
             && !settings.is_set("client-cert-allowed-hostname"),
     };
-    let words: Vec<OsString> =
-        ["doctor".into()].into_iter().chain(flags.iter().map(Into::into)).collect();
-    let Ok(line) = cobra::parse::<Ctl>(&words, Mode::Native, &STYLE) else {
-        return Answer {
-            reply: Reply::NoAccess("the client URL is invalid".into()),
-            checks: Vec::new(),
-        };
-    };
-    let Command::Doctor(args) = &line.args.command else {
-        unreachable!("the line starts with doctor")
+    let options = SurveyOptions {
+        compare_hashes: true,
+        metrics_urls: access.metrics_url.as_slice(),
+        sample: DEFAULT_SAMPLE.wait(),
+        upgrade: None,
     };
     let mut failures = Vec::new();
-    match examine(args, &mut Context::isolated(line.args.globals, line.inherited), &mut failures) {
-        Ok(report) => answer(&report, access),
+    match Context::for_member(access).and_then(|mut it| examine(options, &mut it, &mut failures)) {
+        Ok(report) => answer(&report, connection),
         Err(error) => {
             let text = error.diagnostic().reason();
             let cause = failures.first().map(|it: &Failure| &it.cause);
-            Answer { reply: failed(cause, text, access), checks: Vec::new() }
+            Answer { reply: failed(cause, text, connection), checks: Vec::new() }
         }
     }
 }
 
-fn failed(cause: Option<&Cause>, text: String, access: Access) -> Reply {
+fn failed(cause: Option<&Cause>, text: String, connection: Connection) -> Reply {
     match cause {
         Some(Cause::Silent(_) | Cause::Pending(_) | Cause::Unanswered(_)) => Reply::None(text),
-        Some(Cause::Refused | Cause::ConnectTimedOut(_)) if access.is_direct => Reply::None(text),
-        Some(Cause::ClientCertificate(_)) if access.has_accepted_certificate => {
+        Some(Cause::Refused | Cause::ConnectTimedOut(_)) if connection.is_direct => {
+            Reply::None(text)
+        }
+        Some(Cause::ClientCertificate(_)) if connection.has_accepted_certificate => {
             Reply::Rejected(text)
         }
         // etcd applies its revocation list after the handshake, and then closes the connection.
-        Some(Cause::Lost(_)) if access.is_direct && access.has_accepted_certificate => {
+        Some(Cause::Lost(_)) if connection.is_direct && connection.has_accepted_certificate => {
             Reply::Rejected(text)
         }
         Some(Cause::Tls(_) | Cause::Lost(_) | Cause::SpeaksPlaintext)
-            if access.is_direct && access.has_ca =>
+            if connection.is_direct && connection.has_ca =>
         {
             Reply::FailedHandshake(text)
         }
@@ -77,7 +70,7 @@ fn failed(cause: Option<&Cause>, text: String, access: Access) -> Reply {
     }
 }
 
-fn answer(report: &Report, access: Access) -> Answer {
+fn answer(report: &Report, connection: Connection) -> Answer {
     let members = &report.survey.members;
     let is_own = |member: &&Member| match report.routes.target() {
         Some(target) => *member.endpoint == target.endpoint(),
@@ -85,7 +78,7 @@ fn answer(report: &Report, access: Access) -> Answer {
     };
     let reply = match members.iter().find(is_own).map(|own| (own, &own.state)) {
         None => Reply::NoAccess("the cluster that answers does not list this member".to_owned()),
-        Some((own, Err(reason))) => failed(own.cause.as_ref(), reason.clone(), access),
+        Some((own, Err(reason))) => failed(own.cause.as_ref(), reason.clone(), connection),
         Some((own, Ok(state))) => Reply::Status {
             id: own.id,
             serves: state.serves()
