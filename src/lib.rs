@@ -64,6 +64,7 @@ pub mod framing;
 pub mod fuzzing;
 mod go;
 mod host;
+mod initial_cluster;
 mod input;
 pub mod inspect;
 mod key_file;

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 pub(super) use super::Code;
 use super::rpc::rpc_errors;
+use crate::excerpt::Url;
 use crate::pb::errors;
 
 /// Whether a failed write took effect. A failed read is always `NotApplied`.
@@ -171,7 +172,7 @@ impl fmt::Display for Status {
 /// The failure of one endpoint.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Failure {
-    /// The endpoint, as it was configured.
+    /// The endpoint, as it was configured. `Display` leaves out its user, password and query.
     pub endpoint: String,
     /// What went wrong.
     pub cause: Cause,
@@ -179,7 +180,7 @@ pub struct Failure {
 
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.endpoint, self.cause)
+        write!(f, "{}: {}", Url::new(&self.endpoint), self.cause)
     }
 }
 
@@ -240,10 +241,10 @@ pub enum Error {
     #[error("{}", unreachable(.0))]
     Unreachable(Vec<Failure>),
     /// A server returned an error.
-    #[error("{endpoint}: {status}")]
+    #[error("{}: {status}", Url::new(endpoint))]
     Status { endpoint: String, status: Status, outcome: Outcome },
     /// The connection failed or went silent after the request was sent.
-    #[error("{}: {} ({outcome})", failure.endpoint, failure.cause)]
+    #[error("{}: {} ({outcome})", Url::new(&failure.endpoint), failure.cause)]
     Lost { failure: Failure, outcome: Outcome },
     /// The deadline passed. `failures` holds each endpoint's last failure.
     ///
@@ -254,13 +255,13 @@ pub enum Error {
     #[error("trying to send message larger than max ({size} vs. {limit})")]
     RequestTooLarge { size: usize, limit: usize },
     /// The reply is invalid, or exceeds [`Config::max_reply`](super::Config::max_reply).
-    #[error("{endpoint}: {reason}")]
+    #[error("{}: {reason}", Url::new(endpoint))]
     Reply { endpoint: String, reason: String, outcome: Outcome },
     /// The login failed, so the request was not applied.
     #[error("{0}")]
     Login(Box<Error>),
     /// [`Client::reject_old_cluster`](super::Client::reject_old_cluster) found an old server.
-    #[error("{endpoint}: etcd {version} is older than {oldest}")]
+    #[error("{}: etcd {version} is older than {oldest}", Url::new(endpoint))]
     OldCluster { endpoint: String, version: String, oldest: &'static str },
     /// The endpoints belong to several clusters, and none has the most. Nothing was sent.
     ///
@@ -268,7 +269,11 @@ pub enum Error {
     #[error("the endpoints belong to different clusters: {}", clusters(.0))]
     MixedClusters(Vec<(String, u64)>),
     /// Equally many endpoints belong to two clusters that have the same ID. Nothing was sent.
-    #[error("{one} and {other} belong to different clusters with the same ID")]
+    #[error(
+        "{} and {} belong to different clusters with the same ID",
+        Url::new(one),
+        Url::new(other)
+    )]
     #[non_exhaustive]
     SplitCluster { one: String, other: String },
     /// The client is read-only, and `method` can change the cluster. Nothing was sent.
@@ -282,7 +287,7 @@ pub enum Error {
     #[non_exhaustive]
     ClusterTooOld { method: &'static str, needed: String, found: String },
     /// The operation needs the members themselves, but only `etcd grpc-proxy` responded.
-    #[error("{endpoint} is a gRPC proxy, which hides the members behind it")]
+    #[error("{} is a gRPC proxy, which hides the members behind it", Url::new(endpoint))]
     #[non_exhaustive]
     GrpcProxy { endpoint: String },
     /// The cluster no longer has the history that a watch or a mirror was following.
@@ -469,7 +474,10 @@ fn names(names: &[String]) -> String {
 }
 
 fn clusters(ids: &[(String, u64)]) -> String {
-    ids.iter().map(|(endpoint, id)| format!("{endpoint} to {id:x}")).collect::<Vec<_>>().join(", ")
+    ids.iter()
+        .map(|(endpoint, id)| format!("{} to {id:x}", Url::new(endpoint)))
+        .collect::<Vec<_>>()
+        .join(", ")
 }
 
 fn dated(date: &Option<String>) -> String {
@@ -492,7 +500,8 @@ fn deadline(after: &Duration, failures: &[Failure]) -> String {
     let (mut leaderless, others): (Vec<_>, Vec<_>) =
         failures.iter().cloned().partition(|failure| matches!(failure.cause, Cause::Leaderless(_)));
     leaderless.dedup_by(|a, b| a.endpoint == b.endpoint);
-    let causes = leaderless.iter().map(|failure| format!("{} has no leader: ", failure.endpoint));
+    let causes =
+        leaderless.iter().map(|failure| format!("{} has no leader: ", Url::new(&failure.endpoint)));
     let head = format!("{}timed out after {}", causes.collect::<String>(), seconds(after));
     if others.is_empty() { head } else { format!("{head}: {}", listed(&others)) }
 }

@@ -98,7 +98,7 @@ pub use state::login::LoggedIn;
 pub use transport::blocking::run_on_thread;
 pub use transport::dial::Peer;
 pub use transport::endpoint::Endpoint;
-pub(crate) use transport::endpoint::hide_invalid_logins;
+pub(crate) use transport::endpoint::remove_logins;
 pub use transport::proxy::Proxy;
 pub(crate) use transport::tls::NO_CLIENT_CERTIFICATE;
 pub(crate) use watch::{ConnectionId, PinnedWatch};

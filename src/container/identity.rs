@@ -50,7 +50,8 @@ impl Identity {
     }
 
     fn sorted_urls(&self) -> Option<Vec<String>> {
-        let mut urls: Vec<_> = self.client_urls.iter().map(|url| url.to_lowercase()).collect();
+        let mut urls: Vec<_> =
+            self.client_urls.iter().map(|url| url.address().to_lowercase()).collect();
         urls.sort();
         urls.dedup();
         Some(urls).filter(|urls| !urls.is_empty())

@@ -98,6 +98,7 @@ impl Service {
             Workload::Container(_) => None,
         };
         let has_own_host = |url: &Url| {
+            let url = url.address();
             url.split(['/', '.', ':']).nth(3) == Some(name)
                 || address
                     .is_some_and(|it| url.replace(['[', ']'], "").contains(&format!("/{it}:")))
@@ -114,5 +115,5 @@ impl Service {
 }
 
 fn overlap(one: &[Url], other: &[Url]) -> bool {
-    one.iter().any(|url| other.contains(url))
+    one.iter().any(|url| url.is_among(other))
 }

@@ -121,19 +121,18 @@ pub(crate) enum Target<'a> {
 impl<'a> Access<'a> {
     /// Returns `None` if the member is stopped, or has no known URL.
     pub(crate) fn of(settings: &'a Settings) -> Option<Self> {
-        let uses_tls = |url: &Url| url.starts_with("https://");
         let (target, metrics_url) = match &settings.workload {
             Some(workload) if !workload.state().is_running => return None,
             Some(workload) => (Target::Workload(workload), None),
             None => {
                 let metrics =
-                    settings.urls("listen-metrics-urls").into_iter().find(|it| !uses_tls(it));
+                    settings.urls("listen-metrics-urls").into_iter().find(|it| !it.is_https());
                 (Target::Endpoint(local_endpoint(settings)?), metrics.map(|url| on_this_host(&url)))
             }
         };
         let is_secure = match &target {
-            Target::Workload(_) => settings.urls("listen-client-urls").iter().any(uses_tls),
-            Target::Endpoint(url) => uses_tls(url),
+            Target::Workload(_) => settings.urls("listen-client-urls").iter().any(Url::is_https),
+            Target::Endpoint(url) => url.is_https(),
         };
         let mut access = Self { target, metrics_url, ca: None, client: None };
         if is_secure {
@@ -161,21 +160,21 @@ pub(crate) fn local_endpoint(settings: &Settings) -> Option<Url> {
     let listeners =
         settings.values.get("listen-client-urls").into_iter().flat_map(|it| it.split(','));
     let listeners = listeners.filter(|url| !url.contains(UNKNOWN));
-    let mut urls: Vec<_> = listeners.map(|url| on_this_host(url.trim())).collect();
-    urls.sort_by_key(|url| !is_loopback(&Endpoint::parse(url, false).name));
+    let mut urls: Vec<_> = listeners.map(|url| on_this_host(&Url::new(url))).collect();
+    urls.sort_by_key(|url| !is_loopback(&Endpoint::of(url).name));
     urls.extend(settings.urls("advertise-client-urls"));
-    urls.into_iter().filter(|url| url.starts_with("http")).min_by_key(|url| {
-        let url = Endpoint::parse(url, false);
+    urls.into_iter().filter(|url| url.is_http() || url.is_https()).min_by_key(|url| {
+        let url = Endpoint::of(url);
         url.tls && certificate.as_ref().is_some_and(|it| !it.leaf.is_valid_for(&url.name))
     })
 }
 
-fn on_this_host(listener: &str) -> Url {
-    let url = Endpoint::parse(listener, false);
-    match (listener.split_once("://"), url.port()) {
-        (Some((scheme, _)), Some(port)) if is_wildcard(&url.name) => {
+fn on_this_host(listener: &Url) -> Url {
+    let url = Endpoint::of(listener);
+    match (listener.scheme(), url.port()) {
+        (Some(scheme), Some(port)) if is_wildcard(&url.name) => {
             Url::new(format!("{scheme}://127.0.0.1:{port}"))
         }
-        _ => Url::new(listener),
+        _ => listener.clone(),
     }
 }

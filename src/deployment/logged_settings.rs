@@ -105,9 +105,11 @@ fn belongs_to(member: &Member, data: &Path, wal: Option<&Path>, opening: &Openin
                 && has_name != Some(false)
         }
         None => {
+            let logged =
+                Url::list(value(member, "initial-advertise-peer-urls").unwrap_or_default());
+            let stored = facts.peer_url_list();
             has_name == Some(true)
-                && facts.redacted_peer_urls()
-                    == Url::list(value(member, "initial-advertise-peer-urls").unwrap_or_default())
+                && stored.iter().map(Url::address).eq(logged.iter().map(Url::address))
         }
     }
 }

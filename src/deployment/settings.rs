@@ -7,6 +7,7 @@ use super::{CommandLine, Installer, Root};
 use crate::container::{State, Workload};
 use crate::disk::{OnDisk, Storage as _};
 use crate::excerpt::{Url, is_key_data};
+use crate::initial_cluster;
 use crate::inspect::MemberFacts;
 use crate::release::EtcdVersion;
 
@@ -150,9 +151,13 @@ impl Settings {
 
     /// Returns the name and the URL of each entry of `--initial-cluster` that has a name.
     pub(crate) fn initial_cluster(&self) -> Vec<(&str, Url)> {
-        let entries = self.raw("initial-cluster").unwrap_or_default().split(',');
-        let entries = entries.filter_map(|entry| entry.trim().split_once('='));
-        entries.map(|(name, url)| (name, Url::new(url))).collect()
+        self.cluster_entries().filter_map(|(name, url)| Some((name, Url::new(url?)))).collect()
+    }
+
+    /// A folded line in YAML leaves a space after each comma.
+    fn cluster_entries(&self) -> impl Iterator<Item = (&str, Option<&str>)> {
+        let text = self.raw("initial-cluster").unwrap_or_default().trim_end();
+        initial_cluster::entries(text).map(|(name, url)| (name.trim_start(), url))
     }
 
     pub(crate) fn is_on(&self, flag: &str) -> bool {
@@ -253,9 +258,7 @@ impl Settings {
 
     /// Returns whether a member without data would look for other members.
     pub(crate) fn has_peers(&self) -> bool {
-        let entries = self.raw("initial-cluster").unwrap_or_default().split(',').map(str::trim);
-        let mut names =
-            entries.filter(|entry| !entry.is_empty()).map(|entry| entry.split('=').next());
+        let mut names = self.cluster_entries().map(|(name, _)| name);
         names.next().is_some_and(|first| names.any(|name| name != first))
             || self.text("initial-cluster-state") == Some("existing")
             || self.uses_v2_discovery

@@ -1,44 +1,74 @@
-//! Redacts a URL, and keeps it usable in a command.
+//! A URL that keeps its exact value, and prints without its secrets.
 
-use std::borrow::Borrow;
 use std::fmt;
-use std::ops::Deref;
 
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 use super::text::{escape, shorten};
 
 /// This exceeds the longest host name and the longest path of a socket.
 const MAX_BYTES: usize = 1024;
 
-/// A URL or `host:port` without its user, password, query and fragment.
+/// A URL or `host:port`, which does not have to be valid.
 ///
-/// A client of etcd uses none of those parts, so a valid URL still leads to the same server.
-#[derive(Debug, Clone, Default, Eq, Serialize)]
-#[serde(transparent)]
-pub(crate) struct Url {
-    text: String,
-    #[serde(skip)]
-    is_redacted: bool,
-}
+/// The value is never normalized, because etcd derives member IDs from the text of peer URLs. `==`
+/// compares that text.
+///
+/// `Display`, `Debug` and `Serialize` leave out the user, password, query and fragment. A client of
+/// etcd uses none of those parts, so a valid URL still leads to the same server in a command.
+#[derive(Clone, Default, PartialEq, Eq)]
+pub(crate) struct Url(String);
 
 impl Url {
-    /// Redacts, escapes and cuts `text`, which does not have to be valid.
+    /// Removes only the whitespace around `text`, as etcd does.
     pub(crate) fn new(text: impl AsRef<str>) -> Self {
-        let text = text.as_ref().trim();
-        let (scheme, mut rest) = split_scheme(text);
-        if !is_socket(text) {
+        Self(text.as_ref().trim().to_owned())
+    }
+
+    /// Returns the value with any secret in it. It must not get into a message.
+    pub(crate) fn exact(&self) -> &str {
+        &self.0
+    }
+
+    /// Returns the scheme, the host, the port and the path, which are all that a client uses.
+    pub(crate) fn address(&self) -> String {
+        let (scheme, mut rest) = split_scheme(&self.0);
+        if !is_socket(&self.0) {
             // People do not escape the `/`, `?` or `#` in a password, so only the last `@` ends it.
             rest = rest.rsplit('@').next().unwrap_or_default();
             rest = rest.split(['?', '#']).next().unwrap_or_default();
         }
-        let shown = shorten(escape([scheme, rest].concat()), MAX_BYTES);
-        Self { is_redacted: shown != text, text: shown }
+        [scheme, rest].concat()
     }
 
-    /// Returns whether this differs from the original, and so cannot stand for it in etcd's settings.
+    /// Returns whether one of `urls` has the same address. Their logins can differ, because a repair
+    /// adds a member without the login of its peer URL.
+    pub(crate) fn is_among(&self, urls: &[Self]) -> bool {
+        let address = self.address();
+        urls.iter().any(|other| other.address() == address)
+    }
+
+    /// Returns the part before `://`.
+    pub(crate) fn scheme(&self) -> Option<&str> {
+        split_scheme(&self.0).0.strip_suffix("://")
+    }
+
+    pub(crate) fn is_http(&self) -> bool {
+        self.scheme() == Some("http")
+    }
+
+    pub(crate) fn is_https(&self) -> bool {
+        self.scheme() == Some("https")
+    }
+
+    /// Returns whether the printed form differs, and so cannot stand for this URL in etcd's settings.
     pub(crate) fn is_redacted(&self) -> bool {
-        self.is_redacted
+        self.to_string() != self.0
+    }
+
+    /// Joins the printed forms of `urls`.
+    pub(crate) fn join(urls: &[Self], separator: &str) -> String {
+        urls.iter().map(Self::to_string).collect::<Vec<_>>().join(separator)
     }
 
     /// Splits a list at the commas that are not in a password, and skips empty items.
@@ -73,30 +103,21 @@ fn ends_in_password(text: &str) -> bool {
     end.is_some_and(|(_, end)| end.split('/').next().unwrap_or(end).trim().parse::<u16>().is_err())
 }
 
-impl PartialEq for Url {
-    fn eq(&self, other: &Self) -> bool {
-        self.text == other.text
-    }
-}
-
-impl Deref for Url {
-    type Target = str;
-
-    fn deref(&self) -> &str {
-        &self.text
-    }
-}
-
-/// `join` needs this.
-impl Borrow<str> for Url {
-    fn borrow(&self) -> &str {
-        &self.text
-    }
-}
-
 impl fmt::Display for Url {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.text)
+        f.write_str(&shorten(escape(self.address()), MAX_BYTES))
+    }
+}
+
+impl fmt::Debug for Url {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Debug::fmt(&self.to_string(), f)
+    }
+}
+
+impl Serialize for Url {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(self)
     }
 }
 
@@ -105,13 +126,24 @@ mod tests {
     use super::*;
 
     #[test]
+    fn value_stays_exact_and_every_printed_form_is_redacted() {
+        let text = "HTTP://u:canary@Host:080/?canary";
+        let (url, shown) = (Url::new(text), "HTTP://Host:080/");
+        assert_eq!((url.exact(), &*url.to_string()), (text, shown));
+        assert_eq!(format!("{url:?}"), format!("{shown:?}"));
+        assert_eq!(serde_json::json!(url), shown);
+        assert!(url != Url::new(shown) && url.is_among(&[Url::new(shown)]));
+        assert!(!url.is_among(&[Url::new("http://host:80")]));
+    }
+
+    #[test]
     fn password_can_contain_any_character() {
         for scheme in ["", "http://", "HTTPS://"] {
             for middle in ('\0'..='\u{7f}').chain(['é']) {
                 let url = format!("{scheme}root:can{middle}ary@[::1]:1");
                 let list = Url::list(&format!("a:1,{url}, {url},http://b:2/metrics"));
                 let expected = format!("a:1 {scheme}[::1]:1 {scheme}[::1]:1 http://b:2/metrics");
-                assert_eq!(list.join(" "), expected, "{middle:?}");
+                assert_eq!(Url::join(&list, " "), expected, "{middle:?}");
             }
         }
     }
@@ -119,15 +151,15 @@ mod tests {
     #[test]
     fn addresses_and_their_typos_stay() {
         for text in ["https://a.b:1/", "a:237x", "http//a:1", "unix:///run/etcd@1/s", "unixs:@a"] {
-            assert_eq!(&*Url::new(text), text);
+            assert_eq!(Url::new(text).to_string(), text);
         }
-        assert_eq!(Url::list("a,b:x,,http://u:p@c:1,").join(" "), "a b:x http://c:1");
+        assert_eq!(Url::join(&Url::list("a,b:x,,http://u:p@c:1,"), " "), "a b:x http://c:1");
     }
 
     #[test]
     fn url_is_redacted_escaped_and_cut() {
-        assert_eq!(&*Url::new("http://a:1/metrics?token=canary"), "http://a:1/metrics");
-        assert_eq!(&*Url::new("http://a\u{1b}[2J\n:1"), r"http://a\u{1b}[2J\n:1");
-        assert_eq!(Url::new("a".repeat(9999)).len(), MAX_BYTES + " ... ".len());
+        assert_eq!(Url::new("http://a:1/metrics?token=canary").to_string(), "http://a:1/metrics");
+        assert_eq!(Url::new("http://a\u{1b}[2J\n:1").to_string(), r"http://a\u{1b}[2J\n:1");
+        assert_eq!(Url::new("a".repeat(9999)).to_string().len(), MAX_BYTES + " ... ".len());
     }
 }

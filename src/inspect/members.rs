@@ -41,11 +41,11 @@ pub struct MemberFacts {
 }
 
 impl MemberFacts {
-    pub(crate) fn redacted_peer_urls(&self) -> Vec<Url> {
+    pub(crate) fn peer_url_list(&self) -> Vec<Url> {
         self.peer_urls.iter().flatten().map(Url::new).collect()
     }
 
-    pub(crate) fn redacted_client_urls(&self) -> Vec<Url> {
+    pub(crate) fn client_url_list(&self) -> Vec<Url> {
         self.client_urls.iter().flatten().map(Url::new).collect()
     }
 

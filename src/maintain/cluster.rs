@@ -16,6 +16,7 @@ use std::time::Duration;
 use sha1::{Digest, Sha1};
 
 use super::peer_url::{PeerUrl, quoted, split_host_port};
+use crate::initial_cluster;
 
 /// The cluster flags are invalid. The messages are etcd's.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -117,9 +118,8 @@ impl InitialCluster {
     /// Parses `name=url,name=url`. A repeated name adds a URL, and empty items are ignored.
     pub fn parse(text: &str) -> Result<Self, ClusterError> {
         let mut named: BTreeMap<String, Vec<&str>> = BTreeMap::new();
-        for piece in text.split(',').filter(|piece| !piece.is_empty()) {
-            let (name, url) = piece.split_once('=').unwrap_or((piece, ""));
-            named.entry(name.to_owned()).or_default().push(url);
+        for (name, url) in initial_cluster::entries(text) {
+            named.entry(name.to_owned()).or_default().push(url.unwrap_or_default());
         }
         let parse = |(name, urls)| Ok((name, PeerUrl::parse_all::<'_>(urls)?));
         let members = named

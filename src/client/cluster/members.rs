@@ -230,7 +230,11 @@ impl Topology {
         let allows_plaintext = self.seeds.iter().any(|(seed, _)| !is_tls(seed));
         // The URLs that a container or a Pod advertises mean something else on this machine.
         let service = client.core.balancer.shared.routes.service_of(member);
-        let urls = service.map_or_else(|| member.client_ur_ls.clone(), |it| vec![it.endpoint()]);
+        let urls = match service {
+            Some(service) => vec![service.endpoint()],
+            // Commands print the chosen endpoint, and a client ignores the login in it.
+            None => member.client_ur_ls.iter().map(|url| Url::new(url).address()).collect(),
+        };
         let urls = urls.iter().filter(|url| allows_plaintext || is_tls(url));
         let (own, shared): (Vec<_>, Vec<_>) = urls.partition(|url| {
             self.members.iter().all(|other| other.id == member.id || !advertises(other, url))

@@ -59,7 +59,7 @@ impl<R: DuplexRpc> Duplex<R> {
     pub(crate) fn log_interruption(&self, error: Option<&AttemptError>) {
         tracing::debug!(
             method = R::METHOD.path,
-            endpoint = &*Url::new(&self.stub.channel.endpoint.text),
+            endpoint = Url::new(&self.stub.channel.endpoint.text).to_string(),
             cause = error.map(tracing::field::display),
             "stream interrupted"
         );

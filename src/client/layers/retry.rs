@@ -77,7 +77,7 @@ where
                 }
                 tracing::debug!(
                     method = call.method.path,
-                    endpoint = &*Url::new(&failed.endpoint),
+                    endpoint = Url::new(&failed.endpoint).to_string(),
                     attempt = counts.attempts + counts.logins,
                     cause = %failed.error,
                     "retrying call"

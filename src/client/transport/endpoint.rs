@@ -8,7 +8,7 @@ use http::uri::{Authority, Scheme, Uri};
 use crate::excerpt::Url;
 use crate::host::{is_loopback, is_wildcard};
 
-/// Starts the placeholder of [`hide_invalid_logins`], which ends with a position in the list.
+/// Starts the placeholder of [`remove_logins`], which ends with a position in the list.
 const HIDDEN: &str = "[hidden item";
 
 /// A parsed endpoint.
@@ -103,6 +103,11 @@ impl Endpoint {
         Self { text: text.to_owned(), target, tls, name, authority, origin }
     }
 
+    /// Parses the address of a URL. Without a scheme, it does not use TLS.
+    pub(crate) fn of(url: &Url) -> Self {
+        Self::parse(&url.address(), false)
+    }
+
     /// Returns whether the address means the machine on which it is used.
     pub(crate) fn is_local(&self) -> bool {
         let Target::Tcp { host, .. } = &self.target else { return true };
@@ -114,25 +119,29 @@ impl Endpoint {
     }
 }
 
-/// Hides the endpoints that a login makes invalid, and returns their addresses.
+/// Reduces each endpoint to its address, so that no message can quote a login that a client ignores.
 ///
-/// They stay in the list and stay invalid, so a client dials the same servers in the same way.
-/// A comma in a password splits it over several items, so the other invalid items are hidden too.
-pub(crate) fn hide_invalid_logins(endpoints: &mut [String]) -> Vec<Url> {
-    let target = |text: &str| Endpoint::parse(text, false).target;
-    let has_invalid_login = |it: &str| it.contains('@') && target(it) != target(&Url::new(it));
-    let found = Vec::from_iter(endpoints.iter().filter(|it| has_invalid_login(it)).map(Url::new));
-    if found.is_empty() {
-        return found;
-    }
+/// Returns the endpoints that a login makes invalid. Each becomes a placeholder that is also
+/// invalid, so a client dials the same servers in the same way. A comma in a password splits it
+/// over several items, so the other invalid items then become placeholders too.
+pub(crate) fn remove_logins(endpoints: &mut [String]) -> Vec<Url> {
+    let invalid: Vec<_> = endpoints.iter().map(Url::new).filter(has_invalid_login).collect();
     for (position, text) in (1..).zip(endpoints) {
+        let url = Url::new(&text);
         let Endpoint { target, tls, .. } = Endpoint::parse(text, false);
-        if has_invalid_login(text) || matches!(target, Target::Bad(_)) {
+        if invalid.contains(&url) || !invalid.is_empty() && matches!(target, Target::Bad(_)) {
             // The first endpoint's scheme can turn on TLS for the others.
             *text = format!("{}{HIDDEN} {position}]", if tls { "https://" } else { "" });
+        } else {
+            *text = url.address();
         }
     }
-    found
+    invalid
+}
+
+fn has_invalid_login(url: &Url) -> bool {
+    url.exact().contains('@')
+        && Endpoint::parse(url.exact(), false).target != Endpoint::of(url).target
 }
 
 /// Splits off the scheme, which ends in `://`. `unix:` and `unixs:` need no slashes.
@@ -220,14 +229,14 @@ mod tests {
     #[test]
     fn invalid_logins_are_hidden_in_place() {
         for (list, expected, addresses) in [
-            ("a:1,b:x,http://u:p@c:1", "a:1,b:x,http://u:p@c:1", ""),
+            ("a:1,b:x,http://u:p@c:1", "a:1,b:x,http://c:1", ""),
             ("u:p@a,u:p@b", "[1],[2]", "a,b"),
             ("a:x,b:1,u:p@c:1", "[1],b:1,[3]", "c:1"),
             ("http://u:p,q,r@a:1,b:1", "[1],[2],[3],b:1", "a:1"),
             ("https://u:1/p@a:1,b:1", "https://[1],b:1", "https://a:1"),
         ] {
             let mut endpoints = Vec::from_iter(list.split(',').map(str::to_owned));
-            assert_eq!(hide_invalid_logins(&mut endpoints).join(","), addresses);
+            assert_eq!(Url::join(&remove_logins(&mut endpoints), ","), addresses);
             assert_eq!(endpoints.join(","), expected.replace('[', "[hidden item "));
         }
     }

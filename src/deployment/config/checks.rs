@@ -4,6 +4,7 @@
 //! description of a valid value.
 
 use crate::deployment::{Rejection, Settings};
+use crate::excerpt::Url;
 use crate::server_config::environment::etcd_flag;
 use crate::server_config::{Values, legacy, rules};
 
@@ -76,7 +77,11 @@ pub(super) fn finish(settings: &mut Settings) {
         }
     }
     for flag in LISTENERS {
-        if settings.urls(flag).iter().any(|url| rules::is_tcp(url) && rules::bind_ip(url).is_err())
+        if settings
+            .urls(flag)
+            .iter()
+            .map(Url::address)
+            .any(|url| rules::is_tcp(&url) && rules::bind_ip(&url).is_err())
         {
             reject(flag, &format!("the host in --{flag}"), "an IP address or localhost", settings);
         }

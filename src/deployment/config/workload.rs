@@ -70,7 +70,7 @@ pub(crate) fn target_service(workload: Workload) -> Service {
         let logged = FLAGS.into_iter().filter_map(|flag| start.settings.remove_entry(flag));
         settings.values.extend(logged.chain([("name", name)]));
         // etcd 3.4 and ekd log only the advertised URLs.
-        let advertised = settings.urls(FLAGS[1]).first().map(|url| Endpoint::parse(url, false));
+        let advertised = settings.urls(FLAGS[1]).first().map(Endpoint::of);
         if let Some((url, port)) = advertised.and_then(|url| url.port().map(|port| (url, port))) {
             let scheme = if url.tls { "https" } else { "http" };
             settings.values.entry(FLAGS[0]).or_insert(format!("{scheme}://0.0.0.0:{port}"));
@@ -118,7 +118,7 @@ fn describe(settings: &Settings, workload: Workload) -> Service {
             .or_else(|| cluster_name(&workload))
             .unwrap_or("localhost".to_owned()),
         requires_client_certificate: settings.is_set("trusted-ca-file"),
-        initial_peers: initial.filter(|url| !peer_urls.contains(url)).collect(),
+        initial_peers: initial.filter(|url| !url.is_among(&peer_urls)).collect(),
         starts_alone: settings.is_complete
             && settings.is_set("initial-cluster") == settings.is_known("initial-cluster")
             && !settings.has_peers(),

@@ -146,7 +146,7 @@ pub(super) fn check(survey: &Survey, local: &LocalCertificates, now: i64) -> Vec
         problems.extend(found.into_iter().map(|problem| (("peer", problem), member)));
         let Some(chain) = &member.server_certificate else { continue };
         let rejection = member.cause.as_ref().filter(|cause| cause.is_bad_server_certificate());
-        let name = rejection.map(|_| Endpoint::parse(&member.endpoint, true).name);
+        let name = rejection.map(|_| Endpoint::of(&member.endpoint).name);
         let found = server_problems(chain, name.as_deref(), local, now);
         problems.extend(found.into_iter().map(|problem| (("server", problem), member)));
     }
@@ -193,7 +193,7 @@ fn first_expiry(survey: &Survey, local: &LocalCertificates) -> Option<(i64, Stri
 
 /// Names the certificates that exist, but that the doctor did not see.
 fn unchecked(survey: &Survey, local: &LocalCertificates, now: i64) -> Option<String> {
-    let is_tls = |url: &Url| Endpoint::parse(url, false).tls;
+    let is_tls = |url: &Url| Endpoint::of(url).tls;
     let gap = |subject: &str, applies: &dyn Fn(&Member) -> bool| {
         let members: Vec<_> = survey.members.iter().filter(|member| applies(member)).collect();
         (!members.is_empty()).then(|| format!("{subject} of {}", names(&members)))

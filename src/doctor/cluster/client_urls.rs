@@ -74,7 +74,7 @@ async fn judge(
     if found.state.is_err() || found.workload.is_some() || is_outside {
         return Verdict::Unknown;
     }
-    if same_address(&found.endpoint, url) {
+    if same_address(&found.endpoint.address(), url) {
         return Verdict::Works;
     }
     match client.at(url).wait_for_ready(false).within(PROBE_TIMEOUT).view().await {

@@ -226,15 +226,16 @@ async fn key_hash(
     member: &Member,
     revision: i64,
 ) -> Result<Option<KeyHash>, String> {
-    let reply = match client.at(&member.endpoint).hash_kv(HashKvRequest { revision }).await {
-        Ok(reply) => reply,
-        Err(error) => {
-            return match error.status().map(|status| status.message.as_str()) {
-                Some(errors::COMPACTED | errors::FUTURE_REVISION) => Ok(None),
-                _ => Err(reason(&error)),
-            };
-        }
-    };
+    let reply =
+        match client.at(&member.endpoint.address()).hash_kv(HashKvRequest { revision }).await {
+            Ok(reply) => reply,
+            Err(error) => {
+                return match error.status().map(|status| status.message.as_str()) {
+                    Some(errors::COMPACTED | errors::FUTURE_REVISION) => Ok(None),
+                    _ => Err(reason(&error)),
+                };
+            }
+        };
     let header = reply.header.unwrap_or_default();
     member.check_sender(&header)?;
     let revision = if revision == 0 { header.revision } else { revision };

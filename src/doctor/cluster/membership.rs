@@ -7,6 +7,7 @@ use super::survey::{Member, Survey, names};
 use crate::client::Cause;
 use crate::doctor::Severity;
 use crate::doctor::repair::{self, Command, Fix, Identity, Plan, Repair, Replace, unique_name};
+use crate::excerpt::Url;
 use crate::schema::quorum as majority;
 use crate::text;
 
@@ -167,7 +168,7 @@ fn replacement(survey: &Survey, targets: &[&Member]) -> Replace {
             member.identity.name = unique_name(&target.name, target.id);
             replace.between.push(Plan::text(format!(
                 "The member at {} shares its name with another, so it becomes {}.",
-                target.peer_urls.join(","),
+                Url::join(&target.peer_urls, ","),
                 member.identity.name
             )));
         }

@@ -123,7 +123,8 @@ impl Uptime {
 /// of `urls` that is unusable.
 pub(super) async fn start(client: &Client, members: &mut [Member], urls: &[Url]) -> Vec<String> {
     let mut errors = Vec::new();
-    let readings = join_all(urls.iter().map(|url| Metrics::fetch(client, url))).await;
+    let readings =
+        join_all(urls.iter().map(async |url| Metrics::fetch(client, &url.address()).await)).await;
     for (url, reading) in urls.iter().zip(readings) {
         let id = reading.as_ref().ok().and_then(Metrics::member_id);
         match (reading, members.iter_mut().find(|member| Some(member.id) == id)) {
@@ -136,7 +137,7 @@ pub(super) async fn start(client: &Client, members: &mut [Member], urls: &[Url])
     }
     join_all(members.iter_mut().filter(|member| member.metrics.is_none()).map(async |member| {
         let Ok(state) = &mut member.state else { return };
-        match Metrics::fetch(client, &member.endpoint).await {
+        match Metrics::fetch(client, &member.endpoint.address()).await {
             Ok(metrics) if metrics.member_id().is_some_and(|id| id != member.id) => {
                 state.metrics_error = Some(WRONG_SENDER.to_owned());
             }

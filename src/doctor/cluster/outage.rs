@@ -50,8 +50,8 @@ async fn examine(
     findings
 }
 
-async fn missing_leader(client: &Client, url: &str, deadline: Instant) -> Option<Finding> {
-    let page = client.at(url).with_deadline(deadline).metrics().await.ok()?;
+async fn missing_leader(client: &Client, url: &Url, deadline: Instant) -> Option<Finding> {
+    let page = client.at(&url.address()).with_deadline(deadline).metrics().await.ok()?;
     (prometheus::value(&page, "etcd_server_has_leader")? == 0.0).then(|| {
         Finding::new(
             Check::Reachability,

@@ -36,8 +36,7 @@ pub(super) fn problems(
         let warn = |it| Problem { severity: Severity::Warning, ..Problem::in_file(it, FLAG) };
         return defects(chain, Requirements::default(), now).into_iter().map(warn).collect();
     }
-    let hosts: Vec<_> =
-        member.peer_urls.iter().map(|url| Endpoint::parse(url, true).name).collect();
+    let hosts: Vec<_> = member.peer_urls.iter().map(|url| Endpoint::of(url).name).collect();
     let roots = local.roots_of(chain, now);
     let mut found =
         defects(chain, Requirements { usages: &[Usage::Server], hosts: &hosts, roots }, now);

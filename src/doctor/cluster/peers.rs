@@ -36,7 +36,7 @@ pub(super) async fn examine(client: &Client, members: &mut [Member]) {
     join_all(members.iter_mut().map(async |member| {
         let Ok(state) = &mut member.state else { return };
         if !member.is_learner && state.status.leader != 0 {
-            let read = client.at(&member.endpoint).confirm_current().await;
+            let read = client.at(&member.endpoint.address()).confirm_current().await;
             state.peers.read = Some(read.map(drop).map_err(|error| reason(&error)));
         }
     }))
@@ -53,7 +53,7 @@ async fn fetch_lists(client: &Client, members: &mut [Member]) {
         let Ok(state) = &mut member.state else { return };
         if state.peers.read == Some(Ok(())) {
             let request = MemberListRequest { linearizable: true };
-            let list = client.at(&member.endpoint).member_list(request).await;
+            let list = client.at(&member.endpoint.address()).member_list(request).await;
             state.peers.members = list.ok().map(|list| list.members);
         }
     }))
@@ -73,7 +73,7 @@ pub(super) fn reads(survey: &Survey) -> Vec<Finding> {
             format!("{} has a leader, but serves no linearizable read: {reason}", member.name);
         findings.push(finding(Severity::Error, message).hint(format!(
             "keep clients away from it; check its disk, and that the other members can reach {}",
-            member.peer_urls.join(", ")
+            Url::join(&member.peer_urls, ", ")
         )));
     }
     if findings.is_empty() {

@@ -82,8 +82,9 @@ pub(super) async fn examine(client: &Client, members: &mut [Member]) {
     let has_peers = members.len() > 1;
     let deadline = deadline(client);
     join_all(members.iter_mut().map(async |member| {
+        let address = member.endpoint.address();
         (member.server_certificate, member.peer_port) = tokio::join!(
-            server_certificate(client, &member.endpoint, member.cause.as_ref(), deadline),
+            server_certificate(client, &address, member.cause.as_ref(), deadline),
             peer_port(client, member, has_peers, deadline),
         );
     }))
@@ -97,8 +98,9 @@ async fn peer_port(client: &Client, member: &Member, has_peers: bool, by: Instan
     }
     // The loopback address of a remote member would lead to this machine.
     let is_local = |url: &str| Endpoint::parse(url, false).is_local();
-    let is_local = is_local(&member.endpoint) && client.endpoints().iter().any(|url| is_local(url));
-    let urls = member.peer_urls.iter().map(|url| Endpoint::parse(url, false));
+    let is_local =
+        is_local(&member.endpoint.address()) && client.endpoints().iter().any(|url| is_local(url));
+    let urls = member.peer_urls.iter().map(Endpoint::of);
     let urls = urls.filter(|url| (is_local || !url.is_local()) && (has_peers || url.tls));
     let ports = join_all(urls.map(async |url| {
         let mut port = PeerPort::observe(client, &url, by).await;

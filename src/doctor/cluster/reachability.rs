@@ -107,7 +107,7 @@ impl Trouble {
             ),
             Self::Tls => format!("{name} runs, but the TLS handshake fails: {reason}"),
             Self::Rejected => format!("{name} runs, but does not report its status: {reason}"),
-            Self::WrongAddress if !endpoint.is_empty() => {
+            Self::WrongAddress if !endpoint.exact().is_empty() => {
                 format!("{name} runs, but is unreachable at {endpoint}: {reason}")
             }
             _ => format!("{name} is unreachable: {reason}"),
@@ -229,7 +229,8 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
             &format!("only if {} {obstacle}, ", names(&lost)),
         ));
     }
-    let is_reported = |url: &Url| strays.iter().any(|it| same_address(&it.endpoint, url));
+    let is_reported =
+        |url: &Url| strays.iter().any(|it| same_address(&it.endpoint.address(), &url.address()));
     for endpoint in survey.foreign_endpoints.iter().filter(|url| !is_reported(url)) {
         let message = format!("{endpoint} belongs to another cluster");
         findings.push(

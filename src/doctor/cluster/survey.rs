@@ -238,7 +238,8 @@ pub(super) const WRONG_SENDER: &str = "its endpoint also leads to other members"
 
 impl Member {
     pub(super) async fn status(&self, client: &Client) -> Result<StatusResponse, String> {
-        let status = client.at(&self.endpoint).status().await.map_err(|error| reason(&error))?;
+        let status =
+            client.at(&self.endpoint.address()).status().await.map_err(|error| reason(&error))?;
         self.check_sender(&header(&status))?;
         Ok(status)
     }
@@ -255,7 +256,7 @@ impl Member {
             None => {
                 // On the way to another machine, a firewall can also refuse a connection.
                 let has_no_listener = matches!(self.cause, Some(Cause::Refused))
-                    && is_loopback(&Endpoint::parse(&self.endpoint, false).name)
+                    && is_loopback(&Endpoint::of(&self.endpoint).name)
                     && !self.peer_port.has_answered();
                 !self.has_started || has_no_listener
             }
@@ -312,7 +313,7 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     let mut topology = Topology::discover(client).await?;
     // The client quotes the URLs that it dials, and keeps each server's certificate by its URL.
     for url in topology.members.iter_mut().flat_map(|member| &mut member.client_ur_ls) {
-        *url = Url::new(&url).to_string();
+        *url = Url::new(&url).address();
     }
     let locations = join_all(topology.members.iter().map(|it| topology.locate(client, it))).await;
     let is_outside = is_outside(&locations);
@@ -332,7 +333,9 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
             Ok(status) if members.iter().all(|member| member.id != header(status).member_id) => {
                 unlisted_endpoints.push(url);
             }
-            Err(error) if !members.iter().any(|member| same_address(&member.endpoint, seed)) => {
+            Err(error)
+                if !members.iter().any(|member| same_address(&member.endpoint.address(), seed)) =>
+            {
                 let is_unlisted = topology.list_error.is_none()
                     && client.service_at(seed).is_none()
                     && !topology.members.iter().any(|member| advertises(member, seed));
@@ -348,7 +351,7 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     examine(client, &mut members, options.upgrade).await;
     peers::examine(client, &mut members).await;
     let leases = match members.iter().find(|member| member.is_leader()) {
-        Some(leader) => lease_space(&client.at(&leader.endpoint)).await,
+        Some(leader) => lease_space(&client.at(&leader.endpoint.address())).await,
         None => None,
     };
     let client_urls = client_urls::examine(client, &topology, &members).await;
@@ -422,18 +425,19 @@ async fn examine(client: &Client, members: &mut [Member], upgrade: Option<EtcdVe
         let page = member.metrics.as_ref().map_or("", |metrics| &metrics.text);
         state.quota = quota_of(&state.status, page);
         state.compact_revision = prometheus::value(page, COMPACTION_METRIC).unwrap_or(0.0) as i64;
-        state.gateway =
-            gateway::probe(&client.at(&member.endpoint).with_deadline(ports::deadline(client)))
-                .await;
+        state.gateway = gateway::probe(
+            &client.at(&member.endpoint.address()).with_deadline(ports::deadline(client)),
+        )
+        .await;
         state.has_auth_bypass = Version::parse(&state.status.version)
             .is_some_and(|it| authorization_fix(&it).is_some())
             && client
-                .at(&member.endpoint)
+                .at(&member.endpoint.address())
                 .with_deadline(ports::deadline(client))
                 .denies_anonymous_reads()
                 .await;
         if let Some(target) = upgrade {
-            state.flags = Some(fetch_flags(&client.at(&member.endpoint), target).await);
+            state.flags = Some(fetch_flags(&client.at(&member.endpoint.address()), target).await);
         }
     }))
     .await;

@@ -19,6 +19,7 @@ use super::subject::Subject;
 use crate::deployment::Settings;
 use crate::doctor::repair::Step;
 use crate::doctor::{Diagnosis, Start};
+use crate::excerpt::Url;
 use crate::inspect::verify::{Cause, Severity};
 use crate::recovery::{Error, Input};
 use crate::release::EtcdVersion;
@@ -189,7 +190,7 @@ fn find_twins(subjects: &[Subject<'_>]) -> Vec<String> {
         let Evidence { members, own_facts, wal, .. } = &subject.evidence;
         // A member records its client URLs at its first start.
         let urls =
-            Some(own_facts.redacted_client_urls()).filter(|urls| !urls.is_empty())?.join(",");
+            Url::join(&Some(own_facts.client_url_list()).filter(|urls| !urls.is_empty())?, ",");
         let identity = format!("{} at {urls}", own_facts.name.as_ref()?);
         (members.len() == 1 && !subject.evidence.is_empty()).then_some((
             wal.writer?.node_id,

@@ -35,7 +35,7 @@ impl Connection<'_> {
     pub(crate) fn via_member(self, plan: Plan) -> Step {
         let mut urls = self.urls(self.evidence.map(|it| &it.own_facts).as_slice());
         let configured = self.settings.urls("advertise-client-urls");
-        if !configured.is_empty() && !urls.iter().any(|url| configured.contains(url)) {
+        if !configured.is_empty() && !urls.iter().any(|url| url.is_among(&configured)) {
             urls = configured[..1].to_vec();
         }
         let flags = self.settings.workload.as_ref().map(Workload::quoted_flags);
@@ -96,7 +96,7 @@ impl Connection<'_> {
         }
         if let Target::Urls(urls) = &target
             && self.settings.files.is_empty()
-            && urls.iter().any(|url| may_be_container_name(url))
+            && urls.iter().any(may_be_container_name)
         {
             note += " If the members run in containers, replace --endpoints with --container NAME.";
         }
@@ -111,7 +111,7 @@ impl Connection<'_> {
             Command::Shell(line) => line,
             Command::Ekctl { fix, .. } => {
                 let flags = match &target {
-                    Target::Urls(urls) => format!("--endpoints {}", quote(&urls.join(","))),
+                    Target::Urls(urls) => format!("--endpoints {}", quote(&Url::join(urls, ","))),
                     Target::Flags(flags) => flags.clone(),
                     Target::Unknown(flags, _) => (*flags).to_owned(),
                 };
@@ -128,7 +128,7 @@ impl Connection<'_> {
             Target::Urls(urls) => urls.clone(),
             _ => self.settings.urls("listen-client-urls"),
         };
-        let uses_tls = urls.iter().any(|url| url.starts_with("https://"));
+        let uses_tls = urls.iter().any(Url::is_https);
         let (mut flags, note) = match uses_tls.then(|| tls_flags(self.settings)) {
             None => (String::new(), ""),
             Some(Some(flags)) => (flags.iter().map(|it| format!(" {}", quote(it))).collect(), ""),
@@ -142,7 +142,7 @@ impl Connection<'_> {
 }
 
 /// Only the containers of a network can resolve each other's names.
-fn may_be_container_name(url: &str) -> bool {
-    let host = Endpoint::parse(url, false).name;
+fn may_be_container_name(url: &Url) -> bool {
+    let host = Endpoint::of(url).name;
     host != "localhost" && !host.contains(['.', ':'])
 }

@@ -275,7 +275,7 @@ impl Evidence {
     pub(super) fn listed_id(&self, identity: &Identity) -> Option<u64> {
         let found = self.members.iter().find(|(_, member)| {
             member.name.as_ref() == Some(&identity.name)
-                && member.redacted_peer_urls().iter().any(|url| identity.peer_urls.contains(url))
+                && member.peer_url_list().iter().any(|url| url.is_among(&identity.peer_urls))
         });
         found.map(|(id, _)| *id).or(self.own_id)
     }

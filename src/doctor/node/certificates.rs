@@ -91,8 +91,8 @@ pub(super) fn check(member: &Member<'_>, version: Option<EtcdVersion>, found: &m
 
 /// Returns the hosts of the URLs that use TLS over TCP.
 fn tls_hosts(urls: &[Url]) -> Vec<String> {
-    let urls = urls.iter().filter(|url| url.starts_with("https://"));
-    urls.map(|url| Endpoint::parse(url, false).name).collect()
+    let urls = urls.iter().filter(|url| url.is_https());
+    urls.map(|url| Endpoint::of(url).name).collect()
 }
 
 struct Check<'a> {

@@ -112,10 +112,8 @@ impl Member<'_> {
 
     /// Returns the URLs at which the peers dial this member.
     pub(super) fn peer_urls(&self) -> Vec<Url> {
-        let stored = self
-            .data()
-            .map(|data| data.own_facts.redacted_peer_urls())
-            .filter(|urls| !urls.is_empty());
+        let stored =
+            self.data().map(|data| data.own_facts.peer_url_list()).filter(|urls| !urls.is_empty());
         stored.unwrap_or_else(|| self.settings.urls("initial-advertise-peer-urls"))
     }
 

@@ -54,9 +54,8 @@ fn other_owner(member: &Member<'_>) -> Option<String> {
         .members
         .iter()
         .filter(|(id, it)| **id != own && it.name.as_deref() == Some(member.name));
-    let is_other =
-        others.flat_map(|(_, it)| it.redacted_peer_urls()).any(|url| urls.contains(&url));
-    is_other.then(|| format!("{own:x} at {}", member.peer_urls().join(",")))
+    let is_other = others.flat_map(|(_, it)| it.peer_url_list()).any(|url| url.is_among(&urls));
+    is_other.then(|| format!("{own:x} at {}", Url::join(&member.peer_urls(), ",")))
 }
 
 /// etcd ignores `--initial-advertise-peer-urls` once it has a WAL, so the listeners decide.
@@ -68,18 +67,17 @@ fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
     let stored = member.peer_urls();
     let listeners = settings.urls("listen-peer-urls");
     let advertised = settings.urls("initial-advertise-peer-urls");
-    let has_moved = !advertised.is_empty() && !advertised.iter().any(|url| stored.contains(url));
+    let has_moved = !advertised.is_empty() && !advertised.iter().any(|url| url.is_among(&stored));
     let is_served = stored.iter().any(|url| listeners.iter().any(|it| may_serve(it, url)));
     let is_local = |url: &Url| {
-        let host = Endpoint::parse(url, false).name;
+        let host = Endpoint::of(url).name;
         host == "localhost" || host.parse::<IpAddr>().is_ok_and(|it| it.is_loopback())
     };
     let is_hidden = listeners.iter().all(is_local) && !stored.iter().any(is_local);
-    let address = |url: &Url| {
-        Endpoint::parse(url, false).name.parse::<IpAddr>().ok().filter(|it| !it.is_unspecified())
-    };
+    let address =
+        |url: &Url| Endpoint::of(url).name.parse::<IpAddr>().ok().filter(|it| !it.is_unspecified());
     let has_other_address = stored.iter().all(|url| {
-        !advertised.contains(url)
+        !url.is_among(&advertised)
             && listeners.iter().all(|it| address(it).zip(address(url)).is_some_and(|(a, b)| a != b))
     });
     if stored.is_empty() || listeners.is_empty() {
@@ -87,7 +85,7 @@ fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
     }
     let update = Fix::UpdatePeerUrls { id, peer_urls: advertised.clone() };
     let [stored, listeners, advertised] =
-        [stored, listeners, advertised].map(|urls| urls.join(","));
+        [stored, listeners, advertised].map(|urls| Url::join(&urls, ","));
     let text =
         format!("the cluster dials {name} at the peer URL {stored}, but it listens on {listeners}");
     if let Some(installer) =
@@ -150,8 +148,8 @@ fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
 }
 
 /// Returns whether a connection to `url` can arrive at `listener`. Names are not resolved.
-pub(super) fn may_serve(listener: &str, url: &str) -> bool {
-    let [listener, url] = [listener, url].map(|text| Endpoint::parse(text, false));
+pub(super) fn may_serve(listener: &Url, url: &Url) -> bool {
+    let [listener, url] = [listener, url].map(Endpoint::of);
     let is_same_host = match [&listener, &url].map(|it| it.name.parse::<IpAddr>()) {
         [Ok(bound), Ok(dialed)] => bound.is_unspecified() || bound == dialed,
         _ => true,

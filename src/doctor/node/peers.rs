@@ -10,6 +10,7 @@ use crate::causes::{CauseId, Group};
 use crate::client::Endpoint;
 use crate::doctor::Start;
 use crate::doctor::repair::{Fix, Plan, Step, rescue};
+use crate::excerpt::Url;
 use crate::schema::quorum;
 use crate::server_log::Problem;
 use crate::shell::quote_path;
@@ -178,8 +179,8 @@ fn no_quorum(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
         text += &format!("; it cannot reach {peer} at its peer URL {}", cite(problem));
     }
     let unnamed = voters.iter().filter(|voter| voter.name.as_ref().is_none_or(String::is_empty));
-    for urls in unnamed.map(|voter| voter.redacted_peer_urls()).filter(|urls| !urls.is_empty()) {
-        text += &format!("; the voter at {} was added, but has not started", urls.join(","));
+    for urls in unnamed.map(|voter| voter.peer_url_list()).filter(|urls| !urls.is_empty()) {
+        text += &format!("; the voter at {} was added, but has not started", Url::join(&urls, ","));
     }
     if let Some(plan) = rescue(&member.for_repair().site).filter(|_| member.is_running()) {
         let repair = Step { is_complete: true, ..member.connection().via_member(plan) };

@@ -12,6 +12,7 @@ use crate::deployment::Installer;
 use crate::disk::parent_of;
 use crate::doctor::Start;
 use crate::doctor::repair::{Step, rename, unused};
+use crate::excerpt::Url;
 
 pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
     check_mounts(member, found);
@@ -36,7 +37,7 @@ fn check_probes(member: &Member<'_>, found: &mut Findings) {
     {
         let text = format!(
             "the kubelet probes {url}, and stops etcd when that fails, but etcd listens only on {}",
-            listeners.join(", ")
+            Url::join(&listeners, ", ")
         );
         let repair = format!(
             "In {}, add {url} to --listen-metrics-urls, or correct the probes.",

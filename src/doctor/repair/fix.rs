@@ -79,7 +79,7 @@ impl fmt::Display for Fix {
                 write!(f, "defrag{flags} --command-timeout=10m")
             }
             Self::UpdatePeerUrls { id, peer_urls } => {
-                write!(f, "member update {id:x} --peer-urls {}", quote(&peer_urls.join(",")))
+                write!(f, "member update {id:x} --peer-urls {}", quote(&Url::join(peer_urls, ",")))
             }
             Self::ListMembers => f.write_str("member list"),
             Self::ShowStatus => f.write_str("endpoint status -w table"),
@@ -101,7 +101,7 @@ impl fmt::Display for Fix {
             Self::Remove { member } => write!(f, "member remove {} --wait=1m", word(member)),
             Self::AddLearner { name, peer_urls } => {
                 let name = word(name);
-                let urls = quote(&peer_urls.join(","));
+                let urls = quote(&Url::join(peer_urls, ","));
                 write!(f, "member add {name} --peer-urls {urls} --learner --wait=1m")
             }
             Self::Promote { member } => write!(f, "member promote {} --wait=10m", word(member)),

@@ -34,7 +34,7 @@ impl Identity {
     }
 
     pub(crate) fn stored(member: &MemberFacts) -> Self {
-        Self::new(member.name.as_deref(), &member.redacted_peer_urls(), member.is_learner)
+        Self::new(member.name.as_deref(), &member.peer_url_list(), member.is_learner)
     }
 
     pub(crate) fn is_known(&self) -> bool {
@@ -55,7 +55,8 @@ impl Identity {
 
     /// Returns the flags that restore this member into `cluster`.
     pub(crate) fn restore_flags(&self, cluster: &str) -> String {
-        let [name, cluster, urls] = [&self.name, cluster, &self.peer_urls.join(",")].map(quote);
+        let [name, cluster, urls] =
+            [&self.name, cluster, &Url::join(&self.peer_urls, ",")].map(quote);
         format!("--name {name} --initial-cluster {cluster} --initial-advertise-peer-urls {urls}")
     }
 

@@ -19,6 +19,7 @@ use std::time::Duration;
 use regex::Regex;
 
 use crate::excerpt::truncate;
+use crate::initial_cluster;
 use crate::server_log::Time;
 use crate::server_log::classify::pattern::split_at;
 use crate::server_log::parse::fields::Value;
@@ -262,9 +263,9 @@ impl Writers {
 
     /// Reads the value of `--initial-cluster`.
     pub(crate) fn add_names(&mut self, list: &str) {
-        for (name, url) in list.split(',').filter_map(|member| member.split_once('=')) {
+        for (name, url) in initial_cluster::entries(list) {
             if let Some(address) =
-                address_of(url).filter(|_| self.names_by_address.len() < MAX_ENTRIES)
+                url.and_then(address_of).filter(|_| self.names_by_address.len() < MAX_ENTRIES)
             {
                 let name = Value(truncate(name, MAX_NAME_BYTES)).text();
                 self.names_by_address.insert(address.to_owned(), name.into_owned());

@@ -84,3 +84,11 @@ fn command_lines_hide_secrets() {
         assert_hides(Ctl::try_parse_from(line.replace('?', SECRET).split(' ')).unwrap(), SECRET);
     }
 }
+
+#[test]
+fn error_message_hides_the_login_of_an_endpoint() {
+    use etcdkit::client::{Cause, Error, Failure};
+    let endpoint = format!("http://app:{SECRET}@a:1");
+    let error = Error::Unreachable(vec![Failure { endpoint, cause: Cause::Refused }]);
+    assert_eq!(error.to_string(), "http://a:1: connection refused");
+}

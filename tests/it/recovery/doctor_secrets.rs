@@ -106,6 +106,20 @@ fn planted_secrets_stay_out_of_every_report() {
 }
 
 #[test]
+fn connection_errors_of_other_commands_hide_the_login() {
+    let work = Workspace::fixture("data-3.5");
+    for login in ["http://u:canary", "u:canary", "http://u:canary,canary/"] {
+        for command in ["get a", "endpoint status", "endpoint health", "defrag", "snapshot save s"]
+        {
+            let line =
+                format!("ekctl {command} --command-timeout 1s --endpoints {login}@127.0.0.1:1");
+            let text = work.expect(0, &format!("{line} 2>&1 || true")).stdout;
+            assert!(text.contains("127.0.0.1:1") && !text.contains("canary"), "{line}: {text}");
+        }
+    }
+}
+
+#[test]
 fn doctor_accepts_only_the_logins_that_other_commands_ignore() {
     let work = Workspace::fixture("data-3.5");
     for (login, works) in [("http://u:p", true), ("http://u:p/q", false), ("u:p", false)] {

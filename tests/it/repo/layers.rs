@@ -6,7 +6,19 @@ use std::path::{Path, PathBuf};
 /// The layers, lowest first. A module may use only lower layers.
 const LAYERS: [&[&str]; 11] = [
     &["causes", "diagnostic", "excerpt", "release", "sha256", "signals"],
-    &["disk", "pb", "calendar", "duration", "framing", "host", "parallel", "shell", "size", "text"],
+    &[
+        "disk",
+        "pb",
+        "calendar",
+        "duration",
+        "framing",
+        "host",
+        "initial_cluster",
+        "parallel",
+        "shell",
+        "size",
+        "text",
+    ],
     &["bolt", "wal", "snap", "mvcc", "kubernetes", "tls", "container", "go"],
     &["schema", "data_dir", "input", "analysis"],
     &["store", "inspect", "maintain", "client", "server_log", "key_file"],
@@ -52,6 +64,7 @@ const CMD_MAY_USE: &[&str] = &[
     "server_log",
     "container",
     "host",
+    "initial_cluster",
     "go",
     "server_config",
 ];

@@ -121,7 +121,6 @@ fn examine(
     context: &mut Context,
     failures: &mut Vec<Failure>,
 ) -> Result<Report, Error> {
-    context.redact_endpoints();
     let mut setup = context.configure()?;
     setup.pin = ClusterPin::lenient();
     setup.can_show::<Report>()?;

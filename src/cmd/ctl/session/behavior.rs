@@ -21,6 +21,8 @@ pub(crate) struct Behavior {
     pub(crate) pins_cluster: bool,
     /// Saved contexts and `--password-file` apply, and `--debug` hides the secrets.
     pub(crate) uses_saved_settings: bool,
+    /// Endpoints lose their logins before any use. etcdctl prints them as they were given.
+    pub(crate) removes_logins: bool,
     /// `-w` accepts the formats that etcdctl lacks.
     pub(crate) has_extra_formats: bool,
     /// An unsupported format fails before the request. etcdctl fails after it.
@@ -47,6 +49,7 @@ impl Behavior {
             checks_leader: is_native,
             pins_cluster: is_native,
             uses_saved_settings: is_native,
+            removes_logins: is_native,
             has_extra_formats: is_native,
             checks_format_early: is_native,
             revokes_leases: is_native,

@@ -46,7 +46,6 @@ pub(crate) struct Context {
     may_prompt: bool,
     reads_variables: bool,
     kubernetes_formats: bool,
-    redacts_endpoints: bool,
     /// Set by `select_kubernetes_printer` if a Kubernetes format was requested.
     pub(crate) kubernetes: Option<KubernetesPrinter>,
     /// Arguments beyond the usage line that have not been reported yet.
@@ -81,7 +80,6 @@ impl Context {
             may_prompt: true,
             reads_variables: true,
             kubernetes_formats: false,
-            redacts_endpoints: false,
             kubernetes: None,
             surplus,
         }
@@ -108,7 +106,7 @@ impl Context {
         let no_flags = Inherited::default();
         let mut globals = globals_of(&no_flags)?;
         match &access.target {
-            Target::Endpoint(url) => globals.endpoints = vec![url.to_string()],
+            Target::Endpoint(url) => globals.endpoints = vec![url.address()],
             Target::Workload(Workload::Container(it)) => globals.container = Some(it.name.clone()),
             Target::Workload(Workload::Pod(pod)) => {
                 globals.pod = Some(format!("{}/{}", pod.namespace, pod.name));
@@ -153,11 +151,6 @@ impl Context {
     /// resulting `OutputOptions` is then `Simple`, and `globals.write_out` has the name.
     pub(crate) fn allow_kubernetes_formats(&mut self) {
         self.kubernetes_formats = self.behavior.has_extra_formats;
-    }
-
-    /// Makes `configure` pass each endpoint through [`Url`], so that no message can quote a login.
-    pub(crate) fn redact_endpoints(&mut self) {
-        self.redacts_endpoints = true;
     }
 
     /// Creates the printer for a Kubernetes format. Any other format rejects the decoding flags.
@@ -223,15 +216,7 @@ impl Context {
         if globals.endpoints.iter().any(|endpoint| !endpoint.trim().is_empty()) {
             globals.endpoints.retain(|endpoint| !endpoint.trim().is_empty());
         }
-        if self.redacts_endpoints {
-            for url in client::hide_invalid_logins(&mut globals.endpoints) {
-                warn(format!(
-                    "endpoint {url} has an invalid user:password@ prefix; put the login in --user, \
-                     and separate endpoints with commas"
-                ));
-            }
-            globals.endpoints.iter_mut().for_each(redact);
-        }
+        self.remove_logins(&mut globals.endpoints);
         let mut tls = self.tls(&globals)?;
         if !globals.discovery_srv.is_empty() {
             discover(&mut globals, &mut tls)?;
@@ -273,16 +258,25 @@ impl Context {
             self.started = Instant::now();
         }
         if !setup.globals.member.is_empty() {
-            let mut members = setup.member_endpoints()?;
-            if self.redacts_endpoints {
-                members.iter_mut().for_each(|(endpoint, _)| redact(endpoint));
-            }
+            let members = setup.member_endpoints()?;
             setup.globals.endpoints =
                 members.iter().map(|(endpoint, _)| endpoint.clone()).collect();
             setup.expected_members = members.into_iter().collect();
             self.started = Instant::now();
         }
         Ok(setup)
+    }
+
+    fn remove_logins(&self, endpoints: &mut [String]) {
+        if !self.behavior.removes_logins {
+            return;
+        }
+        for url in client::remove_logins(endpoints) {
+            warn(format!(
+                "endpoint {url} has an invalid user:password@ prefix; put the login in --user, \
+                 and separate endpoints with commas"
+            ));
+        }
     }
 
     /// Warns once about surplus arguments. This runs after the command has had its chance to reject them.
@@ -378,10 +372,11 @@ impl Context {
     /// Returns the settings for a second cluster. The environment does not apply, as in etcdctl.
     pub(crate) fn destination(
         &self,
-        endpoints: Vec<String>,
+        mut endpoints: Vec<String>,
         tls: Tls,
         identity: Identity,
     ) -> Setup {
+        self.remove_logins(&mut endpoints);
         Setup {
             mode: self.mode,
             behavior: self.behavior,
@@ -440,10 +435,6 @@ impl Context {
     }
 }
 
-fn redact(endpoint: &mut String) {
-    *endpoint = Url::new(&endpoint).to_string();
-}
-
 /// Lists every setting for `--debug`, as a variable. A context supplies secrets that the user never
 /// typed, so they are hidden wherever contexts apply.
 fn debug_lines(inherited: &Inherited, known: &[&str], hides_secrets: bool) -> String {
@@ -459,7 +450,7 @@ fn debug_lines(inherited: &Inherited, known: &[&str], hides_secrets: bool) -> St
             ("USER", Some((user, _))) => format!("{user}:***"),
             ("ENDPOINTS", _) => {
                 let list = value.strip_prefix('[').and_then(|it| it.strip_suffix(']'));
-                format!("[{}]", Url::list(list.unwrap_or(&value)).join(","))
+                format!("[{}]", Url::join(&Url::list(list.unwrap_or(&value)), ","))
             }
             _ => value,
         };
@@ -476,7 +467,7 @@ fn discover(globals: &mut Globals, tls: &mut Tls) -> Result<(), Error> {
     let mut found = found.map_err(Error::new)?;
     if !globals.insecure_discovery {
         found.retain(|endpoint| {
-            let secure = endpoint.starts_with("https://");
+            let secure = Url::new(endpoint).is_https();
             if !secure {
                 write_stderr(&format!("ignoring discovered insecure endpoint {endpoint:?}\n"));
             }

@@ -218,7 +218,7 @@ impl Session {
         }
         let used = Endpoint::parse(&failure.endpoint, false);
         let is_used = |url: &Url| {
-            let url = Endpoint::parse(url, false);
+            let url = Endpoint::of(url);
             url.port() == used.port() && (url.name == used.name || is_loopback(&used.name))
         };
         let is_own = match deployment::discover(&Root::default()) {

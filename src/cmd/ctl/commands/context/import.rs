@@ -14,6 +14,7 @@ use crate::cmd::output::write_stderr;
 use crate::cmd::workload::{CONTAINER_HINT, runner};
 use crate::container::Origin;
 use crate::deployment::{self, Installer, Root, Settings};
+use crate::excerpt::Url;
 
 /// Returns the default name and the settings of the context.
 pub(super) fn import(
@@ -48,7 +49,7 @@ pub(super) fn import(
     }
     let is_plaintext = match &cluster.endpoints[..] {
         [] => installer.is_none() && !settings.is_set("cert-file"),
-        endpoints => endpoints.iter().all(|url| url.starts_with("http://")),
+        endpoints => endpoints.iter().all(|url| Url::new(url).is_http()),
     };
     if !is_plaintext {
         add_certificates(&mut cluster, &settings)?;
@@ -124,7 +125,7 @@ fn explain(error: deployment::Error) -> Error {
 }
 
 fn endpoint(settings: &Settings) -> String {
-    deployment::local_endpoint(settings).map(|url| url.to_string()).unwrap_or_else(|| {
+    deployment::local_endpoint(settings).map(|url| url.address()).unwrap_or_else(|| {
         let uses_tls = settings.is_set("cert-file") || settings.is_set("trusted-ca-file");
         let default = format!("{}://127.0.0.1:2379", if uses_tls { "https" } else { "http" });
         write_stderr(&format!("note: found no client URL; assuming {default}\n"));

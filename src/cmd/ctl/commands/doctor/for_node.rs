@@ -73,7 +73,7 @@ fn failed(cause: Option<&Cause>, text: String, connection: Connection) -> Reply 
 fn answer(report: &Report, connection: Connection) -> Answer {
     let members = &report.survey.members;
     let is_own = |member: &&Member| match report.routes.target() {
-        Some(target) => *member.endpoint == target.endpoint(),
+        Some(target) => member.endpoint.exact() == target.endpoint(),
         None => member.is_seed,
     };
     let reply = match members.iter().find(is_own).map(|own| (own, &own.state)) {

@@ -45,7 +45,7 @@ impl Report {
             } else if let Some(workload) = workload {
                 [workload.flags(), members].concat()
             } else {
-                let endpoints: Vec<_> = via.map(|member| &*member.endpoint).collect();
+                let endpoints: Vec<_> = via.map(|member| member.endpoint.to_string()).collect();
                 vec![format!("--endpoints={}", endpoints.join(","))]
             };
             flags.extend(credential_flags(if use_context { &self.typed } else { &self.settings }));
@@ -66,7 +66,7 @@ impl Report {
                         .survey
                         .members
                         .iter()
-                        .any(|it| *it.endpoint == target.endpoint() && stays(it))
+                        .any(|it| it.endpoint.exact() == target.endpoint() && stays(it))
             }
             // With --member, the survey does not know which members the context leads to.
             None => {
