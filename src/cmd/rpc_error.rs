@@ -62,7 +62,22 @@ fn version_hint(text: &str) -> Option<&'static str> {
     CALLS.iter().find(|(name, _)| text.contains(name)).map(|(_, version_hint)| *version_hint)
 }
 
-pub(super) fn hint(error: &client::Error) -> Option<&'static str> {
+fn has_leaderless_member(error: &client::Error) -> bool {
+    error.failures().iter().any(|failure| match &failure.cause {
+        Cause::Leaderless(_) => true,
+        Cause::Status(status) => status.message == errors::NO_LEADER,
+        _ => false,
+    })
+}
+
+/// Returns whether a missing leader is all that the user must know about a failed request.
+pub(super) fn needs_leader(error: &client::Error) -> bool {
+    let has_own_advice =
+        error.outcome() == Outcome::Unknown || matches!(error, client::Error::Login(_));
+    error.is(errors::NO_LEADER) || has_leaderless_member(error) && !has_own_advice
+}
+
+fn hint(error: &client::Error) -> Option<&'static str> {
     match error {
         client::Error::MixedClusters(_) | client::Error::SplitCluster { .. } => {
             return Some("list the endpoints of only one cluster");
@@ -112,7 +127,7 @@ pub(super) fn hint(error: &client::Error) -> Option<&'static str> {
         errors::ROOT_USER_MISSING => {
             return Some("create it with `ekctl user add root`");
         }
-        errors::NO_LEADER => return Some(NO_LEADER),
+        _ if needs_leader(error) => return Some(NO_LEADER),
         errors::COMPACTED => {
             return Some(
                 "use a newer revision; `ekctl endpoint status -w fields` shows the current one",
@@ -124,12 +139,7 @@ pub(super) fn hint(error: &client::Error) -> Option<&'static str> {
         return version_hint(text);
     }
     let failures = error.failures();
-    let leaderless = |cause: &Cause| match cause {
-        Cause::Leaderless(_) => true,
-        Cause::Status(status) => status.message == errors::NO_LEADER,
-        _ => false,
-    };
-    match (error.outcome(), failures.iter().any(|failure| leaderless(&failure.cause))) {
+    match (error.outcome(), has_leaderless_member(error)) {
         (Outcome::Unknown, true) => {
             return Some(
                 "it may have been applied; run `ekctl doctor`, and check the result before you retry",
@@ -143,8 +153,7 @@ pub(super) fn hint(error: &client::Error) -> Option<&'static str> {
                 "a password login needs a leader; list every member in --endpoints, use a client certificate, or read a data directory with `ekutl`",
             );
         }
-        (_, true) => return Some(NO_LEADER),
-        (_, false) => {}
+        _ => {}
     }
     let is_silent = failures.iter().any(|failure| matches!(failure.cause, Cause::Silent(_)));
     let all_timed_out = failures.iter().all(|it| matches!(it.cause, Cause::ConnectTimedOut(_)));

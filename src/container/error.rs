@@ -5,8 +5,45 @@ use std::time::Duration;
 use crate::diagnostic::Diagnostic;
 use crate::excerpt::Excerpt;
 
-/// The words by which a connection error shows that the check refused an address.
-pub(crate) const OTHER_ETCD: &str = "leads to another etcd";
+/// What a saved context is bound to.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Runtime {
+    Engine,
+    ApiServer,
+}
+
+impl Runtime {
+    fn name(self) -> &'static str {
+        match self {
+            Self::Engine => "engine",
+            Self::ApiServer => "API server",
+        }
+    }
+}
+
+/// What a program reported as not existing.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Missing {
+    ContainerOrFile,
+    KubernetesObject,
+}
+
+impl Missing {
+    /// Reads a program's message before it is redacted. No program has an exit code for this.
+    pub(super) fn in_message(message: &str) -> Option<Self> {
+        const ENGINE_SIGNS: [&str; 4] = [
+            "no such container",
+            "no such object",
+            "could not find the file",
+            "could not be found on container",
+        ];
+        let message = message.to_lowercase();
+        if message.contains("(notfound)") {
+            return Some(Self::KubernetesObject);
+        }
+        ENGINE_SIGNS.iter().any(|sign| message.contains(sign)).then_some(Self::ContainerOrFile)
+    }
+}
 
 #[derive(Debug, Clone, thiserror::Error)]
 pub(crate) enum Error {
@@ -15,7 +52,7 @@ pub(crate) enum Error {
     #[error("cannot find {0} in PATH")]
     MissingProgram(String),
     #[error("`{command}` failed: {reason}")]
-    Failed { command: String, reason: Excerpt },
+    Failed { command: String, reason: Excerpt, missing: Option<Missing> },
     #[error("`{command}` timed out: it did not respond within {limit:?}{}", after(.messages))]
     TimedOut { command: String, limit: Duration, messages: Option<Excerpt> },
     #[error("{program} has no container or Compose service named {name}")]
@@ -26,8 +63,8 @@ pub(crate) enum Error {
     OtherProject { name: String, file: String, containers: String },
     #[error("there is no Pod {name} in a namespace named {kind}")]
     ObjectKind { kind: String, name: String },
-    #[error("the {kind} is now {found}, but the target belongs to {saved}")]
-    OtherRuntime { kind: &'static str, saved: String, found: String },
+    #[error("the {} is now {found}, but the target belongs to {saved}", kind.name())]
+    OtherRuntime { kind: Runtime, saved: String, found: String },
     #[error("{name} is ambiguous: it is the Compose service of the containers {containers}")]
     AmbiguousService { name: String, containers: String },
     #[error("Pod {pod} is ambiguous: cannot tell which of its containers runs etcd ({containers})")]
@@ -36,7 +73,9 @@ pub(crate) enum Error {
     NotRunning { workload: String, status: String, flags: String },
     #[error("cannot reach {workload}: {reason}")]
     Unreachable { workload: String, reason: String, hint: String },
-    #[error("{address} {OTHER_ETCD}: {found} answers there, but {workload} runs {expected}")]
+    #[error(
+        "{address} leads to another etcd: {found} answers there, but {workload} runs {expected}"
+    )]
     OtherMember { address: String, workload: String, expected: String, found: String },
 }
 
@@ -47,7 +86,7 @@ fn after(messages: &Option<Excerpt>) -> String {
 impl Error {
     /// Fails if the engine or the API server is not the saved one.
     pub(super) fn expect_runtime(
-        kind: &'static str,
+        kind: Runtime,
         saved: Option<&str>,
         found: Option<&str>,
     ) -> Result<(), Self> {
@@ -61,15 +100,7 @@ impl Error {
 
     /// Returns whether a program reported that an object or a file does not exist.
     pub(super) fn is_not_found(&self) -> bool {
-        const SIGNS: [&str; 5] = [
-            "no such container",
-            "no such object",
-            "could not find the file",
-            "could not be found on container",
-            "(notfound)",
-        ];
-        let Self::Failed { reason, .. } = self else { return false };
-        SIGNS.iter().any(|sign| reason.to_lowercase().contains(sign))
+        matches!(self, Self::Failed { missing: Some(_), .. })
     }
 }
 
@@ -85,7 +116,7 @@ impl From<Error> for Diagnostic {
                 "--pod takes a Pod's NAME or NAMESPACE/NAME, without a kind of object; `kubectl \
                  get pods --all-namespaces` lists both"
             }
-            Error::OtherRuntime { kind: "engine", .. } => {
+            Error::OtherRuntime { kind: Runtime::Engine, .. } => {
                 "select that engine with `docker context use` or DOCKER_HOST, or with CONTAINER_HOST for Podman"
             }
             Error::OtherRuntime { .. } => "set KUBECONFIG to the file of that cluster",
@@ -98,7 +129,7 @@ impl From<Error> for Diagnostic {
             }
             Error::NotRunning { flags, .. } => &format!("`ekutl doctor {flags}` says why"),
             Error::Unreachable { hint, .. } => hint,
-            Error::Failed { reason, .. } if reason.contains("(NotFound)") => {
+            Error::Failed { missing: Some(Missing::KubernetesObject), .. } => {
                 "--pod takes NAMESPACE/NAME; `kubectl get pods --all-namespaces` lists both"
             }
             Error::Usage(_) | Error::Failed { .. } | Error::OtherMember { .. } => {

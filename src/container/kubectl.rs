@@ -3,6 +3,7 @@
 use std::fs::File;
 use std::sync::{Arc, OnceLock};
 
+use super::error::Runtime;
 use super::manifest::{List, Manifest, Owner, PodContainer, StatefulSet};
 use super::pod_status::Event;
 use super::runner::Call;
@@ -129,7 +130,7 @@ impl Pod {
         // Another kubeconfig with the same context name can have replaced the file.
         if let Some((context, saved)) = self.context.as_deref().zip(self.server.as_deref()) {
             let found = api_server(context, self.runner)?;
-            Error::expect_runtime("API server", Some(saved), Some(&found))?;
+            Error::expect_runtime(Runtime::ApiServer, Some(saved), Some(&found))?;
         }
         match self.find(self.deployment())? {
             // A replica that already existed is another etcd.

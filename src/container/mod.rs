@@ -42,7 +42,7 @@ pub(crate) use address::Address;
 pub(crate) use compose::ComposeFile;
 pub(crate) use docker::Container;
 use engine::Engine;
-pub(crate) use error::{Error, OTHER_ETCD};
+pub(crate) use error::Error;
 pub(crate) use forward::forwarding_processes;
 pub(crate) use identity::Identity;
 pub(crate) use kubectl::{Pod, api_server};

@@ -2,6 +2,7 @@
 //!
 //! The client asks before every connection, so a route follows a restart or a replacement.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, Once, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -28,6 +29,8 @@ pub(crate) struct Route {
     link: Mutex<Link>,
     warn: fn(&str),
     warned: Once,
+    /// This is not in `link`, whose lock is held while a program runs.
+    leads_to_other_etcd: AtomicBool,
 }
 
 #[derive(Debug)]
@@ -52,7 +55,13 @@ impl Route {
         let updated = Instant::now();
         let link =
             Link { service: service.clone(), logged: None, updated, address: None, forward: None };
-        Self { service, link: Mutex::new(link), warn, warned: Once::new() }
+        Self {
+            service,
+            link: Mutex::new(link),
+            warn,
+            warned: Once::new(),
+            leads_to_other_etcd: false.into(),
+        }
     }
 
     fn link(&self) -> MutexGuard<'_, Link> {
@@ -61,7 +70,18 @@ impl Route {
 
     /// Returns the address to connect to. This call blocks while it runs a program.
     pub(crate) fn address(&self) -> Result<Address, Error> {
-        self.link().recent_address(MAX_AGE)
+        self.link().recent_address(MAX_AGE).inspect_err(|_| self.set_other_etcd(false))
+    }
+
+    /// Returns whether the latest check of the address found another member there.
+    ///
+    /// The client's public `Cause` cannot get a new variant, so the route keeps this fact.
+    pub(crate) fn leads_to_other_etcd(&self) -> bool {
+        self.leads_to_other_etcd.load(Ordering::Relaxed)
+    }
+
+    fn set_other_etcd(&self, is_other: bool) {
+        self.leads_to_other_etcd.store(is_other, Ordering::Relaxed);
     }
 
     /// Examines a new connection from our port `client` to `address`. This call can block.
@@ -124,6 +144,12 @@ impl Guess {
     ///
     /// Fails if it is another member.
     pub(crate) fn check(&self, found: &Identity) -> Result<bool, Error> {
+        let verdict = self.compare(found);
+        self.route.set_other_etcd(matches!(verdict, Err(Error::OtherMember { .. })));
+        verdict
+    }
+
+    fn compare(&self, found: &Identity) -> Result<bool, Error> {
         let link = &mut *self.route.link();
         let Service { workload, identity, read_log, .. } = &link.service;
         // Two servers on one host cannot have the same client URLs. Those of two engines can.

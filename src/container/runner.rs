@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use serde::de::DeserializeOwned;
 
+use super::error::Missing;
 use super::{Error, reply};
 use crate::excerpt::{Excerpt, Origin};
 use crate::shell::quote;
@@ -146,8 +147,12 @@ impl Call {
     }
 
     pub(super) fn failure(&self, reason: impl Display) -> Error {
-        let reason = Excerpt::new(&reason.to_string(), Origin::Runtime);
-        Error::Failed { command: join(&self.words), reason }
+        let reason = reason.to_string();
+        Error::Failed {
+            command: join(&self.words),
+            missing: Missing::in_message(&reason),
+            reason: Excerpt::new(&reason, Origin::Runtime),
+        }
     }
 
     pub(super) fn start_failure(&self, error: &io::Error) -> Error {

@@ -1,5 +1,6 @@
 //! The flags that select a container or a Pod, and what a saved context adds to them.
 
+use super::error::Runtime;
 use super::{Container, Engine, Error, Pod, Runner, Workload, kubectl};
 
 /// What `kubectl` calls the objects that people put before a slash.
@@ -82,7 +83,7 @@ impl Selector {
             Self::Container(name) => {
                 let engine = Engine::find(runner)?;
                 let engine = if pins || saved.is_some() { engine.pin()? } else { engine };
-                Error::expect_runtime("engine", saved, engine.address.as_deref())?;
+                Error::expect_runtime(Runtime::Engine, saved, engine.address.as_deref())?;
                 // A saved name is that of a container, and must not turn into a Compose service.
                 let found = match saved {
                     Some(_) => Container::find_exact(&engine, name),
@@ -100,7 +101,7 @@ impl Selector {
                     (Some(context), None) if pins => kubectl::api_server(context, runner).ok(),
                     _ => None,
                 };
-                Error::expect_runtime("API server", saved, server.as_deref())?;
+                Error::expect_runtime(Runtime::ApiServer, saved, server.as_deref())?;
                 let (namespace, name) = (namespace.clone().unwrap_or_default(), name.clone());
                 let wanted = Pod { context, server, namespace, name, runner, ..Pod::default() };
                 let found = wanted.find(origin.deployment.as_deref());

@@ -1,12 +1,19 @@
 //! Finds the configuration of the etcd on a node.
 
+use std::fmt;
 use std::path::{Path, PathBuf};
 
 use super::config::unit;
 use super::{Error, Installer, Root, Settings, load};
 
-/// Begins an entry of [`Settings::skipped`] about a second etcd on the node.
-pub(crate) const OTHER_CONFIGURATION: &str = "another configuration";
+/// The file of a second etcd on the node.
+pub(crate) struct OtherConfiguration(PathBuf);
+
+impl fmt::Display for OtherConfiguration {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "another configuration: pass --config {}", self.0.display())
+    }
+}
 
 pub(crate) fn discover(root: &Root) -> Result<Settings, Error> {
     let top = root.directory().unwrap_or(Path::new("/"));
@@ -32,7 +39,9 @@ pub(crate) fn discover(root: &Root) -> Result<Settings, Error> {
     };
     let mut settings = load(first, root)?;
     for other in others.iter().filter(|it| !settings.files.contains(&root.confine(it))) {
-        settings.skipped.push(format!("{OTHER_CONFIGURATION}: pass --config {}", other.display()));
+        let other = OtherConfiguration(other.clone());
+        settings.skipped.push(other.to_string());
+        settings.other_configurations.push(other);
     }
     Ok(settings)
 }

@@ -5,6 +5,8 @@ use std::path::{Path, PathBuf};
 
 use crate::tls::io_text;
 
+const NOT_FOUND: &str = "found no configuration of etcd";
+
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Error {
     #[error("cannot read {}: {}", file.display(), io_text(source))]
@@ -22,13 +24,21 @@ pub(crate) enum Error {
     #[error("this node has kubeadm's certificates for etcd, but {} is missing", .0.display())]
     MissingManifest(PathBuf),
     #[error(
-        "found no configuration of etcd; looked for the unit etcd.service and for:{}",
+        "{NOT_FOUND}; looked for the unit etcd.service and for:{}",
         String::from_iter(.0.iter().map(|file| format!("\n  {}", file.display())))
     )]
     NotFound(Vec<PathBuf>),
 }
 
 impl Error {
+    /// Returns the message without the list of the places that were searched.
+    pub(crate) fn summary(&self) -> String {
+        match self {
+            Self::NotFound(_) => NOT_FOUND.to_owned(),
+            _ => self.to_string(),
+        }
+    }
+
     pub(crate) fn hint(&self) -> Option<&'static str> {
         Some(match self {
             Self::Unreadable { source, .. } if source.kind() == io::ErrorKind::PermissionDenied => {

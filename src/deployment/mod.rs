@@ -28,7 +28,7 @@ pub(crate) use command_line::CommandLine;
 pub(crate) use config::{
     connection_settings, identity, load, load_for_client, load_workload, service, target_service,
 };
-pub(crate) use discover::{OTHER_CONFIGURATION, discover};
+pub(crate) use discover::discover;
 pub(crate) use error::Error;
 pub(crate) use installer::Installer;
 pub(crate) use logged_settings::{add_logged_settings, logged_wal_dir};

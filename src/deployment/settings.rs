@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use super::discover::OtherConfiguration;
 use super::{CommandLine, Installer, Root};
 use crate::container::{State, Workload};
 use crate::disk::{OnDisk, Storage as _};
@@ -58,6 +59,7 @@ pub(crate) struct Settings {
     pub(crate) successors: BTreeMap<String, String>,
     /// The name of the systemd unit.
     pub(crate) unit: Option<String>,
+    pub(crate) other_configurations: Vec<OtherConfiguration>,
     pub(crate) warnings: Vec<String>,
     /// The sources that could not be read, each with the reason.
     pub(crate) skipped: Vec<String>,

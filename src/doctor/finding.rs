@@ -28,6 +28,9 @@ pub(crate) struct Finding<C = String> {
     /// The IDs of the members that a cluster check's repair removes.
     #[serde(skip)]
     pub(crate) removes: Vec<u64>,
+    /// The ID of the member that only waits for the end of a snapshot transfer.
+    #[serde(skip)]
+    pub(crate) snapshot_receiver: Option<u64>,
 }
 
 impl Finding {
@@ -41,6 +44,7 @@ impl Finding {
             effect,
             repair: None,
             removes: Vec::new(),
+            snapshot_receiver: None,
         }
     }
 }
@@ -66,9 +70,10 @@ impl<C> Finding<C> {
 
     /// Converts the commands of the repair.
     pub(crate) fn map<D>(self, convert: &impl Fn(C) -> D) -> Finding<D> {
-        let Self { check, severity, cause, message, effect, repair, removes } = self;
+        let Self { check, severity, cause, message, effect, repair, removes, snapshot_receiver } =
+            self;
         let repair = repair.map(|step| step.map(convert));
-        Finding { check, severity, cause, message, effect, repair, removes }
+        Finding { check, severity, cause, message, effect, repair, removes, snapshot_receiver }
     }
 }
 

@@ -18,6 +18,8 @@ pub(crate) enum Error {
     NoPem { file: PathBuf, what: &'static str },
     #[error("{}: {reason}", file.display())]
     Unusable { file: PathBuf, reason: &'static str },
+    #[error("{}: {}", file.display(), Self::UNSUPPORTED_KEY)]
+    UnsupportedKey { file: PathBuf },
     #[error("the private key {} does not match the certificate {}", key.display(), cert.display())]
     KeyMismatch { cert: PathBuf, key: PathBuf },
     #[error(
@@ -29,6 +31,9 @@ pub(crate) enum Error {
 }
 
 impl Error {
+    pub(crate) const UNSUPPORTED_KEY: &str =
+        "unsupported private key; use RSA (2048 to 8192 bits), P-256, P-384, P-521 or Ed25519";
+
     pub(super) fn io(file: &Path) -> impl FnOnce(io::Error) -> Self {
         move |source| Self::Io { file: file.to_owned(), source }
     }

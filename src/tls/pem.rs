@@ -85,11 +85,10 @@ impl PemFile {
     /// Pairs this file's certificate chain with the private key in `key`.
     pub(crate) fn with_key(&self, key: &Self) -> Result<CertifiedKey, Error> {
         let chain = self.certificates()?;
-        let signer = provider().key_provider.load_private_key(key.private_key()?).map_err(|_| {
-            key.unusable(
-                "unsupported private key; use RSA (2048 to 8192 bits), P-256, P-384, P-521 or Ed25519",
-            )
-        })?;
+        let signer = provider()
+            .key_provider
+            .load_private_key(key.private_key()?)
+            .map_err(|_| Error::UnsupportedKey { file: key.path.clone() })?;
         // Compare the keys here, because `CertifiedKey::keys_match` rejects X.509 v1 certificates.
         let leaf = parse(&chain[0]).map_err(|_| self.unusable("the certificate is malformed"))?;
         let matches = signer.public_key().is_some_and(|der| {

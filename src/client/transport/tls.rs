@@ -154,6 +154,9 @@ fn config_error(error: tls::Error) -> ConfigError {
         tls::Error::Io { file, source } => ConfigError::File { file, reason: io_text(&source) },
         tls::Error::NoPem { file, what } => ConfigError::NoPem { file, what },
         tls::Error::Unusable { file, reason } => ConfigError::File { file, reason: reason.into() },
+        tls::Error::UnsupportedKey { file } => {
+            ConfigError::File { file, reason: tls::Error::UNSUPPORTED_KEY.into() }
+        }
         tls::Error::KeyMismatch { cert, key } => ConfigError::KeyMismatch { cert, key },
         other => ConfigError::Tls(other.to_string()),
     }

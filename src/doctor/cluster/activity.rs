@@ -93,7 +93,8 @@ pub(super) fn transfer(survey: &Survey, peer: &Member, check: Check) -> Option<F
     })?;
     Some(if failures < MAX_TRANSFERS.into() {
         let message = format!("{name} receives a snapshot, and serves no clients yet");
-        Finding::new(check, Severity::Warning, message)
+        let finding = Finding::new(check, Severity::Warning, message);
+        Finding { snapshot_receiver: Some(peer.id), ..finding }
             .caused_by(CauseId::LaggingMember)
             .hint("wait until the transfer has finished")
     } else {

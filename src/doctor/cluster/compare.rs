@@ -27,6 +27,8 @@ pub(super) struct Comparison {
     pub(super) hashes_requested: bool,
     /// Why some voters could not be compared.
     pub(super) obstacle: Option<String>,
+    /// The obstacle is that etcd denied a request.
+    pub(super) is_denied: bool,
     /// The pairs of member IDs `(a, b)` where `a` trails `b` by more revisions than lag can
     /// explain.
     pub(super) shortfalls: BTreeSet<(u64, u64)>,
@@ -118,7 +120,11 @@ struct Run<'a> {
 impl<'a> Run<'a> {
     fn give_up_on(&mut self, member: &Member, reason: &str) {
         self.members.retain(|other| other.id != member.id);
-        self.failure.get_or_insert(format!("cannot hash {}: {reason}", member.name));
+        if self.failure.is_none() {
+            self.failure = Some(format!("cannot hash {}: {reason}", member.name));
+            // etcd's releases put different prefixes before this message.
+            self.result.is_denied = reason.ends_with(": permission denied");
+        }
     }
 
     async fn compare_revisions(&mut self) -> Vec<Samples<'a>> {

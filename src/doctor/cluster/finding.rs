@@ -19,6 +19,7 @@ impl Finding {
             effect: Start::Starts,
             repair: None,
             removes: Vec::new(),
+            snapshot_receiver: None,
         }
     }
 

@@ -23,8 +23,7 @@ pub(super) fn hashes(survey: &Survey) -> Finding {
         Some(revision) if survey.all_agree(&voters) => {
             finding(Severity::Ok, &format!("{} members agree at revision {revision}", voters.len()))
         }
-        // etcd's releases put different prefixes before this message.
-        _ if comparison.obstacle.as_ref().is_some_and(|it| it.ends_with(": permission denied")) => {
+        _ if comparison.is_denied => {
             finding(Severity::Skipped, "only a user with the root role may request hashes")
         }
         _ => {

@@ -21,6 +21,9 @@ pub(super) fn risk(evidence: &Evidence) -> String {
     });
     let revision =
         evidence.report.database.as_ref().and_then(|facts| facts.last_revision).unwrap_or(1);
+    let needs_salvage =
+        evidence.report.verdict() == Severity::Damaged && !evidence.only_snap_files_damaged();
+    let loses_v2_keys = needs_salvage && evidence.wal.v2_keys > 0;
     let text = match evidence.report.verdict() {
         Severity::Note => "None.",
         Severity::Torn => {
@@ -38,10 +41,11 @@ pub(super) fn risk(evidence: &Evidence) -> String {
             "The most recent writes: {}. Salvage can rebuild the rest from the WAL.",
             evidence.wal.end_problem.as_deref().unwrap_or_default()
         ),
-        _ if evidence.wal.is_full_history => {
-            "Probably none. The WAL reaches back to the cluster's first write, so salvage can \
-             rebuild the database from it."
-        }
+        _ if evidence.wal.is_full_history => &format!(
+            "Probably {}. The WAL reaches back to the cluster's first write, so salvage can \
+             rebuild the database from it.",
+            if loses_v2_keys { "no v3 keys" } else { "none" }
+        ),
         _ if has(|cause| *cause == Cause::StaleRoot) => {
             "Most keys. Their pages are probably still in the file, where salvage finds them. \
              Starting etcd or defragmenting destroys them."
@@ -60,13 +64,9 @@ pub(super) fn risk(evidence: &Evidence) -> String {
             "Any writes after revision {revision}. The database is readable up to that revision."
         ),
     };
-    let needs_salvage =
-        evidence.report.verdict() == Severity::Damaged && !evidence.only_snap_files_damaged();
-    match evidence.wal.v2_keys {
-        count @ 1.. if needs_salvage => {
-            let text = text.replace("Probably none.", "Probably no v3 keys.");
-            format!("{text} {}", v2_keys::describe(count))
-        }
-        _ => text.to_owned(),
+    if loses_v2_keys {
+        format!("{text} {}", v2_keys::describe(evidence.wal.v2_keys))
+    } else {
+        text.to_owned()
     }
 }

@@ -107,7 +107,7 @@ pub(super) fn check(
             ));
             return Request::NoAccess;
         }
-        Reply::Status { serves: false, .. } if checks.iter().any(|it| is_transfer(it, name)) => {
+        Reply::Status { id, serves: false, .. } if checks.iter().any(|it| is_transfer(it, *id)) => {
             found.is_starting = true;
             Request::Answered
         }
@@ -138,9 +138,8 @@ pub(super) fn check(
 }
 
 /// Returns whether a finding says that a member serves no reads while it receives a snapshot.
-fn is_transfer(finding: &Finding, name: &str) -> bool {
-    (finding.check, finding.cause) == (Some(Check::Reads), Some(CauseId::LaggingMember))
-        && finding.message.starts_with(&format!("{name} "))
+fn is_transfer(finding: &Finding, id: u64) -> bool {
+    finding.check == Some(Check::Reads) && finding.snapshot_receiver == Some(id)
 }
 
 /// The hints of `ekctl doctor` have no final period.

@@ -192,7 +192,7 @@ impl Check<'_> {
                 self.found.skipped.push(format!("--{flag}: {error}; run the command with sudo"));
             }
             // Go accepts more kinds of keys.
-            tls::Error::Unusable { reason, .. } if reason.starts_with("unsupported") => {
+            tls::Error::UnsupportedKey { .. } => {
                 self.found
                     .skipped
                     .push(format!("--{flag}: the doctor cannot read this kind of key"));

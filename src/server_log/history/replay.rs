@@ -25,8 +25,13 @@ const MAX_LAG: Duration = Duration::from_secs(10);
 const MAX_SKEW: Duration = Duration::from_secs(1);
 /// Records this long before a start are from an earlier process.
 const EARLIER_PROCESS: Duration = Duration::from_secs(60);
-/// The end of a start's row, until the member is ready.
-const NOT_JOINED: &str = ", but could not join";
+
+/// Why a starting member has not joined its cluster. A later variant is more specific.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum JoinFailure {
+    Unexplained,
+    ClusterIdMismatch,
+}
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 enum State {
@@ -47,6 +52,9 @@ struct Process {
     has_served: bool,
     /// The row of the latest start.
     event: usize,
+    /// The text of that row, without the failure to join.
+    start_text: String,
+    join_failure: Option<JoinFailure>,
     /// The previous process logged no stop.
     follows_gap: bool,
     /// It has not served since a planned stop, or since its log began with a start.
@@ -67,6 +75,17 @@ impl Process {
     /// Returns whether a record at `time` is among the last ones of a process that is ending.
     fn is_ending(&self, time: Time) -> bool {
         self.down_at.is_some_and(|down| time.since(down) < MAX_LAG)
+    }
+
+    /// Also rewrites the row of the latest start.
+    fn set_join_failure(&mut self, failure: Option<JoinFailure>, events: &mut [Event]) {
+        let ending = match failure {
+            None => "",
+            Some(JoinFailure::Unexplained) => ", but could not join",
+            Some(JoinFailure::ClusterIdMismatch) => ", but could not join: cluster ID mismatch",
+        };
+        self.join_failure = failure;
+        events[self.event].text = format!("{}{ending}", self.start_text);
     }
 
     fn is_starting(&self) -> bool {
@@ -128,7 +147,7 @@ pub(crate) fn replay(
         let text = &mut history.events[process.event].text;
         if is_receiving {
             text.push_str("; the log ends while it receives a snapshot");
-        } else if !text.contains(NOT_JOINED) {
+        } else if process.join_failure.is_none() {
             text.push_str("; the log ends before it is ready");
         }
     }
@@ -345,15 +364,13 @@ impl History<'_> {
             }
             process.links.retain(|id, _| Some(*id) != peer);
         }
-        if matches!(kind, CauseId::NotJoined | CauseId::ClusterIdMismatch) && process.is_starting()
-        {
-            let text = &mut self.events[process.event].text;
-            if !text.contains(NOT_JOINED) {
-                text.push_str(NOT_JOINED);
-            }
-            if kind == CauseId::ClusterIdMismatch && text.ends_with(NOT_JOINED) {
-                text.push_str(": cluster ID mismatch");
-            }
+        let failure = match kind {
+            CauseId::NotJoined => Some(JoinFailure::Unexplained),
+            CauseId::ClusterIdMismatch => Some(JoinFailure::ClusterIdMismatch),
+            _ => None,
+        };
+        if process.is_starting() && failure > process.join_failure {
+            process.set_join_failure(failure, &mut self.events);
         }
         let is_expected = match kind {
             CauseId::QuotaExceeded | CauseId::Divergence => process.is_starting(),

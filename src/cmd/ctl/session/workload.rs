@@ -7,10 +7,10 @@ use crate::client::{self, Cause, Endpoint};
 use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::config::contexts::{CLUSTER_FLAGS, config_path};
 use crate::cmd::output::{warn, write_stderr};
-use crate::cmd::rpc_error::{NO_LEADER, hint};
+use crate::cmd::rpc_error::needs_leader;
 use crate::cmd::workload::{report_choice, runner};
 use crate::cmd::{Error, Exit, Mode};
-use crate::container::{self, OTHER_ETCD, Origin, Selector, Service, Workload};
+use crate::container::{self, Origin, Selector, Service, Workload};
 use crate::deployment::{self, PATIENCE, Root, Settings};
 use crate::excerpt::Url;
 use crate::host::is_loopback;
@@ -173,7 +173,7 @@ impl Session {
         let (workload, tls) = (&service.workload, &self.client.config().tls);
         let lacks_certificate = service.requires_client_certificate && tls.cert.is_none();
         Some(match &failure.cause {
-            Cause::Socket(text) if text.contains(OTHER_ETCD) => {
+            Cause::Socket(_) if self.client.leads_to_other_etcd(&failure.endpoint) => {
                 format!(
                     "if this machine reaches {workload} at another address, pass that with --endpoints"
                 )
@@ -187,7 +187,7 @@ impl Session {
             cause if !cause.is_tls_failure() && matches!(error, client::Error::Unreachable(_)) => {
                 format!("`ekutl doctor {}` checks whether etcd runs", workload.quoted_flags())
             }
-            _ if hint(error) == Some(NO_LEADER) => format!(
+            _ if needs_leader(error) => format!(
                 "run `ekctl doctor {}`, or read possibly stale data with `get --consistency s`",
                 workload.quoted_flags()
             ),

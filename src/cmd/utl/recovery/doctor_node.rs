@@ -89,15 +89,10 @@ impl NodeArgs {
             (Some(workload), _) => deployment::load_workload(workload)?,
             (_, Some(file)) => deployment::load(file, &root)?,
             _ if is_discovery => deployment::discover(&root).or_else(|error| {
-                let error = Error::from(error);
                 let has_evidence = |log: &Result<_, NoLog>| {
                     log.as_ref().err().is_none_or(|it| !it.starter_errors.is_empty())
                 };
-                let reason = error.render(context.mode);
-                let reason = format!(
-                    "{}; pass --config FILE",
-                    reason.split([';', '\n']).next().unwrap_or_default()
-                );
+                let reason = format!("{}; pass --config FILE", error.summary());
                 given_log
                     .as_ref()
                     .is_some_and(has_evidence)

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{EARLIER_PROCESS, History, MAX_SKEW, NOT_JOINED, State};
+use super::{EARLIER_PROCESS, History, MAX_SKEW, State};
 use crate::causes::CauseId;
 use crate::excerpt::{Excerpt, Origin};
 use crate::server_log::MAX_TRANSFERS;
@@ -80,13 +80,14 @@ impl History<'_> {
         *known = version.cloned().or(known.take());
         let process = &mut self.processes[member];
         process.state = State::Starting(step);
-        self.events[process.event].text = [
+        process.start_text = [
             "started",
             &known.as_ref().map_or(String::new(), |version| format!(" etcd {version}")),
             if step == StartStep::NewWal { " without data" } else { "" },
             if process.follows_gap { "; no stop was logged before" } else { "" },
         ]
         .concat();
+        process.set_join_failure(None, &mut self.events);
     }
 
     pub(super) fn ready(&mut self, member: usize, time: Time) {
@@ -96,8 +97,7 @@ impl History<'_> {
             return;
         }
         if process.is_starting() {
-            let text = &mut self.events[process.event].text;
-            text.truncate(text.find(NOT_JOINED).unwrap_or(text.len()));
+            process.set_join_failure(None, &mut self.events);
         }
         (process.state, process.is_down_on_purpose) = (State::Serving, false);
         process.has_served = true;
@@ -121,8 +121,7 @@ impl History<'_> {
         if !process.is_starting() || keeps_failing {
             return self.end_transfer(member);
         }
-        let text = &mut self.events[process.event].text;
-        text.truncate(text.find(NOT_JOINED).unwrap_or(text.len()));
+        self.processes[member].set_join_failure(None, &mut self.events);
         self.episodes
             .excuse(|it| it.member == member && it.symptom.subject.kind == CauseId::NotJoined);
         self.update_start(member, |start| start.receiving_since = Some(time));

@@ -39,9 +39,7 @@ pub(super) fn import(
         }
         _ => deployment::discover(&root).map_err(explain)?,
     };
-    for other in
-        settings.skipped.iter().filter(|it| it.starts_with(deployment::OTHER_CONFIGURATION))
-    {
+    for other in &settings.other_configurations {
         write_stderr(&format!("note: skipped {other}\n"));
     }
     if is_guessed {

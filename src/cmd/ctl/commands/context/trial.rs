@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use crate::cmd::Error;
 use crate::cmd::config::contexts::ClusterContext;
-use crate::cmd::ctl::session::Context;
-use crate::container::{Identity, OTHER_ETCD};
+use crate::cmd::ctl::session::{Context, Session};
+use crate::container::Identity;
 use crate::diagnostic::Diagnostic;
 use crate::pb::etcdserverpb::MemberListRequest;
 
@@ -21,19 +21,24 @@ pub(super) fn connect(
     expected: Option<Identity>,
     context: &Context,
 ) -> Result<Diagnostic, Error> {
-    let (found, lacks_login) = match ask(cluster, context) {
+    let warning =
+        |error: Error| Diagnostic::warning(format!("cannot connect: {}", error.diagnostic()));
+    let session = match open(cluster, context) {
+        Ok(session) => session,
+        Err(error) => return Ok(warning(error)),
+    };
+    let is_other = |endpoint: &String| session.client.leads_to_other_etcd(endpoint);
+    let (found, lacks_login) = match ask(cluster, &session) {
         Ok(answer) => answer,
-        Err(error) if error.diagnostic().text.contains(OTHER_ETCD) => return Err(error),
-        Err(error) => {
-            return Ok(Diagnostic::warning(format!("cannot connect: {}", error.diagnostic())));
-        }
+        Err(error) if session.globals.endpoints.iter().any(is_other) => return Err(error),
+        Err(error) => return Ok(warning(error)),
     };
     let who = if found.name.is_some() { found.to_string() } else { "etcd".to_owned() };
     match expected {
         Some(expected) if expected.is_same(&found) == Some(false) => {
             let endpoint = cluster.endpoints.join(",");
             Err(Error::new(format!(
-                "{endpoint} {OTHER_ETCD}: {found} answers there, but the configuration describes {expected}"
+                "{endpoint} leads to another etcd: {found} answers there, but the configuration describes {expected}"
             ))
             .hint("pass that etcd's file with --config, or confirm the address with --endpoints"))
         }
@@ -48,11 +53,14 @@ pub(super) fn connect(
     }
 }
 
-/// Returns who answers, and whether the context lacks a login that etcd requires.
-fn ask(cluster: &ClusterContext, context: &Context) -> Result<(Identity, bool), Error> {
+fn open(cluster: &ClusterContext, context: &Context) -> Result<Session, Error> {
     // The trial never prompts.
     let user = cluster.user.clone().filter(|_| cluster.password_file.is_some());
-    let session = context.trial(&ClusterContext { user, ..cluster.clone() })?.connect()?;
+    context.trial(&ClusterContext { user, ..cluster.clone() })?.connect()
+}
+
+/// Returns who answers, and whether the context lacks a login that etcd requires.
+fn ask(cluster: &ClusterContext, session: &Session) -> Result<(Identity, bool), Error> {
     let client = session.client.wait_for_ready(false).within(TIMEOUT);
     session.block_on(async {
         let view = session.call("Maintenance/Status", client.view()).await?;
