@@ -126,6 +126,11 @@ impl Container {
         }
     }
 
+    /// Returns whether `path` exists in the container. The engine can tell only by copying it.
+    pub(crate) fn has_path(&self, path: &Path) -> bool {
+        self.copy(path).copy_to(&mut io::sink(), false).is_ok()
+    }
+
     /// Returns the content of a regular text file in the container, if it has at most `max_bytes`.
     pub(crate) fn read_text(&self, path: &Path, max_bytes: u64) -> Option<String> {
         let mut archive = tar::Archive::new(self.copy(path).spool(false).ok()?);

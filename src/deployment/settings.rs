@@ -11,6 +11,7 @@ use crate::excerpt::{Url, is_key_data};
 use crate::initial_cluster;
 use crate::inspect::MemberFacts;
 use crate::release::EtcdVersion;
+use crate::server_config::image::default_data_dir;
 
 /// Stands for a part of a value that only the running system knows. No argument can contain it.
 pub(crate) const UNKNOWN: &str = "\0";
@@ -44,6 +45,8 @@ pub(crate) struct Settings {
     pub(crate) accepts_next_version: bool,
     /// `--discovery` is set. etcd 3.7 lacks that flag, so it is not among the values either.
     pub(crate) uses_v2_discovery: bool,
+    /// `ekd` runs with `--ephemeral` or `--from`.
+    pub(super) has_temporary_data: bool,
     /// The version in the name of the image.
     pub(crate) version: Option<EtcdVersion>,
     pub(crate) user_id: Option<u32>,
@@ -217,6 +220,7 @@ impl Settings {
 
     pub(crate) fn data_dir(&self) -> Result<PathBuf, String> {
         match self.path("data-dir")? {
+            _ if self.has_temporary_data => Err("ekd uses a temporary directory".to_owned()),
             Some(path) => Ok(path),
             None if self.is_complete => self
                 .locate(&self.default_data_dir())
@@ -233,6 +237,9 @@ impl Settings {
 
     /// Returns the data directory as etcd sees it.
     pub(crate) fn own_data_dir(&self) -> Option<PathBuf> {
+        if self.has_temporary_data {
+            return None;
+        }
         let default = || self.is_complete.then(|| self.default_data_dir());
         let value = self.values.get("data-dir").cloned().or_else(default)?;
         let path = self.working_directory.as_deref().unwrap_or(Path::new("")).join(&value);
@@ -240,7 +247,7 @@ impl Settings {
     }
 
     fn default_data_dir(&self) -> String {
-        format!("{}.etcd", self.values.get("name").map_or("default", String::as_str))
+        default_data_dir(self.values.get("name").map_or("default", String::as_str))
     }
 
     /// Returns the configured name and peer URLs, or etcd's defaults if they apply.

@@ -1,17 +1,21 @@
 //! etcd's server settings: the flags, their variables and YAML keys, and the rules for their values.
 //!
 //! `ekd` reads its own settings with this module, and `deployment` reads those of a real
-//! etcd. The rules that hold only for a single node are in `cmd::serve`.
+//! etcd. Both take the defaults of container images from `image`. The checks that hold only for a
+//! single node are in `cmd::serve`.
 
 pub(crate) mod access_lists;
 pub(crate) mod config_file;
 pub(crate) mod environment;
+pub(crate) mod image;
 pub(crate) mod legacy;
+mod merge;
 mod parse;
 pub(crate) mod rules;
 mod table;
 mod values;
 
+pub(crate) use merge::{Files, merge};
 pub(crate) use parse::{Parsed, parse};
 pub(crate) use table::{DEPRECATED, FLAGS, Flag, Kind, Support, closest, flag};
 pub(crate) use values::Values;

@@ -1,7 +1,7 @@
 //! The rules for flag values that go beyond their syntax. Each error has etcd's text.
 
 use std::collections::BTreeSet;
-use std::net::{IpAddr, Ipv4Addr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use serde_json::error::Category;
 use tracing::Level;
@@ -10,6 +10,35 @@ use super::Values;
 use crate::go::go_flags::{self, GoDuration, quoted};
 use crate::server::Retention;
 use crate::tls::{CipherSuite, Protocol};
+
+/// etcd's message, which scripts match on.
+pub(crate) const NO_ADVERTISED_URL: &str =
+    "--advertise-client-urls is required when --listen-client-urls is set explicitly";
+
+/// Returns the URLs on which `ekd` listens for clients.
+pub(crate) fn client_urls(values: &Values) -> Result<Vec<String>, &'static str> {
+    let explicit = values.is_set("listen-client-urls");
+    if explicit && !values.is_set("advertise-client-urls") && !values.for_command {
+        return Err(NO_ADVERTISED_URL);
+    }
+    if !values.is_set("port") {
+        return Ok(values.list("listen-client-urls"));
+    }
+    if explicit {
+        return Err("--port cannot be combined with --listen-client-urls");
+    }
+    let port = u16::try_from(values.uint("port")).map_err(|_| "--port must be at most 65535")?;
+    let scheme = if is_tls_requested(values) { "https" } else { "http" };
+    let host = values.default_host.unwrap_or(Ipv4Addr::LOCALHOST.into());
+    Ok(vec![format!("{scheme}://{}", SocketAddr::new(host, port))])
+}
+
+pub(crate) fn is_tls_requested(values: &Values) -> bool {
+    ["cert-file", "key-file", "trusted-ca-file"].iter().any(|flag| values.path(flag).is_some())
+        || values.boolean("auto-tls")
+        || values.boolean("auto-mtls")
+        || values.boolean("client-cert-auth")
+}
 
 /// Validates the flags that have no effect in `ekd`, so that it rejects what etcd would reject.
 pub(crate) fn check_unused(values: &Values) -> Result<(), String> {

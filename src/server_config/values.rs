@@ -5,6 +5,7 @@ use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
 use super::access_lists::ACCESS_LISTS;
+use super::image::default_data_dir;
 use super::table::{FLAGS, Flag, Kind, Support, flag};
 use crate::go::go_flags::{self, quoted};
 use crate::maintain::PeerUrl;
@@ -175,6 +176,16 @@ impl Values {
     /// A path, unless it is empty.
     pub(crate) fn path(&self, name: &'static str) -> Option<PathBuf> {
         Some(self.text(name)).filter(|path| !path.is_empty()).map(PathBuf::from)
+    }
+
+    /// `--data-dir`, or its default.
+    pub(crate) fn data_dir(&self) -> PathBuf {
+        self.path("data-dir").unwrap_or_else(|| default_data_dir(self.text("name")).into())
+    }
+
+    /// Whether `ekd` keeps its data in a temporary directory.
+    pub(crate) fn is_temporary(&self) -> bool {
+        self.boolean("ephemeral") || self.path("from").is_some()
     }
 
     pub(crate) fn count(&self, name: &'static str) -> usize {

@@ -10,19 +10,14 @@ use rustix::fs::Access;
 use rustix::io::Errno;
 
 use crate::server::STAGING_DIR;
-use crate::server_config::Values;
+use crate::server_config::image::DATABASE;
 use crate::shell::quote_path;
 
 /// Keeps the check quick in a directory with many files.
 const MAX_ENTRIES: usize = 1000;
 
-/// Returns `--data-dir` or its default.
-pub(super) fn configured(values: &Values) -> PathBuf {
-    values.path("data-dir").unwrap_or_else(|| format!("{}.etcd", values.text("name")).into())
-}
-
 pub(super) fn has_store(data_dir: &Path) -> bool {
-    data_dir.join("member/snap/db").is_file()
+    data_dir.join(DATABASE).is_file()
 }
 
 pub(super) fn check(data_dir: &Path, mistake: Option<&str>) {

@@ -9,12 +9,13 @@ use std::sync::Arc;
 use super::error::Error;
 use super::log::{self, Log, LogError};
 use super::process::{self, Ended, Plan};
-use super::settings::{NO_ADVERTISED_URL, Settings};
+use super::settings::Settings;
 use super::{cluster, file_limit, help, load, parent, signals};
 use crate::cmd::compat::go_error;
 use crate::cmd::{Exit, Mode, Output, completion};
 use crate::diagnostic::Diagnostic;
 use crate::server::{self, RequestSink};
+use crate::server_config::rules::NO_ADVERTISED_URL;
 use crate::server_config::{self, Parsed, Values};
 
 /// Runs `ekd` until it is stopped. The first argument is the program name.

@@ -1,16 +1,17 @@
-//! Merges the command line with the environment or the config file.
+//! Completes the command line from the environment and the files of this process.
 
 use std::ffi::OsString;
 use std::path::Path;
 
 use super::child::ENDPOINT_VARIABLES;
-use super::default_host;
-use super::drop_in::{self, DropIn};
+use super::data_dir::has_store;
+use super::drop_in::DropIn;
+use super::volumes::Volumes;
 use crate::cmd::compat::go_error;
 use crate::cmd::config;
 use crate::input::decode_text;
-use crate::server_config::access_lists::{ACCESS_LISTS, is_text_lost};
-use crate::server_config::{Support, Values, config_file, environment};
+use crate::server_config::image::OwnImage;
+use crate::server_config::{Files, Values, environment, merge};
 
 /// `ekd run` ignores the variables of these flags, since they may describe a production server.
 const LOCATION_FLAGS: [&str; 7] = [
@@ -73,24 +74,14 @@ pub(super) fn load(
             values.warn(format!("ekd run ignores {ignored}; use flags to change these settings"));
         }
     }
-    let is_drop_in = !for_command && drop_in::is_enabled();
-    let drop_in = is_drop_in.then(|| DropIn::take(&mut values, &mut variables)).transpose()?;
-    if !values.is_set("config-file") {
-        let named = variables.extract_if(.., |(name, _)| *name == *"ETCD_CONFIG_FILE");
-        environment::read(&mut values, named)?;
-    }
-    let config_file = values.path("config-file");
-    match &config_file {
-        Some(path) => values = from_file(path, &values, &variables)?,
-        None => environment::read(&mut values, variables)?,
-    }
+    let image = if for_command { OwnImage::default() } else { own_image() };
+    let drop_in = image.is_drop_in.then(|| DropIn::take(&mut variables)).transpose()?;
+    let mut values = merge(values, variables, &image, &LocalFiles(&image))?;
     if for_command {
         apply_run_defaults(&mut values);
-    } else if let Some(host) = config::variable(default_host::VARIABLE) {
-        default_host::apply(&mut values, &host.to_string_lossy(), config_file.is_some())?;
     }
     let root_password = match drop_in {
-        Some(drop_in) => drop_in.apply(&mut values, config_file.is_some())?,
+        Some(drop_in) => drop_in.apply(&mut values)?,
         None => None,
     };
     Ok((values, root_password))
@@ -106,68 +97,32 @@ fn remove_variables(variables: &mut Vec<(OsString, OsString)>, flags: &[&str]) -
     names.filter(had_value).collect()
 }
 
-fn read_file(path: &Path) -> Result<Values, String> {
-    let name = path.display().to_string();
-    let bytes = config::file(path).map_err(|error| format!("open {name}: {}", go_error(&error)))?;
-    let text =
-        decode_text(&bytes).ok_or_else(|| format!("{name}: invalid text; save it as UTF-8"))?;
-    config_file::parse(&name, &text)
+pub(super) fn own_image() -> OwnImage {
+    let variable = |name: &str| Some(config::variable(name)?.to_string_lossy().into_owned());
+    OwnImage::from_variables(variable).unwrap_or_default()
 }
 
-/// As in etcd, the file replaces all of etcd's flags and variables. Our own flags still apply.
-fn from_file(
-    path: &Path,
-    command_line: &Values,
-    variables: &[(OsString, OsString)],
-) -> Result<Values, String> {
-    let mut values = read_file(path)?;
-    values.warnings.extend_from_slice(&command_line.warnings);
-    let mut ignored = Vec::new();
-    for (flag, value) in command_line.iter().filter(|(flag, _)| flag.name != "config-file") {
-        if flag.support == Support::Own {
-            values.set(flag, value)?;
-        } else if values.text(flag.name) != value {
-            ignored.push(format!("--{}", flag.name));
-        }
-    }
-    check_access_lists(&values, command_line, variables)?;
-    let set = variables.iter().filter(|(_, value)| !value.is_empty());
-    let names = set.filter_map(|(name, _)| name.to_str());
-    ignored.extend(names.filter(|name| environment::is_setting(name)).map(str::to_owned));
-    if !ignored.is_empty() {
-        values.warn(format!(
-            "ignoring {}: the config file replaces flags and variables; move them into {}",
-            ignored.join(", "),
-            path.display()
-        ));
-    }
-    Ok(values)
-}
+struct LocalFiles<'a>(&'a OwnImage);
 
-/// Fails if the config file would replace an access list from a flag or a variable.
-fn check_access_lists(
-    file: &Values,
-    command_line: &Values,
-    variables: &[(OsString, OsString)],
-) -> Result<(), String> {
-    for flag in ACCESS_LISTS {
-        let is_lost = |value: &str| value != file.text(flag) && is_text_lost(file, flag, value);
-        let variable = environment::variable(flag);
-        let source = if is_lost(command_line.text(flag)) {
-            format!("--{flag}")
-        } else if variables
-            .iter()
-            .any(|(name, value)| *name == *variable && is_lost(&value.to_string_lossy()))
-        {
-            variable
-        } else {
-            continue;
-        };
-        return Err(format!(
-            "{source} restricts access, but the config file replaces flags and variables; move it into the file"
-        ));
+impl Files for LocalFiles<'_> {
+    fn read(&self, path: &Path) -> Result<String, String> {
+        let name = path.display();
+        let bytes =
+            config::file(path).map_err(|error| format!("open {name}: {}", go_error(&error)))?;
+        decode_text(&bytes).ok_or_else(|| format!("{name}: invalid text; save it as UTF-8"))
     }
-    Ok(())
+
+    fn is_file(&self, path: &Path) -> bool {
+        path.is_file()
+    }
+
+    fn has_store(&self, data_dir: &Path) -> bool {
+        has_store(data_dir)
+    }
+
+    fn is_on_volume(&self, data_dir: &Path) -> bool {
+        Volumes::read(self.0.is_drop_in).hold(data_dir)
+    }
 }
 
 /// By default `ekd run` takes a free port, keeps no data and logs only warnings.

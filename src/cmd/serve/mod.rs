@@ -14,7 +14,6 @@ mod child;
 mod cluster;
 mod credentials;
 mod data_dir;
-mod default_host;
 mod drop_in;
 mod entry;
 mod error;

@@ -14,8 +14,9 @@ use nix::sys::signal::{SigSet, Signal};
 use tempfile::TempDir;
 
 use super::credentials::Credentials;
-use super::drop_in::{self, ROOT_PASSWORD};
+use super::drop_in::ROOT_PASSWORD;
 use super::error::Error;
+use super::load::own_image;
 use super::ready::{self, ReadyFile};
 use super::settings::Settings;
 use super::signals::{self, Event};
@@ -67,7 +68,7 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
     log_start(&settings);
     let (data_dir, wal_dir) = (&settings.options.data_dir, settings.options.wal_dir.as_deref());
     data_dir::check(data_dir, settings.data_dir_mistake.as_deref());
-    let volumes = || Volumes::read(drop_in::is_enabled());
+    let volumes = || Volumes::read(own_image().is_drop_in);
     if temporary.is_none() && command.is_none() {
         volumes().check(data_dir, wal_dir);
     }

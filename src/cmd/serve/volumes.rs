@@ -4,20 +4,16 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::data_dir::has_store;
+use crate::server_config::image::bitnami;
 use crate::shell::quote_path;
-
-/// Where Bitnami's image keeps its data.
-pub(super) const BITNAMI_DATA_DIR: &str = "/bitnami/etcd/data";
-/// Where its older releases keep it.
-pub(super) const OLD_BITNAMI_DATA_DIR: &str = "/opt/bitnami/etcd/data";
 
 /// The paths at which etcd's images, its manual and common Compose files mount a data volume.
 const USUAL_PATHS: [&str; 14] = [
     "/bitnami",
     "/bitnami/etcd",
     "/bitnami/etcd-data",
-    BITNAMI_DATA_DIR,
-    OLD_BITNAMI_DATA_DIR,
+    bitnami::DATA_DIR,
+    bitnami::OLD_DATA_DIR,
     "/data",
     "/data.etcd",
     "/default.etcd",
@@ -115,7 +111,7 @@ fn resolve(path: &Path) -> PathBuf {
 }
 
 fn suggested_dir(volume: &Path) -> PathBuf {
-    let bitnami = Path::new(BITNAMI_DATA_DIR);
+    let bitnami = Path::new(bitnami::DATA_DIR);
     if bitnami.starts_with(volume) { bitnami } else { volume }.to_owned()
 }
 

@@ -6,6 +6,7 @@ use super::words::{Environment, etcd_arguments};
 use crate::container::Volume;
 use crate::container::inspect::Inspect;
 use crate::deployment::{Mount, Settings};
+use crate::server_config::image::bitnami;
 
 pub(super) fn read(inspect: &Inspect, settings: &mut Settings) -> Launch {
     let config = &inspect.config;
@@ -23,9 +24,11 @@ pub(super) fn read(inspect: &Inspect, settings: &mut Settings) -> Launch {
     if arguments.is_none() {
         settings.skipped.push("the command line: the container does not run etcd directly".into());
     }
-    // The start script of Bitnami's image supplies this default.
-    if arguments.is_none() && environment.contains_key("BITNAMI_APP_NAME") {
-        environment.entry("ETCD_DATA_DIR".into()).or_insert("/bitnami/etcd/data".into());
+    if bitnami::runs_script(&command) {
+        environment.insert("ETCD_DATA_DIR".into(), bitnami::DATA_DIR.into());
+    } else if arguments.is_none() && environment.contains_key(bitnami::APP_NAME) {
+        // Another script in that image may run Bitnami's, or etcd itself.
+        environment.entry("ETCD_DATA_DIR".into()).or_insert(bitnami::DATA_DIR.into());
     }
     settings.user_id = match config.user.as_ref().and_then(|user| user.split(':').next()) {
         // A script that starts as root may switch to another user.

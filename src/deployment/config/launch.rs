@@ -5,14 +5,16 @@ use std::io::ErrorKind;
 use serde_json::Value;
 
 use super::checks::{finish, reject, reject_unless_set};
+use super::ekd;
 use super::load::{copy_config_file, parse_yaml, read_named};
-use super::words::{Environment, script_flag};
+use super::words::{Environment, own_image, script_flag};
 use crate::deployment::command_line::{Argument, CommandLine};
 use crate::deployment::error::unreadable;
 use crate::deployment::{Error, NEXT_VERSION_FLAG, Rejection, Settings, UNKNOWN};
 use crate::go::go_flags;
 use crate::server_config::config_file::{etcd_settings, expected, flag_text};
 use crate::server_config::environment::{etcd_flag, flag_name};
+use crate::server_config::image::OwnImage;
 use crate::server_config::legacy::{self, Legacy};
 use crate::server_config::{FLAGS, Flag, Kind, Support, Values, closest};
 
@@ -25,6 +27,12 @@ const CONNECTION_FLAGS: [&str; 6] = [
     "initial-cluster",
     "trusted-ca-file",
 ];
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    Connection,
+    Diagnosis,
+}
 
 /// How etcd is started.
 #[derive(Default)]
@@ -39,14 +47,19 @@ pub(super) struct Launch {
 
 impl Launch {
     /// Reads the values into `settings`, and checks them.
-    pub(super) fn apply(self, settings: &mut Settings) -> Result<(), Error> {
-        self.read(settings)?;
+    pub(super) fn apply(mut self, settings: &mut Settings) -> Result<(), Error> {
+        if !self.read_own_image(Purpose::Diagnosis, settings) {
+            self.read(settings)?;
+        }
         finish(settings);
         Ok(())
     }
 
     /// Unlike a diagnosis, a connection can use a guess, because the client checks who answers.
-    pub(super) fn guess(self, settings: &mut Settings) {
+    pub(super) fn guess(mut self, settings: &mut Settings) {
+        if self.read_own_image(Purpose::Connection, settings) {
+            return;
+        }
         let flags = CONNECTION_FLAGS.into_iter().filter(|_| self.arguments.is_none());
         let guesses: Vec<_> = flags
             .filter_map(|flag| Some((flag, script_flag(&self.command, flag, &self.environment)?)))
@@ -54,6 +67,30 @@ impl Launch {
         // A configuration file that cannot be parsed leaves the settings unknown.
         let _ = self.read(settings);
         settings.values.extend(guesses);
+    }
+
+    /// Returns whether the server is `ekd` in one of our images, and all of its settings were read.
+    fn read_own_image(&mut self, purpose: Purpose, settings: &mut Settings) -> bool {
+        let Some(image) = own_image(&self.environment) else { return false };
+        // The tag of the image is not a version of etcd.
+        settings.version = None;
+        settings.working_directory.get_or_insert_with(|| OwnImage::WORKING_DIR.into());
+        if ekd::read(self, &image, purpose, settings).is_some() {
+            return true;
+        }
+        // etcd's rules would give wrong defaults. As with a start script, the log must fill the gaps.
+        if let Some(arguments) = self.arguments.take() {
+            for (name, value) in ekd::rejected_flags(&CommandLine::parse(&arguments)) {
+                apply_flag(name, value, settings);
+            }
+            settings
+                .skipped
+                .push("the command line: a setting of ekd is unknown or invalid".into());
+        }
+        if image.is_drop_in {
+            self.environment.remove("ETCD_DATA_DIR");
+        }
+        false
     }
 
     fn read(self, settings: &mut Settings) -> Result<(), Error> {

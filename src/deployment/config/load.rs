@@ -15,7 +15,7 @@ use crate::deployment::{Error, Installer, Root, Settings};
 use crate::input::decode_text;
 use crate::server_config::config_file::{document, etcd_settings};
 
-const MAX_FILE_BYTES: u64 = 1 << 20;
+pub(super) const MAX_FILE_BYTES: u64 = 1 << 20;
 const RKE2_MANIFEST: &str = "/var/lib/rancher/rke2/agent/pod-manifests/etcd.yaml";
 
 /// Reads `file`. If an installer's unit or Pod refers to it, that supplies the other settings.

@@ -6,6 +6,7 @@
 
 mod checks;
 mod docker;
+mod ekd;
 mod env_file;
 mod launch;
 mod load;

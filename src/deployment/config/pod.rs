@@ -12,6 +12,7 @@ use crate::deployment::{Mount, Root, Settings, UNKNOWN};
 use crate::excerpt::Url;
 use crate::release::EtcdVersion;
 use crate::server_config::config_file::document;
+use crate::server_config::image::{OwnImage, bitnami};
 
 pub(super) fn read(manifest: &Manifest, settings: &mut Settings) -> Launch {
     let spec = &manifest.spec;
@@ -38,6 +39,7 @@ pub(super) fn read(manifest: &Manifest, settings: &mut Settings) -> Launch {
     if words.first().is_some_and(|word| word.starts_with('-')) {
         words.insert(0, "etcd".to_owned());
     }
+    add_image_defaults(container, &mut words, &mut environment);
     // The runtime sets this variable, so a shell expands it and the kubelet does not.
     environment
         .entry("HOSTNAME".to_owned())
@@ -51,6 +53,26 @@ pub(super) fn read(manifest: &Manifest, settings: &mut Settings) -> Launch {
         settings.skipped.push("the variables of envFrom: they are not in the manifest".to_owned());
     }
     Launch { command: words, arguments, environment, has_all_variables }
+}
+
+/// A manifest shows neither the variables nor the command of its image, so the image's name decides.
+fn add_image_defaults(
+    container: &PodContainer,
+    words: &mut Vec<String>,
+    environment: &mut Environment,
+) {
+    let own = OwnImage::variables_of(&container.image);
+    for &(name, value) in own {
+        environment.entry(name.to_owned()).or_insert_with(|| value.to_owned());
+    }
+    if words.is_empty() && !own.is_empty() {
+        words.push("ekd".to_owned());
+    }
+    let runs_script =
+        bitnami::runs_script(words) || words.is_empty() && bitnami::is_named_in(&container.image);
+    if runs_script && let Some(directory) = environment.get_mut("ETCD_DATA_DIR") {
+        bitnami::DATA_DIR.clone_into(directory);
+    }
 }
 
 /// Returns `None` unless the probe is an HTTP request to a given host, as in a static Pod.

@@ -1,9 +1,14 @@
 //! The settings of recorded containers and Pods. No test here starts a process.
 
-use super::{connection_settings, service};
+use std::fs;
+
+use serde_json::json;
+
+use super::{connection_settings, docker, pod, service};
 use crate::container::Workload;
+use crate::container::manifest::Manifest;
 use crate::container::recorded::{ENGINES, container, pod};
-use crate::deployment::Installer;
+use crate::deployment::{Installer, Root, Settings};
 
 #[test]
 fn every_engine_gives_the_listener_and_the_data_directory() {
@@ -47,4 +52,96 @@ fn kubeadm_pod_has_probes_and_host_paths() {
         ["http://127.0.0.1:2381"; 2]
     );
     assert_eq!(service(workload).endpoint(), "https://etcd-node1.kube-system:2379");
+}
+
+const DEFAULT: &str = "EKD_DEFAULT_HOST=0.0.0.0";
+const DROP_IN: &str = "EKD_DEFAULT_HOST=0.0.0.0 EKD_DROP_IN=1";
+
+/// Reads the settings of a container that has these volumes, and these files on them.
+fn diagnose(variables: &str, command: &str, volumes: &str, files: &[(&str, &str)]) -> Settings {
+    let root = tempfile::tempdir().unwrap();
+    let mut settings = Settings { root: Root::at(root.path()), ..Settings::default() };
+    for (path, text) in files {
+        let path = settings.root.locate(path);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(path, text).unwrap();
+    }
+    let [variables, command, volumes] =
+        [variables, command, volumes].map(|it| Vec::from_iter(it.split_whitespace()));
+    let mounts = volumes.iter().map(|path| json!({"Source": path, "Destination": path}));
+    let inspect = json!({
+        "Path": command[0],
+        "Args": command[1..],
+        "Config": {"Env": variables, "WorkingDir": "/var/lib/etcd"},
+        "Mounts": Vec::from_iter(mounts),
+    });
+    docker::read(&serde_json::from_value(inspect).unwrap(), &mut settings)
+        .apply(&mut settings)
+        .unwrap();
+    settings
+}
+
+#[test]
+fn image_decides_the_listener() {
+    for (image, command, expected) in [
+        ("", "etcd", Some("http://localhost:2379")),
+        (DEFAULT, "etcd", Some("http://0.0.0.0:2379")),
+        (DEFAULT, "ekd --port 7 --auto-mtls", Some("https://0.0.0.0:7")),
+        (DEFAULT, "ekd --ephemeral --test-controls", Some("http://localhost:2379")),
+        (DEFAULT, "ekd --port 7 --no-such-flag", None),
+        (DROP_IN, "etcd --max-wals many --quota-backend-bytes 1GiB", None),
+        (DROP_IN, "etcd --enable-v2 --quota-backend-bytes 1GiB", Some("http://0.0.0.0:2379")),
+        (DROP_IN, "etcd --listen-client-urls http://0.0.0.0:7", Some("http://0.0.0.0:7")),
+    ] {
+        let settings = diagnose(image, command, "", &[]);
+        assert_eq!(settings.raw("listen-client-urls"), expected, "{image} {command}");
+        assert_eq!(settings.rejections.len(), usize::from(expected.is_none()), "{image} {command}");
+    }
+}
+
+#[test]
+fn image_decides_the_data_directory() {
+    let (bitnami, both) = ("BITNAMI_APP_NAME=etcd", "/bitnami/etcd /own");
+    let store = &[("/bitnami/etcd/data/member/snap/db", "")][..];
+    let config = &[("/opt/bitnami/etcd/conf/etcd.yaml", "data-dir: /file")][..];
+    for (image, command, volumes, files, expected) in [
+        ("", "etcd", both, store, Some("/own")),
+        (bitnami, "/opt/bitnami/scripts/etcd/run.sh", "/own", &[], Some("/bitnami/etcd/data")),
+        (bitnami, "etcd", both, store, Some("/own")),
+        (DEFAULT, "ekd", both, store, Some("/own")),
+        (DEFAULT, "ekd --ephemeral", both, store, None),
+        (DROP_IN, "etcd", both, store, Some("/bitnami/etcd/data")),
+        (DROP_IN, "etcd", both, &[], Some("/own")),
+        (DROP_IN, "etcd", "/bitnami", &[], Some("/bitnami/etcd/data")),
+        (DROP_IN, "etcd", "/bitnami /opt", config, Some("/file")),
+        (DROP_IN, "etcd --no-such-flag", both, store, None),
+    ] {
+        let settings = diagnose(&format!("{image} ETCD_DATA_DIR=/own"), command, volumes, files);
+        assert_eq!(
+            settings.own_data_dir(),
+            expected.map(Into::into),
+            "{image} {command} {volumes}"
+        );
+    }
+}
+
+#[test]
+fn name_of_the_image_decides_in_a_pod() {
+    for (image, expected) in [
+        ("etcd:3.6.1", "/own"),
+        ("etcdkit", "/own"),
+        ("etcdkit:drop-in", "/bitnami/etcd/data"),
+        ("bitnamilegacy/etcd:3.5", "/bitnami/etcd/data"),
+    ] {
+        let document = json!({"spec": {"containers": [{
+            "image": image,
+            "env": [{"name": "ETCD_DATA_DIR", "value": "/own"}],
+            "volumeMounts": [{"name": "data", "mountPath": "/bitnami/etcd"}],
+        }]}});
+        let mut settings = Settings::default();
+        pod::read(&Manifest::from_document(&document).unwrap(), &mut settings)
+            .apply(&mut settings)
+            .unwrap();
+        assert_eq!(settings.own_data_dir(), Some(expected.into()), "{image}");
+    }
 }

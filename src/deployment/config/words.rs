@@ -6,6 +6,7 @@ use std::sync::LazyLock;
 use regex::{Captures, Regex};
 
 use crate::deployment::UNKNOWN;
+use crate::server_config::image::OwnImage;
 use crate::shell::split;
 
 pub(super) type Environment = BTreeMap<String, String>;
@@ -27,6 +28,10 @@ pub(super) fn expand(text: &str, value: impl Fn(&str, &str) -> Option<String>) -
     };
     let text = REFERENCE.replace_all(text, replace);
     if text.len() > MAX_BYTES { UNKNOWN.to_owned() } else { text.into_owned() }
+}
+
+pub(super) fn own_image(environment: &Environment) -> Option<OwnImage> {
+    OwnImage::from_variables(|name| environment.get(name).cloned())
 }
 
 /// Returns etcd's arguments if `command` runs etcd, directly or as the only command of `sh -c`.
@@ -52,6 +57,9 @@ pub(super) fn etcd_arguments(
         match word.split_once('=') {
             Some((name, value)) => _ = environment.insert(name.to_owned(), value.to_owned()),
             None if is_named(&word, &["exec", "env"]) => {}
+            None if is_named(&word, &["ekd"]) && own_image(environment).is_some() => {
+                return Some(words.collect());
+            }
             None => return is_named(&word, &["etcd"]).then(|| words.collect()),
         }
     }

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use super::compose::Compose;
 use super::{Deployment, Files, Plan, Site, Storage, as_one, rename, unused};
 use crate::container::{self, Volume};
+use crate::server_config::image::bitnami;
 use crate::shell::{quote, quote_path};
 
 #[derive(Debug, Clone)]
@@ -58,7 +59,7 @@ pub(super) fn site(found: &container::Container, data: Option<&Path>) -> Site {
 pub(super) fn bitnami_script<'a>(names: impl IntoIterator<Item = &'a String>) -> Option<String> {
     names
         .into_iter()
-        .any(|name| name.to_lowercase().contains("bitnami"))
+        .any(|name| bitnami::is_named_in(name))
         .then(|| "Bitnami's start script".to_owned())
 }
 

@@ -1,10 +1,12 @@
 //! The flags that say where to listen.
 
-use std::net::{Ipv4Addr, SocketAddr};
+use std::net::SocketAddr;
 
 use crate::server::{Address, ListenerKind};
 use crate::server_config::Values;
-use crate::server_config::rules::{bind_ip, check_advertised_hosts, host_and_port, is_tcp};
+use crate::server_config::rules::{
+    bind_ip, check_advertised_hosts, client_urls, host_and_port, is_tcp,
+};
 
 /// One socket. It accepts both plaintext and TLS if its address was given with both schemes.
 #[derive(Debug, PartialEq, Eq)]
@@ -57,27 +59,6 @@ pub(super) fn listeners(values: &Values) -> Result<Vec<Listener>, String> {
     }
     check_advertised_hosts(values)?;
     Ok(listeners)
-}
-
-/// etcd's message, which scripts match on.
-pub(crate) const NO_ADVERTISED_URL: &str =
-    "--advertise-client-urls is required when --listen-client-urls is set explicitly";
-
-fn client_urls(values: &Values) -> Result<Vec<String>, &'static str> {
-    let explicit = values.is_set("listen-client-urls");
-    if explicit && !values.is_set("advertise-client-urls") && !values.for_command {
-        return Err(NO_ADVERTISED_URL);
-    }
-    if !values.is_set("port") {
-        return Ok(values.list("listen-client-urls"));
-    }
-    if explicit {
-        return Err("--port cannot be combined with --listen-client-urls");
-    }
-    let port = u16::try_from(values.uint("port")).map_err(|_| "--port must be at most 65535")?;
-    let scheme = if super::tls::is_requested(values) { "https" } else { "http" };
-    let host = values.default_host.unwrap_or(Ipv4Addr::LOCALHOST.into());
-    Ok(vec![format!("{scheme}://{}", SocketAddr::new(host, port))])
 }
 
 /// Returns the address to bind for a validated URL.

@@ -15,5 +15,4 @@ mod tls;
 pub(super) use build::Settings;
 pub(super) use development::check as check_development_flags;
 pub(super) use listeners::Listener;
-pub(super) use listeners::NO_ADVERTISED_URL;
-pub(super) use tls::{LOOPBACK_HOSTS, TLS_VARIABLES, is_requested as is_tls_requested};
+pub(super) use tls::{LOOPBACK_HOSTS, TLS_VARIABLES};

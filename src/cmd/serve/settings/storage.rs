@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use crate::cmd::serve::data_dir;
 use crate::server::{self, Options, QUOTA};
 use crate::server_config::Values;
 use crate::server_config::environment;
@@ -22,7 +21,7 @@ pub(super) fn options(values: &Values) -> Result<Options, String> {
     if from && values.boolean("memory-mlock") {
         return Err("--from reads the backup in place; remove --memory-mlock".to_owned());
     }
-    let mut options = Options::new(data_dir::configured(values), server::read::range);
+    let mut options = Options::new(values.data_dir(), server::read::range);
     if from || ephemeral {
         options.minimize_preallocation();
     }

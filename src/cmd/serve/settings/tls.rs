@@ -6,7 +6,7 @@ use super::listeners::Listener;
 use crate::server::{Address, ListenerKind, TlsListener};
 use crate::server_config::Values;
 use crate::server_config::access_lists::{ALLOWED_CN, ALLOWED_HOSTNAME};
-use crate::server_config::rules::{host_and_port, is_tcp, tls_protocol};
+use crate::server_config::rules::{host_and_port, is_tcp, is_tls_requested, tls_protocol};
 use crate::tls::{self, ClientAuth, KeyPairFiles, MutualTlsFiles, Protocol};
 
 /// Where etcd keeps the `--auto-tls` files, below the data directory.
@@ -34,20 +34,13 @@ enum Identity {
     Mutual { hosts: Vec<String>, years: u64 },
 }
 
-pub(crate) fn is_requested(values: &Values) -> bool {
-    ["cert-file", "key-file", "trusted-ca-file"].iter().any(|flag| values.path(flag).is_some())
-        || values.boolean("auto-tls")
-        || values.boolean("auto-mtls")
-        || values.boolean("client-cert-auth")
-}
-
 impl TlsSettings {
     /// Returns `None` if no listener uses TLS. No file is read yet.
     pub(super) fn new(values: &mut Values, listeners: &[Listener]) -> Result<Option<Self>, String> {
         let protocol = tls_protocol(values)?;
         let client_auth = client_auth(values, listeners)?;
         let identity = identity(values, listeners)?;
-        if is_requested(values) {
+        if is_tls_requested(values) {
             for listener in
                 listeners.iter().filter(|it| it.plaintext && it.kind != ListenerKind::Metrics)
             {

@@ -31,6 +31,15 @@ fn start(host: &Host, name: &str, arguments: &str) -> String {
     host.wait_for(&format!("docker logs {name} 2>&1 | tee log; grep -q 'ready to serve' log"))
 }
 
+/// Reads the key `color` through `--container`. Then stops the container, and examines its data.
+fn assert_tools_work(host: &Host, name: &str, login: &str) {
+    let ekctl = format!("ekctl --container {name} --command-timeout 30s {login}");
+    assert_eq!(host.bash(&format!("{ekctl} get color")), "color\nblue\n");
+    host.bash(&format!("{ekctl} snapshot save {name}.db; docker stop {name}"));
+    let report = host.bash(&format!("ekutl doctor --container {name}"));
+    assert!(report.contains("old/data") && report.contains("sound"), "{report}");
+}
+
 #[test]
 #[ignore = "needs root and Docker's packages"]
 fn docker_services_work_with_the_drop_in_image() {
@@ -99,7 +108,7 @@ fn docker_images_find_or_name_the_data_in_a_volume() {
         let log = start(host, "hinted", &format!("--user 1001 {hinted}"));
         assert!(!log.contains("\"volume\""), "{log}");
         assert_eq!(host.bash("docker exec hinted etcdctl get color"), "color\nblue\n");
-        host.bash("docker stop hinted");
+        assert_tools_work(host, "hinted", "");
 
         start(
             host,
@@ -109,6 +118,7 @@ fn docker_images_find_or_name_the_data_in_a_volume() {
         host.run("docker exec replaced etcdctl get color").exits(1).warns("user name is empty");
         let get = "docker exec replaced etcdctl --dial-timeout 30s --user root:s3cret get color";
         assert_eq!(host.bash(get), "color\nblue\n");
+        assert_tools_work(host, "replaced", "--user root:s3cret");
 
         let log = start(host, "empty", "-v empty:/etcd-data drop-in");
         assert!(

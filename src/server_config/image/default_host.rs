@@ -3,8 +3,8 @@
 //! An image cannot use etcd's flags or variables for this. Setting both a flag and its variable is
 //! an error, so either choice would conflict with the settings of some users.
 
-use super::settings::is_tls_requested;
 use crate::server_config::Values;
+use crate::server_config::rules::is_tls_requested;
 
 pub(super) const VARIABLE: &str = "EKD_DEFAULT_HOST";
 /// Setting one of these flags or its variable, even to an empty value, shows that the user expects
@@ -24,7 +24,7 @@ const TLS_FLAGS: [&str; 11] = [
 ];
 
 /// Makes `host` the default address. Call this after every source of settings has been read.
-pub(super) fn apply(values: &mut Values, host: &str, has_config_file: bool) -> Result<(), String> {
+pub(crate) fn apply(values: &mut Values, host: &str, has_config_file: bool) -> Result<(), String> {
     if values.is_set("listen-client-urls") {
         return Ok(());
     }
@@ -61,7 +61,7 @@ fn reason_for_loopback(values: &Values, has_config_file: bool) -> Option<&'stati
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cmd::serve::settings::Settings;
+    use crate::server_config::rules::client_urls;
 
     fn read(host: &str, line: &str) -> Result<Values, String> {
         let mut values = Values::from_line(line);
@@ -69,9 +69,7 @@ mod tests {
     }
 
     fn listen_url(host: &str, line: &str) -> String {
-        let settings = Settings::new(&mut read(host, line).unwrap()).unwrap();
-        let listener = &settings.listeners[0];
-        format!("{}://{}", listener.scheme(), listener.address)
+        client_urls(&read(host, line).unwrap()).unwrap().join(",")
     }
 
     #[test]
@@ -96,7 +94,7 @@ mod tests {
             "--cert-file= --key-file=",
             "--ephemeral --test-controls",
         ] {
-            assert_eq!(listen_url("0.0.0.0", line), "http://127.0.0.1:2379", "{line}");
+            assert_eq!(listen_url("0.0.0.0", line), "http://localhost:2379", "{line}");
             assert!(read("0.0.0.0", line).unwrap().warnings[0].contains(VARIABLE), "{line}");
         }
     }

@@ -1,0 +1,119 @@
+//! Reads the settings of one of etcdkit's images, with the code that `ekd` itself runs.
+
+use std::cell::Cell;
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+
+use super::launch::{Launch, Purpose};
+use super::load::{MAX_FILE_BYTES, read_named};
+use crate::container::Workload;
+use crate::deployment::command_line::Argument;
+use crate::deployment::{CommandLine, Settings, UNKNOWN};
+use crate::server_config::image::{DATABASE, OwnImage};
+use crate::server_config::{Files, Kind, Parsed, Support, Values, flag, merge, parse, rules};
+
+/// Returns `None` and changes nothing if a setting is unknown, or if `ekd` rejects it.
+pub(super) fn read(
+    launch: &Launch,
+    image: &OwnImage,
+    purpose: Purpose,
+    settings: &mut Settings,
+) -> Option<()> {
+    let arguments = launch.arguments.as_ref().filter(|_| launch.has_all_variables)?;
+    let arguments: Vec<_> = arguments.iter().map(OsString::from).collect();
+    let Parsed::Values(flags) = parse(&arguments) else { return None };
+    let variables = launch.environment.iter().map(|(name, value)| (name.into(), value.into()));
+    let files = WorkloadFiles { settings, purpose, config_file: Cell::default() };
+    let values = merge(flags, variables.collect(), image, &files).ok()?;
+    let listeners = rules::client_urls(&values).ok()?;
+
+    let config_file = files.config_file.into_inner();
+    settings.files.extend(config_file);
+    copy_etcd_flags(&values, settings);
+    settings.values.insert("listen-client-urls", listeners.join(","));
+    if values.boolean("auto-mtls") {
+        // This flag of etcd also serves TLS without a configured certificate.
+        settings.values.insert("auto-tls", true.to_string());
+    }
+    settings.has_temporary_data = values.is_temporary();
+    settings.is_complete = true;
+    Some(())
+}
+
+/// Returns the flags that both `ekd` and etcd reject. `ekd` exits on those before it has a log.
+pub(super) fn rejected_flags(line: &CommandLine) -> impl Iterator<Item = (&str, &str)> {
+    // `ekd run` and `ekd cluster` have other flags.
+    let has_subcommand = matches!(line.0.first(), Some(Argument::Stray(_)));
+    line.flags().filter(move |(name, value)| {
+        let is_own = flag(name).is_some_and(|flag| flag.support == Support::Own);
+        let is_rejected = matches!(parse(&[format!("--{name}={value}").into()]), Parsed::Usage(_));
+        is_rejected && !is_own && !has_subcommand && !value.contains(UNKNOWN)
+    })
+}
+
+fn copy_etcd_flags(values: &Values, settings: &mut Settings) {
+    for (flag, text) in values.iter() {
+        let value = match flag.kind {
+            _ if flag.support == Support::Own || text.is_empty() => continue,
+            Kind::Bool => values.boolean(flag.name).to_string(),
+            _ => text.to_owned(),
+        };
+        settings.values.insert(flag.name, value);
+    }
+}
+
+/// The files of a container or a Pod, as far as this machine can see them.
+struct WorkloadFiles<'a> {
+    settings: &'a Settings,
+    purpose: Purpose,
+    /// The config file that was read, if it is on this machine.
+    config_file: Cell<Option<PathBuf>>,
+}
+
+impl WorkloadFiles<'_> {
+    fn absolute(&self, path: &Path) -> PathBuf {
+        self.settings.working_directory.as_deref().unwrap_or(Path::new("/")).join(path)
+    }
+
+    fn local(&self, path: &Path) -> Option<PathBuf> {
+        self.settings.locate(path.to_str()?).ok()
+    }
+
+    fn mount_points(&self) -> impl Iterator<Item = &Path> {
+        self.settings.mounts.iter().map(|mount| &*mount.container)
+    }
+}
+
+impl Files for WorkloadFiles<'_> {
+    fn read(&self, path: &Path) -> Result<String, String> {
+        self.config_file.set(self.local(path));
+        let mut text = self.local(path).and_then(|file| read_named(&file).ok());
+        if let (None, Some(Workload::Container(container))) = (&text, &self.settings.workload) {
+            text = container.read_text(&self.absolute(path), MAX_FILE_BYTES);
+        }
+        text.ok_or_else(|| format!("cannot read {}", path.display()))
+    }
+
+    fn is_file(&self, path: &Path) -> bool {
+        if let Some(Ok(exists)) = self.local(path).map(|file| file.try_exists()) {
+            return exists;
+        }
+        let path = self.absolute(path);
+        match &self.settings.workload {
+            _ if self.mount_points().any(|point| point == path) => true,
+            Some(Workload::Container(container)) => container.has_path(&path),
+            // A Pod's files cannot be listed, and a ConfigMap at this directory can supply the file.
+            _ => self.mount_points().any(|point| Some(point) == path.parent()),
+        }
+    }
+
+    fn has_store(&self, data_dir: &Path) -> bool {
+        // Looking for a database can copy it, and a connection does not depend on the answer.
+        self.purpose == Purpose::Diagnosis && self.is_file(&data_dir.join(DATABASE))
+    }
+
+    fn is_on_volume(&self, data_dir: &Path) -> bool {
+        let member = self.absolute(data_dir).join("member");
+        self.mount_points().any(|point| member.starts_with(point))
+    }
+}

@@ -1,0 +1,21 @@
+//! The paths and variables of Bitnami's image.
+
+/// The start script assigns this to `ETCD_DATA_DIR`, whatever that variable was before.
+pub(crate) const DATA_DIR: &str = "/bitnami/etcd/data";
+/// Where older releases of the image keep their data.
+pub(crate) const OLD_DATA_DIR: &str = "/opt/bitnami/etcd/data";
+/// The image passes this file to `--config-file`, unless the container has its own command.
+pub(super) const CONFIG_FILE: &str = "/opt/bitnami/etcd/conf/etcd.yaml";
+pub(super) const ADVERTISED_URL: &str = "http://127.0.0.1:2379";
+/// Every image of Bitnami sets this variable.
+pub(crate) const APP_NAME: &str = "BITNAMI_APP_NAME";
+
+/// Returns whether the name of an image, a program or a variable belongs to Bitnami.
+pub(crate) fn is_named_in(name: &str) -> bool {
+    name.to_lowercase().contains("bitnami")
+}
+
+/// Returns whether `command` runs one of the image's start scripts.
+pub(crate) fn runs_script(command: &[String]) -> bool {
+    command.iter().any(|word| word.contains("/opt/bitnami/scripts/etcd/"))
+}

@@ -1,0 +1,112 @@
+//! Merges the command line of `ekd` with its variables or its config file, and its image's defaults.
+//!
+//! `ekd` runs this at its start. `deployment` runs it on the description of a container, and so
+//! gets the settings that the server uses.
+
+use std::ffi::OsString;
+use std::path::Path;
+
+use super::access_lists::{ACCESS_LISTS, is_text_lost};
+use super::image::{OwnImage, default_host, drop_in};
+use super::{Support, Values, config_file, environment};
+
+/// The file system that the server sees. A relative path starts in its working directory.
+pub(crate) trait Files {
+    fn read(&self, path: &Path) -> Result<String, String>;
+    fn is_file(&self, path: &Path) -> bool;
+    /// Returns whether a data directory has a database.
+    fn has_store(&self, data_dir: &Path) -> bool;
+    /// Returns whether a data directory is on a volume, even if it does not exist yet.
+    fn is_on_volume(&self, data_dir: &Path) -> bool;
+}
+
+/// Completes the `values` of the command line.
+///
+/// # Errors
+/// A setting is invalid, or the config file cannot be read. The message can quote a value.
+pub(crate) fn merge(
+    mut values: Values,
+    mut variables: Vec<(OsString, OsString)>,
+    image: &OwnImage,
+    files: &dyn Files,
+) -> Result<Values, String> {
+    if !values.is_set("config-file") {
+        let named = variables.extract_if(.., |(name, _)| *name == *"ETCD_CONFIG_FILE");
+        environment::read(&mut values, named)?;
+    }
+    if image.is_drop_in {
+        drop_in::add_config_file(&mut values, files);
+    }
+    let config_file = values.path("config-file");
+    if let Some(path) = &config_file {
+        values = from_file(path, &files.read(path)?, &values, &variables)?;
+    }
+    let has_fixed_data_dir = values.is_set("data-dir");
+    if config_file.is_none() {
+        environment::read(&mut values, variables)?;
+    }
+    if let Some(host) = &image.default_host {
+        default_host::apply(&mut values, host, config_file.is_some())?;
+    }
+    if image.is_drop_in {
+        drop_in::apply(&mut values, has_fixed_data_dir, files);
+    }
+    Ok(values)
+}
+
+/// As in etcd, the file replaces all of etcd's flags and variables. Our own flags still apply.
+fn from_file(
+    path: &Path,
+    text: &str,
+    command_line: &Values,
+    variables: &[(OsString, OsString)],
+) -> Result<Values, String> {
+    let mut values = config_file::parse(&path.display().to_string(), text)?;
+    values.warnings.extend_from_slice(&command_line.warnings);
+    let mut ignored = Vec::new();
+    for (flag, value) in command_line.iter().filter(|(flag, _)| flag.name != "config-file") {
+        if flag.support == Support::Own {
+            values.set(flag, value)?;
+        } else if values.text(flag.name) != value {
+            ignored.push(format!("--{}", flag.name));
+        }
+    }
+    check_access_lists(&values, command_line, variables)?;
+    let set = variables.iter().filter(|(_, value)| !value.is_empty());
+    let names = set.filter_map(|(name, _)| name.to_str());
+    ignored.extend(names.filter(|name| environment::is_setting(name)).map(str::to_owned));
+    if !ignored.is_empty() {
+        values.warn(format!(
+            "ignoring {}: the config file replaces flags and variables; move them into {}",
+            ignored.join(", "),
+            path.display()
+        ));
+    }
+    Ok(values)
+}
+
+/// Fails if the config file would replace an access list from a flag or a variable.
+fn check_access_lists(
+    file: &Values,
+    command_line: &Values,
+    variables: &[(OsString, OsString)],
+) -> Result<(), String> {
+    for flag in ACCESS_LISTS {
+        let is_lost = |value: &str| value != file.text(flag) && is_text_lost(file, flag, value);
+        let variable = environment::variable(flag);
+        let source = if is_lost(command_line.text(flag)) {
+            format!("--{flag}")
+        } else if variables
+            .iter()
+            .any(|(name, value)| *name == *variable && is_lost(&value.to_string_lossy()))
+        {
+            variable
+        } else {
+            continue;
+        };
+        return Err(format!(
+            "{source} restricts access, but the config file replaces flags and variables; move it into the file"
+        ));
+    }
+    Ok(())
+}
