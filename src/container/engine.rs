@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+use super::error::Runtime;
+use super::podman::{CONNECTION_VARIABLE, Destination, HOST_VARIABLE};
 use super::runner::Call;
 use super::{Error, Runner};
 use crate::excerpt::Url;
@@ -9,15 +11,19 @@ use crate::host::is_loopback;
 
 /// The address of an engine whose program names none.
 const LOCAL: &str = "local";
+/// This differs from [`LOCAL`], which an older context also has for any default connection.
+const LOCAL_PODMAN: &str = "local podman";
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Engine {
     /// `docker` or `podman`.
     pub(crate) program: &'static str,
-    /// The Docker context that every call selects.
-    context: Option<String>,
+    /// The variable with which every call selects a Docker context or a Podman connection.
+    selection: Option<(&'static str, String)>,
     /// The engine's address, once it is pinned.
     pub(crate) address: Option<String>,
+    /// What a context from etcdkit 0.7 has instead, because it did not ask Podman.
+    older_address: Option<String>,
     pub(super) runner: Runner,
 }
 
@@ -34,35 +40,76 @@ impl Engine {
     }
 
     pub(super) fn call(&self, words: &[&str]) -> Call {
-        let call = self.runner.call(&[self.program]).args(words);
-        call.variable("DOCKER_CONTEXT", self.context.as_deref())
+        self.runner.call(&[self.program]).args(words).variable(self.selection.clone())
     }
 
-    fn variable(&self, name: &str) -> Option<String> {
+    pub(super) fn variable(&self, name: &str) -> Option<String> {
         (self.runner.variable)(name).map(|value| value.to_string_lossy().into_owned())
     }
 
-    /// Keeps the current engine, so that a later `docker context use` has no effect.
+    /// Keeps the current engine, so that a later `docker context use` or `podman system connection
+    /// default` has no effect.
     pub(super) fn pin(mut self) -> Result<Self, Error> {
-        let address = if self.program == "podman" {
-            let connection = self.variable("CONTAINER_CONNECTION");
-            connection.map(|name| format!("connection {name}")).or(self.variable("CONTAINER_HOST"))
-        } else if let Some(url) = self.variable("DOCKER_HOST") {
-            Some(url)
-        } else {
-            let format = "{{.Name}} {{.Endpoints.docker.Host}}";
-            let text = match self.call(&["context", "inspect", "--format", format]).text() {
-                // A `docker` that has no contexts uses the local engine.
-                Err(Error::Failed { .. }) => String::new(),
-                text => text?,
-            };
-            let (urls, names): (Vec<_>, Vec<_>) =
-                text.split_whitespace().map(str::to_owned).partition(|word| word.contains("://"));
-            self.context = names.into_iter().next();
-            urls.into_iter().next().or(self.context.clone())
+        let address = match self.address_in_variables() {
+            None if self.program == "docker" => self.pin_docker_context()?,
+            address => address,
         };
         self.address = Some(address.map_or(LOCAL.to_owned(), |it| canonical(&it)));
+        // Only Docker has contexts. Podman ignores DOCKER_HOST, also under the name `docker`.
+        if self.selection.is_none()
+            && let Some(destination) = Destination::of(&self)?
+        {
+            self.pin_podman(destination);
+        }
         Ok(self)
+    }
+
+    fn address_in_variables(&self) -> Option<String> {
+        if self.program == "docker" {
+            return self.variable("DOCKER_HOST");
+        }
+        let connection = self.variable(CONNECTION_VARIABLE);
+        connection.map(|name| format!("connection {name}")).or(self.variable(HOST_VARIABLE))
+    }
+
+    /// Returns the address of the context, unless this `docker` has no contexts.
+    fn pin_docker_context(&mut self) -> Result<Option<String>, Error> {
+        let format = "{{.Name}} {{.Endpoints.docker.Host}}";
+        let text = match self.call(&["context", "inspect", "--format", format]).text() {
+            Err(Error::Failed { .. }) => return Ok(None),
+            text => text?,
+        };
+        let (urls, names): (Vec<_>, Vec<_>) =
+            text.split_whitespace().map(str::to_owned).partition(|word| word.contains("://"));
+        self.selection = names.first().map(|name| ("DOCKER_CONTEXT", name.clone()));
+        Ok(urls.into_iter().chain(names).next())
+    }
+
+    fn pin_podman(&mut self, destination: Destination) {
+        let address = match destination {
+            Destination::Local => LOCAL_PODMAN.to_owned(),
+            Destination::Url(url) => canonical(&url),
+            Destination::Connection(connection) => {
+                self.selection = Some((CONNECTION_VARIABLE, connection.name));
+                canonical(&connection.url)
+            }
+        };
+        self.older_address = self.address.replace(address);
+    }
+
+    /// Fails unless this pinned engine is the `saved` one. Returns a note if that cannot be known.
+    pub(super) fn expect(&self, saved: &str) -> Result<Option<String>, Error> {
+        if self.older_address.as_deref() != Some(saved) {
+            Error::expect_runtime(Runtime::Engine, Some(saved), self.address.as_deref())?;
+            return Ok(None);
+        }
+        Ok(match &self.selection {
+            Some((_, name)) if saved == LOCAL => Some(format!(
+                "the context has no Podman connection, so it uses the current one, {name}; save it \
+                 again with --force to keep that connection"
+            )),
+            _ => None,
+        })
     }
 
     /// Returns the host of an engine whose URL names another machine.

@@ -23,6 +23,7 @@ pub(crate) mod inspect;
 mod kubectl;
 pub(crate) mod manifest;
 mod pod_status;
+mod podman;
 mod process;
 #[cfg(test)]
 pub(crate) mod recorded;

@@ -66,9 +66,9 @@ impl Call {
         value.into_iter().fold(self, |call, value| call.args(&[flag, value]))
     }
 
-    /// Sets an environment variable if it has a value.
-    pub(super) fn variable(self, name: &'static str, value: Option<&str>) -> Self {
-        Self { variable: value.map(|value| (name, value.to_owned())), ..self }
+    /// Sets an environment variable.
+    pub(super) fn variable(self, variable: Option<(&'static str, String)>) -> Self {
+        Self { variable, ..self }
     }
 
     pub(super) fn text(&self) -> Result<String, Error> {

@@ -70,7 +70,7 @@ impl Selector {
 
     /// Looks up the workload, after checking that the engine or the API server is that of `origin`.
     ///
-    /// With `pins`, the workload stays with the current engine or cluster, which costs up to two
+    /// With `pins`, the workload stays with the current engine or cluster, which costs up to three
     /// more runs of the program.
     pub(crate) fn find(
         &self,
@@ -83,13 +83,12 @@ impl Selector {
             Self::Container(name) => {
                 let engine = Engine::find(runner)?;
                 let engine = if pins || saved.is_some() { engine.pin()? } else { engine };
-                Error::expect_runtime(Runtime::Engine, saved, engine.address.as_deref())?;
-                // A saved name is that of a container, and must not turn into a Compose service.
-                let found = match saved {
-                    Some(_) => Container::find_exact(&engine, name),
-                    None => Container::find(&engine, name),
+                let Some(saved) = saved else {
+                    return Container::find(&engine, name).map(Workload::Container);
                 };
-                found.map(Workload::Container)
+                let note = engine.expect(saved)?;
+                // A saved name is that of a container, and must not turn into a Compose service.
+                Ok(Workload::Container(Container { note, ..Container::find_exact(&engine, name)? }))
             }
             Self::Pod { context, namespace, name } => {
                 let context = match context {

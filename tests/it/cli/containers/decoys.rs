@@ -244,3 +244,39 @@ fn a_compose_service_means_the_project_of_this_directory() {
     let listed = r#"mv compose.override.yaml 'a b.yaml'; echo 'COMPOSE_FILE="a b.yaml"' >.env"#;
     scene.run(&format!("{listed}; {get}")).exits(2).warns("runs it as other-db");
 }
+
+/// Podman under the name `docker`. The file `default` names its default connection.
+const PODMAN: &str = r#"case $1 in
+system) printf '[{"Name": "%s", "URI": "unix:///%s.sock", "Default": true}]' $(cat default default) ;;
+info) cat is-remote ;;
+inspect) echo "$CONTAINER_CONNECTION" >used; cat inspect.json ;;
+esac"#;
+
+#[test]
+fn a_context_refuses_another_podman_connection() {
+    let scene = Scene::new();
+    scene.program("docker", PODMAN);
+    let get = |context: &str| scene.run(&format!("ekctl --context {context} get color; cat used"));
+    scene
+        .run("echo dev >default; echo false >is-remote; ekctl context add own --container store")
+        .ok();
+    scene.run("echo true >is-remote; ekctl context add dev --container store").ok();
+    assert_eq!(get("dev").ok(), format!("{BLUE}dev\n"));
+
+    scene.write("default", "prod\n");
+    get("dev").exits(2).warns("now unix:///prod.sock, but the target belongs to unix:///dev.sock");
+    get("own").exits(2).warns("belongs to local podman");
+    scene
+        .run("DOCKER_HOST=unix:///other.sock ekctl --context dev get color")
+        .exits(2)
+        .warns("prod.sock");
+    // A Podman that is not a client ignores its default connection.
+    scene.write("is-remote", false);
+    assert_eq!(get("own").ok(), format!("{BLUE}\n"));
+
+    // etcdkit 0.7 saved this address for every default connection.
+    scene.write(".config/ekctl/config.yaml", "contexts: {old: {container: store, engine: local}}");
+    assert_eq!(get("old").exits(0).stderr, "");
+    scene.write("is-remote", true);
+    get("old").warns("uses the current one, prod").ok();
+}
