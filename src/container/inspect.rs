@@ -3,6 +3,7 @@
 //! Arguments and variables can hold passwords, so these types have no `Debug`.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
 use serde::{Deserialize, Deserializer};
 
@@ -55,6 +56,17 @@ impl Inspect {
     /// Returns the name and the value of each environment variable.
     pub(crate) fn variables(&self) -> impl Iterator<Item = (&str, &str)> {
         self.config.env.iter().filter_map(|entry| entry.split_once('='))
+    }
+
+    /// Returns the directory of a volume that `mount` shows, unless it shows the whole volume.
+    pub(super) fn subpath<'a>(&'a self, mount: &'a Mount) -> Option<&'a str> {
+        // Podman reports it with the mount, and Docker only with the request.
+        let destination = Path::new(mount.destination.as_ref()?);
+        let request =
+            self.host_config.mounts.iter().find(|it| Path::new(&it.target) == destination);
+        let subpath =
+            mount.sub_path.as_ref().or_else(|| request?.volume_options.subpath.as_ref())?;
+        Some(subpath.trim_matches('/')).filter(|path| !path.is_empty())
     }
 
     pub(super) fn uses_host_network(&self) -> bool {
@@ -146,6 +158,14 @@ pub(crate) struct HostConfig {
 #[serde(default, rename_all = "PascalCase")]
 pub(crate) struct MountRequest {
     pub(crate) source: String,
+    target: String,
+    volume_options: VolumeOptions,
+}
+
+#[derive(Clone, Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+struct VolumeOptions {
+    subpath: Option<String>,
 }
 
 #[derive(Clone, Default, Deserialize)]
@@ -162,6 +182,7 @@ pub(crate) struct Mount {
     pub(crate) destination: Option<String>,
     #[serde(rename = "RW")]
     pub(crate) is_writable: Option<bool>,
+    sub_path: Option<String>,
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq, Deserialize)]

@@ -93,6 +93,14 @@ fn every_engine_gives_the_volumes() {
 }
 
 #[test]
+fn subpath_is_part_of_the_source() {
+    for engine in ["docker-28", "podman-5"] {
+        let volumes = Volume::list(&container(engine, "subpath").inspect, &[]);
+        assert!(volumes[0].source.as_ref().unwrap().ends_with("data/_data/part"), "{engine}");
+    }
+}
+
+#[test]
 fn driver_decides_whether_a_volume_has_a_lasting_path() {
     let inspect = container("docker-28", "published").inspect;
     for (driver, options, source, is_volatile) in [

@@ -37,7 +37,8 @@ impl Volume {
                 named.iter().find(|it| Some(&it.name) == mount.name.as_ref()).unwrap_or(&plain);
             volumes.push(Self {
                 destination: destination.into(),
-                source: lasting_source(mount, volume).map(PathBuf::from),
+                source: lasting_source(mount, volume)
+                    .map(|root| [root].into_iter().chain(inspect.subpath(mount)).collect()),
                 is_volatile: mount.kind == MountKind::Tmpfs
                     || volume.options.file_system == "tmpfs",
             });
