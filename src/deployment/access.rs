@@ -106,6 +106,8 @@ fn is_trusted(file: &Path, ca: &Path, usage: Usage) -> bool {
 /// How the doctor of a node connects to its member.
 pub(crate) struct Access<'a> {
     pub(crate) target: Target<'a>,
+    /// Whether the connection to this member uses the certificates.
+    pub(crate) uses_tls: bool,
     /// A metrics listener that needs no certificate.
     pub(crate) metrics_url: Option<Url>,
     pub(crate) ca: Option<PathBuf>,
@@ -130,12 +132,13 @@ impl<'a> Access<'a> {
                 (Target::Endpoint(local_endpoint(settings)?), metrics.map(|url| on_this_host(&url)))
             }
         };
-        let is_secure = match &target {
+        let uses_tls = match &target {
             Target::Workload(_) => settings.urls("listen-client-urls").iter().any(Url::is_https),
             Target::Endpoint(url) => url.is_https(),
         };
-        let mut access = Self { target, metrics_url, ca: None, client: None };
-        if is_secure {
+        let mut access = Self { target, uses_tls, metrics_url, ca: None, client: None };
+        // The other members are reached at their advertised URLs.
+        if uses_tls || settings.advertises_tls() {
             access.add_certificates(settings);
         }
         Some(access)

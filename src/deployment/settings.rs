@@ -165,6 +165,11 @@ impl Settings {
         initial_cluster::entries(text).map(|(name, url)| (name.trim_start(), url))
     }
 
+    /// Returns whether other machines use TLS, even if the member also has a plaintext listener.
+    pub(crate) fn advertises_tls(&self) -> bool {
+        self.urls("advertise-client-urls").iter().any(Url::is_https)
+    }
+
     pub(crate) fn is_on(&self, flag: &str) -> bool {
         self.text(flag) == Some("true")
     }

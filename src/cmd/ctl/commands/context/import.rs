@@ -10,7 +10,7 @@ use crate::cmd::config::contexts::ClusterContext;
 use crate::cmd::config::{self, readable};
 use crate::cmd::ctl::args;
 use crate::cmd::ctl::session::Context;
-use crate::cmd::output::write_stderr;
+use crate::cmd::output::{warn, write_stderr};
 use crate::cmd::workload::{CONTAINER_HINT, runner};
 use crate::container::Origin;
 use crate::deployment::{self, Installer, Root, Settings};
@@ -51,6 +51,14 @@ pub(super) fn import(
     };
     if !is_plaintext {
         add_certificates(&mut cluster, &settings)?;
+    } else if !cluster.endpoints.is_empty() && settings.advertises_tls() {
+        // Only the other members need the certificates, so the context is useful without them.
+        if let Err(error) = add_certificates(&mut cluster, &settings) {
+            warn(format_args!(
+                "the context cannot use the members' TLS URLs: {}",
+                error.diagnostic()
+            ));
+        }
     }
     // A named distribution has always been saved, whoever answers.
     let expected = (is_guessed && installer.is_none()).then(|| deployment::identity(&settings));

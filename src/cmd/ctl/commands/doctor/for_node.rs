@@ -24,11 +24,9 @@ struct Connection {
 pub(in crate::cmd) fn ask_member(settings: &Settings, access: &Access<'_>) -> Answer {
     let connection = Connection {
         is_direct: settings.workload.is_none() && !settings.is_wrapped,
-        has_ca: access.ca.is_some(),
-        has_accepted_certificate: access
-            .client
-            .as_ref()
-            .is_some_and(|[cert, _]| accepts(settings, cert))
+        has_ca: access.uses_tls && access.ca.is_some(),
+        has_accepted_certificate: access.uses_tls
+            && access.client.as_ref().is_some_and(|[cert, _]| accepts(settings, cert))
             && !settings.is_set("client-cert-allowed-hostname"),
     };
     let options = SurveyOptions {

@@ -47,3 +47,31 @@ fn import_finds_a_unit_with_an_environment_file() {
     run(&format!("ekctl context import --root . --force --endpoints {url}")).ok();
     run("rm key.pem; ekctl context import --root . --force").exits(1).warns("--cert and --key");
 }
+
+#[test]
+fn import_keeps_the_certificates_of_a_member_with_mixed_listeners() {
+    let directory = tempfile::tempdir().unwrap();
+    let root = directory.path();
+    let run = |script: &str| Outcome::from(bash_command(root, script).output().unwrap());
+    let authority = Authority::new();
+    let pair = authority.issue(&["127.0.0.1"]);
+    let settings = "ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:1,https://127.0.0.1:2
+        ETCD_ADVERTISE_CLIENT_URLS=https://127.0.0.1:2
+        ETCD_TRUSTED_CA_FILE=/ca.pem
+        ETCD_CERT_FILE=/cert.pem
+        ETCD_KEY_FILE=/key.pem";
+    for (name, text) in [
+        ("ca.pem", &*authority.pem()),
+        ("cert.pem", &pair.cert),
+        ("key.pem", &pair.key),
+        ("settings", settings),
+    ] {
+        fs::write(root.join(name), text).unwrap();
+    }
+    let import = "ekctl context import --root . --config settings --force; ekctl context show";
+    let saved = run(import).ok();
+    for part in ["http://127.0.0.1:1", "/ca.pem", "/cert.pem", "/key.pem"] {
+        assert!(saved.contains(part), "{saved}");
+    }
+    run(&format!("rm key.pem; {import}")).warns("cannot use the members' TLS URLs").ok();
+}
