@@ -91,7 +91,19 @@ pub(super) fn yaml<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, Stri
 
 /// Like [`yaml`], for a file that can hold passwords. The error does not show the lines around it.
 fn private_yaml<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, String> {
-    serde_saphyr::from_str(text).map_err(|error| describe(error.without_snippet()))
+    serde_saphyr::from_str(text).map_err(|error| {
+        let error = error.without_snippet();
+        match error {
+            // A missing space or quote turns a password into a key. Only a likely typo is quoted.
+            serde_saphyr::Error::SerdeUnknownField { field, expected, .. }
+                if crate::server_config::closest(field, expected.iter().copied()).is_none() =>
+            {
+                let line = error.location().map_or(0, |location| location.line());
+                format!("unknown field in line {line}, expected one of {}", expected.join(", "))
+            }
+            _ => describe(error),
+        }
+    })
 }
 
 fn describe(error: &serde_saphyr::Error) -> String {

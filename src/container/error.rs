@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::diagnostic::Diagnostic;
-use crate::excerpt::Excerpt;
+use crate::excerpt::{Excerpt, Url};
 
 /// What a saved context is bound to.
 #[derive(Debug, Clone, Copy)]
@@ -91,9 +91,11 @@ impl Error {
         found: Option<&str>,
     ) -> Result<(), Self> {
         match (saved, found.unwrap_or("unknown")) {
-            (Some(saved), found) if saved != found => {
-                Err(Self::OtherRuntime { kind, saved: saved.to_owned(), found: found.to_owned() })
-            }
+            (Some(saved), found) if saved != found => Err(Self::OtherRuntime {
+                kind,
+                saved: Url::new(saved).to_string(),
+                found: found.to_owned(),
+            }),
             _ => Ok(()),
         }
     }

@@ -27,14 +27,17 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use crate::client::members::same_address;
+use crate::client::remove_logins;
 use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::output::yaml;
 use crate::container::Origin;
 use crate::diagnostic::Diagnostic;
+use crate::excerpt::Url;
 use crate::maintain::AtomicFile;
 use crate::pb::redact::debug_only;
 
 const MAX_FILE_SIZE: u64 = 1 << 20;
+const MASK: &str = "***";
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ContextError {
@@ -136,7 +139,7 @@ pub(crate) struct ClusterContext {
 }
 
 // A context can store a password or a token.
-debug_only!(ClusterContext: endpoints);
+debug_only!(ClusterContext: container, pod);
 
 /// Returns `$XDG_CONFIG_HOME/ekctl/config.yaml`, or by default `~/.config/ekctl/config.yaml`.
 pub(crate) fn config_path() -> Result<PathBuf, ContextError> {
@@ -281,12 +284,31 @@ impl ClusterContext {
     /// Returns whether `value` of one of the [`CLUSTER_FLAGS`] repeats a saved one.
     fn has_target(&self, flag: &str, value: &String) -> bool {
         match flag {
-            "endpoints" => self.endpoints.contains(value),
+            "endpoints" => {
+                Url::new(value).is_among(&Vec::from_iter(self.endpoints.iter().map(Url::new)))
+            }
             "container" => self.container.as_ref() == Some(value),
             "pod" => self.pod.as_ref() == Some(value),
             "kube-context" => self.kube_context.as_ref() == Some(value),
             _ => false,
         }
+    }
+
+    /// Returns a copy for display, without passwords, tokens and the arguments of a command.
+    pub(crate) fn masked(&self) -> Self {
+        let mut masked = self.clone();
+        remove_logins(&mut masked.endpoints);
+        for url in [&mut masked.engine, &mut masked.api_server].into_iter().flatten() {
+            *url = Url::new(&url).to_string();
+        }
+        for secret in [&mut masked.password, &mut masked.auth_jwt_token].into_iter().flatten() {
+            MASK.clone_into(secret);
+        }
+        if let Some((name, _password)) = self.user.as_ref().and_then(|user| user.split_once(':')) {
+            masked.user = Some(format!("{name}:{MASK}"));
+        }
+        masked.password_command = self.password_command.as_deref().map(mask_command);
+        masked
     }
 
     /// Returns the settings that have a value, by flag name.
@@ -341,7 +363,11 @@ impl ClusterContext {
                 .output()
                 .map_err(|error| failed(format!("sh: {error}")))?;
             if !output.status.success() {
-                return Err(failed(format!("{command:?}: {}", output.status)));
+                return Err(failed(format!(
+                    "password-command {:?}: {}",
+                    mask_command(command),
+                    output.status
+                )));
             }
             output.stdout
         } else if let Some(file) = &self.password_file {
@@ -352,6 +378,17 @@ impl ClusterContext {
         crate::cmd::password::first_line(&bytes)
             .map(Some)
             .map_err(|error| failed(error.to_string()))
+    }
+}
+
+/// Keeps only the program. A first word with `=` or other shell syntax can be a secret too.
+fn mask_command(command: &str) -> String {
+    let is_path = |word: &&str| word.chars().all(|c| c.is_alphanumeric() || "/._-~".contains(c));
+    let mut words = command.split_whitespace();
+    match (words.next().filter(is_path), words.next()) {
+        (Some(program), None) => program.to_owned(),
+        (Some(program), Some(_)) => format!("{program} {MASK}"),
+        (None, _) => MASK.to_owned(),
     }
 }
 
@@ -590,7 +627,7 @@ mod tests {
             ..ClusterContext::default()
         };
         assert_eq!(from(of_command("echo pw")), Ok(Some("pw".to_owned())));
-        assert!(from(of_command("exit 3")).unwrap_err().contains("exit 3"));
+        assert!(from(of_command("exit 3")).unwrap_err().ends_with(r#""exit ***": exit status: 3"#));
         assert!(from(of_command("true")).unwrap_err().contains("empty"));
         assert_eq!(from(ClusterContext::default()), Ok(None));
     }

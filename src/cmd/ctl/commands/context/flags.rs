@@ -3,6 +3,7 @@
 use std::ffi::{OsStr, OsString};
 
 use super::AddArgs;
+use crate::client::remove_logins;
 use crate::cmd::Error;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::config::contexts::ClusterContext;
@@ -63,9 +64,14 @@ pub(super) fn collect(
     let given = |flag: &str| context.inherited.is_given(flag);
     let duration = |flag, value: &GoDuration| given(flag).then(|| value.to_string());
     let endpoints = if given("endpoints") { &endpoints[..] } else { &[] };
-    let endpoints: Vec<_> = endpoints.iter().filter_map(|text| non_empty(text.trim())).collect();
+    let mut endpoints: Vec<_> =
+        endpoints.iter().filter_map(|text| non_empty(text.trim())).collect();
     if given("endpoints") && endpoints.is_empty() {
         return Err(Error::usage("--endpoints must name at least one endpoint"));
+    }
+    let store_secrets = add.is_some_and(|add| add.store_password);
+    if !store_secrets {
+        endpoints = without_logins(&endpoints)?;
     }
     let (user, password) = match user.split_once(':') {
         Some(pair) if password.is_empty() => pair,
@@ -103,7 +109,7 @@ pub(super) fn collect(
         password: non_empty(password),
         ..context.globals.selector()?.map(target).transpose()?.unwrap_or_default()
     };
-    check_credentials(&cluster, add.is_some_and(|add| add.store_password))?;
+    check_credentials(&cluster, store_secrets)?;
     report_unsaved(context);
     Ok(cluster)
 }
@@ -141,6 +147,21 @@ fn target(selector: Selector) -> Result<ClusterContext, Error> {
         }
     }
     Ok(saved)
+}
+
+/// A client ignores the login of an endpoint, so the context works the same without it.
+fn without_logins(given: &[String]) -> Result<Vec<String>, Error> {
+    let mut endpoints = given.to_vec();
+    if let Some(url) = remove_logins(&mut endpoints).first() {
+        return Err(Error::usage(format!("endpoint {url} has an invalid user:password@ prefix"))
+            .hint("put the login in --user"));
+    }
+    if endpoints != given {
+        write_stderr(
+            "note: the login and query of an endpoint have no effect and are not saved; log in with --user\n",
+        );
+    }
+    Ok(endpoints)
 }
 
 fn check_credentials(cluster: &ClusterContext, store_secrets: bool) -> Result<(), Error> {

@@ -22,6 +22,7 @@ impl List<'_> {
     fn rows(&self) -> Vec<Vec<String>> {
         let mark = |name: &String| if Some(name) == self.0.current.as_ref() { "*" } else { "" };
         let row = |(name, context): (&String, &ClusterContext)| {
+            let context = context.masked();
             let user = context.user.clone().unwrap_or_default();
             let user = if context.read_only == Some(true) {
                 format!("{user} (read-only)").trim().to_owned()
@@ -46,7 +47,7 @@ impl Show for List<'_> {
 
     fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let current = self.0.current.as_ref();
-        let all: Vec<_> = self.0.contexts.iter().collect();
+        let all: Vec<_> = self.0.contexts.iter().map(|(name, it)| (name, it.masked())).collect();
         json::list(out, &all, |out, (name, context)| {
             json::object(out, |object| {
                 object.always_text("name", name)?;
@@ -77,7 +78,6 @@ impl Details<'_> {
     fn rows(&self) -> Vec<(String, String)> {
         let row = |(key, value): (String, Value)| {
             let text = match value {
-                _ if key == "password" || key == "auth-jwt-token" => "\"***\"".to_owned(),
                 Value::Array(items) => {
                     format!(
                         "[{}]",
@@ -88,7 +88,7 @@ impl Details<'_> {
             };
             (key, text)
         };
-        self.chosen.settings().into_iter().map(row).collect()
+        self.chosen.masked().settings().into_iter().map(row).collect()
     }
 }
 

@@ -8,6 +8,7 @@ use etcdkit::pb::etcdserverpb::*;
 use crate::cli::ctl::harness::{call_in, command_as, ekctl, outcome, run, unexpected};
 use crate::support::fake_server::{Exchange, FakeServer};
 use crate::support::responses::{header, pair};
+use crate::support::shell::bash;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn context_selects_the_cluster() {
@@ -268,4 +269,31 @@ fn import_reads_the_manifest() {
         }
     }
     assert!(import(root, "kubeadm --endpoints=https://h:1").contains("[\"https://h:1\"]"));
+}
+
+#[test]
+fn no_command_prints_a_saved_secret() {
+    let home = tempfile::tempdir().unwrap();
+    let file = home.path().join(".config/ekctl/config.yaml");
+    let added =
+        bash(home.path(), "ekctl context add a --endpoints http://u:canary@127.0.0.1:1 2>&1");
+    assert!(added.contains("not saved"), "{added}");
+    assert!(!(added + &fs::read_to_string(&file).unwrap()).contains("canary"));
+    for (settings, shown) in [
+        ("user: 'root:canary'", "root:***"),
+        ("user: root, password-command: TOKEN=canary false", "password-command \"***\""),
+        ("user: root, password-command: false canary", "password-command \"false ***\""),
+        ("auth-jwt-token: canary", "http://127.0.0.1:1"),
+        ("password:canary", "line 1"),
+        ("password: *canary", "line 1"),
+        ("password: one,canary", "line 1"),
+    ] {
+        let endpoints = "endpoints: ['http://u:canary@127.0.0.1:1', 'u:canary@127.0.0.1:2']";
+        fs::write(&file, format!("contexts: {{a: {{{endpoints}, {settings}}}}}")).unwrap();
+        let script = "for line in 'context '{list,show}' -w '{simple,json} 'get k --debug'; do
+            ekctl --context a $line 2>&1 || true
+        done";
+        let output = bash(home.path(), script);
+        assert!(output.contains(shown) && !output.contains("canary"), "{output}");
+    }
 }
