@@ -50,10 +50,10 @@ pub(crate) fn add_logged_settings(
         (Some(true), None) => flags.extend(["data-dir", "wal-dir"]),
         _ => {}
     }
-    let values = flags.into_iter().filter_map(|flag| Some((flag, value(member, flag)?)));
-    for (flag, value) in values.chain([("name", member.name.as_str())]) {
+    let values = flags.into_iter().filter_map(|flag| Some((flag, flag_value(member, flag)?)));
+    for (flag, value) in values.chain([("name", member.name.clone())]) {
         if is_open(settings, flag) {
-            settings.values.insert(flag, value.to_owned());
+            settings.values.insert(flag, value);
         }
     }
 }
@@ -82,6 +82,10 @@ fn logged_member<'a>(settings: &Settings, log: &'a Report) -> Option<&'a Member>
     members.next().filter(|it| members.next().is_none() && value(it, "data-dir").is_some())
 }
 
+fn flag_value(member: &Member, flag: &str) -> Option<String> {
+    member.last_start.as_ref()?.flag_value(flag).filter(|it| !it.is_empty())
+}
+
 fn value<'a>(member: &'a Member, setting: &str) -> Option<&'a str> {
     member
         .last_start
@@ -106,7 +110,7 @@ fn belongs_to(member: &Member, data: &Path, wal: Option<&Path>, opening: &Openin
         }
         None => {
             let logged =
-                Url::list(value(member, "initial-advertise-peer-urls").unwrap_or_default());
+                Url::list(&flag_value(member, "initial-advertise-peer-urls").unwrap_or_default());
             let stored = facts.peer_url_list();
             has_name == Some(true)
                 && stored.iter().map(Url::address).eq(logged.iter().map(Url::address))

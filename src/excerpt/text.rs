@@ -105,7 +105,7 @@ static SECRETS: LazyLock<[Regex; 14]> = LazyLock::new(|| {
         r#"(parse ").*(": invalid port)"#,
         r#"(invalid port ")[^"]*(")"#,
         // The path of a discovery URL is its token.
-        r#"(://[^ ]*discovery[^ /]*/)[^ "]+()"#,
+        r#"(://[^ ,]*discovery[^ /,]*/)[^ "]+()"#,
         r#"((?i-u:password|passwd|token|secret)[A-Za-z_-]*"?(?:=|: ?)|[ ,]pass=)(?:"[^"]*"|[^ ]+)()"#,
         r#"((?i-u:authorization"?: ?["\[]?(?:bearer|basic)) )[^ "]+()"#,
         // A mistyped command line can put a password into any argument.
@@ -336,6 +336,7 @@ mod tests {
             "etcd@m1.service",
             "http://a:1/x@y",
             "backup@100",
+            "a=http://discovery:2380,b=http://b:2380",
         ] {
             assert_eq!(redact(text), text);
         }

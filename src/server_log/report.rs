@@ -9,7 +9,7 @@ use serde::{Serialize, Serializer};
 
 use super::Time;
 use crate::causes::CauseId;
-use crate::excerpt::Excerpt;
+use crate::excerpt::{Excerpt, Url};
 
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -175,6 +175,9 @@ pub(crate) struct Start {
     pub(crate) failure: Option<CauseId>,
     /// By etcd's field name. Lists are joined with commas, and durations have a unit.
     pub(crate) settings: BTreeMap<&'static str, String>,
+    /// The exact values of the settings that are lists of URLs. Those in `settings` are redacted.
+    #[serde(skip)]
+    pub(crate) urls: BTreeMap<&'static str, Vec<Url>>,
     /// When this or an earlier start created a new WAL, although the member had served before.
     #[serde(skip)]
     pub(crate) lost_data: Option<Time>,
@@ -184,6 +187,16 @@ pub(crate) struct Start {
     /// How often it has begun to receive a snapshot.
     #[serde(skip)]
     pub(crate) transfers: u32,
+}
+
+impl Start {
+    /// Returns a setting as the value of its flag, with exact URLs.
+    pub(crate) fn flag_value(&self, name: &str) -> Option<String> {
+        match self.urls.get(name) {
+            Some(urls) => Some(Vec::from_iter(urls.iter().map(Url::exact)).join(",")),
+            None => self.settings.get(name).cloned(),
+        }
+    }
 }
 
 /// The slowness of a member in a short period.

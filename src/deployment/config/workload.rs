@@ -65,9 +65,9 @@ pub(crate) fn target_service(workload: Workload) -> Service {
     if workload.uses_host_network()
         && !settings.is_complete
         && !settings.is_known(FLAGS[0])
-        && let Some(Member { name, last_start: Some(mut start), .. }) = logged_member(&workload)
+        && let Some(Member { name, last_start: Some(start), .. }) = logged_member(&workload)
     {
-        let logged = FLAGS.into_iter().filter_map(|flag| start.settings.remove_entry(flag));
+        let logged = FLAGS.into_iter().filter_map(|flag| Some((flag, start.flag_value(flag)?)));
         settings.values.extend(logged.chain([("name", name)]));
         // etcd 3.4 and ekd log only the advertised URLs.
         let advertised = settings.urls(FLAGS[1]).first().map(Endpoint::of);
@@ -153,10 +153,11 @@ fn logged_member(workload: &Workload) -> Option<Member> {
 
 fn logged_identity(workload: &Workload) -> Option<Identity> {
     let Member { name, id, cluster_id, last_start, .. } = logged_member(workload)?;
-    let urls = last_start?.settings.remove("advertise-client-urls").unwrap_or_default();
+    let urls = last_start?.urls.remove("advertise-client-urls").unwrap_or_default();
     Some(Identity {
         name: Some(name),
-        client_urls: urls.split(',').filter(|it| it.contains("://")).map(Url::new).collect(),
+        // The log reader replaces an overlong value with a placeholder.
+        client_urls: urls.into_iter().filter(|url| url.scheme().is_some()).collect(),
         member_id: id.map(|id| id.0),
         cluster_id: cluster_id.map(|id| id.0),
     })

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use crate::causes::CauseId;
-use crate::excerpt::{Excerpt, Origin};
+use crate::excerpt::{Excerpt, Origin, Url};
 use crate::server_log::attribute::members::{group, only};
 use crate::server_log::classify::pattern::Match;
 use crate::server_log::parse::fields::Value;
@@ -84,9 +84,13 @@ fn normalize(name: &str, value: &str) -> String {
     {
         return format!("{}ms", time.as_millis());
     }
+    Excerpt::new(&decode(value), Origin::Setting).to_string()
+}
+
+/// Removes the log's quoting, and joins a list with commas.
+fn decode(value: &str) -> String {
     let list = serde_json::from_str::<Vec<String>>(value);
-    let text = list.map_or_else(|_| Value(value).text().into_owned(), |list| list.join(","));
-    Excerpt::new(&text, Origin::Setting).to_string()
+    list.map_or_else(|_| Value(value).text().into_owned(), |list| list.join(","))
 }
 
 #[derive(Debug, Default)]
@@ -138,6 +142,9 @@ impl Tracker {
                 && number == starts[member]
             {
                 start.settings.insert(name, normalize(name, &value));
+                if name.ends_with("-urls") {
+                    start.urls.insert(name, Url::list(&decode(&value)));
+                }
             }
         }
         Settings { changed: self.changes.into(), different: differences(members) }

@@ -34,6 +34,7 @@ impl History<'_> {
             stopped: None,
             failure: None,
             settings: BTreeMap::new(),
+            urls: BTreeMap::new(),
             lost_data,
             receiving_since: None,
             transfers: 0,

@@ -280,3 +280,13 @@ fn a_context_refuses_another_podman_connection() {
     scene.write("is-remote", true);
     get("old").warns("uses the current one, prod").ok();
 }
+
+#[test]
+fn urls_that_a_report_would_redact_identify_the_member() {
+    for urls in ["http://discovery:2379,http://localhost:2379", "http://token-store:2379"] {
+        let scene = Scene::with_flags(&["--advertise-client-urls", urls]);
+        scene.write("log", start_record("default", urls));
+        let outcome = scene.run("ekctl --container store get color");
+        assert_eq!((&*outcome.stdout, &*outcome.stderr), (BLUE, ""), "{urls}");
+    }
+}

@@ -39,8 +39,12 @@ pub(super) struct Scene {
 
 impl Scene {
     pub(super) fn new() -> Self {
+        Self::with_flags(&ARGUMENTS[2..])
+    }
+
+    pub(super) fn with_flags(flags: &[&str]) -> Self {
         let directory = tempfile::tempdir().unwrap();
-        let scene = Self { server: start_ekd(directory.path(), &ARGUMENTS[2..]), directory };
+        let scene = Self { server: start_ekd(directory.path(), flags), directory };
         scene.server.stdout(&["put", "color", "blue"]);
         scene.program("kubectl", KUBECTL);
         scene.program("docker", DOCKER);
