@@ -63,7 +63,8 @@ async fn paged_output_equals_unpaged_output() {
         assert_eq!(paged, at_once, "{format}");
         assert_eq!(paged.code, 0);
         let asked = asked.lock().unwrap();
-        assert!(asked.len() > 1 && asked[0] == (1000, 0), "{asked:?}");
+        // The first page has the revision too, if the probe was answered before the stream.
+        assert!(asked.len() > 1 && matches!(asked[0], (1000, 0 | 9)), "{asked:?}");
         assert!(asked[1..].iter().all(|(_, revision)| *revision == 9), "one revision: {asked:?}");
     }
     asked.lock().unwrap().clear();
