@@ -43,10 +43,12 @@ pub(crate) struct PasswordReader<'a> {
 }
 
 impl<'a> PasswordReader<'a> {
-    /// If `seed` is not a regular file, relative paths start at the working directory.
+    /// If `seed` is stdin or a pipe, relative paths start at the working directory.
     /// `environment` is `None` for an embedded server.
     pub(crate) fn new(seed: &'a Path, environment: Option<Environment>) -> Self {
-        let directory = seed.parent().filter(|_| seed.is_file()).unwrap_or(Path::new(""));
+        let is_stream =
+            !seed.is_file() || ["/dev/stdin", "/dev/fd"].iter().any(|it| seed.starts_with(it));
+        let directory = seed.parent().filter(|_| !is_stream).unwrap_or(Path::new(""));
         Self { directory, environment }
     }
 
@@ -74,6 +76,9 @@ impl<'a> PasswordReader<'a> {
         };
         let value =
             variable(name).ok_or_else(|| format!("the variable {name} is unset or empty"))?;
+        if value.as_encoded_bytes().iter().any(|byte| matches!(byte, b'\r' | b'\n')) {
+            return Err(format!("the variable {name} contains a line break"));
+        }
         value.into_string().map_err(|_| format!("the variable {name} is not UTF-8"))
     }
 }

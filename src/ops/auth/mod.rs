@@ -4,12 +4,14 @@
 //! makes one call. etcd has no transaction for these calls. Every prefix of a plan therefore keeps
 //! the access that both states allow, and leaves a state from which a new plan can finish.
 
+mod admin_login;
 mod change;
 mod cluster;
 mod passwords;
 mod permissions;
 mod plan;
 
+pub(crate) use admin_login::{admins_with_password, check_admin_login};
 pub(crate) use change::Change;
 pub(crate) use cluster::read_accounts;
 pub(crate) use passwords::{PasswordError, Passwords};

@@ -56,6 +56,9 @@ impl<'a> Passwords<'a> {
         client: &Client,
     ) -> Result<(), PasswordError> {
         for user in file.users.iter().filter(|user| cluster.users.contains_key(&user.name)) {
+            if cluster.auth_enabled && matches!(user.password, Password::Disabled) {
+                expect_no_password(user, client).await?;
+            }
             let Some(password) = read(user, reader)? else { continue };
             if !cluster.auth_enabled || !is_current(user, &password, client).await? {
                 self.0.insert(&user.name, password);
@@ -73,6 +76,16 @@ fn read(user: &User, reader: &PasswordReader<'_>) -> Result<Option<String>, seed
         );
     }
     Ok(password)
+}
+
+async fn expect_no_password(user: &User, client: &Client) -> Result<(), PasswordError> {
+    match client.is_password_valid(&user.name, "any").await {
+        Err(error) if error.is(errors::NO_PASSWORD_USER) => Ok(()),
+        Err(error) => Err(error.into()),
+        Ok(_) => Err(user
+            .error("has a password, and etcd cannot remove it; delete the user first")
+            .into()),
+    }
 }
 
 async fn is_current(user: &User, password: &str, client: &Client) -> Result<bool, PasswordError> {

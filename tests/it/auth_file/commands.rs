@@ -229,6 +229,15 @@ fn write_file_with_secrets(cluster: &Cluster) {
 
 fn check_passwords(cluster: &Cluster) {
     write_file_with_secrets(cluster);
+    cluster.run("ROOT=$'pw\\n' ekctl auth apply etc/f").exits(3).warns("contains a line break");
+    for (user, flags, reason) in [
+        ("root --no-password", "--update-passwords", "was created without a password"),
+        ("root:forgotten", "", "exists with another password"),
+    ] {
+        cluster.run(&format!("ekctl user add {user}")).ok();
+        cluster.run(&format!("ROOT=pw ekctl auth apply etc/f {flags}")).exits(3).warns(reason);
+        cluster.run("ekctl user delete root").ok();
+    }
     cluster.run("ROOT=pw ekctl auth apply etc/f; ekctl user get web --user 'web:first one'").ok();
     // The server accepts a password for this user, but the password never works.
     cluster.run("echo pw | ekctl user passwd cron --interactive=false").ok();
@@ -237,6 +246,11 @@ fn check_passwords(cluster: &Cluster) {
         .apply("users: {cron: {password: pw}}", "--update-passwords")
         .exits(3)
         .warns("f:1: user \"cron\" was created without a password");
+
+    cluster
+        .apply("users: {web: {no-password: true}}", "--update-passwords")
+        .exits(3)
+        .warns("etcd cannot remove it");
 
     cluster.write("etc/web", "second");
     assert_eq!(cluster.run("ekctl auth apply etc/f").ok(), "No changes\n");

@@ -3,6 +3,7 @@
 use std::ffi::{OsStr, OsString};
 use std::io::{self, IsTerminal};
 use std::path::Path;
+use std::time::Duration;
 
 use super::read_cluster;
 use super::report::{Report, describe};
@@ -15,9 +16,15 @@ use crate::cmd::output::{warn, write_stderr_line};
 use crate::cmd::{Error, Exit, Progress, config};
 use crate::diagnostic::Diagnostic;
 use crate::key_file::export::ReadError;
-use crate::key_file::seed::{self, Accounts, KeyFile, PasswordReader, Seed, Verify};
-use crate::ops::auth::{Change, Options, PasswordError, Passwords, plan};
+use crate::key_file::seed::{self, Accounts, KeyFile, Password, PasswordReader, Seed, Verify};
+use crate::ops::auth::{
+    Change, Options, PasswordError, Passwords, admins_with_password, check_admin_login, plan,
+};
+use crate::pb::errors;
 use crate::store::auth::ROOT;
+
+/// A large database needs longer than `--command-timeout`.
+const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(600);
 
 #[derive(Debug, clap::Args)]
 pub struct ApplyArgs {
@@ -73,6 +80,15 @@ fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Resul
         passwords: &passwords,
     };
     let changes = plan(&file, &cluster, &options).map_err(|error| rejected(name, &error))?;
+    let (enables_auth, admins) =
+        (changes.contains(&Change::EnableAuth), admins_with_password(&file));
+    if enables_auth && !args.exit_code {
+        let _progress = Progress::start(session.mode, "checking passwords");
+        let reader = PasswordReader::new(name, Some(config::variable));
+        let client = session.client.within(SNAPSHOT_TIMEOUT);
+        let checked = check_admin_login(&admins, &changes, &reader, &client);
+        session.block_on(checked).map_err(|error| rejected(name, &error))?;
+    }
     note_ignored_input(&file);
     note_auth_state(&file, &cluster, &changes);
 
@@ -90,6 +106,9 @@ fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Resul
             .map_err(|error| unfinished(error, &changes, applied));
         report.changes = &changes[..applied];
         report.complete = result.is_ok();
+        if report.complete && enables_auth && relies_on_certificate(&file) {
+            result = check_certificate_login(&session);
+        }
     }
     // The report follows the last call, so that a closed pipe cannot stop a plan halfway.
     let written = report.write(format, &mut context.out);
@@ -173,11 +192,31 @@ fn note_auth_state(file: &Seed, cluster: &Accounts, changes: &[Change<'_>]) {
     }
     if !changes.contains(&Change::EnableAuth) {
         write_stderr_line("note: authentication stays off; to turn it on, set `auth: true`");
-    } else if cluster.users.contains_key(ROOT)
-        && !changes.contains(&Change::SetPassword { user: ROOT })
-    {
+    } else if relies_on_certificate(file) {
+        warn("root has no password, so it can log in only if etcd runs with --client-cert-auth");
+    } else if admins_with_password(file).is_empty() {
         warn("root already exists, and logs in with the password that it has now");
     }
+}
+
+fn relies_on_certificate(file: &Seed) -> bool {
+    let root = file.users.iter().find(|user| user.name == ROOT);
+    root.is_some_and(|root| matches!(root.password, Password::Disabled))
+        && admins_with_password(file).is_empty()
+}
+
+/// Nothing shows whether etcd takes the user from a certificate, until authentication is on.
+fn check_certificate_login(session: &Session) -> Result<(), Error> {
+    let client = session.client_with_timeout();
+    let is_anonymous =
+        || session.block_on(client.user_list()).is_err_and(|it| it.is(errors::USER_EMPTY));
+    if client.certificate_name().is_some() && is_anonymous() {
+        let text = "authentication is on, but etcd does not accept your certificate as a login";
+        return Err(
+            Error::with(Exit::Error, text).hint("restart each member with --client-cert-auth")
+        );
+    }
+    Ok(())
 }
 
 fn ask(name: &Path, changes: &[Change<'_>], session: &Session) -> Result<(), Error> {
