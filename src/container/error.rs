@@ -119,7 +119,7 @@ impl From<Error> for Diagnostic {
                  get pods --all-namespaces` lists both"
             }
             Error::OtherRuntime { kind: Runtime::Engine, .. } => {
-                "select that engine with `docker context use` or DOCKER_HOST, or for Podman with `podman system connection default` or CONTAINER_HOST"
+                "select that engine with `docker context use` or DOCKER_HOST, or for Podman with CONTAINER_CONNECTION, CONTAINER_HOST or `podman system connection default`"
             }
             Error::OtherRuntime { .. } => "set KUBECONFIG to the file of that cluster",
             Error::UnknownContainer { program, .. } | Error::Removed { program, .. } => {

@@ -51,6 +51,15 @@ pub(super) fn rejected_flags(line: &CommandLine) -> impl Iterator<Item = (&str, 
     })
 }
 
+/// Copies each flag that `ekd` accepts by itself, for a line that [`read`] could not use.
+pub(super) fn copy_valid_flags(line: &CommandLine, settings: &mut Settings) {
+    for (name, value) in line.flags() {
+        if let Parsed::Values(values) = parse(&[format!("--{name}={value}").into()]) {
+            copy_etcd_flags(&values, settings);
+        }
+    }
+}
+
 fn copy_etcd_flags(values: &Values, settings: &mut Settings) {
     for (flag, text) in values.iter() {
         let value = match flag.kind {

@@ -14,7 +14,7 @@ use crate::deployment::{Error, NEXT_VERSION_FLAG, Rejection, Settings, UNKNOWN};
 use crate::go::go_flags;
 use crate::server_config::config_file::{etcd_settings, expected, flag_text};
 use crate::server_config::environment::{etcd_flag, flag_name};
-use crate::server_config::image::OwnImage;
+use crate::server_config::image::{OwnImage, bitnami};
 use crate::server_config::legacy::{self, Legacy};
 use crate::server_config::{FLAGS, Flag, Kind, Support, Values, closest};
 
@@ -78,17 +78,30 @@ impl Launch {
         if ekd::read(self, &image, purpose, settings).is_some() {
             return true;
         }
-        // etcd's rules would give wrong defaults. As with a start script, the log must fill the gaps.
-        if let Some(arguments) = self.arguments.take() {
-            for (name, value) in ekd::rejected_flags(&CommandLine::parse(&arguments)) {
-                apply_flag(name, value, settings);
-            }
-            settings
-                .skipped
-                .push("the command line: a setting of ekd is unknown or invalid".into());
-        }
         if image.is_drop_in {
             self.environment.remove("ETCD_DATA_DIR");
+        }
+        // etcd's rules would give wrong defaults, so only what the command line states is used.
+        if let Some(arguments) = self.arguments.take() {
+            let line = CommandLine::parse(&arguments);
+            ekd::copy_valid_flags(&line, settings);
+            for (name, value) in ekd::rejected_flags(&line) {
+                apply_flag(name, value, settings);
+            }
+            self.environment.retain(|variable, _| {
+                let (flag, variable) = (flag_name(variable), variable.clone());
+                let is_repeated = line.has(&flag);
+                settings
+                    .rejections
+                    .extend(is_repeated.then_some(Rejection::Conflict { flag, variable }));
+                !is_repeated
+            });
+            let reason = if self.has_all_variables {
+                "a setting is unknown or invalid"
+            } else {
+                "some variables are unknown"
+            };
+            settings.skipped.push(format!("the defaults of ekd: {reason}"));
         }
         false
     }
@@ -100,6 +113,11 @@ impl Launch {
             apply_argument(argument, settings);
         }
         settings.command_line = line;
+        if bitnami::runs_script(&self.command)
+            && settings.locate(bitnami::CONFIG_FILE).is_ok_and(|file| file.is_file())
+        {
+            settings.values.insert("config-file", bitnami::CONFIG_FILE.into());
+        }
         if let Some(file) = self.environment.get("ETCD_CONFIG_FILE").filter(|it| !it.is_empty()) {
             settings.values.entry("config-file").or_insert_with(|| file.clone());
         }

@@ -8,7 +8,7 @@ use super::{connection_settings, docker, pod, service};
 use crate::container::Workload;
 use crate::container::manifest::Manifest;
 use crate::container::recorded::{ENGINES, container, pod};
-use crate::deployment::{Installer, Root, Settings};
+use crate::deployment::{Installer, Rejection, Root, Settings};
 
 #[test]
 fn every_engine_gives_the_listener_and_the_data_directory() {
@@ -144,4 +144,22 @@ fn name_of_the_image_decides_in_a_pod() {
             .unwrap();
         assert_eq!(settings.own_data_dir(), Some(expected.into()), "{image}");
     }
+}
+
+#[test]
+fn rejected_setting_keeps_the_other_flags() {
+    let variables = format!("{DROP_IN} ETCD_NAME=a");
+    let settings = diagnose(&variables, "etcd --name a --data-dir /data", "/data", &[]);
+    assert_eq!(settings.own_data_dir(), Some("/data".into()));
+    assert!(
+        matches!(&settings.rejections[..], [Rejection::Conflict { flag, .. }] if flag == "name")
+    );
+}
+
+#[test]
+fn bitnami_script_uses_its_config_file() {
+    let files = [("/opt/bitnami/etcd/conf/etcd.yaml", "data-dir: /data")];
+    let volumes = "/opt/bitnami/etcd/conf /bitnami/etcd /data";
+    let settings = diagnose("", "/opt/bitnami/scripts/etcd/run.sh", volumes, &files);
+    assert_eq!(settings.own_data_dir(), Some("/data".into()));
 }

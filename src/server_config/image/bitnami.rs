@@ -5,7 +5,7 @@ pub(crate) const DATA_DIR: &str = "/bitnami/etcd/data";
 /// Where older releases of the image keep their data.
 pub(crate) const OLD_DATA_DIR: &str = "/opt/bitnami/etcd/data";
 /// The image passes this file to `--config-file`, unless the container has its own command.
-pub(super) const CONFIG_FILE: &str = "/opt/bitnami/etcd/conf/etcd.yaml";
+pub(crate) const CONFIG_FILE: &str = "/opt/bitnami/etcd/conf/etcd.yaml";
 pub(super) const ADVERTISED_URL: &str = "http://127.0.0.1:2379";
 /// Every image of Bitnami sets this variable.
 pub(crate) const APP_NAME: &str = "BITNAMI_APP_NAME";
