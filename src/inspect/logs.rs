@@ -92,7 +92,7 @@ pub fn find_snapshot(folder: &Path) -> io::Result<Found> {
     Ok(found)
 }
 
-/// Returns whether the database beside the `.snap` files shows an etcd that always writes them.
+/// Returns true unless the database in `folder` shows an etcd that may write no `.snap` files.
 ///
 /// etcd 3.8 writes none. It keeps the storage version 3.7 until every member is upgraded.
 pub(crate) fn expects_snap_files(folder: &Path, no_mmap: bool) -> bool {
@@ -100,11 +100,7 @@ pub(crate) fn expects_snap_files(folder: &Path, no_mmap: bool) -> bool {
     let version = with_database(&folder.join("db"), &opening, |database| {
         Ok::<_, super::OpenError>(read_meta(&database.tx())?.0.version())
     });
-    match version {
-        Ok(StorageVersion::Stored(version)) => (version.major, version.minor) < (3, 7),
-        Ok(StorageVersion::V3_5 | StorageVersion::Unmarked) => true,
-        Err(_) => false,
-    }
+    !matches!(version, Ok(StorageVersion::Stored(it)) if (it.major, it.minor) >= (3, 7))
 }
 
 /// A write-ahead log that is open for reading.

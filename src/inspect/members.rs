@@ -177,7 +177,7 @@ pub fn members(
         left_out,
         disagreements: conflicts,
     };
-    let between = disagreements(&report, &log.changes);
+    let between = disagreements(&report, &log);
     report.disagreements.extend(between);
     Ok(report)
 }
@@ -333,6 +333,8 @@ struct WalMembership {
     /// Decides which changes etcd accepts.
     roster: Roster,
     writer: Option<Metadata>,
+    /// The index after which the WAL was read. Earlier changes are unknown.
+    base: u64,
     last: u64,
     /// The error for a torn tail, if there is one.
     torn: Option<String>,
@@ -386,6 +388,7 @@ impl WalMembership {
         };
         let start = Start { index: base.index, term: base.term };
         let summary = read_all(&wal, start).map_err(|error| failed(error, start))?;
+        self.base = base.index;
         self.last = summary.last_index.unwrap_or(base.index);
         let why = |torn: &Break| unreadable(&wal, torn.at, torn.message()).to_string();
         self.torn = summary.torn.as_ref().map(why);
@@ -479,7 +482,7 @@ fn published(entry: &Entry<'_>) -> Option<(u64, String, Vec<String>)> {
 }
 
 /// Lists the differences between sources that no entry between their indexes explains.
-fn disagreements(report: &MembersReport, changes: &BTreeMap<u64, Vec<u64>>) -> Vec<String> {
+fn disagreements(report: &MembersReport, log: &WalMembership) -> Vec<String> {
     let mut found = Vec::new();
     let sources: Vec<_> = report
         .sources()
@@ -487,7 +490,7 @@ fn disagreements(report: &MembersReport, changes: &BTreeMap<u64, Vec<u64>>) -> V
         .filter_map(|(name, source)| Some((name, source.as_ref().ok()?)))
         .collect();
     for id in report.ids() {
-        let changed = changes.get(&id).map_or(&[][..], Vec::as_slice);
+        let changed = log.changes.get(&id).map_or(&[][..], Vec::as_slice);
         for (position, (a_name, a)) in sources.iter().enumerate() {
             for (b_name, b) in &sources[position + 1..] {
                 if a.unread.contains(&id) || b.unread.contains(&id) {
@@ -495,7 +498,9 @@ fn disagreements(report: &MembersReport, changes: &BTreeMap<u64, Vec<u64>>) -> V
                 }
                 let (low, high) = (a.index.min(b.index), a.index.max(b.index));
                 let up_to = |end: u64| changed.partition_point(|index| *index <= end);
-                if up_to(low) < up_to(high) {
+                // etcd 3.8 never replaces a `.snap` file, so the entries after it can be gone.
+                let lacks_entries = low < high.min(log.base);
+                if lacks_entries || up_to(low) < up_to(high) {
                     continue;
                 }
                 for (what, a, b) in differences(a.members.get(&id), b.members.get(&id)) {

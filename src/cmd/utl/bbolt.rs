@@ -8,7 +8,7 @@ use crate::cmd::formats;
 #[derive(Debug, clap::Args)]
 #[command(
     override_usage = "bbolt <command> <file>",
-    after_help = "`ek-dump-db --help` lists the commands. None of them modifies the file.",
+    after_help = "`ek-dump-db --help` lists the commands and their flags, which replace those of ekutl.",
     after_long_help = "  ekutl bbolt check backup.db\n  ekutl bbolt buckets backup.db",
     arg = formats::no_effect()
 )]

@@ -141,7 +141,9 @@ fn bbolt_line(arguments: &[OsString], mode: Mode) -> Option<Vec<OsString>> {
     let mut names = positionals(arguments);
     let (index, _) = names.next().filter(|(_, name)| *name == "bbolt")?;
     let wants_own_help = mode == Mode::Native && names.next().is_none();
-    (!wants_own_help).then(|| [&arguments[..index], &arguments[index + 1..]].concat())
+    // The global flags of etcdutl have no effect on its `bbolt` commands.
+    let globals = if mode == Mode::Native { &arguments[..index] } else { &[] };
+    (!wants_own_help).then(|| [globals, &arguments[index + 1..]].concat())
 }
 
 /// Keeps `snap status` and `snap restore` working as abbreviations of the `snapshot` commands.

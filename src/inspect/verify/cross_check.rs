@@ -575,6 +575,7 @@ impl DirectoryCheck<'_> {
             snap,
             wal: directory.wal(),
             changes: &changes,
+            whole_from: report.whole_from,
             own: metadata.node_id,
         };
         voters::check(&sources, self.findings);

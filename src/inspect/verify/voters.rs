@@ -34,6 +34,8 @@ pub(super) struct Sources<'s> {
     pub(super) wal: &'s Path,
     /// The WAL's membership changes, without those that a later leader overwrote.
     pub(super) changes: &'s [&'s Change],
+    /// The first index after the last gap in the WAL.
+    pub(super) whole_from: Option<u64>,
     /// The ID of the member that wrote the directory.
     pub(super) own: u64,
 }
@@ -182,7 +184,8 @@ impl Sources<'_> {
         let Some(database) = self.by_database().filter(|_| self.up_to(5) == Severity::Note) else {
             return;
         };
-        if applied >= from {
+        let has_later_entries = self.whole_from.is_none_or(|first| first <= from.saturating_add(1));
+        if applied >= from && has_later_entries {
             let then = self.changed(first, roster, from, applied);
             let names = ("bucket members", "the ConfState and the WAL");
             differences(names, [&database, &then], |what| {

@@ -20,9 +20,13 @@ fn purged_wal_is_dumped_from_its_last_snapshot_record() {
     assert!(
         work.expect(0, "ek-dump-logs data").stdout.contains("\nWAL entries: 7\nlastIndex=196\n")
     );
+    // That file has other attributes for the member, and the WAL no longer shows their change.
+    let members = work.expect(0, "ekutl members data");
+    assert!(!format!("{members:?}").contains("disagree"), "{members:?}");
 
     set(&work.path(DB), "meta", b"storageVersion", Some(b"3.6.0"));
     work.expect(1, "ek-dump-logs data");
+    work.expect(1, "rm data/member/snap/*; ek-dump-logs data");
 }
 
 #[test]
@@ -63,6 +67,7 @@ fn bbolt_commands_run_through_ekutl() {
         let run = |code, line: &str| work.expect(code, &format!("{program} bbolt {line}")).stdout;
         assert_eq!(run(0, "check snapshot.db"), "OK\n");
         assert_eq!(run(0, "get --format hex snapshot.db cluster clusterVersion"), "332e382e30\n");
+        work.expect(0, &format!("{program} --timeout 1s bbolt check snapshot.db"));
         run(1, "get snapshot.db cluster absent");
     }
 }

@@ -203,7 +203,8 @@ fn member_row(member: &Member) -> Vec<String> {
         [
             state.status.version.clone(),
             size(state.status.db_size),
-            size(state.status.db_size_in_use),
+            // etcd 3.3 and older do not report this size.
+            Some(state.status.db_size_in_use).filter(|it| *it > 0).map(size).unwrap_or_default(),
             state.quota_percent().map(|percent| format!("{percent}%")).unwrap_or_default(),
             state.lag.map(|lag| lag.to_string()).unwrap_or_default(),
         ]
