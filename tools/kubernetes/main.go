@@ -79,10 +79,26 @@ func (t table) addFields(name string, other table, otherName string) {
 		if !ok {
 			t.messages[name][number] = f.optional()
 		} else if known.name == f.name && known.element != f.element && t.messages[known.element] != nil {
+			if disagree(other.messages[known.element], other.messages[f.element]) {
+				// The release split a shared type in two, and this field has the new one.
+				known.element = f.element
+				t.messages[name][number] = known
+				continue
+			}
 			// The field's type was renamed, and the old type can have more fields.
 			t.addFields(known.element, other, f.element)
 		}
 	}
+}
+
+// disagree returns whether two messages use one number for different fields.
+func disagree(a, b map[int]field) bool {
+	for number, f := range a {
+		if g, ok := b[number]; ok && g.name != f.name {
+			return true
+		}
+	}
+	return false
 }
 
 func (t table) print() {

@@ -47,6 +47,21 @@ fn answers_of_a_real_api_server_survive_a_round_trip() {
     }
 }
 
+/// Kubernetes 1.38 split `Counter` into two types, which both have a field 2.
+#[test]
+fn consumed_counter_has_its_own_fields() {
+    let counters = serde_json::json!({"memory": {"valueFrom": {"capacityName": "memory"}}});
+    let device = serde_json::json!({"name": "gpu", "consumesCounters": [{"counterSet": "a", "counters": counters}]});
+    let slice = serde_json::json!({
+        "apiVersion": "resource.k8s.io/v1",
+        "kind": "ResourceSlice",
+        "metadata": {"name": "a"},
+        "spec": {"devices": [device]},
+    });
+    let decoded = round_trip(&EmbeddedServer::with(""), slice.to_string());
+    assert_eq!(decoded["spec"]["devices"][0], device);
+}
+
 #[test]
 fn yaml_is_read_as_kubectl_reads_it() {
     let cluster = EmbeddedServer::with("");
