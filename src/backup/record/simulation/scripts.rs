@@ -282,6 +282,9 @@ fn a_losing_recorder_writes_to_its_pruned_chain() {
         |settings| settings.keep = Some(1),
         async |run| {
             run.add_service("second", vec![1]);
+            pass(20).await;
+            let stored = report(run, 0).stored.unwrap().current_at;
+            until(run, 0, |report| report.stored.as_ref().unwrap().current_at > stored).await;
             // The first recorder's next upload comes only after the takeover and the prune.
             run.host.store.bucket().freezes = Some("first");
             write(run, 3);
@@ -290,7 +293,9 @@ fn a_losing_recorder_writes_to_its_pruned_chain() {
             pass(20).await;
             write(run, 3);
             until(run, 0, |report| report.role == Role::Standby).await;
-            pass(10).await;
+            // The late upload leaves a head without a snapshot, until the next prune.
+            run.services[1].recorder.request_snapshot();
+            pass(20).await;
             assert_eq!(reasons(run), ["requested"]);
             assert_complete(run, 1);
         },
