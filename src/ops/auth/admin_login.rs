@@ -6,6 +6,7 @@ use std::error::Error;
 use std::path::Path;
 
 use super::Change;
+use super::plan::NO_ADMIN_LOGIN;
 use crate::client::Client;
 use crate::disk::Positioned;
 use crate::inspect::Database;
@@ -20,32 +21,32 @@ pub(crate) fn admins_with_password(file: &Seed) -> Vec<&User> {
     file.users.iter().filter(is_admin).filter(has_password).collect()
 }
 
-/// Fails unless one of `admins` has the file's password after `changes`. An empty list passes.
+/// Fails unless one of `admins` has the file's password after `changes`. If the list is empty, any
+/// stored password of an administrator counts, and so does the client's certificate.
 pub(crate) async fn check_admin_login(
     admins: &[&User],
     changes: &[Change<'_>],
     reader: &PasswordReader<'_>,
     client: &Client,
 ) -> Result<(), seed::Error> {
-    let Some((first, others)) = admins.split_first() else { return Ok(()) };
     if admins.iter().any(|user| changes.contains(&Change::AddUser { user: &user.name })) {
         return Ok(());
     }
     let stored = read_stored_users(client).await.map_err(|error| {
-        first.error(format_args!(
-            "exists, and its password cannot be checked: {error}; apply the file without `auth: \
-             true`, and then run `ekctl auth enable`"
-        ))
+        let reason = format!("cannot check root's password with a snapshot in TMPDIR: {error}");
+        seed::Error::new(None, reason)
     })?;
+    let Some((first, others)) = admins.split_first() else {
+        return check_stored_admins(&stored, changes, client.certificate_name());
+    };
     let check = |user: &User| {
         let Some(hash) = stored.user(&user.name).ok().and_then(|it| it.password_hash()) else {
             return Err(user.error(
                 "was created without a password, and etcd cannot add one; delete the user first",
             ));
         };
-        let password = reader.read(user)?.unwrap_or_default();
         let is_set = changes.contains(&Change::SetPassword { user: &user.name });
-        if is_set || verify_password(password.as_bytes(), hash) {
+        if is_set || verify_password(reader.read(user)?.unwrap_or_default().as_bytes(), hash) {
             return Ok(());
         }
         Err(user.error(
@@ -56,9 +57,29 @@ pub(crate) async fn check_admin_login(
     if others.iter().any(|user| check(user).is_ok()) { Ok(()) } else { check(first) }
 }
 
+fn check_stored_admins(
+    stored: &AuthState,
+    changes: &[Change<'_>],
+    certificate: Option<String>,
+) -> Result<(), seed::Error> {
+    let will_be_admin = |user: &str| {
+        let is_demoted = changes.contains(&Change::RevokeRole { user, role: ROOT })
+            || changes.contains(&Change::DeleteUser { user });
+        let is_admin = stored.user(user).is_ok_and(|it| it.has_role(ROOT));
+        is_admin && !is_demoted || changes.contains(&Change::GrantRole { user, role: ROOT })
+    };
+    let has_password =
+        |user: &String| stored.user(user).is_ok_and(|it| it.password_hash().is_some());
+    let mut can_log_in = stored.user_names().into_iter().filter(has_password).chain(certificate);
+    if can_log_in.any(|user| will_be_admin(&user)) {
+        return Ok(());
+    }
+    Err(seed::Error::new(None, NO_ADMIN_LOGIN))
+}
+
 /// The snapshot has no name on disk, so it cannot outlive the process.
 async fn read_stored_users(client: &Client) -> Result<AuthState, Box<dyn Error>> {
-    let (name, mut file) = (Path::new("a snapshot in TMPDIR"), tempfile::tempfile()?);
+    let (name, mut file) = (Path::new("snapshot"), tempfile::tempfile()?);
     client.stream_snapshot(&mut file, name, None, |_| {}).await?;
     let image = Positioned::new(name, file.into())?;
     let (users, _) = AuthState::load(Database::of(&image)?.tx())?;

@@ -6,6 +6,9 @@ use super::{Change, Passwords, permissions};
 use crate::key_file::seed::{Accounts, Error, Password, Seed, User};
 use crate::store::auth::{MAX_NAME_BYTES, ROOT};
 
+pub(super) const NO_ADMIN_LOGIN: &str = "no user with the root role has a password; add such a user, \
+    or connect with the client certificate of one";
+
 pub(crate) struct Options<'a> {
     /// Delete the users and roles that the file omits.
     pub(crate) prune: bool,
@@ -158,9 +161,7 @@ impl<'a> Planner<'a, '_> {
                 return Err(Error::new(line, "`auth: true` needs the user root; add it to users"));
             }
         } else if !self.file.users.iter().any(can_administer) {
-            let reason = "no user with the root role has a password; give one of them a password, \
-                          or connect with the client certificate of one";
-            return Err(Error::new(line, reason));
+            return Err(Error::new(line, NO_ADMIN_LOGIN));
         }
         Ok(Some(Change::EnableAuth))
     }

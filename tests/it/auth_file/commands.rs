@@ -230,6 +230,9 @@ fn write_file_with_secrets(cluster: &Cluster) {
 fn check_passwords(cluster: &Cluster) {
     write_file_with_secrets(cluster);
     cluster.run("ROOT=$'pw\\n' ekctl auth apply etc/f").exits(3).warns("contains a line break");
+    cluster.run("ekctl user add root --no-password").ok();
+    cluster.apply("auth: true\nusers: {root: {}}", "").exits(3).warns("no user with the root role");
+    cluster.run("ekctl user delete root").ok();
     for (user, flags, reason) in [
         ("root --no-password", "--update-passwords", "was created without a password"),
         ("root:forgotten", "", "exists with another password"),

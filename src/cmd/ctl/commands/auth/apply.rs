@@ -195,7 +195,7 @@ fn note_auth_state(file: &Seed, cluster: &Accounts, changes: &[Change<'_>]) {
     } else if relies_on_certificate(file) {
         warn("root has no password, so it can log in only if etcd runs with --client-cert-auth");
     } else if admins_with_password(file).is_empty() {
-        warn("root already exists, and logs in with the password that it has now");
+        warn("root already exists and keeps its credentials; make sure that you have them");
     }
 }
 
