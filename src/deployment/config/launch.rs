@@ -78,9 +78,6 @@ impl Launch {
         if ekd::read(self, &image, purpose, settings).is_some() {
             return true;
         }
-        if image.is_drop_in {
-            self.environment.remove("ETCD_DATA_DIR");
-        }
         // etcd's rules would give wrong defaults, so only what the command line states is used.
         if let Some(arguments) = self.arguments.take() {
             let line = CommandLine::parse(&arguments);
@@ -88,6 +85,8 @@ impl Launch {
             for (name, value) in ekd::rejected_flags(&line) {
                 apply_flag(name, value, settings);
             }
+            // Unlike etcd, `ekd` ignores an empty variable.
+            self.environment.retain(|_, value| !value.is_empty());
             self.environment.retain(|variable, _| {
                 let (flag, variable) = (flag_name(variable), variable.clone());
                 let is_repeated = line.has(&flag);
@@ -102,6 +101,9 @@ impl Launch {
                 "some variables are unknown"
             };
             settings.skipped.push(format!("the defaults of ekd: {reason}"));
+        }
+        if image.is_drop_in {
+            self.environment.remove("ETCD_DATA_DIR");
         }
         false
     }

@@ -148,11 +148,11 @@ fn name_of_the_image_decides_in_a_pod() {
 
 #[test]
 fn rejected_setting_keeps_the_other_flags() {
-    let variables = format!("{DROP_IN} ETCD_NAME=a");
+    let variables = format!("{DROP_IN} ETCD_NAME= ETCD_DATA_DIR=/data");
     let settings = diagnose(&variables, "etcd --name a --data-dir /data", "/data", &[]);
     assert_eq!(settings.own_data_dir(), Some("/data".into()));
     assert!(
-        matches!(&settings.rejections[..], [Rejection::Conflict { flag, .. }] if flag == "name")
+        matches!(&settings.rejections[..], [Rejection::Conflict { flag, .. }] if flag == "data-dir")
     );
 }
 
