@@ -1,4 +1,4 @@
-# Writes the guide's file, and provides its passwords.
+# Writes the guide's file.
 cat > access.yaml <<'END'
 auth: true
 roles:
@@ -9,6 +9,3 @@ users:
   root: {password-file: secrets/root}
   web: {password-env: WEB_PASSWORD, roles: [app]}
 END
-mkdir secrets
-echo root-secret > secrets/root
-export WEB_PASSWORD=web-secret
