@@ -45,6 +45,8 @@ pub(crate) struct Settings {
     pub(crate) accepts_next_version: bool,
     /// `--discovery` is set. etcd 3.7 lacks that flag, so it is not among the values either.
     pub(crate) uses_v2_discovery: bool,
+    /// The server is `ekd`. It logs the newest version, but runs a directory at its stored one.
+    pub(crate) is_ekd: bool,
     /// `ekd` runs with `--ephemeral` or `--from`.
     pub(super) has_temporary_data: bool,
     /// The version in the name of the image.

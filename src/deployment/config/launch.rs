@@ -74,6 +74,7 @@ impl Launch {
         let Some(image) = own_image(&self.environment) else { return false };
         // The tag of the image is not a version of etcd.
         settings.version = None;
+        settings.is_ekd = true;
         settings.working_directory.get_or_insert_with(|| OwnImage::WORKING_DIR.into());
         if ekd::read(self, &image, purpose, settings).is_some() {
             return true;

@@ -118,7 +118,7 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     let exact = node.version.or(settings.version);
     let stored = member.data().and_then(|data| data.required_version());
     let version = exact
-        .or_else(|| logged_version(&member, stored))
+        .or_else(|| logged_version(&member, stored).filter(|_| !settings.is_ekd))
         .or_else(|| settings.has_argument(NEXT_VERSION_FLAG).then_some(EtcdVersion::new(3, 4)));
     let mut diagnosis = diagnose_data(&member, version);
     if let Some((data, Some(wal))) = directories.filter(|_| diagnosis.damaged) {
