@@ -33,7 +33,8 @@ fn start(host: &Host, name: &str, arguments: &str) -> String {
 
 /// Reads the key `color` through `--container`. Then stops the container, and examines its data.
 fn assert_tools_work(host: &Host, name: &str, login: &str) {
-    let ekctl = format!("ekctl --container {name} --command-timeout 30s {login}");
+    let ekctl =
+        format!("ekctl --container {name} --dial-timeout 30s --command-timeout 30s {login}");
     assert_eq!(host.bash(&format!("{ekctl} get color")), "color\nblue\n");
     host.bash(&format!("{ekctl} snapshot save {name}.db; docker stop {name}"));
     let report = host.bash(&format!("ekutl doctor --container {name}"));

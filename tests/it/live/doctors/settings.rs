@@ -128,7 +128,7 @@ fn authorization_bypasses_are_reported_only_with_authentication() {
         }
         let fixes = [("3.5", 33), ("3.6", 14), ("3.7", 1)];
         let is_fixed = fixes.iter().any(|fix| fix.0 == minor(version) && fix.1 <= patch(version));
-        let report = ekctl("doctor --sample 0 --user root:pw");
+        let report = ekctl("doctor --sample 0 --dial-timeout 30s --user root:pw");
         assert_eq!(report.contains("bypasses"), !is_fixed, "{report}");
     }
 }
