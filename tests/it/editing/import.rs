@@ -102,7 +102,7 @@ fn incomplete_or_foreign_input_writes_nothing() {
         (r#"echo '{"level":"fatal","ts":1,"caller":"a.go:1","msg":"x"}'"#, "an error message"),
         (r#"echo '{"key":"k","value":"v","leas":"1"}'"#, "`leas`"),
         ("ekctl snapshot save -", "ekutl export"),
-        ("echo '{keys: {k: v}, users: {u: {}}}'", "ekd --seed"),
+        ("echo '{keys: {k: v}, users: {u: {}}}'", "ekctl auth apply"),
     ] {
         cluster.exits(&format!("({producer}) | ekctl import --overwrite"), 3, message);
     }
