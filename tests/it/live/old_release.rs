@@ -15,7 +15,7 @@ fn manual_what_etcd_3_2_lacks_is_named() {
             --listen-client-urls {client} --advertise-client-urls {client} >log 2>&1 &
         trap 'kill $!' EXIT
         export ETCDCTL_ENDPOINTS={client}
-        ekctl put a b --dial-timeout 1m --command-timeout 1m
+        timeout 60 sh -c 'until ekctl put a b; do sleep 0.1; done'
         (ekctl doctor --sample 0 -w json || true) | jq -c '[.cluster.members[].lag]'
         timeout 60 ekctl backup run b 2>error || echo $?
         grep -o 'needs the HashKV call' error
