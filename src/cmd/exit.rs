@@ -1,11 +1,11 @@
 //! Exit codes, as etcd's tools use them.
 
-use std::io::{self, Write};
+use std::io::Write;
 use std::process::ExitCode;
 
 use super::cobra::Message;
 use super::output::write_stderr;
-use super::{Error, Mode};
+use super::{Error, Mode, Output};
 
 /// The result of a command. The codes match those of etcd's tools.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -57,7 +57,8 @@ impl From<Exit> for ExitCode {
 
 /// Prints a help page or a usage error, and returns its exit code.
 pub(super) fn print_message(message: &Message) -> Exit {
-    let written = io::stdout().write_all(message.stdout.as_bytes());
+    let mut out = Output::stdout();
+    let written = out.write_all(message.stdout.as_bytes()).and_then(|()| out.flush());
     write_stderr(&message.stderr);
     written.map_or_else(|error| Error::from(error).report(Mode::Native), |()| message.exit)
 }

@@ -25,6 +25,13 @@ impl Mode {
             crate::cmd::output::escape_stderr();
         }
     }
+
+    /// In native mode, applies the value of `--color`. By default, only a terminal gets color.
+    pub(crate) fn choose_color(self, choice: Option<clap::ColorChoice>) {
+        if self == Self::Native {
+            crate::cmd::output::color::choose(choice.unwrap_or_default());
+        }
+    }
 }
 
 #[cfg(test)]

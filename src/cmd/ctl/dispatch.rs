@@ -14,8 +14,8 @@ use super::session::{Context, Reach};
 use super::{complete, log};
 use crate::cmd::compat::cobra;
 use crate::cmd::exit::print_message;
-use crate::cmd::output::write_stderr;
-use crate::cmd::{Error, ErrorKind, Exit, Mode, completion};
+use crate::cmd::output::{color, write_stderr};
+use crate::cmd::{Error, ErrorKind, Exit, Mode, completion, config};
 use crate::release::{API_VERSION, NEWEST};
 
 /// Runs `ekctl`. The first item of `argv` is the program name, which selects the mode.
@@ -35,10 +35,13 @@ fn run(words: &[OsString], mode: Mode) -> Exit {
     } else if cobra::is_completion_request(words) {
         return print_message(&complete::run(words));
     }
+    let default_color = config::variable("ETCDCTL_COLOR").and_then(|it| it.to_str()?.parse().ok());
+    mode.choose_color(color::find_flag(words).or(default_color));
     let (line, surplus) = match cobra::parse_with_surplus::<Ctl>(words, mode, &STYLE) {
         Ok(line) => line,
         Err(rejection) => return print_message(&rejection.message),
     };
+    mode.choose_color(line.args.globals.color.or(default_color));
     if mode == Mode::Native {
         crate::cmd::workload::warn_about_repeated_targets(words);
     }

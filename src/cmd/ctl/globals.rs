@@ -193,6 +193,10 @@ pub struct Globals {
     /// Send the command to these members of the cluster, by name or ID
     #[arg(long, global = true, value_name = "strings", help_heading = NATIVE_ONLY, hide_short_help = true)]
     pub(crate) member: Vec<String>,
+    /// When to use color (default: auto, which colors only a terminal)
+    #[arg(long, global = true, value_name = "auto|always|never", help_heading = NATIVE_ONLY)]
+    #[arg(hide_possible_values = true, hide_short_help = true)]
+    pub(crate) color: Option<clap::ColorChoice>,
     /// Retry unreachable endpoints until --command-timeout
     #[arg(long, global = true, help_heading = NATIVE_ONLY, hide_short_help = true)]
     pub wait_for_ready: bool,

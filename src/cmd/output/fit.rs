@@ -4,6 +4,8 @@ use std::io::{self, Write};
 
 use unicode_width::UnicodeWidthStr;
 
+use super::color;
+use super::columns::GAP;
 use super::table::is_quantity;
 
 /// A longer word, such as a key or a value, may be split in a table. An address never is.
@@ -15,37 +17,40 @@ pub(crate) fn terminal_width() -> Option<usize> {
     (size.ws_col > 0).then_some(size.ws_col.into())
 }
 
-/// Writes `text` after `prefix`, wrapped at spaces with a hanging indent.
+/// Writes `text` after `prefix`, wrapped at spaces with a hanging indent. Both can be painted.
 pub(crate) fn paragraph(
     out: &mut dyn Write,
     prefix: &str,
     text: &str,
     width: usize,
 ) -> io::Result<()> {
-    let mut line = prefix.to_owned();
+    let length = |text: &str| color::strip(text).1.len();
+    let indent = length(prefix);
+    let (mut line, mut used) = (prefix.to_owned(), indent);
     for word in text.split(' ') {
-        if line.len() > prefix.len() && line.len() + word.len() > width {
+        if used > indent && used + length(word) > width {
             writeln!(out, "{}", line.trim_end())?;
-            line = " ".repeat(prefix.len());
+            (line, used) = (" ".repeat(indent), indent);
         }
+        used += length(word) + 1;
         line.push_str(word);
         line.push(' ');
     }
     writeln!(out, "{}", line.trim_end())
 }
 
-/// Returns the content width of each column in a boxed table of at most `width` columns.
+/// Returns the content width of each column in a table of at most `width` columns.
 ///
 /// `lines` starts with the headings. Returns `None` if the table would have to split short words.
-pub(super) fn column_widths(lines: &[Vec<String>], width: usize) -> Option<Vec<usize>> {
+pub(super) fn column_widths(lines: &[Vec<&str>], width: usize) -> Option<Vec<usize>> {
     let count = lines.first()?.len();
     let measure = |measure: fn(&str) -> usize| -> Vec<usize> {
         let cells = |index| lines.iter().filter_map(move |line| line.get::<usize>(index));
-        let widest = |index| cells(index).flat_map(|cell| cell.lines()).map(measure).max();
+        let widest = |index| cells(index).copied().map(measure).max();
         (0..count).map(|index| widest(index).unwrap_or(0).max(1)).collect()
     };
     let (full, mut widths) = (measure(|text| text.width()), measure(min_width));
-    let spare = width.checked_sub(widths.iter().sum::<usize>() + 3 * count + 1)?;
+    let spare = width.checked_sub(widths.iter().sum::<usize>() + GAP * count.saturating_sub(1))?;
     // Headings wrap before cells do, because they appear only once.
     let body =
         |index: usize| lines[1..].iter().filter_map(|line| Some(line.get(index)?.width())).max();
@@ -70,19 +75,4 @@ fn min_width(cell: &str) -> usize {
         if has_port || is_url { word.width() } else { word.width().min(MAX_WORD) }
     };
     cell.split(' ').map(word_width).max().unwrap_or(0)
-}
-
-/// Writes each row as a block with one line per column. `lines` starts with the headings.
-pub(super) fn records(out: &mut dyn Write, lines: &[Vec<String>], width: usize) -> io::Result<()> {
-    let Some((headings, rows)) = lines.split_first() else { return Ok(()) };
-    let indent = headings.iter().map(String::len).max().unwrap_or(0);
-    for (index, row) in rows.iter().enumerate() {
-        if index > 0 {
-            writeln!(out)?;
-        }
-        for (heading, cell) in headings.iter().zip(row) {
-            paragraph(out, &format!("{heading:indent$}  "), cell, width)?;
-        }
-    }
-    Ok(())
 }

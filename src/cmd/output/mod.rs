@@ -4,6 +4,8 @@
 //! `fields`, `table` and `protobuf` formats match etcdctl byte for byte.
 
 pub mod cluster;
+pub(crate) mod color;
+mod columns;
 pub(crate) mod diff;
 pub mod endpoint;
 pub mod fields;
@@ -24,6 +26,7 @@ mod text;
 pub(crate) mod yaml;
 
 pub use crate::pb::base64::decode as decode_base64;
+pub(crate) use color::Color;
 pub use format::{COMMON, Format, OutputOptions, Show, ShowError, WITH_FIELDS};
 pub use note::{Headed, Note, Noted};
 pub use range::RangeWriter;

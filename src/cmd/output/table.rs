@@ -1,13 +1,14 @@
-//! Boxed tables. [`draw`] reproduces etcd's layout, and `list` is the layout for new commands.
+//! Tables. On a terminal they have no borders, and they are rearranged to fit.
+//!
+//! In a pipe, [`draw`] and `list` keep their released boxes. New commands use `borderless`.
 
-use std::io::{self, Write};
+use std::io::{self, IsTerminal, Write};
 
-use comfy_table::{
-    Cell, CellAlignment, ColumnConstraint, ContentLineStyle, LineStyle, Table, TableStyle, Width,
-};
+use comfy_table::{Cell, CellAlignment, ContentLineStyle, LineStyle, Table, TableStyle};
 use unicode_width::UnicodeWidthStr;
 
-use super::{fit, single_line};
+use super::columns::Columns;
+use super::{color, fit, single_line};
 
 const BOX: TableStyle = TableStyle::new()
     .top_border(LineStyle::new('┌', '─', '┬', '┐'))
@@ -20,9 +21,12 @@ const BOX: TableStyle = TableStyle::new()
 ///
 /// Headings are upper-cased, and their underscores become spaces.
 ///
-/// If stdout is a terminal that is too narrow, the table is rearranged to fit.
+/// If stdout is a terminal, the table has no borders and is rearranged to fit.
 pub fn draw(out: &mut dyn Write, headings: &[&str], rows: &[Vec<String>]) -> io::Result<()> {
-    write_within(out, etcd_layout(headings, rows), fit::terminal_width())
+    if io::stdout().is_terminal() {
+        return borderless(out, headings, rows);
+    }
+    draw_full_width(out, headings, rows)
 }
 
 /// Like [`draw`], but ignores the terminal, as etcd's tools do.
@@ -31,7 +35,7 @@ pub(crate) fn draw_full_width(
     headings: &[&str],
     rows: &[Vec<String>],
 ) -> io::Result<()> {
-    write_within(out, etcd_layout(headings, rows), None)
+    writeln!(out, "{}", etcd_layout(headings, rows))
 }
 
 /// [`draw`] or [`draw_full_width`].
@@ -54,61 +58,45 @@ fn etcd_layout(headings: &[&str], rows: &[Vec<String>]) -> Table {
     table
 }
 
-/// Draws a table with left-aligned text and right-aligned numbers.
+/// Draws a table with left-aligned text and right-aligned numbers, and no borders.
 ///
-/// Text wraps to fit if stdout is a terminal. Control characters are escaped.
+/// Control characters are escaped. A cell can be painted as a whole, as in
+/// `Color::Failure.paint("down").to_string()`.
+pub(crate) fn borderless(
+    out: &mut dyn Write,
+    headings: &[&str],
+    rows: &[Vec<String>],
+) -> io::Result<()> {
+    Columns::new(headings, rows).write_within(out, fit::terminal_width().unwrap_or(usize::MAX))
+}
+
+/// Returns whether the table fits stdout with all its columns, and with one line per row.
+pub(crate) fn fits(headings: &[&str], rows: &[Vec<String>]) -> bool {
+    fit::terminal_width().is_none_or(|width| Columns::new(headings, rows).width() <= width)
+}
+
+/// Like [`borderless`], but a pipe gets a box without color.
 pub(crate) fn list(out: &mut dyn Write, headings: &[&str], rows: &[Vec<String>]) -> io::Result<()> {
-    write_within(out, list_layout(headings, rows), fit::terminal_width())
-}
-
-/// Writes the first layout that fits: unchanged, wrapped, transposed, or one block per row.
-fn write_within(out: &mut dyn Write, mut table: Table, width: Option<usize>) -> io::Result<()> {
-    let Some(width) = width.filter(|width| full_width(&table) > *width) else {
-        return writeln!(out, "{table}");
-    };
-    let lines: Vec<Vec<String>> = (table.header().into_iter().chain(table.row_iter()))
-        .map(|row| row.cell_iter().map(|cell| cell.content().trim_end().to_owned()).collect())
-        .collect();
-    if let Some(widths) = fit::column_widths(&lines, width) {
-        table.set_header(lines[0].clone());
-        for (index, (column, width)) in table.column_iter_mut().zip(widths).enumerate() {
-            let padded = u16::try_from(width + 2).unwrap_or(u16::MAX);
-            column.set_constraint(ColumnConstraint::Absolute(Width::Fixed(padded)));
-            if lines[1..].iter().filter_map(|line| line.get(index)).any(|cell| cell.width() > width)
-            {
-                column.set_cell_alignment(CellAlignment::Left);
-            }
-        }
-        return writeln!(out, "{table}");
+    if io::stdout().is_terminal() {
+        return borderless(out, headings, rows);
     }
-    let mut transposed = Table::new();
-    transposed.load_style(BOX);
-    for index in 0..lines[0].len() {
-        // More rows than `width` cannot fit anyway.
-        let cells = lines.iter().take(width).map(|line| line.get(index).cloned());
-        transposed.add_row(cells.map(Option::unwrap_or_default));
-    }
-    if full_width(&transposed) <= width {
-        return writeln!(out, "{transposed}");
-    }
-    fit::records(out, &lines, width)
-}
-
-fn full_width(table: &Table) -> usize {
-    let widths = table.column_max_content_widths();
-    widths.into_iter().map(|width| usize::from(width) + 3).sum::<usize>() + 1
+    writeln!(out, "{}", list_layout(headings, rows))
 }
 
 fn list_layout(headings: &[&str], rows: &[Vec<String>]) -> Table {
     let mut table = boxed(headings, rows, single_line);
     for (index, column) in table.column_iter_mut().enumerate() {
-        let cells = rows.iter().filter_map(|row| row.get(index));
-        let mut cells = cells.filter(|cell| !matches!(cell.as_str(), "" | "-")).peekable();
-        if cells.peek().is_some() && cells.all(|cell| is_quantity(cell)) {
+        if is_numeric(rows.iter().filter_map(|row| row.get(index)).map(String::as_str)) {
             column.set_cell_alignment(CellAlignment::Right);
         }
     }
     table
+}
+
+/// Returns whether a column has values, and all of them are quantities.
+pub(super) fn is_numeric<'a>(cells: impl Iterator<Item = &'a str>) -> bool {
+    let mut cells = cells.filter(|cell| !matches!(*cell, "" | "-")).peekable();
+    cells.peek().is_some() && cells.all(is_quantity)
 }
 
 /// Returns whether `cell` is a number with an optional short unit, such as `3.4 MB` or `17%`.
@@ -122,12 +110,13 @@ fn boxed(headings: &[&str], rows: &[Vec<String>], text: impl Fn(&str) -> String)
     table.load_style(if rows.is_empty() { BOX.header_separator(LineStyle::none()) } else { BOX });
     table.set_header(headings.iter().map(|heading| title(heading)));
     for row in rows {
-        table.add_row(row.iter().take(headings.len()).map(|cell| Cell::new_owned(text(cell))));
+        let cells = row.iter().take(headings.len()).map(|cell| text(&color::strip(cell).1));
+        table.add_row(cells.map(Cell::new_owned));
     }
     table
 }
 
-fn title(heading: &str) -> String {
+pub(super) fn title(heading: &str) -> String {
     heading.replace('_', " ").to_uppercase()
 }
 
@@ -151,16 +140,11 @@ mod tests {
     }
 
     #[test]
-    fn lists_align_by_content_and_wrap_only_text() {
+    fn lists_align_by_content() {
         let rows =
             [vec!["a\n".into(), "7 B".into()], vec!["/registry/pods".into(), "3.4 MB".into()]];
         let wide = list_layout(&["key", "size"], &rows).to_string();
         assert!(wide.contains("│ a\\n            │    7 B │"), "{wide}");
-        let mut narrow = Vec::new();
-        write_within(&mut narrow, list_layout(&["key", "size"], &rows), Some(20)).unwrap();
-        let narrow = String::from_utf8(narrow).unwrap();
-        assert!(narrow.lines().all(|line| line.width() <= 20), "{narrow}");
-        assert!(narrow.contains("3.4 MB"), "{narrow}");
     }
 
     fn drawn(headings: &[&str], rows: &[Vec<String>]) -> String {

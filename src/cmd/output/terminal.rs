@@ -8,6 +8,7 @@ use std::fmt::{Display, Write as _};
 use std::io::{self, IsTerminal, Write};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
+use super::color::{self, Color};
 use super::escape_controls;
 use crate::diagnostic::Diagnostic;
 
@@ -54,23 +55,74 @@ pub(crate) fn escape_for_terminal(text: &str) -> String {
 }
 
 /// A writer that can escape invalid UTF-8, and control characters other than newline and tab.
+///
+/// It also replaces the markers of painted text.
 #[derive(Debug)]
 pub(crate) struct Escaping<W: Write> {
     inner: W,
     pub(super) is_enabled: bool,
+    is_stderr: bool,
     /// The start of a character that the next write may complete.
     partial: Vec<u8>,
 }
 
 impl<W: Write> Escaping<W> {
     pub(crate) fn new(inner: W, is_enabled: bool) -> Self {
-        Self { inner, is_enabled, partial: Vec::new() }
+        Self { inner, is_enabled, is_stderr: false, partial: Vec::new() }
     }
 
-    fn write_escaped(&mut self, bytes: &[u8]) -> io::Result<()> {
+    /// Makes the writer follow the color setting of stderr, and color labels such as `Error:`.
+    pub(crate) fn for_stderr(mut self) -> Self {
+        self.is_stderr = true;
+        self
+    }
+
+    fn has_color(&self) -> bool {
+        if self.is_stderr { color::is_enabled_on_stderr() } else { color::is_enabled() }
+    }
+
+    fn is_transparent(&self) -> bool {
+        !self.is_enabled && !color::is_enabled() && !self.has_color()
+    }
+
+    fn write_converted(&mut self, mut bytes: &[u8]) -> io::Result<()> {
+        let mut converted = Vec::with_capacity(bytes.len());
+        while let Some((before, color, after)) = color::split_at_marker(bytes) {
+            self.push_text(before, &mut converted)?;
+            converted.extend(std::mem::take(&mut self.partial).escape_ascii());
+            match color {
+                _ if !self.has_color() => {}
+                Color::Plain => write!(converted, "{}", anstyle::Reset)?,
+                _ => write!(converted, "{}", color.style())?,
+            }
+            bytes = after;
+        }
+        self.push_text(bytes, &mut converted)?;
+        self.inner.write_all(&converted)
+    }
+
+    fn push_text(&mut self, bytes: &[u8], converted: &mut Vec<u8>) -> io::Result<()> {
+        if !self.is_stderr || !self.has_color() {
+            self.push_escaped(bytes, converted);
+            return Ok(());
+        }
+        for mut line in bytes.split_inclusive(|byte| *byte == b'\n') {
+            if let Some((color, label, rest)) = color::split_label(line) {
+                let style = color.style().bold();
+                write!(converted, "{style}{label}{style:#}")?;
+                line = rest;
+            }
+            self.push_escaped(line, converted);
+        }
+        Ok(())
+    }
+
+    fn push_escaped(&mut self, bytes: &[u8], escaped: &mut Vec<u8>) {
+        if !self.is_enabled {
+            return escaped.extend_from_slice(bytes);
+        }
         let mut joined = std::mem::take(&mut self.partial);
         joined.extend_from_slice(bytes);
-        let mut escaped = Vec::with_capacity(joined.len());
         let mut chunks = joined.utf8_chunks().peekable();
         while let Some(chunk) = chunks.next() {
             escaped.extend_from_slice(escape_text(chunk.valid(), Notation::Terminal).as_bytes());
@@ -81,7 +133,6 @@ impl<W: Write> Escaping<W> {
                 escaped.extend(chunk.invalid().escape_ascii());
             }
         }
-        self.inner.write_all(&escaped)
     }
 
     fn write_partial(&mut self) -> io::Result<()> {
@@ -92,20 +143,24 @@ impl<W: Write> Escaping<W> {
 
 impl<W: Write> Write for Escaping<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        if self.is_enabled {
-            return self.write_escaped(bytes).map(|()| bytes.len());
+        if !self.is_transparent() {
+            return self.write_converted(bytes).map(|()| bytes.len());
         }
         self.inner.write(bytes)
     }
 
     fn write_all(&mut self, bytes: &[u8]) -> io::Result<()> {
-        if self.is_enabled { self.write_escaped(bytes) } else { self.inner.write_all(bytes) }
+        if self.is_transparent() {
+            self.inner.write_all(bytes)
+        } else {
+            self.write_converted(bytes)
+        }
     }
 
     /// Formats the whole text first, so that messages from two threads do not mix.
     fn write_fmt(&mut self, text: std::fmt::Arguments<'_>) -> io::Result<()> {
-        if self.is_enabled {
-            return self.write_escaped(text.to_string().as_bytes());
+        if !self.is_transparent() {
+            return self.write_converted(text.to_string().as_bytes());
         }
         self.inner.write_fmt(text)
     }
@@ -129,7 +184,7 @@ pub(crate) fn escape_stderr() {
 
 /// Returns the stderr for messages and prompts.
 pub(crate) fn stderr() -> Escaping<io::Stderr> {
-    Escaping::new(io::stderr(), ESCAPES_STDERR.load(Relaxed))
+    Escaping::new(io::stderr(), ESCAPES_STDERR.load(Relaxed)).for_stderr()
 }
 
 /// Writes to stderr. A failure is ignored, because there is nowhere left to report it.

@@ -45,6 +45,10 @@ pub(super) struct Globals {
     /// Exit with 1 only for a finding: with 128 for a usage error, and 2 for other errors
     #[arg(long, global = true, help_heading = cobra::NATIVE_ONLY, hide_short_help = true)]
     pub(super) strict_exit: bool,
+    /// When to use color (default: auto, which colors only a terminal)
+    #[arg(long, global = true, value_name = "auto|always|never", help_heading = cobra::NATIVE_ONLY)]
+    #[arg(hide_possible_values = true, hide_short_help = true)]
+    pub(super) color: Option<clap::ColorChoice>,
     #[command(flatten)]
     pub(super) input: InputArgs,
 }
@@ -58,6 +62,7 @@ pub(super) const GLOBAL_VALUE_FLAGS: &[&str] = &[
     "--max-unpacked-size",
     "--max-archive-entries",
     "--identity",
+    "--color",
 ];
 
 // A doc comment on a variant would replace the description on its argument type.

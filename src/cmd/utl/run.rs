@@ -12,7 +12,7 @@ use super::{
 use crate::cmd::compat::cobra;
 use crate::cmd::exit::print_message;
 use crate::cmd::offline::Reader;
-use crate::cmd::output::{escape_controls, stderr};
+use crate::cmd::output::{color, escape_controls, stderr};
 use crate::cmd::{Error, ErrorKind, Exit, Mode, Output, completion, dump_db};
 use crate::inspect::Opening;
 use crate::release::{API_VERSION, NEWEST};
@@ -30,6 +30,7 @@ pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
 
 fn run(arguments: &[OsString], mode: Mode) -> Exit {
     mode.prepare_stderr();
+    mode.choose_color(color::find_flag(arguments));
     if let Some(line) = bbolt_line(arguments, mode) {
         return dump_db::run_for_utl(mode, &line);
     }
@@ -44,6 +45,7 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
         crate::cmd::workload::warn_about_repeated_targets(arguments);
     }
     let Utl { globals, command } = line.args;
+    mode.choose_color(globals.color);
     // Native mode reads a database that is in use, unless `--timeout` is given.
     let waits = mode == Mode::Compat || line.inherited.is_given("timeout");
     let opening = Opening {

@@ -12,6 +12,7 @@ use clap::{Arg, ArgAction, Command};
 use super::annotation::{Annotation, target};
 use super::pflag::NATIVE_ONLY;
 use super::{Grammar, Style, usage};
+use crate::cmd::output::color::paint_help;
 
 const TEMPLATE: &str =
     "{about-with-newline}\nUsage: {usage}\n\n{before-help}{all-args}{after-help}";
@@ -66,7 +67,7 @@ impl<'c> Grammar<'c> {
         if let Some(examples) = examples(command) {
             text.push_str(&format!("\nExamples:\n{examples}\n"));
         }
-        text
+        paint_help(&text)
     }
 
     /// Returns the command with its own flags first and the tool's global flags last.

@@ -52,6 +52,7 @@ pub(super) fn collect(
         debug: _,
         write_out: _,
         hex: _,
+        color: _,
     } = &context.globals;
     if !base.is_empty() {
         return Err(Error::usage("--context cannot be stored in a context")
@@ -190,7 +191,7 @@ fn check_credentials(cluster: &ClusterContext, store_secrets: bool) -> Result<()
 fn report_unsaved(context: &Context) {
     for flag in context.inherited.names().filter(|flag| *flag != "context") {
         let variable = format!("ETCDCTL_{}", flag.to_uppercase().replace('-', "_"));
-        let is_output = matches!(flag, "debug" | "hex" | "write-out");
+        let is_output = matches!(flag, "color" | "debug" | "hex" | "write-out");
         match (is_output, context.inherited.is_given(flag)) {
             (true, true) => {
                 write_stderr(&format!("note: --{flag} is not a connection flag and is not saved\n"))
