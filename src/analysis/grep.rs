@@ -4,6 +4,7 @@
 //! `spec.containers[0].image: nginx`. Patterns are tried on that line and on the value alone.
 //! If no field matches a pattern that may be copied JSON, the stored JSON is searched as well.
 
+use std::collections::VecDeque;
 use std::io::Write;
 use std::ops::Range;
 
@@ -19,6 +20,8 @@ use crate::kubernetes::{DecodeError, Decoder, Prefilter, Root, mask_secret};
 const MANAGED_FIELDS: &[u8] = b"metadata.managedFields[";
 /// The memory per thread for the states of a pattern. A pattern that needs more is much slower.
 const MAX_DFA_BYTES: usize = 32 << 20;
+/// Finding each match can take a pass over the rest of its line.
+const MAX_LOCATED_MATCHES: usize = 100;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct MatchOptions {
@@ -33,25 +36,41 @@ pub(crate) struct MatchOptions {
     pub(crate) values_only: bool,
     /// Reports each match instead of its line.
     pub(crate) only_matching: bool,
+    /// The number of lines to report before each matching line.
+    pub(crate) lines_before: usize,
+    pub(crate) lines_after: usize,
+    /// Fills in [`FoundLine::matches`].
+    pub(crate) locates_matches: bool,
     pub(crate) show_secrets: bool,
     /// Also decodes the objects that cannot match, so that all damage is found.
     pub(crate) decode_all: bool,
     pub(crate) root: Root,
 }
 
+/// A line that matches, or that is near one.
+#[derive(Debug, Default)]
+pub(crate) struct FoundLine {
+    pub(crate) text: Vec<u8>,
+    /// Adjacent lines have consecutive numbers.
+    pub(crate) number: usize,
+    /// The line itself does not match.
+    pub(crate) is_context: bool,
+    pub(crate) matches: Vec<Range<usize>>,
+    /// The line comes from `metadata.managedFields`.
+    is_managed: bool,
+}
+
 /// The matches in one key and its value.
 #[derive(Debug, Default)]
 pub(crate) struct Found {
     pub(crate) key: bool,
-    pub(crate) lines: Vec<Vec<u8>>,
+    pub(crate) lines: Vec<FoundLine>,
     /// The value is a Secret whose data was left out.
     pub(crate) masked: bool,
     /// Why the value could not be searched.
     pub(crate) error: Option<DecodeError>,
     /// Why only a part of the value was searched.
     pub(crate) limit: Option<Limit>,
-    /// The lines that come from `metadata.managedFields`.
-    managed: Option<Range<usize>>,
 }
 
 impl Found {
@@ -62,8 +81,11 @@ impl Found {
     /// Removes the lines of `metadata.managedFields`, unless no other line matches. Returns whether
     /// it removed any.
     pub(crate) fn hide_managed_fields(&mut self) -> bool {
-        let managed = self.managed.take().filter(|managed| managed.len() < self.lines.len());
-        managed.is_some_and(|managed| self.lines.drain(managed).len() > 0)
+        let before = self.lines.len();
+        if self.lines.iter().any(|line| !line.is_managed) {
+            self.lines.retain(|line| !line.is_managed);
+        }
+        self.lines.len() < before
     }
 }
 
@@ -133,6 +155,23 @@ impl Matcher {
         self.ascii_words.as_ref().filter(|_| str::from_utf8(text).is_err()).unwrap_or(&self.regex)
     }
 
+    /// Returns the first matches in a key, if the options ask for their positions.
+    pub(crate) fn locate_in_key(&self, key: &[u8]) -> Vec<Range<usize>> {
+        if self.options.values_only { Vec::new() } else { self.locate(key, 0) }
+    }
+
+    /// Adds `offset` to each position. It skips text that is too long to search without a time limit.
+    fn locate(&self, text: &[u8], offset: usize) -> Vec<Range<usize>> {
+        if !self.options.locates_matches || text.len() > self.first_prefix {
+            return Vec::new();
+        }
+        let matches = self.regex_for(text).find_iter(text).take(MAX_LOCATED_MATCHES);
+        matches
+            .filter(|it| !it.is_empty())
+            .map(|it| offset + it.start()..offset + it.end())
+            .collect()
+    }
+
     pub(crate) fn find(&self, decoder: &Decoder, key: &[u8], value: &[u8]) -> Found {
         let report = if self.options.only_matching { Report::Matches } else { Report::Lines };
         self.search(decoder, key, value, report)
@@ -160,6 +199,8 @@ impl Matcher {
             path: Vec::new(),
             is_secret: false,
             budget: Budget::default(),
+            line_number: 0,
+            section: Section::default(),
         };
         match self.decode(decoder, key, value) {
             Ok(Some(object)) => search.object(object, value),
@@ -248,6 +289,19 @@ struct Search<'m> {
     path: Vec<u8>,
     is_secret: bool,
     budget: Budget,
+    line_number: usize,
+    section: Section,
+}
+
+/// A run of lines that can be each other's context. `metadata.managedFields` is a separate run,
+/// because it can be hidden afterwards.
+#[derive(Default)]
+struct Section {
+    is_managed: bool,
+    /// The lines to report if the next one matches.
+    preceding: VecDeque<FoundLine>,
+    /// The number of lines that are still to be reported after the last match.
+    following: usize,
 }
 
 impl Search<'_> {
@@ -271,6 +325,7 @@ impl Search<'_> {
             && stored.trim_ascii_start().starts_with(b"{")
         {
             self.path.clear();
+            self.section = Section::default();
             let result = self.text(stored);
             self.finish(result);
         }
@@ -305,7 +360,7 @@ impl Search<'_> {
             Value::String(text) if self.found.masked && text == "<masked>" => {
                 self.budget.add_line(parent)?;
                 let line = [&self.path[..], b": ", text.as_bytes()].concat();
-                self.record(&line, &[&line[..parent]])
+                self.record(&line, &[(0, &line[..parent])])
             }
             Value::String(text) if self.is_secret && self.path.starts_with(b"data.") => {
                 self.text(BASE64_STANDARD.decode(text).as_deref().unwrap_or(text.as_bytes()))
@@ -323,46 +378,88 @@ impl Search<'_> {
         let result = memchr::memchr_iter(b'\n', text).chain([text.len()]).try_for_each(|end| {
             let line = &text[std::mem::replace(&mut start, end + 1)..end];
             if path == 0 {
-                return self.record(line, &[line]);
+                return self.record(line, &[(0, line)]);
             }
             self.budget.add_line(path + line.len())?;
             whole.truncate(path);
             whole.extend_from_slice(b": ");
             whole.extend_from_slice(line);
-            self.record(&whole, &[&whole, line])
+            self.record(&whole, &[(0, &whole[..]), (whole.len() - line.len(), line)])
         });
         self.path = whole;
         result
     }
 
-    /// Adds `line` or its matches to the result if any of `parts` matches.
-    fn record(&mut self, line: &[u8], parts: &[&[u8]]) -> Result<(), Stop> {
-        for part in parts {
+    /// Adds `line` or its matches to the result if any of `parts` matches. Each part has its offset.
+    fn record(&mut self, line: &[u8], parts: &[(usize, &[u8])]) -> Result<(), Stop> {
+        self.line_number += 1;
+        let is_managed = parts.len() > 1 && line.starts_with(MANAGED_FIELDS);
+        if is_managed != self.section.is_managed {
+            self.section = Section { is_managed, ..Section::default() };
+        }
+        for &(offset, part) in parts {
             let regex = self.matcher.regex_for(part);
             self.budget.add_pass(part.len())?;
-            if !self.budget.is_match(regex, self.matcher.first_prefix, part)? {
-                continue;
+            if self.budget.is_match(regex, self.matcher.first_prefix, part)? {
+                return self.add(line, offset, part);
             }
-            let before = self.found.lines.len();
-            let result = self.add(line, part);
-            if line.starts_with(MANAGED_FIELDS) && parts.len() > 1 {
-                let end = self.found.lines.len();
-                self.found.managed.get_or_insert(before..end).end = end;
-            }
-            return result;
+        }
+        if self.report == Report::Lines {
+            self.add_context(line);
         }
         Ok(())
     }
 
-    fn add(&mut self, line: &[u8], part: &[u8]) -> Result<(), Stop> {
-        if self.report != Report::Matches {
-            self.found.lines.push(line.to_vec());
-            return if self.report == Report::FirstLine { Err(Stop::Found) } else { Ok(()) };
+    fn line(&self, text: &[u8]) -> FoundLine {
+        let is_managed = self.section.is_managed;
+        FoundLine {
+            text: text.to_vec(),
+            number: self.line_number,
+            is_managed,
+            ..FoundLine::default()
         }
-        // Finding each match can take a pass over the rest of the line.
-        for found in self.matcher.regex_for(part).find_iter(part) {
-            self.found.lines.extend((!found.is_empty()).then(|| found.as_bytes().to_vec()));
-            self.budget.add_pass((part.len() - found.end()) / 16)?;
+    }
+
+    fn add_context(&mut self, text: &[u8]) {
+        let limit = self.matcher.options.lines_before;
+        if self.section.following == 0 && limit == 0 {
+            return;
+        }
+        let line = FoundLine { is_context: true, ..self.line(text) };
+        if self.section.following > 0 {
+            self.section.following -= 1;
+            self.found.lines.push(line);
+        } else {
+            if self.section.preceding.len() == limit {
+                self.section.preceding.pop_front();
+            }
+            self.section.preceding.push_back(line);
+        }
+    }
+
+    fn add(&mut self, line: &[u8], offset: usize, part: &[u8]) -> Result<(), Stop> {
+        match self.report {
+            Report::FirstLine => {
+                self.found.lines.push(self.line(line));
+                return Err(Stop::Found);
+            }
+            Report::Lines => {
+                let matches = self.matcher.locate(part, offset);
+                self.found.lines.extend(self.section.preceding.drain(..));
+                self.found.lines.push(FoundLine { matches, ..self.line(line) });
+                self.section.following = self.matcher.options.lines_after;
+            }
+            Report::Matches => {
+                // Finding each match can take a pass over the rest of the line.
+                for found in self.matcher.regex_for(part).find_iter(part) {
+                    if !found.is_empty() {
+                        let whole = self.matcher.options.locates_matches.then_some(0..found.len());
+                        let matches = Vec::from_iter(whole);
+                        self.found.lines.push(FoundLine { matches, ..self.line(found.as_bytes()) });
+                    }
+                    self.budget.add_pass((part.len() - found.end()) / 16)?;
+                }
+            }
         }
         Ok(())
     }

@@ -15,7 +15,8 @@ use crate::analysis::{
     differences,
 };
 use crate::cmd::Exit;
-use crate::cmd::output::{warn, yaml};
+use crate::cmd::output::diff::{color_of, write_marked};
+use crate::cmd::output::{Color, warn, yaml};
 use crate::inspect::analysis::Divergence;
 use crate::key_file::seed::Verify;
 use crate::kubernetes::Root;
@@ -24,7 +25,7 @@ use crate::pb::mvccpb::KeyValue;
 #[derive(Debug, clap::Args)]
 pub(crate) struct DiffFlags {
     /// Read A at this revision
-    #[arg(long, value_name = "int")]
+    #[arg(long, value_name = "int", visible_alias = "rev")]
     rev_a: Option<i64>,
     /// Read B at this revision
     #[arg(long, value_name = "int")]
@@ -207,10 +208,15 @@ impl DiffPrinter<'_> {
         let totals = self.list(found, &mut |sides| {
             let (marker, name, key) = label(sides);
             let Some(printer) = &self.values else {
-                return writeln!(out, "{marker} {}", escape(key));
+                return write_marked(marker, format_args!(" {}", escape(key)), out);
             };
             let [a, b] = sides.clone().map(Option::unwrap_or_default);
-            writeln!(out, "{name} {}", escape(key))?;
+            writeln!(
+                out,
+                "{} {}",
+                color_of(marker).paint(name),
+                Color::Heading.paint(escape(key))
+            )?;
             if a.lease != b.lease {
                 writeln!(out, "@ lease {:x} -> {:x}", a.lease, b.lease)?;
             }

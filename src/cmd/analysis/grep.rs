@@ -2,6 +2,7 @@
 
 use std::ffi::OsString;
 use std::io::{self, IsTerminal, Write};
+use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
 
@@ -14,7 +15,7 @@ use super::{
 };
 use crate::analysis::json::member;
 use crate::analysis::{Fetch, Found, MatchOptions, Matcher, Selector, Source, SourceError};
-use crate::cmd::output::escape_controls;
+use crate::cmd::output::{Color, color, escape_controls};
 use crate::cmd::{Exit, Mode, Progress};
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::Decoder;
@@ -58,6 +59,15 @@ pub(crate) struct GrepFlags {
     /// Print only the matching part of each line
     #[arg(short, long)]
     only_matching: bool,
+    /// Also print this many lines after each matching line
+    #[arg(short = 'A', long, value_name = "uint", hide_short_help = true)]
+    after_context: Option<usize>,
+    /// Also print this many lines before each matching line
+    #[arg(short = 'B', long, value_name = "uint", hide_short_help = true)]
+    before_context: Option<usize>,
+    /// Also print this many lines around a match (-A: after, -B: before)
+    #[arg(short = 'C', long, value_name = "uint")]
+    context_lines: Option<usize>,
     /// Print only the number of keys
     #[arg(short, long)]
     count: bool,
@@ -108,6 +118,9 @@ impl GrepFlags {
             keys_only: self.searches_only("keys"),
             values_only: self.searches_only("values"),
             only_matching: self.only_matching,
+            lines_before: self.before_context.or(self.context_lines).unwrap_or(0),
+            lines_after: self.after_context.or(self.context_lines).unwrap_or(0),
+            locates_matches: color::is_enabled(),
             show_secrets: self.kubernetes.show_secrets,
             decode_all: self.strict,
             root: selector.root().clone(),
@@ -123,6 +136,12 @@ impl GrepFlags {
 
     pub(crate) fn arguments(&self) -> &[OsString] {
         &self.args
+    }
+
+    /// Returns whether `--` separates the groups of adjacent lines.
+    fn separates_groups(&self) -> bool {
+        !self.only_matching
+            && self.after_context.or(self.before_context).or(self.context_lines).is_some()
     }
 
     fn searches_only(&self, part: &str) -> bool {
@@ -199,9 +218,12 @@ impl Grep<'_> {
                 let mut found = self.matcher.find(&self.decoder, &pair.key, &pair.value);
                 add_unfinished(&found, &pair.key);
                 has_hidden |= hides_managed_fields && found.hide_managed_fields();
-                write_key(&pair, Some(&found), format, out)?;
+                if keys > 1 && format == SummaryFormat::Text {
+                    self.write_separator(out)?;
+                }
+                self.write_key(&pair, Some(&found), format, out)?;
             } else if prints_keys {
-                write_key(&pair, None, format, out)?;
+                self.write_key(&pair, None, format, out)?;
             }
         }
         drop(progress);
@@ -231,32 +253,79 @@ impl Grep<'_> {
             _ => Exit::Success,
         })
     }
+
+    fn write_separator(&self, out: &mut dyn Write) -> io::Result<()> {
+        if self.flags.separates_groups() {
+            writeln!(out, "{}", Color::Faint.paint("--"))?;
+        }
+        Ok(())
+    }
+
+    /// Prints a key, with the lines of `found` if it is given.
+    fn write_key(
+        &self,
+        pair: &KeyValue,
+        found: Option<&Found>,
+        format: SummaryFormat,
+        out: &mut dyn Write,
+    ) -> io::Result<()> {
+        let lines = found.map_or(&[][..], |found| &found.lines);
+        if format != SummaryFormat::Text {
+            let mut record = Value::from_iter([member("key", &pair.key)]);
+            record["mod_revision"] = pair.mod_revision.into();
+            if let Some(found) = found {
+                record["key_matches"] = found.key.into();
+                let lines = lines.iter().map(|line| {
+                    let context =
+                        line.is_context.then(|| ("context".to_owned(), Value::Bool(true)));
+                    [member("text", &line.text)].into_iter().chain(context).collect::<Value>()
+                });
+                record["lines"] = lines.collect();
+            }
+            return format.write(&record, out, |_, _| Ok(()));
+        }
+        let key = highlight(&pair.key, &self.matcher.locate_in_key(&pair.key), Color::Name, escape);
+        if lines.is_empty() {
+            return writeln!(out, "{key}");
+        }
+        for (index, line) in lines.iter().enumerate() {
+            if index > 0 && lines[index - 1].number + 1 < line.number {
+                self.write_separator(out)?;
+            }
+            let escape = if str::from_utf8(&line.text).is_ok() { escape_line } else { escape };
+            let text = highlight(&line.text, &line.matches, Color::Plain, escape);
+            writeln!(out, "{key}{}{text}", if line.is_context { '-' } else { ':' })?;
+        }
+        Ok(())
+    }
 }
 
-/// Prints a key, with the lines of `found` if it is given.
-fn write_key(
-    pair: &KeyValue,
-    found: Option<&Found>,
-    format: SummaryFormat,
-    out: &mut dyn Write,
-) -> io::Result<()> {
-    let lines = found.map_or(&[][..], |found| &found.lines);
-    if format != SummaryFormat::Text {
-        let mut record = Value::from_iter([member("key", &pair.key)]);
-        record["mod_revision"] = pair.mod_revision.into();
-        if let Some(found) = found {
-            record["key_matches"] = found.key.into();
-            record["lines"] =
-                lines.iter().map(|line| Value::from_iter([member("text", line)])).collect();
-        }
-        return format.write(&record, out, |_, _| Ok(()));
+fn escape_line(line: &[u8]) -> String {
+    escape_controls(&String::from_utf8_lossy(line)).into_owned()
+}
+
+/// Escapes `bytes`, and paints the `matches`. The rest gets the color `base`.
+fn highlight(
+    bytes: &[u8],
+    matches: &[Range<usize>],
+    base: Color,
+    escape: fn(&[u8]) -> String,
+) -> String {
+    let whole = escape(bytes);
+    if !color::is_enabled() {
+        return whole;
     }
-    let key = escape(&pair.key);
-    if lines.is_empty() {
-        return writeln!(out, "{key}");
+    let (mut parts, mut end) = (Vec::new(), 0);
+    for range in matches {
+        parts.push((base, escape(&bytes[end..range.start])));
+        parts.push((Color::Match, escape(&bytes[range.clone()])));
+        end = range.end;
     }
-    lines.iter().try_for_each(|line| match str::from_utf8(line) {
-        Ok(text) => writeln!(out, "{key}:{}", escape_controls(text)),
-        Err(_) => writeln!(out, "{key}:{}", escape(line)),
-    })
+    parts.push((base, escape(&bytes[end..])));
+    parts.retain(|(_, text)| !text.is_empty());
+    // Color must not change the text, as it would if a match ended inside a character.
+    if parts.iter().map(|(_, text)| text.as_str()).collect::<String>() != whole {
+        return base.paint(whole).to_string();
+    }
+    parts.iter().map(|(color, text)| color.paint(text).to_string()).collect()
 }

@@ -9,7 +9,7 @@ use super::{
     load_decoder,
 };
 use crate::analysis::{KeyHistory, Scope, Selector, SourceError};
-use crate::cmd::output::{Format, OutputOptions, Show, diff, json, kv};
+use crate::cmd::output::{Color, Format, OutputOptions, Show, diff, json, kv};
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::Decoder;
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
@@ -198,12 +198,14 @@ impl Show for HistoryView<'_> {
             if previous.is_some() || compacted > 0 {
                 writeln!(out)?;
             }
-            match pair.mod_revision {
-                0 => write!(out, "revision unknown: {}", kind.as_str_name())?,
-                revision => write!(out, "revision {revision}: {}", kind.as_str_name())?,
-            }
+            let revision = match pair.mod_revision {
+                0 => "revision unknown:".to_owned(),
+                revision => format!("revision {revision}:"),
+            };
+            let color = if kind == EventType::Put { Color::Success } else { Color::Failure };
+            write!(out, "{} {}", Color::Heading.paint(revision), color.paint(kind.as_str_name()))?;
             if self.style.names_keys {
-                write!(out, " {}", escape(&pair.key))?;
+                write!(out, " {}", Color::Name.paint(escape(&pair.key)))?;
             }
             if kind == EventType::Put && pair.version > 0 {
                 write!(out, ", version {}", pair.version)?;

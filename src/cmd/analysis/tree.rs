@@ -6,7 +6,7 @@ use std::os::unix::ffi::OsStrExt;
 
 use super::{Coverage, Positional, SelectorArgs};
 use crate::analysis::{Fetch, KeyTree, Scope, Selector, Source, SourceError};
-use crate::cmd::output::{Format, OutputOptions, Show, json, printable_bytes};
+use crate::cmd::output::{Color, Format, OutputOptions, Show, json, printable_bytes};
 use crate::cmd::{Mode, Progress};
 use crate::diagnostic::Diagnostic;
 
@@ -99,11 +99,11 @@ impl KeyTree {
 
     fn label(&self, name: &[u8], count: bool) -> String {
         let name = printable_bytes(name);
-        if count && (self.keys > 1 || !self.is_key) {
-            format!("{name} ({})", self.keys)
-        } else {
-            name
+        if self.is_key && self.keys <= 1 {
+            return name;
         }
+        let name = Color::Name.paint(name);
+        if count { format!("{name} ({})", self.keys) } else { name.to_string() }
     }
 
     fn json(&self, name: &[u8], out: &mut dyn Write) -> io::Result<()> {

@@ -108,7 +108,7 @@ impl Renderer {
             if let Some(limit) = found.limit {
                 out.push(Tone::Warning, &format!("Not fully searched: {limit}"));
             }
-            for line in found.lines.iter().take(MAX_MATCHED_LINES) {
+            for line in found.lines.iter().take(MAX_MATCHED_LINES).map(|line| &line.text) {
                 out.push(
                     Tone::Added,
                     &shorten(format!("match: {}", String::from_utf8_lossy(line)), 200),

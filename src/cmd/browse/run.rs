@@ -20,6 +20,7 @@ use super::screen::{self, Screen};
 use super::work::{LANES, Reply, Request, Worker};
 use crate::analysis::browse::Store;
 use crate::cmd::analysis::{BrowseFlags, parse_delimiter};
+use crate::cmd::output::color;
 use crate::cmd::{Exit, config};
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::Root;
@@ -61,7 +62,9 @@ impl Browser {
         };
         let mut app = App::new(title, self.delimiter);
         app.notice = self.notice;
-        app.color = config::variable("NO_COLOR").is_none();
+        app.color = color::is_enabled();
+        // The browser applies its own styles, so the shared printers must not paint.
+        color::choose(clap::ColorChoice::Never);
         let worker = &Worker::new(store, self.renderer);
         let (sender, messages) = sync_channel(QUEUE_LENGTH);
         let reply = &|reply| _ = sender.send(Message::Reply(reply));

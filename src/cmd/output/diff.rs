@@ -1,10 +1,13 @@
 //! Prints the line differences between two values.
 
+use std::fmt::Display;
 use std::io::{self, Write};
 use std::time::{Duration, Instant};
 
 use serde::de::IgnoredAny;
 use similar::{Algorithm, DiffTag, capture_diff_slices_deadline};
+
+use super::Color;
 
 /// Unchanged lines to show on each side of a change.
 const CONTEXT_LINES: usize = 3;
@@ -26,7 +29,10 @@ pub(crate) fn write(before: &[u8], after: &[u8], out: &mut dyn Write) -> io::Res
     let (Ok(old), Ok(new)) = (str::from_utf8(before), str::from_utf8(after)) else {
         return match before == after {
             true => writeln!(out, " (the same {} bytes)", after.len()),
-            false => writeln!(out, "-({} bytes)\n+({} bytes)", before.len(), after.len()),
+            false => {
+                write_marked('-', format_args!("({} bytes)", before.len()), out)?;
+                write_marked('+', format_args!("({} bytes)", after.len()), out)
+            }
         };
     };
     if old == new {
@@ -54,11 +60,31 @@ pub(crate) fn write(before: &[u8], after: &[u8], out: &mut dyn Write) -> io::Res
         skip(&mut skipped, out)?;
         match line {
             Line::Same(text) => writeln!(out, " {text}")?,
-            Line::Removed(text) => writeln!(out, "-{text}")?,
-            Line::Added(text) => writeln!(out, "+{text}")?,
+            Line::Removed(text) => write_marked('-', text, out)?,
+            Line::Added(text) => write_marked('+', text, out)?,
         }
     }
     skip(&mut skipped, out)
+}
+
+/// Returns the color of a line that starts with `marker`.
+pub(crate) fn color_of(marker: char) -> Color {
+    match marker {
+        '+' => Color::Success,
+        '-' => Color::Failure,
+        '~' => Color::Warning,
+        '@' => Color::Faint,
+        _ => Color::Plain,
+    }
+}
+
+/// Writes a line that starts with `marker`, in the marker's color.
+pub(crate) fn write_marked(
+    marker: char,
+    text: impl Display,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    writeln!(out, "{}", color_of(marker).paint(format_args!("{marker}{text}")))
 }
 
 /// Indents a JSON object or array that is on one line. Numbers, escapes and repeated names keep
@@ -103,8 +129,8 @@ fn indent_json(text: &str) -> Option<String> {
 fn skip(skipped: &mut usize, out: &mut dyn Write) -> io::Result<()> {
     match std::mem::take(skipped) {
         0 => Ok(()),
-        1 => writeln!(out, "@ 1 line"),
-        lines => writeln!(out, "@ {lines} lines"),
+        1 => write_marked('@', " 1 line", out),
+        lines => write_marked('@', format_args!(" {lines} lines"), out),
     }
 }
 

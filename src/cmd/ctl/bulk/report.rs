@@ -10,6 +10,7 @@ use super::describe::{action_labels, describe, risk_labels, totals};
 use crate::analysis::json::member;
 use crate::cmd::analysis::{KubernetesPrinter, SummaryFormat};
 use crate::cmd::ctl::session::Session;
+use crate::cmd::output::diff::color_of;
 use crate::cmd::{Error, Exit};
 use crate::ops::edit::{Action, Change, EditError, Plan, Summary};
 use crate::pb::errors;
@@ -53,7 +54,8 @@ impl<'a> Report<'a> {
         let Some(Changes { plan, printer }) = self.changes else { return Ok(()) };
         for change in plan.changes()? {
             let change = change?;
-            writeln!(out, "{}", describe(&change))?;
+            let (marker, ..) = action_labels(change.action());
+            writeln!(out, "{}", color_of(marker).paint(describe(&change)))?;
             if let Some(printer) = printer.filter(|_| shows_values(&change)) {
                 printer.write_diff(&change.key, [&change.previous, &change.value], out)?;
                 writeln!(out)?;

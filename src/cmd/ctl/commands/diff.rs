@@ -13,12 +13,12 @@ use crate::cmd::{Error, Exit, Progress, formats};
 #[command(
     override_usage = "diff [options] [prefix...] [file|data-dir]",
     after_help = "Lists the keys that were added (+), removed (-) or changed (~) from A to B. A is \
-                  the file, or the cluster at --rev-a. B is the cluster. The file is a backup, \
+                  the file, or the cluster at --rev. B is the cluster. The file is a backup, \
                   or any file that `import` reads.\n\n\
                   Exit codes: 0 if the keys are the same, 1 if they differ, 2 on an error.",
     after_long_help = "  ekctl diff backup.db --namespace shop\n  \
                        ekctl diff app.yaml --prefix /app/\n  \
-                       ekctl diff --rev-a 1200 --prefix /app/ --values",
+                       ekctl diff --rev 1200 --prefix /app/ --values",
     arg = formats::report()
 )]
 pub struct DiffArgs {

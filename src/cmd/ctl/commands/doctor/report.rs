@@ -5,7 +5,7 @@ use std::io::{self, IsTerminal as _, Write};
 use serde_json::{Value, json};
 
 use crate::cmd::ctl::globals::Globals;
-use crate::cmd::output::{Format, OutputOptions, Show, fit, humanize, single_line, table};
+use crate::cmd::output::{Color, Format, OutputOptions, Show, fit, humanize, single_line, table};
 use crate::container::Routes;
 use crate::doctor::cluster::{self, Finding, Member, Survey};
 use crate::doctor::repair::{Command, Step};
@@ -113,35 +113,35 @@ impl Show for Report {
         let verdict = |out: &mut dyn Write| match urgent {
             Some(first) => fit::paragraph(
                 out,
-                &format!("Fix first ({}): ", first.check_name()),
+                &format!(
+                    "{} ({}): ",
+                    color_of(first.severity).paint("Fix first"),
+                    first.check_name()
+                ),
                 &single_line(&first.message),
                 width,
             ),
-            None => writeln!(out, "No check found a problem."),
+            None => writeln!(out, "{}", Color::Success.paint("No check found a problem.")),
         };
         if is_terminal {
             verdict(out)?;
         }
-        let headings = ["member", "endpoint", "role", "version", "size", "in use", "quota", "lag"];
-        table::list(
-            out,
-            &headings,
-            &self.survey.members.iter().map(member_row).collect::<Vec<_>>(),
-        )?;
+        write_members(&self.survey.members, out)?;
         let folds = is_terminal && !self.lists_all_checks;
         let (folded, listed): (Vec<_>, Vec<_>) = self
             .findings
             .iter()
             .partition(|it| folds && it.severity <= Severity::Ok && it.repair.is_none());
         for finding in listed {
-            let severity = finding.severity.name();
+            let severity = color_of(finding.severity).paint(finding.severity.name());
             let message = single_line(&finding.message);
             let check = finding.check_name();
             fit::paragraph(out, &format!("{severity:<8} {check:<14} "), &message, width)?;
             let repair = self.for_shell(finding).repair;
             for (at, step) in repair.iter().flat_map(Step::parts).enumerate() {
-                let label = if at == 0 { "         hint: " } else { "         then: " };
-                fit::paragraph(out, label, &single_line(&step.description), width)?;
+                let label =
+                    format!("{:>14} ", Color::Name.paint(if at == 0 { "hint:" } else { "then:" }));
+                fit::paragraph(out, &label, &single_line(&step.description), width)?;
                 for command in &step.commands {
                     writeln!(out, "           {}", single_line(command))?;
                 }
@@ -188,6 +188,30 @@ impl Show for Report {
     }
 }
 
+fn color_of(severity: Severity) -> Color {
+    match severity {
+        Severity::Skipped => Color::Faint,
+        Severity::Ok => Color::Success,
+        Severity::Warning => Color::Warning,
+        Severity::Error => Color::Failure,
+    }
+}
+
+fn write_members(members: &[Member], out: &mut dyn Write) -> io::Result<()> {
+    const ENDPOINT: usize = 1;
+    let mut headings =
+        vec!["member", "endpoint", "role", "version", "size", "in use", "quota", "lag"];
+    let mut rows: Vec<_> = members.iter().map(member_row).collect();
+    // The endpoints matter least while every member answers.
+    if !table::fits(&headings, &rows) && members.iter().all(|member| member.state.is_ok()) {
+        headings.remove(ENDPOINT);
+        for row in &mut rows {
+            row.remove(ENDPOINT);
+        }
+    }
+    table::list(out, &headings, &rows)
+}
+
 fn role(member: &Member) -> &'static str {
     match &member.state {
         Err(_) => "unreachable",
@@ -209,7 +233,9 @@ fn member_row(member: &Member) -> Vec<String> {
             state.lag.map(|lag| lag.to_string()).unwrap_or_default(),
         ]
     });
-    let identity = [member.name.clone(), member.endpoint.to_string(), role(member).to_owned()];
+    let color = if member.state.is_ok() { Color::Plain } else { Color::Failure };
+    let identity =
+        [member.name.clone(), member.endpoint.to_string(), color.paint(role(member)).to_string()];
     identity.into_iter().chain(details.unwrap_or_default()).collect()
 }
 
