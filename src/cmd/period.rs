@@ -7,6 +7,15 @@ use super::output::warn;
 use crate::backup::{Time, split_location};
 use crate::duration;
 
+pub(crate) const TTL_HINT: &str = "give the TTL in whole seconds, such as 10, 90s, 5m, 12h or 7d";
+
+/// Parses a period of whole seconds, such as `90s` or `7d`. It rejects `5M`, which would mean months.
+pub(crate) fn parse_seconds(text: &[u8]) -> Option<i64> {
+    let text = str::from_utf8(text).ok().filter(|text| !duration::has_capital_m(text))?;
+    let period = duration::parse(text).ok().filter(|period| period.subsec_nanos() == 0)?;
+    period.as_secs().try_into().ok()
+}
+
 /// Parses the value of a flag, and warns about the unit `M`.
 pub(crate) fn parse_period(text: &str) -> Result<Duration, humantime::DurationError> {
     duration::parse(text).inspect(|_| warn_about_months(text))

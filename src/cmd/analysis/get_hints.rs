@@ -43,6 +43,11 @@ pub(crate) fn missing_key(error: Error, range: &RangeArgs) -> Error {
     }
 }
 
+/// Adds a hint to etcd's error for the empty key.
+pub(crate) fn empty_key(error: Error) -> Error {
+    error.hint("add --prefix to get all keys, or list them with `tree`")
+}
+
 /// Explains an empty result. `key` is the single key, or else the start of the range.
 pub(crate) fn not_found(key: &[u8], is_single: bool) {
     if let Some(star) = key.iter().position(|byte| *byte == b'*') {

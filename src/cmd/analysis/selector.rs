@@ -179,6 +179,15 @@ impl ObjectArgs {
         !self.namespace.is_empty() || !self.resource.is_empty()
     }
 
+    /// Returns these flags for a printed command.
+    pub(crate) fn quoted_flags(&self) -> Vec<String> {
+        let flag = |name: &str, value: &str| format!("--{name}={}", crate::shell::quote(value));
+        let namespaces = self.namespace.iter().map(|name| flag("namespace", name));
+        let resources = self.resource.iter().map(|name| flag("resource", name));
+        let roots = self.k8s_root.iter().map(|root| flag("k8s-root", &root.to_string_lossy()));
+        namespaces.chain(resources).chain(roots).collect()
+    }
+
     /// Returns the selection of a command that takes etcdctl's key arguments, or `None` if neither
     /// `--namespace` nor `--resource` was given.
     pub(crate) fn selector(

@@ -16,6 +16,7 @@ mod globals;
 mod load;
 mod log;
 pub(crate) mod parse;
+mod reader;
 mod session;
 
 pub use cli::{Ctl, STYLE};

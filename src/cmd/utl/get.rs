@@ -166,7 +166,7 @@ fn request(args: &GetArgs) -> Result<(GetRequest, &OsString), Error> {
     }
     if request.key.is_empty() {
         // Use the error and exit code that a server would cause.
-        return Err(Error::new(errors::EMPTY_KEY));
+        return Err(get_hints::empty_key(Error::new(errors::EMPTY_KEY)));
     }
     Ok((GetRequest::of(&request), file))
 }

@@ -11,6 +11,7 @@ use clap::{Arg, ArgAction, Command, ValueHint};
 
 use super::{FlagError, annotation};
 use crate::cmd::compat::go_flags::{self, GoDuration, NumError, quoted};
+use crate::cmd::period::{TTL_HINT, parse_seconds};
 use crate::pb::redact::debug_only;
 
 /// The help heading of the flags and commands that exist only in native mode.
@@ -85,6 +86,8 @@ pub(super) struct Flag<'c> {
     pub(super) is_switch: bool,
     /// Whether the number may have a unit, as in `8MiB`.
     pub(super) is_size: bool,
+    /// Whether the number of seconds may be a period, as in `5m`.
+    is_ttl: bool,
     rule: StringRule,
 }
 
@@ -125,6 +128,7 @@ impl<'c> Flag<'c> {
             required: false,
             is_switch: true,
             is_size: false,
+            is_ttl: false,
             rule: StringRule::Anything,
         }
     }
@@ -156,6 +160,7 @@ impl<'c> Flag<'c> {
             required: arg.is_required_set(),
             is_switch: matches!(arg.get_action(), ArgAction::SetTrue),
             is_size: false,
+            is_ttl: false,
             rule: StringRule::of(arg),
         })
     }
@@ -174,6 +179,7 @@ impl<'c> Flag<'c> {
             required: false,
             is_switch,
             is_size: false,
+            is_ttl: false,
             rule: StringRule::Anything,
         }
     }
@@ -237,6 +243,9 @@ impl<'c> Flag<'c> {
         {
             let bytes = str::from_utf8(value).ok().and_then(crate::size::parse);
             return self.check(bytes.ok_or(crate::size::EXPECTED)?.to_string().as_bytes());
+        }
+        if self.is_ttl && go_flags::int(value, 0).is_err() {
+            return Ok(vec![parse_seconds(value).ok_or(TTL_HINT)?.to_string().into()]);
         }
         Ok(match self.kind {
             Kind::Bool => vec![go_flags::boolean(value)?.to_string().into()],
@@ -333,7 +342,11 @@ impl<'c> Flags<'c> {
                     .filter(|arg| depth == last || arg.is_global_set())
                     .filter(|arg| is_native || arg.get_help_heading() != Some(NATIVE_ONLY))
                     .filter_map(|arg| Flag::of(arg, depth < last, hide && depth == 0))
-                    .map(|flag| Flag { is_size: is_native && flag.counts_bytes(), ..flag }),
+                    .map(|flag| Flag {
+                        is_size: is_native && flag.counts_bytes(),
+                        is_ttl: is_native && flag.kind == Kind::Int && flag.name == "ttl",
+                        ..flag
+                    }),
             );
         }
         Self(flags)

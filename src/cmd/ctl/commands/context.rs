@@ -11,8 +11,9 @@ use std::path::{Path, PathBuf};
 
 use crate::cmd::config::contexts::{ClusterContext, ContextError, Contexts, config_path};
 use crate::cmd::ctl::session::Context;
+use crate::cmd::output::warn;
 use crate::cmd::workload::CONTAINER_HINT;
-use crate::cmd::{Error, Exit, formats};
+use crate::cmd::{Error, Exit, config, formats};
 use show::{Details, List, show};
 
 #[derive(Debug, clap::Args)]
@@ -34,6 +35,10 @@ pub enum ContextCommand {
     #[command(override_usage = "use <name>")]
     #[command(after_long_help = "  ekctl context use prod")]
     Use(NameArgs),
+    /// Stop using the current context, and keep it saved
+    #[command(override_usage = "deselect")]
+    #[command(after_long_help = "  ekctl context deselect")]
+    Deselect(NameArgs),
     /// List the saved contexts
     #[command(
         override_usage = "list",
@@ -146,6 +151,19 @@ pub(crate) fn run(command: &ContextCommand, context: &mut Context) -> Result<(),
             })?;
             confirm(&all, &file, &name, context)
         }
+        ContextCommand::Deselect(args) => {
+            if !args.args.is_empty() {
+                return Err(Error::usage("context deselect takes no arguments"));
+            }
+            Contexts::change(&file, |all| {
+                all.current = None;
+                Ok::<_, Error>(())
+            })?;
+            if config::variable("ETCDCTL_CONTEXT").is_some() {
+                warn("ETCDCTL_CONTEXT still selects a context");
+            }
+            Ok(writeln!(context.out, "no context is current")?)
+        }
         ContextCommand::Remove(args) => {
             let name = name(&args.args)?;
             Contexts::change(&file, |all| {
@@ -205,10 +223,10 @@ fn save(
             return Err(Error::usage(format!("context {name} already exists"))
                 .hint("pass --force to replace it"));
         }
-        all.contexts.insert(name.to_owned(), cluster);
-        if make_current || (all.current.is_none() && all.contexts.len() == 1) {
+        if make_current || (all.current.is_none() && all.contexts.is_empty()) {
             all.current = Some(name.to_owned());
         }
+        all.contexts.insert(name.to_owned(), cluster);
         Ok(())
     })?;
     confirm(&all, file, name, context)

@@ -1,8 +1,10 @@
 //! `del`: deletes a key, range or prefix.
 
+mod dry_run;
 mod matching;
 mod pattern;
 mod selected;
+mod undo;
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -19,7 +21,7 @@ use crate::cmd::ctl::bulk::warn_about_volumes;
 use crate::cmd::ctl::conditional::{self, Condition};
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive, preview};
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::{Format, write_stderr};
+use crate::cmd::output::write_stderr;
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::ops::edit::VolumesAtRisk;
 use crate::pb::etcdserverpb::request_op::Request;
@@ -28,7 +30,9 @@ use crate::pb::etcdserverpb::{
     DeleteRangeRequest, DeleteRangeResponse, RangeRequest, RangeResponse,
 };
 use crate::text;
+use dry_run::KeyList;
 use pattern::Pattern;
+use undo::Undo;
 
 #[derive(Debug, clap::Args)]
 #[command(
@@ -174,7 +178,8 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
         if args.if_rev.is_some() {
             return Err(Error::usage(NOT_A_KEY));
         }
-        return selected::run(args, &selector, pattern.as_ref(), &connect(args, context)?, context);
+        let (session, undo) = connect(args, context)?;
+        return selected::run(args, &selector, pattern.as_ref(), undo.as_ref(), &session, context);
     }
     let request = args.request_without_delay()?;
     let range = [&request.key[..], &request.range_end];
@@ -183,12 +188,12 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     if condition.is_some() && !request.range_end.is_empty() {
         return Err(Error::usage(NOT_A_KEY));
     }
-    let session = connect(args, context)?;
+    let (session, undo) = connect(args, context)?;
     let client = session.client.within(session.timeout());
     let volumes = VolumesAtRisk::of_range(&client, &session.runtime, &root, range);
     let volumes = volumes.map_err(|error| session.explain(error))?;
     if args.dry_run {
-        session.block_on(dry_run(&request, &client, &session, context))?;
+        session.block_on(list_keys(&request, &client, &session, context))?;
         warn_about_volumes(&volumes);
         return Ok(());
     }
@@ -226,21 +231,23 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
             }
         }
     };
-    context.show(&session.output, &response)
+    context.show(&session.output, &response)?;
+    context.out.flush()?;
+    if let Some(undo) = undo {
+        undo.print(&response, None);
+    }
+    Ok(())
 }
 
 /// Checks the output format, and connects.
-fn connect(args: &DelArgs, context: &mut Context) -> Result<Session, Error> {
+fn connect(args: &DelArgs, context: &mut Context) -> Result<(Session, Option<Undo>), Error> {
     let setup = context.configure()?;
     if args.dry_run {
-        if setup.output.format != Format::Simple || setup.output.hex {
-            let text = "--dry-run prints the keys as plain lines; remove -w and --hex";
-            return Err(Error::with(Exit::Unsupported, text));
-        }
+        dry_run::check_format(setup.output)?;
     } else {
         setup.can_show::<DeleteRangeResponse>()?;
     }
-    setup.connect(&setup.globals.endpoints)
+    Ok((setup.connect(&setup.globals.endpoints)?, Undo::prepare(args, &setup, context)))
 }
 
 fn range_to_delete(request: &DeleteRangeRequest) -> RangeRequest {
@@ -249,8 +256,7 @@ fn range_to_delete(request: &DeleteRangeRequest) -> RangeRequest {
     RangeRequest { key, range_end, ..Default::default() }
 }
 
-/// Prints one key per line, and the number of keys on stderr.
-async fn dry_run(
+async fn list_keys(
     request: &DeleteRangeRequest,
     client: &Client,
     session: &Session,
@@ -258,17 +264,13 @@ async fn dry_run(
 ) -> Result<(), Error> {
     let keys = RangeRequest { keys_only: true, ..range_to_delete(request) };
     let mut pages = client.pages(keys, None).expect("the range is in ascending key order");
-    let mut count: usize = 0;
+    let mut list = KeyList::new(session.output.format);
     while let Some(page) = session.call("KV/Range", pages.next()).await? {
         for pair in &page.kvs {
-            context.out.write_all(&pair.key)?;
-            context.out.write_all(b"\n")?;
+            list.write_key(&pair.key, &mut context.out)?;
         }
-        count += page.kvs.len();
     }
-    context.out.flush()?;
-    write_stderr(&format!("{} would be deleted\n", text::count(count as u64, "key")));
-    Ok(())
+    Ok(list.finish(&mut context.out)?)
 }
 
 /// Names the range, the cluster and the first keys.

@@ -1,13 +1,14 @@
 //! `elect`: campaigns in an election or observes it.
 
 use std::ffi::OsString;
-use std::io::Write;
+use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
 
 use crate::client::{Election, Observer, Session as Lease};
 use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, report_failed_revoke};
+use crate::cmd::ctl::reader::Reader;
 use crate::cmd::ctl::session::{Context, Session, monitor_leader};
-use crate::cmd::{Error, formats};
+use crate::cmd::{Error, Mode, formats};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 #[derive(Debug, clap::Args)]
@@ -48,9 +49,10 @@ pub(crate) fn run(args: &ElectArgs, context: &mut Context) -> Result<(), Error> 
     }
 }
 
-/// Prints the current leader and each successor, until a signal arrives.
+/// Prints the current leader and each successor, until a signal arrives or the reader has gone.
 async fn observe(name: &[u8], session: &Session, context: &mut Context) -> Result<(), Error> {
     let mut stop = Stop::listen()?;
+    let reader = Reader::of_stdout();
     let mut observer = Observer::new(&session.client, name);
     let mut monitor = std::pin::pin!(monitor_leader(session, "the observer"));
     loop {
@@ -58,6 +60,9 @@ async fn observe(name: &[u8], session: &Session, context: &mut Context) -> Resul
             biased;
             () = stop.wanted() => return Ok(()),
             leader = observer.next() => leader,
+            () = reader.gone(), if session.mode == Mode::Native => {
+                return Err(io::Error::from(io::ErrorKind::BrokenPipe).into());
+            }
             never = &mut monitor => match never {},
         };
         let answer = leader.map_err(|error| {

@@ -14,6 +14,7 @@ use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{Format, OutputOptions, write_count, write_stderr};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::inspect::GetRequest;
+use crate::pb::errors;
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 #[derive(Debug, clap::Args)]
@@ -157,7 +158,10 @@ pub(crate) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Error> {
             "ekctl reads the cluster; `ekutl get KEY FILE` reads a file",
         );
     }
-    if !read(args, context)? && args.strict {
+    let found = read(args, context).map_err(|error| {
+        if error.is(errors::EMPTY_KEY) { get_hints::empty_key(error) } else { error }
+    })?;
+    if !found && args.strict {
         return Err(Error::with(Exit::Conflict, NO_KEY));
     }
     Ok(get_hints::suggest_decoding(&mut context.out)?)

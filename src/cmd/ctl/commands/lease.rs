@@ -13,6 +13,7 @@ use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::Format;
 use crate::cmd::output::fields::lease_hex;
 use crate::cmd::output::lease::{Revoked, TimeToLive};
+use crate::cmd::period::{TTL_HINT, parse_seconds};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
@@ -121,13 +122,8 @@ pub(super) fn parse_ttl(text: &[u8], mode: Mode) -> Result<i64, Error> {
         if mode == Mode::Compat {
             return Err(Error::usage(format!("bad TTL ({error})")));
         }
-        // `5M` would mean months.
-        let plain = str::from_utf8(text).ok().filter(|text| !crate::duration::has_capital_m(text));
-        let time = plain.and_then(|text| crate::duration::parse(text).ok());
-        let whole = time.filter(|time| time.subsec_nanos() == 0);
-        whole.and_then(|time| time.as_secs().try_into().ok()).ok_or_else(|| {
-            Error::usage(format!("bad TTL {}", go_flags::quoted(text)))
-                .hint("give the TTL in whole seconds, such as 10, 90s, 5m, 12h or 7d")
+        parse_seconds(text).ok_or_else(|| {
+            Error::usage(format!("bad TTL {}", go_flags::quoted(text))).hint(TTL_HINT)
         })
     })
 }
@@ -193,7 +189,9 @@ fn lease_of_key(key: &[u8], session: &Session) -> Result<i64, Error> {
     let unknown = format!("bad lease ID arg {name}, expecting ID in Hex or an existing key");
     let reply =
         session.block_on(session.call("KV/Range", session.client_with_timeout().range(request)));
-    let reply = reply.map_err(|failure| failure.under(&unknown).with_exit(Exit::BadArgs))?;
+    let reply = reply.map_err(|failure| {
+        failure.under(&format!("failed to read key {name}")).with_exit(Exit::BadConnection)
+    })?;
     match reply.kvs.first().map(|pair| pair.lease) {
         None => Err(Error::usage(unknown)),
         Some(0) => Err(Error::new(format!("key {name} has no lease, so it does not expire"))),

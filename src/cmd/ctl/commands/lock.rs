@@ -39,13 +39,15 @@ const CLEANUP_GRACE: Duration = Duration::from_secs(1);
     after_help = "`lock ls [prefix]` lists holders and waiters. `lock -- ls` takes a lock named ls.",
     after_long_help = concat!(
         "  ekctl lock deploy --wait 30s -- ./deploy.sh\n",
-        "  ekctl lock scheduler --on-loss stop -- ./scheduler\n",
+        "  ekctl lock scheduler --ttl 1m --on-loss stop -- ./scheduler\n",
         "  ekctl lock ls",
     ),
     arg = formats::list()
 )]
 pub struct LockArgs {
     /// Seconds until the lock is released if this process dies
+    ///
+    /// ekctl also accepts a duration, such as 90s or 5m.
     #[arg(long, value_name = "int", default_value = "10")]
     pub ttl: i64,
     /// Exit 7 if the lock is still taken after this long; 0s tries once

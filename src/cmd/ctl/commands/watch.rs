@@ -1,6 +1,5 @@
 //! `watch`: prints events as they happen, and optionally runs a command for each.
 
-mod reader;
 mod task;
 
 use std::ffi::OsString;
@@ -19,6 +18,7 @@ use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::args::warn_ignored;
 use crate::cmd::ctl::parse::split;
 use crate::cmd::ctl::parse::watch_args::{self, Named, Split};
+use crate::cmd::ctl::reader::Reader;
 use crate::cmd::ctl::session::{Behavior, Context, Session, monitor_leader};
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::output::{Format, write_stderr};
@@ -27,7 +27,6 @@ use crate::cmd::{Exit, Mode};
 use crate::ops::analysis::enclosing_range;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{ResponseHeader, WatchCreateRequest, WatchResponse};
-use reader::Reader;
 use task::{Message, Stop, Task};
 
 #[derive(Debug, clap::Args)]

@@ -218,6 +218,7 @@ impl Context {
         }
         self.remove_logins(&mut globals.endpoints);
         let mut tls = self.tls(&globals)?;
+        self.reject_lone_key(&tls)?;
         if !globals.discovery_srv.is_empty() {
             discover(&mut globals, &mut tls)?;
         }
@@ -343,6 +344,24 @@ impl Context {
             skip_verify: globals.insecure_skip_tls_verify,
             required: !globals.insecure_transport,
         })
+    }
+
+    /// Rejects a `--key` that was probably meant to select a key. A plaintext endpoint would ignore
+    /// it, and the command would then apply to all keys.
+    fn reject_lone_key(&self, tls: &Tls) -> Result<(), Error> {
+        let is_lone = self.inherited.is_given("key") && !self.inherited.is_given("cert");
+        if !is_lone || self.behavior.validates_as_clientv3 {
+            return Ok(());
+        }
+        // A variable or a context can supply the certificate.
+        let error = match (&tls.cert, &tls.key) {
+            (Some(_), Some(key)) => match key.metadata() {
+                Ok(_) => return Ok(()),
+                Err(error) => Error::usage(format!("cannot read --key {}: {error}", key.display())),
+            },
+            _ => Error::usage("--key requires --cert"),
+        };
+        Err(error.hint("--key is the private key for TLS; commands such as import select one key with --exact-key"))
     }
 
     pub(super) fn identity(&mut self, globals: &Globals) -> Result<Identity, Error> {

@@ -13,11 +13,14 @@ use crate::client::choice::ClusterPin;
 use crate::client::{self, Client, Config, Endpoint, Identity, Keepalive, Proxy, Tls};
 use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::compat::go_error;
+use crate::cmd::config::contexts::CLUSTER_FLAGS;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::check_client_level;
 use crate::cmd::output::{OutputOptions, Show, warn};
 use crate::cmd::{Error, Exit, Mode, config};
 use crate::container::Routes;
+use crate::excerpt::Url;
+use crate::shell;
 use crate::tls::{self, PemFile};
 
 /// Connection and output settings, merged from all sources.
@@ -50,6 +53,32 @@ impl Setup {
             self.output.allows::<T>()?;
         }
         Ok(())
+    }
+
+    /// Returns the flags with which a printed command reaches the same cluster. It omits secrets.
+    ///
+    /// They name the cluster even if a variable or the current context chose it, because those can change.
+    pub(crate) fn quoted_connection_flags(&self, typed: &Inherited) -> Vec<String> {
+        let has_context = !self.globals.context.is_empty();
+        let mut flags = Vec::new();
+        for given in &self.inherited.given {
+            let name = given.name.as_str();
+            let selects_cluster = match has_context {
+                true => name == "context",
+                false => CLUSTER_FLAGS.contains(&name) || name == "discovery-srv-name",
+            };
+            let values: Vec<_> = given.values.iter().map(|it| it.to_string_lossy()).collect();
+            let value = values.join(",");
+            let value = match name {
+                _ if !selects_cluster && !typed.is_given(name) => continue,
+                "password" | "auth-jwt-token" | "write-out" | "hex" | "color" | "debug" => continue,
+                "endpoints" => Url::join(&Url::list(&value), ","),
+                "user" => value.split(':').next().unwrap_or_default().to_owned(),
+                _ => value,
+            };
+            flags.push(format!("--{name}={}", shell::quote(&value)));
+        }
+        flags
     }
 
     /// Creates a session. In compatibility mode it also logs in, as clientv3 does.

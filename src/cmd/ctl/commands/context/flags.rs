@@ -1,6 +1,8 @@
 //! Builds a context from the command line. Every connection flag is either stored or rejected.
 
 use std::ffi::{OsStr, OsString};
+use std::io;
+use std::path::{Path, PathBuf};
 
 use super::AddArgs;
 use crate::client::remove_logins;
@@ -14,6 +16,7 @@ use crate::cmd::ctl::session::{Context, choose_target};
 use crate::cmd::output::{warn, write_stderr};
 use crate::cmd::workload::{report_choice, runner};
 use crate::container::{Origin, Selector, Workload, api_server};
+use crate::excerpt::Url;
 
 /// Collects the connection flags. `add` holds the password options of `context add`.
 pub(super) fn collect(
@@ -72,7 +75,7 @@ pub(super) fn collect(
     }
     let store_secrets = add.is_some_and(|add| add.store_password);
     if !store_secrets {
-        endpoints = without_logins(&endpoints)?;
+        endpoints = without_logins(&endpoints);
     }
     let (user, password) = match user.split_once(':') {
         Some(pair) if password.is_empty() => pair,
@@ -151,18 +154,24 @@ fn target(selector: Selector) -> Result<ClusterContext, Error> {
 }
 
 /// A client ignores the login of an endpoint, so the context works the same without it.
-fn without_logins(given: &[String]) -> Result<Vec<String>, Error> {
+fn without_logins(given: &[String]) -> Vec<String> {
     let mut endpoints = given.to_vec();
-    if let Some(url) = remove_logins(&mut endpoints).first() {
-        return Err(Error::usage(format!("endpoint {url} has an invalid user:password@ prefix"))
-            .hint("put the login in --user"));
+    let invalid = remove_logins(&mut endpoints);
+    for url in &invalid {
+        warn(format_args!(
+            "endpoint {url} has an invalid user:password@ prefix, which is not saved; log in with --user"
+        ));
+    }
+    if !invalid.is_empty() {
+        // A comma in a password has split its endpoint in two.
+        return Url::list(&given.join(",")).iter().map(Url::address).collect();
     }
     if endpoints != given {
         write_stderr(
             "note: the login and query of an endpoint have no effect and are not saved; log in with --user\n",
         );
     }
-    Ok(endpoints)
+    endpoints
 }
 
 fn check_credentials(cluster: &ClusterContext, store_secrets: bool) -> Result<(), Error> {
@@ -209,10 +218,18 @@ fn absolute_file(flag: &str, path: Option<&OsStr>) -> Result<Option<String>, Err
     let Some(path) = path else { return Ok(None) };
     let path =
         std::path::absolute(path).map_err(|error| Error::usage(format!("--{flag}: {error}")))?;
-    readable(&path).map_err(|error| {
+    let path = readable(&path).and_then(|()| resolve_parents(&path)).map_err(|error| {
         Error::usage(format!("cannot read --{flag} {}: {error}", path.display()))
     })?;
     args::text(path.as_os_str()).map(Some)
+}
+
+/// Resolves an absolute path up to its last `..`. Later symlinks stay, because a renewal can replace them.
+pub(super) fn resolve_parents(path: &Path) -> io::Result<PathBuf> {
+    let Some(start) = path.ancestors().find(|it| it.ends_with("..")) else {
+        return Ok(path.to_owned());
+    };
+    Ok(start.canonicalize()?.join(path.strip_prefix(start).map_err(io::Error::other)?))
 }
 
 fn non_empty(text: &str) -> Option<String> {

@@ -174,7 +174,9 @@ fn add_certificates(cluster: &mut ClusterContext, settings: &Settings) -> Result
 
 fn readable_path(path: &Path) -> Result<String, Error> {
     readable(path).map_err(|error| unreadable(path, &error))?;
-    args::text(std::path::absolute(path)?.as_os_str())
+    let path = std::path::absolute(path)?;
+    // The trial connection reports a path that does not exist.
+    args::text(super::flags::resolve_parents(&path).unwrap_or(path).as_os_str())
 }
 
 fn unreadable(path: &Path, error: &io::Error) -> Error {

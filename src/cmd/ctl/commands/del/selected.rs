@@ -5,10 +5,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 
-use super::{DelArgs, Pattern, matching};
+use super::{DelArgs, KeyList, Pattern, Undo, matching};
 use crate::analysis::{Fetch, NO_PROGRESS, ObjectFilter, Scope, Selector, Source, SourceError};
 use crate::client::prefix_end;
-use crate::cmd::analysis::{Coverage, count, escape, note};
+use crate::cmd::analysis::{Coverage, count, escape};
 use crate::cmd::ctl::bulk::{Group, warn_about_volumes};
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive};
 use crate::cmd::ctl::session::{Context, Session};
@@ -26,6 +26,7 @@ pub(super) fn run(
     args: &DelArgs,
     selector: &Selector,
     pattern: Option<&Pattern>,
+    undo: Option<&Undo>,
     session: &Session,
     context: &mut Context,
 ) -> Result<(), Error> {
@@ -37,6 +38,7 @@ pub(super) fn run(
     let mut samples = Vec::new();
     let mut preview = Group::default();
     let mut keys = 0;
+    let mut list = KeyList::new(session.output.format);
     let mut exposure = Exposure::default();
     let mut matches = Vec::new();
     let needs_values = pattern.is_some() && args.prev_kv && !args.dry_run;
@@ -60,7 +62,7 @@ pub(super) fn run(
             samples.push(key.to_vec());
         }
         if args.dry_run {
-            context.out.write_all(&[&key[..], b"\n"].concat())?;
+            list.write_key(&key, &mut context.out)?;
         } else {
             preview.add_key(&key, selector.root(), PREVIEW_KEYS, || escape(&key));
         }
@@ -81,8 +83,7 @@ pub(super) fn run(
     let volumes = volumes.map_err(|error| session.explain(error))?;
     warn_about_volumes(&volumes);
     if args.dry_run {
-        note(format_args!("{} would be deleted", count(keys, "key")));
-        return Ok(());
+        return Ok(list.finish(&mut context.out)?);
     }
     if (keys > 1 || !volumes.is_empty()) && !args.yes && is_interactive() {
         let scope = if selector.is_all() { String::new() } else { format!(" of the {selector}") };
@@ -102,6 +103,8 @@ pub(super) fn run(
             return Err(Error::with(Exit::Interrupted, "nothing was deleted"));
         }
     }
+    // Other clients may have written during the scan or the prompt.
+    let before = undo.map(|_| session.source(selector, 0)).transpose()?.map(|now| now.revision());
     let mut all = DeleteRangeResponse { header: Some(source.header()), ..Default::default() };
     let skipped = if pattern.is_some() {
         matching::delete(&matches, args.prev_kv, &mut all, session)
@@ -116,8 +119,11 @@ pub(super) fn run(
         )),
     })?;
     context.show(&session.output, &all)?;
+    context.out.flush()?;
+    if let Some(undo) = undo {
+        undo.print(&all, before);
+    }
     if skipped > 0 {
-        context.out.flush()?;
         return Err(Error::with(Exit::Conflict, format!("skipped {}", count(skipped, "key"))));
     }
     Ok(())

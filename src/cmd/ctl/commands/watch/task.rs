@@ -6,11 +6,11 @@ use std::sync::Arc;
 
 use tokio::sync::{Notify, mpsc, oneshot};
 
-use super::reader::Reader;
 use crate::analysis::Selector;
 use crate::client::{Client, WatchError, Watcher};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::exec;
+use crate::cmd::ctl::reader::Reader;
 use crate::cmd::output::kv::event_name;
 use crate::cmd::output::write_stderr;
 use crate::pb::etcdserverpb::{RangeRequest, WatchCreateRequest, WatchResponse};

@@ -1,0 +1,58 @@
+//! `del --dry-run`: prints each key as it is read. The JSON fields are those of `cp --dry-run`.
+
+use std::io::{self, Write};
+
+use serde_json::json;
+
+use crate::analysis::json::member;
+use crate::cmd::output::{Format, OutputOptions, write_stderr_line};
+use crate::cmd::{Error, Exit};
+use crate::text::count;
+
+const JSON_START: &str = r#"{"dry_run":true,"changes":["#;
+
+pub(super) fn check_format(output: OutputOptions) -> Result<(), Error> {
+    if output.hex || !matches!(output.format, Format::Simple | Format::Json | Format::Ndjson) {
+        let text = "--dry-run prints the keys with -w simple, json or ndjson, and without --hex";
+        return Err(Error::with(Exit::Unsupported, text));
+    }
+    Ok(())
+}
+
+pub(super) struct KeyList {
+    format: Format,
+    keys: u64,
+}
+
+impl KeyList {
+    pub(super) fn new(format: Format) -> Self {
+        Self { format, keys: 0 }
+    }
+
+    pub(super) fn write_key(&mut self, key: &[u8], out: &mut dyn Write) -> io::Result<()> {
+        self.keys += 1;
+        if self.format == Format::Simple {
+            out.write_all(key)?;
+            return out.write_all(b"\n");
+        }
+        let (field, key) = member("key", key);
+        let change = json!({"change": "removed", field: key});
+        match (self.format, self.keys) {
+            (Format::Json, 1) => write!(out, "{JSON_START}{change}"),
+            (Format::Json, _) => write!(out, ",{change}"),
+            _ => writeln!(out, "{change}"),
+        }
+    }
+
+    /// Prints the number of keys: in the JSON document, or else on stderr.
+    pub(super) fn finish(self, out: &mut dyn Write) -> io::Result<()> {
+        if self.format == Format::Json {
+            let start = if self.keys == 0 { JSON_START } else { "" };
+            writeln!(out, r#"{start}],"deleted":{}}}"#, self.keys)?;
+            return out.flush();
+        }
+        out.flush()?;
+        write_stderr_line(format_args!("{} would be deleted", count(self.keys, "key")));
+        Ok(())
+    }
+}
