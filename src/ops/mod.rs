@@ -6,5 +6,7 @@ pub(crate) mod analysis;
 pub(crate) mod auth;
 pub(crate) mod defrag;
 pub(crate) mod edit;
+pub(crate) mod membership;
 pub(crate) mod mirror;
 pub(crate) mod space;
+pub(crate) mod survey;

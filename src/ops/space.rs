@@ -28,6 +28,11 @@ pub(crate) fn quota_of(status: &StatusResponse, metrics: &str) -> Option<i64> {
     [status.db_size_quota, metric].into_iter().find(|quota| *quota > 0)
 }
 
+/// Returns the size of the database as a percentage of `quota`, rounded down.
+pub(crate) fn quota_percent(status: &StatusResponse, quota: i64) -> Option<i64> {
+    status.db_size.saturating_mul(100).checked_div(quota)
+}
+
 /// Counts the leases. Returns `None` if the member does not list them, as for a user without root.
 pub(crate) async fn lease_space(client: &Client) -> Option<LeaseSpace> {
     Some(LeaseSpace::of(client.lease_leases().await.ok()?.leases.len() as u64))

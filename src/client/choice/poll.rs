@@ -40,7 +40,7 @@ pub(super) enum Purpose {
     /// Balanced calls need a cluster.
     Calls(Pace, Scope),
     /// The caller acts on single members, so it must also know which endpoints are proxies.
-    Members,
+    Members(Pace),
 }
 
 impl Client {
@@ -51,7 +51,13 @@ impl Client {
     /// Fails if two clusters have equally many endpoints, or if the login fails.
     pub(crate) async fn vet_endpoints(&self) -> Result<Vec<Candidate>, Error> {
         let _gate = self.core.pin.lock().await;
-        vet(self, Purpose::Members).await
+        vet(self, Purpose::Members(Pace::Thorough)).await
+    }
+
+    /// Like [`Client::vet_endpoints`], but waits only for endpoints that could change the majority.
+    pub(crate) async fn vet_endpoints_quickly(&self) -> Result<Vec<Candidate>, Error> {
+        let _gate = self.core.pin.lock().await;
+        vet(self, Purpose::Members(Pace::Quick)).await
     }
 
     /// Like [`Client::vet_endpoints`], with the best source of the cluster's data first.
@@ -114,7 +120,7 @@ pub(super) async fn vet(client: &Client, purpose: Purpose) -> Result<Vec<Candida
         pin.finish_vote_for_one(&client.core, &endpoint);
         return Ok(candidates);
     }
-    match mark_split(client, &mut candidates, purpose == Purpose::Members).await {
+    match mark_split(client, &mut candidates, matches!(purpose, Purpose::Members(_))).await {
         Err(Error::SplitCluster { .. }) if pin.is_lenient() => {}
         result => result?,
     }
@@ -130,10 +136,7 @@ async fn identify(
     expects_login: bool,
     previous: Option<u64>,
 ) -> Vec<Candidate> {
-    let pace = match purpose {
-        Purpose::Calls(pace, _) => pace,
-        Purpose::Members => Pace::Thorough,
-    };
+    let (Purpose::Calls(pace, _) | Purpose::Members(pace)) = purpose;
     let silent =
         |endpoint| Candidate { endpoint, standing: Standing::Silent, view: View::default() };
     let mut candidates: Vec<_> = client.endpoints().into_iter().map(silent).collect();
@@ -177,7 +180,7 @@ async fn view_of(endpoint: Client, purpose: Purpose, expects_login: bool) -> Res
         return endpoint.ask(Token::default(), ask_view_by_watch).await;
     }
     let view = endpoint.ask(Token::default(), ask_view).await?;
-    if purpose == Purpose::Members && endpoint.is_grpc_proxy().await {
+    if matches!(purpose, Purpose::Members(_)) && endpoint.is_grpc_proxy().await {
         return Ok(View { is_proxy: true, member_id: 0, ..view });
     }
     Ok(view)

@@ -1,9 +1,10 @@
 //! Looks up members by name, and finds an endpoint for each. No request here needs a quorum.
 
 use std::cmp::Reverse;
+use std::pin::pin;
 use std::time::Duration;
 
-use futures_util::future::join_all;
+use futures_util::future::{self, Either, join_all, select_ok};
 
 use crate::client::choice::{Candidate, Standing, majority};
 use crate::client::transport::endpoint::Endpoint;
@@ -86,6 +87,8 @@ pub(crate) struct Topology {
     pub(crate) split: Vec<String>,
     /// The seeds that are gRPC proxies.
     pub(crate) proxies: Vec<String>,
+    /// The endpoints that [`Topology::discover_quickly`] did not wait for. They are not in `seeds`.
+    slow: Vec<String>,
     /// Whether probes ask only for the IDs, which needs no login. Each status then has only a header.
     ids_only: bool,
 }
@@ -127,7 +130,26 @@ pub(crate) fn is_outside<'l>(locations: impl IntoIterator<Item = &'l Location>) 
 impl Topology {
     /// Lists the members. Fails if no endpoint reports its status, or if no cluster has the most.
     pub(crate) async fn discover(client: &Client) -> Result<Self, Error> {
-        let vetted = client.vet_endpoints().await?;
+        Self::from_vetted(client, client.vet_endpoints().await?).await
+    }
+
+    /// Like [`Topology::discover`], but a silent endpoint delays only the search for its own member.
+    pub(crate) async fn discover_quickly(client: &Client) -> Result<Self, Error> {
+        let mut vetted = client.vet_endpoints_quickly().await?;
+        // A member that is cut off from its leader blocks on a new login token.
+        let has_leader = vetted
+            .iter()
+            .any(|each| each.is_in_cluster() && each.view.leader.is_some_and(|id| id != 0));
+        let is_slow = |each: &mut Candidate| match each.standing {
+            Standing::Silent => true,
+            Standing::Unchecked => has_leader && each.view.leader == Some(0) && !each.view.is_proxy,
+            _ => false,
+        };
+        let slow = vetted.extract_if(.., is_slow).map(|each| each.endpoint).collect();
+        Ok(Self { slow, ..Self::from_vetted(client, vetted).await? })
+    }
+
+    async fn from_vetted(client: &Client, vetted: Vec<Candidate>) -> Result<Self, Error> {
         let seeds: Vec<Probe> = join_all(vetted.iter().map(async |candidate| {
             let status = match &candidate.standing {
                 Standing::Unreachable(error) => Err(error.clone()),
@@ -173,6 +195,7 @@ impl Topology {
             foreign,
             split,
             proxies,
+            slow: Vec::new(),
             ids_only: false,
         })
     }
@@ -224,6 +247,47 @@ impl Topology {
     /// Prefers a URL that only this member advertises. Any other address is only a fallback,
     /// because it may be a load balancer that picks a different member next time.
     pub(crate) async fn locate(&self, client: &Client, member: &Member) -> Location {
+        let usual = pin!(self.locate_by_url(client, member));
+        let slow = pin!(self.locate_among_slow(client, member));
+        match future::select(usual, slow).await {
+            Either::Left((location, slow)) if location.status.is_err() => {
+                slow.await.unwrap_or(location)
+            }
+            Either::Left((location, _)) | Either::Right((Some(location), _)) => location,
+            Either::Right((None, usual)) => usual.await,
+        }
+    }
+
+    /// A slow endpoint, such as a forwarded port, can be the only way to a member.
+    async fn locate_among_slow(&self, client: &Client, member: &Member) -> Option<Location> {
+        if self.slow.is_empty() {
+            return None;
+        }
+        let probes = self.slow.iter().map(|url| {
+            Box::pin(async move {
+                let probe = (url.clone(), client.at(url).status().await);
+                if self.reaches(&probe, member) { Ok(probe) } else { Err(()) }
+            })
+        });
+        let probes: Vec<_> = probes.collect();
+        let ((endpoint, status), _) = select_ok(probes).await.ok()?;
+        Some(Location {
+            own_url_connects: advertises(member, &endpoint).then_some(true),
+            endpoint,
+            status: Ok(status.ok()?),
+            cause: None,
+            other_cluster: None,
+        })
+    }
+
+    /// Returns the statuses of the seeds that belong to this cluster.
+    pub(crate) fn statuses(&self) -> impl Iterator<Item = &StatusResponse> {
+        let is_own =
+            |(seed, _): &&Probe| !self.foreign.contains(seed) && !self.split.contains(seed);
+        self.seeds.iter().filter(is_own).flat_map(|(_, status)| status)
+    }
+
+    async fn locate_by_url(&self, client: &Client, member: &Member) -> Location {
         // If all of the client's endpoints use TLS, skip the member's plaintext URLs, which would
         // expose credentials and data.
         let is_tls = |url: &str| Endpoint::parse(url, client.core.config.tls.is_set()).tls;

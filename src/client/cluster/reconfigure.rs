@@ -56,10 +56,7 @@ pub(crate) async fn promote(client: &Client, id: u64) -> Result<MemberPromoteRes
 
 async fn leader_endpoint(client: &Client) -> Option<String> {
     let topology = Topology::discover(client).await.ok()?;
-    let is_stray = |seed| topology.foreign.contains(seed) || topology.split.contains(seed);
-    let own = topology.seeds.iter().filter(|(seed, _)| !is_stray(seed));
-    let statuses = own.flat_map(|(_, status)| status);
-    let (_, id) = statuses.map(|status| (status.raft_term, status.leader)).max()?;
+    let (_, id) = topology.statuses().map(|status| (status.raft_term, status.leader)).max()?;
     let leader = topology.members.iter().find(|member| member.id == id)?;
     let location = topology.locate(client, leader).await;
     location.status.is_ok().then_some(location.endpoint)

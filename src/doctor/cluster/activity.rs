@@ -3,12 +3,12 @@
 use super::checks::{Check, note_unchecked};
 use super::disk::{is_paused, slowness};
 use super::finding::Finding;
-use super::metrics::Sample;
 use super::survey::{Member, Survey, names};
 use crate::causes::CauseId;
 use crate::client::prometheus::Histogram;
 use crate::doctor::Severity;
 use crate::doctor::elections::many_elections;
+use crate::ops::survey::Sample;
 use crate::server_log::MAX_TRANSFERS;
 use crate::text::count;
 
@@ -69,19 +69,6 @@ pub(super) fn elections(survey: &Survey, now: i64) -> Finding {
     }
 }
 
-/// Returns whether the sampled member was connected to `peer` at each of the two readings.
-pub(super) fn link(sample: Sample<'_>, peer: &Member) -> [bool; 2] {
-    let id = format!("{:x}", peer.id);
-    sample.values("etcd_network_active_peers", &[("Remote", &id)]).map(|links| links > 0.0)
-}
-
-/// Returns whether a raft message from `peer` arrived. [`link`] alone proves little, because etcd
-/// can count a connection as active long after it went silent.
-pub(super) fn has_heard(sample: Sample<'_>, peer: &Member) -> bool {
-    let id = format!("{:x}", peer.id);
-    sample.increase("etcd_network_peer_received_bytes_total", &[("From", &id)]) > 0
-}
-
 /// Explains why `peer` does not serve, if another member was sending it a snapshot during the sample.
 pub(super) fn transfer(survey: &Survey, peer: &Member, check: Check) -> Option<Finding> {
     let (id, name) = (format!("{:x}", peer.id), &peer.name);
@@ -110,7 +97,7 @@ pub(super) fn transfer(survey: &Survey, peer: &Member, check: Check) -> Option<F
 fn unheard_leader<'s>(survey: &'s Survey, member: &Member) -> Option<&'s Member> {
     let leader = survey.member(survey.leader()?.1).filter(|leader| survey.is_active(leader))?;
     let sample = member.sample().filter(|sample| sample.seconds >= 1.0)?;
-    (member.state.is_ok() && !survey.is_active(member) && !has_heard(sample, leader))
+    (member.state.is_ok() && !survey.is_active(member) && !sample.has_heard(leader.id))
         .then_some(leader)
 }
 
@@ -154,7 +141,7 @@ pub(super) fn peer_links(survey: &Survey, now: i64) -> Vec<Finding> {
         // The reachability check covers the links to the other members.
         let peers = survey.reachable().map(|(peer, _)| peer).filter(|peer| peer.id != member.id);
         let peers = peers.filter(|peer| !is_new(member) && !is_new(peer));
-        let (down, up): (Vec<_>, Vec<_>) = peers.partition(|it| link(sample, it) == [false; 2]);
+        let (down, up): (Vec<_>, Vec<_>) = peers.partition(|it| sample.link(it.id) == [false; 2]);
         if !down.is_empty() {
             missing.push(format!("{} has no peer connection to {}", member.name, names(&down)));
         } else if let Some(leader) = unheard_leader(survey, member) {

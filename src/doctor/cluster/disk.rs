@@ -2,13 +2,12 @@
 //!
 //! The limits are bucket bounds of etcd's histograms, in seconds.
 
-use super::activity::{has_heard, link};
 use super::checks::{Check, METRICS_HINT, describe, note_unchecked};
 use super::finding::Finding;
-use super::metrics::{FSYNC, Sample};
 use super::survey::{Member, State, Survey};
 use crate::client::prometheus::Histogram;
 use crate::doctor::Severity;
+use crate::ops::survey::{FSYNC, Sample};
 use crate::text::count;
 
 const COMMIT: &str = "etcd_disk_backend_commit_duration_seconds";
@@ -89,7 +88,7 @@ fn is_hung(survey: &Survey, member: &Member, state: &State) -> bool {
     let others = || survey.samples().filter(|(other, _)| survey.is_active(other)).map(|(_, it)| it);
     let id = format!("{:x}", member.id);
     let is_stable = |other: Sample<'_>| {
-        link(other, member) == [true; 2]
+        other.link(member.id) == [true; 2]
             && other.increase("etcd_network_disconnected_peers_total", &[("Remote", &id)]) == 0
     };
     let is_deposed = survey.leader().is_some_and(|(term, _)| state.status.raft_term < term);
@@ -97,7 +96,7 @@ fn is_hung(survey: &Survey, member: &Member, state: &State) -> bool {
         && !has_synced(sample)
         && (is_deposed || others().any(has_synced))
         && others().all(is_stable)
-        && survey.members.iter().any(|peer| survey.is_active(peer) && has_heard(sample, peer))
+        && survey.members.iter().any(|peer| survey.is_active(peer) && sample.has_heard(peer.id))
 }
 
 fn p99(member: &Member) -> Option<f64> {

@@ -1,6 +1,6 @@
 //! Says why a member does not answer, and advises a replacement only where that would help.
 
-use super::activity::{link, transfer};
+use super::activity::transfer;
 use super::checks::Check;
 use super::finding::Finding;
 use super::membership::replace;
@@ -271,7 +271,8 @@ fn check_from_outside(survey: &Survey) -> Vec<Finding> {
         format!("this machine is outside the cluster's network (not checked: {})", names(&hidden));
     let mut findings =
         vec![Finding::new(Check::Reachability, Severity::Skipped, message).hint(OUTSIDE_HINT)];
-    hidden.retain(|member| survey.samples().all(|(_, sample)| link(sample, member) == [false; 2]));
+    hidden
+        .retain(|member| survey.samples().all(|(_, sample)| sample.link(member.id) == [false; 2]));
     if !hidden.is_empty() && survey.samples().next().is_some() {
         let message = format!("no member that answers has a peer connection to {}", names(&hidden));
         let hint = "run `ekutl doctor` for each one: with --pod or --container, or on its node";

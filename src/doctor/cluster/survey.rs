@@ -5,12 +5,11 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 
-use super::activity::{has_heard, link};
 use super::client_urls::{self, ClientUrls};
 use super::compare::{Comparison, compare};
 use super::gateway::{self, Gateway};
 use super::membership::without;
-use super::metrics::{self, FSYNC, Metrics, Sample};
+use super::metrics;
 use super::peers::{self, PeerState};
 use super::ports::{self, PeerPort};
 use super::upgrade::fetch_flags;
@@ -24,7 +23,8 @@ use crate::doctor::repair::Site;
 use crate::doctor::upgrade::Flags;
 use crate::excerpt::Url;
 use crate::host::is_loopback;
-use crate::ops::space::{lease_space, quota_of};
+use crate::ops::space::{lease_space, quota_of, quota_percent};
+use crate::ops::survey::{self, FSYNC, Metrics, Sample};
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
 use crate::release::EtcdVersion;
 use crate::release::faults::authorization_fix;
@@ -32,7 +32,6 @@ use crate::schema::{Version, quorum};
 use crate::tls::Chain;
 
 const COMPACTION_METRIC: &str = "etcd_debugging_mvcc_compact_revision";
-const LEADER_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
 pub(crate) struct SurveyOptions<'a> {
@@ -61,6 +60,8 @@ pub(crate) struct Survey {
     pub(super) comparison: Comparison,
     /// `None` if there is no leader, or if it does not list its leases.
     pub(super) leases: Option<LeaseSpace>,
+    /// The IDs of the listed members that the leader's raft status lacks. Empty if that is unknown.
+    pub(super) zombies: Vec<u64>,
     /// The release that the cluster is to be upgraded to.
     pub(super) upgrade: Option<EtcdVersion>,
 }
@@ -135,9 +136,7 @@ impl Survey {
 
     /// Returns the term and leader ID from the newest term in which any member reports a leader.
     pub(super) fn leader(&self) -> Option<(u64, u64)> {
-        let views =
-            self.reachable().map(|(_, state)| (state.status.raft_term, state.status.leader));
-        views.filter(|(_, leader)| *leader != 0).max()
+        survey::leader(self.reachable().map(|(_, state)| &state.status))
     }
 
     pub(super) fn voter_ids(&self) -> Vec<u64> {
@@ -177,8 +176,8 @@ impl Survey {
             return self.is_active(member);
         }
         let peers = || self.samples().filter(|(peer, _)| self.is_active(peer)).map(|(_, it)| it);
-        peers().any(|sample| has_heard(sample, member))
-            && peers().all(|sample| link(sample, member) == [true; 2])
+        peers().any(|sample| sample.has_heard(member.id))
+            && peers().all(|sample| sample.link(member.id) == [true; 2])
     }
 
     pub(super) fn samples(&self) -> impl Iterator<Item = (&Member, Sample<'_>)> {
@@ -199,15 +198,9 @@ impl Survey {
             && without(self.active_voters(), members).len() >= quorum(self.voter_ids().len())
     }
 
-    /// Returns the IDs of the members that have this alarm. The set contains 0 if an alarm message
-    /// has no member ID.
-    ///
-    /// This reads the status replies, because the Alarm RPC needs a quorum and appends to the log.
+    /// See [`survey::alarmed`].
     pub(super) fn alarmed(&self, alarm: &str) -> BTreeSet<u64> {
-        let id =
-            |text: &str| text.split_once("memberID:")?.1.split_whitespace().next()?.parse().ok();
-        let errors = self.reachable().flat_map(|(_, state)| &state.status.errors);
-        errors.filter(|text| text.contains(alarm)).map(|text| id(text).unwrap_or(0)).collect()
+        survey::alarmed(self.reachable().map(|(_, state)| &state.status), alarm)
     }
 
     pub(super) fn has_alarm(&self, alarm: &str) -> bool {
@@ -234,19 +227,14 @@ pub(super) fn names(members: &[&Member]) -> String {
     members.iter().map(|member| member.name.as_str()).collect::<Vec<_>>().join(", ")
 }
 
-pub(super) const WRONG_SENDER: &str = "its endpoint also leads to other members";
-
 impl Member {
     pub(super) async fn status(&self, client: &Client) -> Result<StatusResponse, String> {
-        let status =
-            client.at(&self.endpoint.address()).status().await.map_err(|error| reason(&error))?;
-        self.check_sender(&header(&status))?;
-        Ok(status)
+        survey::fetch_status(&client.at(&self.endpoint.address()), self.id).await
     }
 
     /// Rejects a reply that a load balancer got from another member.
     pub(super) fn check_sender(&self, header: &ResponseHeader) -> Result<(), String> {
-        if header.member_id == self.id { Ok(()) } else { Err(WRONG_SENDER.to_owned()) }
+        survey::check_sender(header, self.id)
     }
 
     /// Returns whether something shows that the member does not run. Silence does not.
@@ -302,7 +290,7 @@ impl State {
     }
 
     pub(crate) fn quota_percent(&self) -> Option<i64> {
-        self.status.db_size.saturating_mul(100).checked_div(self.quota?)
+        quota_percent(&self.status, self.quota?)
     }
 }
 
@@ -354,11 +342,13 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
         Some(leader) => lease_space(&client.at(&leader.endpoint.address())).await,
         None => None,
     };
+    let zombies = find_zombies(client, &members).await;
     let client_urls = client_urls::examine(client, &topology, &members).await;
     let comparison = compare(client, &members, options.compare_hashes).await;
     metrics::finish(client, &mut members, options.sample).await;
     Ok(Survey {
         leases,
+        zombies,
         cluster_id: topology.cluster_id,
         client_urls,
         comparison,
@@ -371,6 +361,17 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     })
 }
 
+async fn find_zombies(client: &Client, members: &[Member]) -> Vec<u64> {
+    let leader =
+        members.iter().find(|it| it.is_leader() && it.state.as_ref().is_ok_and(State::has_quorum));
+    // A zombie never answers.
+    let Some(leader) = leader.filter(|_| members.iter().any(|it| it.state.is_err())) else {
+        return Vec::new();
+    };
+    let leader = client.at(&leader.endpoint.address());
+    survey::find_zombies(&leader, &leader).await.unwrap_or_default()
+}
+
 async fn describe(
     client: &Client,
     topology: &Topology,
@@ -378,10 +379,7 @@ async fn describe(
     location: Location,
     is_outside: bool,
 ) -> Member {
-    let is_cut_off = location.status.is_err()
-        && !matches!(location.cause, Some(Cause::Silent(_) | Cause::ConnectTimedOut(_)))
-        && !location.endpoint.is_empty()
-        && client.at(&location.endpoint).within(LEADER_PROBE_TIMEOUT).is_leaderless().await;
+    let is_cut_off = survey::is_cut_off(client, &location).await;
     Member {
         id: listed.id,
         name: display_name(listed),
@@ -420,8 +418,7 @@ async fn examine(client: &Client, members: &mut [Member], upgrade: Option<EtcdVe
 
     join_all(members.iter_mut().map(async |member| {
         let Ok(state) = &mut member.state else { return };
-        let applied = state.status.raft_applied_index;
-        state.lag = (applied > 0).then(|| committed.saturating_sub(applied));
+        state.lag = survey::lag(&state.status, committed);
         let page = member.metrics.as_ref().map_or("", |metrics| &metrics.text);
         state.quota = quota_of(&state.status, page);
         state.compact_revision = prometheus::value(page, COMPACTION_METRIC).unwrap_or(0.0) as i64;

@@ -4,22 +4,15 @@ use super::checks::{Check, group};
 use super::finding::Finding;
 use super::survey::{Survey, names};
 use crate::client::Client;
-use crate::client::members::reason;
 use crate::deployment::CommandLine;
 use crate::doctor::Severity;
 use crate::doctor::upgrade::{Flags, find_flags, obstacle};
+use crate::ops::survey::fetch_arguments;
 use crate::release::EtcdVersion;
 
 /// Reads the command line of the member chosen with [`Client::at`].
 pub(super) async fn fetch_flags(member: &Client, target: EtcdVersion) -> Result<Flags, String> {
-    #[derive(serde::Deserialize)]
-    struct Vars {
-        cmdline: Vec<String>,
-    }
-    let page = member.http_page("/debug/vars").await.map_err(|error| reason(&error))?;
-    // The parser's message could quote the page.
-    let vars: Vars = serde_json::from_str(&page).map_err(|_| "/debug/vars has no command line")?;
-    Ok(find_flags(&CommandLine::parse(vars.cmdline.get(1..).unwrap_or_default()), target))
+    Ok(find_flags(&CommandLine::parse(&fetch_arguments(member).await?), target))
 }
 
 pub(super) fn check(survey: &Survey, target: EtcdVersion) -> Vec<Finding> {

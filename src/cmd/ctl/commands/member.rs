@@ -1,9 +1,13 @@
 //! `member`: lists and changes cluster members.
 
+mod checks;
+
 use std::ffi::OsString;
 use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 use std::time::Instant;
+
+use checks::CheckArgs;
 
 use super::get::serializable;
 use crate::client::choice::is_proxy_list;
@@ -15,6 +19,7 @@ use crate::cmd::output::member::Changed;
 use crate::cmd::output::{Format, warn};
 use crate::cmd::{Error, Mode, formats};
 use crate::maintain::PeerUrl;
+use crate::ops::membership::Proposal;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     MemberAddRequest, MemberAddResponse, MemberListRequest, MemberListResponse,
@@ -41,7 +46,9 @@ pub enum MemberCommand {
     ///
     /// Select the member by its hexadecimal ID. ekctl also accepts its name.
     #[command(override_usage = "remove <member>")]
-    #[command(after_long_help = "  ekctl member remove 8211f1d0f64f3269")]
+    #[command(
+        after_long_help = "  ekctl member remove 8211f1d0f64f3269\n  ekctl member remove etcd-3 --dry-run"
+    )]
     Remove(MemberArgs),
     /// Change the peer URLs of a member
     ///
@@ -77,6 +84,8 @@ pub struct AddArgs {
     /// Retry for this long while the cluster is not ready for the change
     #[arg(long, value_name = "duration", help_heading = NATIVE_ONLY)]
     wait: Option<GoDuration>,
+    #[command(flatten)]
+    checks: CheckArgs,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
@@ -86,6 +95,8 @@ pub struct MemberArgs {
     /// Retry for this long while the cluster is not ready for the change
     #[arg(long, value_name = "duration", help_heading = NATIVE_ONLY)]
     wait: Option<GoDuration>,
+    #[command(flatten)]
+    checks: CheckArgs,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
@@ -104,6 +115,8 @@ pub struct UpdateArgs {
     /// URLs at which other members reach this one, separated by commas
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]
     pub peer_urls: String,
+    #[command(flatten)]
+    checks: CheckArgs,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
@@ -167,6 +180,10 @@ fn add(args: &AddArgs, context: &mut Context) -> Result<(), Error> {
     setup.can_show::<MemberAddResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     check_urls(&peer_ur_ls)?;
+    let proposal = if args.learner { Proposal::AddLearner } else { Proposal::AddVoter };
+    if args.checks.run(proposal, change.deadline(), &session, context)?.is_break() {
+        return Ok(());
+    }
     let request = MemberAddRequest { peer_ur_ls, is_learner: args.learner };
     let send = async |client: &Client| client.member_add(request.clone()).await;
     let response =
@@ -206,6 +223,9 @@ fn remove(args: &MemberArgs, context: &mut Context) -> Result<(), Error> {
     setup.can_show::<Changed<MemberRemoveResponse>>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     let id = member.resolve(&session, None)?;
+    if args.checks.run(Proposal::Remove(id), change.deadline(), &session, context)?.is_break() {
+        return Ok(());
+    }
     let send = async |client: &Client| client.member_remove(MemberRemoveRequest { id }).await;
     let response =
         change.run(&session, context, send, |MemberListResponse { header, members }| {
@@ -222,8 +242,11 @@ fn update(args: &UpdateArgs, context: &mut Context) -> Result<(), Error> {
     setup.can_show::<Changed<MemberUpdateResponse>>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     check_urls(&peer_ur_ls)?;
-    let client = session.client_with_deadline(context.deadline());
     let id = member.resolve(&session, None)?;
+    if args.checks.run(Proposal::Update(id, &peer_ur_ls), None, &session, context)?.is_break() {
+        return Ok(());
+    }
+    let client = session.client_with_deadline(context.deadline());
     let request = MemberUpdateRequest { id, peer_ur_ls };
     let response =
         session.block_on(session.call("Cluster/MemberUpdate", client.member_update(request)))?;
@@ -272,7 +295,7 @@ fn promote(args: &PromoteArgs, context: &mut Context) -> Result<(), Error> {
     let setup = context.configure()?;
     setup.can_show::<Changed<MemberPromoteResponse>>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    let id = member.resolve(&session, change.wait.map(|(_, deadline)| deadline))?;
+    let id = member.resolve(&session, change.deadline())?;
     let send = async |client: &Client| match args.wait {
         Some(_) => reconfigure::promote(client, id).await,
         None => client.member_promote(MemberPromoteRequest { id }).await,
@@ -305,6 +328,10 @@ impl Change {
         Ok(Self { method, done, wait: wait.map(|wait| (wait, Instant::now() + wait.wait())) })
     }
 
+    fn deadline(&self) -> Option<Instant> {
+        self.wait.map(|(_, deadline)| deadline)
+    }
+
     /// Sends the change. See [`reconfigure::retry`] for `applied`.
     fn run<T>(
         &self,
@@ -327,8 +354,8 @@ impl Change {
         }));
         result.map_err(|failure| match failure.map_text(|text| format!("{prefix}{text}")) {
             failure if failure.is(errors::UNHEALTHY) => failure.hint(
-                "if a member is down, start it or remove it first (`ekctl doctor` prints the \
-                 steps); if one has just started, retry with --wait 1m",
+                "run `ekctl doctor`, which names any missing member and prints its repair; if a \
+                 member has just started, retry with --wait 1m",
             ),
             failure => failure,
         })

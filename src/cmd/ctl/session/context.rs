@@ -136,6 +136,11 @@ impl Context {
         self.started + self.globals.command_timeout.wait()
     }
 
+    /// Keeps the time of a preliminary step from counting toward `--command-timeout`.
+    pub(crate) fn extend_deadline(&mut self, time: std::time::Duration) {
+        self.started += time;
+    }
+
     /// Like `deadline`, but counted from now.
     pub(crate) fn deadline_from_now(&self) -> Instant {
         Instant::now() + self.globals.command_timeout.wait()

@@ -5,8 +5,8 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::{DAY, NOW, Survey, cluster, diagnose, lines, problem_lines};
-use crate::doctor::cluster::metrics::Metrics;
 use crate::doctor::cluster::most_urgent;
+use crate::ops::survey::Metrics;
 
 /// What a member has counted since its start.
 #[derive(Clone)]

@@ -24,7 +24,7 @@ fn names_select_members_through_one_follower() {
         cluster.kill(2);
         assert_has(&cluster.expect(1, "ekctl get k --member m2"), "m2 is unreachable");
         let add = format!("ekctl member add m3 --peer-urls {}", cluster.url(2));
-        assert_has(&cluster.expect(1, &add), "start it or remove it first");
+        assert_has(&cluster.expect(1, &add), "names any missing member");
         assert_has(
             &cluster.expect(0, "ekctl member remove m2 --wait 1m"),
             &format!("{third:x} removed"),

@@ -1,0 +1,10 @@
+//! Predicts the effect of a membership change on a live cluster.
+//!
+//! [`observe()`] finds out which members take part in raft. [`Forecast::new`] applies a
+//! [`Proposal`] to that, and does no I/O.
+
+mod forecast;
+mod observe;
+
+pub(crate) use forecast::{Forecast, Proposal, Risk};
+pub(crate) use observe::{Presence, observe};

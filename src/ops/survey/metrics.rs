@@ -1,0 +1,156 @@
+//! Readings of a member's metrics. Counters and histograms cover the whole uptime, so only the
+//! difference between two readings describes the present.
+
+use std::time::Duration;
+
+use tokio::time::{Instant, sleep_until};
+
+use super::status::WRONG_SENDER;
+use crate::client::Client;
+use crate::client::members::reason;
+use crate::client::prometheus::{self, Filter, Histogram, Page};
+use crate::text::count;
+
+pub(crate) const FSYNC: &str = "etcd_disk_wal_fsync_duration_seconds";
+const START_TIME: &str = "process_start_time_seconds";
+
+/// One member's metrics.
+#[derive(Debug)]
+pub(crate) struct Metrics {
+    url: String,
+    read_at: Instant,
+    pub(crate) text: String,
+    page: Page,
+    /// The first page and its age. `None` if the second reading failed, or came after a restart.
+    earlier: Option<(Page, Duration)>,
+}
+
+/// What happened between two readings.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Sample<'m> {
+    pages: [&'m Page; 2],
+    pub(crate) seconds: f64,
+}
+
+impl Metrics {
+    pub(crate) fn new(url: &str, text: String, read_at: Instant) -> Self {
+        Self { url: url.to_owned(), read_at, page: Page::parse(&text), text, earlier: None }
+    }
+
+    pub(crate) async fn fetch(client: &Client, url: &str) -> Result<Self, String> {
+        let page = client.at(url).metrics().await.map_err(|error| reason(&error))?;
+        Ok(Self::new(url, page, Instant::now()))
+    }
+
+    /// Like [`Self::fetch`], but rejects a page that does not come from the member `id`.
+    pub(crate) async fn fetch_from(client: &Client, url: &str, id: u64) -> Result<Self, String> {
+        let metrics = Self::fetch(client, url).await?;
+        match metrics.member_id() {
+            Some(sender) if sender != id => Err(WRONG_SENDER.to_owned()),
+            _ => Ok(metrics),
+        }
+    }
+
+    /// Takes the second reading, at least `interval` after the first.
+    pub(crate) async fn read_again(&mut self, client: &Client, interval: Duration) {
+        sleep_until(self.read_at + interval).await;
+        if let Ok(next) = Self::fetch(client, &self.url).await {
+            self.advance(next);
+        }
+    }
+
+    /// Adds the second reading, if it comes from the same process.
+    pub(crate) fn advance(&mut self, next: Self) {
+        if next.since(self).is_some() {
+            let first = std::mem::replace(self, next);
+            self.earlier = Some((first.page, self.read_at - first.read_at));
+        }
+    }
+
+    /// Returns what happened after `earlier`, if both readings come from the same process.
+    pub(crate) fn since<'m>(&'m self, earlier: &'m Self) -> Option<Sample<'m>> {
+        // The start time is derived from the boot time, which moves when the clock is adjusted.
+        let start = |metrics: &Self| metrics.value(START_TIME).unwrap_or(0.0);
+        let is_same =
+            (start(self) - start(earlier)).abs() <= 1.0 && self.member_id() == earlier.member_id();
+        let seconds = (self.read_at - earlier.read_at).as_secs_f64();
+        is_same.then_some(Sample { pages: [&earlier.page, &self.page], seconds })
+    }
+
+    pub(crate) fn member_id(&self) -> Option<u64> {
+        prometheus::member_id(&self.text)
+    }
+
+    pub(crate) fn value(&self, name: &str) -> Option<f64> {
+        self.page.value(name)
+    }
+
+    pub(crate) fn histogram(&self, name: &str, filter: Filter<'_>) -> Histogram {
+        self.page.histogram(name, filter)
+    }
+
+    pub(crate) fn sample(&self) -> Option<Sample<'_>> {
+        let (first, age) = self.earlier.as_ref()?;
+        Some(Sample { pages: [first, &self.page], seconds: age.as_secs_f64() })
+    }
+
+    /// Returns `None` on platforms where etcd does not report its start time.
+    pub(crate) fn uptime(&self, now: i64) -> Option<Uptime> {
+        Some(Uptime((now as f64 - self.value(START_TIME)?).max(1.0) as u64))
+    }
+}
+
+impl Sample<'_> {
+    pub(crate) fn values(self, name: &str, filter: Filter<'_>) -> [f64; 2] {
+        self.pages.map(|page| page.sum(name, filter))
+    }
+
+    pub(crate) fn increase(self, name: &str, filter: Filter<'_>) -> u64 {
+        let [first, second] = self.values(name, filter);
+        (second - first) as u64
+    }
+
+    pub(crate) fn histogram(self, name: &str, filter: Filter<'_>) -> Histogram {
+        let [first, second] = self.pages.map(|page| page.histogram(name, filter));
+        second.since(&first)
+    }
+
+    /// Returns whether the sampled member had a connection to `peer` at each of the two readings.
+    pub(crate) fn link(self, peer: u64) -> [bool; 2] {
+        let id = format!("{peer:x}");
+        self.values("etcd_network_active_peers", &[("Remote", &id)]).map(|links| links > 0.0)
+    }
+
+    /// Returns whether a raft message from `peer` arrived. [`Self::link`] alone proves little,
+    /// because etcd can count a connection as active long after it went silent.
+    pub(crate) fn has_heard(self, peer: u64) -> bool {
+        let id = format!("{peer:x}");
+        self.increase("etcd_network_peer_received_bytes_total", &[("From", &id)]) > 0
+    }
+
+    pub(crate) fn period(self) -> String {
+        format!("in the last {:.1} s", self.seconds)
+    }
+}
+
+/// How long a member has run, in seconds.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Uptime(u64);
+
+impl Uptime {
+    pub(crate) fn is_under(self, seconds: u64) -> bool {
+        self.0 < seconds
+    }
+
+    /// Returns the daily average. A shorter uptime counts as one day, so nothing is extrapolated.
+    pub(crate) fn per_day(self, events: u64) -> u64 {
+        events.saturating_mul(86_400) / self.0.max(86_400)
+    }
+
+    pub(crate) fn period(self) -> String {
+        let units = [(86_400, "day"), (3600, "hour"), (60, "minute")];
+        let (size, unit) =
+            units.into_iter().find(|(size, _)| self.0 >= 2 * size).unwrap_or((1, "second"));
+        format!("in {} of uptime", count(self.0 / size, unit))
+    }
+}

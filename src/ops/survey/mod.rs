@@ -1,0 +1,11 @@
+//! Collects facts about the members of a live cluster, for `status`, `member` and the doctor.
+//!
+//! Apart from a password login, no request here needs a quorum or appends to the raft log.
+
+mod debug_vars;
+mod metrics;
+mod status;
+
+pub(crate) use debug_vars::{fetch_arguments, find_zombies};
+pub(crate) use metrics::{FSYNC, Metrics, Sample};
+pub(crate) use status::{alarmed, check_sender, fetch_status, is_cut_off, lag, leader};

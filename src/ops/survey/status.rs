@@ -1,0 +1,56 @@
+//! Requests and interprets the members' status replies.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use crate::client::members::{Location, header, reason};
+use crate::client::{Cause, Client};
+use crate::pb::etcdserverpb::{ResponseHeader, StatusResponse};
+
+pub(super) const WRONG_SENDER: &str = "its endpoint also leads to other members";
+const LEADER_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// Returns the status of the member `id`, at the endpoint chosen with [`Client::at`].
+pub(crate) async fn fetch_status(endpoint: &Client, id: u64) -> Result<StatusResponse, String> {
+    let status = endpoint.status().await.map_err(|error| reason(&error))?;
+    check_sender(&header(&status), id)?;
+    Ok(status)
+}
+
+/// Rejects a reply that a load balancer got from another member.
+pub(crate) fn check_sender(header: &ResponseHeader, id: u64) -> Result<(), String> {
+    if header.member_id == id { Ok(()) } else { Err(WRONG_SENDER.to_owned()) }
+}
+
+/// Returns whether a member without a status runs, but has no leader. Such a member does not accept
+/// a new login token.
+pub(crate) async fn is_cut_off(client: &Client, location: &Location) -> bool {
+    location.status.is_err()
+        && !matches!(location.cause, Some(Cause::Silent(_) | Cause::ConnectTimedOut(_)))
+        && !location.endpoint.is_empty()
+        && client.at(&location.endpoint).within(LEADER_PROBE_TIMEOUT).is_leaderless().await
+}
+
+/// Returns the term and leader ID from the newest term in which any member reports a leader.
+pub(crate) fn leader<'s>(statuses: impl Iterator<Item = &'s StatusResponse>) -> Option<(u64, u64)> {
+    statuses.filter(|it| it.leader != 0).map(|it| (it.raft_term, it.leader)).max()
+}
+
+/// Returns the IDs of the members that have this alarm. The set contains 0 if an alarm message has
+/// no member ID.
+///
+/// This reads the status replies, because the Alarm RPC needs a quorum and appends to the log.
+pub(crate) fn alarmed<'s>(
+    statuses: impl Iterator<Item = &'s StatusResponse>,
+    alarm: &str,
+) -> BTreeSet<u64> {
+    let id = |text: &str| text.split_once("memberID:")?.1.split_whitespace().next()?.parse().ok();
+    let errors = statuses.flat_map(|status| &status.errors);
+    errors.filter(|text| text.contains(alarm)).map(|text| id(text).unwrap_or(0)).collect()
+}
+
+/// Returns how many entries up to `committed` the member has not applied. etcd 3.3 and older report
+/// no applied index.
+pub(crate) fn lag(status: &StatusResponse, committed: u64) -> Option<u64> {
+    (status.raft_applied_index > 0).then(|| committed.saturating_sub(status.raft_applied_index))
+}
