@@ -77,6 +77,7 @@ mod parallel;
 pub mod pb;
 mod recovery;
 mod release;
+mod request_text;
 pub mod schema;
 pub mod server;
 mod server_config;

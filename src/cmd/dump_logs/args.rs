@@ -86,6 +86,8 @@ pub struct Cli {
     #[arg(long, value_name = "KEY", conflicts_with = "raw")]
     prefix: Option<OsString>,
     /// Output format
+    ///
+    /// `table` has one readable line per entry, and shows each value only by its size.
     #[arg(short = 'w', long, value_name = "FORMAT", default_value = "simple",
         conflicts_with_all = ["raw", "stream_decoder"])]
     write_out: Format,
@@ -103,7 +105,7 @@ pub struct Cli {
 
 const EXAMPLES: &str = "\
 Examples:
-  ek-dump-logs /var/lib/etcd
+  ek-dump-logs /var/lib/etcd -w table
   ek-dump-logs --key /app/config member.tar.gz
   ek-dump-logs --all -w json 0000000000000003-0000000000001a2b.wal
   source <(ek-dump-logs completion bash)";
@@ -125,6 +127,7 @@ pub(super) enum Format {
     #[value(alias = "text")]
     Simple,
     Json,
+    Table,
 }
 
 /// The parsed options, in either mode.
@@ -257,6 +260,9 @@ fn parse_native(args: &[OsString]) -> Parsed {
     }
     if options.start_snap.is_some() && options.start_index.is_some() {
         return usage_error("--start-snap and --start-index cannot be used together");
+    }
+    if options.format == Format::Table && (options.all || options.kubernetes.is_some()) {
+        return usage_error("-w table cannot be used with --all or --k8s");
     }
     if options.raw && conflicts_with_raw(&options) {
         return usage_error(

@@ -6,6 +6,7 @@
 //! | `raw` | Every record as it was written, in the same tool's raw format |
 //! | `all` | Every record with its offset and state, and any damage |
 //! | `json` | The output of `normal` or `all` as one object per line |
+//! | `table` | One readable line per entry, without values |
 
 mod all;
 mod args;
@@ -19,6 +20,7 @@ mod paths;
 mod raw;
 mod row;
 mod run;
+mod table;
 
 pub use args::Cli;
 pub use run::run;

@@ -32,7 +32,7 @@ pub(super) struct Notes<'a> {
 
 impl Notes<'_> {
     /// Prints a note on stderr.
-    fn note(&mut self, message: impl ToString) -> io::Result<()> {
+    pub(super) fn note(&mut self, message: impl ToString) -> io::Result<()> {
         writeln!(self.errors, "ek-dump-logs: note: {}", self.paths.display(message))
     }
 

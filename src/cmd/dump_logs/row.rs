@@ -128,7 +128,7 @@ pub(super) fn body(out: &mut Vec<u8>, shape: Shape, entry: &Entry<'_>, escape: b
     }
 }
 
-fn padded(out: &mut Vec<u8>, number: u64, width: usize) {
+pub(super) fn padded(out: &mut Vec<u8>, number: u64, width: usize) {
     let start = out.len();
     text::decimal(out, number);
     let digits = out.len() - start;

@@ -8,7 +8,7 @@ use clap::CommandFactory;
 
 use super::args::{self, Cli, Format, Options, Parsed};
 use super::errors::DumpError;
-use super::{Paths, all, json, normal, raw};
+use super::{Paths, all, json, normal, raw, table};
 use crate::cmd::output::Escaping;
 use crate::cmd::output::{self, OutputOptions, Show};
 use crate::cmd::{Error, Exit, Mode, Output, Progress, completion, input};
@@ -106,6 +106,8 @@ fn dump(
         all::dump(options, mode, paths, out, errors)
     } else if options.format == Format::Json {
         json::dump(options, mode, paths, out, errors)
+    } else if options.format == Format::Table {
+        table::dump(options, paths, out, errors)
     } else {
         normal::dump(options, mode, paths, out, errors)
     }
@@ -131,7 +133,9 @@ fn dump_snap(
     let report = SnapReport::read(file, name.as_deref().unwrap_or(file), options.no_mmap)
         .map_err(DumpError::Snap)?;
     match options.format {
-        Format::Simple => report.simple(&OutputOptions::of(output::Format::Simple), out)?,
+        Format::Simple | Format::Table => {
+            report.simple(&OutputOptions::of(output::Format::Simple), out)?
+        }
         Format::Json => {
             report.json(&OutputOptions::of(output::Format::Json), out)?;
             writeln!(out)?;

@@ -13,8 +13,6 @@ mod etcd_text;
 mod recorder;
 mod replies;
 pub(super) mod stats;
-mod text;
-mod txn;
 mod watch;
 
 pub(crate) use entry::{Entry, RequestSink};

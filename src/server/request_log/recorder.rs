@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 
 use super::entry::{Entry, RequestSink};
-use super::text::{Words, escaped};
 use super::watch::Watchers;
 use super::{describe, replies};
 use crate::pb::status::Code;
+use crate::request_text::{Words, escaped};
 use crate::server::error::Refused;
 use crate::server::grpc::Call;
 use crate::server::grpc::transport::observer::{CallLog, Observed, Observer, Rejected};

@@ -21,7 +21,7 @@ const LAYERS: [&[&str]; 11] = [
     ],
     &["bolt", "wal", "snap", "mvcc", "kubernetes", "tls", "container", "go"],
     &["schema", "data_dir", "input", "analysis"],
-    &["store", "inspect", "maintain", "client", "server_log", "key_file"],
+    &["store", "inspect", "maintain", "client", "server_log", "key_file", "request_text"],
     &["ops"],
     &["server", "recovery", "backup", "local_cluster"],
     &["server_config"],
@@ -67,6 +67,7 @@ const CMD_MAY_USE: &[&str] = &[
     "initial_cluster",
     "go",
     "server_config",
+    "request_text",
 ];
 
 fn layer(module: &str) -> Option<usize> {

@@ -57,7 +57,7 @@ fn each_call_has_one_readable_line() {
     let expected = [
         r#"- Put "/app/color" value_size=4 -> OK revision=2"#,
         r#"- Range "/app/color" keys_only -> OK count=1 revision=2"#,
-        r#"- Txn if [value("/app/color") = (3 bytes); mod("b") < 7] else [DeleteRange "/app/color"; Range "b"] -> OK succeeded=false revision=3"#,
+        r#"- Txn if [value("/app/color") = (3 bytes); mod("b") < 7] else [DeleteRange "/app/color"; Range "b" count=0] -> OK succeeded=false revision=3"#,
         r#"- Put "k" value_size=1 lease=000000000000001f -> NotFound "etcdserver: requested lease not found""#,
         r#"/gateway - Txn if [] then [Txn if [version("b") = 1] else [Put "\n" value_size=0]] -> OK succeeded=true revision=4"#,
         "/gateway - LeaseGrant lease=000000000000001f ttl=60 -> OK lease=000000000000001f ttl=60 revision=4",

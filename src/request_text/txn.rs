@@ -1,7 +1,6 @@
 //! Describes a transaction: `if [mod("a") = 3] then [Put "a" value_size=1; Range "b"]`.
 
-use super::text::Words;
-use super::{describe, replies};
+use super::{Describe, Words, reply};
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{Compare, RequestOp, TxnRequest};
@@ -12,11 +11,13 @@ const MAX_TEXT_BYTES: usize = 4096;
 
 /// `TxnResponse.responses`.
 const RESPONSES: u32 = 3;
+/// `ResponseOp.response_range`.
+const RANGE_RESPONSE: u32 = 1;
 /// `ResponseOp.response_txn`.
 const NESTED_RESPONSE: u32 = 4;
 
 /// Shows the branch that `reply` reports. Without a reply, it shows both.
-pub(super) fn describe<'a>(
+pub(crate) fn describe<'a>(
     words: &'a mut Words,
     request: &TxnRequest,
     reply: Option<&[u8]>,
@@ -25,8 +26,8 @@ pub(super) fn describe<'a>(
     for (name, branch, when) in
         [("then", &request.success, true), ("else", &request.failure, false)]
     {
-        if reply.is_none_or(|reply| replies::succeeded(reply) == when) {
-            let mut responses = replies::parts(reply.unwrap_or_default(), RESPONSES);
+        if reply.is_none_or(|reply| reply::succeeded(reply) == when) {
+            let mut responses = reply::parts(reply.unwrap_or_default(), RESPONSES);
             list(words, name, branch, |words, op| operation(words, op, responses.next()));
         }
     }
@@ -83,13 +84,17 @@ fn comparison(words: &mut Words, compare: &Compare) {
 
 fn operation(words: &mut Words, op: &RequestOp, response: Option<&[u8]>) {
     match &op.request {
-        Some(Request::RequestRange(range)) => describe::range(words.word("Range"), range),
-        Some(Request::RequestPut(put)) => describe::put(words.word("Put"), put),
-        Some(Request::RequestDeleteRange(delete)) => {
-            describe::delete(words.word("DeleteRange"), delete)
+        Some(Request::RequestRange(range)) => {
+            range.describe(words.word("Range"));
+            match response.map(|response| reply::part(response, RANGE_RESPONSE)) {
+                Some(result) => words.field("count", reply::range_count(result)),
+                None => words,
+            }
         }
+        Some(Request::RequestPut(put)) => put.describe(words.word("Put")),
+        Some(Request::RequestDeleteRange(delete)) => delete.describe(words.word("DeleteRange")),
         Some(Request::RequestTxn(nested)) => {
-            let reply = response.map(|response| replies::part(response, NESTED_RESPONSE));
+            let reply = response.map(|response| reply::part(response, NESTED_RESPONSE));
             describe(words.word("Txn"), nested, reply)
         }
         None => words.word("empty"),

@@ -1,4 +1,4 @@
-//! Builds the words of an entry, and escapes the bytes of clients.
+//! Builds the words of a description, and escapes the bytes of clients.
 
 use std::fmt::{Display, Write as _};
 
@@ -10,10 +10,10 @@ use crate::pb::requests::prefix_end;
 const MAX_SHOWN_BYTES: usize = 256;
 
 /// Escapes `bytes` as Go's `%q` does, without the quotes. Long input is cut, and its size is added.
-pub(super) fn escaped(bytes: &[u8]) -> String {
+pub(crate) fn escaped(bytes: &[u8]) -> String {
     let mut out = Vec::new();
     quote_open(&mut out, &bytes[..bytes.len().min(MAX_SHOWN_BYTES)]);
-    let mut text = String::from_utf8_lossy(&out).into_owned();
+    let mut text = String::from_utf8(out).expect("invalid UTF-8 is escaped");
     if bytes.len() > MAX_SHOWN_BYTES {
         let _ = write!(text, "...({} bytes)", bytes.len());
     }
@@ -30,14 +30,14 @@ pub(crate) struct Keys {
 
 /// Words that are separated by spaces. A field is left out if it has its default value.
 #[derive(Debug, Default)]
-pub(super) struct Words {
-    pub(super) text: String,
+pub(crate) struct Words {
+    pub(crate) text: String,
     /// The last range that was added.
-    pub(super) keys: Option<Keys>,
+    pub(crate) keys: Option<Keys>,
 }
 
 impl Words {
-    pub(super) fn word(&mut self, word: impl Display) -> &mut Self {
+    pub(crate) fn word(&mut self, word: impl Display) -> &mut Self {
         if !self.text.is_empty() && !self.text.ends_with(['[', '(']) {
             self.text.push(' ');
         }
@@ -45,16 +45,16 @@ impl Words {
     }
 
     /// Continues the last word.
-    pub(super) fn append(&mut self, text: impl Display) -> &mut Self {
+    pub(crate) fn append(&mut self, text: impl Display) -> &mut Self {
         let _ = write!(self.text, "{text}");
         self
     }
 
-    pub(super) fn key(&mut self, key: &[u8]) -> &mut Self {
+    pub(crate) fn key(&mut self, key: &[u8]) -> &mut Self {
         self.range(key, &[])
     }
 
-    pub(super) fn range(&mut self, start: &[u8], range_end: &[u8]) -> &mut Self {
+    pub(crate) fn range(&mut self, start: &[u8], range_end: &[u8]) -> &mut Self {
         let (key, end) = (escaped(start), escaped(range_end));
         match KeyRange::new(start, range_end).end {
             End::One => self.word(format_args!("\"{key}\"")),
@@ -70,28 +70,28 @@ impl Words {
     }
 
     /// Adds a field even if it has its default value.
-    pub(super) fn field(&mut self, name: &str, value: impl Display) -> &mut Self {
+    pub(crate) fn field(&mut self, name: &str, value: impl Display) -> &mut Self {
         self.word(format_args!("{name}={value}"))
     }
 
-    pub(super) fn name(&mut self, name: &str, text: impl AsRef<[u8]>) -> &mut Self {
+    pub(crate) fn name(&mut self, name: &str, text: impl AsRef<[u8]>) -> &mut Self {
         self.field(name, format_args!("\"{}\"", escaped(text.as_ref())))
     }
 
-    pub(super) fn number(&mut self, name: &str, number: i64) -> &mut Self {
+    pub(crate) fn number(&mut self, name: &str, number: i64) -> &mut Self {
         if number == 0 { self } else { self.field(name, number) }
     }
 
     /// Adds a lease ID in hex, as `etcdctl` prints it.
-    pub(super) fn lease(&mut self, id: i64) -> &mut Self {
+    pub(crate) fn lease(&mut self, id: i64) -> &mut Self {
         if id == 0 { self } else { self.field("lease", format_args!("{id:016x}")) }
     }
 
-    pub(super) fn member(&mut self, id: u64) -> &mut Self {
+    pub(crate) fn member(&mut self, id: u64) -> &mut Self {
         if id == 0 { self } else { self.field("member", format_args!("{id:x}")) }
     }
 
-    pub(super) fn flag(&mut self, name: &str, is_set: bool) -> &mut Self {
+    pub(crate) fn flag(&mut self, name: &str, is_set: bool) -> &mut Self {
         if is_set { self.word(name) } else { self }
     }
 }
