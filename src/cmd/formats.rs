@@ -31,14 +31,9 @@ pub(super) fn report() -> Arg {
     of(&["json", "simple", "ndjson", "yaml"])
 }
 
-/// A report that has only one JSON form.
-pub(super) fn json_report() -> Arg {
-    of(&["json", "simple"])
-}
-
 /// Kubernetes objects.
 pub(super) fn objects() -> Arg {
-    of(&["json", "yaml"])
+    of(&["json", "ndjson", "yaml"])
 }
 
 /// As in etcdctl, the command accepts any format and prints text.

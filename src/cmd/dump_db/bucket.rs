@@ -11,7 +11,6 @@ use super::format::raw;
 use super::record::{json_bytes, json_name, json_number};
 use super::row::quoted;
 use super::{DumpError, Form, Job, Name, failure};
-use crate::cmd::Output;
 use crate::cmd::number::hex;
 use crate::cmd::output::json as go_json;
 use crate::inspect::db::{
@@ -19,7 +18,7 @@ use crate::inspect::db::{
 };
 use crate::inspect::{with_database, with_image, with_steady_database};
 
-pub(super) fn list(job: &Job, out: &mut Output) -> Result<(), DumpError> {
+pub(super) fn list(job: &Job, out: &mut dyn Write) -> Result<(), DumpError> {
     let names = with_database(&job.path, &job.opening, |db| {
         let buckets = db::buckets(&db.tx())?;
         Ok::<_, DumpError>(buckets.into_iter().map(|(name, _)| name).collect::<Vec<_>>())
@@ -27,7 +26,7 @@ pub(super) fn list(job: &Job, out: &mut Output) -> Result<(), DumpError> {
     let mut text = Vec::new();
     for name in names {
         match job.form {
-            Form::Text => raw(&mut text, &name, out.is_terminal()),
+            Form::Text => raw(&mut text, &name, job.is_terminal),
             Form::Json => {
                 text.extend_from_slice(b"{\"name\":");
                 go_json::text(&mut text, &name)?;
@@ -57,9 +56,9 @@ fn find<'i>(job: &Job, tx: &Tx<'i>, names: &[OsString]) -> Result<Bucket<'i>, Du
     Ok(bucket)
 }
 
-pub(super) fn keys(job: &Job, args: &KeysArgs, out: &mut Output) -> Result<(), DumpError> {
+pub(super) fn keys(job: &Job, args: &KeysArgs, out: &mut dyn Write) -> Result<(), DumpError> {
     let format = job.format("format", &args.format)?;
-    let terminal = out.is_terminal();
+    let terminal = job.is_terminal;
     with_steady_database(&job.path, &job.opening, |db| {
         let bucket = find(job, &db.tx(), args.args.get(1..).unwrap_or_default())?;
         let line = |row: &Row<'_>, text: &mut Vec<u8>| {
@@ -79,7 +78,7 @@ pub(super) fn keys(job: &Job, args: &KeysArgs, out: &mut Output) -> Result<(), D
     })
 }
 
-pub(super) fn get(job: &Job, args: &GetArgs, out: &mut Output) -> Result<(), DumpError> {
+pub(super) fn get(job: &Job, args: &GetArgs, out: &mut dyn Write) -> Result<(), DumpError> {
     let Some((key, names)) = args.args.get(1..).and_then(<[_]>::split_last) else {
         return Err(failure("key is required: key required"));
     };
@@ -117,7 +116,7 @@ pub(super) fn get(job: &Job, args: &GetArgs, out: &mut Output) -> Result<(), Dum
     })?;
     let mut text = Vec::new();
     match job.form {
-        Form::Text => format?.write(&mut text, &value, out.is_terminal()),
+        Form::Text => format?.write(&mut text, &value, job.is_terminal),
         Form::Json => {
             text.push(b'{');
             json_bytes(&mut text, "key", &key);
@@ -151,7 +150,7 @@ fn unhex(text: &[u8]) -> Result<Vec<u8>, String> {
 }
 
 /// Shows the page size. JSON output also has both meta pages.
-pub(super) fn info(job: &Job, out: &mut Output) -> Result<(), DumpError> {
+pub(super) fn info(job: &Job, out: &mut dyn Write) -> Result<(), DumpError> {
     let (page_size, metas, live, length) = with_database(&job.path, &job.opening, |db| {
         let reader = db.reader();
         Ok::<_, DumpError>((reader.page_size(), *reader.metas(), db.live, reader.image().len()))
@@ -173,7 +172,7 @@ pub(super) fn info(job: &Job, out: &mut Output) -> Result<(), DumpError> {
     Ok(writeln!(out, "{all}")?)
 }
 
-pub(super) fn inspect(job: &Job, out: &mut Output) -> Result<(), DumpError> {
+pub(super) fn inspect(job: &Job, out: &mut dyn Write) -> Result<(), DumpError> {
     let root = with_database(&job.path, &job.opening, |db| {
         structure(&db.tx().root(), b"root").map_err(DumpError::from)
     })?;
@@ -220,7 +219,7 @@ fn node(text: &mut Vec<u8>, of: &Node, depth: usize, pretty: bool) -> std::io::R
 }
 
 /// Shows page usage for the buckets whose names start with the given prefix.
-pub(super) fn stats(job: &Job, args: &[OsString], out: &mut Output) -> Result<(), DumpError> {
+pub(super) fn stats(job: &Job, args: &[OsString], out: &mut dyn Write) -> Result<(), DumpError> {
     let prefix = args.get(1).map(|prefix| prefix.as_bytes()).unwrap_or_default();
     let (count, stats) = with_database(&job.path, &job.opening, |db| {
         let mut count = 0;
@@ -296,7 +295,7 @@ fn percent(part: u64, whole: u64) -> i64 {
     if whole == 0 { 0 } else { (part as f32 * 100.0 / whole as f32) as i64 }
 }
 
-pub(super) fn check(job: &Job, args: &CheckArgs, out: &mut Output) -> Result<(), DumpError> {
+pub(super) fn check(job: &Job, args: &CheckArgs, out: &mut dyn Write) -> Result<(), DumpError> {
     let findings = if args.from_page == 0 {
         with_image(&job.path, &job.opening, |image, _| {
             let report = db::check(image).map_err(crate::inspect::OpenError::from)?;

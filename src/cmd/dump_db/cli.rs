@@ -49,7 +49,7 @@ pub(super) struct Globals {
     /// Read the file with pread instead of mapping it
     #[arg(long, global = true)]
     pub(super) no_mmap: bool,
-    /// Output format: text, or json with one object per line
+    /// Output format: text, json (keys in base64) or ndjson (keys as text)
     #[arg(short = 'w', long, global = true, value_name = "format", default_value = "text")]
     pub(super) write_out: String,
     #[command(flatten)]

@@ -1,6 +1,7 @@
 //! The validated settings of one `ek-dump-db` run.
 
 use std::ffi::OsString;
+use std::io::{self, IsTerminal};
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -33,6 +34,8 @@ pub(super) enum Form {
 pub(super) struct Job {
     pub(super) name: Name,
     pub(super) form: Form,
+    /// Whether stdout is a terminal.
+    pub(super) is_terminal: bool,
     pub(super) opening: Opening,
     pub(super) path: PathBuf,
     /// `None` in compatibility mode, which unpacks nothing.
@@ -50,8 +53,12 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
     }
     let form = match globals.write_out.as_str() {
         "" | "text" | "simple" => Form::Text,
-        "json" => Form::Json,
-        other => return Err(failure(format!("unsupported output format {other:?}: text or json"))),
+        "json" | "ndjson" => Form::Json,
+        other => {
+            return Err(failure(format!(
+                "unsupported output format {other:?}: text, json or ndjson"
+            )));
+        }
     };
     let given = args.first().map_or_else(|| Path::new(""), Path::new);
     let mut input = None;
@@ -113,7 +120,7 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
     };
     let temporary = std::env::temp_dir();
     let opening = Opening { no_mmap: globals.no_mmap, timeout, temporary };
-    Ok(Job { name, form, opening, path, input })
+    Ok(Job { name, form, is_terminal: io::stdout().is_terminal(), opening, path, input })
 }
 
 fn etcd_arity(command: &Command, args: &[OsString]) -> Result<(), DumpError> {

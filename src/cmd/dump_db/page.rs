@@ -9,7 +9,6 @@ use super::format::{Format, key};
 use super::record::{json_bytes, json_name, json_number};
 use super::row::quoted;
 use super::{DumpError, Form, Job, failure};
-use crate::cmd::Output;
 use crate::cmd::compat::go_flags;
 use crate::cmd::number::{decimal, hex};
 use crate::cmd::output::stderr;
@@ -27,7 +26,7 @@ fn kind_name(header: &PageHeader) -> String {
 }
 
 /// Lists every page below the high-water mark.
-pub(super) fn list(job: &Job, out: &mut Output) -> Result<(), DumpError> {
+pub(super) fn list(job: &Job, out: &mut dyn Write) -> Result<(), DumpError> {
     with_steady_database(&job.path, &job.opening, |db| {
         if job.form == Form::Text {
             out.write_all(
@@ -111,7 +110,7 @@ fn with_location(job: &Job, reader: &Reader<'_>, id: Pgid, fail: DumpError) -> D
     }
 }
 
-pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), DumpError> {
+pub(super) fn show(job: &Job, args: &PageArgs, out: &mut dyn Write) -> Result<(), DumpError> {
     let ids = page_ids(job, &args.args)?;
     if ids.is_empty() && !args.all {
         return Err(job.fail("page id required", || "expected page ids, or --all".to_owned()));
@@ -125,7 +124,7 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), D
     }
     let mut failed = 0u64;
     let mut reached = None;
-    let terminal = out.is_terminal();
+    let terminal = job.is_terminal;
     let mut text = Vec::new();
     with_steady_database(&job.path, &job.opening, |db| {
         let reader = db.reader();
@@ -377,7 +376,7 @@ fn meta_json(text: &mut Vec<u8>, meta: &Meta) {
     json_number(text, "checksum", meta.checksum);
 }
 
-pub(super) fn item(job: &Job, args: &PageItemArgs, out: &mut Output) -> Result<(), DumpError> {
+pub(super) fn item(job: &Job, args: &PageItemArgs, out: &mut dyn Write) -> Result<(), DumpError> {
     let [_, page, item] = args.args.as_slice() else { return Ok(()) };
     let id = Pgid(number(job, "page id", page)?);
     let item = number(job, "item", item)?;
@@ -385,7 +384,7 @@ pub(super) fn item(job: &Job, args: &PageItemArgs, out: &mut Output) -> Result<(
         return Err(failure("the --key-only or --value-only flag may be set, but not both"));
     }
     let format = job.format("format", &args.format)?;
-    let terminal = out.is_terminal();
+    let terminal = job.is_terminal;
     // bbolt truncates the index to 16 bits.
     let item = if job.is_native() { item } else { item & 0xffff };
     let index = usize::try_from(item).unwrap_or(usize::MAX);
@@ -432,7 +431,7 @@ pub(super) fn item(job: &Job, args: &PageItemArgs, out: &mut Output) -> Result<(
     Ok(out.write_all(&text)?)
 }
 
-pub(super) fn dump(job: &Job, args: &[OsString], out: &mut Output) -> Result<(), DumpError> {
+pub(super) fn dump(job: &Job, args: &[OsString], out: &mut dyn Write) -> Result<(), DumpError> {
     let ids = page_ids(job, args)?;
     if ids.is_empty() {
         return Err(job.fail("page id required", || "expected page ids".to_owned()));

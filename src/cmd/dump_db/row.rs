@@ -10,7 +10,7 @@ use super::{DumpError, Form, Job, failure, kubernetes, record};
 use crate::cmd::compat::go_flags;
 use crate::cmd::number::{decimal, hex};
 use crate::cmd::output::stderr;
-use crate::cmd::{Output, quote::quote};
+use crate::cmd::quote::quote;
 use crate::inspect::db::{
     Direction, KeyValue, PageError, Pgid, Reached, Reader, Row, RowKey, RowPlace, Rows, ScanPlace,
     Scanned, Tx, database_hash, reachable, render, scan_keys,
@@ -53,7 +53,7 @@ impl Undecoded {
 }
 
 /// Lists the rows of a bucket, last key first.
-pub(super) fn iterate(job: &Job, args: &IterateArgs, out: &mut Output) -> Result<(), DumpError> {
+pub(super) fn iterate(job: &Job, args: &IterateArgs, out: &mut dyn Write) -> Result<(), DumpError> {
     let name = args.args.get(1).map(|name| name.as_bytes()).unwrap_or_default();
     let printer = args.kubernetes.printer().map_err(failure)?;
     if printer.is_some() && name != b"key" {
@@ -215,7 +215,7 @@ fn describe_problem(scanned: Scanned<'_>) -> String {
 }
 
 /// Lists everything that looks like a row of bucket `key`, on any leaf page of the file.
-pub(super) fn scan(job: &Job, args: &ScanArgs, out: &mut Output) -> Result<(), DumpError> {
+pub(super) fn scan(job: &Job, args: &ScanArgs, out: &mut dyn Write) -> Result<(), DumpError> {
     let printer = args.kubernetes.printer().map_err(failure)?;
     let given = args.args.get(1).map(|arg| arg.as_bytes()).unwrap_or_default();
     let start = go_flags::int(given, 10).map_err(|compat| {
@@ -298,7 +298,7 @@ fn line(form: Form, text: &mut Vec<u8>, place: &ScanPlace, row: RowKey, kv: &Key
     }
 }
 
-pub(super) fn hash(job: &Job, out: &mut Output) -> Result<(), DumpError> {
+pub(super) fn hash(job: &Job, out: &mut dyn Write) -> Result<(), DumpError> {
     let hash = with_database(&job.path, &job.opening, |db| {
         database_hash(&db.tx()).map_err(DumpError::from)
     })?;

@@ -10,6 +10,7 @@ use super::errors::report;
 use super::{DumpError, Form, Job, Name, bucket, job, page, row};
 use crate::cmd::compat::cobra::{self, Message, Rejection};
 use crate::cmd::exit::print_message;
+use crate::cmd::output::ndjson::{Fields, Lines};
 use crate::cmd::output::write_stderr;
 use crate::cmd::{Exit, Mode, Output, Progress, completion};
 
@@ -65,7 +66,10 @@ fn run(name: Name, line: &[OsString]) -> Exit {
     mode.prepare_stderr();
     let mut out = Output::for_mode(mode);
     let progress = Progress::start_while_printing(mode, "reading");
-    let done = job.run(&command, &mut out);
+    let done = match ndjson_fields(&command).filter(|_| globals.write_out == "ndjson") {
+        Some(fields) => job.run(&command, &mut Lines::new(&mut out, fields)),
+        None => job.run(&command, &mut out),
+    };
     // Print partial results before the error.
     let flushed = out.flush().map_err(DumpError::Write);
     drop(progress);
@@ -78,8 +82,29 @@ fn run(name: Name, line: &[OsString]) -> Exit {
     }
 }
 
+/// Returns how `-w ndjson` converts the JSON of a command, if it prints any.
+fn ndjson_fields(command: &Command) -> Option<Fields> {
+    const ROWS: Fields = Fields {
+        bytes: &["key", "value", "bucket"],
+        ids: &["id", "lease"],
+        verbatim: &["object"],
+        secrets: &[],
+    };
+    Some(match (command, command.args()) {
+        (Command::Completion(_), _) => return None,
+        // The name of a user or a role is bytes, whereas that of a member is text.
+        (Command::IterateBucket(_), [_, bucket])
+            if bucket == "authUsers" || bucket == "authRoles" =>
+        {
+            Fields { bytes: &["key", "value", "bucket", "name", "range_end"], ..ROWS }
+        }
+        (Command::IterateBucket(_) | Command::ScanKeys(_), _) => ROWS,
+        _ => Fields { bytes: &["key", "value"], ids: &["checksum"], ..Fields::NONE },
+    })
+}
+
 impl Job {
-    fn run(&self, command: &Command, out: &mut Output) -> Result<(), DumpError> {
+    fn run(&self, command: &Command, out: &mut dyn Write) -> Result<(), DumpError> {
         let args = command.args();
         match command {
             Command::ListBucket(_) | Command::Buckets(_) => bucket::list(self, out),
@@ -102,7 +127,7 @@ impl Job {
     }
 }
 
-fn version(job: &Job, out: &mut Output) -> Result<(), DumpError> {
+fn version(job: &Job, out: &mut dyn Write) -> Result<(), DumpError> {
     let os = std::env::consts::OS;
     let arch = std::env::consts::ARCH;
     let arch = match arch {

@@ -10,7 +10,7 @@ use crate::inspect::logs::{
     Content, Entry, Finding, Located, Log, Position, Report, Severity, Superseded,
 };
 
-use super::args::{Format, Options};
+use super::args::Options;
 use super::errors::DumpError;
 use super::normal::entry_types;
 use super::open::{Notes, conf_state_json};
@@ -63,7 +63,7 @@ pub(super) fn dump(
             || options.start_index.is_some()
             || options.wanted().keys.is_some()
             || options.wanted().indexes.is_some(),
-        json: options.format == Format::Json,
+        json: options.format.is_json(),
         ended: false,
         line: Vec::new(),
     };

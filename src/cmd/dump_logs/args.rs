@@ -87,7 +87,8 @@ pub struct Cli {
     prefix: Option<OsString>,
     /// Output format
     ///
-    /// `table` has one readable line per entry, and shows each value only by its size.
+    /// `table` has one readable line per entry, and shows each value only by its size. `json` and
+    /// `ndjson` have one object per line. Keys and values are base64 in `json`, and text in `ndjson`.
     #[arg(short = 'w', long, value_name = "FORMAT", default_value = "simple",
         conflicts_with_all = ["raw", "stream_decoder"])]
     write_out: Format,
@@ -127,7 +128,15 @@ pub(super) enum Format {
     #[value(alias = "text")]
     Simple,
     Json,
+    Ndjson,
     Table,
+}
+
+impl Format {
+    /// Returns whether the dump writes JSON. NDJSON is converted from that.
+    pub(super) fn is_json(self) -> bool {
+        matches!(self, Self::Json | Self::Ndjson)
+    }
 }
 
 /// The parsed options, in either mode.

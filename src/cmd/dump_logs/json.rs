@@ -13,6 +13,7 @@
 
 use std::io::Write;
 
+use crate::cmd::output::ndjson::Fields;
 use crate::cmd::{Exit, Mode};
 use crate::inspect::logs::{
     ConfChange, Content, Entry, EntryKind, Superseded, try_each_entry, workers,
@@ -27,6 +28,14 @@ use super::normal::entry_types;
 use super::open::{Notes, conf_state_json, open};
 use super::row::{Shape, V2Request, method};
 use super::{Paths, base, kubernetes};
+
+/// How `-w ndjson` converts these objects.
+pub(super) const NDJSON: Fields = Fields {
+    bytes: &["key", "value", "range_end", "data"],
+    ids: &["id", "lease"],
+    verbatim: &["objects", "v2"],
+    secrets: &["password", "hashed_password", "simple_token"],
+};
 
 pub(super) fn dump(
     options: &Options,

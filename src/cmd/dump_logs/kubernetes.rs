@@ -3,7 +3,7 @@
 use prost::Message;
 use serde_json::Value;
 
-use super::args::{Format, Options};
+use super::args::Options;
 use crate::cmd::analysis::KubernetesPrinter;
 use crate::cmd::dump_db::kubernetes::append;
 use crate::inspect::logs::Entry;
@@ -20,7 +20,7 @@ pub(super) fn write_entry(
     let split = options.kubernetes.as_ref().and_then(|printer| split_entry(printer, entry));
     let Some((request, objects)) = split else { return write_line(entry, out) };
     write_line(&Entry { data: Some(&request), ..*entry }, out);
-    append(out, options.format == Format::Json, "objects", &objects);
+    append(out, options.format.is_json(), "objects", &objects);
 }
 
 /// Returns the request without its Kubernetes values, and those values as objects.

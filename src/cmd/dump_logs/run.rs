@@ -10,6 +10,7 @@ use super::args::{self, Cli, Format, Options, Parsed};
 use super::errors::DumpError;
 use super::{Paths, all, json, normal, raw, table};
 use crate::cmd::output::Escaping;
+use crate::cmd::output::ndjson::{Fields, Lines};
 use crate::cmd::output::{self, OutputOptions, Show};
 use crate::cmd::{Error, Exit, Mode, Output, Progress, completion, input};
 use crate::inspect::logs::Log;
@@ -100,11 +101,18 @@ fn dump(
     if paths.is_segment && !options.all {
         expect_records(paths, options)?;
     }
+    let mut lines;
+    let out: &mut dyn Write = if options.format == Format::Ndjson {
+        lines = Lines::new(out, json::NDJSON);
+        &mut lines
+    } else {
+        out
+    };
     if options.raw {
         raw::dump(options, mode, paths, out, errors)
     } else if options.all {
         all::dump(options, mode, paths, out, errors)
-    } else if options.format == Format::Json {
+    } else if options.format.is_json() {
         json::dump(options, mode, paths, out, errors)
     } else if options.format == Format::Table {
         table::dump(options, paths, out, errors)
@@ -139,6 +147,11 @@ fn dump_snap(
         Format::Json => {
             report.json(&OutputOptions::of(output::Format::Json), out)?;
             writeln!(out)?;
+        }
+        Format::Ndjson => {
+            let mut json = Vec::new();
+            report.json(&OutputOptions::of(output::Format::Json), &mut json)?;
+            out.write_all(&Fields::REPORT.convert(&json)?)?;
         }
     }
     report.errors.into_iter().next().map_or(Ok(Exit::Success), |error| Err(DumpError::Snap(error)))

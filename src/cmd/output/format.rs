@@ -2,6 +2,7 @@
 
 use std::io::{self, Write};
 
+use super::ndjson::Fields;
 use super::plain;
 
 /// The formats of `--write-out`.
@@ -173,6 +174,22 @@ impl OutputOptions {
         match self.format {
             Format::Yaml => plain::write_yaml(&value, out),
             _ => writeln!(out, "{value}"),
+        }
+    }
+
+    /// Writes the JSON of an offline tool in the selected format: JSON, NDJSON or YAML.
+    pub(crate) fn write_document(
+        &self,
+        json: &[u8],
+        fields: Fields,
+        out: &mut dyn Write,
+    ) -> io::Result<()> {
+        match self.format {
+            Format::Ndjson => out.write_all(&fields.convert(json)?),
+            Format::Yaml => {
+                plain::write_yaml(&serde_json::from_slice(&fields.convert(json)?)?, out)
+            }
+            _ => out.write_all(json).and_then(|()| writeln!(out)),
         }
     }
 

@@ -15,6 +15,7 @@ pub mod json;
 pub mod kv;
 pub mod lease;
 pub mod member;
+pub(crate) mod ndjson;
 mod note;
 pub mod permission;
 mod plain;

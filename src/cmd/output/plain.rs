@@ -81,7 +81,7 @@ fn of_members(members: Map<String, Value>, output: &OutputOptions) -> Map<String
 }
 
 /// Converts a name such as `memberID` or `granted-ttl` to snake case.
-fn snake(name: &str) -> String {
+pub(super) fn snake(name: &str) -> String {
     let mut out = String::with_capacity(name.len() + 4);
     let bytes = name.as_bytes();
     for (at, &byte) in bytes.iter().enumerate() {
@@ -89,11 +89,13 @@ fn snake(name: &str) -> String {
         let lower = |at: usize| bytes.get(at).is_some_and(u8::is_ascii_lowercase);
         match byte {
             b'-' => out.push('_'),
-            // A word starts after a lowercase letter, or at the last of several capitals. `URLs` is
-            // one word.
+            // A word starts after a lowercase letter or a digit, or at the last of several
+            // capitals. `URLs` is one word.
             _ if byte.is_ascii_uppercase() => {
                 let word = at > 0
-                    && (lower(at - 1) || (upper(at - 1) && lower(at + 1) && at + 2 < bytes.len()));
+                    && (lower(at - 1)
+                        || bytes[at - 1].is_ascii_digit()
+                        || (upper(at - 1) && lower(at + 1) && at + 2 < bytes.len()));
                 if word {
                     out.push('_');
                 }
@@ -105,7 +107,7 @@ fn snake(name: &str) -> String {
     out
 }
 
-fn text_or_base64(name: &str, base64: String) -> (String, String) {
+pub(super) fn text_or_base64(name: &str, base64: String) -> (String, String) {
     match super::decode_base64(&base64).map(String::from_utf8) {
         Some(Ok(text)) => (name.to_owned(), text),
         _ => (format!("{name}_b64"), base64),
@@ -127,7 +129,7 @@ fn all_text_or_base64(name: &str, items: Vec<Value>) -> (String, Value) {
     }
 }
 
-fn hex(number: &serde_json::Number) -> String {
+pub(super) fn hex(number: &serde_json::Number) -> String {
     match (number.as_u64(), number.as_i64()) {
         (Some(id), _) => format!("{id:x}"),
         (None, Some(id)) => format!("{:x}", id.cast_unsigned()),
@@ -280,6 +282,7 @@ mod tests {
             ("CompactRevision", "compact_revision"),
             ("raft_term", "raft_term"),
             ("TTL", "ttl"),
+            ("omittedV2Keys", "omitted_v2_keys"),
         ] {
             assert_eq!(snake(name), snaked);
         }

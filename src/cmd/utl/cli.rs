@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use super::{analysis, defrag, get, hashkv, members, migrate, recovery, snap, snapshot, verify};
-use crate::cmd::compat::cobra::{self, Style, Tree};
+use crate::cmd::compat::cobra::{self, Here, Style, Tree};
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::formats;
 use crate::cmd::input::InputArgs;
@@ -122,6 +122,12 @@ pub(super) struct Ignored {
     pub(super) args: Vec<OsString>,
 }
 
+/// Every value of `-w` in native mode.
+const FORMATS: &[&str] = &[
+    "fields", "json", "k8s-json", "k8s-yaml", "ndjson", "protobuf", "raw", "simple", "table",
+    "yaml",
+];
+
 /// The help layout and completion values of `ekutl`.
 pub const STYLE: Style = Style {
     name: "etcdutl",
@@ -151,7 +157,7 @@ pub const STYLE: Style = Style {
         ("get", "sort-by", &["CREATE", "KEY", "MODIFY", "VALUE", "VERSION"]),
         ("completion", "", &["bash", "zsh", "fish", "powershell"]),
     ],
-    here: &[],
+    here: &[("", "write-out", Here::Formats(FORMATS))],
 };
 
 /// Describes `--timeout` for a command that can read a database in use.

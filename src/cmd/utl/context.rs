@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use crate::cmd::compat::cobra;
 use crate::cmd::offline::{Reader, describe_unapplied};
+use crate::cmd::output::ndjson::Fields;
 use crate::cmd::output::{Format, OutputOptions, Show};
 use crate::cmd::{Error, Mode, Output};
 use crate::inspect::{self, DataDir};
@@ -43,7 +44,12 @@ impl Context {
 
     /// Returns the format that `--write-out` names.
     pub(super) fn output(&self) -> Result<OutputOptions, Error> {
-        Format::named(&self.write_out).map(OutputOptions::of).ok_or_else(Error::unknown_format)
+        let format = match (self.mode, self.write_out.as_str()) {
+            (Mode::Native, "ndjson") => Some(Format::Ndjson),
+            (Mode::Native, "yaml") => Some(Format::Yaml),
+            (_, name) => Format::named(name),
+        };
+        format.map(OutputOptions::of).ok_or_else(Error::unknown_format)
     }
 
     /// Prints a report. The caller must have replaced its temporary paths with the inputs' names.
@@ -52,7 +58,12 @@ impl Context {
         output: &OutputOptions,
         answer: &T,
     ) -> Result<(), Error> {
-        Ok(output.show(answer, &mut self.out)?)
+        if !matches!(output.format, Format::Ndjson | Format::Yaml) {
+            return Ok(output.show(answer, &mut self.out)?);
+        }
+        let mut json = Vec::new();
+        answer.json(output, &mut json)?;
+        Ok(output.write_document(&json, Fields::REPORT, &mut self.out)?)
     }
 
     /// Prints a line on stderr.

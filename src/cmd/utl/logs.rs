@@ -12,6 +12,7 @@ use std::path::PathBuf;
 use super::cli::unused_timeout;
 use super::{Context, Exit};
 use crate::cmd::output::fit::terminal_width;
+use crate::cmd::output::ndjson::Fields;
 use crate::cmd::output::{Format, ShowError};
 use crate::cmd::workload::{CONTAINER_HINT, WorkloadArgs, read_cluster_logs};
 use crate::cmd::{Error, Progress, formats, period};
@@ -32,7 +33,7 @@ use crate::signals::TerminationHook;
     after_long_help = "  ekutl logs m1.log m2.log m3.log.gz\n  ekutl logs --pod apisix/etcd-0\n  \
         journalctl -u etcd | ekutl logs --since '2h ago'",
     arg = unused_timeout(),
-    arg = formats::json_report()
+    arg = formats::report()
 )]
 pub(super) struct LogsArgs {
     /// Start at this time, such as "2026-01-02 15:04" (UTC) or "2h ago"
@@ -58,8 +59,9 @@ fn parse_time(text: &str) -> Result<Time, &'static str> {
 }
 
 pub(super) fn run(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error> {
-    let format = Format::named(&context.write_out).ok_or_else(Error::unknown_format)?;
-    if !matches!(format, Format::Simple | Format::Json) {
+    let output = context.output()?;
+    let format = output.format;
+    if !matches!(format, Format::Simple | Format::Json | Format::Ndjson | Format::Yaml) {
         return Err(ShowError::Unsupported(format).into());
     }
     if args.since.zip(args.until).is_some_and(|(since, until)| since > until) {
@@ -94,9 +96,10 @@ pub(super) fn run(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error>
     })?;
     let report = reader.finish()?;
     drop(progress);
-    if format == Format::Json {
-        serde_json::to_writer(&mut context.out, &report).map_err(io::Error::from)?;
-        writeln!(context.out)?;
+    if format != Format::Simple {
+        let json = serde_json::to_vec(&report).map_err(io::Error::from)?;
+        let fields = Fields { verbatim: &["harmless", "settings", "values"], ..Fields::NONE };
+        output.write_document(&json, fields, &mut context.out)?;
     } else {
         let width = context.out.is_terminal().then(|| terminal_width().unwrap_or(80));
         text::write(&report, options, args.all, width, &mut context.out)?;

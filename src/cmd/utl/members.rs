@@ -22,7 +22,7 @@ use crate::inspect::{self, MemberFacts, MembersReport, Membership};
     override_usage = "members <file|data-dir>",
     after_long_help = "  ekutl members /var/lib/etcd\n  ekutl members backup.db",
     arg = reader_timeout(),
-    arg = formats::of(&["json", "simple", "table"])
+    arg = formats::of(&["json", "simple", "table", "ndjson", "yaml"])
 )]
 pub(super) struct MembersArgs {
     /// WAL directory, if it is outside the data directory

@@ -23,7 +23,7 @@ use crate::inspect::{self, OpenError, PathKind};
     after_long_help = "  ekutl snap /var/lib/etcd\n  \
         ekutl snap 0000000000000002-00000000000002ca.snap -w json",
     arg = reader_timeout(),
-    arg = formats::json_report()
+    arg = formats::report()
 )]
 pub(super) struct SnapArgs {
     /// Print only the raw payload, which is the v2 store as JSON

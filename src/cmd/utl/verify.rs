@@ -26,7 +26,7 @@ use crate::text;
     after_long_help = "  ekutl verify backup.db.gz\n  \
         ekutl verify /var/lib/etcd -w json",
     arg = reader_timeout(),
-    arg = formats::json_report()
+    arg = formats::report()
 )]
 pub(super) struct VerifyArgs {
     /// Override file type detection: db or snapshot

@@ -3,10 +3,13 @@
 use std::io::{self, Write};
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
+use serde_json::{Map, Value, json};
 
 use super::accounts::{ROOT, UNBOUNDED};
 use super::{Accounts, Range, access_by_range};
+use crate::analysis::json::member;
 use crate::mvcc::range_order::prefix_end;
+use crate::pb::authpb::Permission;
 
 /// The words that some YAML parser does not read as text.
 const KEYWORDS: [&str; 9] = ["null", "true", "false", "yes", "no", "on", "off", "y", "n"];
@@ -17,12 +20,15 @@ impl Accounts {
         writeln!(out, "auth: {}", self.auth_enabled)?;
         writeln!(out, "roles:{}", if self.roles.is_empty() { " {}" } else { "" })?;
         for (name, permissions) in &self.roles {
-            // The root role permits everything, and newer releases hide what is stored for it.
-            let ranges = access_by_range(if name == ROOT { &[] } else { permissions });
+            let ranges = access_by_range(exported(name, permissions));
             writeln!(out, "  {}:{}", scalar(name)?, if ranges.is_empty() { " []" } else { "" })?;
             for (range, access) in ranges {
                 let access = access.as_str_name().to_lowercase();
-                writeln!(out, "    - {{access: {access}, {}}}", range_fields(&range)?)?;
+                write!(out, "    - {{access: {access}")?;
+                for (name, bytes) in range_fields(&range) {
+                    write!(out, ", {name}: {}", scalar(bytes)?)?;
+                }
+                writeln!(out, "}}")?;
             }
         }
         writeln!(out, "users:{}", if self.users.is_empty() { " {}" } else { "" })?;
@@ -32,18 +38,41 @@ impl Accounts {
         }
         Ok(())
     }
+
+    /// Writes the same sections as one line of JSON.
+    pub(crate) fn write_json(&self, out: &mut dyn Write) -> io::Result<()> {
+        let mut roles = Map::new();
+        for (name, permissions) in &self.roles {
+            let mut grants = Vec::new();
+            for (range, access) in access_by_range(exported(name, permissions)) {
+                let access = access.as_str_name().to_lowercase();
+                let fields =
+                    [("access", access.as_bytes())].into_iter().chain(range_fields(&range));
+                grants.push(Value::from_iter(fields.map(|(name, bytes)| member(name, bytes))));
+            }
+            roles.insert(name.clone(), grants.into());
+        }
+        let users = self.users.iter().map(|(name, roles)| (name, json!({ "roles": roles })));
+        let users = Value::from_iter(users);
+        writeln!(out, "{}", json!({ "auth": self.auth_enabled, "roles": roles, "users": users }))
+    }
 }
 
-fn range_fields(Range { key, end }: &Range) -> io::Result<String> {
-    Ok(if end.is_empty() {
-        format!("key: {}", scalar(key)?)
+/// The root role permits everything, and newer releases hide what is stored for it.
+fn exported<'a>(role: &str, permissions: &'a [Permission]) -> &'a [Permission] {
+    if role == ROOT { &[] } else { permissions }
+}
+
+fn range_fields(Range { key, end }: &Range) -> Vec<(&'static str, &[u8])> {
+    if end.is_empty() {
+        vec![("key", &key[..])]
     } else if *key == UNBOUNDED && *end == UNBOUNDED {
-        "prefix: \"\"".to_owned()
+        vec![("prefix", &[][..])]
     } else if prefix_end(key).is_some_and(|it| *end == it) {
-        format!("prefix: {}", scalar(key)?)
+        vec![("prefix", &key[..])]
     } else {
-        format!("key: {}, range-end: {}", scalar(key)?, scalar(end)?)
-    })
+        vec![("key", &key[..]), ("range-end", &end[..])]
+    }
 }
 
 /// Formats bytes as a YAML scalar that is valid as a name and inside a flow collection.

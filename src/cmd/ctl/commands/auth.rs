@@ -42,7 +42,7 @@ pub enum AuthCommand {
         override_usage = "export",
         next_help_heading = NATIVE_ONLY,
         after_long_help = "  ekctl auth export > access.yaml",
-        arg = formats::of(&["simple", "yaml"])
+        arg = formats::report()
     )]
     Export(AuthArgs),
     /// Make users and roles match a file
@@ -137,6 +137,7 @@ fn export(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
     let session = context.connect()?;
     match session.output.format {
         Format::Simple | Format::Yaml => Ok(read_cluster(&session)?.write_seed(&mut context.out)?),
+        Format::Json | Format::Ndjson => Ok(read_cluster(&session)?.write_json(&mut context.out)?),
         other => Err(ShowError::Unsupported(other).into()),
     }
 }

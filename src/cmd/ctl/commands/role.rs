@@ -13,8 +13,9 @@ use crate::pb::authpb::Permission;
 use crate::pb::authpb::permission::Type;
 use crate::pb::etcdserverpb::{
     AuthRoleAddRequest, AuthRoleAddResponse, AuthRoleDeleteRequest, AuthRoleDeleteResponse,
-    AuthRoleGetRequest, AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionResponse,
-    AuthRoleListResponse, AuthRoleRevokePermissionRequest, AuthRoleRevokePermissionResponse,
+    AuthRoleGetRequest, AuthRoleGetResponse, AuthRoleGrantPermissionRequest,
+    AuthRoleGrantPermissionResponse, AuthRoleListResponse, AuthRoleRevokePermissionRequest,
+    AuthRoleRevokePermissionResponse,
 };
 use crate::store::{End, KeyRange};
 
@@ -132,10 +133,13 @@ fn get(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
 }
 
 pub(crate) fn show(role: &str, session: &Session, context: &mut Context) -> Result<(), Error> {
+    context.show(&session.output, &RoleView { role, response: &read(role, session)? })
+}
+
+pub(super) fn read(role: &str, session: &Session) -> Result<AuthRoleGetResponse, Error> {
     let client = session.client_with_timeout();
     let request = AuthRoleGetRequest { role: role.to_owned() };
-    let answer = session.block_on(session.call("Auth/RoleGet", client.role_get(request)))?;
-    context.show(&session.output, &RoleView { role, response: &answer })
+    session.block_on(session.call("Auth/RoleGet", client.role_get(request)))
 }
 
 fn list(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {

@@ -3,14 +3,17 @@
 use std::ffi::OsString;
 use std::io::{self, Read, Write};
 
+use serde_json::{Value, json};
+
 use super::role;
+use crate::analysis::json::member;
 use crate::cmd::ctl::args::text;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::permission::UserView;
-use crate::cmd::output::{Note, write_stderr_line};
+use crate::cmd::output::{Format, Note, write_stderr_line};
 use crate::cmd::{Error, Mode, formats, password};
 use crate::diagnostic::Diagnostic;
-use crate::pb::authpb::UserAddOptions;
+use crate::pb::authpb::{Permission, UserAddOptions};
 use crate::pb::etcdserverpb::{
     AuthUserAddRequest, AuthUserAddResponse, AuthUserChangePasswordRequest,
     AuthUserChangePasswordResponse, AuthUserDeleteRequest, AuthUserDeleteResponse,
@@ -229,6 +232,11 @@ fn get(args: &UserGetArgs, context: &mut Context) -> Result<(), Error> {
     if !args.detail {
         return context.show(&session.output, &UserView { user: &name, response: &answer });
     }
+    if session.output.format == Format::Ndjson {
+        let roles = answer.roles.iter().map(|role| role_json(role, &session));
+        let roles = roles.collect::<Result<Vec<_>, _>>()?;
+        return Ok(writeln!(context.out, "{}", json!({ "name": name, "roles": roles }))?);
+    }
     // As in etcdctl, the user is plain text and only the roles use the requested format.
     writeln!(context.out, "User: {name}")?;
     for role in &answer.roles {
@@ -236,6 +244,19 @@ fn get(args: &UserGetArgs, context: &mut Context) -> Result<(), Error> {
         role::show(role, &session, context)?;
     }
     Ok(())
+}
+
+/// Reads a role, and returns it with the fields of `ekutl auth show`.
+fn role_json(name: &str, session: &Session) -> Result<Value, Error> {
+    let permission = |grant: &Permission| {
+        Value::from_iter([
+            member("type", grant.perm_type().as_str_name().as_bytes()),
+            member("key", &grant.key),
+            member("range_end", &grant.range_end),
+        ])
+    };
+    let permissions = Value::from_iter(role::read(name, session)?.perm.iter().map(permission));
+    Ok(json!({ "name": name, "permissions": permissions }))
 }
 
 fn list(args: &UserArgs, context: &mut Context) -> Result<(), Error> {

@@ -27,7 +27,7 @@ pub(super) fn main(name: &OsStr, args: Vec<OsString>) -> Exit {
         Err(error) if error.kind() == ErrorKind::DisplayHelp => return print(error),
         Err(error) => return usage_error(error.to_string().trim_start_matches("error: ")),
     };
-    let is_json = matches.get_one::<String>("write-out").is_some_and(|format| format == "json");
+    let is_json = matches.get_one::<String>("write-out").is_some_and(|format| format != "simple");
     let text = send(&name, &matches).and_then(|(request, reply)| {
         let text = render(&request, &reply, is_json);
         text.map_err(|source| Error::System { action: "format the status", source })

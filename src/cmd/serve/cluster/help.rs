@@ -122,7 +122,12 @@ fn control(name: &'static str, about: &'static str) -> Command {
     let format = Arg::new("write-out").short('w').long("write-out").value_name("FORMAT");
     described(name, about)
         .arg(directory.value_hint(ValueHint::DirPath).help("The directory of the cluster"))
-        .arg(format.value_parser(["simple", "json"]).default_value("simple").help("Output format"))
+        .arg(
+            format
+                .value_parser(["simple", "json", "ndjson"])
+                .default_value("simple")
+                .help("Output format"),
+        )
 }
 
 fn on_member(name: &'static str, about: &'static str) -> Command {

@@ -115,7 +115,7 @@ pub(in crate::cmd::utl) enum Command {
         next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl report backup.db --out report.html",
         arg = reader_timeout(),
-        arg = formats::json_report()
+        arg = formats::report()
     )]
     Report(report::ReportArgs),
     /// Recover, audit, decode and encode Kubernetes objects

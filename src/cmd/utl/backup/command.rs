@@ -29,7 +29,7 @@ enum Command {
                       fails, 2 if the backup cannot be read.",
         after_long_help = "  ekutl backup list s3://backups/etcd --max-age 1m",
         arg = unused_timeout(),
-        arg = formats::json_report()
+        arg = formats::report()
     )]
     List(list::ListArgs),
     /// Write a snapshot of any recorded revision or time
@@ -42,7 +42,7 @@ enum Command {
         after_long_help = "  ekutl backup restore /var/backups/etcd --to-time '2m ago' --out before.db\n  \
                            ekutl backup restore s3://backups/etcd --to-rev 4711 --out before.db",
         arg = unused_timeout(),
-        arg = formats::json_report()
+        arg = formats::report()
     )]
     Restore(restore::RestoreArgs),
     /// Replay the backup, and compare it with hashes from the server
@@ -54,7 +54,7 @@ enum Command {
         after_help = "Exit codes: 0 if the backup is sound, 1 if it is damaged, 2 if it cannot be read.",
         after_long_help = "  ekutl backup verify /var/backups/etcd",
         arg = unused_timeout(),
-        arg = formats::json_report()
+        arg = formats::report()
     )]
     Verify(VerifyArgs),
     /// Remove old snapshots and their changes
@@ -67,7 +67,7 @@ enum Command {
         next_help_heading = NATIVE_ONLY,
         after_long_help = "  ekutl backup prune /var/backups/etcd --keep-for 7d --dry-run",
         arg = unused_timeout(),
-        arg = formats::json_report()
+        arg = formats::report()
     )]
     Prune(prune::PruneArgs),
 }

@@ -38,7 +38,7 @@ enum Command {
              input cannot be read.",
         after_long_help = "  ekutl auth show backup.db",
         arg = reader_timeout(),
-        arg = formats::json_report()
+        arg = formats::report()
     )]
     Show(SourceArgs),
     /// Print all users, roles and permissions as YAML, without passwords
@@ -51,7 +51,7 @@ enum Command {
              input cannot be read.",
         after_long_help = "  ekutl auth export backup.db > access.yaml",
         arg = reader_timeout(),
-        arg = formats::of(&["simple", "yaml"])
+        arg = formats::report()
     )]
     Export(SourceArgs),
     /// Write a snapshot in which root has a new password
@@ -64,7 +64,7 @@ enum Command {
         after_help = "Exit codes: 0 if the snapshot was written, 2 if not.",
         after_long_help = "  ekutl auth reset-root /var/lib/etcd --out unlocked.db",
         arg = reader_timeout(),
-        arg = formats::json_report()
+        arg = formats::report()
     )]
     ResetRoot(ResetRootArgs),
 }
@@ -93,12 +93,12 @@ fn show(source: &SourceArgs, context: &mut Context) -> Result<Exit, Error> {
 }
 
 fn export(source: &SourceArgs, context: &mut Context) -> Result<Exit, Error> {
-    if !matches!(context.write_out.as_str(), "simple" | "yaml") {
-        return Err(Error::unknown_format());
-    }
-    list(source, context, |listing, context| {
-        Ok(Accounts::from(listing).write_seed(&mut context.out)?)
-    })
+    let write = match context.write_out.as_str() {
+        "simple" | "yaml" => Accounts::write_seed,
+        "json" | "ndjson" => Accounts::write_json,
+        _ => return Err(Error::unknown_format()),
+    };
+    list(source, context, |listing, context| Ok(write(&Accounts::from(listing), &mut context.out)?))
 }
 
 /// Reads and prints the users and roles, and warns if they may be incomplete.

@@ -140,9 +140,8 @@ fn compare(
 
 /// Accepts the formats of `ekctl doctor`.
 fn output(context: &Context) -> Result<OutputOptions, Error> {
-    match Format::named_in_native_mode(&context.write_out) {
-        Some(format @ (Format::Ndjson | Format::Yaml)) => Ok(OutputOptions::of(format)),
-        Some(Format::Grid) => Ok(OutputOptions::of(Format::Simple)),
+    match context.write_out.as_str() {
+        "table" => Ok(OutputOptions::of(Format::Simple)),
         _ => common::output::<Diagnosis>(context),
     }
 }

@@ -52,7 +52,7 @@ pub(super) enum Command {
                            ekutl salvage /var/lib/etcd --base backup.db --out recovered.db\n  \
                            ekutl salvage /var/lib/etcd --to-rev 4711 --out before-delete.db",
         arg = reader_timeout(),
-        arg = formats::json_report()
+        arg = formats::report()
     )]
     Salvage(salvage::SalvageArgs),
     /// List users and roles, or reset the root password, without a server
