@@ -69,6 +69,7 @@ pub use keyspace::get::{Between, Found, GetRequest, Keys, Order, SortBy, get};
 pub use keyspace::hashkv::{HashKvReport, hashkv};
 pub(crate) use keyspace::hashkv::{current_revision, hashkv_after_compaction, oldest_revision};
 pub use keyspace::history::{BadRow, HistoryError, RowFault};
+pub(crate) use keyspace::status::status_with_usage;
 pub use keyspace::status::{Status, StatusError, status};
 pub use members::{MemberFacts, MembersReport, Membership, members};
 pub use open::{

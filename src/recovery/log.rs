@@ -189,7 +189,8 @@ impl Log {
         self.replay_membership(buckets).0.voters().collect()
     }
 
-    fn replay_membership(&self, buckets: &Buckets) -> (Roster, u64) {
+    /// Returns the members as of the last committed entry, and the index of that entry.
+    pub(super) fn replay_membership(&self, buckets: &Buckets) -> (Roster, u64) {
         let applied = buckets.meta().consistent_index.unwrap_or(0);
         let (mut roster, known_at) = self.initial_roster(buckets, applied);
         let changes = self.summary.changes.iter().filter(|change| change.index > known_at);

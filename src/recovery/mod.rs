@@ -4,6 +4,7 @@
 //! - [`salvage()`] writes everything that is recoverable to a new snapshot.
 //! - [`with_wal_history`] finds the writes that compaction removed from the database, and the
 //!   request behind each change.
+//! - [`overview`] summarizes an input that may be damaged.
 //! - [`auth`] lists users and roles, and replaces a lost root password.
 //!
 //! The `database` and `log` readers continue past damage and record what they skipped. Nothing
@@ -19,6 +20,7 @@ mod input;
 mod links;
 mod log;
 mod logged_requests;
+pub(crate) mod overview;
 mod rows;
 mod salvage;
 mod scratch;

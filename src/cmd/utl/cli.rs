@@ -90,6 +90,8 @@ pub(super) enum Command {
     #[command(next_help_heading = cobra::NATIVE_ONLY)]
     Snap(snap::SnapArgs),
     #[command(next_help_heading = cobra::NATIVE_ONLY)]
+    Status(super::status::StatusArgs),
+    #[command(next_help_heading = cobra::NATIVE_ONLY)]
     Verify(verify::VerifyArgs),
     #[command(next_help_heading = cobra::NATIVE_ONLY)]
     Get(get::GetArgs),
@@ -134,7 +136,7 @@ pub const STYLE: Style = Style {
     our_name: "ekutl",
     groups: &[
         ("Diagnose", &["doctor", "logs"]),
-        ("Inspect", &["verify", "get", "hashkv", "members", "snap", "bbolt"]),
+        ("Inspect", &["status", "verify", "get", "hashkv", "members", "snap", "bbolt"]),
         (
             "Analyze",
             &["browse", "tree", "grep", "top", "churn", "history", "diff", "export", "report"],

@@ -20,6 +20,7 @@ mod restore;
 mod run;
 mod snap;
 mod snapshot;
+mod status;
 mod verify;
 
 pub use cli::{STYLE, Utl};

@@ -86,6 +86,7 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
         Command::Logs(args) => super::logs::run(&args, &mut context),
         Command::Members(args) => members::run(&args, &mut context),
         Command::Snap(args) => snap::run(&args, &mut context),
+        Command::Status(args) => super::status::run(&args, &mut context),
         Command::Verify(args) => verify::run(&args, &mut context),
         Command::Analysis(command) => analysis::run(&command, &mut context),
         Command::Backup(args) => super::backup::run(&args, &mut context),

@@ -58,6 +58,11 @@ impl From<OpenError> for StatusError {
 /// # Errors
 /// Fails if the structure is damaged or a row of the `key` bucket cannot be decoded.
 pub fn status(database: &Database<'_>) -> Result<Status, StatusError> {
+    Ok(status_with_usage(database)?.0)
+}
+
+/// Like [`status`], and also returns the number of bytes in pages that are not free.
+pub(crate) fn status_with_usage(database: &Database<'_>) -> Result<(Status, u64), StatusError> {
     let image = database.reader().image();
     let tx = database.tx();
     let seed = RandomState::new();
@@ -101,14 +106,15 @@ pub fn status(database: &Database<'_>) -> Result<Status, StatusError> {
         }
     }
     let page_size = u64::from(tx.reader().page_size());
-    Ok(Status {
+    let status = Status {
         hash: sum.value(),
         revision: history.last().unwrap_or(0),
         total_key: keys.live,
         unnamed: keys.has_empty_key,
         total_size: tx.meta().hwm.0.saturating_mul(page_size),
         version,
-    })
+    };
+    Ok((status, report.in_use.saturating_mul(page_size)))
 }
 
 #[cfg(test)]
