@@ -66,6 +66,13 @@ impl Page {
         self.samples(name, &[]).next().map(|(_, value)| *value)
     }
 
+    /// Returns the label `key` and the value of each sample of `name`.
+    pub(crate) fn by_label(&self, name: &str, key: &str) -> Vec<(&str, f64)> {
+        self.samples(name, &[])
+            .filter_map(|(labels, value)| Some((label(labels, key)?, *value)))
+            .collect()
+    }
+
     /// Adds up the matching samples of `name`. A labeled counter is absent until its first event.
     pub(crate) fn sum(&self, name: &str, filter: Filter<'_>) -> f64 {
         self.samples(name, filter).map(|(_, value)| value).sum()

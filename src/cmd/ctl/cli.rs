@@ -9,7 +9,8 @@ use clap::Args as _;
 use super::commands::{
     alarm, auth, backup, bench, browse, check, compaction, context, copy, defrag, del, diff,
     doctor, downgrade, edit, elect, endpoint, export, get, grep, history, import, k8s, lease, lock,
-    make_mirror, member, move_leader, put, revert, role, snapshot, top, tree, txn, user, watch,
+    make_mirror, member, move_leader, put, revert, role, snapshot, status, top, tree, txn, user,
+    watch,
 };
 use super::globals::Globals;
 use crate::cmd::compat::cobra::{Here, NATIVE_ONLY, Style, Tree, commands};
@@ -112,6 +113,9 @@ commands! {
         /// Compare the cluster with a backup or an earlier revision
         "diff" Diff(diff::DiffArgs)
             .next_help_heading(NATIVE_ONLY);
+        /// Show the role, size and lag of every member
+        "status" Status(status::StatusArgs)
+            .next_help_heading(NATIVE_ONLY);
         /// Check the health of a cluster and suggest fixes
         "doctor" Doctor(doctor::DoctorArgs)
             .next_help_heading(NATIVE_ONLY);
@@ -210,6 +214,7 @@ pub const STYLE: Style = Style {
         (
             "Cluster",
             &[
+                "status",
                 "doctor",
                 "endpoint",
                 "member",

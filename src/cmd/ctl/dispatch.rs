@@ -8,7 +8,8 @@ use super::cli::{Command, Ctl, STYLE};
 use super::commands::{
     alarm, auth, backup, bench, browse, check, compaction, context, copy, defrag, del, diff,
     doctor, downgrade, edit, elect, endpoint, export, get, grep, history, import, k8s, lease, lock,
-    make_mirror, member, move_leader, put, revert, role, snapshot, top, tree, txn, user, watch,
+    make_mirror, member, move_leader, put, revert, role, snapshot, status, top, tree, txn, user,
+    watch,
 };
 use super::session::{Context, Reach};
 use super::{complete, log};
@@ -117,6 +118,7 @@ fn dispatch(command: &Command, context: &mut Context) -> Result<(), Error> {
         Command::Grep(args) => grep::run(args, context),
         Command::Diff(args) => diff::run(args, context),
         Command::Doctor(args) => doctor::run(args, context),
+        Command::Status(args) => status::run(args, context),
         Command::Top(args) => top::run(args, context),
         Command::Export(args) => export::run(args, context),
         Command::Import(args) => import::run(args, context),

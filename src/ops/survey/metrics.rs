@@ -89,6 +89,12 @@ impl Metrics {
         self.page.histogram(name, filter)
     }
 
+    /// Returns each feature gate, and whether it is on. etcd reports them since 3.6.
+    pub(crate) fn feature_gates(&self) -> Vec<(&str, bool)> {
+        let gates = self.page.by_label("etcd_server_feature_enabled", "name");
+        gates.into_iter().map(|(name, value)| (name, value > 0.0)).collect()
+    }
+
     pub(crate) fn sample(&self) -> Option<Sample<'_>> {
         let (first, age) = self.earlier.as_ref()?;
         Some(Sample { pages: [first, &self.page], seconds: age.as_secs_f64() })

@@ -4,8 +4,10 @@
 
 mod debug_vars;
 mod metrics;
+mod overview;
 mod status;
 
 pub(crate) use debug_vars::{fetch_arguments, find_zombies};
 pub(crate) use metrics::{FSYNC, Metrics, Sample};
+pub(crate) use overview::{Activity, MemberView, Overview};
 pub(crate) use status::{alarmed, check_sender, fetch_status, is_cut_off, lag, leader};

@@ -32,6 +32,7 @@ pub(crate) mod put;
 pub(crate) mod revert;
 pub(crate) mod role;
 pub(crate) mod snapshot;
+pub(crate) mod status;
 pub(crate) mod top;
 pub(crate) mod tree;
 pub(crate) mod txn;

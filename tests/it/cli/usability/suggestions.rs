@@ -9,7 +9,7 @@ fn mistakes_name_the_right_spelling() {
         ("ekctl ls", 1, "\tekctl tree\n"),
         ("ekctl rm k", 1, "\tekctl del\n"),
         ("ekctl delete k", 1, "\tekctl del\n"),
-        ("ekctl status", 1, "\tekctl endpoint status\n"),
+        ("ekctl info", 1, "\tekctl status\n"),
         ("ekctl health", 1, "\tekctl endpoint health\n"),
         ("ekctl verify", 1, "\tekutl verify\n"),
         ("ekctl restore", 1, "\tekutl snapshot restore\n"),

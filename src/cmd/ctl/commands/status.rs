@@ -1,0 +1,175 @@
+//! `status`: shows every member of a cluster.
+
+mod report;
+mod settings;
+
+use std::ffi::OsString;
+use std::io::{self, Write};
+use std::time::Duration;
+
+use report::Report;
+use serde_json::{Value, json};
+use settings::Settings;
+
+use crate::calendar::Timestamp;
+use crate::client::members::same_address;
+use crate::cmd::compat::go_flags::GoDuration;
+use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::output::{Color, Format, ShowError, single_line};
+use crate::cmd::{Error, Exit, config, formats};
+use crate::ops::survey::Overview;
+
+const DEFAULT_INTERVAL: Duration = Duration::from_secs(2);
+const CLEAR_SCREEN: &[u8] = b"\x1b[H\x1b[J";
+
+const DETAILS: &str = "Finds all members from one endpoint. Needs no quorum, and changes nothing.
+
+Exit codes: 0 if all members answer and follow one leader, and there is no alarm; 2 if no endpoint
+can be queried; otherwise 1.";
+
+#[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "status [options]",
+    after_help = DETAILS,
+    after_long_help = "  ekctl status\n  ekctl status --watch\n  ekctl status --settings",
+    arg = formats::of(&["json", "simple", "table", "ndjson", "yaml"])
+)]
+pub struct StatusArgs {
+    /// Refresh until Ctrl-C, and add writes, reads, watchers and fsync latency
+    #[arg(long)]
+    watch: bool,
+    /// Delay between the refreshes of --watch (default 2s)
+    #[arg(long, value_name = "duration")]
+    interval: Option<GoDuration>,
+    /// Add each member's quota, feature gates and flags, and mark those that differ
+    #[arg(long)]
+    settings: bool,
+    #[arg(hide = true)]
+    args: Vec<OsString>,
+}
+
+impl StatusArgs {
+    fn validate(&self) -> Result<(), Error> {
+        if !self.args.is_empty() {
+            return Err(Error::usage("status takes no arguments").hint(match self.watch {
+                true => "set the delay between refreshes with --interval",
+                false => "choose a cluster with --endpoints, or read files with `ekutl status`",
+            }));
+        }
+        match self.interval {
+            Some(_) if !self.watch => Err(Error::usage("--interval requires --watch")),
+            Some(time) if time.0 <= 0 => {
+                Err(Error::usage("--interval must be a positive duration, such as 5s"))
+            }
+            _ if self.watch && self.settings => {
+                Err(Error::usage("--watch and --settings cannot be used together"))
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+pub(in crate::cmd::ctl) fn run(args: &StatusArgs, context: &mut Context) -> Result<(), Error> {
+    args.validate()?;
+    let session = context.connect()?;
+    if let format @ (Format::Fields | Format::Protobuf | Format::Raw) = session.output.format {
+        return Err(ShowError::Unsupported(format).into());
+    }
+    session.block_on(session.wait_until_ready()).map_err(|it| it.with_exit(Exit::BadConnection))?;
+    let overview = take(&session, args.watch || args.settings)?;
+    if args.watch {
+        let interval = args.interval.map_or(DEFAULT_INTERVAL, |time| time.wait());
+        return watch(overview, interval, &session, context);
+    }
+    let client = session.client_with_timeout();
+    let settings = args.settings.then(|| session.block_on(Settings::read(&client, &overview)));
+    print(&Report { overview: &overview, activity: None, settings }, &session, context)?;
+    if overview.is_ok() { Ok(()) } else { Err(Error::reported(Exit::Error)) }
+}
+
+fn take(session: &Session, with_metrics: bool) -> Result<Overview, Error> {
+    let client = session.client_with_timeout().wait_for_ready(false);
+    let overview = session.call("Maintenance/Status", Overview::take(&client, with_metrics));
+    session.block_on(overview).map_err(|error| error.with_exit(Exit::BadConnection))
+}
+
+/// Prints one sample after another, and outlasts any outage.
+fn watch(
+    first: Overview,
+    interval: Duration,
+    session: &Session,
+    context: &mut Context,
+) -> Result<(), Error> {
+    let redraws = is_text(session)
+        && context.out.is_terminal()
+        && config::variable("TERM").is_none_or(|name| name != "dumb");
+    let configured = session.client.endpoints();
+    let (mut latest, mut earlier) = (Ok::<_, Error>(first), None);
+    loop {
+        if redraws {
+            // `context.out` would escape this.
+            io::stdout().write_all(CLEAR_SCREEN)?;
+        }
+        match &latest {
+            Ok(overview) => {
+                let activity = overview.members.iter().map(|it| it.activity(earlier.as_ref()));
+                print(
+                    &Report { overview, activity: Some(activity.collect()), settings: None },
+                    session,
+                    context,
+                )?;
+                session.client.set_endpoints(&with_members(&configured, overview));
+            }
+            Err(error) => print_outage(error, session, context)?,
+        }
+        match session.output.format {
+            Format::Yaml => writeln!(context.out, "---")?,
+            _ if is_text(session) && !redraws => writeln!(context.out)?,
+            _ => {}
+        }
+        context.out.flush()?;
+        session.block_on(async { tokio::time::sleep(interval).await });
+        earlier = std::mem::replace(&mut latest, take(session, true)).ok();
+    }
+}
+
+/// Adds the members that answer, so that a watch continues when its configured endpoints stop.
+fn with_members(configured: &[String], overview: &Overview) -> Vec<String> {
+    let found = overview.members.iter().filter(|it| it.answer.is_ok()).map(|it| &it.endpoint);
+    let added = found.filter(|url| !configured.iter().any(|known| same_address(known, url)));
+    configured.iter().chain(added).cloned().collect()
+}
+
+fn is_text(session: &Session) -> bool {
+    matches!(session.output.format, Format::Simple | Format::Grid)
+}
+
+fn print(report: &Report<'_>, session: &Session, context: &mut Context) -> io::Result<()> {
+    let globals = &session.globals;
+    let title = match &globals.endpoints[..] {
+        [only] if globals.context.is_empty() => only.clone(),
+        [first, rest @ ..] if globals.context.is_empty() => {
+            format!("{first} and {} more", rest.len())
+        }
+        _ => globals.context.clone(),
+    };
+    match is_text(session) {
+        true => report.write_text(&title, &mut context.out),
+        false => print_document(&report.to_json(), session, context),
+    }
+}
+
+fn print_outage(error: &Error, session: &Session, context: &mut Context) -> io::Result<()> {
+    let (time, text) = (Timestamp::now(), &error.diagnostic().text);
+    if !is_text(session) {
+        let document = json!({ "time": time.to_rfc3339_micros(), "ok": false, "error": text });
+        return print_document(&document, session, context);
+    }
+    writeln!(context.out, "{} at {} UTC", Color::Failure.paint("No status"), time.clock())?;
+    text.lines().try_for_each(|line| writeln!(context.out, "{}", single_line(line)))
+}
+
+/// NDJSON has one line per sample, because a line per member would lose the alarms.
+fn print_document(document: &Value, session: &Session, context: &mut Context) -> io::Result<()> {
+    session.output.convert_report(document.to_string().as_bytes(), &mut context.out)
+}

@@ -1,0 +1,206 @@
+//! Takes the status of every member at one moment.
+
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use tokio::time::Instant;
+
+use super::{FSYNC, Metrics, alarmed, fetch_status, is_cut_off, lag, leader};
+use crate::calendar::Timestamp;
+use crate::client::members::{Location, Topology, display_name, header, is_outside, reason};
+use crate::client::{Client, Error};
+use crate::ops::space::quota_of;
+use crate::pb::etcdserverpb::{Member, StatusResponse};
+
+const ALARMS: [&str; 2] = ["CORRUPT", "NOSPACE"];
+
+#[derive(Debug)]
+pub(crate) struct Overview {
+    pub(crate) time: Timestamp,
+    pub(crate) cluster_id: u64,
+    pub(crate) members: Vec<MemberView>,
+    /// Why the member list is unavailable. `members` then covers only the client's endpoints.
+    pub(crate) list_error: Option<String>,
+    /// See [`is_outside`].
+    pub(crate) is_outside: bool,
+}
+
+#[derive(Debug)]
+pub(crate) struct MemberView {
+    pub(crate) id: u64,
+    /// The member's name, or its ID if it has none.
+    pub(crate) name: String,
+    /// Empty if the member has no usable URL.
+    pub(crate) endpoint: String,
+    pub(crate) is_learner: bool,
+    pub(crate) answer: Result<Answer, String>,
+}
+
+#[derive(Debug)]
+pub(crate) struct Answer {
+    pub(crate) status: StatusResponse,
+    /// The duration of one status request on an open connection.
+    pub(crate) response_time: Duration,
+    /// `None` if the metrics were not needed.
+    pub(crate) metrics: Option<Result<Metrics, String>>,
+}
+
+/// What a member did between two overviews.
+#[derive(Debug, Default, serde::Serialize)]
+pub(crate) struct Activity {
+    pub(crate) writes_per_second: Option<f64>,
+    pub(crate) reads_per_second: Option<f64>,
+    pub(crate) watchers: Option<u64>,
+    pub(crate) fsync_mean_seconds: Option<f64>,
+}
+
+impl Overview {
+    /// Asks all members concurrently, so the silent ones cost one timeout of `client` in all.
+    ///
+    /// Without `with_metrics`, this reads the metrics only of members whose status lacks the quota.
+    pub(crate) async fn take(client: &Client, with_metrics: bool) -> Result<Self, Error> {
+        let topology = Topology::discover_quickly(client).await?;
+        let limited = client.limit().map_or_else(|| client.clone(), |at| client.with_deadline(at));
+        let locations = join_all(topology.members.iter().map(async |member| {
+            let mut location = topology.locate(&limited, member).await;
+            if location.cause.is_some() && is_cut_off(client, &location).await {
+                location.status = Err("it runs, but it has no leader".to_owned());
+            }
+            location
+        }))
+        .await;
+        let is_outside = is_outside(&locations);
+        // The first replies can be far apart in time, and the writes in between would look like lag.
+        let located = topology.members.iter().zip(locations);
+        let mut members = join_all(located.map(|(it, at)| MemberView::ask(client, it, at))).await;
+        // This comes last, so that it does not affect the response times.
+        join_all(members.iter_mut().map(async |MemberView { id, endpoint, answer, .. }| {
+            if let Ok(answer) = answer
+                && (with_metrics || answer.status.db_size_quota == 0)
+            {
+                answer.metrics = Some(Metrics::fetch_from(client, endpoint, *id).await);
+            }
+        }))
+        .await;
+        Ok(Self {
+            time: Timestamp::now(),
+            cluster_id: topology.cluster_id,
+            members,
+            list_error: topology.list_error.as_ref().map(reason),
+            is_outside,
+        })
+    }
+
+    fn statuses(&self) -> impl Iterator<Item = &StatusResponse> {
+        self.members.iter().filter_map(MemberView::status)
+    }
+
+    pub(crate) fn member(&self, id: u64) -> Option<&MemberView> {
+        self.members.iter().find(|member| member.id == id)
+    }
+
+    pub(crate) fn leader(&self) -> Option<u64> {
+        leader(self.statuses()).map(|(_, id)| id)
+    }
+
+    pub(crate) fn revision(&self) -> Option<i64> {
+        self.statuses().map(|status| header(status).revision).max()
+    }
+
+    /// Returns each alarm with the ID of its member, which can be 0 or that of a removed member.
+    pub(crate) fn alarms(&self) -> Vec<(&'static str, u64)> {
+        let of = |alarm: &'static str| {
+            alarmed(self.statuses(), alarm).into_iter().map(move |id| (alarm, id))
+        };
+        ALARMS.into_iter().flat_map(of).collect()
+    }
+
+    /// Returns how many voters answer, and how many there are.
+    pub(crate) fn voters(&self) -> Option<(usize, usize)> {
+        let voters = || self.members.iter().filter(|member| !member.is_learner);
+        self.list_error
+            .is_none()
+            .then(|| (voters().filter_map(MemberView::status).count(), voters().count()))
+    }
+
+    /// Only a leader knows how much is committed, so the lag is unknown unless it answers.
+    pub(crate) fn lag(&self, member: &MemberView) -> Option<u64> {
+        lag(member.status()?, self.member(self.leader()?)?.status()?.raft_index)
+    }
+
+    /// Returns whether all members answer and follow one leader, and there is no alarm.
+    pub(crate) fn is_ok(&self) -> bool {
+        let follows = |status: &StatusResponse| Some(status.leader) == self.leader();
+        self.list_error.is_none()
+            && self.alarms().is_empty()
+            && self.members.iter().all(|member| member.status().is_some_and(follows))
+    }
+}
+
+impl MemberView {
+    async fn ask(client: &Client, member: &Member, location: Location) -> Self {
+        let started = Instant::now();
+        let status = match location.status {
+            Ok(_) => fetch_status(&client.at(&location.endpoint), member.id).await,
+            Err(why) => Err(why),
+        };
+        Self {
+            id: member.id,
+            name: display_name(member),
+            endpoint: location.endpoint,
+            is_learner: member.is_learner,
+            answer: status.map(|status| Answer {
+                status,
+                response_time: started.elapsed(),
+                metrics: None,
+            }),
+        }
+    }
+
+    pub(crate) fn status(&self) -> Option<&StatusResponse> {
+        self.answer.as_ref().ok().map(|answer| &answer.status)
+    }
+
+    pub(crate) fn metrics(&self) -> Option<&Metrics> {
+        self.answer.as_ref().ok()?.metrics.as_ref()?.as_ref().ok()
+    }
+
+    pub(crate) fn metrics_error(&self) -> Option<&String> {
+        self.answer.as_ref().ok()?.metrics.as_ref()?.as_ref().err()
+    }
+
+    pub(crate) fn quota(&self) -> Option<i64> {
+        quota_of(self.status()?, self.metrics().map_or("", |metrics| &metrics.text))
+    }
+
+    pub(crate) fn activity(&self, earlier: Option<&Overview>) -> Activity {
+        let earlier = earlier.and_then(|overview| overview.member(self.id)?.metrics());
+        self.metrics().map(|latest| Activity::between(earlier, latest)).unwrap_or_default()
+    }
+}
+
+impl Activity {
+    fn between(earlier: Option<&Metrics>, latest: &Metrics) -> Self {
+        let sample = earlier.and_then(|earlier| latest.since(earlier));
+        let rate = |name: &str| {
+            let sample = latest.value(name).and(sample)?;
+            let [before, after] = sample.values(name, &[]);
+            // Where etcd reports no start time, only a lower count shows a restart.
+            (after >= before).then(|| (after - before) / sample.seconds)
+        };
+        Self {
+            writes_per_second: ["etcd_mvcc_put_total", "etcd_mvcc_delete_total"]
+                .into_iter()
+                .map(rate)
+                .sum(),
+            reads_per_second: rate("etcd_mvcc_range_total"),
+            watchers: latest
+                .value("etcd_debugging_mvcc_watcher_total")
+                .filter(|it| *it >= 0.0)
+                .map(|it| it as u64),
+            fsync_mean_seconds: sample
+                .and_then(|it| it.histogram(FSYNC, &[]).mean())
+                .filter(|it| *it >= 0.0),
+        }
+    }
+}
