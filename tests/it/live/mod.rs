@@ -13,4 +13,5 @@ mod listing;
 mod offline_tools;
 mod old_release;
 mod request_stats;
+mod survey;
 mod written_files;

@@ -46,7 +46,7 @@ const CHANGES: [&str; 39] = [
     "check datascale",
 ];
 
-const READS: [&str; 13] = [
+const READS: [&str; 15] = [
     "get a",
     "txn <<<$'value(\"a\") = \"1\"\\n\\nget a\\n\\nget b\\n'",
     "del a --dry-run",
@@ -55,6 +55,8 @@ const READS: [&str; 13] = [
     "lease list",
     "lease timetolive $LEASE",
     "member list",
+    "member add m --peer-urls http://127.0.0.1:1 --dry-run",
+    "status --settings",
     "endpoint health",
     "doctor --sample 0",
     "defrag --cluster --compact --move-leader --disarm --dry-run",

@@ -59,6 +59,8 @@ const COMMANDS: &[(&str, &str)] = &[
     (r#"ekctl role get "$T" @"#, "simple fields"),
     ("ekctl member list @", "simple json fields table yaml"),
     ("ekctl member add new --learner --peer-urls unix://new:1", ""),
+    ("ekctl member add new --dry-run --peer-urls unix://new:2 @", "simple json"),
+    ("ekctl status --settings @", "simple json"),
     ("ekctl doctor --sample 0 @", "simple json"),
     ("ekctl tree @", "simple json"),
     ("ekctl grep end @", "simple json yaml"),

@@ -1,5 +1,6 @@
 //! Behavior that all commands share: completion, suggestions, formats and terminal layout.
 
+mod cluster_status;
 mod completion;
 mod control_characters;
 mod flags;

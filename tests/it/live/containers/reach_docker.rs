@@ -160,6 +160,12 @@ fn docker_cluster_is_reached_by_name_or_through_one_port() {
             done",
         );
         let health = host.wait_for("ekctl --container m1 endpoint health --cluster");
+        assert!(
+            host.bash("ekctl --container m1 status --settings").contains("3 of 3 voters answer")
+        );
+        host.run("ekctl --container m1 member remove m2 --if-safe")
+            .exits(1)
+            .warns("still connected");
         assert_eq!(health.lines().count(), 3, "{health}");
         let tunnel = "ekctl --endpoints 127.0.0.1:4001";
         let report = host.bash(&format!("{tunnel} doctor"));

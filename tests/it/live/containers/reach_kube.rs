@@ -22,6 +22,8 @@ fn check_commands(host: &Host, pod: &str, credentials: &str, members: &[&str]) {
     assert_eq!(host.bash(&format!("{ekctl} get color")), "color\nblue\n");
     assert_eq!(host.bash("ekutl get color backup.db; rm backup.db"), "color\nblue\n");
     host.bash(&format!("{ekctl} defrag --cluster"));
+    let status = host.bash(&format!("{ekctl} status"));
+    assert!(status.contains(&format!("{0} of {0} voter", members.len())), "{status}");
     let report = host.bash(&format!("{ekctl} doctor"));
     assert!(report.contains(&format!("{0} of {0} members respond", members.len())), "{report}");
     assert!(!report.contains("member update") && !report.contains("127.0.0.1"), "{report}");

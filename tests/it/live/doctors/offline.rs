@@ -48,7 +48,10 @@ fn removal_that_the_member_only_logged_is_reported() {
         cluster.stop(&[1, 2]);
         cluster.expect(
             1,
-            &format!("ekctl member remove m0 --command-timeout 3s --endpoints {}", cluster.url(0)),
+            &format!(
+                "ekctl member remove m0 --force --command-timeout 3s --endpoints {}",
+                cluster.url(0)
+            ),
         );
         cluster.kill(0);
         let report = cluster.expect(2, "ekutl doctor m0");

@@ -1,0 +1,84 @@
+//! `ekctl status` and the checks of `member`, against real etcd.
+//!
+//! Each script of this directory runs as the command of `ekd cluster`.
+
+use std::path::Path;
+
+use crate::support::etcd;
+use crate::support::sandbox::{self, EKD, Outcome};
+
+/// Runs a script and its arguments, with the etcd and the etcdctl of `version`.
+#[track_caller]
+fn run(version: &str, flags: &[&str], script: &str) {
+    let home = tempfile::tempdir().unwrap();
+    let scripts = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/it/live/survey");
+    let mut command = sandbox::command(home.path(), EKD);
+    command
+        .env("TMPDIR", home.path())
+        .env("SCRIPTS", scripts)
+        .env("BIN", etcd::binary(version, "etcdctl").parent().unwrap())
+        .args(["cluster", "--data-dir=cluster", "--etcd"])
+        .arg(etcd::binary(version, "etcd"))
+        .args(flags)
+        .args(["--", "bash", "-c", &format!(r#". "$SCRIPTS/common.sh"; . "$SCRIPTS"/{script}"#)]);
+    let Outcome { stdout, stderr, code } = command.output().unwrap().into();
+    assert_eq!(code, 0, "{script} on {version} with {flags:?}:\n{stdout}{stderr}");
+}
+
+const SECURE: [&str; 3] = ["--auto-mtls", "--auto-auth", "--bcrypt-cost=4"];
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn status_agrees_with_etcd() {
+    run(etcd::newest_version(), &[], "status.sh");
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn checks_tell_stopped_members_from_connected_ones() {
+    run(etcd::newest_version(), &[], "member.sh");
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn user_without_a_role_sees_all_members_over_mutual_tls() {
+    run(etcd::newest_version(), &SECURE, "secure.sh");
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE, and takes minutes"]
+fn manual_older_versions_give_the_same_results() {
+    for (version, _) in etcd::servers_where(|version| version != etcd::newest_version()) {
+        run(version, &[], "status.sh");
+        run(version, &[], "member.sh");
+        run(version, &SECURE, "secure.sh");
+    }
+}
+
+#[test]
+#[ignore = "needs etcd 3.6 in ETCDKIT_LIVE"]
+fn manual_zombie_is_changed_only_with_force() {
+    run("3.4", &["--size=1", "--snapshot-count=1"], "zombie.sh");
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE, and takes minutes"]
+fn manual_predicted_quorum_is_what_happens() {
+    for (version, _) in etcd::servers() {
+        for size in 1..=5 {
+            // With its own check, etcd would reject most changes that lose the quorum.
+            let flags =
+                [&format!("--size={size}"), "--strict-reconfig-check=false", "--unsafe-no-fsync"];
+            for stopped in 0..=size / 2 {
+                let changes = [
+                    ("add", true),
+                    ("remove-running", size - stopped > 1),
+                    ("remove-stopped", stopped > 0),
+                ];
+                for (change, _) in changes.iter().filter(|(_, is_possible)| *is_possible) {
+                    run(version, &flags, &format!("quorum.sh {size} {stopped} {change}"));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,16 @@
+# shellcheck shell=bash
+# A user without any role sees every member, also one that cannot accept a new token.
+export ETCDCTL_DIAL_TIMEOUT=30s
+ekctl user add app:secret
+unset ETCDCTL_PASSWORD
+export ETCDCTL_USER=app:secret
+
+exits 0 ekctl status --settings -w json
+is '.answering_voters == 3 and all(.members[]; .quota_bytes == 2147483648) and .settings_notes == []'
+exits 0 ekctl member remove m2 --dry-run -w json
+is '[.risks[].kind] == ["still-connected"] and .not_checked == null'
+
+ekd cluster isolate m2
+exits 1 ekctl status -w json --command-timeout 3s
+is '.members | map(.error != null) == [false, false, true] and (.[2].error | test("no leader"))'
+exits 0 ekctl member remove m2 --dry-run --if-safe --endpoints "$ALL"
