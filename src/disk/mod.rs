@@ -12,6 +12,7 @@ mod error;
 mod exchange;
 mod fields;
 mod image;
+mod inherit_owner;
 mod lockable;
 mod mapped;
 #[cfg(any(test, feature = "test-util"))]
@@ -34,6 +35,7 @@ pub use error::{Corrupt, Error};
 pub(crate) use exchange::Exchange;
 pub use fields::{Fields, Short};
 pub use image::{Image, Memory, has_large_hole};
+pub(crate) use inherit_owner::InheritOwner;
 pub use lockable::Lockable;
 pub use mapped::Mapped;
 #[cfg(any(test, feature = "test-util"))]

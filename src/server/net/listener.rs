@@ -12,7 +12,7 @@ use super::listener_kind::ListenerKind;
 use super::runtime::{Balancer, Runtime};
 use super::socket::Socket;
 use super::tls::{Security, TlsListener};
-use crate::disk::{OnDisk, Storage, Unsynced};
+use crate::disk::{InheritOwner, OnDisk, Storage, Unsynced};
 use crate::parallel;
 use crate::server::bootstrap::error::Error;
 use crate::server::controls::Controls;
@@ -54,8 +54,10 @@ impl Listen {
 }
 
 /// Returns disk storage. `syncs` enables fsync, and `locks` locks the database in RAM.
+///
+/// A file that root creates gets the owner of its directory.
 pub fn on_disk(syncs: bool, locks: bool) -> Arc<dyn Storage> {
-    let disk = OnDisk { locks, ..OnDisk::default() };
+    let disk = InheritOwner(OnDisk { locks, ..OnDisk::default() });
     if syncs { Arc::new(disk) } else { Arc::new(Unsynced(disk)) }
 }
 

@@ -65,7 +65,7 @@ const WAL_COMMANDS: [&str; 3] = ["wal", "dump-wal", "dump-logs"];
 /// `ekutl` cannot compact. A compaction is a raft entry, so it takes a running server.
 const COMPACT_HINT: &str = "to compact and defragment a stopped single member, run \
                             `test -d DIR/member && ekd run --data-dir DIR -- ekctl defrag \
-                            --compact`; for a running cluster, use `ekctl compaction`";
+                            --compact --disarm`; for a running cluster, use `ekctl compaction`";
 
 /// These only print a pointer to `ekutl`.
 const MOVED: [&str; 2] = ["ekctl snapshot status", "ekctl snapshot restore"];

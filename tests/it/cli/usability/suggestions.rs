@@ -22,7 +22,7 @@ fn mistakes_name_the_right_spelling() {
         (
             "ekutl compact d",
             1,
-            "`test -d DIR/member && ekd run --data-dir DIR -- ekctl defrag --compact`",
+            "`test -d DIR/member && ekd run --data-dir DIR -- ekctl defrag --compact --disarm`",
         ),
         ("ekctl revert k", 128, "hint: `ekctl history KEY` lists the revisions"),
         ("ek-dump-db ls", 1, "\tek-dump-db list-bucket\n"),
@@ -49,7 +49,11 @@ fn mistakes_name_the_right_spelling() {
 fn hint_of_compact_works_on_a_stopped_member() {
     let home = Home::new();
     home.ok("ekd run --data-dir d -- sh -c 'ekctl put k old; ekctl put k new'");
-    home.ok("test -d d/member && ekd run --data-dir d -- ekctl defrag --compact");
+    home.ok("if [ $(id -u) = 0 ]; then chown -R 65534:65534 d; fi");
+    let owners = "find d -exec ls -ldn {} + | awk '{ print $3, $4 }' | sort -u";
+    let before = home.ok(owners);
+    home.ok("test -d d/member && ekd run --data-dir d -- ekctl defrag --compact --disarm");
+    assert_eq!(home.ok(owners), before);
     assert_eq!(home.ok("ekutl get k d"), "k\nnew\n");
     assert!(home.run("ekutl get k d --rev 2").stderr.contains("compacted"));
 }
