@@ -39,10 +39,10 @@ pub(crate) fn count(log: &Log) -> Result<u64, Error> {
     Ok(paths.iter().filter(|path| path.starts_with(KEYS)).count() as u64)
 }
 
-/// Says that salvage leaves out `count` keys, and how to keep them.
-pub(crate) fn describe(count: u64) -> String {
+/// Says that a command leaves out `count` keys, and how to keep them.
+pub(crate) fn describe(command: &str, count: u64) -> String {
     format!(
-        "No snapshot holds v2 keys, so salvage leaves out up to {}. Keep the old directory: \
+        "No snapshot holds v2 keys, so {command} leaves out up to {}. Keep the old directory: \
          `ekutl snap` and `ek-dump-logs` print them from its .snap file and its WAL.",
         crate::text::count(count, "v2 key")
     )

@@ -82,6 +82,7 @@ impl Error {
                 reason,
                 Refused::Voters { .. }
                     | Refused::Removed { .. }
+                    | Refused::V2 { .. }
                     | Refused::Newer { .. }
                     | Refused::NewerCluster { .. }
             ),

@@ -65,7 +65,7 @@ pub(super) fn risk(evidence: &Evidence) -> String {
         ),
     };
     if loses_v2_keys {
-        format!("{text} {}", v2_keys::describe(evidence.wal.v2_keys))
+        format!("{text} {}", v2_keys::describe("salvage", evidence.wal.v2_keys))
     } else {
         text.to_owned()
     }

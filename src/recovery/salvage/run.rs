@@ -199,7 +199,7 @@ fn start_report(
         report.omitted_v2_keys = v2_keys::count(log)?;
     }
     if report.omitted_v2_keys > 0 {
-        report.notes.push(v2_keys::describe(report.omitted_v2_keys));
+        report.notes.push(v2_keys::describe("salvage", report.omitted_v2_keys));
     }
     if input.path.ends_with("snap/db") {
         report.notes.push(

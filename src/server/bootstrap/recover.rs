@@ -320,11 +320,17 @@ impl Recovery<'_> {
                     }
                     _ => Ok(()),
                 },
-                Err(reason) if entry.index > self.from => Err(self.refused(entry.index, reason)),
+                // A v2 write does not advance the consistent index, so a restart would not help.
+                Err(reason)
+                    if entry.index > self.from
+                        && !matches!(reason, UnsupportedEntry::V2 { .. }) =>
+                {
+                    Err(self.refused(entry.index, reason))
+                }
                 // For 3.4 and 3.5, the database may reflect this entry while the v2 store in the
                 // `.snap` file does not. Fail, because skipping the entry would lose its v2 change.
                 Err(reason @ (UnsupportedEntry::V2 { .. } | UnsupportedEntry::Kind(_)))
-                    if entry.index > self.base.cluster_at =>
+                    if entry.index > self.base.cluster_at.min(self.from) =>
                 {
                     let index = entry.index;
                     let snap = self.paths.snap.clone();

@@ -33,7 +33,7 @@ pub enum Refused {
     #[error("{}: cannot force a new cluster for member {member:x}: {reason}. Check --initial-advertise-peer-urls", dir.display())]
     Forced { dir: PathBuf, member: u64, reason: members::Refused },
     #[error(
-        "{}: entry {index} is newer than every .snap file in {} and cannot be applied: {reason}. Start the etcd that wrote this directory with --snapshot-count=1, write a key, and stop it",
+        "{}: entry {index} is newer than every .snap file in {} and cannot be applied: {reason}. Start the etcd that wrote this directory with --snapshot-count=1, put a v3 key, and stop it. To read only the v3 keys in its database, pass its member/snap/db to --from",
         wal.display(), snap.display()
     )]
     V2 { wal: PathBuf, index: u64, reason: UnsupportedEntry, snap: PathBuf },

@@ -161,6 +161,12 @@ fn v2_keys_are_counted_as_not_carried_over() {
         }
         records.push(state(term, 0, index));
     });
+    let restore = work.expect(0, "ekutl snapshot restore data --data-dir new").stderr;
+    assert!(restore.contains("the restore leaves out up to 2 v2 keys"), "{restore}");
+    let refusal = work.run("ekd run --from data -- true").stderr;
+    assert!(refusal.contains("pass its member/snap/db to --from"), "{refusal}");
+    work.expect(0, "ekd run --from data/member/snap/db -- true");
+
     work.edit(DB, |db| db[..2 * PAGE].fill(0));
     let risk = work.json(1, "ekutl doctor data")["risk"].to_string();
     assert!(risk.contains("up to 2 v2 keys") && !risk.contains("none"), "{risk}");

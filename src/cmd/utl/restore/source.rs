@@ -10,6 +10,7 @@ use crate::diagnostic::Diagnostic;
 use crate::input::History;
 use crate::inspect::{self, Database, OpenError, Opening};
 use crate::maintain::RestoreError;
+use crate::recovery::{Input, v2_keys};
 use crate::shell::quote_path;
 use crate::store::Replayed;
 
@@ -103,6 +104,12 @@ fn replay(path: &Path, wal_dir: Option<&Path>, context: &Context) -> Result<Repl
     let replayed = offline::Source { path, wal_dir }.replay(Purpose::Restore, &context.reader)?;
     if replayed.to > replayed.from {
         context.note(format_args!("replayed WAL entries {} to {}", replayed.from + 1, replayed.to));
+    }
+    let input = Input { path, wal_dir, opening: &context.reader.opening };
+    match input.open(|_, log| log.as_ref().map_or(Ok(0), v2_keys::count)) {
+        Ok(0) => {}
+        Ok(count) => context.reader.warn(v2_keys::describe("the restore", count)),
+        Err(error) => context.reader.warn(format_args!("cannot look for v2 keys: {error}")),
     }
     Ok(replayed)
 }
