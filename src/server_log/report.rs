@@ -159,6 +159,9 @@ pub(crate) struct Member {
     pub(crate) last: Time,
     pub(crate) files: Vec<String>,
     pub(crate) last_start: Option<Start>,
+    /// When the defragmentation began that still runs at the end of the log.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) defragmenting_since: Option<Time>,
     #[serde(skip)]
     pub(crate) activity: Vec<Activity>,
 }

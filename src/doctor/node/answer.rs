@@ -5,6 +5,7 @@
 use serde::Serialize;
 
 use super::findings::Findings;
+use super::log::on;
 use super::member::Member;
 use super::supervisor;
 use crate::causes::CauseId;
@@ -53,6 +54,7 @@ pub(super) fn check(
     found: &mut Findings,
 ) -> Request {
     let name = member.name;
+    check_defragmentation(member, answer.map(|it| &it.reply), found);
     let Some(Answer { reply, checks }) = answer else { return Request::NotTried };
     let mut problems = checks.iter().filter_map(|check| Some((check.cause?, check)));
     let request = match reply {
@@ -70,6 +72,7 @@ pub(super) fn check(
         Reply::None(reason) => {
             let is_explained = found.prevent_start()
                 || found.is_starting
+                || found.has(CauseId::NoAnswer)
                 || found.has(CauseId::NoLeader)
                 || found.has(CauseId::NotJoined);
             if member.is_running() && !is_explained {
@@ -135,6 +138,25 @@ pub(super) fn check(
         }
     }
     request
+}
+
+fn check_defragmentation(member: &Member<'_>, reply: Option<&Reply>, found: &mut Findings) {
+    let log = member.log.as_ref().filter(|_| member.is_running());
+    let Some(since) = log.and_then(|log| log.member.defragmenting_since) else { return };
+    let text = format!(
+        "{} began a defragmentation{}, and has not logged its end; it serves no requests meanwhile",
+        member.name,
+        on(since)
+    );
+    match reply {
+        Some(Reply::Status { serves: true, .. }) => {}
+        Some(Reply::None(_)) => {
+            let wait = "Wait until it has finished. If a backup of this member has stalled, end \
+                        that backup, because the defragmentation waits for it.";
+            found.fault(CauseId::NoAnswer, Start::Starts, text, Step::new(wait, []));
+        }
+        _ => found.warnings.push(text),
+    }
 }
 
 /// Returns whether a finding says that a member serves no reads while it receives a snapshot.

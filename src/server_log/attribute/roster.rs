@@ -129,6 +129,7 @@ fn member(name: &str, all: &Writers, own: &[usize]) -> Member {
         last: times().map(|times| times.1).max().unwrap_or(Time::UNKNOWN),
         files: files.into_iter().map(str::to_owned).collect(),
         last_start: None,
+        defragmenting_since: None,
         activity: Vec::new(),
     }
 }

@@ -38,6 +38,8 @@ pub(crate) enum Meaning {
     Membership(EventKind, &'static str),
     Event(EventKind),
     ReceivingSnapshot,
+    DefragStart,
+    DefragEnd,
 
     Symptom(CauseId, Proof),
     /// A problem with the duration in this field.
@@ -216,6 +218,11 @@ pub(crate) static MESSAGES: &[(&str, Meaning)] = {
     ("promote member$", Membership(Promoted, "promoted-member-id")),
     ("updated member {id} {} in cluster", Membership(Updated, "id")),
     ("updated member$", Membership(Updated, "updated-remote-peer-id")),
+    ("starting defragment$", DefragStart),
+    ("starting to defragment", DefragStart),
+    ("defragmenting$", DefragStart),
+    ("failed to defragment", DefragEnd),
+    ("finished defragment$", DefragEnd),
     ("finished defragmenting", Event(Defragmented)),
     ("finished defragmentation", Event(Defragmented)),
     ("receiving database snapshot", ReceivingSnapshot),

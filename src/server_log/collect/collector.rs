@@ -247,6 +247,8 @@ impl Collector {
             Meaning::SlowCall => self.slow.call(place, known),
             Meaning::Trace => self.slow.trace(place, known),
             Meaning::ReadRetry => self.slow.read_retry(place),
+            // A failure is also listed with its error.
+            Meaning::DefragEnd => return record.level == Level::Info,
             Meaning::Symptom(kind, proof) => plain(kind, proof),
             Meaning::Campaign => plain(CauseId::NoLeader, Proof::IfLasting),
             Meaning::Alarm(field) => match CauseId::of_alarm(known.get([field])[0].0) {
@@ -410,6 +412,8 @@ fn fact_of(record: &Record<'_>, known: &Match<'_>) -> Option<Fact> {
         }
         Meaning::Event(kind) => Fact::Event(kind),
         Meaning::ReceivingSnapshot => Fact::ReceivingSnapshot,
+        Meaning::DefragStart => Fact::DefragStart,
+        Meaning::DefragEnd => Fact::DefragEnd,
         Meaning::PeerActive => Fact::PeerActive(field("peer-id").id()?),
         Meaning::Disarmed => Fact::Disarmed(CauseId::of_alarm(field("alarm").0)?),
         _ => return None,

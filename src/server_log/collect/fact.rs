@@ -139,6 +139,8 @@ pub(crate) enum Fact {
     },
     Event(EventKind),
     ReceivingSnapshot,
+    DefragStart,
+    DefragEnd,
     Symptom(Box<Symptom>),
     PeerActive(u64),
     Disarmed(CauseId),

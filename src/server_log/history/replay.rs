@@ -167,6 +167,7 @@ pub(crate) fn replay(
 impl History<'_> {
     fn apply(&mut self, member: usize, fact: &Fact, span: &Span) {
         let (time, state) = (span.first, self.processes[member].state);
+        self.follow_defragmentation(member, fact, time);
         match *fact {
             // These could be from different processes, so they prove no state.
             Fact::Start { .. }
@@ -175,7 +176,7 @@ impl History<'_> {
             | Fact::Signal(_)
             | Fact::Closing
                 if member >= self.roster.known => {}
-            Fact::ThrowawayStart => {}
+            Fact::ThrowawayStart | Fact::DefragStart | Fact::DefragEnd => {}
             Fact::Settings(ref logged) => self.settings(member, logged, span),
             Fact::Start { step, ref version } => self.start(member, step, version.as_ref(), span),
             Fact::Ready => self.ready(member, time),

@@ -4,7 +4,7 @@
 
 use serde_json::{Value, json};
 
-use super::doctor_node::write;
+use super::doctor_node::{POD_LOG, READY, START, write, write_log};
 use super::workspace::{DB, WAL, Workspace};
 use crate::support::assertions::assert_has;
 use crate::support::certificates::Authority;
@@ -129,4 +129,14 @@ fn manual_member_that_rejects_its_own_certificates_is_a_cause() {
     let report: Value = serde_json::from_str(&outcome.stdout).unwrap();
     assert_eq!(report["causeIds"], json!(["rejected-certificate"]));
     assert_has(&report["warnings"].to_string(), "ca.pem has changed since process");
+}
+
+#[test]
+fn running_defragmentation_is_named() {
+    let work = workspace("");
+    write_log(&work, &[START, READY, r#""level":"info","msg":"defragmenting""#]);
+    let doctor = format!("{DOCTOR} --log {POD_LOG}");
+    assert!(!work.run(&doctor).stdout.contains("defragmentation"), "a stopped member has none");
+    let running = work.run(&format!("9<{WAL} flock {DB} {doctor}")).stdout;
+    assert_has(&running, "m0 began a defragmentation on 2024-01-02 03:04");
 }

@@ -150,3 +150,19 @@ fn settings_are_compared_between_starts_and_members() {
         ["etcd-version 3.4.23 3.5.33"]
     );
 }
+
+#[test]
+fn defragmentation_is_reported_until_it_ends() {
+    let begun = zap(1, "info", "starting defragment") + &zap(2, "info", "defragmenting");
+    let is_running =
+        |log: String| explain(&[("a", log)], &[]).ok().contains("ends during a defragmentation");
+    assert!(is_running(begun.clone()));
+    for end in [
+        zap(3, "info", "finished defragmenting directory"),
+        zap(3, "info", "finished defragment"),
+        zap(3, "warn", "failed to defragment"),
+        start(3, "a", ""),
+    ] {
+        assert!(!is_running(begun.clone() + &end), "{end}");
+    }
+}

@@ -9,6 +9,7 @@ use unicode_width::UnicodeWidthStr;
 use super::clock::{after, dated_range, duration};
 use super::layout::{MAX_PATH_COLUMNS, Printer, align, shared_directory, times};
 use super::strips;
+use crate::calendar::utc_minute;
 use crate::causes::{CauseId, Group};
 use crate::cmd::output::humanize;
 use crate::server_log::{Event, EventKind, MAX_LINE_BYTES, Options, Phase, Problem, Report};
@@ -37,6 +38,7 @@ pub(super) fn write(
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let mut printer = Printer::new(report, options, all, width, out);
+    printer.defragmentations()?;
     printer.problems()?;
     printer.starter_errors()?;
     printer.warnings()?;
@@ -47,6 +49,23 @@ pub(super) fn write(
 }
 
 impl Printer<'_> {
+    fn defragmentations(&mut self) -> io::Result<()> {
+        for member in &self.report.members {
+            let Some(since) = member.defragmenting_since else { continue };
+            let text = format!(
+                "The log of {} ends during a defragmentation that began{}. A member serves no \
+                 requests while it defragments.",
+                member.name,
+                since.utc().map_or(" earlier".to_owned(), |it| {
+                    format!(" on {}", utc_minute(it.unix_seconds()))
+                })
+            );
+            self.line("", &text)?;
+            writeln!(self.out)?;
+        }
+        Ok(())
+    }
+
     fn problems(&mut self) -> io::Result<()> {
         if self.clock.period.is_some_and(|(first, last)| first > last) {
             writeln!(self.out, "The logs have no record in the selected period.")?;

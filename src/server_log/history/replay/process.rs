@@ -8,7 +8,9 @@ use crate::excerpt::{Excerpt, Origin};
 use crate::server_log::MAX_TRANSFERS;
 use crate::server_log::Time;
 use crate::server_log::attribute::members::only;
-use crate::server_log::collect::fact::{Exit, ExitSource, Proof, StartStep, Subject, Symptom};
+use crate::server_log::collect::fact::{
+    Exit, ExitSource, Fact, Proof, StartStep, Subject, Symptom,
+};
 use crate::server_log::history::settings::Logged;
 use crate::server_log::report::{EventKind, Phase, Span, Start};
 
@@ -130,6 +132,20 @@ impl History<'_> {
 
     pub(super) fn end_transfer(&mut self, member: usize) {
         self.update_start(member, |start| start.receiving_since = None);
+    }
+
+    pub(super) fn follow_defragmentation(&mut self, member: usize, fact: &Fact, time: Time) {
+        // These records do not name their member, so a mixed log cannot pair them.
+        let can_begin = !self.roster.interleaved && !self.options.is_late(time);
+        let since = &mut self.roster.members[member].defragmenting_since;
+        match fact {
+            Fact::DefragStart if can_begin => _ = since.get_or_insert(time),
+            Fact::DefragEnd
+            | Fact::Event(EventKind::Defragmented)
+            | Fact::Start { .. }
+            | Fact::Exit(_) => *since = None,
+            _ => {}
+        }
     }
 
     pub(super) fn is_receiving(&self, member: usize) -> bool {
