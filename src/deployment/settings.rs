@@ -34,6 +34,8 @@ pub(crate) struct Settings {
     pub(crate) is_remote: bool,
     /// The files that were read, the main one first.
     pub(crate) files: Vec<PathBuf>,
+    /// Names the file of `--config-file`, which replaces all flags and variables.
+    pub(super) config_file: Option<String>,
     /// The values that apply, by flag name. A boolean is `true` or `false`.
     pub(super) values: BTreeMap<&'static str, String>,
     /// Every source of settings was read, so a flag without a value has its default.
@@ -84,6 +86,8 @@ pub(crate) enum Rejection {
     },
     /// A flag that etcd 3.6 introduced.
     TooNew(&'static str),
+    /// `peer-transport-security` has no keys, which etcd rejects since 3.6.
+    EmptyPeerSection,
     Conflict {
         flag: String,
         variable: String,
@@ -283,6 +287,12 @@ impl Settings {
 
     /// Names the files in which the user changes a setting.
     pub(crate) fn place(&self) -> String {
+        let is_generated = self.installer.and_then(Installer::supervisor).is_some();
+        self.config_file.clone().filter(|_| !is_generated).unwrap_or_else(|| self.all_places())
+    }
+
+    /// Also names the files that only hold the command line, the volumes or the probes.
+    pub(crate) fn all_places(&self) -> String {
         if let Some(name) = self.installer.and_then(Installer::supervisor) {
             return format!("the etcd-arg setting of {name}");
         }

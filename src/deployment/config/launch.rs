@@ -1,5 +1,6 @@
 //! Applies etcd's rules to a command line, an environment and a YAML file.
 
+use std::collections::BTreeMap;
 use std::io::ErrorKind;
 
 use serde_json::Value;
@@ -127,11 +128,12 @@ impl Launch {
         if let Some(file) = settings.path("config-file").transpose() {
             let copy = file.is_err().then(|| copy_config_file(settings)).flatten();
             // etcd then ignores all other flags and variables.
-            settings.values.clear();
+            let flags = std::mem::take(&mut settings.values);
             settings.is_complete = false;
             match file.map(|path| (read_named(&path), path)) {
                 Ok((Ok(text), path)) => {
                     apply_yaml(&parse_yaml(&path, &text)?, settings);
+                    self.note_ignored(&flags, path.display().to_string(), settings);
                     settings.files.push(path);
                 }
                 Ok((Err(error), path)) if error.kind() == ErrorKind::NotFound => {
@@ -139,7 +141,11 @@ impl Launch {
                 }
                 Ok((Err(error), path)) => return Err(unreadable(&path, error)),
                 Err(reason) => match copy {
-                    Some((path, text)) => apply_yaml(&parse_yaml(&path, &text)?, settings),
+                    Some((path, text)) => {
+                        apply_yaml(&parse_yaml(&path, &text)?, settings);
+                        let name = format!("the container's {}", path.display());
+                        self.note_ignored(&flags, name, settings);
+                    }
                     None => settings.skipped.push(format!("the settings: {reason}")),
                 },
             }
@@ -168,12 +174,35 @@ impl Launch {
         }
         Ok(())
     }
+
+    /// Warns about the flags and variables whose values the config file does not repeat.
+    fn note_ignored(&self, flags: &BTreeMap<&str, String>, file: String, settings: &mut Settings) {
+        let flags = flags.iter().map(|(flag, value)| (format!("--{flag}"), *flag, value));
+        let variables = self.environment.iter().filter_map(|(variable, value)| {
+            Some((variable.clone(), etcd_flag(&flag_name(variable))?.name, value))
+        });
+        let is_lost = |flag, value: &String| {
+            flag != "config-file" && !value.is_empty() && settings.values.get(flag) != Some(value)
+        };
+        let lost = flags.chain(variables).filter(|(_, flag, value)| is_lost(*flag, value));
+        let names: Vec<_> = lost.map(|(name, ..)| name).collect();
+        if !names.is_empty() {
+            settings.warnings.push(format!(
+                "etcd ignores {}, because {file} replaces all flags and variables",
+                names.join(", ")
+            ));
+        }
+        settings.config_file = Some(file);
+    }
 }
 
 pub(super) fn apply_yaml(document: &Value, settings: &mut Settings) {
     settings.is_complete = true;
     settings.accepts_next_version = document[NEXT_VERSION_FLAG] == true;
     settings.uses_v2_discovery = document["discovery"].as_str().is_some_and(|url| !url.is_empty());
+    if document.get("peer-transport-security").is_some_and(Value::is_null) {
+        settings.rejections.push(Rejection::EmptyPeerSection);
+    }
     for (flag, value) in etcd_settings(document) {
         let expected = match (flag.kind, value) {
             (Kind::Urls, Value::Array(_)) => Some("one string with commas, not a list"),

@@ -13,7 +13,7 @@ use super::member::Member;
 use super::procfs::Process;
 use super::{
     Answer, ClusterSummary, Reply, Request, answer, certificates, failure, flags, host, identity,
-    membership, peers, pod, process, runtime, slowness, supervisor, unexplained,
+    listeners, membership, peers, pod, process, runtime, slowness, supervisor, unexplained,
 };
 use crate::causes::{CauseId, Group};
 use crate::deployment::{Installer, NEXT_VERSION_FLAG, Settings};
@@ -140,6 +140,7 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     process::check_lock(&member, &mut found);
     let request = check_process(node, &member, &diagnosis, &mut found);
     process::check(&member, request, &mut found);
+    listeners::check(&member, node.answer, &mut found);
     let cluster = identity::summarize(&member, node.answer);
     if let Some(cluster) = &cluster {
         identity::check(&member, cluster, &mut found);

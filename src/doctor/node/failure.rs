@@ -71,7 +71,8 @@ pub(super) fn check(
         }
         WrongInitialCluster => (failure.meaning, correct_initial_cluster(member)),
         InvalidSettings => {
-            let text = format!("Correct or remove that setting in {}.", member.settings.place());
+            let text =
+                format!("Correct or remove that setting in {}.", member.settings.all_places());
             (failure.meaning, Step::new(text, []))
         }
         UnknownFatal if member.settings.installer == Some(Installer::K3s) => (

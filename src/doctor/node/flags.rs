@@ -20,7 +20,7 @@ pub(super) fn check(
     let settings = member.settings;
     let minor = version.map(EtcdVersion::minor);
     let etcd = version.map_or("etcd".to_owned(), |version| format!("etcd {version}"));
-    let place = settings.place();
+    let place = settings.all_places();
     let mut reject = |text: String, repair: String| {
         let repair = Step::new(format!("In {place}, {repair}."), []);
         found.fault(CauseId::InvalidSettings, Start::Fails, text, repair);
@@ -51,6 +51,14 @@ pub(super) fn check(
                 );
             }
             Rejection::TooNew(_) => {}
+            Rejection::EmptyPeerSection => {
+                let text = "the section peer-transport-security is empty, so etcd 3.6 and later \
+                            do not start";
+                match minor >= Some(6) {
+                    true => reject(text.to_owned(), "remove that section".to_owned()),
+                    false => warnings.push(text.to_owned()),
+                }
+            }
             Rejection::Conflict { flag, variable } => reject(
                 format!("both --{flag} and {variable} are set, which etcd rejects"),
                 format!(

@@ -14,6 +14,7 @@ mod findings;
 mod flags;
 mod host;
 mod identity;
+mod listeners;
 mod log;
 mod member;
 mod membership;

@@ -41,7 +41,7 @@ fn check_probes(member: &Member<'_>, found: &mut Findings) {
         );
         let repair = format!(
             "In {}, add {url} to --listen-metrics-urls, or correct the probes.",
-            settings.place()
+            settings.all_places()
         );
         found.fault(CauseId::FailedProbe, Start::Starts, text, Step::new(repair, []));
     }
@@ -62,7 +62,7 @@ fn check_mounts(member: &Member<'_>, found: &mut Findings) {
         let text = format!("--{flag} is {path}, which is outside the Pod's volumes");
         let repair = format!(
             "In {}, make --{flag} and a volume's mountPath agree, and check its hostPath.",
-            settings.place()
+            settings.all_places()
         );
         // Docker keeps a container's files at a restart, and a Pod without volumes is disposable.
         if !has_volumes || matches!(settings.workload, Some(Workload::Container(_))) {

@@ -504,3 +504,32 @@ fn manual_full_and_read_only_file_systems_are_causes() {
     let line = format!("unshare -m sh -ec '{setup}; \"$@\"' - ekutl doctor --config etcd.env");
     assert_has(&work.json(1, &line), "is full");
 }
+
+#[test]
+fn config_file_replaces_flags_and_variables() {
+    let work = bare_node();
+    let unit = "[Service]\nEnvironment=ETCD_NAME=m0 ETCD_SNAPSHOT_COUNT=5\n\
+                ExecStart=/usr/bin/etcd --config-file=/etc/e.yml --quota-backend-bytes=9000000\n";
+    write(&work, "node/etc/systemd/system/etcd.service", unit);
+    write(&work, "node/etc/e.yml", "name: m0\ndata-dir: /var/lib/etcd\nforce-new-cluster: true\n");
+    let report = assert_cause(&work, "--force-new-cluster is set");
+    assert_has(&report["warnings"], "ignores --quota-backend-bytes, ETCD_SNAPSHOT_COUNT, because");
+    assert_has(&report["steps"], "from node/etc/e.yml before");
+}
+
+#[test]
+fn empty_peer_section_stops_etcd_since_3_6() {
+    let work = Workspace::fixture("data-3.5");
+    write(&work, "e.yml", "name: m0\nclient-transport-security:\npeer-transport-security:\n");
+    for (version, code, list) in [("3.5", 0, "warnings"), ("3.6", 1, "causes")] {
+        let line = format!("ekutl doctor data --config e.yml --etcd-version {version}");
+        assert_has(&work.json(code, &line)[list], "peer-transport-security is empty");
+    }
+}
+
+#[test]
+fn loopback_listener_contradicts_a_remote_client_url() {
+    let (work, _) = kubeadm_node();
+    write(&work, MANIFEST, &POD.replace("0.0.0.0:2379", "127.0.0.1:2379"));
+    assert_has(&work.json(0, DOCTOR)["warnings"], "--listen-client-urls has only loopback");
+}
