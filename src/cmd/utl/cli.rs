@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use super::{analysis, defrag, get, hashkv, members, migrate, recovery, snap, snapshot, verify};
-use crate::cmd::compat::cobra::{self, Here, Style, Tree};
+use crate::cmd::compat::cobra::{self, Style, Tree};
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::formats;
 use crate::cmd::input::InputArgs;
@@ -20,7 +20,7 @@ use clap::Arg;
     after_long_help = "  sudo ekutl doctor\n  ekutl verify backup.db.gz\n  \
         ekutl get /app/ --prefix /var/lib/etcd"
 )]
-#[command(mut_subcommands = cobra::with_data_dir_flag)]
+#[command(mut_subcommands = cobra::with_data_dir_flag, arg = formats::of(FORMATS))]
 pub struct Utl {
     #[command(flatten)]
     pub(super) globals: Globals,
@@ -159,7 +159,7 @@ pub const STYLE: Style = Style {
         ("get", "sort-by", &["CREATE", "KEY", "MODIFY", "VALUE", "VERSION"]),
         ("completion", "", &["bash", "zsh", "fish", "powershell"]),
     ],
-    here: &[("", "write-out", Here::Formats(FORMATS))],
+    here: &[],
 };
 
 /// Describes `--timeout` for a command that can read a database in use.

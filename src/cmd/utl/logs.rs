@@ -6,7 +6,7 @@ mod layout;
 mod strips;
 mod text;
 
-use std::io::{self, IsTerminal, Write};
+use std::io::{self, IsTerminal};
 use std::path::PathBuf;
 
 use super::cli::unused_timeout;

@@ -375,7 +375,7 @@ fn errors_depend_on_the_program_name() {
 
     $ ek-dump-db info data -w xml
     --- 1
-    ek-dump-db: unsupported output format "xml": text or json
+    ek-dump-db: unsupported output format "xml": text, json or ndjson
 
     $ ek-dump-db hash 
     --- 1

@@ -682,3 +682,86 @@ fn entry_with_index_0_is_skipped() {
     assert_eq!(stdout.matches("\tdamage\t").count(), 1, "{stdout}");
     assert!(case.compat(&["data"]).1.ends_with("count is : 14\n"));
 }
+
+/// Returns the rows of the table, with single spaces between the words.
+fn table_rows(case: &Case, flags: &[&str]) -> Vec<String> {
+    let (code, stdout, stderr) = case.native(&[&["data", "-w", "table"], flags].concat());
+    assert_eq!((code, &*stderr), (0, ""));
+    stdout.lines().skip(1).map(|row| Vec::from_iter(row.split_whitespace()).join(" ")).collect()
+}
+
+/// The facts are those that etcd-dump-logs prints in `fixtures/logs`.
+#[test]
+fn table_names_users_keys_and_members() {
+    let auth = [
+        "2 2 - Empty",
+        r#"4 2 - V2 PUT "/0/version" value_size=5"#,
+        r#"70 2 - RoleGrantPermission role="writer" READWRITE prefix "sec/""#,
+        r#"73 2 - UserAdd user="root""#,
+        "84 2 - AuthEnable",
+        r#"85 2 - Authenticate user="bob""#,
+        r#"86 2 bob Put "sec/0" value_size=6"#,
+        r#"88 2 root UserChangePassword user="alice""#,
+    ];
+    let members = [
+        r#"3 1 - MemberAdd member=706535fb64ef728f name="m0" peer_url="http://127.0.0.1:21101""#,
+        r#"59 2 - MemberAdd member=d71a2a0becdd8a28 learner peer_url="http://127.0.0.1:21131""#,
+        "101 2 - MemberPromote member=d71a2a0becdd8a28",
+        "102 2 - MemberRemove member=19dd48db4ca2649f",
+    ];
+    for (name, expected) in [("3.4.23-auth", &auth[..]), ("3.5.1-members", &members)] {
+        let rows = table_rows(&Case::of(&read_fixture(&format!("wal/{name}.wal"))), &[]);
+        for row in expected {
+            let index: usize = row.split(' ').next().unwrap().parse().unwrap();
+            assert_eq!(rows[index - 1], *row);
+        }
+    }
+}
+
+#[test]
+fn table_and_ndjson_have_every_entry_and_no_secret() {
+    let secret = regex::Regex::new(r#"(?:[pP]assword|simple_token):"([^"<]{4,})""#).unwrap();
+    for name in ["3.4.23-auth", "3.5.1-auth", "3.6.14-auth", "3.7.1-auth"] {
+        let case = Case::of(&read_fixture(&format!("wal/{name}.wal")));
+        let upstream = String::from_utf8(read_fixture(&format!("logs/{name}.txt"))).unwrap();
+        let (rows, ndjson) = (table_rows(&case, &[]), case.native(&["data", "-w", "ndjson"]).1);
+        assert!(upstream.ends_with(&format!("count is : {}\n", rows.len())), "{name}");
+        assert_eq!(ndjson.lines().count(), rows.len() + 1, "{name}");
+        let both = rows.join("\n") + &ndjson;
+        assert!(!both.contains("Unknown") && secret.is_match(&upstream), "{name}");
+        for found in secret.captures_iter(&upstream) {
+            assert!(!both.contains(&found[1]), "{name}: {}", &found[0]);
+        }
+    }
+}
+
+#[test]
+fn table_shows_both_branches_and_escapes_stored_bytes() {
+    let compare = [numbers(&[0, 3]), bytes(3, b"a"), bytes(7, b"old")].concat();
+    let write = bytes(2, &[bytes(1, b"a\x1b\n"), bytes(2, b"new!")].concat());
+    let delete = bytes(3, &[bytes(1, b"b/"), bytes(2, b"b0")].concat());
+    let txn = [bytes(1, &compare), bytes(2, &write), bytes(3, &delete)].concat();
+    let request = [bytes(100, &bytes(2, b"u\x1b")), bytes(6, &txn)].concat();
+    let entries = [entry(0, 1, &request), entry(0, 2, &put("k")), entry(0, 3, &bytes(999, b"new"))];
+    let case = Case::of_records(&[&[initial_snapshot()], &entries[..], &[state(3)]].concat());
+    let expected = r#"INDEX  TERM  USER      OPERATION      REQUEST
+    1     1  u\x1b     Txn            if [value("a") = (3 bytes)] then [Put "a\x1b\n" value_size=4] else [DeleteRange prefix "b/"]
+    2     1  -         Put            "k" value_size=0
+    3     1  -         Unknown        size=6
+"#;
+    assert_eq!(case.native(&["data", "-w", "table"]).1, expected);
+    for filter in [&["--key", "k"][..], &["--entry-type", "IRRPut"], &["--from=2", "--to=2"]] {
+        assert_eq!(table_rows(&case, filter), [r#"2 1 - Put "k" value_size=0"#]);
+    }
+    assert_eq!(case.native(&["data", "-w", "table", "--all"]).0, 1);
+    assert_eq!(case.compat(&["-w", "table", "data"]).0, 2);
+}
+
+#[test]
+fn ndjson_converts_a_deeply_nested_transaction() {
+    let write = bytes(2, &bytes(2, &bytes(1, b"deep")));
+    let txn = (0..100).fold(write, |inner, _| bytes(2, &bytes(4, &inner)));
+    let case = Case::of_records(&[initial_snapshot(), entry(0, 1, &bytes(6, &txn)), state(1)]);
+    let (code, stdout, stderr) = case.native(&["data", "-w", "ndjson"]);
+    assert!(code == 0 && stdout.contains(r#"{"key":"deep"}"#), "{stdout}{stderr}");
+}

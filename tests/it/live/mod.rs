@@ -10,6 +10,7 @@ mod ekd_cluster;
 mod faults;
 mod interchange;
 mod listing;
+mod offline_status;
 mod offline_tools;
 mod old_release;
 mod request_stats;

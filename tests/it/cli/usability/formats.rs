@@ -1,4 +1,5 @@
-//! Each format that a command's help lists must work.
+//! Walks the list of commands. Each one that prints data must accept `ndjson`, each format that its
+//! help lists must work, and no pipe may get an escape sequence.
 
 use clap::Command;
 use serde_json::Value;
@@ -70,9 +71,57 @@ const SCRIPTS: &[(&str, &str)] = &[
     ("ekutl report", "@ a.db --out $F.html"),
     ("ekutl salvage", "@ a.db --out $F.salvaged"),
     ("ekutl auth reset-root", "echo pw | @ $REPO/tests/fixtures/db/auth-3.7.1.db --out $F.reset"),
+    ("ekctl snapshot save", "@ $F.db"),
+    ("ek-dump-db iterate-bucket", "@ a.db key; @ a.db members --decode"),
+    ("ek-dump-db scan-keys", "@ a.db 0"),
+    ("ek-dump-db dump", "@ a.db 0"),
+    ("ek-dump-db get", "@ a.db meta consistent_index"),
+    ("ek-dump-db keys", "@ a.db key"),
+    ("ek-dump-db page", "@ a.db --all"),
+    ("ek-dump-db page-item", "@ a.db $(ek-dump-db pages a.db | awk '/leaf/ && !n++ {print $1}') 0"),
+    ("ek-dump-logs", "@ live; @ $REPO/tests/fixtures/snap/3.6.14-*"),
 ];
 
+/// The commands whose script follows from their usage line, for each tool.
+const WITHOUT_SETUP: &[(&str, &str)] = &[
+    (
+        "ekctl",
+        "alarm disarm, alarm list, auth export, auth status, context list, context show, defrag, \
+         downgrade cancel, downgrade enable, downgrade validate, endpoint hashkv, endpoint health, \
+         endpoint status, get, grep, history, lease list, member list, member promote, role get, \
+         role list, status, top, tree, user get, user grant-role, user list",
+    ),
+    (
+        "ekutl",
+        "auth export, auth show, get, grep, hashkv, history, members, snapshot status, status, top, \
+         tree, verify",
+    ),
+    ("ek-dump-db", "buckets, check, hash, info, inspect, list-bucket, pages, stats, version"),
+];
+
+/// The commands that print no records. Only their help is run. `ekutl bbolt` runs `ek-dump-db`.
+const WITHOUT_DATA: &[(&str, &str)] = &[
+    (
+        "ekctl",
+        "auth disable, auth enable, browse, check datascale, check perf, compaction, completion, \
+         context add, context import, context remove, context use, k8s encode, make-mirror, \
+         options, snapshot restore, snapshot status, version",
+    ),
+    (
+        "ekutl",
+        "bbolt, browse, check v2store, completion, defrag, k8s encode, migrate, snapshot restore, \
+         version",
+    ),
+    ("ek-dump-db", "completion"),
+];
+
+fn is_in(list: &[(&str, &str)], name: &str) -> bool {
+    let (tool, command) = name.split_once(' ').unwrap_or_default();
+    list.iter().any(|(each, all)| *each == tool && all.split(", ").any(|it| it == command))
+}
+
 const FUNCTIONS: &str = r#"
+export TERM=xterm-256color; unset NO_COLOR
 quiet() { ekctl "$@" >/dev/null; }
 object() { echo '{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"a","uid":"1"}}'; }
 lease() { ekctl lease grant 600 | cut -d' ' -f2; }
@@ -92,16 +141,26 @@ fn default_script(command: &Command) -> String {
     format!("@{}", values.collect::<String>())
 }
 
-fn listed_formats(command: &Command) -> Option<Vec<String>> {
-    let flag = command.get_arguments().find(|arg| arg.get_long() == Some("write-out"))?;
-    let help = flag.get_help()?.to_string();
-    let list = help.strip_prefix("Output format (").unwrap_or("simple").trim_end_matches(')');
+fn listed_formats(name: &str, command: &Command) -> Option<Vec<String>> {
+    let list = if name.starts_with("ek-dump-db") {
+        "text, json, ndjson".to_owned()
+    } else {
+        let flag = command.get_arguments().find(|arg| arg.get_long() == Some("write-out"))?;
+        if let values @ [_, ..] = &flag.get_possible_values()[..] {
+            return Some(values.iter().map(|value| value.get_name().to_owned()).collect());
+        }
+        match flag.get_help()?.to_string() {
+            help if help.starts_with("ndjson equals") => "ndjson, simple".to_owned(),
+            help => help.strip_prefix("Output format (")?.trim_end_matches(')').to_owned(),
+        }
+    };
     Some(list.split(", ").map(str::to_owned).collect())
 }
 
 fn is_valid(format: &str, output: &str) -> bool {
     match format {
-        "json" | "ndjson" => {
+        "ndjson" => output.lines().all(|line| line.parse().is_ok_and(|it: Value| it.is_object())),
+        "json" => {
             serde_json::Deserializer::from_str(output).into_iter::<Value>().all(|it| it.is_ok())
         }
         "yaml" => serde_saphyr::from_str_multiple::<Value, Vec<Value>>(output)
@@ -118,41 +177,57 @@ fn check(home: &Home, name: &str, command: &Command, problems: &mut Vec<String>)
     if command.has_subcommands() {
         return;
     }
-    let Some(formats) = listed_formats(command) else {
-        return problems.push(format!("{name}: declare its formats, as src/cmd/formats.rs shows"));
-    };
+    if is_in(WITHOUT_DATA, name) {
+        let help = home.ok(&format!("{FUNCTIONS}{name} -h"));
+        return problems.extend(help.contains('\x1b').then(|| format!("{name} -h: {help:?}")));
+    }
+    let formats = listed_formats(name, command).unwrap_or_default();
+    if !formats.iter().any(|format| format == "ndjson") {
+        return problems.push(format!("{name}: declare ndjson, or add it to WITHOUT_DATA"));
+    }
     let own = SCRIPTS.iter().find(|(each, _)| format!("{name} ").starts_with(&format!("{each} ")));
-    let script = own.map_or_else(|| default_script(command), |(_, script)| (*script).to_owned());
-    for format in formats.iter().filter(|format| *format != "simple") {
+    let script = match own {
+        Some((_, script)) => (*script).to_owned(),
+        None if is_in(WITHOUT_SETUP, name) => default_script(command),
+        None => return problems.push(format!("{name}: add it to SCRIPTS or WITHOUT_SETUP")),
+    };
+    for format in &formats {
         let line = script.replace('@', &format!("{name} -w {format}"));
         let got = home.run(&format!("{FUNCTIONS}F={format}; {line}"));
         // A single node rejects these requests. The format is checked before they are sent.
         let needs_cluster = name.starts_with("ekctl downgrade") || name == "ekctl member promote";
         let ran = if needs_cluster { got.code != 4 } else { got.code == 0 };
-        if !ran || !is_valid(format, &got.stdout) {
+        let has_escape =
+            got.stderr.contains('\x1b') || format != "protobuf" && got.stdout.contains('\x1b');
+        if !ran || has_escape || !is_valid(format, &got.stdout) {
             problems.push(format!("{line}: {got:?}"));
         }
     }
 }
 
-fn check_tool(name: &str) {
+fn check_tool(tool: &Command) -> Vec<String> {
     let home = Home::with_server(&["--bcrypt-cost", "4"]);
     home.ok("ekctl snapshot save a.db; ekctl user add x:pw; ekctl role add x
              ekctl context add x --endpoints $ETCDCTL_ENDPOINTS");
-    let tool = etcdkit::cmd::definitions().into_iter().find(|tool| tool.get_name() == name);
     let mut problems = Vec::new();
-    check(&home, name, &tool.unwrap(), &mut problems);
+    check(&home, tool.get_name(), tool, &mut problems);
+    problems
+}
+
+#[test]
+fn every_command_prints_its_formats_without_escape_sequences() {
+    // The commands of `ekd` start servers, or need a cluster of real etcd.
+    let tools = etcdkit::cmd::definitions().into_iter().filter(|tool| tool.get_name() != "ekd");
+    let walks: Vec<_> = tools.map(|tool| std::thread::spawn(move || check_tool(&tool))).collect();
+    let problems: Vec<_> = walks.into_iter().flat_map(|walk| walk.join().unwrap()).collect();
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
 #[test]
-fn ekctl_prints_every_listed_format() {
-    check_tool("ekctl");
-}
-
-#[test]
-fn ekutl_prints_every_listed_format() {
-    check_tool("ekutl");
+fn ekutl_help_lists_the_formats_of_all_its_commands() {
+    let help = Home::new().ok("ekutl -h").split_whitespace().collect::<Vec<_>>().join(" ");
+    let all = "(fields, json, k8s-json, k8s-yaml, ndjson, protobuf, raw, simple, table, yaml)";
+    assert!(help.contains(all), "{help}");
 }
 
 #[test]

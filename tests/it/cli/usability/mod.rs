@@ -6,6 +6,7 @@ mod control_characters;
 mod flags;
 mod formats;
 mod harness;
+mod ndjson;
 mod suggestions;
 mod tables;
 mod wait_for_ready;

@@ -17,7 +17,7 @@ fn mistakes_name_the_right_spelling() {
         ("ekctl member lsit", 1, "\tlist\n"),
         ("ekutl restore", 1, "\tekutl snapshot restore\n"),
         ("ekutl wal", 1, "\tek-dump-logs\n"),
-        ("ekutl status", 1, "\tekutl snapshot status\n"),
+        ("ekutl status", 128, "hint: for a running cluster, use `ekctl status`"),
         ("ekutl snapshot save x", 1, "\tekctl snapshot save\n"),
         (
             "ekutl compact d",
@@ -37,7 +37,7 @@ fn mistakes_name_the_right_spelling() {
         (
             "ekutl verify f -w jsno",
             4,
-            "did you mean -w json? `ekutl verify` supports json, simple\n",
+            "did you mean -w json? `ekutl verify` supports json, simple, ndjson, yaml\n",
         ),
     ] {
         let got = home.run(line);

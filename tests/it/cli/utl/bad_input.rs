@@ -429,7 +429,7 @@ fn usage_errors_share_one_format() {
         ("ek-dump-logs a --start-index", "flag needs an argument: --start-index"),
         (
             "ek-dump-logs -w yaml a",
-            "invalid argument \"yaml\" for \"--write-out\" flag: expected one of simple, json",
+            "invalid argument \"yaml\" for \"--write-out\" flag: expected one of simple, json, ndjson, table",
         ),
         ("ek-dump-logs --raw --all a", "--raw cannot be used with --all"),
         (

@@ -154,12 +154,12 @@ fn native_help_lists_only_what_each_command_supports() {
         (stdout, String::from_utf8(stderr).unwrap(), code)
     };
     for (command, formats) in [
-        ("verify", "json, simple"),
-        ("members", "json, simple, table"),
-        ("snap", "json, simple"),
+        ("verify", "json, simple, ndjson, yaml"),
+        ("members", "json, simple, table, ndjson, yaml"),
+        ("snap", "json, simple, ndjson, yaml"),
         ("get", "fields, json, k8s-json, k8s-yaml, ndjson, protobuf, raw, simple, table, yaml"),
-        ("hashkv", "fields, json, simple, table"),
-        ("snapshot status", "fields, json, simple, table"),
+        ("hashkv", "fields, json, simple, table, ndjson, yaml"),
+        ("snapshot status", "fields, json, simple, table, ndjson, yaml"),
     ] {
         let help = text(&format!("{command} --help")).0;
         let help = help.split_whitespace().collect::<Vec<_>>().join(" ");

@@ -12,3 +12,4 @@ mod restore;
 mod restore_in_place;
 mod sandbox;
 mod single_files;
+mod status;
