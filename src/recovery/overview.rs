@@ -216,12 +216,15 @@ impl Overview {
             self.member_name = own.and_then(|own| own.name).filter(|name| !name.is_empty());
         }
         let damage = log.summary.damaged.then(|| "some records are damaged or missing".to_owned());
-        if let Some(problem) = log.end_problem(self.consistent_index, false).or(damage) {
+        // A member that has not heard from a leader yet has no entry to lose.
+        let is_new = first_index.is_none() && self.consistent_index == Some(0);
+        let end = log.end_problem(self.consistent_index, false).filter(|_| !is_new);
+        if let Some(problem) = end.or(damage) {
             self.problems.push(format!("{folder}: {problem}"));
             return Ok(());
         }
         self.add_cluster(&log, buckets)?;
-        if log.v2_store().is_some() || log.run_end(1) >= Some(log.snapshot_index()) {
+        if log.v2_store().is_some() || log.run_end(1).unwrap_or(0) >= log.snapshot_index() {
             self.max_v2_keys = Some(v2_keys::count(&log)?);
         } else if expects_snap_files(&directory.snap(), input.opening.no_mmap) {
             let (folder, index) = (directory.snap(), log.snapshot_index());

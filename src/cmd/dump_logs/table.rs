@@ -11,6 +11,7 @@ use super::errors::DumpError;
 use super::normal::entry_types;
 use super::open::{Notes, open};
 use super::row::{self, Shape};
+use crate::cmd::output::Color;
 use crate::cmd::{Exit, Mode};
 use crate::inspect::logs::{Entry, Position, try_each_entry, workers};
 use crate::request_text::EntryText;
@@ -43,7 +44,7 @@ pub(super) fn dump(
         "{:>index_width$}  {:>term_width$}  {:USER_WIDTH$}  {:OPERATION_WIDTH$}  REQUEST",
         "INDEX", "TERM", "USER", "OPERATION"
     );
-    writeln!(out, "{heading}")?;
+    writeln!(out, "{}", Color::Heading.paint(heading))?;
     let line = |entry: &Entry<'_>, _: Position, out: &mut Vec<u8>| {
         // Finding the shape takes a pass over the entry, and only `--entry-type` needs it.
         let has_type =

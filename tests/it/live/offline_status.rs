@@ -6,6 +6,7 @@ use std::path::Path;
 use rustix::process::Signal;
 use serde_json::{Value, json};
 
+use crate::support::process::eventually;
 use crate::support::scenarios::{Etcd, offline_tool, run};
 use crate::support::{etcd, sandbox};
 
@@ -54,6 +55,12 @@ fn figures_agree_with_etcd() {
         let flags =
             ["--backend-batch-interval=1h", "--bcrypt-cost=4", "--quota-backend-bytes=120000"];
         let mut etcd = Etcd::start(version, &data, &flags);
+        // Since 3.6, a new member raises its storage version in a commit of its own.
+        ctl(&etcd, "defrag");
+        eventually("the storage version is set", || {
+            let stored = &ctl(&etcd, "endpoint status")[0]["Status"]["storageVersion"];
+            version < "3.6" || *stored == format!("{version}.0")
+        });
         let setup = "put /a 1;put /a 2;put /b 1;put /c 1;del /b;compaction 4 --physical;\
             lease grant 900;role add root;user add root:rootpw;user grant-role root root;\
             member add l --learner --peer-urls=unix://absent:1;snapshot save ../a.db";

@@ -75,7 +75,12 @@ impl<'c> Grammar<'c> {
         let command = path[path.len() - 1];
         let is_extension =
             path.iter().any(|each| each.get_next_help_heading() == Some(NATIVE_ONLY));
-        let mut page = command.clone().next_help_heading(None).mut_args(|arg| {
+        let mut page = command.clone().next_help_heading(None).mut_args(|mut arg| {
+            if path.len() == 1
+                && let Some(own) = arg.get_long().and_then(|flag| self.annotation(path, flag))
+            {
+                arg = own.apply(arg);
+            }
             match arg.get_help_heading() {
                 Some(NATIVE_ONLY) if is_extension || path.len() == 1 => arg.help_heading(None),
                 Some(NATIVE_ONLY) => arg.help_heading(EXTENSION_HEADING),
@@ -215,5 +220,10 @@ pub(in crate::cmd) fn with_full_usage(root: Command, style: &Style) -> Command {
     let name = root.get_name().to_owned();
     let globals = root.get_arguments().cloned();
     let globals: Vec<_> = globals.filter(Arg::is_global_set).map(|arg| (arg, None)).collect();
-    root.mut_subcommands(|each| qualify(each, &name, &globals, style))
+    let own = |arg: &Arg| Annotation::find(&[&root], &name, arg.get_long()?, style);
+    let described = root.clone().mut_args(|arg| match own(&arg) {
+        Some(annotation) => annotation.apply(arg),
+        None => arg,
+    });
+    described.mut_subcommands(|each| qualify(each, &name, &globals, style))
 }

@@ -104,8 +104,8 @@ const WITHOUT_DATA: &[(&str, &str)] = &[
     (
         "ekctl",
         "auth disable, auth enable, browse, check datascale, check perf, compaction, completion, \
-         context add, context import, context remove, context use, k8s encode, make-mirror, \
-         options, snapshot restore, snapshot status, version",
+         context add, context deselect, context import, context remove, context use, k8s encode, \
+         make-mirror, options, snapshot restore, snapshot status, version",
     ),
     (
         "ekutl",

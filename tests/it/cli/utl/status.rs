@@ -89,3 +89,14 @@ fn truncated_snapshot_is_reported() {
     assert_eq!([&got["revision"], &got["keys"]], [703, 26]);
     assert!(got["problems"][0].as_str().unwrap().contains("truncated"), "{got}");
 }
+
+/// A wiped member has an empty WAL, and etcd 3.8 has no `.snap` file.
+#[test]
+fn v2_keys_are_counted_and_unusual_members_are_not_damaged() {
+    for (name, v2_keys) in
+        [("v2-leftover-3.5.33", Some(1)), ("wiped-3.5", Some(0)), ("purged-3.8.0-alpha.0", None)]
+    {
+        let sandbox = OfflineSandbox::with_input(&format!("recovery/{name}.tar.zst"));
+        assert_eq!(status(&sandbox, "input", 0)["max_v2_keys"], json!(v2_keys), "{name}");
+    }
+}
