@@ -50,6 +50,8 @@ pub(crate) struct Overview {
     /// The last entry that `content` includes, if the WAL was replayed.
     pub(crate) replayed_index: Option<u64>,
     pub(crate) wal: Option<FileSpan>,
+    /// Whether entries are missing inside the span, as after a snapshot from the leader.
+    pub(crate) wal_has_gap: Option<bool>,
     pub(crate) snap: Option<FileSpan>,
     /// What could not be read.
     pub(crate) problems: Vec<String>,
@@ -208,6 +210,7 @@ impl Overview {
             last_index: first_index.map(|_| log.last_index()),
             last_term: first_index.map(|_| log.summary.term),
         });
+        self.wal_has_gap = Some(log.runs().count() > 1);
         if let Some(writer) = log.summary.metadata {
             self.member_id = Some(format!("{:x}", writer.node_id));
             self.cluster_id = Some(format!("{:x}", writer.cluster_id));
@@ -251,7 +254,10 @@ impl Overview {
     }
 
     fn add_snap_files(&mut self, input: Input<'_>) -> Result<(), Error> {
-        let mut files = SnapListing::read(input.path, input.wal_dir, input.opening)?.files;
+        let SnapListing { directory, mut files, .. } =
+            SnapListing::read(input.path, input.wal_dir, input.opening)?;
+        // A running member can purge a file after it was listed.
+        files.retain(|file| !self.live || directory.join(&file.name).exists());
         self.problems.extend(files.iter_mut().filter_map(|file| {
             let error = file.error.take()?;
             (file.index, file.term) = (None, None);

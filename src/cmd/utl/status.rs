@@ -124,8 +124,9 @@ fn rows(overview: &Overview) -> Vec<(&'static str, Option<String>)> {
         let name = overview.member_name.as_deref().map(single_line);
         rows.insert(0, ("Member", join([overview.member_id.clone(), name])));
         let v2_keys = |keys| if keys == 0 { "0".to_owned() } else { format!("at most {keys}") };
+        let gap = if overview.wal_has_gap == Some(true) { ", with a gap" } else { "" };
         rows.extend([
-            ("WAL", overview.wal.as_ref().map(|wal| span(wal, "segment"))),
+            ("WAL", overview.wal.as_ref().map(|wal| span(wal, "segment") + gap)),
             (".snap", overview.snap.as_ref().map(|snap| span(snap, "file"))),
             ("v2 keys", overview.max_v2_keys.map(v2_keys)),
         ]);
