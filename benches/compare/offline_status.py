@@ -1,6 +1,6 @@
 """Measures `ekutl status` next to etcdutl, and `ek-dump-logs -w table` next to etcd-dump-logs.
 
-The directory of etcd's programs must also hold etcd-dump-logs.
+The directory of etcd's programs must also hold the etcd-dump-logs of 3.6. That of 3.7.1 panics on these logs.
 """
 
 import tempfile
