@@ -686,7 +686,8 @@ fn entry_with_index_0_is_skipped() {
 /// Returns the rows of the table, with single spaces between the words.
 fn table_rows(case: &Case, flags: &[&str]) -> Vec<String> {
     let (code, stdout, stderr) = case.native(&[&["data", "-w", "table"], flags].concat());
-    assert_eq!((code, &*stderr), (0, ""));
+    let default_notes = case.native(&[&["data"], flags].concat()).2;
+    assert_eq!((code, stderr), (0, default_notes));
     stdout.lines().skip(1).map(|row| Vec::from_iter(row.split_whitespace()).join(" ")).collect()
 }
 
