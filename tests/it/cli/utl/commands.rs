@@ -265,10 +265,12 @@ fn get_has_the_errors_of_etcdctl() {
     assert_eq!(error(&["a", "--rev", "601"], 1), format!("{compacted}\n{hint}"));
     let future = "etcdserver: mvcc: required revision is a future revision";
     assert_eq!(error(&["a", "--rev", "704"], 1), format!("{future}\n{hint}"));
-    assert_eq!(error(&[""], 1), "etcdserver: key is not provided");
+    let hint = "hint: add --prefix to get all keys, or list them with `tree`";
+    let no_key = format!("etcdserver: key is not provided\n{hint}");
+    assert_eq!(error(&[""], 1), no_key);
     // etcdctl validates its flags before the server validates the key.
     assert_eq!(error(&["", "--sort-by", "lease"], 4), "bad sort target lease");
-    assert_eq!(error(&["", "b"], 1), "etcdserver: key is not provided");
+    assert_eq!(error(&["", "b"], 1), no_key);
     assert_eq!(error(&["a", "--order", "foo"], 4), "bad sort order foo");
     assert_eq!(error(&["a", "--sort-by", "foo"], 4), "bad sort target foo");
     assert_eq!(error(&["a", "-w", "xml"], 4).lines().next(), Some("unsupported output format"));
