@@ -1,6 +1,6 @@
 """Times `ekctl status` and the checks of `ekctl member` on three members.
 
-`ekctl status` may be no slower than `etcdctl endpoint status --cluster`, and a frozen member may cost one timeout of 5 s.
+`ekctl status` may be no slower than `etcdctl endpoint status --cluster`, and a frozen member may cost one timeout.
 On a healthy cluster, the checks may add 100 ms to a membership command. Otherwise they may add 2 s.
 """
 

@@ -48,10 +48,18 @@ kill $watcher $status
 trap - EXIT
 
 exits 0 ekctl status --settings
-grep -E '^quota\* +m0, m1 +2147483648 bytes$' out
-grep -E '^ +m2 +100000$' out
-grep -E '^--discovery-srv-name\* +m0, m1 +\(not given\)$' out
-grep -E '^--name +m0 +m0$' out
+[[ $(<out) == *'
+* quota
+      m0, m1: 2147483648 bytes
+      m2: 100000 bytes
+'*'
+* --discovery-srv-name
+      m0, m1: (not given)
+      m2: (hidden)
+'*'
+  --name
+      m0: m0
+'* ]]
 ekctl status --settings -w json >json
 [[ $(cat out json) != *planted* ]]
 diff <(jq -r '.settings[] | select(.kind == "feature_gate") | "\(.name) \([.values[]][0])"' json | sort) \

@@ -148,6 +148,9 @@ impl<'a> Report<'a> {
                 forecast.quorum()
             ))
             .hint(match self.proposal {
+                Proposal::AddVoter if forecast.most_running() + 1 < forecast.voters.len() => {
+                    "first repair the voters that are down, and then use --learner"
+                }
                 Proposal::AddVoter => "add the member with --learner, start it, and then promote it",
                 _ => "first repair the voters that are down; `ekctl doctor` prints the steps",
             }),

@@ -7,7 +7,7 @@ use futures_util::future::join_all;
 use serde_json::{Map, Value, json};
 
 use crate::client::Client;
-use crate::cmd::output::{Color, fit, single_line, table};
+use crate::cmd::output::{Color, fit, single_line};
 use crate::deployment::CommandLine;
 use crate::excerpt::{Excerpt, Origin};
 use crate::ops::survey::{MemberView, Overview, fetch_arguments};
@@ -83,27 +83,28 @@ impl<'o> Settings<'o> {
         Self { list, member_count: overview.members.len(), notes }
     }
 
+    /// Writes a list, because a value such as `--initial-cluster` fits no table.
     pub(super) fn write_text(&self, width: usize, out: &mut dyn Write) -> io::Result<()> {
-        let mut rows = Vec::new();
+        writeln!(out)?;
         for setting in &self.list {
-            let mut label = setting.label();
+            if let [(value, members)] = &setting.groups[..]
+                && members.len() == self.member_count
+            {
+                writeln!(out, "{}: {}", setting.label(), setting.describe(value.as_deref()))?;
+                continue;
+            }
+            writeln!(out, "{}", setting.label())?;
             for (value, members) in &setting.groups {
-                let names: Vec<_> = members.iter().map(|member| member.name.as_str()).collect();
-                let names = if names.len() == self.member_count {
-                    "all".to_owned()
-                } else {
-                    names.join(", ")
-                };
-                let value = match value {
-                    None => "(not given)".to_owned(),
-                    Some(bytes) if setting.kind == Kind::Quota => format!("{bytes} bytes"),
-                    Some(value) => setting.redact(value),
-                };
-                rows.push(vec![std::mem::take(&mut label), names, value]);
+                let names: Vec<_> =
+                    members.iter().map(|member| single_line(&member.name)).collect();
+                writeln!(
+                    out,
+                    "      {}: {}",
+                    names.join(", "),
+                    setting.describe(value.as_deref())
+                )?;
             }
         }
-        writeln!(out)?;
-        table::borderless(out, &["setting", "members", "value"], &rows)?;
         writeln!(out)?;
         let mut notes = self.notes.iter().map(String::as_str).chain([LEGEND]);
         notes.try_for_each(|note| fit::paragraph(out, "", &single_line(note), width))
@@ -143,9 +144,21 @@ impl Setting<'_> {
     fn label(&self) -> String {
         let name = match self.kind {
             Kind::Flag => format!("--{}", self.name),
-            Kind::Quota | Kind::FeatureGate => self.name.clone(),
+            Kind::Quota | Kind::FeatureGate => single_line(&self.name),
         };
-        if self.differs() { Color::Warning.paint(format!("{name}*")).to_string() } else { name }
+        if self.differs() {
+            Color::Warning.paint(format!("* {name}")).to_string()
+        } else {
+            format!("  {name}")
+        }
+    }
+
+    fn describe(&self, value: Option<&str>) -> String {
+        match value {
+            None => "(not given)".to_owned(),
+            Some(bytes) if self.kind == Kind::Quota => format!("{bytes} bytes"),
+            Some(value) => self.redact(value),
+        }
     }
 
     fn redact(&self, value: &str) -> String {
