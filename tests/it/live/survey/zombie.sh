@@ -14,7 +14,9 @@ for version in 3.4 3.5.1; do
     for n in 1 2 3 4; do etcdctl put k $n; done
     ekd cluster stop m0
 done
-ekd cluster start m0 --etcd "${BIN%/*}/3.6/etcd"
+# ekd counts the zombie as a voter, so it would wait for the member to lose its leader.
+ekd cluster start m0 --etcd "${BIN%/*}/3.6/etcd" --no-wait
+eventually has_version 3.6
 
 exits 0 ekctl member remove "$zombie" --dry-run -w json
 is '[.risks[].kind] == ["zombie"] and .quorum == 1'
