@@ -155,7 +155,7 @@ async fn full_member(cluster_id: u64, exchange: Exchange) {
         "Range" => exchange.answer(&RangeResponse::default()).await,
         "LeaseLeases" => exchange.answer(&LeaseLeasesResponse::default()).await,
         "Authenticate" => exchange.reject(9, "etcdserver: authentication is not enabled").await,
-        "status" => exchange.plain(404, "").await,
+        "status" | "vars" => exchange.plain(404, "").await,
         "metrics" => exchange.plain(200, "etcd_server_quota_backend_bytes 1e+03\n").await,
         other => panic!("unexpected request {other}"),
     }
