@@ -68,11 +68,11 @@ impl<C> Finding<C> {
         self.logged_cause().is_some_and(|cause| cause.is_in(group))
     }
 
-    /// Converts the commands of the repair.
-    pub(crate) fn map<D>(self, convert: &impl Fn(C) -> D) -> Finding<D> {
+    /// Converts the repair.
+    pub(crate) fn map<D>(self, convert: impl FnOnce(Step<C>) -> Step<D>) -> Finding<D> {
         let Self { check, severity, cause, message, effect, repair, removes, snapshot_receiver } =
             self;
-        let repair = repair.map(|step| step.map(convert));
+        let repair = repair.map(convert);
         Finding { check, severity, cause, message, effect, repair, removes, snapshot_receiver }
     }
 }

@@ -10,6 +10,9 @@ pub(crate) const KEPT_TOMBSTONES: Patches = Patches(&[(4, 34), (5, 16)]);
 /// `--next-cluster-version-compatible` lets etcd 3.4 start on the data of 3.5.
 pub(crate) const STARTS_ON_NEXT_VERSION: Patches = Patches(&[(4, 32)]);
 
+/// A snapshot works after the database file was deleted. These are the oldest releases that were tested.
+pub(crate) const SNAPSHOT_OF_DELETED_FILE: Patches = Patches(&[(5, 33), (6, 14)]);
+
 /// A put in a transaction needs permission for its lease and for `prev_kv`.
 pub(crate) const TXN_PUT_PERMISSIONS: Patches = Patches(&[(4, 44), (5, 30), (6, 11)]);
 /// The operations of a nested transaction need permission.

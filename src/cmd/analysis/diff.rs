@@ -43,7 +43,10 @@ pub(crate) struct DiffFlags {
     pub(crate) summary: bool,
     /// Leave out the keys that have a lease on either side
     #[arg(long)]
-    pub(crate) skip_leased: bool,
+    skip_leased: bool,
+    /// Compare only whether B has every key of A
+    #[arg(long)]
+    removed: bool,
     #[command(flatten)]
     checksum: ChecksumArgs,
     #[command(flatten)]
@@ -54,6 +57,11 @@ impl DiffFlags {
     /// Returns when to check the checksum of an export.
     pub(crate) fn verify(&self) -> Verify {
         self.checksum.verify(Verify::IfHeader)
+    }
+
+    /// Returns whether some differences do not count.
+    pub(crate) fn skips_changes(&self) -> bool {
+        self.skip_leased || self.removed
     }
 
     pub(crate) fn has_revision(&self) -> bool {
@@ -192,6 +200,9 @@ impl DiffPrinter<'_> {
             if self.flags.skip_leased && sides.iter().flatten().any(|pair| pair.lease != 0) {
                 continue;
             }
+            if self.flags.removed && sides[1].is_some() {
+                continue;
+            }
             totals.count(&sides);
             if !self.flags.summary {
                 write(&sides)?;
@@ -230,7 +241,10 @@ impl DiffPrinter<'_> {
             [a, 0] => format!(" (revision {a} to file)"),
             [a, b] => format!(" (revision {a} to {b})"),
         };
-        writeln!(out, "{added} added, {removed} removed, {changed} changed{sides}")?;
+        match self.flags.removed {
+            true => writeln!(out, "{removed} removed{sides}")?,
+            false => writeln!(out, "{added} added, {removed} removed, {changed} changed{sides}")?,
+        }
         match &found.divergence {
             None => {}
             Some(Divergence::Consistent { revision }) => {

@@ -110,7 +110,7 @@ pub(crate) fn diagnose(survey: &Survey, local: &LocalCertificates, now: i64) -> 
     findings.extend([leader(survey), membership::quorum(survey)]);
     findings.extend(peers::reads(survey));
     findings.extend([
-        peers::member_lists(survey),
+        membership::zombies(survey).unwrap_or_else(|| peers::member_lists(survey)),
         peers::peer_urls(survey),
         client_urls::check(survey),
         gateway::check(survey),

@@ -6,7 +6,7 @@ use super::revision::lowest_revision;
 use super::survey::{Member, Survey, names};
 use crate::client::Cause;
 use crate::doctor::Severity;
-use crate::doctor::repair::{self, Command, Fix, Identity, Plan, Repair, Replace, unique_name};
+use crate::doctor::repair::{self, Command, Fix, Kind, Plan, Repair, Replace, unique_name};
 use crate::excerpt::Url;
 use crate::schema::quorum as majority;
 use crate::text;
@@ -111,6 +111,22 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
     }
 }
 
+/// Reports the members that the cluster lists, but raft does not know.
+pub(super) fn zombies(survey: &Survey) -> Option<Finding> {
+    let zombies: Vec<_> = survey.zombies.iter().filter_map(|id| survey.member(*id)).collect();
+    zombies.first()?;
+    let message =
+        format!("the cluster lists zombie members, which raft does not know: {}", names(&zombies));
+    let repair = format!(
+        "do not remove them, because that can crash every member; instead, {}",
+        repair::ZOMBIE_REPAIR
+    );
+    let finding = Finding::new(Check::Membership, Severity::Error, message).hint(repair)
+.step("stop the clients' writes, and save the snapshot", survey.responding_voters().pop().map(Command::backup))
+.hint("restore it as the guide \"Back up and restore\" describes (docs/guides/backup-restore.md)");
+    Some(finding)
+}
+
 /// Adds the steps that replace the members in `targets`. The caller must have checked with
 /// [`Survey::can_spare`] that the cluster has a quorum without them.
 ///
@@ -125,7 +141,12 @@ pub(super) fn replace(
     let leader = targets.iter().find(|member| member.is_leader());
     let transfer =
         leader.map(|leader| Command::new(Fix::MoveLeader { to: staying[0].id }, &[leader]));
-    finding = finding.step(format!("{condition}replace {} as follows", names(targets)), transfer);
+    let kind = if condition.is_empty() { Kind::Note } else { Kind::Option };
+    let heading = Plan::note(format!("{condition}replace {} as follows", names(targets)));
+    finding = finding.then(Plan { kind, ..heading });
+    if transfer.is_some() {
+        finding = finding.step(format!("Make {} the leader.", staying[0].name), transfer);
+    }
     finding.removes.extend(targets.iter().map(|member| member.id));
     let plan =
         Repair::Replace(replacement(survey, targets)).plan().expecting(lowest_revision(&staying));
@@ -133,11 +154,9 @@ pub(super) fn replace(
 }
 
 fn replacement(survey: &Survey, targets: &[&Member]) -> Replace {
-    let identity =
-        |member: &Member| Identity::new(Some(&member.name), &member.peer_urls, member.is_learner);
     let remaining = without(&survey.members, targets);
     let mut replace = Replace {
-        staying: remaining.iter().map(|it| identity(it)).collect(),
+        staying: remaining.iter().map(|it| it.for_repair().identity).collect(),
         ..Replace::default()
     };
     let voters: Vec<_> = remaining.into_iter().filter(|member| !member.is_learner).collect();
@@ -147,13 +166,13 @@ fn replacement(survey: &Survey, targets: &[&Member]) -> Replace {
     let down = without(survey.unreachable(), targets);
     if !down.is_empty() {
         let text = format!("Bring back or remove {}, and run `ekctl doctor` again.", names(&down));
-        replace.between.push(Plan::text(text));
+        replace.between.push(Plan::manual(text));
     }
     // etcd allows only one learner by default, so one that stays takes the place of a removed voter.
     let learners = survey.reachable().map(|(member, _)| member).filter(|member| member.is_learner);
     let mut standby = without(learners, targets);
     for target in targets {
-        let mut member = repair::Member { identity: identity(target), site: target.site.clone() };
+        let mut member = target.for_repair();
         replace.remove.push((member.clone(), format!("{:x}", target.id)));
         if !target.has_started {
             continue;
@@ -166,7 +185,7 @@ fn replacement(survey: &Survey, targets: &[&Member]) -> Replace {
         }
         if survey.members.iter().filter(|other| other.name == target.name).count() > 1 {
             member.identity.name = unique_name(&target.name, target.id);
-            replace.between.push(Plan::text(format!(
+            replace.between.push(Plan::note(format!(
                 "The member at {} shares its name with another, so it becomes {}.",
                 Url::join(&target.peer_urls, ","),
                 member.identity.name

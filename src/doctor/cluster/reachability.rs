@@ -179,7 +179,7 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
     let mut down: Vec<_> =
         survey.unreachable().into_iter().map(|it| (it, Trouble::of(it, survey))).collect();
     down.sort_by_key(|(_, trouble)| trouble.may_need_replacement());
-    down.retain(|(member, _)| !member.is_out_of_reach);
+    down.retain(|(member, _)| !member.is_out_of_reach && !survey.zombies.contains(&member.id));
     let mut findings = check_from_outside(survey);
     down.retain(|(member, trouble)| {
         // A member answers heartbeats while it receives a snapshot.
@@ -210,6 +210,7 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
     // Replace all of them in one plan, because etcd refuses to add a member while a voter is down.
     let lost = with(Trouble::may_need_replacement);
     if !lost.is_empty()
+        && survey.zombies.is_empty()
         && !survey.is_outside()
         && survey.can_spare(&lost)
         && !survey.data_is_in_doubt()
@@ -255,7 +256,7 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
         findings.push(finding(Severity::Warning, message));
     }
     if findings.is_empty() {
-        let message = format!("{0} of {0} members respond", survey.members.len());
+        let message = format!("{0} of {0} members respond", survey.reachable().count());
         findings.push(finding(Severity::Ok, message));
     }
     findings

@@ -99,11 +99,28 @@ pub(super) fn leases(survey: &Survey) -> Option<Finding> {
     )
 }
 
+impl Survey {
+    /// Returns the names of the members that are sending a snapshot to a client.
+    pub(crate) fn snapshot_senders(&self) -> Vec<String> {
+        let sending = self.samples().filter(|(_, sample)| {
+            let count = |name| sample.values(name, &[("grpc_method", "Snapshot")])[1];
+            count("grpc_server_started_total") > count("grpc_server_handled_total")
+        });
+        sending.map(|(member, _)| member.name.clone()).collect()
+    }
+}
+
 /// `--move-leader` fails unless this machine can reach a second current voter.
 fn free_space(survey: &Survey, remedy: Remedy, has_alarm: bool, voters: &[&Member]) -> Plan {
-    let space = FreeSpace { remedy, has_alarm, has_peers: survey.active_voters().len() > 1 };
+    let space = FreeSpace {
+        remedy,
+        has_alarm,
+        has_peers: survey.active_voters().len() > 1,
+        member: voters[0].for_repair(),
+        senders: survey.snapshot_senders(),
+    };
     let ids: Vec<_> = voters.iter().map(|member| member.id).collect();
-    Repair::FreeSpace(space).plan().expecting(lowest_revision(voters)).via(&ids)
+    Repair::FreeSpace(Box::new(space)).plan().expecting(lowest_revision(voters)).via(&ids)
 }
 
 pub(super) fn nospace_alarm(survey: &Survey) -> Option<Finding> {

@@ -140,7 +140,11 @@ impl Survey {
     }
 
     pub(super) fn voter_ids(&self) -> Vec<u64> {
-        self.members.iter().filter(|member| !member.is_learner).map(|member| member.id).collect()
+        self.members
+            .iter()
+            .filter(|it| !it.is_learner && !self.zombies.contains(&it.id))
+            .map(|member| member.id)
+            .collect()
     }
 
     /// Returns the reachable voters, with the leader last.

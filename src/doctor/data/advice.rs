@@ -1,12 +1,14 @@
 //! Chooses the advice for one input. Each function returns alternatives, safest first.
 
+use std::path::PathBuf;
+
 use super::causes::Causes;
 use super::evidence::Removal;
 use super::subject::Subject;
 use crate::doctor::Start;
 use crate::doctor::repair::{
     Command, Files, Fix, FreeSpace, Identity, Member, Plan, RaiseQuota, Remedy, Repair, Replace,
-    Step, check, rename, unused,
+    Step, check, find_missing_keys, rename, unused,
 };
 use crate::inspect::verify::{Cause, Severity};
 use crate::ops::space::{fits, is_fragmented};
@@ -61,8 +63,7 @@ pub(super) fn choose(
         warnings.push("the database is fragmented: at least half of it is free space".to_owned());
         let is_in_place = evidence.directory.is_some() && subject.archive.is_none();
         steps.extend(
-            is_in_place
-                .then(|| make_room(subject, "This step is optional.", Remedy::Defragment, false)),
+            is_in_place.then(|| make_room(subject, "This is optional.", Remedy::Defragment, false)),
         );
     }
     match first {
@@ -87,11 +88,14 @@ fn recover(subject: &Subject<'_>) -> Vec<Step> {
         let introduction = match evidence.members.is_empty() {
             true => {
                 "The files name no members. If other members are running, run `ekctl doctor` on \
-                 them instead of this step."
+                 them instead."
             }
             false => "",
         };
-        if !subject.expects_loss() {
+        // The plan saves a snapshot from the process, and salvages with that.
+        let process = &subject.process;
+        let is_rescued = process.runs() && process.has_lost_file && !process.needs_export();
+        if is_rescued || !subject.expects_loss() {
             return vec![salvage(introduction)];
         }
         let backup = "The WAL cannot replace the damaged data, so combine your newest backup with the writes that are left.";
@@ -103,8 +107,8 @@ fn recover(subject: &Subject<'_>) -> Vec<Step> {
     vec![
         replace(subject, "Replace this member."),
         salvage(
-            "Only if the quorum is lost for good and no other member's data is left: stop all \
-             members, and build a one-member cluster from this directory. Add --base BACKUP to \
+            "Only if the quorum is lost for good and no other member's data is left, \
+             build a one-member cluster from this directory. Add --base BACKUP to \
              salvage if you have a backup. If other directories are left, run `ekutl doctor DIR \
              DIR...` on all of them instead.",
         ),
@@ -113,7 +117,7 @@ fn recover(subject: &Subject<'_>) -> Vec<Step> {
 
 /// Recommends how a member with an empty directory gets its data.
 pub(super) fn fill_empty(subject: &Subject<'_>) -> Vec<Step> {
-    let replace = Plan::text(
+    let replace = Plan::note(
         "If the member has run before, replace it. The others remember its old log, so it cannot \
          return under its old ID.",
     )
@@ -156,7 +160,9 @@ fn set_snap_files_aside(subject: &Subject<'_>) -> Step {
 
 fn is_running(subject: &Subject<'_>) -> bool {
     // A copy of a container's data has no lock.
-    subject.evidence.report.live || subject.settings.state.as_ref().is_some_and(|it| it.is_running)
+    subject.process.runs()
+        || subject.evidence.report.live
+        || subject.settings.state.as_ref().is_some_and(|it| it.is_running)
 }
 
 /// Starts the member unless it runs, and continues with `then`, or else with the last check.
@@ -164,7 +170,7 @@ fn start_and(subject: &Subject<'_>, then: Option<Plan>) -> Plan {
     match is_running(subject) {
         true => then.unwrap_or_else(check),
         false => {
-            Repair::Restart { site: &subject.member().site, has_new_settings: false, then }.plan()
+            Repair::Restart { member: &subject.member(), has_new_settings: false, then }.plan()
         }
     }
 }
@@ -193,22 +199,34 @@ pub(crate) fn rejoin(
 pub(crate) fn compare_first(member: &Member) -> Plan {
     let text = format!(
         "{} may hold writes that the others lack, for example after a restore or \
-         --force-new-cluster, so compare them first.",
+         --force-new-cluster.",
         member.identity.name
     );
-    let (how, data) = match &member.site.files {
-        Files::Local { data, wal, .. } => (
-            "This fails if they differ. Keys with - exist only here, and those with ~ have another value.",
-            Some(if wal.is_some() { data.join("member/snap/db") } else { data.clone() }),
-        ),
-        _ => ("Run `ekctl diff DIR` against the others, with a copy of its data directory.", None),
+    let data = readable_data(member);
+    let how = match data {
+        Some(_) => {
+            "Compare them. This fails if they differ: keys with - exist only here, and those with ~ have another value."
+        }
+        None => "Run `ekctl diff DIR` against the others, with a copy of its data directory.",
     };
-    Plan::text(text).then(Plan::ekctl(how, data.map(|data| Fix::Compare { data }))).then(
-        Plan::text(
+    Plan::note(text).then(Plan::ekctl(how, data.map(|data| Fix::Compare { data }))).then(
+        Plan::note(
             "If the others lack data that you need, stop here: `ekutl doctor --quorum-lost DIR` \
          rebuilds the cluster from this member.",
         ),
     )
+}
+
+/// Checks the files of a stopped member whose data differs. Every plan checks a running one.
+pub(super) fn check_keys(member: &Member) -> Plan {
+    let data = readable_data(member).filter(|_| !member.process.runs());
+    data.map_or_else(Plan::empty, |data| find_missing_keys(member, data))
+}
+
+/// Returns the argument with which `ekctl diff` reads the member's files.
+fn readable_data(member: &Member) -> Option<PathBuf> {
+    let Files::Local { data, wal, .. } = &member.site.files else { return None };
+    Some(if wal.is_some() { data.join("member/snap/db") } else { data.clone() })
 }
 
 fn replace(subject: &Subject<'_>, introduction: &str) -> Step {
@@ -234,29 +252,42 @@ fn replace(subject: &Subject<'_>, introduction: &str) -> Step {
             [],
         );
     }
-    let claimed = evidence.wal.highest_committed;
-    let proven = evidence.proven_commit();
-    let comparison = match claimed <= proven.max(evidence.wal.last_logged) {
-        true => format!("No data is lost if the others have a raft index of at least {claimed}."),
-        false => format!(
-            "The others must have a raft index of at least {proven}. The damaged files also name \
-             entry {claimed}, which the WAL does not confirm."
-        ),
-    };
-    let text = format!(
-        "{introduction} {comparison} If they lack that entry, compare the members with `ekutl \
-         doctor DIR DIR...` instead."
-    );
-    let status = Plan::ekctl("Show their raft indexes.", [Fix::ShowStatus]);
-    let plan = rejoin(Some(subject), subject.member(), Some(subject.selector()));
-    let plan = Plan::text(text).then(status).then(plan);
     // A corrupt member can be ahead of the others.
     let is_trusted = evidence.alarmed(AlarmType::Corrupt).is_empty();
+    let member = subject.member();
+    let checks = match !is_trusted && evidence.has_all_rows() {
+        true => check_keys(&member),
+        false => check_index(subject),
+    };
+    let plan = rejoin(Some(subject), member, Some(subject.selector()));
+    let plan = Plan::note(introduction).then(checks).then(plan);
     subject.connection().via_peers(plan.expecting(if is_trusted {
         evidence.proven_revision()
     } else {
         0
     }))
+}
+
+/// Compares the logs, for a member whose keys cannot be read.
+fn check_index(subject: &Subject<'_>) -> Plan {
+    let evidence = &subject.evidence;
+    let (claimed, proven) = (evidence.wal.highest_committed, evidence.proven_commit());
+    if claimed == 0 || subject.process.runs() {
+        return Plan::empty();
+    }
+    let (index, doubt) = match claimed <= proven.max(evidence.wal.last_logged) {
+        true => (claimed, String::new()),
+        false => (
+            proven,
+            format!(
+                " The damaged files also name entry {claimed}, which the WAL does not confirm."
+            ),
+        ),
+    };
+    Plan::ekctl("Show the status of the other members.", [Fix::ShowStatus]).then(Plan::manual(format!(
+            "Check that they have a raft index of at least {index}. If not, compare the members with \
+             `ekutl doctor DIR DIR...` instead.{doubt}"
+)))
 }
 
 fn disarm() -> Plan {
@@ -269,15 +300,13 @@ fn add_again(subject: &Subject<'_>, removal: Removal) -> Step {
     let id = subject.evidence.own_id.unwrap_or_default();
     let introduction = match removal {
         Removal::Committed => {
-            Plan::text("The cluster no longer accepts this member's data, so it must join anew.")
+            Plan::note("The cluster no longer accepts this member's data, so it must join anew.")
         }
         Removal::Proposed(_) => Plan::ekctl(
-            format!(
-                "Ask the other members. If they still list {id:x}, skip the rest of this step."
-            ),
+            format!("Ask the other members. If they still list {id:x}, skip the rest."),
             [Fix::ListMembers],
         )
-        .then(Plan::text("If they do not list it, it was removed, and must join anew.")),
+        .then(Plan::note("If they do not list it, it was removed, and must join anew.")),
     };
     subject.connection().via_peers(introduction.then(rejoin(Some(subject), subject.member(), None)))
 }
@@ -300,7 +329,7 @@ fn resolve_corruption(subject: &Subject<'_>) -> Vec<Step> {
         true => "etcd can name a healthy member when the leader is the corrupt one.",
         false => "The alarm does not name this member, so keep its data.",
     };
-    let compare = Plan::text(format!(
+    let compare = Plan::manual(format!(
         "{reason} Start the members. If they cannot run, compare their files with `ekutl doctor DIR DIR...`."
     ))
     .then(Plan::ekctl("Follow the advice of this command, which compares them.", [Fix::Diagnose]));
@@ -320,13 +349,15 @@ fn via_voters(subject: &Subject<'_>, introduction: &str, plan: Plan) -> Step {
         true => "",
         false => " This needs a quorum, so start the other members first.",
     };
-    let text = Plan::text(format!("{introduction}{quorum}").trim_start());
+    let text = Plan::note(format!("{introduction}{quorum}").trim_start());
     subject.connection().via(&evidence.voters(), text.then(plan))
 }
 
 fn make_room(subject: &Subject<'_>, introduction: &str, remedy: Remedy, has_alarm: bool) -> Step {
     let has_peers = !subject.evidence.other_voters().is_empty();
-    let plan = Repair::FreeSpace(FreeSpace { remedy, has_alarm, has_peers }).plan();
+    let (member, senders) = (subject.member(), subject.snapshot_senders.clone());
+    let space = FreeSpace { remedy, has_alarm, has_peers, member, senders };
+    let plan = Repair::FreeSpace(Box::new(space)).plan();
     via_voters(subject, introduction, start_and(subject, Some(plan)))
 }
 
@@ -344,7 +375,7 @@ fn free_space(subject: &Subject<'_>, size: u64, free: u64) -> Vec<Step> {
         steps.push(make_room(subject, "", Remedy::Defragment, true));
     }
     let bytes = (size / 2).saturating_mul(3).div_ceil(1 << 24).saturating_mul(1 << 24);
-    let raise = RaiseQuota { bytes, members: subject.sites(), is_running: is_running(subject) };
+    let raise = RaiseQuota { bytes, members: subject.members(), is_running: is_running(subject) };
     steps.push(via_voters(subject, "", Repair::RaiseQuota(raise).plan()));
     if facts.last_revision > facts.compacted {
         let text =

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use super::advice::check_keys;
 use super::comparison::State;
 use super::evidence::Removal;
 use super::subject::Subject;
@@ -45,7 +46,7 @@ impl<'a> Planner<'a> {
         let needed = quorum(self.voters.len());
         if self.lagging_quorum().is_some() {
             return vec![self.rebuild(
-                "If the cluster still serves, run `ekctl doctor` instead of this step: copies of running \
+                "If the cluster still serves, run `ekctl doctor` instead: copies of running \
                  members always differ. Otherwise, do not start the members, because they could \
                  discard acknowledged writes. Rebuild the cluster from the newest data.",
             )];
@@ -136,6 +137,7 @@ impl<'a> Planner<'a> {
         );
         let mut seen = BTreeSet::new();
         let mut faulty = Vec::new();
+        let mut checks = Plan::empty();
         for &(subject, state) in &self.ranked {
             let path = subject.path().display();
             match state {
@@ -150,6 +152,10 @@ impl<'a> Planner<'a> {
                 State::Sound => {}
                 State::Blocked => {
                     description += &format!(" First run `ekutl doctor` on {path} alone.")
+                }
+                State::Diverged => {
+                    checks = checks.then(check_keys(&subject.member()));
+                    faulty.push(subject);
                 }
                 _ => faulty.push(subject),
             }
@@ -173,10 +179,10 @@ impl<'a> Planner<'a> {
                 replace.add.push(subject.member());
             }
         }
-        let start = Plan::text(description).then(await_answer());
+        let start = Plan::manual(description).then(await_answer());
         let plan = match replace.add.is_empty() {
             true => replace.between.into_iter().fold(start, Plan::then).then(check()),
-            false => start.then(Repair::Replace(replace).plan()),
+            false => start.then(checks).then(Repair::Replace(replace).plan()),
         };
         self.keeper.connection().via(&facts, plan)
     }
@@ -200,10 +206,7 @@ impl<'a> Planner<'a> {
             true => Vec::new(),
             false => useful.map(|(subject, _)| *subject).take(MAX_BASES).collect(),
         };
-        let description = format!(
-            "{introduction} First stop every member, and make sure that none restarts with its old \
-             data. If a member has a new host, change its URL."
-        );
+        let description = format!("{introduction} If a member has a new host, change its URL.");
         if evidence.own_id.is_none() {
             let step = keeper.rebuild(&description, self.source, &bases, Vec::new(), false);
             return step.then(Step::new("Add the other members as learners, one at a time.", []));

@@ -1,10 +1,11 @@
 //! Completes the `ekctl` commands of a plan with the endpoints and credentials that the files show.
 
 use super::evidence::Evidence;
+use super::subject::Subject;
 use crate::client::Endpoint;
 use crate::container::Workload;
 use crate::deployment::{Settings, tls_flags};
-use crate::doctor::repair::{Command, Fix, Identity, Plan, Step};
+use crate::doctor::repair::{Fix, Identity, Plan, Presence, Route, Step};
 use crate::excerpt::Url;
 use crate::inspect::MemberFacts;
 use crate::shell::quote;
@@ -12,10 +13,11 @@ use crate::shell::quote;
 #[derive(Clone, Copy)]
 pub(crate) struct Connection<'a> {
     pub(crate) settings: &'a Settings,
-    pub(crate) evidence: Option<&'a Evidence>,
+    pub(crate) subject: Option<&'a Subject<'a>>,
 }
 
 /// Where the commands go.
+#[derive(Clone)]
 enum Target {
     Urls(Vec<Url>),
     Flags(String),
@@ -23,7 +25,11 @@ enum Target {
     Unknown(&'static str, &'static str),
 }
 
-impl Connection<'_> {
+impl<'a> Connection<'a> {
+    fn evidence(self) -> Option<&'a Evidence> {
+        self.subject.map(|subject| &subject.evidence)
+    }
+
     /// Returns the `ekctl doctor` command for the member, with any note about its flags.
     pub(crate) fn cluster_doctor(self) -> Step {
         let step = self.via_member(Plan::ekctl("", [Fix::Diagnose]));
@@ -33,20 +39,55 @@ impl Connection<'_> {
 
     /// Sends the commands to the examined member.
     pub(crate) fn via_member(self, plan: Plan) -> Step {
-        let mut urls = self.urls(self.evidence.map(|it| &it.own_facts).as_slice());
+        self.complete(self.with_revision(plan), self.own_target())
+    }
+
+    fn own_target(self) -> Target {
+        let mut urls = self.urls(self.evidence().map(|it| &it.own_facts).as_slice());
         let configured = self.settings.urls("advertise-client-urls");
         if !configured.is_empty() && !urls.iter().any(|url| url.is_among(&configured)) {
             urls = configured[..1].to_vec();
         }
         let flags = self.settings.workload.as_ref().map(Workload::quoted_flags);
-        self.complete(self.with_revision(plan), flags.map_or(Target::Urls(urls), Target::Flags))
+        flags.map_or(Target::Urls(urls), Target::Flags)
+    }
+
+    /// Returns the target that reaches only the member with this ID.
+    fn target_of(self, id: u64) -> Target {
+        let other = self.evidence().filter(|it| it.own_id.unwrap_or_default() != id);
+        match (other, &self.settings.workload) {
+            (None, _) => self.own_target(),
+            (Some(_), Some(own)) => {
+                Target::Flags(format!("{} --member {id:x}", own.quoted_flags()))
+            }
+            (Some(data), None) => Target::Urls(self.urls(data.members.get(&id).as_slice())),
+        }
+    }
+
+    /// Returns whether an answer or this machine's configuration shows that `url` leads to the member.
+    fn is_confirmed(self, url: &Url) -> bool {
+        let settings = self.settings;
+        let is_local = match self.subject {
+            Some(subject) if subject.process.presence == Presence::Displaced => false,
+            Some(subject) if subject.process.presence == Presence::Answers => true,
+            subject => {
+                !settings.files.is_empty()
+                    && !settings.is_wrapped
+                    && subject.is_none_or(Subject::is_configured)
+            }
+        };
+        let mut configured = settings.urls("advertise-client-urls");
+        if settings.is_complete && !settings.is_set("advertise-client-urls") {
+            configured.push(Url::new("http://localhost:2379"));
+        }
+        is_local && url.is_among(&configured)
     }
 
     /// Sends the commands to the other voters.
     pub(crate) fn via_peers(self, plan: Plan) -> Step {
         let own = Identity::stored(&self.settings.member_facts());
         let peers =
-            self.evidence.map(|it| it.voters_except(it.listed_id(&own))).unwrap_or_default();
+            self.evidence().map(|it| it.voters_except(it.listed_id(&own))).unwrap_or_default();
         let target = match (self.settings.peers.first(), &self.settings.workload) {
             (Some(peer), _) => Target::Flags(peer.quoted_flags()),
             (None, Some(Workload::Pod(_))) => {
@@ -67,11 +108,11 @@ impl Connection<'_> {
 
     /// The cluster of a member that keeps its data must have that member's revision.
     fn with_revision(self, plan: Plan) -> Plan {
-        plan.expecting(self.evidence.map_or(0, Evidence::proven_revision))
+        plan.expecting(self.evidence().map_or(0, Evidence::proven_revision))
     }
 
     fn urls(self, members: &[&MemberFacts]) -> Vec<Url> {
-        let all = self.evidence.iter().flat_map(|evidence| evidence.members.values());
+        let all = self.evidence().into_iter().flat_map(|evidence| evidence.members.values());
         let all = all.flat_map(|member| &member.client_urls).flatten();
         // A URL that several members advertise belongs to a load balancer.
         let uses = |url: &&String| all.clone().filter(|other| other == url).count();
@@ -83,61 +124,65 @@ impl Connection<'_> {
     }
 
     fn complete(self, plan: Plan, target: Target) -> Step {
-        let target = match target {
-            Target::Urls(urls) if urls.is_empty() => {
-                Target::Unknown("--endpoints CLIENT_URLS", "the client URLs of the running members")
-            }
-            target => target,
-        };
-        let (credentials, mut note) = self.credentials(&target);
-        if let Target::Unknown(flags, meaning) = target {
-            note +=
-                &format!(" Replace {} with {meaning}.", flags.rsplit(' ').next().unwrap_or(flags));
-        }
-        if let Target::Urls(urls) = &target
-            && self.settings.files.is_empty()
-            && urls.iter().any(may_be_container_name)
-        {
-            note += " If the members run in containers, replace --endpoints with --container NAME.";
-        }
-        let has_ekctl =
-            |step: &Plan| step.commands.iter().any(|it| matches!(it, Command::Ekctl { .. }));
-        let mut note = Some(note.trim());
-        let parts = plan.parts().fold(Plan::text(""), |all, part| {
-            let note = note.take_if(|_| has_ekctl(part)).unwrap_or_default();
-            all.then(Plan::text(note)).then(Plan::new(&part.description, part.commands.clone()))
-        });
-        Plan { is_complete: plan.is_complete, ..parts }.map(&|command| match command {
-            Command::Shell(line) => line,
-            Command::Ekctl { fix, .. } => {
-                let flags = match &target {
-                    Target::Urls(urls) => format!("--endpoints {}", quote(&Url::join(urls, ","))),
-                    Target::Flags(flags) => flags.clone(),
-                    Target::Unknown(flags, _) => (*flags).to_owned(),
-                };
-                let needs_all = matches!((&fix, &target), (Fix::Reclaim { .. }, Target::Flags(_)));
-                let scope = if needs_all { " --cluster" } else { "" };
-                format!("ekctl {flags}{credentials} {fix}{scope}")
-            }
+        plan.finish(&|fix, via| {
+            let target = match via.first().map_or_else(|| target.clone(), |id| self.target_of(*id))
+            {
+                Target::Urls(urls) if urls.is_empty() => match via {
+                    [] => Target::Unknown(
+                        "--endpoints CLIENT_URLS",
+                        "the client URLs of the running members",
+                    ),
+                    _ => Target::Unknown("--endpoints MEMBER_URL", "the client URL of that member"),
+                },
+                target => target,
+            };
+            self.route(fix, target)
         })
     }
 
+    fn route(self, fix: &Fix, target: Target) -> Route {
+        let (credentials, note) = self.credentials(&target);
+        let mut route = Route { credentials, notes: Vec::from_iter(note), ..Route::default() };
+        route.target = match target {
+            Target::Flags(flags) if matches!(fix, Fix::Reclaim { .. }) => {
+                format!("--cluster {flags}")
+            }
+            Target::Flags(flags) => flags,
+            Target::Unknown(flags, meaning) => {
+                let word = flags.rsplit(' ').next().unwrap_or(flags);
+                route.notes.push(format!("Replace {word} with {meaning}."));
+                flags.to_owned()
+            }
+            Target::Urls(urls) => {
+                if self.settings.files.is_empty() && urls.iter().any(may_be_container_name) {
+                    let note = "If the members run in containers, replace --endpoints with --container NAME.";
+                    route.notes.push(note.to_owned());
+                }
+                if !urls.iter().all(|url| self.is_confirmed(url)) {
+                    route.stored_urls.clone_from(&urls);
+                }
+                format!("--endpoints {}", quote(&Url::join(&urls, ",")))
+            }
+        };
+        route
+    }
+
     /// Returns the flags, and a sentence about those that the user must add.
-    fn credentials(self, target: &Target) -> (String, String) {
+    fn credentials(self, target: &Target) -> (String, Option<String>) {
         let urls = match target {
             Target::Urls(urls) => urls.clone(),
             _ => self.settings.urls("listen-client-urls"),
         };
         let uses_tls = urls.iter().any(Url::is_https);
         let (mut flags, note) = match uses_tls.then(|| tls_flags(self.settings)) {
-            None => (String::new(), ""),
-            Some(Some(flags)) => (flags.iter().map(|it| format!(" {}", quote(it))).collect(), ""),
-            Some(None) => (String::new(), " Add your TLS flags to the ekctl commands."),
+            None => (String::new(), None),
+            Some(Some(flags)) => (flags.iter().map(|it| format!(" {}", quote(it))).collect(), None),
+            Some(None) => (String::new(), Some("Add your TLS flags to the ekctl commands.")),
         };
-        if self.evidence.is_some_and(|evidence| evidence.buckets.auth_enabled()) {
+        if self.evidence().is_some_and(|evidence| evidence.buckets.auth_enabled()) {
             flags += " --user root";
         }
-        (flags, note.to_owned())
+        (flags, note.map(str::to_owned))
     }
 }
 

@@ -7,6 +7,7 @@ use super::evidence::Evidence;
 use super::v2;
 use crate::bolt::check::Problem;
 use crate::doctor::Start;
+use crate::doctor::repair::ZOMBIE_REPAIR;
 use crate::inspect::verify::{Cause, Finding, Severity};
 use crate::release::patches::STARTS_ON_NEXT_VERSION;
 use crate::release::{EtcdVersion, skipped_minor};
@@ -183,8 +184,6 @@ impl<'e> Boot<'e> {
     /// A restore by etcd 3.4 leaves the old cluster's members there. etcd 3.6 lists them again, and
     /// etcd 3.7 waits for their votes.
     pub(super) fn zombies(&self) -> Option<Zombies> {
-        const RESTORE: &str = "save a snapshot and restore every member from it with `ekutl \
-            snapshot restore`, which drops them.";
         let evidence = self.evidence;
         // A later entry may remove a stored member, and the WAL may not record that it added one.
         let is_explained = |id| evidence.wal.late_changes.contains(&id);
@@ -211,9 +210,9 @@ impl<'e> Boot<'e> {
                     "If etcd 3.6 has never run on this data, restart every member on 3.5.26 or a \
                      later 3.5 release, which removes them. Then run every member once with \
                      --snapshot-count=1 and write a key, because etcd 3.7 needs a later snapshot. \
-                     If etcd 3.6 has run on it, {RESTORE}"
+                     If etcd 3.6 has run on it, {ZOMBIE_REPAIR}."
                 ),
-                _ => format!("While the cluster runs etcd 3.6, {RESTORE}"),
+                _ => format!("While the cluster runs etcd 3.6, {ZOMBIE_REPAIR}."),
             },
         })
     }

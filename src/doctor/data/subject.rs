@@ -5,11 +5,13 @@ use std::path::{Path, PathBuf};
 
 use super::connection::Connection;
 use super::evidence::Evidence;
+use super::process::observe;
 use crate::deployment::{Settings, connection_settings, service};
 use crate::doctor::repair::{
-    Identity, Member, Plan, REVISION_BUMP, Repair, Restore, Salvage, Site, Step, find_site,
-    new_token, unique_name,
+    Identity, Member, Plan, Presence, Process, REVISION_BUMP, Repair, Restore, Salvage, Step,
+    find_site, new_token, unique_name,
 };
+use crate::excerpt::Url;
 use crate::inspect::MemberFacts;
 use crate::pb::etcdserverpb as pb;
 use crate::recovery::{Depth, Error, Input};
@@ -22,6 +24,9 @@ pub(crate) struct Subject<'a> {
     pub(crate) archive: Option<&'a Path>,
     /// The member's settings, which may be empty.
     pub(crate) settings: &'a Settings,
+    pub(crate) process: Process,
+    /// The names of the members that are sending a snapshot to a client.
+    pub(crate) snapshot_senders: Vec<String>,
 }
 
 impl<'a> Subject<'a> {
@@ -30,7 +35,14 @@ impl<'a> Subject<'a> {
         archive: Option<&'a Path>,
         settings: &'a Settings,
     ) -> Result<Self, Error> {
-        Ok(Self { evidence: Evidence::gather(input, Depth::Full)?, input, archive, settings })
+        let evidence = Evidence::gather(input, Depth::Full)?;
+        let process = observe(data_dir(&evidence, archive).as_deref(), Some(&evidence));
+        Ok(Self { evidence, input, archive, settings, process, snapshot_senders: Vec::new() })
+    }
+
+    /// Returns whether the settings name this directory as their data directory.
+    pub(super) fn is_configured(&self) -> bool {
+        data_dir(&self.evidence, self.archive).is_some_and(|it| self.settings.has_data_dir(&it))
     }
 
     /// Returns the path that the user gave.
@@ -42,12 +54,22 @@ impl<'a> Subject<'a> {
         let evidence = &self.evidence;
         let mut own = evidence.own_facts.clone();
         own.fill_in(&self.settings.member_facts());
-        let identity = self.identity(evidence.own_id.unwrap_or_default(), &own);
-        let snap =
-            evidence.directory.as_ref().filter(|_| self.archive.is_none()).map(|it| it.snap());
-        let member = snap.as_deref().and_then(Path::parent).filter(|it| it.ends_with("member"));
-        let data = member.map(crate::disk::parent_of);
-        Member { identity, site: find_site(self.settings, data, self.input.wal_dir) }
+        let mut identity = self.identity(evidence.own_id.unwrap_or_default(), &own);
+        if let Some(urls) = self.configured_peer_urls() {
+            identity.peer_urls = urls;
+        }
+        let data = data_dir(evidence, self.archive);
+        let site = find_site(self.settings, data.as_deref(), self.input.wal_dir);
+        Member { identity, site, process: self.process.clone() }
+    }
+
+    /// Returns the peer URLs in the settings, if the member has moved there.
+    fn configured_peer_urls(&self) -> Option<Vec<Url>> {
+        let urls = self.settings.urls("initial-advertise-peer-urls");
+        let mut stored = self.evidence.members.values().flat_map(MemberFacts::peer_url_list);
+        let is_own = self.is_configured()
+            || self.settings.text("name") == self.evidence.own_facts.name.as_deref();
+        (is_own && !urls.is_empty() && !stored.any(|url| url.is_among(&urls))).then_some(urls)
     }
 
     /// Returns whether the files lack keys that only a backup can supply.
@@ -56,8 +78,8 @@ impl<'a> Subject<'a> {
         !evidence.wal.is_full_history && (evidence.has_lost_database() || !evidence.has_all_rows())
     }
 
-    /// Returns the name and site of every member, this one first.
-    pub(crate) fn sites(&self) -> Vec<(String, Site)> {
+    /// Returns every member with its name, this one first.
+    pub(crate) fn members(&self) -> Vec<(String, Member)> {
         let evidence = &self.evidence;
         let workloads: Vec<_> = self.settings.peers.iter().cloned().map(service).collect();
         let others = evidence.members.iter().filter(|(id, _)| Some(**id) != evidence.own_id);
@@ -67,16 +89,22 @@ impl<'a> Subject<'a> {
             let member = pb::Member { name: name.clone(), peer_ur_ls, ..pb::Member::default() };
             let found = workloads.iter().find(|it| it.may_run(&member));
             let site = found.map(|it| find_site(&connection_settings(&it.workload), None, None));
-            (name, site.unwrap_or_default())
+            let mut peer = Member { site: site.unwrap_or_default(), ..self.peer(*id, facts) };
+            if let Some(found) = found {
+                let is_running = found.workload.state().is_running;
+                peer.process.presence = if is_running { Presence::Runs } else { Presence::Down };
+            }
+            (name, peer)
         });
-        let Member { identity, site } = self.member();
-        let name = if evidence.members.len() > 1 { identity.name } else { "etcd".to_owned() };
-        [(name, site)].into_iter().chain(others).collect()
+        let own = self.member();
+        let name = if evidence.members.len() > 1 { &own.identity.name } else { "etcd" }.to_owned();
+        [(name, own)].into_iter().chain(others).collect()
     }
 
     /// Returns another member, whose files are elsewhere.
     pub(crate) fn peer(&self, id: u64, facts: &MemberFacts) -> Member {
-        Member { identity: self.identity(id, facts), site: self.member().site.of_peer() }
+        let process = Process { presence: Presence::Unknown, id, ..Process::default() };
+        Member { identity: self.identity(id, facts), site: self.member().site.of_peer(), process }
     }
 
     fn identity(&self, id: u64, member: &MemberFacts) -> Identity {
@@ -96,7 +124,7 @@ impl<'a> Subject<'a> {
     }
 
     pub(crate) fn connection(&self) -> Connection<'_> {
-        Connection { settings: self.settings, evidence: Some(&self.evidence) }
+        Connection { settings: self.settings, subject: Some(self) }
     }
 
     /// Returns a sentence about another learner that would keep this member from joining.
@@ -104,7 +132,7 @@ impl<'a> Subject<'a> {
         let evidence = &self.evidence;
         let mut others = evidence.members.iter().filter(|(id, _)| Some(**id) != evidence.own_id);
         let (id, _) = others.find(|(_, member)| member.is_learner)?;
-        Some(Plan::text(format!(
+        Some(Plan::manual(format!(
             "etcd allows one learner by default, so promote or remove the learner {} before you \
              add another.",
             evidence.name_of(*id)
@@ -147,9 +175,16 @@ impl<'a> Subject<'a> {
                 && self.evidence.directory.as_ref().is_some_and(|it| !it.wal().exists()),
             others,
         };
-        let plan = Plan::text(introduction).then(Repair::Restore(Box::new(restore)).plan());
+        let plan = Plan::note(introduction).then(Repair::Restore(Box::new(restore)).plan());
         self.connection().via_member(plan)
     }
+}
+
+/// Returns the data directory, if a command can change it.
+fn data_dir(evidence: &Evidence, archive: Option<&Path>) -> Option<PathBuf> {
+    let snap = evidence.directory.as_ref().filter(|_| archive.is_none())?.snap();
+    let member = snap.parent().filter(|it| it.ends_with("member"))?;
+    Some(crate::disk::parent_of(member).to_owned())
 }
 
 /// Returns `DIR/wal` if only that directory has a WAL, as in the StatefulSet of etcd's manual.

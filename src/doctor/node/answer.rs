@@ -34,6 +34,9 @@ pub(crate) enum Reply {
         has_quorum: bool,
         members: Vec<String>,
         revision: i64,
+        version: String,
+        /// The names of the members that are sending a snapshot to a client.
+        snapshot_senders: Vec<String>,
     },
 }
 
@@ -166,8 +169,9 @@ fn is_transfer(finding: &Finding, id: u64) -> bool {
 
 /// The hints of `ekctl doctor` have no final period.
 fn as_sentences(repair: &Step) -> Option<Step> {
-    let steps = repair.parts().map(|step| {
-        Step::new(format!("{}.", step.description.trim_end_matches('.')), step.commands.clone())
+    let steps = repair.parts().map(|step| Step {
+        description: format!("{}.", step.description.trim_end_matches('.')),
+        ..step.alone()
     });
     Some(Step { is_complete: repair.is_complete, ..steps.reduce(Step::then)? })
 }

@@ -13,12 +13,14 @@ use super::member::Member;
 use super::procfs::Process;
 use super::{
     Answer, ClusterSummary, Reply, Request, answer, certificates, failure, flags, host, identity,
-    listeners, membership, peers, pod, process, runtime, slowness, supervisor, unexplained,
+    listeners, membership, peers, pod, presence, process, runtime, slowness, supervisor,
+    unexplained,
 };
 use crate::causes::{CauseId, Group};
 use crate::deployment::{Installer, NEXT_VERSION_FLAG, Settings};
 use crate::doctor::data::diagnosis::assess;
-use crate::doctor::repair::{Repair, Step, check};
+use crate::doctor::data::process::observe;
+use crate::doctor::repair::{Effect, Kind, Presence, Repair, Step, check};
 use crate::doctor::{Diagnosis, Finding, Start};
 use crate::inspect::Opening;
 use crate::release::EtcdVersion;
@@ -80,10 +82,21 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
         ..Findings::default()
     };
     let directories = locate_data(node, &mut found);
-    let subject = directories
+    let mut subject = directories
         .as_ref()
         .map_err(String::clone)
         .and_then(|(data, wal)| read_data(node, data, wal.as_deref()));
+    let seen = match &subject {
+        Ok(Some(subject)) => subject.process.clone(),
+        _ => observe(directories.as_ref().ok().map(|(data, _)| data.as_path()), None),
+    };
+    let process = presence::refine(seen.clone(), node);
+    let runs_without_file = seen.has_lost_file
+        && (seen.runs() || seen.id != 0 && process.presence == Presence::Answers);
+    if let Ok(Some(subject)) = &mut subject {
+        subject.process = process.clone();
+        subject.snapshot_senders = presence::snapshot_senders(node);
+    }
     found.skipped.extend(subject.as_ref().err().map(|reason| format!("the data: {reason}")));
     let is_empty =
         subject.as_ref().is_ok_and(|it| it.as_ref().is_none_or(|it| it.evidence.is_empty()));
@@ -96,6 +109,7 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     let is_known_by_answer =
         subject.is_none() && !is_empty && matches!(reply, Some(Reply::Status { .. }));
     let is_up = is_known_by_answer
+        || runs_without_file
         || evidence.is_some_and(|it| it.report.live)
         || runtime::is_up(settings, node.now);
     let member = Member {
@@ -109,6 +123,8 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
         log: node.log.and_then(|report| Log::of(report, name, evidence, is_up, reply, node.now)),
         now: node.now,
         is_known_by_answer,
+        runs_without_file,
+        process,
         lock_holder: process::find(settings, subject, &mut found),
     };
     if node.log.is_some() && member.log.is_none() {
@@ -130,7 +146,7 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
         host::check(&member, &mut found);
     }
     certificates::check(&member, version, &mut found);
-    membership::check(&member, &mut found);
+    membership::check(&member, diagnosis.damaged, &mut found);
     if let Some(log) = &member.log {
         check_log(&member, log, &mut diagnosis, &mut found);
     }
@@ -272,7 +288,7 @@ fn merge(member: &Member<'_>, mut found: Findings, diagnosis: &mut Diagnosis) {
     if let Some(first) =
         diagnosis.steps.first_mut().filter(|_| member.settings.root.directory().is_some())
     {
-        *first = Step::new("Work on the node itself, with its own paths.", []).then(first.clone());
+        *first = Step::note("Work on the node itself, with its own paths.").then(first.clone());
     }
     diagnosis.warnings.extend(distinct(found.warnings));
 }
@@ -296,15 +312,23 @@ fn combine(member: &Member<'_>, faults: &[Finding], data: &Diagnosis) -> Option<
         }
     }
     repairs.sort_by_key(|repair| repair.is_complete);
-    let repair = repairs.into_iter().reduce(Step::then)?;
-    let site = &member.for_repair().site;
+    let mut repair = repairs.into_iter().reduce(Step::then)?;
+    let target = &member.for_repair();
+    // Advice in sentences declares no effect, but a change to a running member can restart it.
+    if !repair.is_complete
+        && member.is_running()
+        && member.process.presence == Presence::Answers
+        && repair.parts().all(|part| part.kind != Kind::Backup)
+    {
+        repair = member.connection().via_member(target.declare(Effect::Restart)).then(repair);
+    }
     let ending = match member.is_running() {
         _ if repair.is_complete || is_prerequisite(&repair, data) => return Some(repair),
         _ if must_stay_down => {
             return Some(repair.then(Step::new("Then run the doctor again.", [])));
         }
         true => check(),
-        false => Repair::Restart { site, has_new_settings, then: None }.plan(),
+        false => Repair::Restart { member: target, has_new_settings, then: None }.plan(),
     };
     Some(repair.then(member.connection().via_member(ending)))
 }

@@ -92,7 +92,7 @@ pub(super) fn check(
     if member.settings.files.iter().any(|file| member.has_changed(file, failure.span.last)) {
         let retry = "The configuration has changed since that failure. If that was the repair, start \
             etcd and skip the rest.";
-        repair = Step::new(retry, []).then(repair);
+        repair = Step::note(retry).then(repair);
         if !kind.is_in(Group::Data) {
             effect = Start::Unknown;
         }
@@ -106,7 +106,7 @@ fn recover_unread(member: &Member<'_>, found: &mut Findings) -> Step {
         // The template of a StatefulSet that was scaled down still lists the old members.
         Deployment::StatefulSet(_) if member.has_peers() && member.settings.peers.is_empty() => {
             found.last_resort = Some(restore(member, "If this is the only member, salvage it."));
-            Step::new("If this is the only member, go to the last step.", [])
+            Step::note("If this is the only member, use the last option.")
                 .then(replace(member, CauseId::DamagedDatabase))
         }
         _ if member.has_peers() || !member.settings.peers.is_empty() => {

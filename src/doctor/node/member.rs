@@ -27,8 +27,11 @@ pub(super) struct Member<'a> {
     pub(super) now: Time,
     /// A server answered at the client URL, and the data cannot show whether it is this member.
     pub(super) is_known_by_answer: bool,
+    /// Its process still has the database open, although that file is gone.
+    pub(super) runs_without_file: bool,
     /// The process on this machine that has locked the database.
     pub(super) lock_holder: Option<Process>,
+    pub(super) process: repair::Process,
 }
 
 impl Member<'_> {
@@ -38,7 +41,7 @@ impl Member<'_> {
     }
 
     pub(super) fn connection(&self) -> Connection<'_> {
-        Connection { settings: self.settings, evidence: self.subject.map(|it| &it.evidence) }
+        Connection { settings: self.settings, subject: self.subject }
     }
 
     /// Describes the member for a plan. Its settings come first, because its data may be another's.
@@ -47,7 +50,11 @@ impl Member<'_> {
         let Some(subject) = self.subject else {
             let wal = self.wal_dir.as_deref().filter(|it| !it.ends_with("member/wal"));
             let site = find_site(self.settings, self.data_dir, wal);
-            return repair::Member { identity: Identity::stored(&facts), site };
+            return repair::Member {
+                identity: Identity::stored(&facts),
+                site,
+                process: self.process.clone(),
+            };
         };
         let mut member = subject.member();
         if facts.name.is_some() {
@@ -61,6 +68,7 @@ impl Member<'_> {
         let is_etcd =
             self.settings.command_line.is_some() || self.log.is_some() || self.data().is_some();
         self.is_known_by_answer
+            || self.runs_without_file
             || self.subject.is_some_and(|subject| subject.evidence.report.live)
             || self.settings.state.as_ref().is_some_and(|it| it.is_running)
                 && is_etcd

@@ -8,10 +8,10 @@ use crate::causes::{CauseId, Group};
 use crate::client::Endpoint;
 use crate::doctor::Start;
 use crate::doctor::data::advice::{compare_first, rejoin};
-use crate::doctor::repair::{Fix, Plan, Repair, Restore, Step, revision_bump};
+use crate::doctor::repair::{Effect, Fix, Plan, Presence, Repair, Restore, Step, revision_bump};
 use crate::excerpt::Url;
 
-pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
+pub(super) fn check(member: &Member<'_>, is_damaged: bool, found: &mut Findings) {
     let Member { name, settings, .. } = member;
     let has_wal = !member.wal_files().is_empty();
     if member.is_empty
@@ -39,7 +39,7 @@ pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
             let kind = CauseId::ForeignData;
             found.fault(kind, Start::Hangs, text, repair.then(replace(member, kind)));
         }
-        None => check_peer_urls(member, found),
+        None => check_peer_urls(member, is_damaged, found),
     }
 }
 
@@ -59,7 +59,7 @@ fn other_owner(member: &Member<'_>) -> Option<String> {
 }
 
 /// etcd ignores `--initial-advertise-peer-urls` once it has a WAL, so the listeners decide.
-fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
+fn check_peer_urls(member: &Member<'_>, is_damaged: bool, found: &mut Findings) {
     let Member { name, settings, .. } = member;
     let Some(id) = member.data().and_then(|data| data.own_id) else {
         return;
@@ -83,7 +83,7 @@ fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
     if stored.is_empty() || listeners.is_empty() {
         return;
     }
-    let update = Fix::UpdatePeerUrls { id, peer_urls: advertised.clone() };
+    let peer_urls = advertised.clone();
     let [stored, listeners, advertised] =
         [stored, listeners, advertised].map(|urls| Url::join(&urls, ","));
     let text =
@@ -115,20 +115,17 @@ fn check_peer_urls(member: &Member<'_>, found: &mut Findings) {
         );
         found.fault(CauseId::WrongPeerUrl, Start::Unknown, text, Step::new(repair, []));
     } else if has_moved && !is_served && !is_hidden {
-        let repair = member.connection().via_peers(
-            Plan::text(format!(
-                "The next command needs a quorum of the other members. Without \
-                 one, start each member with its stored peer URL. If those addresses are gone, run \
-                 `ekutl doctor --quorum-lost DIR...`. If {name} has not moved, correct \
-                 --listen-peer-urls and --data-dir in {}.",
-                settings.place()
-            ))
-            .then(Plan::text(format!(
-                "If another etcd still runs at {stored}, these files may be a copy of its data. In \
-                 that case, do not start {name} on them, and skip the rest."
-            )))
-            .then(Plan::ekctl(format!("If {name} has moved, tell the other members."), [update])),
-        );
+        let note = Plan::note(format!(
+            "If {name} has not moved, correct --listen-peer-urls and --data-dir in {} instead. The \
+             update needs a quorum of the other members. Without one, start each member with its \
+             stored peer URL, or run `ekutl doctor --quorum-lost DIR...`.",
+            settings.place()
+        ));
+        // The repair of the damage registers the member at its configured URL.
+        let repair = (!is_damaged).then(|| {
+            let update = Repair::Move { member: &member.for_repair(), id, peer_urls }.plan();
+            member.connection().via_peers(note.then(update))
+        });
         // A member learns of its own update only after it has joined.
         match found.prevent_start() {
             true => found.warnings.push(format!(
@@ -179,19 +176,22 @@ pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
                     .then(repair);
         }
         found.fault(CauseId::LostEntries, Start::Unknown, text, repair);
-    } else if has_served
-        && member.settings.is_complete
-        && member.is_in_place()
-        && !member.may_be_copy()
-        && directory.exists()
+    } else if member.runs_without_file
+        || has_served
+            && member.settings.is_complete
+            && member.is_in_place()
+            && !member.may_be_copy()
+            && directory.exists()
     {
         let text =
             format!("{state}, although it runs; its files were deleted or moved after its start");
-        let repair = Plan::ekctl(
-            "Do not stop etcd, because it still has its database open. Save a snapshot at once.",
-            [Fix::Backup { file: "rescued.db".to_owned() }],
-        )
-        .then(Plan::text("If the files were moved, move them back."));
+        let mut target = member.for_repair();
+        target.process.presence = Presence::Runs;
+        let repair = Plan::note("Do not stop etcd yet, because it still has its database open.")
+            .then(target.declare(Effect::Restart))
+            .then(Plan::manual(
+                "If the files were moved, move them back. Otherwise, stop etcd now.",
+            ));
         found.fault(
             CauseId::LostEntries,
             Start::Unknown,
@@ -215,7 +215,7 @@ pub(super) fn recover_lost_data(member: &Member<'_>, found: &mut Findings) -> St
         false => {
             found.last_resort =
                 Some(restore(member, "Only if no member has data left, restore a backup."));
-            "If this was the only member, go to the last step."
+            "If this was the only member, use the last option."
         }
     };
     Step::new(format!("{find} {otherwise}"), []).then(replace(member, CauseId::LostEntries))
@@ -236,7 +236,7 @@ pub(super) fn restore(member: &Member<'_>, introduction: &str) -> Step {
     };
     member
         .connection()
-        .via_member(Plan::text(introduction).then(Repair::Restore(Box::new(restore)).plan()))
+        .via_member(Plan::note(introduction).then(Repair::Restore(Box::new(restore)).plan()))
 }
 
 /// Plans how the member joins under a new ID, after a problem of this kind.
@@ -245,7 +245,7 @@ pub(super) fn replace(member: &Member<'_>, kind: CauseId) -> Step {
     let target = member.for_repair();
     let may_be_ahead =
         !member.is_empty && matches!(kind, ClusterIdMismatch | Divergence | RemovedMember);
-    let first = if may_be_ahead { compare_first(&target) } else { Plan::text("") };
+    let first = if may_be_ahead { compare_first(&target) } else { Plan::empty() };
     // The ID in these files need not be the one that the cluster knows.
     let selector = (kind != RemovedMember).then(|| target.identity.name.clone());
     member.connection().via_peers(first.then(rejoin(member.subject, target, selector)))
@@ -260,6 +260,6 @@ pub(super) fn correct_initial_cluster(member: &Member<'_>) -> Step {
         member.settings.place()
     );
     member.connection().via_peers(
-        Plan::text(text).then(Plan::ekctl("List the cluster's peer URLs.", [Fix::ListMembers])),
+        Plan::manual(text).then(Plan::ekctl("List the cluster's peer URLs.", [Fix::ListMembers])),
     )
 }

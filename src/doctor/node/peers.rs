@@ -158,7 +158,7 @@ fn not_joined(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
         member.name,
         cite(problem)
     );
-    let repair = Plan::text("Keep this member's data. If it was just added or was down for long, it may still be catching up.")
+    let repair = Plan::note("Keep this member's data. If it was just added or was down for long, it may still be catching up.")
         .then(Plan::ekctl("Ask the other members whether they have a quorum and reach its peer URL.", [Fix::Diagnose]));
     let repair = Step { is_complete: true, ..member.connection().via_peers(repair) };
     found.fault(CauseId::NotJoined, Start::Unknown, text, repair);

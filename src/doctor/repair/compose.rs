@@ -7,7 +7,8 @@ use regex::Regex;
 use serde_json::Value;
 
 use super::Plan;
-use super::container::Container;
+use super::container::{Container, is_anonymous};
+use super::step::or_fail;
 use crate::container::ComposeFile;
 use crate::container::inspect::{Inspect, Mount, MountKind};
 use crate::shell::quote;
@@ -82,7 +83,7 @@ impl Compose {
         });
         let mode = if self.directory.is_empty() { "-d" } else { "--no-start" };
         let up = format!("{} up {mode} --no-deps --force-recreate {}", self.command, self.service);
-        let plan = checks.fold(Plan::text(""), Plan::then).then(Plan::shell(text, [up]));
+        let plan = checks.fold(Plan::empty(), Plan::then).then(Plan::shell(text, [up]));
         if self.directory.is_empty() {
             return plan;
         }
@@ -101,14 +102,8 @@ impl Compose {
     }
 }
 
-fn or_fail(check: String, message: &str) -> String {
-    format!("{check} || (echo {} >&2; false)", quote(message))
-}
-
 /// Returns how `compose config` names a mount. A new container keeps the anonymous volumes.
 fn mount(mount: &Mount, inspect: &Inspect) -> Option<(&'static str, String)> {
-    let is_anonymous =
-        |name: &str| name.len() == 64 && name.bytes().all(|it| it.is_ascii_hexdigit());
     match mount.kind {
         _ if mount.is_writable == Some(false) => None,
         MountKind::Bind => {

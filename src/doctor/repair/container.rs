@@ -8,6 +8,11 @@ use crate::container::{self, Volume};
 use crate::server_config::image::bitnami;
 use crate::shell::{quote, quote_path};
 
+/// The labels of programs that replace a stopped container with a new one.
+const ORCHESTRATOR_LABELS: [&str; 2] = ["com.docker.swarm.task.id", "io.kubernetes.pod.name"];
+/// The labels of a unit, such as Quadlet's, and of podman-compose.
+const SUPERVISOR_LABELS: [&str; 2] = ["PODMAN_SYSTEMD_UNIT", "io.podman.compose.project"];
+
 #[derive(Debug, Clone)]
 pub(crate) struct Container {
     program: &'static str,
@@ -21,15 +26,31 @@ pub(crate) struct Container {
 }
 
 pub(super) fn site(found: &container::Container, data: Option<&Path>) -> Site {
+    site_with(found, found.volumes(), data)
+}
+
+fn site_with(found: &container::Container, volumes: Vec<Volume>, data: Option<&Path>) -> Site {
     let container::Container { engine, name, inspect, .. } = found;
     let program = engine.program;
-    let label = |name: &str| inspect.label(name);
     let files = inspect.compose_label("project.config_files");
-    let volumes = found.volumes();
-    let storage = match data.and_then(|data| Volume::holding(&volumes, data)) {
+    let has_label = |names: &[&str]| names.iter().any(|name| inspect.label(name).is_some());
+    let is_orchestrated = has_label(&ORCHESTRATOR_LABELS);
+    let is_supervised = is_orchestrated || has_label(&SUPERVISOR_LABELS);
+    let is_removed_at_stop = is_orchestrated || is_supervised && inspect.host_config.auto_remove;
+    let volume = data.and_then(|data| Volume::holding(&volumes, data)).cloned();
+    let is_unnamed = |volume: &Volume| {
+        inspect.mounts.iter().any(|mount| {
+            mount.destination.as_deref() == volume.destination.to_str()
+                && mount.name.as_deref().is_some_and(is_anonymous)
+        })
+    };
+    let storage = match &volume {
         Some(volume) if volume.is_volatile => Storage::Volatile("a tmpfs"),
-        Some(_) => Storage::Lasting,
-        None => Storage::Unknown,
+        Some(volume) if !is_supervised || !is_unnamed(volume) => Storage::Lasting,
+        _ if is_removed_at_stop && data.is_some() => {
+            Storage::Volatile("storage that is deleted with its container")
+        }
+        _ => Storage::Unknown,
     };
     let container = Container {
         program,
@@ -39,20 +60,23 @@ pub(super) fn site(found: &container::Container, data: Option<&Path>) -> Site {
         volumes,
         started: inspect.state.started_at.clone().unwrap_or_default(),
     };
-    // An orchestrator replaces a container that is stopped.
-    let is_orchestrated = label("com.docker.swarm.task.id").or(label("io.kubernetes.pod.name"));
-    let deployment = match label("PODMAN_SYSTEMD_UNIT") {
-        _ if is_orchestrated.is_some() => Deployment::Unknown,
-        Some(unit) if files.is_none() => Deployment::Systemd { unit: unit.to_owned() },
-        _ => Deployment::Container(container),
-    };
     Site {
-        deployment,
+        deployment: if is_supervised {
+            Deployment::Unknown
+        } else {
+            Deployment::Container(container)
+        },
+        volume: volume.and_then(|it| it.source),
         manager: bitnami_script(inspect.path.iter().chain(&inspect.config.image)),
         config: Some(files.unwrap_or("the command that creates the container").to_owned()),
         storage,
         ..Site::default()
     }
+}
+
+/// Returns whether the engine has generated the name of a volume.
+pub(super) fn is_anonymous(name: &str) -> bool {
+    name.len() == 64 && name.bytes().all(|it| it.is_ascii_hexdigit())
 }
 
 /// Names the script of Bitnami's image, if one of `names` belongs to that image.
@@ -82,7 +106,7 @@ impl Container {
 
     pub(super) fn stop(&self, name: &str) -> Plan {
         match self.is_temporary {
-            true => Plan::text(format!(
+            true => Plan::manual(format!(
                 "Copy the data of {name} with `{} cp`, because a stop deletes a container with \
                  --rm and its anonymous volumes. Then stop it.",
                 self.program
@@ -93,7 +117,7 @@ impl Container {
 
     pub(super) fn start(&self, name: &str) -> Plan {
         match self.is_temporary {
-            true => Plan::text("Create the container again, with the same volumes."),
+            true => Plan::manual("Create the container again, with the same volumes."),
             false => Plan::shell(format!("Start {name}."), [self.command("start")]),
         }
     }
@@ -110,7 +134,7 @@ impl Container {
         );
         match &self.compose {
             Some(compose) => compose.recreate(self, text),
-            None => Plan::text(text),
+            None => Plan::manual(text),
         }
     }
 
@@ -155,7 +179,7 @@ impl Container {
                     .to_owned()
             }
         };
-        Plan::text(format!(
+        Plan::note(format!(
             "{reason} To use a backup, copy it to the volume with `{} cp`, and give its path there.",
             self.program
         ))
@@ -183,10 +207,57 @@ impl Container {
     }
 
     pub(super) fn recreate_with_volume(&self, data: &Path) -> Plan {
-        Plan::text(format!(
+        Plan::manual(format!(
             "Give the copy to etcd's user, and create the container again with the volume {}:{}.",
             self.copy_path().display(),
             data.display()
         ))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::container::Engine;
+    use crate::container::inspect::Inspect;
+    use crate::doctor::repair::{Identity, Member, Presence, Process, Repair, Route};
+
+    #[test]
+    fn unknown_supervisor_gets_a_backup_and_sentences() {
+        let anonymous = &*"a".repeat(64);
+        for (label, volume, expected) in [
+            ("other", "data", " restart e1"),
+            ("io.podman.compose.project", "data", "Restart etcd.\n"),
+            ("PODMAN_SYSTEMD_UNIT", "data", "Restart etcd.\n"),
+            ("PODMAN_SYSTEMD_UNIT", anonymous, "so a restart erases it"),
+        ] {
+            let inspect = json!({
+                "Config": {"Labels": {label: "etcd"}},
+                "HostConfig": {"AutoRemove": true},
+                "Mounts": [{"Type": "volume", "Name": volume, "Destination": "/etcd"}],
+            });
+            let inspect: Inspect = serde_json::from_value(inspect).unwrap();
+            let volumes = Volume::list(&inspect, &[]);
+            let engine = Engine::default();
+            let found = container::Container {
+                engine,
+                name: "e1".into(),
+                inspect: inspect.into(),
+                note: None,
+            };
+            let member = &Member {
+                identity: Identity::new(Some("m0"), &[], false),
+                site: site_with(&found, volumes, Some("/etcd".as_ref())),
+                process: Process { presence: Presence::Answers, ..Process::default() },
+            };
+            let plan = Repair::Restart { member, has_new_settings: false, then: None }
+                .plan()
+                .finish(&|_, _| Route::default());
+            assert!(plan.commands[0].starts_with("ekctl snapshot save"), "{plan:?}");
+            let next = format!("{}{}\n", plan.then[0].description, plan.then[0].commands.concat());
+            assert!(next.contains(expected), "{label}: {next}");
+        }
     }
 }

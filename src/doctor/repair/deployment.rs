@@ -7,13 +7,15 @@ use crate::shell::quote;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) enum Deployment {
+    /// Any other supervisor gets sentences, because its stop or start could erase the data.
     #[default]
     Unknown,
+    /// A unit that runs etcd itself.
     Systemd {
         unit: String,
     },
     Kubeadm(Kubeadm),
-    /// Docker, Podman or Compose.
+    /// Docker, Docker's Compose or plain Podman.
     Container(Container),
     StatefulSet(Box<StatefulSet>),
     /// k3s or RKE2.
@@ -24,7 +26,7 @@ impl Deployment {
     /// Stops the member `name`, so that nothing restarts it.
     pub(super) fn stop(&self, name: &str) -> Plan {
         match self {
-            Self::Unknown => Plan::text(format!("Stop {name}, and whatever restarts it.")),
+            Self::Unknown => Plan::manual(format!("Stop {name}, and whatever restarts it.")),
             Self::Systemd { unit } => {
                 Plan::shell(format!("As root, stop {name}."), [systemctl("stop", unit)])
             }
@@ -39,7 +41,7 @@ impl Deployment {
     pub(super) fn start(&self, name: &str) -> Plan {
         let text = format!("Start {name}.");
         match self {
-            Self::Unknown => Plan::text(format!("Start {name} with its usual settings.")),
+            Self::Unknown => Plan::manual(format!("Start {name} with its usual settings.")),
             Self::Systemd { unit } => Plan::shell(text, [systemctl("start", unit)]),
             Self::Kubeadm(kubeadm) => kubeadm.start(),
             Self::Container(container) => container.start(name),
@@ -52,14 +54,14 @@ impl Deployment {
     pub(super) fn restart(&self, name: &str, has_new_settings: bool) -> Plan {
         let text = format!("Restart {name}.");
         match self {
-            Self::Unknown => Plan::text(text),
+            Self::Unknown => Plan::manual(text),
             Self::Systemd { unit } => Plan::shell(
                 "Make systemd read the unit again.",
                 ["systemctl daemon-reload".to_owned()],
             )
             .then(Plan::shell(text, [systemctl("restart", unit)])),
             Self::Kubeadm(_) => {
-                Plan::text(format!("The kubelet then starts {name} within five minutes."))
+                Plan::note(format!("The kubelet then starts {name} within five minutes."))
             }
             Self::Container(container) if has_new_settings => container.recreate(),
             Self::Container(container) => container.restart(name),

@@ -17,7 +17,11 @@ pub(crate) enum Fix {
     },
     DisarmAlarms,
     Backup {
-        file: String,
+        file: PathBuf,
+    },
+    /// Saves the keys of a member that cannot send a snapshot.
+    Export {
+        file: PathBuf,
     },
     MoveLeader {
         to: u64,
@@ -26,6 +30,8 @@ pub(crate) enum Fix {
     /// rerun of the command then cannot remove a replacement member that has the same name.
     Remove {
         member: String,
+        /// The member cannot be stopped first, so `--if-safe` would refuse.
+        is_running: bool,
     },
     AddLearner {
         name: String,
@@ -44,6 +50,10 @@ pub(crate) enum Fix {
     Compare {
         data: PathBuf,
     },
+    /// Fails if a backup or a data directory has keys that the cluster lacks.
+    FindMissing {
+        data: PathBuf,
+    },
     /// Waits for an answer, which a cluster also gives during an alarm.
     AwaitAnswer,
     AwaitMember {
@@ -57,6 +67,26 @@ pub(crate) enum Fix {
     Verify {
         revision: i64,
     },
+}
+
+impl Fix {
+    /// Returns whether the command does no harm if it reaches the wrong etcd.
+    pub(super) fn only_reports(&self) -> bool {
+        matches!(
+            self,
+            Self::ListMembers
+                | Self::ShowStatus
+                | Self::AwaitAnswer
+                | Self::AwaitMember { .. }
+                | Self::AwaitHealth { .. }
+                | Self::Diagnose
+                | Self::Verify { .. }
+        )
+    }
+
+    pub(super) fn changes_membership(&self) -> bool {
+        matches!(self, Self::Remove { .. } | Self::AddLearner { .. } | Self::UpdatePeerUrls { .. })
+    }
 }
 
 /// The kubelet can wait five minutes before it restarts a Pod.
@@ -79,7 +109,8 @@ impl fmt::Display for Fix {
                 write!(f, "defrag{flags} --command-timeout=10m")
             }
             Self::UpdatePeerUrls { id, peer_urls } => {
-                write!(f, "member update {id:x} --peer-urls {}", quote(&Url::join(peer_urls, ",")))
+                let urls = quote(&Url::join(peer_urls, ","));
+                write!(f, "member update {id:x} --peer-urls {urls} --if-safe")
             }
             Self::ListMembers => f.write_str("member list"),
             Self::ShowStatus => f.write_str("endpoint status -w table"),
@@ -96,13 +127,18 @@ impl fmt::Display for Fix {
             Self::Diagnose | Self::Verify { revision: ..=1 } => f.write_str("doctor"),
             Self::Verify { revision } => write!(f, "doctor --min-revision {revision}"),
             Self::DisarmAlarms => f.write_str("alarm disarm"),
-            Self::Backup { file } => write!(f, "snapshot save {}", quote(file)),
+            Self::Backup { file } => write!(f, "snapshot save {}", quote_path(file)),
+            Self::Export { file } => write!(f, "export --out {}", quote_path(file)),
+            Self::FindMissing { data } => write!(f, "diff {} --removed", quote_path(data)),
             Self::MoveLeader { to } => write!(f, "move-leader {to:x}"),
-            Self::Remove { member } => write!(f, "member remove {} --wait=1m", word(member)),
+            Self::Remove { member, is_running } => {
+                let check = if *is_running { "" } else { " --if-safe" };
+                write!(f, "member remove {} --wait=1m{check}", word(member))
+            }
             Self::AddLearner { name, peer_urls } => {
                 let name = word(name);
                 let urls = quote(&Url::join(peer_urls, ","));
-                write!(f, "member add {name} --peer-urls {urls} --learner --wait=1m")
+                write!(f, "member add {name} --peer-urls {urls} --learner --wait=1m --if-safe")
             }
             Self::Promote { member } => write!(f, "member promote {} --wait=10m", word(member)),
         }

@@ -24,8 +24,10 @@ impl Kubeadm {
 
     /// Also stops the API server. It would keep its cache, and delay the kubelet by minutes.
     pub(super) fn stop(&self, name: &str) -> Plan {
-        Plan::text(format!("As root on its node, stop {name} and the API server."))
-            .then(self.stop_pods(&["kube-apiserver", "etcd"]).map(&Command::Shell))
+        Plan::note(format!(
+            "The next commands stop {name} and the API server. Run them as root on its node."
+        ))
+        .then(self.stop_pods(&["kube-apiserver", "etcd"]).map(&Command::Shell))
     }
 
     pub(super) fn start(&self) -> Plan {
@@ -71,7 +73,7 @@ impl Kubeadm {
             )
         });
         let wait = Step::new("Wait until the kubelet has noticed.", [AWAIT_KUBELET.to_owned()]);
-        moves.fold(Step::new("", []), Step::then).then(wait)
+        moves.fold(Step::empty(), Step::then).then(wait)
     }
 
     fn start_pods(&self, pods: &[&str]) -> Step {
@@ -81,7 +83,7 @@ impl Kubeadm {
                 [rename(&parked, &active)],
             )
         });
-        moves.fold(Step::new("", []), Step::then)
+        moves.fold(Step::empty(), Step::then)
     }
 
     /// Returns each Pod with both places of its manifest. The node of an external etcd has only etcd's.

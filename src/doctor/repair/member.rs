@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use super::{Deployment, Plan, container, stateful_set};
+use super::{Deployment, Effect, Plan, Process, container, stateful_set};
 use crate::container::Workload;
 use crate::excerpt::Url;
 use crate::inspect::MemberFacts;
@@ -15,6 +15,35 @@ const UNKNOWN_URLS: &str = "PEER_URLS";
 pub(crate) struct Member {
     pub(crate) identity: Identity,
     pub(crate) site: Site,
+    pub(crate) process: Process,
+}
+
+/// Two values are equal if they stand for the same process. A plan can change a member's name.
+impl PartialEq for Member {
+    fn eq(&self, other: &Self) -> bool {
+        self.process.id == other.process.id && self.site.files == other.site.files
+    }
+}
+
+impl Eq for Member {}
+
+impl Member {
+    /// Saves the member and says why there is no plan, if a restart could erase its data.
+    pub(super) fn obstacle(&self, name: &str, has_new_settings: bool) -> Option<Plan> {
+        Some(self.declare(Effect::Restart).then(self.site.obstacle(name, has_new_settings)?))
+    }
+
+    pub(super) fn stop(&self, name: &str) -> Plan {
+        self.declare(Effect::Stop).then(self.site.stop(name))
+    }
+
+    pub(super) fn restart(&self, name: &str, has_new_settings: bool) -> Plan {
+        self.declare(Effect::Restart).then(self.site.restart(name, has_new_settings))
+    }
+
+    pub(super) fn replace_process(&self, name: &str) -> Plan {
+        self.declare(Effect::Restart).then(self.site.replace_process(name))
+    }
 }
 
 /// The name and peer URLs of a member. Placeholders stand for what is unknown.
@@ -61,7 +90,7 @@ impl Identity {
     }
 
     pub(super) fn placeholder_note(&self) -> Plan {
-        Plan::text(match self.is_known() {
+        Plan::note(match self.is_known() {
             true => "",
             // A member has no name until it has joined, which a mistyped URL prevents.
             false => {
@@ -91,6 +120,8 @@ pub(crate) struct Site {
     /// Those of them that are on this machine.
     pub(crate) config_files: Vec<PathBuf>,
     pub(crate) storage: Storage,
+    /// The directory on the host of the container's data volume.
+    pub(crate) volume: Option<PathBuf>,
 }
 
 /// What a member's data survives.
@@ -114,23 +145,23 @@ impl Site {
     }
 
     /// Says why there is no plan, if a restart of the member `name` could erase its data.
-    pub(super) fn obstacle(&self, name: &str, has_new_settings: bool) -> Option<Plan> {
+    fn obstacle(&self, name: &str, has_new_settings: bool) -> Option<Plan> {
         let reason = match self.storage {
             Storage::Volatile(kind) => {
                 format!("The data of {name} is on {kind}, so a restart erases it")
             }
             Storage::Unknown if has_new_settings && self.data_on_no_volume().is_none() => {
                 format!(
-                    "The doctor cannot tell whether the data of {name} is on a volume, so a new container could be empty"
+                    "The doctor cannot tell whether the data of {name} is on a lasting volume, so a new container could be empty"
                 )
             }
             _ => return None,
         };
         let text = format!(
-            "{reason}. There is no plan for that. If etcd answers, run `ekctl snapshot save` first. Then give \
-             it a lasting volume, and follow the guide \"Back up and restore\" (docs/guides/backup-restore.md)."
+            "{reason}. Give it a lasting volume, and restore its backup there, as the guide \"Back up \
+             and restore\" describes (docs/guides/backup-restore.md)."
         );
-        Some(Plan { is_complete: true, ..Plan::text(text) })
+        Some(Plan { is_complete: true, ..Plan::manual(text) })
     }
 
     /// Stops the member `name`, and saves data that would not outlive its container.
@@ -141,8 +172,31 @@ impl Site {
         }
     }
 
+    /// The Pods of a StatefulSet stop only together.
+    pub(super) fn can_stop_alone(&self) -> bool {
+        !matches!(self.deployment, Deployment::StatefulSet(_))
+    }
+
+    /// Undoes [`Site::stop`].
+    pub(super) fn start(&self, name: &str) -> Plan {
+        match self.data_on_no_volume() {
+            Some((container, data)) => container.recreate_with_volume(data),
+            None => self.deployment.start(name),
+        }
+    }
+
+    /// Starts a member after a membership change, with the settings that the doctor has read.
+    pub(super) fn resume(&self, name: &str) -> Plan {
+        match self.deployment {
+            Deployment::Systemd { .. } | Deployment::StatefulSet(_) => {
+                self.deployment.restart(name, false)
+            }
+            _ => self.start(name),
+        }
+    }
+
     /// Restarts a member with its data.
-    pub(super) fn restart(&self, name: &str, has_new_settings: bool) -> Plan {
+    fn restart(&self, name: &str, has_new_settings: bool) -> Plan {
         match self.data_on_no_volume().filter(|_| has_new_settings) {
             Some((container, data)) => self.stop(name).then(container.recreate_with_volume(data)),
             None => self.deployment.restart(name, has_new_settings),
@@ -150,7 +204,7 @@ impl Site {
     }
 
     /// Restarts a running member with new settings. No later command can reach the old process.
-    pub(super) fn replace_process(&self, name: &str) -> Plan {
+    fn replace_process(&self, name: &str) -> Plan {
         let (Deployment::Kubeadm(kubeadm), Files::Local { data, .. }) =
             (&self.deployment, &self.files)
         else {
@@ -174,7 +228,7 @@ impl Site {
 }
 
 /// How the printed commands reach a member's data.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) enum Files {
     /// No command can, as with an archive, a Pod or another node.
     #[default]
@@ -189,9 +243,9 @@ pub(crate) enum Files {
 pub(super) fn access_note(directory: &Path) -> Plan {
     use rustix::io::Errno;
     let remedy = match rustix::fs::access(directory, rustix::fs::Access::WRITE_OK) {
-        Ok(()) | Err(Errno::NOENT) => return Plan::text(""),
+        Ok(()) | Err(Errno::NOENT) => return Plan::empty(),
         Err(Errno::ROFS) => "mount it writable",
         Err(_) => "run them as root",
     };
-    Plan::text(format!("The commands need write access to {}, so {remedy}.", directory.display()))
+    Plan::note(format!("The commands need write access to {}, so {remedy}.", directory.display()))
 }

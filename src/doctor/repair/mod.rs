@@ -9,35 +9,44 @@
 //! - Its last check fails if the revision is too low.
 //! - If it needs a quorum, it says so, and names the way out without one.
 //! - It changes no membership that an operator or a start script manages.
+//!
+//! [`Plan::finish`] is the only way to print a plan. It adds the [`safeguards`], and hides an
+//! address that could lead to another etcd. A [`Deployment`] has commands only for a known supervisor.
 
 mod compose;
 mod container;
 mod deployment;
+mod finish;
 mod fix;
 mod kubeadm;
 mod member;
 mod plan;
+mod process;
 mod quorum;
 mod rancher;
 mod replace;
 mod restore;
+mod safeguards;
 mod site;
 mod space;
 mod stateful_set;
 mod step;
 
 pub(crate) use deployment::Deployment;
+pub(crate) use finish::Route;
 pub(crate) use fix::Fix;
 pub(super) use kubeadm::Kubeadm;
 pub(super) use member::{Files, Member, Storage, unique_name};
 pub(crate) use member::{Identity, Site};
 pub(super) use plan::{Plan, Repair, await_answer, check};
+pub(super) use process::{Presence, Process};
 pub(super) use quorum::{rescue, without_quorum};
 pub(crate) use rancher::Rancher;
 pub(super) use replace::Replace;
 pub(crate) use restore::{REVISION_BUMP, new_token, revision_bump};
-pub(super) use restore::{Restore, Salvage};
+pub(super) use restore::{Restore, Salvage, ZOMBIE_REPAIR};
+pub(super) use safeguards::{Effect, find_missing_keys};
 pub(crate) use site::find_site;
 pub(super) use space::{FreeSpace, RaiseQuota, Remedy};
-pub(crate) use step::{Command, Step};
+pub(crate) use step::{Command, Kind, Step};
 pub(super) use step::{as_one, rename, set_aside, unused};

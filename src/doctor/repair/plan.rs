@@ -1,6 +1,7 @@
 //! The repairs that the doctors choose from.
 
-use super::{Command, Fix, FreeSpace, RaiseQuota, Replace, Restore, Site, Step};
+use super::{Command, Effect, Fix, FreeSpace, Member, RaiseQuota, Replace, Restore, Step};
+use crate::excerpt::Url;
 
 /// A procedure whose `ekctl` commands have no connection flags yet.
 pub(crate) type Plan = Step<Command>;
@@ -8,11 +9,17 @@ pub(crate) type Plan = Step<Command>;
 pub(crate) enum Repair<'a> {
     /// Restart a member whose files or settings were corrected, and continue with `then`.
     Restart {
-        site: &'a Site,
+        member: &'a Member,
         has_new_settings: bool,
         then: Option<Plan>,
     },
-    FreeSpace(FreeSpace),
+    /// Give the member with this ID other peer URLs.
+    Move {
+        member: &'a Member,
+        id: u64,
+        peer_urls: Vec<Url>,
+    },
+    FreeSpace(Box<FreeSpace>),
     RaiseQuota(RaiseQuota),
     Replace(Replace),
     Restore(Box<Restore<'a>>),
@@ -21,11 +28,19 @@ pub(crate) enum Repair<'a> {
 impl Repair<'_> {
     pub(crate) fn plan(self) -> Plan {
         match self {
-            Self::Restart { site, has_new_settings, then } => {
-                site.obstacle("etcd", has_new_settings).unwrap_or_else(|| {
+            Self::Restart { member, has_new_settings, then } => {
+                member.obstacle("etcd", has_new_settings).unwrap_or_else(|| {
                     let rest = then.map_or_else(check, |rest| await_answer().then(rest));
-                    site.restart("etcd", has_new_settings).then(rest)
+                    member.restart("etcd", has_new_settings).then(rest)
                 })
+            }
+            Self::Move { member, id, peer_urls } => {
+                let name = &member.identity.name;
+                member.obstacle(name, false).unwrap_or_else(|| {
+let text = "Tell the other members its new peer URL. This refuses if the files are a copy of a running member's.";
+let update = Plan::ekctl(text, [Fix::UpdatePeerUrls { id, peer_urls }]);
+member.declare(Effect::Move).then(update).then(member.site.resume(name)).then(check_all())
+})
             }
             Self::FreeSpace(space) => space.plan(),
             Self::RaiseQuota(quota) => quota.plan(),

@@ -1,6 +1,6 @@
 //! The ways out of a lost quorum, which depend on whether the data survives a stop.
 
-use super::{Fix, Plan, Site, Storage};
+use super::{Fix, Plan, Site, Storage, unused};
 
 /// Says how to go on if a cluster has lost its quorum. Its members probably have the same storage.
 pub(crate) fn without_quorum<'a>(mut sites: impl Iterator<Item = &'a Site>) -> &'static str {
@@ -24,9 +24,9 @@ pub(crate) fn rescue(site: &Site) -> Option<Plan> {
             "Do not stop a member that runs, because its data is on {kind}. If it has ever served, \
              save a snapshot."
         ),
-        [Fix::Backup { file: "rescued.db".to_owned() }],
+        [Fix::Backup { file: unused("rescued".as_ref(), ".db") }],
     );
-    Some(save.then(Plan::text(
+    Some(save.then(Plan::manual(
         "If the others run, open the network between the peer URLs in both directions. If most have \
          stopped and lost their data, restore the snapshot on lasting volumes, as the guide \"Back up \
          and restore\" describes (docs/guides/backup-restore.md).",

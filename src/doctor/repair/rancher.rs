@@ -63,21 +63,20 @@ impl Rancher {
         )
     }
 
-    pub(super) fn join(&self, name: &str) -> Plan {
+    pub(super) fn join(&self) -> Plan {
         let program = self.program;
         let port = if program == "rke2" { 9345 } else { 6443 };
-        self.stop(name)
-            .then(Plan::text(format!(
-                "Before you continue, make sure that /etc/rancher/{program}/config.yaml or the \
+        Plan::manual(format!(
+            "Make sure that /etc/rancher/{program}/config.yaml or the \
                  service's flags have `server: https://HOST:{port}` with the address of another \
                  server, the cluster's `token`, and no `cluster-init`. Without `server`, {program} \
                  creates a new, empty cluster."
-            )))
-            .then(Plan::shell("Set the data aside.", [set_aside(&self.root.join("server/db"))]))
-            .then(Plan::shell(
-                format!("Start {program}. It adds and promotes its member."),
-                [systemctl("start", self.service())],
-            ))
+        ))
+        .then(Plan::shell("Set the data aside.", [set_aside(&self.root.join("server/db"))]))
+        .then(Plan::shell(
+            format!("Start {program}. It adds and promotes its member."),
+            [systemctl("start", self.service())],
+        ))
     }
 
     /// A reset renames etcd's data directory before it reads the snapshot, so the file is outside.
@@ -100,7 +99,7 @@ impl Rancher {
              that directory and repeat the command."
         );
         let text = format!("Restore it with {program}, which keeps the old data as etcd-old-TIME.");
-        Plan::text(note).then(Plan::shell(text, [command]))
+        Plan::manual(note).then(Plan::shell(text, [command]))
     }
 }
 

@@ -2,9 +2,10 @@
 
 use super::member::access_note;
 use super::plan::check_all;
+use super::step::or_fail;
 use super::{
-    Command, Deployment, Files, Fix, Identity, Member, Plan, Site, Storage, check, set_aside,
-    without_quorum,
+    Command, Deployment, Effect, Files, Fix, Identity, Member, Plan, Presence, Site, Storage,
+    check, set_aside, without_quorum,
 };
 use crate::shell::quote_path;
 
@@ -24,18 +25,19 @@ impl Replace {
     pub(super) fn plan(self) -> Plan {
         let members = self.remove.iter().map(|(member, _)| member).chain(&self.add);
         if let Some(manager) = members.clone().find_map(|member| member.site.manager.as_ref()) {
-            return Plan::text(format!(
-                "{manager} manages the members, so do not remove or add one by hand. Follow its \
+            let backups =
+                members.map(|it| it.declare(Effect::Restart)).fold(Plan::empty(), Plan::then);
+            return backups.then(Plan::manual(format!(
+"{manager} manages the members, so do not remove or add one by hand. Follow its \
                  procedure for a failed member, and keep the old volume. That needs a quorum of \
-                 the other members. Without one, follow its procedure for disaster recovery."
-            ))
+                 the other members. Without one, follow its procedure for disaster recovery.")))
             .then(check());
         }
         let otherwise = without_quorum(members.map(|member| &member.site));
         let removals = self.remove.iter().map(|(member, selector)| remove(member, selector));
         let steps = removals.chain(self.between).chain(join_all(self.add, self.staying));
-        let note = Plan::text(format!(
-            "Stop if a command fails. This needs a quorum of the other members. Without one, {otherwise}."
+        let note = Plan::note(format!(
+            "This needs a quorum of the other members. Without one, {otherwise}."
         ));
         steps.fold(note, Plan::then).then(check_all())
     }
@@ -43,13 +45,14 @@ impl Replace {
 
 fn remove(member: &Member, selector: &str) -> Plan {
     let name = &member.identity.name;
-    match &member.site.deployment {
+    let is_running = !member.site.can_stop_alone() && member.process.presence == Presence::Answers;
+    member.declare(Effect::Replace).then(match &member.site.deployment {
         Deployment::Rancher(rancher) => rancher.remove(name),
         _ => Plan::ekctl(
             format!("Remove {name} from the cluster."),
-            [Fix::Remove { member: selector.to_owned() }],
+            [Fix::Remove { member: selector.to_owned(), is_running }],
         ),
-    }
+    })
 }
 
 /// Adds members that the cluster does not list, one at a time.
@@ -63,32 +66,30 @@ pub(super) fn join_all(
     members.into_iter().map(move |member| {
         cluster.push(member.identity.clone());
         let entries: Vec<_> = cluster.iter().map(Identity::cluster_entries).collect();
-        join(
-            &member,
-            (is_listed && cluster.iter().all(Identity::is_exact)).then(|| entries.join(",")),
-        )
+        let is_known = is_listed && cluster.iter().all(Identity::is_exact);
+        member.declare(Effect::Replace).then(join(&member, is_known.then(|| entries.join(","))))
     })
 }
 
 /// `cluster` is the new value of `--initial-cluster`, if it is known.
-fn join(Member { identity, site }: &Member, cluster: Option<String>) -> Plan {
+fn join(Member { identity, site, .. }: &Member, cluster: Option<String>) -> Plan {
     let name = &identity.name;
     let add = Fix::AddLearner { name: name.clone(), peer_urls: identity.peer_urls.clone() };
     let add =
         identity.placeholder_note().then(Plan::ekctl(format!("Add {name} as a learner."), [add]));
     let promote = match identity.is_learner {
-        true => Plan::text(""),
+        true => Plan::empty(),
         false => Plan::ekctl("Promote it.", [Fix::Promote { member: name.clone() }]),
     };
     let start = match &site.deployment {
-        Deployment::Rancher(rancher) => return rancher.join(name),
+        Deployment::Rancher(rancher) => return rancher.join(),
         Deployment::StatefulSet(set) => return set.join(add, promote, site.storage),
         Deployment::Kubeadm(kubeadm) => kubeadm.configure_join(cluster).then(kubeadm.start()),
-        Deployment::Unknown => Plan::text(format!(
+        Deployment::Unknown => Plan::manual(format!(
             "Start {name} with the settings that `member add` printed, in place of its old ones."
         )),
-        deployment => Plan::text(format!(
-            "Before you continue, put the settings that `member add` printed into {}, in place of \
+        deployment => Plan::manual(format!(
+            "Put the settings that `member add` printed into {}, in place of \
              the old initial-cluster and initial-cluster-state. Where it has a flag, change \
              that flag, because etcd rejects a variable for the same setting.",
             site.config.as_deref().unwrap_or("its configuration")
@@ -97,28 +98,31 @@ fn join(Member { identity, site }: &Member, cluster: Option<String>) -> Plan {
         .then(deployment.restart(name, true)),
     };
     // The data stays in place until the addition has proved that there is a quorum.
-    site.stop(name).then(add).then(empty(name, site)).then(start).then(promote)
+    add.then(empty(name, site)).then(start).then(promote)
 }
 
 /// With its old settings, a member without data could found a new, empty cluster.
 fn expect_existing(site: &Site) -> Plan {
     let files: Vec<_> = site.config_files.iter().map(|it| quote_path(it)).collect();
     let check = match &site.deployment {
-        _ if !files.is_empty() => Some(format!("grep -sq '^[^#]*existing' {}", files.join(" "))),
+        _ if !files.is_empty() => Some(or_fail(
+            format!("grep -sq '^[^#]*existing' {}", files.join(" ")),
+            "initial-cluster-state is not existing",
+        )),
         Deployment::Container(container) => container.expect_existing(),
         _ => None,
     };
-    check.map_or(Plan::text(""), |it| {
+    check.map_or(Plan::empty(), |it| {
         Plan::shell("Check that its cluster state is now `existing`.", [it])
     })
 }
 
 fn empty(name: &str, site: &Site) -> Plan {
     if matches!(site.storage, Storage::Volatile(_)) {
-        return Plan::text("");
+        return Plan::empty();
     }
     if site.data_on_no_volume().is_some() {
-        return Plan::text("Keep the copy, but do not give it to the new container.");
+        return Plan::note("Keep the copy, but do not give it to the new container.");
     }
     let mut text = format!("Keep the old data of {name} under another name.");
     if let (Deployment::Container(container), Files::Container { data, wal }) =
@@ -131,7 +135,7 @@ fn empty(name: &str, site: &Site) -> Plan {
         }
     }
     let Files::Local { data, wal, may_be_copy } = &site.files else {
-        return Plan::text(format!(
+        return Plan::manual(format!(
             "Set the data of {name} aside: rename `member` in its data directory, and its \
              --wal-dir if it has one."
         ));
@@ -157,7 +161,11 @@ mod tests {
     fn members_on_a_tmpfs_are_never_told_to_stop_together() {
         for (storage, stops) in [(Storage::Lasting, true), (Storage::Volatile("a tmpfs"), false)] {
             let identity = Identity::new(Some("m1"), &[Url::new("http://m1:2380")], false);
-            let member = Member { identity, site: Site { storage, ..Site::default() } };
+            let member = Member {
+                identity,
+                site: Site { storage, ..Site::default() },
+                process: Default::default(),
+            };
             let note = Replace { add: vec![member], ..Replace::default() }.plan().description;
             assert_eq!(note.contains("stop all members"), stops, "{note}");
             assert_eq!(note.contains("snapshot save"), !stops, "{note}");

@@ -16,6 +16,9 @@ use crate::shell::{quote, quote_path};
 /// More revisions than a cluster that takes 1,000 writes per second uses in a week.
 pub(crate) const REVISION_BUMP: u64 = 1_000_000_000;
 
+/// How to get rid of members that the database lists, but raft does not know.
+pub(crate) const ZOMBIE_REPAIR: &str = "save a snapshot and restore every member from it with `ekutl snapshot restore`, which drops them";
+
 const BACKUP_NOTE: &str = "BACKUP is the full path of your newest snapshot.";
 
 /// Returns a bump that takes a backup beyond the old data, which is `ahead` revisions further.
@@ -54,11 +57,11 @@ pub(crate) struct Salvage<'a> {
 
 impl Restore<'_> {
     pub(super) fn plan(self) -> Plan {
-        let Member { identity, site } = &self.member;
+        let Member { identity, site, .. } = &self.member;
         let name =
             if self.token.is_some() && identity.is_known() { &identity.name } else { "etcd" };
         if let Storage::Volatile(_) = site.storage
-            && let Some(obstacle) = site.obstacle(name, false)
+            && let Some(obstacle) = self.member.obstacle(name, false)
         {
             return obstacle;
         }
@@ -74,19 +77,27 @@ impl Restore<'_> {
             (_, Files::Local { data, wal, may_be_copy }) => {
                 self.in_directory(data, wal.as_deref(), *may_be_copy)
             }
-            _ => self.elsewhere(),
+            (_, Files::Container { .. }) => Plan::manual(
+                "As root on the engine's host, run `ekutl doctor DIR` on the data directory in its \
+                 volume, and then the salvage and restore commands that it prints.",
+            ),
+            (_, Files::Elsewhere) => self.elsewhere(),
         };
-        let start = match site.data_on_no_volume() {
-            Some((container, data)) => container.recreate_with_volume(data),
-            None => site.deployment.start(name),
+        let plan = self
+            .member
+            .stop(name)
+            .then(self.stop_others())
+            .then(repair)
+            .then(site.start(name))
+            .then(self.import());
+        let revision = match site.deployment {
+            // The doctor of the volume decides whether the revision rises.
+            Deployment::StatefulSet(_) => 0,
+            _ => self.revision.max(1).saturating_add_unsigned(self.bump),
         };
-        // etcd would create an empty cluster in a directory that has lost its data.
-        let plan =
-            Plan::text("Stop if a command fails.").then(site.stop(name)).then(repair).then(start);
-        let revision = self.revision.max(1).saturating_add_unsigned(self.bump);
         let plan = match &site.manager {
             _ if self.others.is_empty() => plan.then(check()),
-            Some(manager) => plan.then(check()).then(Plan::text(format!(
+            Some(manager) => plan.then(check()).then(Plan::manual(format!(
                 "{manager} manages the members, so follow its procedure to add the others."
             ))),
             None => {
@@ -100,6 +111,34 @@ impl Restore<'_> {
         plan.expecting(revision)
     }
 
+    /// Old members that keep running would form a second cluster.
+    fn stop_others(&self) -> Plan {
+        if self.token.is_some() && self.others.is_empty() {
+            return Plan::manual(
+                "Stop every other member, and whatever restarts it. First run `ekctl snapshot save` on each one that answers.",
+            );
+        }
+        self.others.iter().map(|it| it.stop(&it.identity.name)).fold(Plan::empty(), Plan::then)
+    }
+
+    /// Returns the file that the plan saves from a process whose database file is gone.
+    fn rescued(&self) -> Option<PathBuf> {
+        let process = &self.member.process;
+        (process.runs() && process.has_lost_file).then(|| self.member.backup_file())
+    }
+
+    /// An export cannot be a base of the salvage, so its keys return after the start.
+    fn import(&self) -> Plan {
+        let Some(file) = self.rescued().filter(|_| self.member.process.needs_export()) else {
+            return Plan::empty();
+        };
+        Plan::manual(format!(
+            "If you accepted a loss, put the saved keys back with `ekctl import {} --overwrite`. \
+             That file has no users or roles.",
+            quote_path(&file)
+        ))
+    }
+
     fn in_directory(&self, data: &Path, wal: Option<&Path>, may_be_copy: bool) -> Plan {
         let (salvage, snapshot) =
             self.snapshot(&unused(&data.join("salvaged"), ".db"), "ekutl", None);
@@ -108,13 +147,13 @@ impl Restore<'_> {
                 "Restore it.",
                 [self.command("ekutl", &snapshot, &directories(data, wal))],
             )
-            .then(Plan::text("Give the new files to etcd's user.")),
+            .then(Plan::manual("Give the new files to etcd's user.")),
             Some(wal) => self.swap_by_hand(&snapshot, data, wal),
             None => self.in_place("ekutl", &snapshot, data),
         };
         let copy = "If this directory is a copy, restore the snapshot on the member's node instead, or \
              mount the copy as the data directory of its container.";
-        Plan::text(if may_be_copy { copy } else { "" })
+        Plan::note(if may_be_copy { copy } else { "" })
             .then(access_note(data))
             .then(salvage)
             .then(restore)
@@ -123,14 +162,14 @@ impl Restore<'_> {
     /// Repairs data that this user reaches only through the container engine.
     fn in_container(&self, container: &Container, data: &Path, wal: Option<&Path>) -> Plan {
         if wal.is_some() {
-            return Plan::text(
+            return Plan::manual(
                 "Its WAL is in a separate directory. Run the doctor with sudo on the engine's \
                  host, and follow its steps.",
             );
         }
         let (preparation, ekutl, data) = match container.has_volume(data) {
             true => (container.image_note(data), container.ekutl(), data.to_owned()),
-            false => (Plan::text(""), "ekutl".to_owned(), container.copy_path()),
+            false => (Plan::empty(), "ekutl".to_owned(), container.copy_path()),
         };
         // The names in that directory are unknown, and the file of an earlier repair must not be used.
         let out = data.join(format!("salvaged-{}.db", container.repair_tag()));
@@ -147,7 +186,7 @@ impl Restore<'_> {
         let (salvage, snapshot) = self.snapshot(&unused(stem, ".salvaged.db"), "ekutl", None);
         let restored = unused(stem, ".restored");
         let restore = self.command("ekutl", &snapshot, &directories(&restored, None));
-        access_note(parent_of(stem)).then(salvage).then(Plan::shell("Restore it.", [restore])).then(Plan::text(format!(
+        access_note(parent_of(stem)).then(salvage).then(Plan::shell("Restore it.", [restore])).then(Plan::manual(format!(
             "In etcd's data directory, rename `member` to member.old. Put {} in its place, and \
              give it to etcd's user. If etcd has a --wal-dir, do the same with the `wal` directory.",
             restored.join("member").display()
@@ -157,7 +196,7 @@ impl Restore<'_> {
     /// Returns the step that provides the snapshot, and its path. `input` overrides the salvage's.
     fn snapshot(&self, out: &Path, ekutl: &str, input: Option<&Path>) -> (Plan, PathBuf) {
         let Some(salvage) = &self.salvage else {
-            return (Plan::text(BACKUP_NOTE), "BACKUP".into());
+            return (Plan::note(BACKUP_NOTE), "BACKUP".into());
         };
         let mut command = format!("{ekutl} salvage {}", quote_path(input.unwrap_or(salvage.input)));
         command.extend(salvage.wal_dir.map(|wal| format!(" --wal-dir {}", quote_path(wal))));
@@ -165,11 +204,13 @@ impl Restore<'_> {
         if salvage.include_uncommitted {
             command += " --include-uncommitted";
         }
-        let note = if salvage.uses_backup { BACKUP_NOTE } else { "" };
-        command.extend(salvage.uses_backup.then_some(" --base BACKUP"));
+        let rescued = self.rescued().filter(|_| !self.member.process.needs_export());
+        let note = if salvage.uses_backup && rescued.is_none() { BACKUP_NOTE } else { "" };
+        let backup = rescued.or(salvage.uses_backup.then(|| "BACKUP".into()));
+        command.extend(backup.map(|file| format!(" --base {}", quote_path(&file))));
         command += &format!("{} --on-loss stop --out {}", self.wait_flag(), quote_path(out));
         let text = "Salvage the data. This fails if keys are lost, and says how to use a backup or to accept the loss.";
-        (Plan::text(note).then(Plan::shell(text, [command])), out.to_owned())
+        (Plan::note(note).then(Plan::shell(text, [command])), out.to_owned())
     }
 
     /// The kubelet stops etcd some time after its manifest is gone.
@@ -213,7 +254,7 @@ impl Restore<'_> {
     }
 
     fn command(&self, ekutl: &str, snapshot: &Path, target: &str) -> String {
-        let Member { identity, site } = &self.member;
+        let Member { identity, site, .. } = &self.member;
         let mut command = format!("{ekutl} snapshot restore {} {target}", quote_path(snapshot));
         // A lone file has no member, and gets etcd's default one.
         if identity.is_known() || self.token.is_some() || !matches!(site.files, Files::Elsewhere) {

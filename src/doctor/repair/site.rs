@@ -36,7 +36,11 @@ fn deployment(settings: &Settings, data: Option<&Path>) -> Deployment {
     let mut paths = data.into_iter().chain(settings.files.iter().map(PathBuf::as_path));
     (paths.find_map(Rancher::of).map(Deployment::Rancher))
         .or_else(|| Kubeadm::of(settings).map(Deployment::Kubeadm))
-        .or_else(|| Some(Deployment::Systemd { unit: settings.unit.clone()? }))
+        .or_else(|| {
+            Some(Deployment::Systemd {
+                unit: settings.unit.clone().filter(|_| !settings.is_wrapped)?,
+            })
+        })
         .unwrap_or_default()
 }
 

@@ -1,6 +1,6 @@
 //! Makes room in a database. Both doctors choose among these procedures.
 
-use super::{Fix, Plan, Site, check};
+use super::{Effect, Fix, Member, Plan, check};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Remedy {
@@ -16,6 +16,10 @@ pub(crate) struct FreeSpace {
     pub(crate) has_alarm: bool,
     /// A second voter can take over from the leader.
     pub(crate) has_peers: bool,
+    /// The voter that is saved before a compaction. All voters have the same history.
+    pub(crate) member: Member,
+    /// The names of the members that are sending a snapshot to a client.
+    pub(crate) senders: Vec<String>,
 }
 
 impl FreeSpace {
@@ -23,9 +27,7 @@ impl FreeSpace {
         let (move_leader, disarm) = (self.has_peers, self.has_alarm);
         let reclaim = |compact| Fix::Reclaim { compact, move_leader, disarm };
         let (text, fix) = match self.remedy {
-            Remedy::Disarm => {
-                ("The quota has room for the database, so clear the alarm.", Fix::DisarmAlarms)
-            }
+            Remedy::Disarm => return clear_alarm(),
             Remedy::Defragment => (
                 "Release the free space, which discards nothing. Each member pauses while it is defragmented.",
                 reclaim(false),
@@ -35,15 +37,31 @@ impl FreeSpace {
                 reclaim(true),
             ),
         };
-        Plan::ekctl(text, [fix]).then(check())
+        let mut plan = Plan::empty();
+        if !self.senders.is_empty() {
+            plan = Plan::manual(format!(
+                "End the snapshot transfer from {}: wait for that backup, or stop its client. A \
+                 defragmentation would wait for it, and block all reads until then.",
+                self.senders.join(", ")
+            ));
+        }
+        if self.remedy == Remedy::Compact {
+            plan = plan.then(self.member.declare(Effect::Compact));
+        }
+        plan.then(Plan::ekctl(text, [fix])).then(check())
     }
+}
+
+fn clear_alarm() -> Plan {
+    Plan::ekctl("The quota has room for the database, so clear the alarm.", [Fix::DisarmAlarms])
+        .then(check())
 }
 
 /// Restarts every member with a larger quota. One that keeps the old quota raises the alarm again.
 pub(crate) struct RaiseQuota {
     pub(crate) bytes: u64,
-    /// The name and site of each member, the examined one first.
-    pub(crate) members: Vec<(String, Site)>,
+    /// Each member with the name that the plan calls it, the examined one first.
+    pub(crate) members: Vec<(String, Member)>,
     pub(crate) is_running: bool,
 }
 
@@ -51,27 +69,29 @@ impl RaiseQuota {
     pub(super) fn plan(self) -> Plan {
         let Self { bytes, members, is_running } = self;
         let setting = format!("a --quota-backend-bytes of at least {bytes}");
-        if let Some(obstacle) = members.iter().find_map(|(name, site)| site.obstacle(name, true)) {
-            return Plan::text(format!("Every member needs {setting}.")).then(obstacle);
+        if let Some(obstacle) =
+            members.iter().find_map(|(name, member)| member.obstacle(name, true))
+        {
+            return Plan::note(format!("Every member needs {setting}.")).then(obstacle);
         }
-        let place = members[0].1.config.as_deref().unwrap_or("the configuration");
-        let mut plan = Plan::text(format!(
+        let place = members[0].1.site.config.as_deref().unwrap_or("the configuration");
+        // The kubelet restarts a static Pod as soon as its manifest changes.
+        let mut plan = members[0].1.declare(Effect::Restart).then(Plan::manual(format!(
             "In {place}, give every member {setting}, so that you can clear the alarm."
-        ));
+        )));
         // Without a quorum, a member that has restarted does not answer.
         let is_rolling = is_running && members.len() > 1;
-        for (name, site) in &members {
+        for (name, member) in &members {
             plan = plan.then(match is_running {
-                true => site.replace_process(name),
-                false => site.restart(name, true),
+                true => member.replace_process(name),
+                false => member.restart(name, true),
             });
             if is_rolling {
                 let wait = Fix::AwaitMember { name: name.clone() };
                 plan = plan.then(Plan::ekctl(format!("Wait until {name} answers."), [wait]));
             }
         }
-        let disarm = FreeSpace { remedy: Remedy::Disarm, has_alarm: true, has_peers: false };
-        plan.then(if is_rolling { Plan::text("") } else { super::await_answer() })
-            .then(disarm.plan())
+        plan.then(if is_rolling { Plan::empty() } else { super::await_answer() })
+            .then(clear_alarm())
     }
 }

@@ -149,7 +149,9 @@ impl StatefulSet {
     pub(super) fn stop(&self) -> Plan {
         let text = "Stop etcd by scaling its StatefulSet to 0.";
         if self.claims().is_empty() || self.spec.claim_retention.when_scaled != "Retain" {
-            return Plan::text(format!("Make sure that its volume outlives a scale-down. {text}"));
+            return Plan::manual(format!(
+                "Make sure that its volume outlives a scale-down. {text}"
+            ));
         }
         Plan::shell(text, [self.on_set("scale", "--replicas=0")])
     }
@@ -178,9 +180,10 @@ impl StatefulSet {
                  can form a second cluster."
             }
         };
-        Plan::text(format!(
+        Plan::manual(format!(
             "Mount {volume} in a temporary Pod that has etcdkit, or find it on its node. Run `ekutl \
-             doctor DIR` on the data directory there, and then its salvage and restore commands.{others}"
+             doctor DIR` on the data directory there, and then its salvage and restore commands. Add \
+             its --min-revision to the last check below.{others}"
         ))
     }
 
@@ -218,22 +221,22 @@ impl StatefulSet {
                 Plan::shell("Restore the template.", [undo]),
             ),
             StateChange::ByHand => (
-                hold.then(Plan::text(format!(
-                    "Before you continue, set {STATE_FLAG} to `existing` where the Pods get their settings."
+                hold.then(Plan::manual(format!(
+                    "Set {STATE_FLAG} to `existing` where the Pods get their settings."
                 ))),
-                Plan::text("Before you continue, undo that change."),
+                Plan::manual("Undo that change."),
             ),
         };
         if is_volatile {
-            return prepare.then(join).then(Plan::text(format!(
+            return prepare.then(join).then(Plan::note(format!(
                 "Keep the cluster state `existing` and the strategy OnDelete. Any rollout would \
                  erase the data of {} again, because it has no lasting volume.",
                 self.pod.name
             )));
         }
         let resume = match strategy {
-            None => Plan::text("Restore the update strategy."),
-            _ if !rolls => Plan::text(""),
+            None => Plan::manual("Restore the update strategy."),
+            _ if !rolls => Plan::empty(),
             Some(strategy) => Plan::shell(
                 format!("Restore the update strategy, which restarts only {}.", self.pod.name),
                 [self.set_strategy(strategy)],
@@ -249,8 +252,8 @@ impl StatefulSet {
     fn replace_volumes(&self) -> Plan {
         let (claims, pod) = (self.claims(), &self.pod.name);
         if claims.is_empty() {
-            return Plan::text(format!(
-                "{pod} has no claim of its own. Before you continue, move `member` out of its \
+            return Plan::manual(format!(
+                "{pod} has no claim of its own. Move `member` out of its \
                  data directory on its node."
             ))
             .then(self.restart());
@@ -269,7 +272,7 @@ impl StatefulSet {
         let note = "Without a provisioner, create an empty PersistentVolume first. If the old one no \
                     longer exists, only delete the claim and the Pod.";
         let text = format!("Give {pod} a new volume, and retain the old one.");
-        Plan::text(note)
+        Plan::note(note)
             .then(Plan::each(text, claims.into_iter().map(release)))
             .then(self.restart())
     }

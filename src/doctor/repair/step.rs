@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 
 use serde::Serialize;
 
-use super::Fix;
+use super::{Effect, Fix, Member};
 use crate::disk::unused_path;
-use crate::shell::quote_path;
+use crate::shell::{quote, quote_path};
 
 /// A command of a plan. Each doctor adds its own connection flags to those of `ekctl`.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -17,6 +17,20 @@ pub(crate) enum Command {
         via: Vec<u64>,
     },
     Shell(String),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Kind {
+    /// Something to do. Without a command, the user does it by hand.
+    Action,
+    /// An action of a finished plan that saves a member's data.
+    Backup,
+    /// Something to know.
+    Note,
+    /// The condition under which the rest of the procedure applies.
+    Option,
+    /// A declaration for the safeguards. A finished plan has none.
+    Effect(Effect, Box<Member>),
 }
 
 /// An instruction, and the rest of its procedure.
@@ -33,6 +47,8 @@ pub(crate) struct Step<C = String> {
     /// The procedure ends with a running etcd and a check.
     #[serde(skip)]
     pub(crate) is_complete: bool,
+    #[serde(skip)]
+    pub(crate) kind: Kind,
 }
 
 impl<C> Step<C> {
@@ -41,7 +57,38 @@ impl<C> Step<C> {
         commands: impl IntoIterator<Item = C>,
     ) -> Self {
         let commands = commands.into_iter().collect();
-        Self { description: description.into(), commands, then: Vec::new(), is_complete: false }
+        Self {
+            description: description.into(),
+            commands,
+            then: Vec::new(),
+            is_complete: false,
+            kind: Kind::Action,
+        }
+    }
+
+    pub(crate) fn empty() -> Self {
+        Self::new("", [])
+    }
+
+    pub(crate) fn note(text: impl Into<String>) -> Self {
+        Self { kind: Kind::Note, ..Self::new(text, []) }
+    }
+
+    /// Returns whether the user must carry out this instruction without a command.
+    pub(crate) fn is_manual(&self) -> bool {
+        self.kind == Kind::Action && self.commands.is_empty()
+    }
+
+    pub(crate) fn has_commands(&self) -> bool {
+        self.parts().any(|part| !part.commands.is_empty())
+    }
+
+    /// Returns this instruction without the rest of its procedure.
+    pub(crate) fn alone(&self) -> Self
+    where
+        C: Clone,
+    {
+        Self { then: Vec::new(), ..self.clone() }
     }
 
     /// Repeats an instruction for several files or members.
@@ -59,8 +106,12 @@ impl<C> Step<C> {
         let is_complete = self.is_complete || next.is_complete;
         let (middle, rest) = (std::mem::take(&mut self.then), std::mem::take(&mut next.then));
         let parts = [self].into_iter().chain(middle).chain([next]).chain(rest);
-        let mut parts = parts.filter(|it| !it.description.is_empty() || !it.commands.is_empty());
-        let first = parts.next().unwrap_or(Self::new("", []));
+        let mut parts = parts.filter(|it| {
+            !it.description.is_empty()
+                || !it.commands.is_empty()
+                || matches!(it.kind, Kind::Effect(..))
+        });
+        let first = parts.next().unwrap_or_else(Self::empty);
         Self { then: parts.collect(), is_complete, ..first }
     }
 
@@ -80,18 +131,27 @@ impl<C> Step<C> {
         [self].into_iter().chain(&self.then)
     }
 
-    pub(crate) fn map<D>(self, convert: &impl Fn(C) -> D) -> Step<D> {
+    pub(super) fn map<D>(self, convert: &impl Fn(C) -> D) -> Step<D> {
         Step {
             description: self.description,
             commands: self.commands.into_iter().map(convert).collect(),
             then: self.then.into_iter().map(|step| step.map(convert)).collect(),
             is_complete: self.is_complete,
+            kind: self.kind,
         }
     }
 }
 
 impl Step<Command> {
-    pub(crate) fn text(description: impl Into<String>) -> Self {
+    /// Returns the `ekctl` command of this instruction.
+    pub(super) fn fix(&self) -> Option<&Fix> {
+        match self.commands.first()? {
+            Command::Ekctl { fix, .. } => Some(fix),
+            Command::Shell(_) => None,
+        }
+    }
+
+    pub(crate) fn manual(description: impl Into<String>) -> Self {
         Self::new(description, [])
     }
 
@@ -140,6 +200,11 @@ pub(crate) fn as_one(commands: &[String]) -> String {
         [only] => only.clone(),
         all => format!("({})", all.join(" && ")),
     }
+}
+
+/// Makes a silent check say why it fails.
+pub(super) fn or_fail(check: String, message: &str) -> String {
+    format!("{check} || (echo {} >&2; false)", quote(message))
 }
 
 pub(crate) fn rename(from: &Path, to: &Path) -> String {

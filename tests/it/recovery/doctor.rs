@@ -21,7 +21,7 @@ fn commands(diagnosis: &Value, step: usize) -> Vec<String> {
 fn run_online(work: &Workspace, diagnosis: &Value, before: &str, after: &str) {
     let mut script = format!("{before}\n");
     for command in advice::commands(&diagnosis["steps"][0]) {
-        script += &format!("ekctl {}\n", command.splitn(4, ' ').last().unwrap());
+        script += &format!("{}\n", command.split_once(" --endpoints ").unwrap().0);
     }
     fs::write(work.path("script"), script + after).unwrap();
     work.expect(0, "ekd run --data-dir data -- sh -e script");
@@ -92,7 +92,8 @@ fn cluster_member_is_replaced_before_it_is_salvaged() {
     let plan = advice::commands(&diagnosis["steps"][0]);
     let [_, remove, add, rename, ..] = &plan[..] else { panic!("{diagnosis}") };
     assert!(
-        remove.starts_with("ekctl --endpoints http://") && remove.contains(" member remove "),
+        remove.starts_with("ekctl member remove ")
+            && remove.ends_with(" --if-safe --endpoints CLIENT_URLS"),
         "{remove}"
     );
     assert_eq!(rename, "mv data/member data/member.old");
@@ -124,6 +125,24 @@ fn recommended_commands_clear_nospace() {
     assert_eq!(diagnosis["alarms"], json!(["NOSPACE"]));
     run_online(&work, &diagnosis, "if ekctl put b 1; then exit 9; fi", "ekctl put b 1");
     assert_eq!(work.json(0, "ekutl doctor data")["alarms"], json!([]));
+}
+
+#[test]
+fn compaction_follows_a_backup_and_needs_a_confirmed_address() {
+    let alarm = WriteRequest::Alarm(AlarmRequest { action: 1, member_id: 1, alarm: 1 });
+    let work = Workspace::serving([put("a", "1"), put("a", "2"), alarm]);
+    work.expect(0, "ekd run --data-dir data -- true");
+    work.expect(0, "printf 'ETCD_%s\n' DATA_DIR=$PWD/data {LISTEN,ADVERTISE}_CLIENT_URLS=http://127.0.0.1:1 >etcd.env");
+    for (input, address) in [("data", "CLIENT_URLS"), ("--config etcd.env", "http://127.0.0.1:1")] {
+        let report = work.json(0, &format!("ekutl doctor {input}"));
+        let plan = advice::commands(report["steps"].as_array().unwrap().last().unwrap());
+        assert!(
+            plan[1].starts_with("ekctl snapshot save ")
+                && plan[2].starts_with("ekctl defrag --compact "),
+            "{plan:#?}"
+        );
+        assert!(plan.iter().all(|it| it.ends_with(address)), "{plan:#?}");
+    }
 }
 
 #[test]

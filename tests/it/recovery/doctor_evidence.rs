@@ -53,7 +53,7 @@ fn running_process_alone_proves_nothing() {
     write_recent_log(&work, &[START, READY]);
     let report = work.expect(0, doctor).stdout;
     assert_has(&report, "etcd is running. No request was tried.");
-    assert_has(&report, "ekctl --endpoints http://127.0.0.1:21100 doctor");
+    assert_has(&report, "ekctl doctor --endpoints http://127.0.0.1:21100");
     for turn in [&[START, READY, STOP][..], &[START, READY]] {
         write_recent_log(&work, &[&turn.repeat(4)[..], &[START, READY]].concat());
         let report = work.expect(2, doctor).stdout;

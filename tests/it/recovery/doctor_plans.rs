@@ -37,7 +37,7 @@ fn k3s_and_rke2_manage_their_own_members() {
         assert_order(&rebuild, &[&stop, "server/db/salvaged.db", &reset, &start, "db.old", &start]);
         let replace =
             first_plan(&work, 1, &format!("rm {db}/etcd/member/snap/db; ekutl doctor {db}/etcd"));
-        assert_order(&replace, &[" delete node m0", &stop, "db.old", &start, " doctor"]);
+        assert_order(&replace, &[&stop, " delete node m0", "db.old", &start, " doctor"]);
         assert_eq!(replace.concat().contains("rke2/bin/kubectl --kubeconfig"), program == "rke2");
         assert!(![rebuild, replace].concat().concat().contains("member add"));
     }
@@ -51,7 +51,7 @@ fn replaced_kubeadm_member_joins_the_existing_cluster() {
     let plan = first_plan(&work, 1, DOCTOR);
     assert_order(
         &plan,
-        &["member remove", "etcd.yaml", "member add", "member.old", "sed", "promote"],
+        &["etcd.yaml", "member remove", "member add", "member.old", "sed", "promote"],
     );
     for command in plan.iter().filter(|it| !it.starts_with("ekctl") && !it.starts_with("sleep")) {
         work.expect(0, command);
@@ -69,8 +69,7 @@ fn commands_use_the_installers_client_certificate() {
         pod.extend(b"    - --trusted-ca-file=/etcd/pki/ca.crt\n    - --nmae=x\n")
     });
     let pair = format!("--cert {PKI}/healthcheck-client.crt --key {PKI}/healthcheck-client.key");
-    let expected =
-        format!("ekctl --endpoints https://10.0.0.1:2379 --cacert {PKI}/ca.crt {pair} doctor");
+    let expected = format!("--endpoints https://10.0.0.1:2379 --cacert {PKI}/ca.crt {pair}");
     assert_has(first_plan(&work, 1, DOCTOR).last().unwrap(), &expected);
 }
 
@@ -106,6 +105,28 @@ fn unit_with_a_separate_wal_keeps_both_paths() {
         "ekutl verify node/data --wal-dir node/wal && ls node/wal.old node/data/member.old",
     );
     assert_eq!(work.keys("node/data/member/snap/db"), keys);
+}
+
+#[test]
+fn unit_that_wraps_etcd_gets_sentences() {
+    let work = Workspace::fixture("data-3.6");
+    work.edit(DB, Vec::clear);
+    write(&work, "etcd.service", "[Service]\nExecStart=/opt/start-store.sh\n");
+    let report = work.expect(1, "ekutl doctor data --config etcd.service").stdout;
+    assert_has(&report, "1. By hand: Stop etcd");
+    assert!(!report.contains("systemctl st"), "{report}");
+}
+
+#[test]
+fn moved_and_damaged_member_gets_its_configured_url() {
+    let work = Workspace::fixture("data-3.5");
+    work.edit(DB, Vec::clear);
+    work.expect(0, "printf 'ETCD_%s\n' NAME=m0 DATA_DIR=$PWD/data {LISTEN,INITIAL_ADVERTISE}_PEER_URLS=http://127.0.0.1:1 >etcd.env");
+    let report = work.expect(1, "ekutl doctor --config etcd.env").stdout;
+    let (replace, rebuild) = report.split_once("Option 2 of 2:").unwrap();
+    assert_has(replace, "member add m0 --peer-urls http://127.0.0.1:1 --learner");
+    assert_has(rebuild, "--initial-cluster m0=http://127.0.0.1:1 --");
+    assert!(!report.contains("member update"), "{report}");
 }
 
 /// Runs the `ekutl` commands of a plan under `bash -e`, and returns their messages.
@@ -172,6 +193,7 @@ fn plan_continues_after_a_salvage_without_loss_and_checks_the_revision() {
         run_offline(&work, 0, &plan);
         assert_eq!(work.keys("data"), keys);
         let (_, check) = plan.last().unwrap().split_once(" doctor ").unwrap();
+        let (check, _) = check.split_once(" --endpoints ").unwrap();
         work.expect(0, &format!("ekd run --data-dir data -- ekctl doctor --sample 0 {check} -w json | jq -e '.findings[-1].status == \"ok\"'"));
         let empty = work.expect(1, &format!("ekd run -- ekctl doctor --sample 0 {check}"));
         assert_has(&empty.stdout, "the revision is 1, but should be at least");

@@ -26,3 +26,14 @@ pub(crate) fn offline_commands(step: &Value) -> Vec<String> {
 pub(crate) fn accept_loss(command: &str) -> String {
     command.replace("--on-loss stop", "--on-loss continue")
 }
+
+/// Replaces each placeholder for an address with the last one that `text` suggests for it.
+pub(crate) fn fill_in(text: &str, command: &str) -> String {
+    let mut command = command.to_owned();
+    for word in ["CLIENT_URLS", "MEMBER_URL"] {
+        if let Some((_, rest)) = text.rsplit_once(&format!("Replace {word} with http")) {
+            command = command.replace(word, &format!("http{}", rest.split(' ').next().unwrap()));
+        }
+    }
+    command
+}

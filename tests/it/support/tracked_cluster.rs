@@ -9,6 +9,7 @@ use etcdkit::client::{Client, Config, Identity};
 use etcdkit::pb::etcdserverpb::*;
 use tokio::runtime::Runtime;
 
+use super::advice::fill_in;
 use super::assertions::assert_has;
 use super::cluster::Cluster;
 use super::database::set;
@@ -197,18 +198,23 @@ impl TrackedCluster {
         self.settle();
     }
 
-    /// Restarts a member with a database that lacks five writes, but counts them as applied.
-    pub(crate) fn lose_writes(&mut self, at: usize) {
-        let file = self.path(&format!("m{at}/member/snap/db"));
-        self.runtime.block_on(self.client(at).hash()).unwrap();
-        let earlier = fs::read(&file).unwrap();
+    /// Restarts members with a database that lacks five writes, but counts them as applied.
+    pub(crate) fn lose_writes(&mut self, members: &[usize]) {
+        let mut earlier = Vec::new();
+        for &at in members {
+            let file = self.path(&format!("m{at}/member/snap/db"));
+            self.runtime.block_on(self.client(at).hash()).unwrap();
+            earlier.push((at, fs::read(&file).unwrap(), file));
+        }
         self.write();
-        let index = self.status(at).raft_applied_index;
-        self.stop(&[at]);
-        fs::write(&file, earlier).unwrap();
-        set(&file, "meta", b"consistent_index", Some(&index.to_be_bytes()));
-        self.start(at);
-        self.settle();
+        for (at, bytes, file) in earlier {
+            let index = self.status(at).raft_applied_index;
+            self.stop(&[at]);
+            fs::write(&file, bytes).unwrap();
+            set(&file, "meta", b"consistent_index", Some(&index.to_be_bytes()));
+            self.start(at);
+            self.settle();
+        }
     }
 
     /// Enables auth, and writes the password of root to the file `password`.
@@ -267,35 +273,65 @@ impl TrackedCluster {
 
     /// Runs each command of a report's first alternative, and starts and stops members where its
     /// text says so.
+    #[track_caller]
     pub(crate) fn follow(&mut self, report: &str) {
-        let mut settings = String::new();
-        for line in report.lines().take_while(|line| !line.starts_with("  2. ")) {
-            let text = line.trim_start().trim_start_matches("then: ").to_lowercase();
+        if let Err(failure) = self.try_follow(report) {
+            panic!("{failure}\n{report}");
+        }
+    }
+
+    /// Like [`Self::follow`], but returns the first command that fails, with its output.
+    pub(crate) fn try_follow(&mut self, report: &str) -> Result<(), String> {
+        let (mut settings, mut read) = (String::new(), String::new());
+        for line in report.lines().take_while(|line| !line.starts_with("Option 2")) {
+            let text = line.trim_start();
+            read += &format!(" {text}");
             if line.starts_with("       ")
                 && ["ekctl ", "ekutl ", "mv ", "("].iter().any(|name| text.starts_with(name))
             {
-                let output = self.expect(0, line);
-                assert!(!output.contains("Error:"), "{line}\n{output}");
+                let line = fill_in(&read, text);
+                let output = self.shell(&format!("{line} 2>&1 || echo Error: $?"));
+                if output.contains("Error:") {
+                    return Err(format!("{line}\n{output}"));
+                }
                 if text.contains("member add") {
                     settings = output;
                 }
-            }
-            for at in 0..3 {
-                if text.starts_with(&format!("set the data of m{at} aside")) {
-                    self.kill(at);
-                    self.shell(&format!("test ! -e m{at} || mv m{at} m{at}.aside"));
-                } else if text.starts_with(&format!("start m{at} with the settings")) {
-                    self.settle();
-                    self.start_with(at, &settings);
-                } else if text.contains(&format!("start m{at} with its usual settings")) {
-                    self.start(at);
-                } else if let Some((names, _)) = text.split_once(" with the existing data")
-                    && names.contains(&format!("m{at}"))
-                {
-                    self.start(at);
-                }
+            } else if let Some((_, action)) = text.to_lowercase().split_once("by hand: ") {
+                (0..3).for_each(|at| self.obey(action, at, &settings));
             }
         }
+        Ok(())
+    }
+
+    /// Does what the first line of a manual action says about one member.
+    fn obey(&mut self, action: &str, at: usize, settings: &str) {
+        let says = |start: &str| action.starts_with(&start.replace('@', &format!("m{at}")));
+        let resumed = action.split_once(" with the existing data").map_or("", |it| it.0);
+        if says("if @ still answers") && self.is_running[at] {
+            self.shell(&format!(
+                "ekctl snapshot save backup-m{at}-.db --endpoints {}",
+                self.url(at)
+            ));
+        } else if says("stop @,") {
+            self.kill(at);
+        } else if says("set the data of @ aside") {
+            self.shell(&format!("test ! -e m{at} || mv m{at} m{at}.aside"));
+        } else if says("start @ with the settings") {
+            self.settle();
+            self.start_with(at, settings);
+        } else if says("start @ with its usual") || resumed.contains(&format!("m{at}")) {
+            self.start(at);
+        }
+    }
+
+    /// Asserts that a plan has saved every acknowledged key from this member, and deletes that file.
+    #[track_caller]
+    pub(crate) fn assert_saved(&self, at: usize) {
+        let saved =
+            self.shell(&format!("ekutl get /kept/ --prefix backup-m{at}-*; rm backup-m{at}-*"));
+        let expected = self.keys.iter().flat_map(|(key, value)| [&key[..], value]);
+        assert!(saved.lines().map(str::as_bytes).eq(expected), "m{at}: {saved}");
     }
 
     /// Asserts that three voters accept writes, and that each has every acknowledged key.

@@ -44,7 +44,7 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Error> {
         let progress = Progress::start(context.mode, "comparing");
         let update = |done, total| progress.update(done, total);
         // The printer leaves out the leased keys, so it needs the list to count the others.
-        let lists = !flags.summary || flags.skip_leased;
+        let lists = !flags.summary || flags.skips_changes();
         let diff = diff(sides, &selector, flags.strict, lists, &update)?;
         let mut unmatched = Unmatched::new(&selector);
         diff.changes.iter().for_each(|(key, _)| unmatched.observe(key));
@@ -66,7 +66,7 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Error> {
         let found = Comparison {
             revisions,
             changes,
-            totals: (!flags.skip_leased).then_some(diff.totals),
+            totals: (!flags.skips_changes()).then_some(diff.totals),
             divergence: diff.divergence,
         };
         let exit = printer.write(found, format, &mut context.out)?;

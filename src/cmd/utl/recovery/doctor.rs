@@ -13,7 +13,7 @@ use crate::cmd::output::{Format, OutputOptions, Show, escape_controls, humanize,
 use crate::deployment::{self, Root, Settings};
 use crate::doctor::data::subject::adjacent_wal;
 use crate::doctor::data::{ClusterDiagnosis, compare_members, diagnose};
-use crate::doctor::repair::Step;
+use crate::doctor::repair::{Kind, Step};
 use crate::doctor::{Diagnosis, Start};
 use crate::release::{EtcdVersion, READABLE};
 
@@ -250,18 +250,38 @@ impl Show for ClusterDiagnosis {
     }
 }
 
-fn write_steps(out: &mut dyn Write, steps: &[Step]) -> io::Result<()> {
-    if !steps.is_empty() {
-        writeln!(out, "\nWhat to do, safest first:")?;
+fn write_steps(out: &mut dyn Write, options: &[Step]) -> io::Result<()> {
+    let rule =
+        if options.iter().any(Step::has_commands) { " (stop if a command fails)" } else { "" };
+    match options {
+        [] => Ok(()),
+        [only] => {
+            writeln!(out, "\nWhat to do{rule}:")?;
+            write_procedure(out, only)
+        }
+        _ => {
+            writeln!(out, "\nWhat to do, safest option first{rule}:")?;
+            (1..).zip(options).try_for_each(|(number, option)| {
+                writeln!(out, "\nOption {number} of {}:", options.len())?;
+                write_procedure(out, option)
+            })
+        }
     }
-    for (number, step) in (1..).zip(steps) {
-        let mut prefix = format!("  {number}. ");
-        for part in step.parts() {
-            paragraph(out, &prefix, &part.description)?;
-            for command in &part.commands {
-                writeln!(out, "       {}", escape_controls(command))?;
-            }
-            prefix = " ".repeat(prefix.len());
+}
+
+/// Numbers the actions. A note has no number.
+fn write_procedure(out: &mut dyn Write, procedure: &Step) -> io::Result<()> {
+    let mut number = 0;
+    for part in procedure.parts() {
+        if matches!(part.kind, Kind::Note | Kind::Option) {
+            paragraph(out, if number == 0 { "  " } else { "     " }, &part.description)?;
+            continue;
+        }
+        number += 1;
+        let label = if part.is_manual() && procedure.has_commands() { "By hand: " } else { "" };
+        paragraph(out, &format!("{number:>3}. "), &format!("{label}{}", part.description))?;
+        for command in &part.commands {
+            writeln!(out, "       {}", escape_controls(command))?;
         }
     }
     Ok(())

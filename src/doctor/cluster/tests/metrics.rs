@@ -213,3 +213,19 @@ fn leader_that_was_just_cut_off_has_no_hung_disk() {
     survey.members[1].metrics = Some(sampled(|_| {}, |m| m.fsyncs.push(0.001)));
     assert!(!lines(&survey).contains("stuck"));
 }
+
+#[test]
+fn snapshot_transfer_ends_before_a_defragmentation() {
+    let both = "grpc_server_started_total{grpc_method=\"Snapshot\"} 1\n\
+                grpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"Snapshot\"} 1";
+    for (lines, expected) in
+        [(both, "Release"), (both.lines().next().unwrap(), "End the snapshot transfer from m3")]
+    {
+        let mut survey = cluster("aaa");
+        survey.members[2].state.as_mut().unwrap().status.db_size_in_use = 1;
+        survey.members[2].metrics = Some(sampled(|m| m.other_lines = lines, |_| {}));
+        let found = diagnose(&survey).into_iter().find(|it| it.check_name() == "fragmentation");
+        let first = found.unwrap().repair.unwrap().description;
+        assert!(first.starts_with(expected), "{first}");
+    }
+}

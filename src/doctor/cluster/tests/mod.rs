@@ -12,7 +12,7 @@ use super::survey::State;
 use super::{Finding, LocalCertificates, Member, Survey};
 use crate::doctor::Severity;
 use crate::doctor::agreement::Relation;
-use crate::doctor::repair::{Command, Fix, Step};
+use crate::doctor::repair::{Route, Step};
 use crate::doctor::upgrade::parse_target;
 use crate::excerpt::Url;
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
@@ -128,16 +128,21 @@ fn problems(fault: Fault) -> Vec<Finding> {
 fn plan(data: &str, fault: impl Fn(&mut State)) -> String {
     let mut survey = cluster(data);
     survey.members.iter_mut().flat_map(|member| &mut member.state).for_each(fault);
-    let repairs: Vec<_> = diagnose(&survey).into_iter().filter_map(|found| found.repair).collect();
-    let commands = repairs.iter().flat_map(Step::parts).flat_map(|step| step.commands.clone());
-    let lines = commands.map(|command| {
-        let Command::Ekctl { fix, via } = command else { panic!("{command:?}") };
-        let text = match fix {
-            Fix::Backup { .. } => "backup".to_owned(),
-            fix @ Fix::Reclaim { .. } => fix.to_string().replace(" --command-timeout=10m", ""),
-            fix => fix.to_string().split(" --").next().unwrap().replace("member ", ""),
+    let route = |_: &_, via: &[u64]| Route {
+        target: format!("@{}", via.iter().map(u64::to_string).collect::<String>()),
+        ..Route::default()
+    };
+    let repairs: Vec<_> =
+        diagnose(&survey).into_iter().filter_map(|it| Some(it.repair?.finish(&route))).collect();
+    let lines = repairs.iter().flat_map(Step::parts).flat_map(|step| &step.commands).map(|line| {
+        let (fix, via) = line.strip_prefix("ekctl ").unwrap().rsplit_once(' ').unwrap();
+        let text = match fix.split(' ').next().unwrap() {
+            "snapshot" => "backup".to_owned(),
+            "diff" => "diff".to_owned(),
+            "defrag" => fix.replace(" --command-timeout=10m", ""),
+            _ => fix.split(" --").next().unwrap().replace("member ", ""),
         };
-        format!("{text} @{}", via.iter().map(u64::to_string).collect::<String>())
+        format!("{text} {via}")
     });
     lines.collect::<Vec<_>>().join(", ")
 }
@@ -306,7 +311,7 @@ fn members_are_removed_only_by_a_majority_that_agrees() {
         ),
         (
             "baa",
-            "backup @2, move-leader 2 @1, remove 1 @23, add m1 @23, promote m1 @23, endpoint health @23, doctor @23",
+            "backup @2, move-leader 2 @1, backup @1, diff @23, remove 1 @23, add m1 @23, promote m1 @23, endpoint health @23, doctor @23",
         ),
         ("ab-", "backup @2, backup @1"),
         ("abc", "backup @2, backup @3, backup @1"),
@@ -330,12 +335,12 @@ fn corrupt_alarm_is_cleared_only_when_the_remaining_voters_agree() {
         (
             "aab",
             2,
-            "backup @2, remove 3 @21, alarm disarm @21, add m3 @21, promote m3 @21, endpoint health @21, doctor @21",
+            "backup @2, backup @3, diff @21, remove 3 @21, alarm disarm @21, add m3 @21, promote m3 @21, endpoint health @21, doctor @21",
         ),
         (
             "aaab-",
             4,
-            "backup @2, remove 4 @231, add m4 @231, promote m4 @231, endpoint health @231, doctor @231",
+            "backup @2, backup @4, diff @231, remove 4 @231, add m4 @231, promote m4 @231, endpoint health @231, doctor @231",
         ),
     ] {
         let alarm = format!("memberID:{named} alarm:CORRUPT ");
@@ -348,7 +353,10 @@ fn nospace_advice_is_the_least_that_suffices() {
     let cases: [(Fault, _); 5] = [
         (|_| {}, "alarm disarm @231"),
         (|m| m.quota = Some(400_000_000), "defrag --move-leader --disarm @231"),
-        (|m| m.quota = Some(350_000_000), "defrag --compact --move-leader --disarm @231"),
+        (
+            |m| m.quota = Some(350_000_000),
+            "backup @2, defrag --compact --move-leader --disarm @231",
+        ),
         (
             |m| (m.quota, m.compact_revision) = (Some(350_000_000), 9),
             "defrag --move-leader --disarm @231",

@@ -57,3 +57,14 @@ fn silent_member_that_its_peers_hear_is_not_called_frozen() {
     let found = diagnose(&survey).remove(0);
     assert!(found.message.starts_with("m3 still votes") && found.removes.is_empty(), "{found:?}");
 }
+
+#[test]
+fn zombie_is_named_and_never_removed() {
+    let mut survey = cluster("aaa-");
+    survey.zombies = vec![4];
+    assert_eq!(
+        problem_lines(&survey),
+        "error membership: the cluster lists zombie members, which raft does not know: m4"
+    );
+    assert!(diagnose(&survey).iter().all(|found| found.removes.is_empty()));
+}

@@ -3,7 +3,7 @@
 use super::*;
 use crate::container::manifest::Manifest;
 use crate::container::recorded;
-use crate::doctor::repair::{Identity, Member, Repair, Replace};
+use crate::doctor::repair::{Identity, Member, Presence, Process, Repair, Replace, Restore, Route};
 
 fn pod(owner: &str, container: &Value) -> Pod {
     let metadata = json!({"ownerReferences": [{"kind": owner, "name": "etcd"}]});
@@ -24,6 +24,7 @@ fn managed_member_gets_no_membership_commands() {
         let member = Member {
             identity: Identity::new(None, &[], false),
             site: site(&pod(owner, &container), None),
+            process: Default::default(),
         };
         let plan = Repair::Replace(Replace { add: vec![member], ..Replace::default() }).plan();
         assert_eq!(format!("{plan:?}").contains("AddLearner"), !is_managed, "{container}");
@@ -80,4 +81,52 @@ fn recorded_stateful_set_gives_the_claim_the_replicas_and_the_strategy() {
         json!(set.spec.template.spec.containers[0].env),
         json!([{"name": "POD", "valueFrom": source}])
     );
+}
+
+fn printed(presence: Presence, repair: impl Fn(Member) -> Repair<'static>) -> String {
+    let set = StatefulSet {
+        pod: recorded::pod("etcd-1"),
+        name: "etcd".into(),
+        spec: recorded::stateful_set().spec,
+    };
+    let member = Member {
+        identity: Identity::new(Some("etcd-1"), &[], false),
+        site: Site { deployment: Deployment::StatefulSet(Box::new(set)), ..Site::default() },
+        process: Process { presence, ..Process::default() },
+    };
+    let plan = repair(member).plan().finish(&|_, _| Route::default());
+    Vec::from_iter(plan.parts().flat_map(|it| it.commands.clone())).join("\n")
+}
+
+#[test]
+fn running_pod_is_saved_and_compared_instead_of_stopped() {
+    let remove = |member| {
+        Repair::Replace(Replace { remove: vec![(member, "1".into())], ..Replace::default() })
+    };
+    assert!(
+        printed(Presence::Down, remove).starts_with("ekctl member remove 1 --wait=1m --if-safe")
+    );
+    let plan = printed(Presence::Answers, remove);
+    let expected = [
+        "ekctl snapshot save backup-etcd-1.db",
+        "ekctl diff backup-etcd-1.db --removed",
+        "ekctl member remove 1 --wait=1m",
+    ];
+    assert!(plan.lines().map(str::trim).take(3).eq(expected), "{plan}");
+}
+
+#[test]
+fn restore_leaves_the_revision_to_the_doctor_of_the_volume() {
+    let plan = printed(Presence::Down, |member| {
+        Repair::Restore(Box::new(Restore {
+            member,
+            salvage: None,
+            token: None,
+            bump: 1000,
+            revision: 1,
+            lacks_wal: false,
+            others: Vec::new(),
+        }))
+    });
+    assert!(plan.trim().ends_with("ekctl doctor"), "{plan}");
 }

@@ -120,10 +120,10 @@ fn docker_data_on_no_volume_survives_new_settings() {
             let report = diagnose(host, &format!("ekutl doctor --container {name}"), "at least");
             let mut steps = report["steps"].as_array().unwrap().iter();
             let step = steps.find(|step| step.to_string().contains("at least")).unwrap();
-            host.bash(&commands(step)[..2].join("\n"));
+            host.bash(&commands(step)[..3].join("\n"));
             let volume = format!("-v $PWD/{name}.data:/default.etcd");
             host.wait_for(&format!("docker rm -f {name}; {run} {volume} {etcd}"));
-            host.bash(&commands(step)[2..].join("\n"));
+            host.bash(&commands(step)[3..].join("\n"));
             keys.assert_kept(host);
         }
     });

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::support::advice::commands;
+use crate::support::advice::{commands, fill_in};
 use crate::support::etcd;
 use crate::support::process::{Server, eventually, free_ports};
 use crate::support::sandbox::{self, Outcome};
@@ -128,7 +128,7 @@ impl Lab {
             let resumes = text
                 .split_once(" with the existing data")
                 .is_some_and(|it| it.0.contains(&format!("m{at}")));
-            if says("Stop @,") || text.contains("First stop every member") {
+            if says("Stop @,") {
                 self.members[at] = None;
             } else if says("Start @ with its usual") || says("Restart @.") || resumes {
                 self.start(at, &[]);
@@ -146,14 +146,17 @@ impl Lab {
     /// Follows a plan as `bash -e` would, for at most `limit` commands. Returns the first failure.
     fn follow(&mut self, plan: &Value, limit: usize) -> Result<(), String> {
         let (mut count, all) = (0, commands(plan).len());
+        let mut read = String::new();
         for part in [plan].into_iter().chain(plan["then"].as_array().into_iter().flatten()) {
             if count == limit {
                 return Err("cut off".to_owned());
             }
-            self.obey(part["description"].as_str().unwrap_or_default());
+            let text = part["description"].as_str().unwrap_or_default();
+            read += text;
+            self.obey(text);
             let Some(command) = part["commands"][0].as_str() else { continue };
             // A plan that cannot succeed must not wait for minutes.
-            let command = command
+            let command = fill_in(&read, command)
                 .replace("=6m", "=20s")
                 .replace("--wait=1m", "--wait=10s")
                 .replace("--wait=10m", "--wait=30s");

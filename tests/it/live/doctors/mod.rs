@@ -4,5 +4,6 @@ mod interrupted;
 mod members;
 mod offline;
 mod online;
+mod safeguards;
 mod salvage;
 mod settings;

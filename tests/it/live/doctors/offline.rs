@@ -93,7 +93,7 @@ fn corrupt_member_is_found_by_comparing_directories() {
 fn lost_quorum_is_rebuilt_from_the_member_that_has_every_write() {
     each_version(|cluster| {
         cluster.launch(&[]);
-        cluster.lose_writes(2);
+        cluster.lose_writes(&[2]);
         cluster.stop(&[0, 1, 2]);
         cluster.shell("rm -r m0");
         let report = cluster.expect(1, "ekutl doctor --quorum-lost m2 m1");

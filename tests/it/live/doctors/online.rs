@@ -38,7 +38,7 @@ fn dead_member_is_replaced_through_a_context_with_a_password() {
 fn member_that_lost_writes_is_replaced() {
     each_version(|cluster| {
         cluster.launch(&[]);
-        cluster.lose_writes(2);
+        cluster.lose_writes(&[2]);
         // The commands cannot use this context, because they remove its only endpoint.
         cluster.shell(&format!("ekctl context add local --endpoints {}", cluster.url(2)));
         assert_has(
@@ -225,7 +225,7 @@ fn writers_and_compactions_neither_hide_nor_fake_a_divergence() {
     });
     each_version(|cluster| {
         cluster.launch(&[]);
-        cluster.lose_writes(2);
+        cluster.lose_writes(&[2]);
         assert_under_load(cluster, 1, "the data of m2 differs from the majority");
     });
 }

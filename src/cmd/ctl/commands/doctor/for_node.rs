@@ -84,6 +84,8 @@ fn answer(report: &Report, connection: Connection) -> Answer {
             has_quorum: state.has_quorum(),
             members: members.iter().map(|member| member.name.clone()).collect(),
             revision: state.revision(),
+            version: state.status.version.clone(),
+            snapshot_senders: report.survey.snapshot_senders(),
         },
     };
     let mut findings: Vec<_> = report.findings.iter().collect();

@@ -8,7 +8,7 @@ use crate::cmd::ctl::globals::Globals;
 use crate::cmd::output::{Color, Format, OutputOptions, Show, fit, humanize, single_line, table};
 use crate::container::Routes;
 use crate::doctor::cluster::{self, Finding, Member, Survey};
-use crate::doctor::repair::{Command, Step};
+use crate::doctor::repair::{Kind, Route, Step};
 use crate::doctor::{self, Severity};
 
 pub(super) struct Report {
@@ -31,28 +31,27 @@ impl Report {
     /// Returns `finding` with its commands formatted for a shell.
     pub(super) fn for_shell(&self, finding: &Finding) -> doctor::Finding {
         let use_context = self.can_use_context(finding);
-        let line = |command: Command| {
-            let (fix, via) = match command {
-                Command::Ekctl { fix, via } => (fix, via),
-                Command::Shell(line) => return line,
-            };
+        let route = |_: &_, via: &[u64]| {
             let via = via.iter().filter_map(|id| self.survey.member(*id));
+            // `--member` cannot select a member that has formed another cluster.
+            let is_listed = via.clone().all(|member| member.state.is_ok());
+            let use_context = use_context && is_listed;
             let names: Vec<_> = via.clone().map(|member| self.selector(member)).collect();
             let workload = via.clone().find_map(|member| member.workload.as_ref());
             let members = vec!["--member".to_owned(), names.join(",")];
             let mut flags = if use_context {
                 [self.context_flags(), members].concat()
             } else if let Some(workload) = workload {
-                [workload.flags(), members].concat()
+                [workload.flags(), if is_listed { members } else { Vec::new() }].concat()
             } else {
                 let endpoints: Vec<_> = via.map(|member| member.endpoint.to_string()).collect();
                 vec![format!("--endpoints={}", endpoints.join(","))]
             };
             flags.extend(credential_flags(if use_context { &self.typed } else { &self.settings }));
             let flags: Vec<_> = flags.iter().map(|flag| crate::shell::quote(flag)).collect();
-            format!("ekctl {fix} {}", flags.join(" "))
+            Route { target: flags.join(" "), ..Route::default() }
         };
-        finding.clone().map(&line)
+        finding.clone().map(|plan| plan.finish(&route))
     }
 
     /// A context stops working when the last member that it leads to is removed.
@@ -138,9 +137,16 @@ impl Show for Report {
             let check = finding.check_name();
             fit::paragraph(out, &format!("{severity:<8} {check:<14} "), &message, width)?;
             let repair = self.for_shell(finding).repair;
+            let has_commands = repair.as_ref().is_some_and(Step::has_commands);
             for (at, step) in repair.iter().flat_map(Step::parts).enumerate() {
-                let label =
-                    format!("{:>14} ", Color::Name.paint(if at == 0 { "hint:" } else { "then:" }));
+                let label = match step.kind {
+                    _ if at == 0 => "hint:",
+                    Kind::Option => "option:",
+                    Kind::Note => "note:",
+                    _ if has_commands && step.is_manual() => "by hand:",
+                    _ => "then:",
+                };
+                let label = format!("{:>14} ", Color::Name.paint(label));
                 fit::paragraph(out, &label, &single_line(&step.description), width)?;
                 for command in &step.commands {
                     writeln!(out, "           {}", single_line(command))?;

@@ -1,0 +1,49 @@
+//! Adds the member's answer and its log to what the files show about its process.
+
+use std::time::Duration;
+
+use super::{Node, Reply, runtime};
+use crate::doctor::repair::{Presence, Process};
+use crate::release::Version;
+
+/// etcd warns about a long snapshot transfer every 30 seconds.
+const MAX_WARNING_AGE: Duration = Duration::from_secs(60);
+
+/// `seen` is what the files and `/proc` show.
+pub(super) fn refine(seen: Process, node: &Node<'_>) -> Process {
+    let runs = seen.runs() || runtime::is_up(node.settings, node.now);
+    let mut version = match node.log.map(|log| &log.members[..]) {
+        Some([only]) => only.version.as_deref(),
+        _ => None,
+    };
+    let presence = match node.answer.map(|it| &it.reply) {
+        Some(Reply::Status { id, .. }) if !runs && ![0, *id].contains(&seen.id) => {
+            Presence::Displaced
+        }
+        Some(Reply::Status { version: reported, .. }) => {
+            version = Some(reported);
+            Presence::Answers
+        }
+        // Even a process that does not answer now may have the only copy.
+        _ if seen.runs() && seen.has_lost_file => Presence::Runs,
+        Some(Reply::None(_) | Reply::Rejected(_) | Reply::FailedHandshake(_)) => Presence::Down,
+        _ if runs => Presence::Runs,
+        _ if node.settings.state.is_some() => Presence::Down,
+        _ => seen.presence,
+    };
+    Process { presence, version: version.and_then(Version::parse), ..seen }
+}
+
+/// Returns the names of the members that are sending a snapshot to a client.
+pub(super) fn snapshot_senders(node: &Node<'_>) -> Vec<String> {
+    if let Some(Reply::Status { snapshot_senders, .. }) = node.answer.map(|it| &it.reply)
+        && !snapshot_senders.is_empty()
+    {
+        return snapshot_senders.clone();
+    }
+    let mut warnings = node.log.iter().flat_map(|log| &log.warnings);
+    let current = warnings.find(|it| {
+        it.message.starts_with("snapshotting ") && node.now.since(it.span.last) <= MAX_WARNING_AGE
+    });
+    current.map(|it| it.members.iter().cloned().collect()).unwrap_or_default()
+}

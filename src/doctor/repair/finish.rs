@@ -1,0 +1,74 @@
+//! Turns a plan into lines for a shell. No doctor can print a plan in another way.
+
+use super::{Command, Fix, Kind, Plan, Step, safeguards};
+use crate::client::Endpoint;
+use crate::excerpt::Url;
+use crate::host::{is_loopback, is_wildcard};
+
+/// How an `ekctl` command reaches its members.
+#[derive(Debug, Default)]
+pub(crate) struct Route {
+    /// The flags that select the members.
+    pub(crate) target: String,
+    /// The flags for TLS and the login, each after a space.
+    pub(crate) credentials: String,
+    /// The URLs in `target`, unless the settings or an answer confirm all of them.
+    pub(crate) stored_urls: Vec<Url>,
+    /// What the user must add to the commands.
+    pub(crate) notes: Vec<String>,
+}
+
+impl Route {
+    /// The data may come from a container or from another machine, which has its own loopback.
+    fn is_ambiguous(&self) -> bool {
+        let mut hosts = self.stored_urls.iter().map(|url| Endpoint::of(url).name);
+        hosts.any(|host| is_loopback(&host) || is_wildcard(&host))
+    }
+
+    fn use_placeholder(&mut self, word: &str) {
+        self.target = format!("--endpoints {word}");
+        self.notes.push(format!(
+            "Replace {word} with {} only if that is the same etcd on this machine. Otherwise, use \
+             the address that reaches it.",
+            Url::join(&self.stored_urls, ",")
+        ));
+    }
+}
+
+impl Plan {
+    /// Adds the safeguards, and the flags that `route` gives for a command and its members.
+    pub(crate) fn finish(self, route: &dyn Fn(&Fix, &[u64]) -> Route) -> Step {
+        let plan = safeguards::apply(self);
+        // The checks and the backup must reach the same etcd as the change.
+        let needs_certainty = plan.parts().filter_map(Self::fix).any(|fix| !fix.only_reports());
+        let mut result = Step { is_complete: plan.is_complete, ..Step::empty() };
+        let mut noted = Vec::new();
+        for part in plan.parts() {
+            let mut lines = Vec::new();
+            for command in &part.commands {
+                let (fix, via) = match command {
+                    Command::Ekctl { fix, via } => (fix, via),
+                    Command::Shell(line) => {
+                        lines.push(line.clone());
+                        continue;
+                    }
+                };
+                let mut found = route(fix, via);
+                if needs_certainty && found.is_ambiguous() {
+                    let is_usual = found.target == route(fix, &[]).target;
+                    found.use_placeholder(if is_usual { "CLIENT_URLS" } else { "MEMBER_URL" });
+                }
+                found.notes.retain(|note| !noted.contains(note));
+                result = result.then(Step::note(found.notes.join(" ")));
+                noted.extend(found.notes);
+                lines.push(format!("ekctl {fix} {}{}", found.target, found.credentials));
+            }
+            let kind = match part.fix() {
+                Some(Fix::Backup { .. } | Fix::Export { .. }) => Kind::Backup,
+                _ => part.kind.clone(),
+            };
+            result = result.then(Step { kind, ..Step::new(&part.description, lines) });
+        }
+        result
+    }
+}

@@ -1,0 +1,79 @@
+//! Whether a member's etcd runs, and how its data can be saved.
+
+use std::path::{Path, PathBuf};
+
+use super::{Files, Fix, Member, unused};
+use crate::release::Version;
+use crate::release::patches::SNAPSHOT_OF_DELETED_FILE;
+
+/// The place for a backup if the current directory is on the member's volume.
+const SPARE_DIRECTORY: &str = "/var/tmp";
+
+/// What the doctor has seen of a member's etcd.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Process {
+    pub(crate) presence: Presence,
+    /// The ID by which a command selects the member, or 0 if it is unknown.
+    pub(crate) id: u64,
+    pub(crate) version: Option<Version>,
+    /// The revision that it has reported.
+    pub(crate) revision: Option<i64>,
+    /// The database file is gone, so a running process has the only copy.
+    pub(crate) has_lost_file: bool,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Presence {
+    /// It is stopped, or it did not answer.
+    #[default]
+    Down,
+    /// It is stopped, and another etcd answers at its address.
+    Displaced,
+    /// The doctor cannot see whether it runs.
+    Unknown,
+    /// It runs, but no request has reached it.
+    Runs,
+    Answers,
+}
+
+impl Process {
+    pub(crate) fn runs(&self) -> bool {
+        matches!(self.presence, Presence::Runs | Presence::Answers)
+    }
+
+    /// Older releases open the database again by its path to send a snapshot.
+    pub(crate) fn needs_export(&self) -> bool {
+        let is_fixed = |version| SNAPSHOT_OF_DELETED_FILE.nearest_after(version).is_none();
+        self.has_lost_file && !self.version.as_ref().is_some_and(is_fixed)
+    }
+}
+
+impl Member {
+    /// Returns the command that saves the data of the running member.
+    pub(crate) fn backup(&self) -> Fix {
+        let file = self.backup_file();
+        if self.process.needs_export() { Fix::Export { file } } else { Fix::Backup { file } }
+    }
+
+    /// Returns an unused path outside the member's volume.
+    pub(super) fn backup_file(&self) -> PathBuf {
+        let Process { id, revision, .. } = self.process;
+        let name = self.identity.name.replace(|c: char| !c.is_ascii_alphanumeric(), "-");
+        let mut stem = format!("backup-{name}");
+        stem.extend((id != 0).then(|| format!("-{id:x}")));
+        stem.extend(revision.map(|revision| format!("-{revision}")));
+        let directory = if self.holds(Path::new(".")) { SPARE_DIRECTORY } else { "" };
+        let suffix = if self.process.needs_export() { ".ndjson" } else { ".db" };
+        unused(&Path::new(directory).join(stem), suffix)
+    }
+
+    /// Returns whether `directory` is in the member's data directory or on its container's volume.
+    fn holds(&self, directory: &Path) -> bool {
+        let mut own = Vec::from_iter(&self.site.volume);
+        if let Files::Local { data, wal, .. } = &self.site.files {
+            own.extend([data].into_iter().chain(wal));
+        }
+        let Ok(directory) = directory.canonicalize() else { return true };
+        own.iter().flat_map(|path| path.canonicalize()).any(|path| directory.starts_with(path))
+    }
+}
