@@ -116,6 +116,10 @@ impl<'a> Planner<'a> {
         let ignored =
             self.ranked.iter().filter_map(|(one, _)| one.evidence.wal.ignored_index).max();
         let outcome = match (absent, ignored) {
+            // The member that differs may be the only one with some keys.
+            ([], None) if self.ranked.iter().any(|(_, state)| *state == State::Diverged) => {
+                ".".to_owned()
+            }
             ([], None) => " without loss.".to_owned(),
             ([], Some(index)) => {
                 format!(". If entry {index} was committed, the members that lack it lose writes.")

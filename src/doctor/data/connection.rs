@@ -55,10 +55,11 @@ impl<'a> Connection<'a> {
     /// Returns the target that reaches only the member with this ID.
     fn target_of(self, id: u64) -> Target {
         let other = self.evidence().filter(|it| it.own_id.unwrap_or_default() != id);
-        match (other, &self.settings.workload) {
+        // The running peers come first, and the examined member may be stopped.
+        match (other, self.settings.peers.first().or(self.settings.workload.as_ref())) {
             (None, _) => self.own_target(),
-            (Some(_), Some(own)) => {
-                Target::Flags(format!("{} --member {id:x}", own.quoted_flags()))
+            (Some(_), Some(any)) => {
+                Target::Flags(format!("{} --member {id:x}", any.quoted_flags()))
             }
             (Some(data), None) => Target::Urls(self.urls(data.members.get(&id).as_slice())),
         }

@@ -190,7 +190,8 @@ pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
         let repair = Plan::note("Do not stop etcd yet, because it still has its database open.")
             .then(target.declare(Effect::Restart))
             .then(Plan::manual(
-                "If the files were moved, move them back. Otherwise, stop etcd now.",
+                "If the files were moved, move them back. Otherwise, stop etcd. The saved file is \
+                 then your backup: restore a snapshot, or load an export with `ekctl import`.",
             ));
         found.fault(
             CauseId::LostEntries,

@@ -39,7 +39,8 @@ impl Repair<'_> {
                 member.obstacle(name, false).unwrap_or_else(|| {
 let text = "Tell the other members its new peer URL. This refuses if the files are a copy of a running member's.";
 let update = Plan::ekctl(text, [Fix::UpdatePeerUrls { id, peer_urls }]);
-member.declare(Effect::Move).then(update).then(member.site.resume(name)).then(check_all())
+// The cluster lists its old client URL until it has joined.
+member.declare(Effect::Move).then(update).then(member.site.resume(name)).then(check().via(&[id]))
 })
             }
             Self::FreeSpace(space) => space.plan(),

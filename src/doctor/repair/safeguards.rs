@@ -127,7 +127,7 @@ pub(crate) fn find_missing_keys(member: &Member, data: PathBuf) -> Plan {
     let name = &member.identity.name;
     let check = format!("Check that the other members have every key of {name}.");
     Plan::ekctl(check, [Fix::FindMissing { data }]).then(Plan::note(format!(
-        "If it lists only keys that clients have deleted, go on. Otherwise, rebuild the cluster from \
+        "If that check lists only keys that clients have deleted, go on. Otherwise, rebuild the cluster from \
          the data directory of {name} with `ekutl doctor --quorum-lost DIR`."
     )))
 }

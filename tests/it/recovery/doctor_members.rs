@@ -153,7 +153,7 @@ fn start_of_a_member_without_its_entries_depends_on_its_peers() {
 fn commands_log_in_if_only_the_wal_shows_auth() {
     let work = three_voters([1; 3], "root");
     let step = work.json(1, "rm a/member/snap/db; ekutl doctor a")["steps"][0].to_string();
-    assert!(step.contains(" --user root member remove "), "{step}");
+    assert!(step.contains(" --if-safe --endpoints CLIENT_URLS --user root"), "{step}");
 }
 
 /// etcd logs the name in a client certificate at auth revision 1, even if auth was never set up.

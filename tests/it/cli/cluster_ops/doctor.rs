@@ -6,6 +6,7 @@ use etcdkit::pb::etcdserverpb::*;
 use serde_json::Value;
 
 use super::run::{shell, stderr};
+use crate::support::advice;
 use crate::support::certificates::{Authority, acceptor};
 use crate::support::cluster::Cluster;
 use crate::support::etcd::servers;
@@ -118,12 +119,13 @@ async fn suggested_commands_clear_nospace() {
 
         let flags = format!("--endpoints={}", cluster.endpoint(0));
         let (code, report) = doctor(&flags).await;
-        let commands =
-            expect(&report, "alarms", "error", "NOSPACE")["commands"].as_array().unwrap();
-        assert_eq!((code, commands.len()), (1, 1), "{report:#}");
+        let mut commands = advice::commands(expect(&report, "alarms", "error", "NOSPACE"));
+        // The test makes its own checks in place of the last two commands.
+        commands.truncate(commands.len() - 2);
+        assert_eq!(code, 1, "{report:#}");
         let directory = tempfile::tempdir().unwrap();
         for command in commands {
-            let output = shell(directory.path(), command.as_str().unwrap()).await;
+            let output = shell(directory.path(), &command).await;
             assert!(output.status.success(), "etcd {version}: {command}: {}", stderr(&output));
             catch_up(&cluster).await;
         }

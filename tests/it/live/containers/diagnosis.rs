@@ -116,7 +116,7 @@ fn docker_cluster_with_authentication_gets_usable_advice() {
         host.bash("kill -STOP $(docker inspect -f '{{.State.Pid}}' m1); rm -r /var/lib/docker/volumes/m1/_data/member");
         assert_has(
             &host.run("ekutl doctor --container m1 --offline").exits(1).stdout,
-            "snapshot save",
+            "Save the data of",
         );
     });
 }
