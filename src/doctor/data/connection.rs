@@ -4,7 +4,7 @@ use super::evidence::Evidence;
 use super::subject::Subject;
 use crate::client::Endpoint;
 use crate::container::Workload;
-use crate::deployment::{Settings, tls_flags};
+use crate::deployment::{Settings, local_endpoint, tls_flags};
 use crate::doctor::repair::{Fix, Identity, Plan, Presence, Route, Step};
 use crate::excerpt::Url;
 use crate::inspect::MemberFacts;
@@ -57,6 +57,9 @@ impl<'a> Connection<'a> {
         let other = self.evidence().filter(|it| it.own_id.unwrap_or_default() != id);
         // The running peers come first, and the examined member may be stopped.
         match (other, self.settings.peers.first().or(self.settings.workload.as_ref())) {
+            // An advertised URL can lead to a load balancer.
+            (None, None) if self.is_local() => local_endpoint(self.settings)
+                .map_or_else(|| self.own_target(), |url| Target::Urls(vec![url])),
             (None, _) => self.own_target(),
             (Some(_), Some(any)) => {
                 Target::Flags(format!("{} --member {id:x}", any.quoted_flags()))
@@ -65,23 +68,29 @@ impl<'a> Connection<'a> {
         }
     }
 
-    /// Returns whether an answer or this machine's configuration shows that `url` leads to the member.
-    fn is_confirmed(self, url: &Url) -> bool {
+    /// Returns whether the addresses in the settings lead to the examined member from this machine.
+    fn is_local(self) -> bool {
         let settings = self.settings;
-        let is_local = match self.subject {
+        match self.subject {
             Some(subject) if subject.process.presence == Presence::Displaced => false,
             Some(subject) if subject.process.presence == Presence::Answers => true,
             subject => {
                 !settings.files.is_empty()
                     && !settings.is_wrapped
+                    && !settings.is_remote
                     && subject.is_none_or(Subject::is_configured)
             }
-        };
+        }
+    }
+
+    fn is_confirmed(self, url: &Url) -> bool {
+        let settings = self.settings;
         let mut configured = settings.urls("advertise-client-urls");
+        configured.extend(local_endpoint(settings));
         if settings.is_complete && !settings.is_set("advertise-client-urls") {
             configured.push(Url::new("http://localhost:2379"));
         }
-        is_local && url.is_among(&configured)
+        self.is_local() && url.is_among(&configured)
     }
 
     /// Sends the commands to the other voters.

@@ -3,7 +3,6 @@
 use super::{Command, Fix, Kind, Plan, Step, safeguards};
 use crate::client::Endpoint;
 use crate::excerpt::Url;
-use crate::host::{is_loopback, is_wildcard};
 
 /// How an `ekctl` command reaches its members.
 #[derive(Debug, Default)]
@@ -21,8 +20,7 @@ pub(crate) struct Route {
 impl Route {
     /// The data may come from a container or from another machine, which has its own loopback.
     fn is_ambiguous(&self) -> bool {
-        let mut hosts = self.stored_urls.iter().map(|url| Endpoint::of(url).name);
-        hosts.any(|host| is_loopback(&host) || is_wildcard(&host))
+        self.stored_urls.iter().any(|url| Endpoint::of(url).is_local())
     }
 
     fn use_placeholder(&mut self, word: &str) {
