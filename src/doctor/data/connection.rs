@@ -112,6 +112,9 @@ impl<'a> Connection<'a> {
     pub(crate) fn via(self, members: &[&MemberFacts], plan: Plan) -> Step {
         match self.settings.workload {
             Some(_) => self.via_member(plan),
+            None if self.is_local() && self.evidence().is_some_and(|it| it.members.len() == 1) => {
+                self.via_member(plan)
+            }
             None => self.complete(self.with_revision(plan), Target::Urls(self.urls(members))),
         }
     }
