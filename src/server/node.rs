@@ -32,6 +32,7 @@ use super::lessor::Lessor;
 use super::maintenance::hashes::CompactionHash;
 use super::maintenance::snapshot::Purge;
 use super::metrics::Counters;
+use super::request_log::RequestSink;
 use super::state::{ClusterState, Inbox, Interest, RunState, Runtime, State};
 use super::write::apply::Applier;
 use super::write::persist::Durable;
@@ -313,8 +314,15 @@ impl Node {
         &self.state.lessor
     }
 
-    pub(super) async fn revoke_expired(&self, id: i64) -> Result<(), Unanswered> {
-        self.propose(WriteRequest::LeaseRevoke(LeaseRevokeRequest { id })).await?;
+    pub(super) async fn revoke_expired(
+        &self,
+        id: i64,
+        sink: Option<&RequestSink>,
+    ) -> Result<(), Unanswered> {
+        let outcome = self.propose(WriteRequest::LeaseRevoke(LeaseRevokeRequest { id })).await?;
+        if let Some(sink) = sink {
+            sink.log_event("LeaseExpired", &format!("lease={id:016x}"), Some(outcome.revision));
+        }
         self.counters().expired.fetch_add(1, Ordering::Relaxed);
         Ok(())
     }

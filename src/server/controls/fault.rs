@@ -3,7 +3,7 @@
 use crate::pb::errors;
 use crate::pb::status::Code;
 use crate::server::error::{Refused, texts};
-use crate::server::grpc::transport::router::Injection;
+use crate::server::grpc::transport::injection::{Effect, Injection};
 use crate::server::net::listener_kind::ListenerKind;
 use crate::server::net::routes::table;
 
@@ -40,13 +40,19 @@ static ERRORS: [(&str, Refused); 16] = [
 #[must_use = "pass it to `Server::fail_next`"]
 #[non_exhaustive]
 pub struct Fault {
-    error: String,
-    method: Option<String>,
-    count: u32,
-    after_apply: bool,
+    pub(super) error: String,
+    pub(super) calls: Calls,
 }
 
-/// A validated fault that waits for calls.
+/// Selects the calls that get an error or a delay.
+#[derive(Debug, Clone)]
+pub(super) struct Calls {
+    pub(super) method: Option<String>,
+    pub(super) count: u32,
+    pub(super) after_apply: bool,
+}
+
+/// A validated error or delay that waits for calls.
 #[derive(Debug)]
 pub(super) struct PendingFault {
     pub(super) paths: Vec<&'static str>,
@@ -60,24 +66,27 @@ impl Fault {
     /// `error` is a name such as `no-leader`, `timeout` or `no-space`. The testing guide lists all
     /// names, and so does the error for an unknown one.
     pub fn new(error: impl Into<String>) -> Self {
-        Self { error: error.into(), method: None, count: 1, after_apply: false }
+        Self { error: error.into(), calls: Calls::ONE }
     }
 
     /// Fails only calls to this gRPC method, such as `Txn`, `LeaseGrant` or `Watch`.
-    pub fn method(self, method: impl Into<String>) -> Self {
-        Self { method: Some(method.into()), ..self }
+    pub fn method(mut self, method: impl Into<String>) -> Self {
+        self.calls.method = Some(method.into());
+        self
     }
 
     /// Fails this many calls. A client's retry counts as a separate call.
-    pub fn count(self, count: u32) -> Self {
-        Self { count, ..self }
+    pub fn count(mut self, count: u32) -> Self {
+        self.calls.count = count;
+        self
     }
 
     /// Runs each call and then replaces its result with the error.
     ///
     /// [`Self::method`] must not name a stream.
-    pub fn after_apply(self) -> Self {
-        Self { after_apply: true, ..self }
+    pub fn after_apply(mut self) -> Self {
+        self.calls.after_apply = true;
+        self
     }
 
     pub(super) fn validate(self) -> Result<PendingFault, String> {
@@ -85,10 +94,18 @@ impl Fault {
             let names = ERRORS.each_ref().map(|(name, _)| *name).join(", ");
             return Err(format!("error must be one of {names}; found {:?}", self.error));
         };
+        self.calls.validate(Effect::Error(error.clone()))
+    }
+}
+
+impl Calls {
+    pub(super) const ONE: Self = Self { method: None, count: 1, after_apply: false };
+
+    pub(super) fn validate(self, effect: Effect) -> Result<PendingFault, String> {
         if self.count == 0 {
             return Err("count must be at least 1".to_owned());
         }
-        let injection = Injection { error: error.clone(), after_handler: self.after_apply };
+        let injection = Injection { effect, after_handler: self.after_apply };
         Ok(PendingFault { paths: self.paths()?, remaining: self.count, injection })
     }
 
@@ -102,7 +119,7 @@ impl Fault {
         let name = |path: &'static str| path.rsplit('/').next().unwrap_or(path);
         match paths().find(|path| name(path).eq_ignore_ascii_case(method)) {
             Some(path) if self.after_apply && table.is_stream(path) => {
-                Err(format!("{method} is a stream, so it can fail only before it starts"))
+                Err(format!("{method} is a stream, so it can fail or wait only before it starts"))
             }
             Some(path) => Ok(vec![path]),
             None => {

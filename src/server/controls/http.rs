@@ -9,7 +9,8 @@ use hyper::header::{ALLOW, HeaderValue, ORIGIN};
 use hyper::{Method, Request, Response, StatusCode};
 use serde_json::{Value, json};
 
-use super::{Controls, Fault, OpenConnection, Restart};
+use super::fault::Calls;
+use super::{Controls, Delay, Fault, OpenConnection, Restart};
 use crate::server::grpc::Body;
 use crate::server::net::health::Query;
 use crate::server::net::http::with_body;
@@ -78,7 +79,13 @@ async fn run(
             Ok(json!({ "dropped": controls.drop_streams().await }))
         }
         "fail-next" => {
-            fault(&query).and_then(|fault| controls.fail_next(fault)).map_err(invalid)?;
+            let (error, calls) = calls(&query, "error").map_err(invalid)?;
+            controls.fail_next(Fault { error: error.to_owned(), calls }).map_err(invalid)?;
+            Ok(json!({}))
+        }
+        "delay-next" => {
+            let (seconds, calls) = calls(&query, "seconds").map_err(invalid)?;
+            controls.delay_next(Delay { duration: duration(seconds)?, calls }).map_err(invalid)?;
             Ok(json!({}))
         }
         "clear-faults" => {
@@ -94,7 +101,7 @@ async fn run(
             restart(Restart::InitialData).await
         }
         _ => {
-            let names = "advance-leases, drop-streams, fail-next, clear-faults, restart and reset";
+            let names = "advance-leases, drop-streams, fail-next, delay-next, clear-faults, restart and reset";
             Err((StatusCode::NOT_FOUND, format!("the controls are {names}")))
         }
     }
@@ -105,19 +112,17 @@ fn duration(seconds: &str) -> Result<Duration, Rejection> {
     duration.ok_or_else(|| invalid("seconds must be a non-negative number"))
 }
 
-fn fault(query: &Query) -> Result<Fault, String> {
-    let [error, method, count, when] = query.only(["error", "method", "count", "when"])?;
-    let mut fault = Fault::new(error.unwrap_or_default());
-    if let Some(method) = method {
-        fault = fault.method(method);
-    }
-    if let Some(count) = count {
-        let invalid = |_| format!("count must be between 1 and {}, found {count:?}", u32::MAX);
-        fault = fault.count(count.parse().map_err(invalid)?);
-    }
-    match when {
-        None | Some("before") => Ok(fault),
-        Some("after") => Ok(fault.after_apply()),
-        Some(other) => Err(format!("when must be before or after, found {other:?}")),
-    }
+/// Reads the parameters that select calls. Also returns the value of the parameter `effect`.
+fn calls<'a>(query: &'a Query, effect: &str) -> Result<(&'a str, Calls), String> {
+    let [effect, method, count, when] = query.only([effect, "method", "count", "when"])?;
+    let count = count.unwrap_or("1");
+    let invalid = |_| format!("count must be between 1 and {}, found {count:?}", u32::MAX);
+    let count = count.parse().map_err(invalid)?;
+    let after_apply = match when {
+        None | Some("before") => false,
+        Some("after") => true,
+        Some(other) => return Err(format!("when must be before or after, found {other:?}")),
+    };
+    let calls = Calls { method: method.map(str::to_owned), count, after_apply };
+    Ok((effect.unwrap_or_default(), calls))
 }

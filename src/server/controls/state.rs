@@ -6,13 +6,15 @@ use std::time::{Duration, Instant};
 use futures_util::future::join_all;
 use tokio::sync::{mpsc, oneshot};
 
+use super::delay::Delay;
 use super::fault::{Fault, PendingFault};
 use super::restart::{OpenConnection, Restart, Restarts};
 use crate::server::error::Refused;
 use crate::server::grpc::Stop;
-use crate::server::grpc::transport::router::Injection;
+use crate::server::grpc::transport::injection::Injection;
 use crate::server::lessor::MAX_EXPIRED_PER_SCAN;
 use crate::server::node::Node;
+use crate::server::request_log::RequestSink;
 use crate::server::sync::lock;
 use crate::server::write::propose::Unanswered;
 use crate::store::Refusal;
@@ -26,15 +28,20 @@ pub(crate) struct Controls {
     /// Asks each runtime to drop its streams and to reply with their number.
     runtimes: Mutex<Vec<mpsc::Sender<oneshot::Sender<usize>>>>,
     restarts: Restarts,
+    request_sink: Option<RequestSink>,
 }
 
 impl Controls {
     /// `restart` must shut the server down without blocking, and start it again.
-    pub(crate) fn new(restart: impl Fn(Restart) + Send + Sync + 'static) -> Self {
+    pub(crate) fn new(
+        request_sink: Option<RequestSink>,
+        restart: impl Fn(Restart) + Send + Sync + 'static,
+    ) -> Self {
         Self {
             faults: Mutex::default(),
             runtimes: Mutex::default(),
             restarts: Restarts::new(restart),
+            request_sink,
         }
     }
 
@@ -68,8 +75,9 @@ impl Controls {
     /// Ages every lease. Returns how many expired, once their keys are deleted.
     pub(crate) async fn advance_leases(&self, node: &Node, by: Duration) -> Result<usize, Refused> {
         let expired = node.lessor().advance(Instant::now(), by);
+        let sink = self.request_sink.as_ref();
         for batch in expired.chunks(MAX_EXPIRED_PER_SCAN) {
-            for revoked in join_all(batch.iter().map(|id| node.revoke_expired(*id))).await {
+            for revoked in join_all(batch.iter().map(|id| node.revoke_expired(*id, sink))).await {
                 match revoked {
                     // A client or the expiry task may have revoked it first.
                     Ok(()) | Err(Unanswered::Refused(Refusal::LeaseNotFound)) => {}
@@ -104,9 +112,16 @@ impl Controls {
         }
     }
 
-    /// Queues a fault behind the pending ones.
     pub(crate) fn fail_next(&self, fault: Fault) -> Result<(), String> {
-        let fault = fault.validate()?;
+        self.queue(fault.validate()?)
+    }
+
+    pub(crate) fn delay_next(&self, delay: Delay) -> Result<(), String> {
+        self.queue(delay.validate()?)
+    }
+
+    /// Queues a fault behind the pending ones.
+    fn queue(&self, fault: PendingFault) -> Result<(), String> {
         let mut faults = lock(&self.faults);
         if faults.len() >= MAX_PENDING_FAULTS {
             return Err(format!("{MAX_PENDING_FAULTS} faults are pending; clear them first"));
@@ -115,7 +130,7 @@ impl Controls {
         Ok(())
     }
 
-    /// Removes the pending faults, and returns how many more calls they would have failed.
+    /// Removes the pending faults, and returns how many more calls they would have affected.
     pub(crate) fn clear_faults(&self) -> u64 {
         lock(&self.faults).drain(..).map(|fault| u64::from(fault.remaining)).sum()
     }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{Error, Fault, Server};
+use super::{Delay, Error, Fault, Server};
 use crate::server::Supervisor;
 use crate::server::blocking::block_on;
 use crate::server::controls::{Controls, Restart};
@@ -39,7 +39,15 @@ impl Server {
         self.controls()?.fail_next(fault).map_err(Error::Control)
     }
 
-    /// Removes the pending faults, and returns how many more calls they would have failed.
+    /// Delays the next matching calls, while other calls continue. Delays and faults share one queue.
+    ///
+    /// # Errors
+    /// The controls are disabled, or the delay is invalid.
+    pub fn delay_next(&self, delay: Delay) -> Result<(), Error> {
+        self.controls()?.delay_next(delay).map_err(Error::Control)
+    }
+
+    /// Removes the pending faults and delays. Returns how many more calls they would have affected.
     ///
     /// # Errors
     /// The controls are disabled.

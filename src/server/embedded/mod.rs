@@ -28,7 +28,7 @@ mod controls;
 mod error;
 mod handle;
 
-pub use super::controls::Fault;
+pub use super::controls::{Delay, Fault};
 pub use crate::server::bootstrap::error::Error as ServerError;
 pub use builder::Builder;
 pub use error::Error;

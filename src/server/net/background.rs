@@ -9,6 +9,7 @@ use tokio::task::JoinSet;
 use super::context::Local;
 use crate::pb::etcdserverpb::LeaseCheckpointRequest;
 use crate::server::lessor;
+use crate::server::request_log::RequestSink;
 use crate::server::state::Inbox;
 use crate::server::write::propose::WriteRequest;
 
@@ -42,7 +43,11 @@ pub(super) async fn track_leader(local: Rc<Local>, lost: watch::Sender<bool>) {
 /// Revokes expired leases and checkpoints the remaining TTL of long ones.
 ///
 /// Nothing expires once `shutdown` is set, because clients can no longer renew their leases.
-pub(super) async fn expire_leases(local: Rc<Local>, shutdown: watch::Receiver<Option<Instant>>) {
+pub(super) async fn expire_leases(
+    local: Rc<Local>,
+    shutdown: watch::Receiver<Option<Instant>>,
+    sink: Option<RequestSink>,
+) {
     let (node, lessor) = (&local.node, local.node.lessor());
     let mut revoking = JoinSet::new();
     loop {
@@ -52,10 +57,10 @@ pub(super) async fn expire_leases(local: Rc<Local>, shutdown: watch::Receiver<Op
             continue;
         }
         for id in lessor.expired(Instant::now(), lessor::MAX_EXPIRED_PER_SCAN) {
-            let node = node.clone();
+            let (node, sink) = (node.clone(), sink.clone());
             // If this fails, the lessor reports the lease again in a later round.
             revoking.spawn_local(async move {
-                if let Err(error) = node.revoke_expired(id).await {
+                if let Err(error) = node.revoke_expired(id, sink.as_ref()).await {
                     tracing::debug!(id, %error, "failed to revoke an expired lease; will retry");
                 }
             });

@@ -19,6 +19,7 @@ use crate::server::error::Refused;
 use crate::server::gateway::{self, websocket};
 use crate::server::grpc::transport::call::Peer;
 use crate::server::grpc::transport::connection::{ConnectionError, serve_connection};
+use crate::server::grpc::transport::observer::Rejected;
 use crate::server::grpc::transport::router::Answer;
 use crate::server::grpc::{Body, Served};
 use crate::server::net::listener_kind::ListenerKind;
@@ -142,7 +143,15 @@ impl Connection {
                 let response = self.call_gateway(grpc, request).await;
                 response.unwrap_or_else(|error| gateway::http::error_response(&error))
             }
-            (None, _) => served.table.plain(&served.state, request).await,
+            (None, _) => {
+                let (path, peer) = (request.uri().path(), self.peer.address);
+                // These calls come from a client of an API that is not served, such as `/v3alpha`.
+                if path.starts_with("/v2") || path.starts_with("/v3") {
+                    let error = &Refused::new(Code::NotFound, "this API is not served");
+                    served.table.log_rejected(&Rejected { path, peer, via_gateway: false, error });
+                }
+                served.table.plain(&served.state, request).await
+            }
         }
     }
 

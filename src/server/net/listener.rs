@@ -74,7 +74,7 @@ pub(crate) struct ServerBuilder {
     listen: Listen,
     pub(super) sockets: Vec<(ListenerKind, Socket, Security)>,
     gateway: bool,
-    request_sink: Option<RequestSink>,
+    pub(super) request_sink: Option<RequestSink>,
 }
 
 impl ServerBuilder {

@@ -117,7 +117,8 @@ impl Runtime {
         tasks.spawn_local(background::catch_up_watchers(Rc::clone(&state)));
         tasks.spawn_local(background::track_leader(Rc::clone(&state), lost));
         if index == 0 {
-            tasks.spawn_local(background::expire_leases(Rc::clone(&state), shutdown.clone()));
+            let sink = self.request_sink.clone();
+            tasks.spawn_local(background::expire_leases(Rc::clone(&state), shutdown.clone(), sink));
         }
         let stop = Stop::default();
         let answers = PingAcks::default();

@@ -71,7 +71,7 @@ impl Supervisor {
         let (commands, queue) = mpsc::unbounded_channel();
         let controls = test_controls.then(|| {
             let commands = commands.clone();
-            Arc::new(Controls::new(move |restart| {
+            Arc::new(Controls::new(builder.request_sink.clone(), move |restart| {
                 // Sending fails only if the server is stopping anyway.
                 let _ = commands.send(Command::Restart { restart, grace: GRACE, done: None });
             }))
@@ -202,6 +202,10 @@ impl Supervised {
             self.data.options.force_new_cluster = !serving.node().has_leader();
         }
         self.shut_down(grace)?;
+        if let Some(sink) = &self.builder.request_sink {
+            let event = if restart == Restart::InitialData { "Reset" } else { "Restart" };
+            sink.log_event(event, "", None);
+        }
         if restart == Restart::InitialData {
             self.data.reset().map_err(cannot("reset the data"))?;
         }

@@ -13,17 +13,43 @@ use crate::server::error::Refused;
 #[derive(Clone)]
 pub(crate) struct RequestSink(pub(crate) Arc<dyn Fn(&Entry<'_>) + Send + Sync>);
 
+impl RequestSink {
+    /// Logs a change that no call has asked for, such as the expiry of a lease.
+    pub(crate) fn log_event(&self, name: &str, details: &str, revision: Option<i64>) {
+        (self.0)(&Entry {
+            client: Origin::Server,
+            user: None,
+            via_gateway: false,
+            method: name,
+            keys: None,
+            request: details,
+            error: None,
+            injected: None,
+            result: "",
+            revision,
+            took: Duration::ZERO,
+        });
+    }
+}
+
 impl fmt::Debug for RequestSink {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("RequestSink")
     }
 }
 
+/// Who has caused an entry.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Origin {
+    /// A client on a Unix socket has no address.
+    Client(Option<SocketAddr>),
+    Server,
+}
+
 /// A call, or one step of a stream. Any text from the client is escaped and limited in length.
 #[derive(Debug)]
 pub(crate) struct Entry<'a> {
-    /// `None` on a Unix socket.
-    pub(crate) client: Option<SocketAddr>,
+    pub(crate) client: Origin,
     pub(crate) user: Option<&'a str>,
     pub(crate) via_gateway: bool,
     pub(crate) method: &'a str,
@@ -32,7 +58,7 @@ pub(crate) struct Entry<'a> {
     /// The whole request, including its keys.
     pub(crate) request: &'a str,
     pub(crate) error: Option<&'a Refused>,
-    /// `before` or `after`, if a test control caused the error.
+    /// What a test control has done to the call.
     pub(crate) injected: Option<&'static str>,
     /// What the reply says, such as `count=3`.
     pub(crate) result: &'a str,
@@ -58,7 +84,11 @@ impl Entry<'_> {
     }
 
     pub(crate) fn client_text(&self) -> String {
-        self.client.map_or_else(|| "unix".to_owned(), |address| address.to_string())
+        match self.client {
+            Origin::Client(Some(address)) => address.to_string(),
+            Origin::Client(None) => "unix".to_owned(),
+            Origin::Server => "server".to_owned(),
+        }
     }
 }
 

@@ -7,15 +7,15 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
-use super::entry::{Entry, RequestSink};
+use super::entry::{Entry, Origin, RequestSink};
 use super::watch::Watchers;
 use super::{describe, replies};
 use crate::pb::status::Code;
 use crate::request_text::{Words, escaped};
 use crate::server::error::Refused;
 use crate::server::grpc::Call;
+use crate::server::grpc::transport::injection::{Effect, Injection};
 use crate::server::grpc::transport::observer::{CallLog, Observed, Observer, Rejected};
-use crate::server::grpc::transport::router::Injection;
 use crate::server::net::context::Local;
 
 const CANCELED: Refused = Refused::new(Code::Canceled, "");
@@ -61,7 +61,7 @@ impl CallLog for Recorder {
         let is_rpc = !is_unknown && !call.path.starts_with("/v3/");
         let method = if is_rpc { method_name(call.path) } else { call.path };
         (self.sink.0)(&Entry {
-            client: call.peer,
+            client: Origin::Client(call.peer),
             user: None,
             via_gateway: call.via_gateway,
             method: &escaped(method.as_bytes()),
@@ -112,16 +112,23 @@ pub(super) struct Lines {
 impl Lines {
     /// Writes `line` and clears its result.
     pub(super) fn write(&mut self, line: &mut Line, error: Option<&Refused>) {
-        let injection = self.injection.as_ref();
+        let (error, injected) =
+            match self.injection.as_ref().map(|it| (&it.effect, it.after_handler)) {
+                None => (error, None),
+                Some((Effect::Error(error), false)) => (Some(error), Some("before")),
+                Some((Effect::Error(error), true)) => (Some(error), Some("after")),
+                Some((Effect::Delay(_), false)) => (error, Some("delay-before")),
+                Some((Effect::Delay(_), true)) => (error, Some("delay-after")),
+            };
         (self.recorder.sink.0)(&Entry {
-            client: self.client,
+            client: Origin::Client(self.client),
             user: self.user.as_deref(),
             via_gateway: self.via_gateway,
             method: self.method,
             keys: line.request.keys.as_ref(),
             request: &line.request.text,
-            error: injection.map(|injection| &injection.error).or(error),
-            injected: injection.map(|it| if it.after_handler { "after" } else { "before" }),
+            error,
+            injected,
             result: &std::mem::take(&mut line.result).text,
             revision: line.revision,
             took: line.begun.elapsed(),

@@ -2,12 +2,12 @@
 
 use std::io::Write as _;
 use std::net::{SocketAddr, TcpStream};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use etcdkit::client::Code;
 use etcdkit::pb::etcdserverpb::watch_request::RequestUnion;
 use etcdkit::pb::etcdserverpb::{self as pb};
-use etcdkit::server::embedded::{Error, Fault, Server};
+use etcdkit::server::embedded::{Delay, Error, Fault, Server};
 
 use crate::support::ekd::start_ekd;
 use crate::support::wire;
@@ -108,6 +108,7 @@ fn controls_are_absent_without_the_flag() {
         "advance-leases?seconds=1",
         "drop-streams",
         "fail-next?error=timeout",
+        "delay-next?seconds=1",
         "clear-faults",
         "restart",
         "reset",
@@ -140,6 +141,9 @@ fn browsers_and_invalid_requests_have_no_effect() {
     {
         assert_eq!(post(server.endpoint(), &format!("fail-next?error=timeout{end}")).0, 400);
     }
+    for query in ["", "seconds=3601", "seconds=1&count=0", "seconds=1&method=Watch&when=after"] {
+        assert_eq!(post(server.endpoint(), &format!("delay-next?{query}")).0, 400);
+    }
     for seconds in ["", "-1", "1h", "inf", "NaN"] {
         assert_eq!(post(server.endpoint(), &format!("advance-leases?seconds={seconds}")).0, 400);
     }
@@ -171,5 +175,39 @@ async fn deadline_ends_the_wait_for_a_request_body() {
         let (answer, _unsent_body) = sender.send_request(request, false).unwrap();
         let answer = tokio::time::timeout(Duration::from_secs(30), wire::finish(answer)).await;
         answer.expect(path).assert_rejected(Code::DeadlineExceeded, "context deadline exceeded");
+    }
+}
+
+#[tokio::test]
+async fn delayed_call_runs_late_or_ends_at_its_deadline() {
+    let server = start();
+    let sender = wire::connect(address(server.endpoint())).await;
+    let short = Duration::from_millis(100);
+    for (key, delay) in [("a", Delay::new(short)), ("b", Delay::new(short).after_apply())] {
+        server.delay_next(delay).unwrap();
+        let begun = Instant::now();
+        put(&server, key, 0).await.unwrap();
+        assert!(begun.elapsed() >= short);
+    }
+    assert_eq!(post(server.endpoint(), "delay-next?seconds=3600&method=Put&count=3").0, 200);
+    let request = wire::framed(&pb::PutRequest { key: "c".into(), ..Default::default() });
+    let headers = [wire::GRPC, ("grpc-timeout", "300m")];
+    let response = wire::send(&sender, "/etcdserverpb.KV/Put", "POST", &headers, request).await;
+    assert_eq!(response.status().0, "4");
+    assert_eq!(keys(&server).await, ["a", "b"]);
+    assert_eq!(server.clear_faults().unwrap(), 2);
+}
+
+#[tokio::test]
+async fn connection_serves_other_calls_while_a_reply_is_delayed() {
+    let server = start();
+    let sender = wire::connect(address(server.endpoint())).await;
+    server.delay_next(Delay::new(Duration::from_secs(3600)).method("Put").after_apply()).unwrap();
+    let put = pb::PutRequest { key: "a".into(), ..Default::default() };
+    let range = pb::RangeRequest { key: "a".into(), ..Default::default() };
+    let read = || wire::unary::<pb::RangeResponse>(&sender, "KV/Range", &range);
+    tokio::select! {
+        reply = wire::unary::<()>(&sender, "KV/Put", &put) => panic!("no delay: {reply:?}"),
+        () = async { while read().await.unwrap().count == 0 {} } => {}
     }
 }

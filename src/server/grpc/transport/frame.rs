@@ -362,6 +362,19 @@ impl Messages {
         }
     }
 
+    /// Receives the request of a unary call now, and keeps the result for [`Self::next`].
+    pub(super) async fn read_ahead(&mut self) {
+        let framed = |message: Bytes| {
+            let size = u32::try_from(message.len()).unwrap_or(u32::MAX).to_be_bytes();
+            Bytes::from([&[0][..], &size[..], &message[..]].concat())
+        };
+        let chunk = self.next().await.transpose().map(|message| message.map(framed));
+        let body = Source::InProcess(Box::pin(futures_util::stream::iter(chunk)));
+        let observed = self.observed.clone();
+        *self = Self::new(body, self.limits, self.encoding, self.unfinished.clone());
+        self.observed = observed;
+    }
+
     /// Removes and returns the first buffered message, if it is complete.
     fn take_message(&mut self) -> Result<Option<Bytes>, Refused> {
         let Some((flag, size)) = self.frames.head() else { return Ok(None) };

@@ -16,6 +16,7 @@ pub(crate) mod fuzz;
 mod guarded;
 mod half_close;
 pub(crate) mod hooks;
+pub(crate) mod injection;
 mod keepalive;
 pub(crate) mod observer;
 pub(crate) mod rewind;

@@ -7,12 +7,12 @@ use std::rc::Rc;
 use bytes::Bytes;
 
 use super::call::Call;
-use super::router::Injection;
+use super::injection::Injection;
 use crate::server::error::Refused;
 
 /// Follows one call. If the client cancels the call, this is dropped without [`Self::ended`].
 pub(crate) trait Observer: std::fmt::Debug {
-    /// Reports that a fault replaces the outcome. This precedes the other reports.
+    /// Reports that a test control fails or delays the call. This precedes the other reports.
     fn injected(&mut self, injection: &Injection);
 
     /// Reports a request, which may not be a valid message.

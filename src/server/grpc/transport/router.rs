@@ -5,7 +5,6 @@ use std::fmt;
 use std::pin::Pin;
 use std::rc::Rc;
 
-use futures_util::FutureExt as _;
 use hyper::body::Incoming as RequestBody;
 use hyper::header::{HeaderMap, HeaderName, HeaderValue};
 use hyper::{Method as Verb, Request, Response, StatusCode};
@@ -17,6 +16,7 @@ use super::call::{self, Call, Peer, content_type, quoted};
 use super::connection::Limits;
 use super::frame::{self, Bounds, Chunks, Encoding, Messages, Reply, Source, Undecodable};
 use super::hooks::{Admit, CallTracker};
+use super::injection::{Handler, Injection};
 use super::observer::{CallLog, Rejected};
 use super::stream::{Incoming, Outgoing, Running, Streams};
 use super::unary::{self, OnDeadline};
@@ -42,14 +42,6 @@ impl Interrupt {
 
 pub(crate) type Answer = Pin<Box<dyn Future<Output = Response<Body>>>>;
 
-/// An error that replaces the result of a call.
-#[derive(Debug, Clone)]
-pub(crate) struct Injection {
-    pub(crate) error: Refused,
-    /// Whether the handler still runs.
-    pub(crate) after_handler: bool,
-}
-
 /// A call with its body, on the way to its handler.
 pub(super) struct Started<S> {
     pub(super) state: Rc<S>,
@@ -60,6 +52,10 @@ pub(super) struct Started<S> {
 }
 
 impl<S: Admit> Started<S> {
+    pub(super) fn interrupt(&self) -> Interrupt {
+        Interrupt { deadline: self.call.deadline, streams: Rc::clone(&self.streams) }
+    }
+
     pub(super) fn gzip(&self) -> bool {
         self.call.encoding == Encoding::Gzip
     }
@@ -134,8 +130,7 @@ impl<S: Admit> Table<S> {
         A: Future<Output = Result<R, Refused>> + 'static,
     {
         self.add(path, false, move |started| {
-            let deadline = started.call.deadline;
-            let interrupt = Interrupt { deadline, streams: Rc::clone(&started.streams) };
+            let interrupt = started.interrupt();
             let handler = move |state, call, request| handler(state, call, request, interrupt);
             unary::start(handler, started, OnDeadline::KeepHandler)
         })
@@ -185,38 +180,16 @@ impl<S: Admit> Table<S> {
         })
     }
 
-    /// Wraps every method, so that a call fails if `choose` returns an error for its path.
+    /// Wraps every method, so that a call gets the injection that `choose` returns for its path.
     pub(crate) fn with_injections(
         mut self,
         choose: impl Fn(&'static str) -> Option<Injection> + Clone + 'static,
     ) -> Self {
         for Entry { path, streams, run } in std::mem::take(&mut self.methods).into_values() {
-            let choose = choose.clone();
-            self = self.add(path, streams, move |started| {
-                let Some(injection) = choose(path) else { return run(started) };
-                started.messages.observed.report(|observer| observer.injected(&injection));
-                let Injection { error, after_handler } = injection;
-                let response = body::refused(started.content_type.clone(), Some(&error));
-                if after_handler {
-                    return Box::pin(run(started).map(|_| response));
-                }
-                let Started { mut messages, call, content_type, .. } = started;
-                let deadline = call.deadline;
-                Box::pin(async move {
-                    // Read the request first. Otherwise a client that is still sending could see a
-                    // stream reset instead of the error.
-                    if !streams {
-                        match deadline {
-                            None => _ = messages.next().await,
-                            Some(at) => {
-                                if timeout_at(at, messages.next()).await.is_err() {
-                                    return body::refused(content_type, Some(&texts::DEADLINE));
-                                }
-                            }
-                        }
-                    }
-                    response
-                })
+            let (choose, run) = (choose.clone(), Handler::<S>::from(run));
+            self = self.add(path, streams, move |started| match choose(path) {
+                Some(injection) => injection.run(&run, started),
+                None => run(started),
             });
         }
         self
