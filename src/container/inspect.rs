@@ -69,7 +69,7 @@ impl Inspect {
         Some(subpath.trim_matches('/')).filter(|path| !path.is_empty())
     }
 
-    pub(super) fn uses_host_network(&self) -> bool {
+    pub(crate) fn uses_host_network(&self) -> bool {
         self.host_config.network_mode == "host"
     }
 

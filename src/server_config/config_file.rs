@@ -274,6 +274,11 @@ impl Reader<'_> {
     }
 }
 
+/// Returns the flag of a key such as `client-transport-security.cert-file`.
+pub(super) fn nested_flag(key: &str) -> Option<&'static Flag> {
+    flag(NESTED_KEYS.iter().find(|(nested, _)| *nested == key)?.1)
+}
+
 /// Returns the key inside a section that sets this flag.
 fn nested_key(flag: &str) -> Option<&'static str> {
     NESTED_KEYS.iter().find(|(_, name)| *name == flag).map(|(key, _)| *key)

@@ -28,7 +28,7 @@ pub(crate) fn flag_name(name: &str) -> String {
     if variable(&flag) == name { flag } else { String::new() }
 }
 
-/// Our own flags have no variables, since Kubernetes sets `ETCD_PORT` for a service named etcd.
+/// Our own flags have no `ETCD_` variable: Kubernetes sets `ETCD_PORT` for a service named etcd.
 pub(crate) fn etcd_flag(name: &str) -> Option<&'static Flag> {
     flag(name).filter(|flag| flag.support != Support::Own)
 }

@@ -7,8 +7,9 @@ use std::ffi::OsString;
 use std::path::Path;
 
 use super::access_lists::{ACCESS_LISTS, is_text_lost};
+use super::image::cfg_variables::CfgVariables;
 use super::image::{OwnImage, default_host, drop_in};
-use super::{Support, Values, config_file, environment};
+use super::{Support, Values, config_file, environment, own_variables};
 
 /// The file system that the server sees. A relative path starts in its working directory.
 pub(crate) trait Files {
@@ -34,22 +35,27 @@ pub(crate) fn merge(
         let named = variables.extract_if(.., |(name, _)| *name == *"ETCD_CONFIG_FILE");
         environment::read(&mut values, named)?;
     }
+    let mut cfg_variables = CfgVariables::default();
     if image.is_drop_in {
-        drop_in::add_config_file(&mut values, files);
+        cfg_variables = CfgVariables::take(&mut variables);
+        drop_in::choose_sources(&mut values, &mut cfg_variables, files)?;
     }
     let config_file = values.path("config-file");
     if let Some(path) = &config_file {
         values = from_file(path, &files.read(path)?, &values, &variables)?;
     }
     let has_fixed_data_dir = values.is_set("data-dir");
+    own_variables::read(&mut values, &variables)?;
     if config_file.is_none() {
         environment::read(&mut values, variables)?;
     }
+    cfg_variables.apply(&mut values)?;
     if let Some(host) = &image.default_host {
         default_host::apply(&mut values, host, config_file.is_some())?;
     }
     if image.is_drop_in {
-        drop_in::apply(&mut values, has_fixed_data_dir, files);
+        drop_in::limit_default_host(&mut values, image, &cfg_variables, files);
+        drop_in::apply(&mut values, has_fixed_data_dir, &cfg_variables, files);
     }
     Ok(values)
 }

@@ -10,6 +10,7 @@ pub(crate) mod environment;
 pub(crate) mod image;
 pub(crate) mod legacy;
 mod merge;
+pub(crate) mod own_variables;
 mod parse;
 pub(crate) mod rules;
 mod table;

@@ -30,7 +30,7 @@ pub(crate) enum Kind {
 pub(crate) enum Support {
     /// Works as in etcd.
     Etcd,
-    /// Does not exist in etcd, and has no environment variable.
+    /// Does not exist in etcd, and has no `ETCD_` variable.
     Own,
     /// Accepted and logged, so that etcd's command lines work.
     NoEffect,
@@ -126,7 +126,7 @@ flags! {
     "Development and testing" {
         Own Bool "auto-mtls" "false" "Generate a CA, server and client certificates"
         Own Bool "auto-auth" "false" "Enable authentication in a new store, with a generated root password"
-        Own Bool "test-controls" "false" "Serve POST /ekd/test/NAME, where NAME is advance-leases, drop-streams, fail-next, clear-faults, restart or reset; requires a temporary server on loopback"
+        Own Bool "test-controls" "false" "Serve POST /ekd/test/NAME, where NAME is advance-leases, drop-streams, fail-next, delay-next, clear-faults, restart or reset; requires a temporary server on loopback"
         Own Bool "log-requests" "false" "Log one line for each call, with its keys but no values, at any log level"
         Own Bool "exit-with-parent" "false" "Shut down when the process that started ekd exits"
     }
@@ -164,6 +164,8 @@ flags! {
     "Process" {
         Etcd Text "config-file" "" "Read etcd's settings from YAML or JSON"
         Own Text "ready-file" "" "Write the endpoint here when ready"
+        Own Bool "detach" "false" "Print the endpoint when ready, and keep serving in the background"
+        Own Text "pid-file" "" "Write the process ID here when ready"
         Etcd Text "log-level" "info" "debug, info, warn or error; debug logs each unary request, as in etcd"
         Etcd Text "log-format" "json" "json or console; without any log flag, a terminal shows warnings as text"
         Etcd List "log-outputs" "default" "Log destinations: default, stderr, stdout or file paths"

@@ -15,6 +15,7 @@ use super::error::Error;
 use super::file_limit;
 use super::signals::Event;
 use crate::local_cluster::reset_inherited_state;
+use crate::server_config::own_variables;
 
 /// The variables in which clients look for endpoints. The last two hold only one.
 pub(super) const ENDPOINT_VARIABLES: [&str; 4] =
@@ -56,6 +57,8 @@ pub(super) fn command(
     for name in REDIRECTING_VARIABLES {
         command.env_remove(name);
     }
+    // The seed belongs to this server, and not to those that the command starts.
+    command.env_remove(own_variables::SEED);
     command
 }
 
@@ -114,7 +117,7 @@ fn is_in_our_group(pid: u32) -> bool {
 }
 
 /// The command's exit code, or 128 plus the signal that killed it.
-fn exit_code(status: ExitStatus) -> u8 {
+pub(super) fn exit_code(status: ExitStatus) -> u8 {
     let code = status.code().or_else(|| status.signal().map(|signal| 128 + signal));
     code.and_then(|code| u8::try_from(code & 0xff).ok()).unwrap_or(1)
 }

@@ -6,10 +6,9 @@ use std::ffi::OsString;
 
 use crate::cmd::compat::go_error;
 use crate::cmd::config;
+use crate::server_config::image::bitnami::{ALLOW_NONE, ROOT_PASSWORD};
+use crate::server_config::image::cfg_variables;
 use crate::server_config::{Values, environment};
-
-pub(super) const ROOT_PASSWORD: &str = "ETCD_ROOT_PASSWORD";
-const ALLOW_NONE: &str = "ALLOW_NONE_AUTHENTICATION";
 
 type Variables = Vec<(OsString, OsString)>;
 
@@ -28,6 +27,7 @@ impl DropIn {
     pub(super) fn take(variables: &mut Variables) -> Result<Self, String> {
         let root_password = root_password(variables)?;
         let names = variables.iter().filter_map(|(name, _)| name.to_str());
+        let names = names.filter(|name| !name.starts_with(cfg_variables::PREFIX));
         let unsupported = names.filter(|name| {
             name.starts_with("BITNAMI_")
                 || name.starts_with("ETCD_") && !environment::is_setting(name)

@@ -6,6 +6,7 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::sync::Arc;
 
+use super::detach::{self, Detached};
 use super::error::Error;
 use super::log::{self, Log, LogError};
 use super::process::{self, Ended, Plan};
@@ -27,11 +28,11 @@ pub fn main(args: impl Iterator<Item = OsString>) -> ExitCode {
 pub fn main_with(mut args: impl Iterator<Item = OsString>, on_ready: fn()) -> ExitCode {
     crate::signals::enable_termination_as_init();
     let program = args.next().unwrap_or_default();
-    let as_etcd = Path::new(&program).file_name() == Some(OsStr::new("etcd"));
-    run(&args.collect::<Vec<_>>(), as_etcd, on_ready).unwrap_or_else(|exit| exit).into()
+    run(&program, &args.collect::<Vec<_>>(), on_ready).unwrap_or_else(|exit| exit).into()
 }
 
-fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
+fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit> {
+    let as_etcd = Path::new(program).file_name() == Some(OsStr::new("etcd"));
     let parent = rustix::process::getppid();
     if let Some(name @ ("grpc-proxy" | "gateway")) = args.first().and_then(|arg| arg.to_str()) {
         let error = Diagnostic::new(format_args!(
@@ -50,7 +51,7 @@ fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
         return Ok(cluster::main(&args[1..]));
     }
     let (args, command) = split_command(args).map_err(usage_error)?;
-    let reject = |error| reject(error, command.is_some());
+    let reject = |error| reject(error, command.is_some() || detach::is_server());
     let values = match server_config::parse(args) {
         Parsed::Values(values) => values,
         Parsed::Help | Parsed::ShortHelp if command.is_some() => {
@@ -70,13 +71,26 @@ fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
         }
         Parsed::Stray(arg) => return Err(reject(super::error::stray_argument(&arg))),
     };
+    let detaches = values.boolean("detach");
+    if detaches && command.is_some() {
+        return Err(usage_error(
+            "`ekd run` stops its server when the command exits; remove --detach",
+        ));
+    }
+    if detaches && !detach::is_server() {
+        return Ok(detach::launch(program, args));
+    }
     let (mut values, root_password) = load::load(values, command.is_some()).map_err(reject)?;
+    if values.boolean("detach") && !detaches {
+        return Err(reject("a config file cannot set detach; pass --detach".to_owned()));
+    }
     let settings = Settings::new(&mut values).map_err(|error| {
         // Programs match on the message in a JSON log.
         let hint = (!as_etcd && Log::early().is_plain_text() && error == NO_ADVERTISED_URL)
             .then_some("set it to the URL that clients use, or replace both flags with --port");
         reject(Diagnostic::new(error).hints(hint).to_string())
     })?;
+    let detached = detaches.then(|| Detached::new(&mut values)).transpose().map_err(reject)?;
     let log = Log::new(&values, as_etcd).map_err(|error| match error {
         LogError::Level(_) => usage_error(&error.to_string()),
         LogError::Other(text) => reject(text),
@@ -86,23 +100,34 @@ fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
     crate::signals::discard_nonfatal_signals();
     file_limit::raise();
 
-    let quiet = command.is_some() || log.uses_stdout() || as_etcd;
+    let quiet = command.is_some() || log.uses_stdout() || as_etcd || detaches;
     let has_log_flags = values.is_set("log-format") || values.is_set("log-outputs");
-    let plain = log.is_plain_text() || command.is_some() && !has_log_flags;
+    let plain = log.is_plain_text() || detaches || command.is_some() && !has_log_flags;
+    log.echo_warnings(detaches);
     let log = Arc::new(log);
     let request_sink = values.boolean("log-requests").then(|| {
         let log = Arc::clone(&log);
         RequestSink(Arc::new(move |entry| log.write_request(entry)))
     });
     // This fails only if the calling program has its own subscriber.
-    let _ = tracing::subscriber::set_global_default(log);
+    let _ = tracing::subscriber::set_global_default(Arc::clone(&log));
     log_configuration(&values);
     if values.boolean("exit-with-parent") {
         parent::terminate_after(parent)
             .map_err(|error| reject(Error::Thread(error).to_string()))?;
     }
     let mode = if as_etcd { Mode::Compat } else { Mode::Native };
-    let plan = Plan { settings, root_password, request_sink, command, quiet, mode, on_ready };
+    let plan = Plan {
+        settings,
+        root_password,
+        request_sink,
+        log,
+        detached,
+        command,
+        quiet,
+        mode,
+        on_ready,
+    };
     match process::run(plan, signals) {
         Ok(Ended::Signal(signal)) => signals::die_by(signal),
         Ok(Ended::Child(status)) => Ok(Exit::Status(status)),
@@ -190,11 +215,11 @@ pub(super) fn usage_error(error: &str) -> Exit {
     Exit::CannotTell
 }
 
-/// Reports an invalid configuration: as text on a terminal and in `ekd run`, otherwise as etcd's
+/// Reports an invalid configuration: as text if `is_plain` or on a terminal, otherwise as etcd's
 /// log line.
-fn reject(error: String, for_command: bool) -> Exit {
+fn reject(error: String, is_plain: bool) -> Exit {
     let log = Log::early();
-    if for_command || log.is_plain_text() {
+    if is_plain || log.is_plain_text() {
         print_error(&error);
     } else {
         log.write_line("warn", "failed to verify flags", &[("error", &error)]);
@@ -215,8 +240,7 @@ pub(super) fn print(text: impl std::fmt::Display) -> Exit {
 
 pub(super) fn print_error(text: &str) {
     let lines: Vec<_> = text.lines().map(log::escape_log_line).collect();
-    // There is nowhere to report a closed stderr.
-    let _ = writeln!(io::stderr(), "ekd: {}", lines.join("\n"));
+    log::write_stderr(&format!("ekd: {}\n", lines.join("\n")));
 }
 
 #[cfg(test)]

@@ -5,11 +5,11 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::data_dir::{is_named_like_seed, suggest_flag};
-use super::drop_in::ROOT_PASSWORD;
 use crate::cmd::compat::go_error;
 use crate::diagnostic::Diagnostic;
 use crate::go::go_flags::quoted;
 use crate::server::{self, Address, DirectoryRefused as Refused, FromError};
+use crate::server_config::image::bitnami::ROOT_PASSWORD;
 use crate::shell::quote_path;
 use crate::{input, local_cluster, tls};
 
@@ -27,8 +27,10 @@ pub(super) enum Error {
     Thread(io::Error),
     #[error("cannot create a temporary directory: {0}")]
     TempDir(io::Error),
-    #[error("cannot write the ready file {}: {source}", path.display())]
-    ReadyFile { path: PathBuf, source: io::Error },
+    #[error("cannot write the {kind} {}: {source}", path.display())]
+    ReadyFile { kind: &'static str, path: PathBuf, source: io::Error },
+    #[error("cannot detach the server: {0}")]
+    Detach(io::Error),
     #[error("{}: {}", program.display(), go_error(source))]
     Command { program: PathBuf, source: io::Error },
     /// The data has auth enabled, but the JWT keys are unusable.
@@ -128,5 +130,14 @@ impl Error {
 /// Describes an argument that is not a flag.
 pub(super) fn stray_argument(arg: &OsStr) -> String {
     let text = format!("{} is not a valid flag", quoted(arg.as_encoded_bytes()));
-    Diagnostic::new(text).hints(suggest_flag(arg.as_ref())).to_string()
+    let hint = match arg.to_str() {
+        Some("start") => Some(
+            "run `ekd` to serve in the foreground, or `ekd --detach --pid-file ekd.pid` for the background".to_owned(),
+        ),
+        Some("stop") => Some(
+            "send SIGTERM to the server; if it has `--pid-file ekd.pid`, run `kill $(cat ekd.pid)`".to_owned(),
+        ),
+        _ => suggest_flag(arg.as_ref()),
+    };
+    Diagnostic::new(text).hints(hint).to_string()
 }

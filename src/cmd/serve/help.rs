@@ -7,7 +7,7 @@ pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd run [OPTIONS] -- COMMA
                                 ekd cluster [OPTIONS] [-- COMMAND...]";
 
 /// The flags that `-h` shows.
-const COMMON: [&str; 15] = [
+const COMMON: [&str; 16] = [
     "data-dir",
     "ephemeral",
     "seed",
@@ -21,6 +21,7 @@ const COMMON: [&str; 15] = [
     "auto-tls",
     "config-file",
     "ready-file",
+    "detach",
     "log-level",
     "log-requests",
 ];
@@ -31,6 +32,7 @@ ekd takes etcd's flags and uses etcd's data directory format. Each etcd flag can
 environment: --data-dir is ETCD_DATA_DIR. With --config-file, the file replaces etcd's flags and \
 variables. The flag names of etcd 3.4 to 3.6 are accepted too.
 
+EKD_SEED, EKD_LOG_REQUESTS and EKD_EXIT_WITH_PARENT set the flags with those names. \
 EKD_DEFAULT_HOST replaces 127.0.0.1 as the default listen address. The container image sets it.";
 
 const EXAMPLES: &str = "Examples:

@@ -6,6 +6,7 @@ use std::path::Path;
 use super::child::ENDPOINT_VARIABLES;
 use super::data_dir::has_store;
 use super::drop_in::DropIn;
+use super::network::is_host_network;
 use super::volumes::Volumes;
 use crate::cmd::compat::go_error;
 use crate::cmd::config;
@@ -99,7 +100,8 @@ fn remove_variables(variables: &mut Vec<(OsString, OsString)>, flags: &[&str]) -
 
 pub(super) fn own_image() -> OwnImage {
     let variable = |name: &str| Some(config::variable(name)?.to_string_lossy().into_owned());
-    OwnImage::from_variables(variable).unwrap_or_default()
+    let image = OwnImage::from_variables(variable);
+    image.map(|image| image.with_host_network(is_host_network())).unwrap_or_default()
 }
 
 struct LocalFiles<'a>(&'a OwnImage);

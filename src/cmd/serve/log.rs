@@ -10,9 +10,13 @@
 use std::fmt::{self, Write as _};
 use std::fs::{File, OpenOptions};
 use std::io::{self, IsTerminal as _, Write};
+use std::os::fd::AsFd;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::time::SystemTime;
 
+use rustix::event::{PollFd, PollFlags, poll};
+use rustix::io::{Errno, retry_on_intr};
 use tracing::field::{Field, Visit};
 use tracing::span;
 use tracing::{Event, Level, Metadata, Subscriber};
@@ -42,6 +46,7 @@ pub(super) struct Log {
     min_level: Level,
     form: Form,
     outputs: Vec<Output>,
+    echoes_warnings: AtomicBool,
 }
 
 /// The `tracing` target for events that are logged at etcd's `fatal` level.
@@ -81,13 +86,23 @@ impl Log {
             }
         };
         let outputs = outputs.into_iter().map(open).collect::<Result<_, _>>()?;
-        Ok(Self { min_level, form, outputs })
+        Ok(Self { min_level, form, outputs, echoes_warnings: false.into() })
     }
 
     /// The log for errors that occur before the log flags are known.
     pub(super) fn early() -> Self {
         let form = if io::stderr().is_terminal() { Form::Text } else { Form::Json };
-        Self { min_level: Level::INFO, form, outputs: vec![Output::Stderr] }
+        Self {
+            min_level: Level::INFO,
+            form,
+            outputs: vec![Output::Stderr],
+            echoes_warnings: false.into(),
+        }
+    }
+
+    /// Sets whether warnings also go to stderr, as text.
+    pub(super) fn echo_warnings(&self, is_enabled: bool) {
+        self.echoes_warnings.store(is_enabled, Ordering::Relaxed);
     }
 
     pub(super) fn is_plain_text(&self) -> bool {
@@ -121,14 +136,35 @@ impl Log {
         for output in &self.outputs {
             // A failed log write must not stop the server.
             let _ = match output {
-                Output::Stderr => io::stderr().write_all(line.as_bytes()),
-                Output::Stdout => io::stdout().write_all(line.as_bytes()),
+                Output::Stderr => write_whole(io::stderr().lock(), line),
+                Output::Stdout => write_whole(io::stdout().lock(), line),
                 Output::File(file) => {
                     file.lock().unwrap_or_else(PoisonError::into_inner).write_all(line.as_bytes())
                 }
             };
         }
     }
+}
+
+pub(super) fn write_stderr(text: &str) {
+    // There is nowhere to report a closed stderr.
+    let _ = write_whole(io::stderr().lock(), text);
+}
+
+/// Waits for a full pipe even if it is non-blocking. Node sets that mode on a pipe that it shares.
+fn write_whole(stream: impl AsFd, text: &str) -> io::Result<()> {
+    let mut rest = text.as_bytes();
+    while !rest.is_empty() {
+        match retry_on_intr(|| rustix::io::write(&stream, rest)) {
+            Ok(0) => return Err(io::ErrorKind::WriteZero.into()),
+            Ok(written) => rest = &rest[written..],
+            Err(Errno::AGAIN) => {
+                retry_on_intr(|| poll(&mut [PollFd::new(&stream, PollFlags::OUT)], None))?;
+            }
+            Err(error) => return Err(error.into()),
+        }
+    }
+    Ok(())
 }
 
 impl Subscriber for Log {
@@ -149,8 +185,6 @@ impl Subscriber for Log {
     fn record_follows_from(&self, _: &span::Id, _: &span::Id) {}
 
     fn event(&self, event: &Event<'_>) {
-        let mut line = Line { form: self.form, message: String::new(), fields: String::new() };
-        event.record(&mut line);
         let metadata = event.metadata();
         let level = match *metadata.level() {
             _ if metadata.target() == FATAL => "fatal",
@@ -160,7 +194,15 @@ impl Subscriber for Log {
             _ => "debug",
         };
         let caller = metadata.file().zip(metadata.line());
-        self.write(&line.text(level, caller, SystemTime::now()));
+        let text = |form| {
+            let mut line = Line { form, message: String::new(), fields: String::new() };
+            event.record(&mut line);
+            line.text(level, caller, SystemTime::now())
+        };
+        self.write(&text(self.form));
+        if *metadata.level() <= Level::WARN && self.echoes_warnings.load(Ordering::Relaxed) {
+            write_stderr(&text(Form::Text));
+        }
     }
 
     fn enter(&self, _: &span::Id) {}

@@ -14,9 +14,10 @@ use nix::sys::signal::{SigSet, Signal};
 use tempfile::TempDir;
 
 use super::credentials::Credentials;
-use super::drop_in::ROOT_PASSWORD;
+use super::detach::Detached;
 use super::error::Error;
 use super::load::own_image;
+use super::log::Log;
 use super::ready::{self, ReadyFile};
 use super::settings::Settings;
 use super::signals::{self, Event};
@@ -28,12 +29,15 @@ use crate::server::{
     self, Address, Data, GRACE, Launch, Listen, ListenerKind, Node, RequestSink, Running, Socket,
     Supervisor, VERSION,
 };
+use crate::server_config::image::bitnami::ROOT_PASSWORD;
 
 pub(super) struct Plan<'a> {
     pub(super) settings: Settings,
     /// Authentication is enabled with this password before the first client is served.
     pub(super) root_password: Option<String>,
     pub(super) request_sink: Option<RequestSink>,
+    pub(super) log: Arc<Log>,
+    pub(super) detached: Option<Detached>,
     /// The command of `ekd run`.
     pub(super) command: Option<&'a [OsString]>,
     /// Print nothing on stdout.
@@ -56,7 +60,11 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
     if limit <= server::RESERVED_FILES {
         return Err(Error::FileLimit { limit });
     }
-    let Plan { mut settings, root_password, request_sink, command, quiet, mode, on_ready } = plan;
+    let Plan { mut settings, root_password, request_sink, command, quiet, mode, on_ready, .. } =
+        plan;
+    // The PID file is dropped last, so that a script can wait for the end of the cleanup.
+    let mut pid_file = settings.pid_file.take().map(ReadyFile::for_pid).transpose()?;
+    let (log, mut detached) = (plan.log, plan.detached);
     let mut ready_file = settings.ready_file.take().map(ReadyFile::new).transpose()?;
     // Bind first, so that a port in use leaves no data directory behind.
     let (sockets, endpoint) = bind(&mut settings)?;
@@ -87,6 +95,9 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
         prepare(&settings, root_password.as_deref(), sockets, root, mode).map_err(explain)?;
     launch.builder = launch.builder.log_requests(request_sink);
     let password = password.filter(|_| launch.node.auth_enabled());
+    if settings.is_exposed_by_default && !launch.node.auth_enabled() {
+        warn_about_open_access(&settings);
+    }
     let revision = launch.node.view().revision();
     let failures = sender.clone();
     // The receiver is gone if a signal came first.
@@ -96,7 +107,9 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
     let credentials = Credentials::new(&settings, root, &endpoint, password);
 
     // From here on, the server must stop before its files are removed.
-    let ended = ready_file.as_mut().map_or(Ok(()), |file| file.write(&endpoint)).and_then(|()| {
+    let pid = std::process::id().to_string();
+    let ended = pid_file.as_mut().map_or(Ok(()), |file| file.write(&pid)).and_then(|()| {
+        ready_file.as_mut().map_or(Ok(()), |file| file.write(&endpoint))?;
         let exports = credentials.exports(&endpoint);
         ready::announce(
             &endpoint,
@@ -108,6 +121,9 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
         );
         if settings.backup.is_some() && !quiet {
             ready::note_discarded_writes();
+        }
+        if let Some(detached) = &mut detached {
+            detached.release(&log, &endpoint, &exports).map_err(Error::Detach)?;
         }
         on_ready();
         let Some(command) = command else { return Ok(wait_for_signal(&events)) };
@@ -124,6 +140,9 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
         tracing::warn!(%error, "cannot remove the temporary directory");
     }
     let ended = ended?;
+    if let Some(detached) = detached.as_mut().filter(|_| stopped.is_err() || ended.is_none()) {
+        detached.keep_log();
+    }
     stopped?;
     // `None` means that the server failed, which `stopped` has reported with its reason.
     let unknown = || server::Error::Failed { reason: "no reason was recorded".to_owned() };
@@ -239,6 +258,17 @@ fn protect(node: &Node, password: &str) -> Result<(), Error> {
         );
     }
     Ok(())
+}
+
+fn warn_about_open_access(settings: &Settings) {
+    // The default host applies only to the first listener.
+    if let Some(listener) = settings.listeners.first() {
+        tracing::warn!(
+            address = %listener.address,
+            hint = "enable authentication, or choose the address with ETCD_LISTEN_CLIENT_URLS and ETCD_ADVERTISE_CLIENT_URLS",
+            "anyone who can reach this address has full access without a login"
+        );
+    }
 }
 
 fn log_serving(settings: &Settings, addresses: &[std::io::Result<Address>]) {

@@ -1,4 +1,4 @@
-//! Reports that the server is ready: in the ready file, on stdout and to systemd.
+//! Reports that the server is ready: in the ready file, in the PID file, on stdout and to systemd.
 
 use std::fs::{self, File, TryLockError};
 use std::io::{self, IsTerminal as _, Read as _, Write as _};
@@ -9,25 +9,61 @@ use super::error::Error;
 use crate::cmd::{Output, systemd};
 use crate::maintain::AtomicFile;
 
-/// The file of `--ready-file`. It holds the endpoint, and exists only while the server is ready.
+/// What the only line of a [`ReadyFile`] holds.
+#[derive(Clone, Copy)]
+enum Kind {
+    Endpoint,
+    Pid,
+}
+
+impl Kind {
+    fn name(self) -> &'static str {
+        match self {
+            Self::Endpoint => "ready file",
+            Self::Pid => "PID file",
+        }
+    }
+
+    fn accepts(self, line: &str) -> bool {
+        match (self, line.split_once("://")) {
+            (Self::Pid, _) => line.parse::<u32>().is_ok(),
+            // A cluster writes a list of endpoints.
+            (Self::Endpoint, Some(("http" | "https", rest))) => {
+                rest.split(',').next().is_some_and(|it| it.parse::<std::net::SocketAddr>().is_ok())
+            }
+            (Self::Endpoint, other) => matches!(other, Some(("unix" | "unixs", _))),
+        }
+    }
+}
+
+/// The file of `--ready-file` or `--pid-file`. Dropping this removes it.
 pub(super) struct ReadyFile {
+    kind: Kind,
     path: PathBuf,
     /// The contents, and the locked file. The lock shows that the server is still running.
     written: Option<(String, AtomicFile)>,
 }
 
 impl ReadyFile {
-    /// Removes the file of an earlier run, which would mislead whoever waits for it.
     pub(super) fn new(path: PathBuf) -> Result<Self, Error> {
-        match remove_stale(&path) {
-            Ok(()) => Ok(Self { path, written: None }),
-            Err(source) => Err(Error::ReadyFile { path, source }),
+        Self::claim(Kind::Endpoint, path)
+    }
+
+    pub(super) fn for_pid(path: PathBuf) -> Result<Self, Error> {
+        Self::claim(Kind::Pid, path)
+    }
+
+    /// Removes the file of an earlier run, which would mislead whoever waits for it.
+    fn claim(kind: Kind, path: PathBuf) -> Result<Self, Error> {
+        match remove_stale(kind, &path) {
+            Ok(()) => Ok(Self { kind, path, written: None }),
+            Err(source) => Err(Error::ReadyFile { kind: kind.name(), path, source }),
         }
     }
 
-    /// Writes the endpoint atomically.
-    pub(super) fn write(&mut self, endpoint: &str) -> Result<(), Error> {
-        let text = format!("{endpoint}\n");
+    /// Writes the line atomically.
+    pub(super) fn write(&mut self, line: &str) -> Result<(), Error> {
+        let text = format!("{line}\n");
         // The mode lets another user wait for the file. It need not survive a power loss.
         let file = AtomicFile::create_named(&self.path, 0o666).and_then(|(mut file, _)| {
             // Not every file system has locks.
@@ -35,7 +71,11 @@ impl ReadyFile {
             file.write_all(text.as_bytes())?;
             file.rename().map(|()| file)
         });
-        let file = file.map_err(|source| Error::ReadyFile { path: self.path.clone(), source })?;
+        let file = file.map_err(|source| Error::ReadyFile {
+            kind: self.kind.name(),
+            path: self.path.clone(),
+            source,
+        })?;
         self.written = Some((text, file));
         Ok(())
     }
@@ -48,13 +88,14 @@ impl Drop for ReadyFile {
             && fs::read_to_string(&self.path).is_ok_and(|text| text == *written)
             && let Err(error) = fs::remove_file(&self.path)
         {
-            tracing::warn!(path = %self.path.display(), %error, "cannot remove the ready file");
+            tracing::warn!(path = %self.path.display(), %error, "cannot remove the {}", self.kind.name());
         }
     }
 }
 
-fn remove_stale(path: &Path) -> io::Result<()> {
-    let foreign = || io::Error::other("it exists and is not a ready file; choose another path");
+fn remove_stale(kind: Kind, path: &Path) -> io::Result<()> {
+    let foreign =
+        || io::Error::other(format!("it exists and is not a {}; choose another path", kind.name()));
     // Symbolic links are rejected, since /dev/stdout is one.
     match fs::symlink_metadata(path) {
         Ok(metadata) if metadata.is_file() => {}
@@ -66,15 +107,8 @@ fn remove_stale(path: &Path) -> io::Result<()> {
     let mut bytes = Vec::new();
     (&file).take(4096).read_to_end(&mut bytes)?;
     let text = String::from_utf8_lossy(&bytes);
-    let is_endpoint = text.matches('\n').count() == 1
-        && match text.trim_end().split_once("://") {
-            // A cluster writes a list of endpoints.
-            Some(("http" | "https", rest)) => {
-                rest.split(',').next().is_some_and(|it| it.parse::<std::net::SocketAddr>().is_ok())
-            }
-            other => matches!(other, Some(("unix" | "unixs", _))),
-        };
-    if !text.is_empty() && !is_endpoint {
+    let is_ours = text.matches('\n').count() == 1 && kind.accepts(text.trim_end());
+    if !text.is_empty() && !is_ours {
         return Err(foreign());
     }
     if matches!(file.try_lock(), Err(TryLockError::WouldBlock)) {
@@ -146,7 +180,7 @@ mod tests {
         let taken = dir.path().join("taken");
         fs::create_dir(&taken).unwrap();
         assert!(ReadyFile::new(taken.clone()).is_err());
-        let mut ready = ReadyFile { path: taken, written: None };
+        let mut ready = ReadyFile { kind: Kind::Endpoint, path: taken, written: None };
         assert!(ready.write("x").is_err());
         assert_eq!(left(), 2);
     }

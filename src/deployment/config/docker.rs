@@ -35,7 +35,8 @@ pub(super) fn read(inspect: &Inspect, settings: &mut Settings) -> Launch {
         None | Some("root") => arguments.as_ref().map(|_| 0),
         Some(user) => user.parse().ok(),
     };
-    Launch { command, arguments, environment, has_all_variables: true }
+    let uses_host_network = inspect.uses_host_network();
+    Launch { command, arguments, environment, has_all_variables: true, uses_host_network }
 }
 
 impl From<Volume> for Mount {

@@ -15,7 +15,7 @@ use crate::deployment::{Error, NEXT_VERSION_FLAG, Rejection, Settings, UNKNOWN};
 use crate::go::go_flags;
 use crate::server_config::config_file::{etcd_settings, expected, flag_text};
 use crate::server_config::environment::{etcd_flag, flag_name};
-use crate::server_config::image::{OwnImage, bitnami};
+use crate::server_config::image::{OwnImage, bitnami, cfg_variables};
 use crate::server_config::legacy::{self, Legacy};
 use crate::server_config::{FLAGS, Flag, Kind, Support, Values, closest};
 
@@ -44,6 +44,7 @@ pub(super) struct Launch {
     pub(super) arguments: Option<Vec<String>>,
     pub(super) environment: Environment,
     pub(super) has_all_variables: bool,
+    pub(super) uses_host_network: bool,
 }
 
 impl Launch {
@@ -73,6 +74,7 @@ impl Launch {
     /// Returns whether the server is `ekd` in one of our images, and all of its settings were read.
     fn read_own_image(&mut self, purpose: Purpose, settings: &mut Settings) -> bool {
         let Some(image) = own_image(&self.environment) else { return false };
+        let image = image.with_host_network(self.uses_host_network);
         // The tag of the image is not a version of etcd.
         settings.version = None;
         settings.is_ekd = true;
@@ -106,6 +108,9 @@ impl Launch {
         }
         if image.is_drop_in {
             self.environment.remove("ETCD_DATA_DIR");
+            let flags = self.environment.keys().filter_map(|name| cfg_variables::flag_of(name));
+            let overridden: Vec<_> = flags.map(|flag| flag.name).collect();
+            self.environment.retain(|name, _| !overridden.contains(&flag_name(name).as_str()));
         }
         false
     }

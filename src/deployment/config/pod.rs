@@ -52,7 +52,8 @@ pub(super) fn read(manifest: &Manifest, settings: &mut Settings) -> Launch {
     if !has_all_variables {
         settings.skipped.push("the variables of envFrom: they are not in the manifest".to_owned());
     }
-    Launch { command: words, arguments, environment, has_all_variables }
+    let uses_host_network = spec.host_network;
+    Launch { command: words, arguments, environment, has_all_variables, uses_host_network }
 }
 
 /// A manifest shows neither the variables nor the command of its image, so the image's name decides.

@@ -100,6 +100,45 @@ fn image_decides_the_listener() {
 }
 
 #[test]
+fn drop_in_image_on_the_host_network_is_no_more_open_than_the_replaced_image() {
+    for (image, variables, expected) in [
+        (DEFAULT, "", "http://0.0.0.0:2379"),
+        (DROP_IN, "", "http://127.0.0.1:2379"),
+        (DROP_IN, "ETCD_AUTO_TLS=true", "https://127.0.0.1:2379"),
+        (DROP_IN, "ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:7", "http://0.0.0.0:7"),
+        (DROP_IN, "ALLOW_NONE_AUTHENTICATION=yes", "http://0.0.0.0:2379"),
+        (DROP_IN, "ETCD_ROOT_PASSWORD_FILE=/secret", "http://0.0.0.0:2379"),
+        (DROP_IN, "ALLOW_NONE_AUTHENTICATION=yes ETCD_CFG_NAME=a", "http://127.0.0.1:2379"),
+        (DROP_IN, "ETCD_CFG_LISTEN_CLIENT_URLS=http://0.0.0.0:7", "http://0.0.0.0:7"),
+    ] {
+        let all = Vec::from_iter(image.split_whitespace().chain(variables.split_whitespace()));
+        let inspect =
+            json!({"Path": "etcd", "Config": {"Env": all}, "HostConfig": {"NetworkMode": "host"}});
+        let mut settings = Settings::default();
+        docker::read(&serde_json::from_value(inspect).unwrap(), &mut settings).guess(&mut settings);
+        assert_eq!(settings.raw("listen-client-urls"), Some(expected), "{all:?}");
+    }
+}
+
+#[test]
+fn cfg_variables_override_the_other_variables_and_the_file() {
+    let config = &[("/opt/bitnami/etcd/conf/etcd.yaml", "name: file")][..];
+    for (variables, command, files, flag, expected) in [
+        ("ETCD_CFG_NAME=cfg ETCD_NAME=plain", "etcd --log-requests", &[][..], "name", "cfg"),
+        ("ETCD_CFG_NAME= ETCD_NAME=plain", "etcd", &[], "name", "plain"),
+        ("ETCD_CFG_NAME=cfg", "etcd", config, "name", "cfg"),
+        ("ETCD_CFG_NAME=cfg", "etcd --name flag", &[], "name", "flag"),
+        ("ETCD_CFG_CLIENT_CERT_FILE=/crt", "etcd", &[], "cert-file", "/crt"),
+        ("ETCD_CFG_CLIENT_CERT_AUTH=true", "etcd", &[], "client-cert-auth", "true"),
+        ("ETCD_CFG_GRPC_KEEPALIVE_TIMEOUT=5", "etcd", &[], "grpc-keepalive-timeout", "5ns"),
+        ("ETCD_CFG_EXPERIMENTAL_MAX_LEARNERS=2", "etcd", &[], "max-learners", "2"),
+    ] {
+        let settings = diagnose(&format!("{DROP_IN} {variables}"), command, "/opt", files);
+        assert_eq!(settings.raw(flag), Some(expected), "{variables} {command}");
+    }
+}
+
+#[test]
 fn image_decides_the_data_directory() {
     let (bitnami, both) = ("BITNAMI_APP_NAME=etcd", "/bitnami/etcd /own");
     let store = &[("/bitnami/etcd/data/member/snap/db", "")][..];

@@ -75,7 +75,7 @@ pub(super) fn read(file: &Path, text: &str, settings: &mut Settings) -> Result<L
         (settings.user_id, settings.is_wrapped) = (None, true);
     }
     settings.unit = Some(name);
-    Ok(Launch { command, arguments, environment, has_all_variables })
+    Ok(Launch { command, arguments, environment, has_all_variables, uses_host_network: true })
 }
 
 /// Returns the drop-ins in the order in which they apply.

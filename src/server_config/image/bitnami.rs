@@ -9,6 +9,9 @@ pub(crate) const CONFIG_FILE: &str = "/opt/bitnami/etcd/conf/etcd.yaml";
 pub(super) const ADVERTISED_URL: &str = "http://127.0.0.1:2379";
 /// Every image of Bitnami sets this variable.
 pub(crate) const APP_NAME: &str = "BITNAMI_APP_NAME";
+pub(crate) const ROOT_PASSWORD: &str = "ETCD_ROOT_PASSWORD";
+/// The start script requires this variable or a password.
+pub(crate) const ALLOW_NONE: &str = "ALLOW_NONE_AUTHENTICATION";
 
 /// Returns whether the name of an image, a program or a variable belongs to Bitnami.
 pub(crate) fn is_named_in(name: &str) -> bool {

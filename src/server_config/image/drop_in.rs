@@ -3,34 +3,72 @@
 use std::cmp::Reverse;
 use std::path::{Path, PathBuf};
 
-use super::bitnami;
+use super::cfg_variables::CfgVariables;
+use super::{OwnImage, bitnami};
 use crate::server_config::{Files, Support, Values};
 
 /// Only that image sets this variable. Without it, `ekd` obeys none of Bitnami's variables or paths.
 pub(super) const VARIABLE: &str = "EKD_DROP_IN";
 
-/// Selects Bitnami's config file, unless `values` has one of etcd's flags or names another file.
-pub(crate) fn add_config_file(values: &mut Values, files: &dyn Files) {
-    let has_flags = values.iter().any(|(flag, _)| flag.support != Support::Own);
-    if !has_flags && files.is_file(bitnami::CONFIG_FILE.as_ref()) {
+/// Bitnami's config file and `ETCD_CFG_*` apply, unless `values` has one of etcd's flags or names
+/// another file.
+pub(crate) fn choose_sources(
+    values: &mut Values,
+    cfg_variables: &mut CfgVariables,
+    files: &dyn Files,
+) -> Result<(), String> {
+    let flag = values.iter().map(|(flag, _)| flag).find(|flag| flag.support != Support::Own);
+    if let Some(flag) = flag {
+        return cfg_variables
+            .discard(values, &format!("the server is started with --{}", flag.name));
+    }
+    if files.is_file(bitnami::CONFIG_FILE.as_ref()) {
         values.put("config-file", bitnami::CONFIG_FILE);
+    }
+    Ok(())
+}
+
+/// On the host's network, listens on all interfaces only if the replaced image did.
+pub(crate) fn limit_default_host(
+    values: &mut Values,
+    image: &OwnImage,
+    cfg_variables: &CfgVariables,
+    files: &dyn Files,
+) {
+    if !image.uses_host_network || !values.default_host.is_some_and(|it| it.is_unspecified()) {
+        return;
+    }
+    let was_bitnami = image.has_bitnami_login || files.is_on_volume(bitnami::DATA_DIR.as_ref());
+    // `ETCD_CFG_*` gives Bitnami's server a config file, which replaces that image's listen URL.
+    if !was_bitnami || !cfg_variables.is_empty() {
+        values.default_host = None;
+        values.warn(
+            "listening on 127.0.0.1 only, because the container appears to share the host's network; to serve other machines, set ETCD_LISTEN_CLIENT_URLS"
+                .to_owned(),
+        );
     }
 }
 
 /// Adds the defaults to the complete settings. `is_fixed` says that a flag or the config file sets
 /// the data directory, which both replaced images obey.
-pub(crate) fn apply(values: &mut Values, is_fixed: bool, files: &dyn Files) {
+pub(crate) fn apply(
+    values: &mut Values,
+    is_fixed: bool,
+    cfg_variables: &CfgVariables,
+    files: &dyn Files,
+) {
     if values.is_set("listen-client-urls") && !values.is_set("advertise-client-urls") {
         values.put("advertise-client-urls", bitnami::ADVERTISED_URL);
     }
     if !values.is_temporary() {
-        choose_data_dir(values, is_fixed, files);
+        let variable = cfg_variables.name_for("data-dir").unwrap_or("ETCD_DATA_DIR");
+        choose_data_dir(values, is_fixed, variable, files);
     }
 }
 
 /// etcd's image obeys `ETCD_DATA_DIR`, and Bitnami's overwrites it. The service's files show which
 /// image it was written for: a directory with data wins, and then a directory on a volume.
-fn choose_data_dir(values: &mut Values, is_fixed: bool, files: &dyn Files) {
+fn choose_data_dir(values: &mut Values, is_fixed: bool, variable: &str, files: &dyn Files) {
     let own = values.data_dir();
     let bitnami: &[&str] = if is_fixed { &[] } else { &[bitnami::DATA_DIR, bitnami::OLD_DATA_DIR] };
     let mut candidates = vec![own.clone()];
@@ -48,8 +86,7 @@ fn choose_data_dir(values: &mut Values, is_fixed: bool, files: &dyn Files) {
             values.put("wal-dir", &format!("/{}", wal.display()));
         }
     } else if values.is_set("data-dir") {
-        values
-            .warn(format!("ignoring ETCD_DATA_DIR: as in Bitnami's image, the data is in {best}"));
+        values.warn(format!("ignoring {variable}: the data is in Bitnami's directory, {best}"));
     }
     values.put("data-dir", best);
 }

@@ -5,9 +5,10 @@
 //! | etcd's | localhost | `NAME.etcd` in the working directory |
 //! | Bitnami's | All interfaces | [`bitnami::DATA_DIR`], even with `ETCD_DATA_DIR` |
 //! | etcdkit's default image | See [`default_host`] | As in etcd's |
-//! | etcdkit's drop-in image | See [`default_host`] | See [`drop_in`] |
+//! | etcdkit's drop-in image | See [`default_host`] and [`drop_in`] | See [`drop_in`] |
 
 pub(crate) mod bitnami;
+pub(crate) mod cfg_variables;
 pub(super) mod default_host;
 pub(super) mod drop_in;
 
@@ -24,6 +25,9 @@ pub(crate) fn default_data_dir(name: &str) -> String {
 pub(crate) struct OwnImage {
     pub(super) default_host: Option<String>,
     pub(crate) is_drop_in: bool,
+    /// Whether the container sets one of Bitnami's login variables.
+    has_bitnami_login: bool,
+    uses_host_network: bool,
 }
 
 impl OwnImage {
@@ -31,11 +35,19 @@ impl OwnImage {
 
     /// Reads the variables that the Containerfile sets. Returns `None` for any other image.
     pub(crate) fn from_variables(variable: impl Fn(&str) -> Option<String>) -> Option<Self> {
-        let [host, drop_in] = [default_host::VARIABLE, drop_in::VARIABLE].map(variable);
+        let [host, drop_in] = [default_host::VARIABLE, drop_in::VARIABLE].map(&variable);
+        let has = |name: &str| variable(name).is_some_and(|value| !value.is_empty());
+        let logins = [bitnami::ROOT_PASSWORD, bitnami::ALLOW_NONE];
         (host.is_some() || drop_in.is_some()).then(|| Self {
             default_host: host.filter(|host| !host.is_empty()),
             is_drop_in: drop_in.is_some_and(|value| !["", "0", "false"].contains(&&*value)),
+            has_bitnami_login: logins.iter().any(|name| has(name) || has(&format!("{name}_FILE"))),
+            uses_host_network: false,
         })
+    }
+
+    pub(crate) fn with_host_network(self, uses_host_network: bool) -> Self {
+        Self { uses_host_network, ..self }
     }
 
     /// Returns those variables for a name such as `etcdkit:drop-in`. A Pod does not list them.

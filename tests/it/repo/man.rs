@@ -248,6 +248,9 @@ fn variables(tool: &str) -> &'static [(&'static str, &'static str)] {
                 "Each of etcd's options has a variable: `ETCD_DATA_DIR` sets `--data-dir`. The \
                  options that only ekd has do not.",
             ),
+            ("EKD_SEED", "The default of `--seed`."),
+            ("EKD_LOG_REQUESTS", "The default of `--log-requests`."),
+            ("EKD_EXIT_WITH_PARENT", "The default of `--exit-with-parent`."),
             (
                 "EKD_DEFAULT_HOST",
                 "The IP address to listen on, unless `--listen-client-urls` is set.",

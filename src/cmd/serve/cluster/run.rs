@@ -26,6 +26,7 @@ use crate::diagnostic::Diagnostic;
 use crate::local_cluster::{
     self, Cluster, ControlSocket, Directory, Etcd, Options, Registry, Status, Watchdog, flags,
 };
+use crate::server_config::own_variables;
 use crate::shell::quote_path;
 use crate::tls::MutualTlsFiles;
 
@@ -73,6 +74,9 @@ fn check(args: &RunArgs<'_>) -> Result<Option<Backup>, Error> {
 
 fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
     let started = Instant::now();
+    // The flags of the other variables do not exist for a cluster.
+    let seed = config::whole_environment().filter(|(name, _)| name == own_variables::SEED);
+    own_variables::read(&mut args.values, &Vec::from_iter(seed)).map_err(Error::Flags)?;
     let backup = check(&args)?;
     let etcd = locate_etcd(args.etcd.as_deref().unwrap_or(Path::new("etcd")))?;
     let signals = signals::block(true).map_err(|error| Error::Thread(error.into()))?;

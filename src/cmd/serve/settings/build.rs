@@ -36,6 +36,9 @@ pub(crate) struct Settings {
     pub(crate) auto_auth: bool,
     pub(crate) test_controls: bool,
     pub(crate) ready_file: Option<PathBuf>,
+    pub(crate) pid_file: Option<PathBuf>,
+    /// Whether `EKD_DEFAULT_HOST` admits clients from other machines without a certificate.
+    pub(crate) is_exposed_by_default: bool,
     /// Only logged. etcd's own tests look for it.
     pub(crate) catchup_entries: u64,
 }
@@ -61,8 +64,11 @@ impl Settings {
         } else {
             data_dir::likely_mistake(&options.data_dir, options.wal_dir.as_deref())
         };
+        let tls = TlsSettings::new(values, &listeners)?;
+        let is_exposed_by_default = values.default_host.is_some_and(|host| !host.is_loopback())
+            && !tls.as_ref().is_some_and(TlsSettings::requires_certificate);
         Ok(Self {
-            tls: TlsSettings::new(values, &listeners)?,
+            tls,
             listeners,
             reuse_port: values.boolean("socket-reuse-port"),
             auth: auth::options(values)?,
@@ -80,6 +86,8 @@ impl Settings {
             auto_auth: values.boolean("auto-auth"),
             test_controls: values.boolean("test-controls"),
             ready_file: values.path("ready-file"),
+            pid_file: values.path("pid-file"),
+            is_exposed_by_default,
             catchup_entries: values.uint("snapshot-catchup-entries"),
         })
     }

@@ -42,6 +42,10 @@ pub(crate) fn check(values: &Values, listeners: &[Listener]) -> Result<(), Strin
             return Err(format!("{flag} needs the WAL in the data directory; remove --wal-dir"));
         }
     }
+    if values.boolean("detach") && values.boolean("exit-with-parent") {
+        return Err("a detached server outlives its parent; remove --detach or --exit-with-parent"
+            .to_owned());
+    }
     let controls = values.boolean("test-controls");
     if controls && !from && !values.boolean("ephemeral") {
         return Err(

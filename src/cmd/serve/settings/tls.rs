@@ -63,6 +63,10 @@ impl TlsSettings {
         Ok(Some(Self { identity, client_auth, client_cert_auth, protocol }))
     }
 
+    pub(super) fn requires_certificate(&self) -> bool {
+        self.client_auth.is_some() || matches!(self.identity, Identity::Mutual { .. })
+    }
+
     /// Reads the files. With `--auto-tls` or `--auto-mtls`, first creates them below `directory`.
     pub(crate) fn load(&self, directory: &Path) -> Result<TlsListener, tls::Error> {
         let mut client_auth = self.client_auth.clone();

@@ -72,6 +72,9 @@ fn server_does_not_start_if_it_would_be_open_by_mistake() {
         (PASSWORD, &["--auth-token=jwt,sign-method=RS256,priv-key=missing"], "--auth-token"),
         (PASSWORD, &["--test-controls"], "would disable authentication"),
         (("ETCD_INITIAL_CLUSTER", members), &[], "lists other members"),
+        (("ETCD_CFG_CA_FILE", "ca.pem"), &[], "ETCD_CFG_CA_FILE may restrict access"),
+        (("ETCD_CFG_CLIENT_CERT_AUTH", "true"), &["--name=a"], "is started with --name"),
+        (("ETCD_CFG_CLIENT_CERT_AUTH", "yes"), &[], "for ETCD_CFG_CLIENT_CERT_AUTH: parse error"),
     ] {
         let mut command = in_image(dir.path(), &[variable]);
         let output = command.args(["--port=0", "--ephemeral"]).args(flags).output().unwrap();
@@ -83,7 +86,7 @@ fn server_does_not_start_if_it_would_be_open_by_mistake() {
 fn unsupported_variables_get_a_warning_even_with_a_config_file() {
     let dir = tempfile::tempdir().unwrap();
     bash(dir.path(), "echo 'name: a' >etcd.yml");
-    let names = ["ETCD_START_FROM_SNAPSHOT", "ETCD_CFG_NAME", "BITNAMI_DEBUG"];
+    let names = ["ETCD_START_FROM_SNAPSHOT", "ETCD_CFG_NAEM", "BITNAMI_DEBUG"];
     for flags in [&[][..], &["--config-file=etcd.yml"]] {
         let command = in_image(dir.path(), &names.map(|name| (name, "yes")));
         let log = start_command(command, dir.path(), flags).stop_with(Signal::TERM);
@@ -100,4 +103,26 @@ fn variables_have_no_effect_outside_the_image_or_in_ekd_run() {
     command.envs([PASSWORD, ("ALLOW_NONE_AUTHENTICATION", "no")]);
     start_command(command, dir.path(), &["--ephemeral"]).stdout(&["put", "a", "b"]);
     bash(dir.path(), "EKD_DROP_IN=1 ETCD_ROOT_PASSWORD=s3cret ekd run -- ekctl put a b");
+}
+
+#[test]
+fn cfg_variables_require_a_client_certificate() {
+    let dir = tempfile::tempdir().unwrap();
+    bash(
+        dir.path(),
+        "openssl req -x509 -newkey rsa:2048 -nodes -keyout key -out crt \
+         -subj /CN=etcd -addext subjectAltName=IP:127.0.0.1",
+    );
+    let variables = [
+        ("ALLOW_NONE_AUTHENTICATION", "yes"),
+        ("ETCD_CFG_CERT_FILE", "crt"),
+        ("ETCD_CFG_KEY_FILE", "key"),
+        ("ETCD_CFG_TRUSTED_CA_FILE", "crt"),
+        ("ETCD_CFG_CLIENT_CERT_AUTH", "true"),
+    ];
+    let server = start_command(in_image(dir.path(), &variables), dir.path(), &["--ephemeral"]);
+    let get = format!("curl -fs --cacert crt {}/livez", server.endpoint);
+    let script = format!("{get} --cert crt --key key; {get} || echo refused");
+    assert_eq!(bash(dir.path(), &script), "ok\nrefused\n");
+    assert!(!server.read_log().contains("ETCD_CFG"), "{}", server.read_log());
 }

@@ -116,3 +116,30 @@ fn server_outlives_the_thread_that_started_it() {
     let server = std::thread::scope(|scope| scope.spawn(start).join().unwrap());
     assert_eq!(server.stdout(&["put", "k", "v"]), "OK\n");
 }
+
+#[test]
+fn variables_set_flags_under_the_name_etcd() {
+    let dir = tempfile::tempdir().unwrap();
+    let script = r#"ln -s "$0" etcd; echo 'color: blue' >seed.yaml
+        EKD_SEED=seed.yaml EKD_LOG_REQUESTS=true EKD_EXIT_WITH_PARENT=1 \
+            ./etcd --ephemeral --port 0 --ready-file ready &
+        until [ -e ready ]; do kill -0 $!; sleep 0.05; done
+        ekctl --endpoints "$(cat ready)" get color"#;
+    // The output ends when the server has exited.
+    let output = within(dir.path(), Path::new("sh")).args(["-ec", script, EKD]).output().unwrap();
+    assert_eq!(text(&output.stdout), "color\nblue\n");
+    assert!(text(&output.stderr).contains(r#""method":"Range""#), "{}", text(&output.stderr));
+}
+
+#[test]
+fn flags_override_their_variables_and_the_command_inherits_no_seed() {
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::write(dir.path().join("seed.yaml"), "color: blue").unwrap();
+    let variables = [("EKD_SEED", "seed.yaml"), ("EKD_LOG_REQUESTS", "1")];
+    let script = r#"ekctl get color; echo "${EKD_SEED-unset} $EKD_LOG_REQUESTS"
+        EKD_LOG_REQUESTS=maybe ekd run -- true || true"#;
+    let (stdout, stderr) = run(dir.path(), &["--log-requests=false"], &variables, script);
+    assert_eq!(stdout, "color\nblue\nunset 1\n");
+    assert!(stderr.contains(r#"invalid value "maybe" for EKD_LOG_REQUESTS"#), "{stderr}");
+    assert!(!stderr.contains(r#""msg":"request""#), "{stderr}");
+}

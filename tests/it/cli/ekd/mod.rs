@@ -3,6 +3,7 @@
 mod backup;
 mod cluster;
 mod config;
+mod detach;
 mod drop_in;
 mod fixtures;
 mod metrics;

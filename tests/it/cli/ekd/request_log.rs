@@ -1,5 +1,6 @@
 //! `--log-requests`, and the requests in the debug log. `live::request_stats` compares with etcd.
 
+use std::io::Write as _;
 use std::path::Path;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
@@ -9,8 +10,9 @@ use regex::Regex;
 use rustix::process::Signal;
 use serde_json::{Value, json};
 
-use crate::support::ekd::start_ekd;
+use crate::support::ekd::{ekd, start_ekd};
 use crate::support::grpc_stream::Stream;
+use crate::support::process::eventually;
 use crate::support::shell::bash;
 use crate::support::{requests, wire};
 
@@ -224,4 +226,49 @@ fn debug_log_and_slow_request_warning_have_the_request() {
         let put = json!([level, 1, 8, 0, "key:\"b\" value_size:1 prev_kv:true "]);
         assert_eq!(stats, [put, json!([level, 0, 3, 1, "key:\"b\""])]);
     }
+}
+
+#[test]
+fn log_explains_lost_keys_old_clients_and_delays() {
+    let script = r#"
+        post v3/lease/grant '{"ID": 1, "TTL": 1}'
+        until grep -q LeaseExpired log; do test $SECONDS -lt 60; sleep 0.1; done
+        post v3/lease/grant '{"ID": 2, "TTL": 600}'
+        post 'ekd/test/delay-next?seconds=0.01' ''
+        post v3/kv/put '{"key": "YQ==", "lease": 2}'
+        post 'ekd/test/advance-leases?seconds=600' ''
+        post ekd/test/reset ''
+        post 'v2/keys/a?value=secret' ''
+        post v3alpha/kv/range '{}'"#;
+    let dir = tempfile::tempdir().unwrap();
+    let flags = "--log-requests --log-format console --log-level error --election-timeout 500";
+    let log = log_of(dir.path(), flags, script);
+    let expected = [
+        "\tserver - LeaseExpired lease=0000000000000001 -> OK revision=1 ",
+        r#" Put "a" value_size=0 lease=0000000000000002 -> OK injected=delay-before revision=2 "#,
+        "\tserver - LeaseExpired lease=0000000000000002 -> OK revision=3 ",
+        "\tserver - Reset -> OK ",
+        r#" - /v2/keys/a -> NotFound "this API is not served" "#,
+        " - /v3alpha/kv/range -> NotFound ",
+    ];
+    let lines: Vec<_> = log.lines().filter(|line| !line.contains("LeaseGrant")).collect();
+    assert_eq!(lines.len(), expected.len(), "{log}");
+    assert!(lines.iter().zip(expected).all(|(line, text)| line.contains(text)), "{log}");
+}
+
+#[test]
+fn full_non_blocking_pipe_loses_no_line() {
+    let dir = tempfile::tempdir().unwrap();
+    let (reader, mut writer) = std::io::pipe().unwrap();
+    rustix::io::ioctl_fionbio(&writer, true).unwrap();
+    while writer.write(b"\n").is_ok() {}
+    // The first put waits for its line until curl gives up.
+    let script = r#"put() { curl -s -m $1 -o /dev/null $EKD_ENDPOINT/v3/kv/put -d '{"key": "YQ=="}'; }
+        put 1; touch sent; put 60"#;
+    let args = ["run", "--log-requests", "--log-level=error", "--", "sh", "-c", script];
+    let mut server = ekd(dir.path()).args(args).stderr(writer).spawn().unwrap();
+    eventually("the first put is sent", || dir.path().join("sent").exists());
+    let log = std::io::read_to_string(reader).unwrap();
+    assert!(server.wait().unwrap().success());
+    assert_eq!(log.matches(r#""method":"Put""#).count(), 2, "{}", log.trim());
 }

@@ -1,0 +1,34 @@
+//! The `EKD_*` variables that set flags, for a user who does not control the command line.
+
+use std::ffi::OsString;
+use std::os::unix::ffi::OsStrExt as _;
+
+use super::{Values, flag};
+use crate::go::go_flags::quoted;
+
+pub(crate) const SEED: &str = "EKD_SEED";
+
+/// Each variable, its flag, and the flag that it cannot be combined with.
+const VARIABLES: [(&str, &str, Option<&str>); 3] = [
+    ("EKD_EXIT_WITH_PARENT", "exit-with-parent", Some("detach")),
+    ("EKD_LOG_REQUESTS", "log-requests", None),
+    (SEED, "seed", Some("from")),
+];
+
+/// Sets the flags that are still unset. Unlike etcd's variables, these yield to a flag, because one
+/// environment serves every server of a test run.
+pub(crate) fn read(values: &mut Values, variables: &[(OsString, OsString)]) -> Result<(), String> {
+    for (variable, name, rival) in VARIABLES {
+        let found = variables.iter().find(|(own, _)| own == variable);
+        let Some((_, raw)) = found.filter(|_| !values.is_set(name)) else { continue };
+        let raw = raw.as_bytes();
+        let invalid = |error| format!("invalid value {} for {variable}: {error}", quoted(raw));
+        let value = values.unquote(variable, name, raw).map_err(invalid)?;
+        match rival.filter(|rival| values.is_set(rival)) {
+            _ if value.is_empty() => {}
+            Some(rival) => values.warn(format!("ignoring {variable}: --{rival} is set")),
+            None => values.set(flag(name).expect("a flag of the table"), value).map_err(invalid)?,
+        }
+    }
+    Ok(())
+}
