@@ -16,7 +16,9 @@ EXPOSE 2379
 # Replaces etcd's image or Bitnami's in an existing service. Like etcd's, it runs as root and declares no volume.
 FROM base AS drop-in
 ADD target/image/drop-in.tar /
-ENV EKD_DROP_IN=1
+# That layer has BusyBox, which is linked with glibc.
+LABEL org.opencontainers.image.licenses="Apache-2.0 AND GPL-2.0-only AND LGPL-2.1-or-later"
+ENV PATH=/usr/local/bin:/bin EKD_DROP_IN=1
 CMD ["etcd"]
 
 # The last stage is the default image.

@@ -50,7 +50,7 @@ jobs:
         with:
           persist-credentials: false
       # The runner's Docker provides runc. Ubuntu's runc package would remove Docker.
-      - run: sudo apt-get update && sudo apt-get install -y buildah jq musl-tools python3-venv umoci
+      - run: sudo apt-get update && sudo apt-get install -y buildah debian-archive-keyring jq musl-tools python3-venv umoci
       - run: packaging/build
       - run: sudo packaging/test
       - name: Save the image

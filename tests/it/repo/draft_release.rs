@@ -5,7 +5,7 @@ use crate::support::shell::bash;
 const SETUP: &str = r#"mkdir bin files
 printf '#!/bin/sh\nprintf "%%s\\n" "$@"\n' >bin/gh; chmod +x bin/gh
 export PATH=$PWD/bin:$PATH GITHUB_REPOSITORY=owner/name GITHUB_SERVER_URL=https://example.com
-for file in -0.6.0.crate _0.6.0-1_{amd64,arm64}.deb -image-{amd64,arm64}.tar.gz \
+for file in -0.6.0.crate _0.6.0-1_{amd64,arm64}.deb -image-{amd64,arm64}{.tar.gz,-busybox-source.tar} \
   -0.6.0-{{x86_64,aarch64}-unknown-linux-musl,aarch64-apple-darwin}.tar.gz \
   -0.6.0-py3-none-{musllinux_1_1_{x86_64,aarch64},macosx_11_0_arm64}.whl; do
   echo "$file" >"files/etcdkit$file"
@@ -30,7 +30,7 @@ fn every_file_is_attached_to_a_draft() {
     assert_eq!(output.matches("\netcdkit-0.6.0-aarch64-apple-darwin.tar.gz\n").count(), 1);
     assert_eq!(
         (output.matches(": OK\n").count(), output.matches("\nSHA256SUMS\n").count()),
-        (11, 1)
+        (13, 1)
     );
 }
 

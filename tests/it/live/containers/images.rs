@@ -41,6 +41,25 @@ fn assert_tools_work(host: &Host, name: &str, login: &str) {
     assert!(report.contains("old/data") && report.contains("sound"), "{report}");
 }
 
+fn assert_only_the_drop_in_image_has_a_shell(host: &Host) {
+    let check = "--health-interval 1s --health-cmd 'etcdctl endpoint health'";
+    let log =
+        start(host, "shell", &format!("{check} drop-in sh -c 'exec etcd --name $(hostname)'"));
+    assert!(log.contains(r#"without a login","address":"0.0.0.0:2379""#), "{log}");
+    host.wait_for("test $(docker inspect -f '{{.State.Health.Status}}' shell) = healthy");
+    host.bash("docker exec shell grep 'Version 2' /usr/share/common-licenses/GPL-2");
+    host.bash("docker rm -f shell; ! docker exec default /bin/sh -c true");
+}
+
+fn assert_host_network_stays_closed(host: &Host) {
+    for (variable, is_open) in [("ETCD_NAME=a", false), ("ALLOW_NONE_AUTHENTICATION=yes", true)] {
+        let log = start(host, "shared", &format!("--network host -e {variable} drop-in"));
+        assert_eq!(log.contains("without a login"), is_open, "{log}");
+        assert_eq!(host.run("curl -fs http://192.0.2.1:2379/livez").code == 0, is_open, "{log}");
+        host.bash("ekctl --container shared --dial-timeout 30s get color; docker rm -f shared");
+    }
+}
+
 #[test]
 #[ignore = "needs root and Docker's packages"]
 fn docker_services_work_with_the_drop_in_image() {
@@ -162,6 +181,9 @@ fn docker_images_find_or_name_the_data_in_a_volume() {
         let mounts = "-v $PWD/etcd.yaml:/opt/bitnami/etcd/conf/etcd.yaml -v file:/bitnami/etcd";
         let log = start(host, "file", &format!("{mounts} drop-in"));
         assert!(log.contains(r#""name":"from-file","data-dir":"/bitnami/etcd/data""#), "{log}");
+
+        assert_only_the_drop_in_image_has_a_shell(host);
+        assert_host_network_stays_closed(host);
 
         // jetcd-launcher mounts a private temporary directory, and waits for /health.
         host.bash("mkdir -m 700 jetcd; chown 1000 jetcd");
