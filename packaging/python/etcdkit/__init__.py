@@ -1,0 +1,1 @@
+"""Test support for etcdkit. `etcdkit.testing` has the type of the pytest fixture `ekd`."""

@@ -1,0 +1,115 @@
+"""Starts, reuses and stops the server process of one pytest process."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+import tempfile
+from contextlib import suppress
+from importlib import metadata
+from pathlib import Path
+
+from etcdkit.testing import Ekd, EkdError
+
+# `ekd run` passes the address and the credentials to this script. It stops the server when the script ends,
+# and `read` returns when pytest exits, however early.
+SCRIPT = r"""
+printf '%s\0' "$EKD_ENDPOINT" "$EKD_HOST" "$EKD_PORT" "$ETCDCTL_CACERT" "$ETCDCTL_CERT" "$ETCDCTL_KEY" \
+    "${ETCDCTL_USER#root:}"
+read -r line
+"""
+FIELDS = 7
+STOP_TIMEOUT_SECONDS = 30
+
+
+def find_program() -> str:
+    """Prefers the wheel's own ekd, because its virtual environment may not be in PATH."""
+    with suppress(metadata.PackageNotFoundError):
+        for file in metadata.files("etcdkit") or []:
+            if file.name == "ekd" and os.path.isfile(file.locate()):
+                return str(file.locate())
+    return os.path.abspath(found) if (found := shutil.which("ekd")) else "ekd"
+
+
+def is_inherited(variable: str) -> bool:
+    return variable == "EKD_LOG_REQUESTS" or not variable.startswith(("ETCD_", "ETCDCTL_", "EKD_"))
+
+
+class Runner:
+    """Keeps one server, for as long as the tests ask for the same flags."""
+
+    def __init__(self, directory: Path) -> None:
+        self.directory = directory
+        self.program = find_program()
+        self.environment = {name: value for name, value in os.environ.items() if is_inherited(name)}
+        # This file has no name, so a kill cannot leave it behind.
+        self.log = tempfile.TemporaryFile("a+b")
+        self.log_offset = 0
+        self.flags: list[str] = []
+        self.process: subprocess.Popen[bytes] | None = None
+        self.server: Ekd | None = None
+
+    def provide(self, flags: list[str]) -> Ekd:
+        """Returns a server that has its initial data."""
+        if self.server and self.process and self.process.poll() is None and flags == self.flags:
+            # If an earlier test has left an outage, a new server is quicker than waiting.
+            with suppress(EkdError):
+                self.server.reset()
+                return self.server
+        self.stop()
+        self.server, self.flags = self.start(flags), flags
+        return self.server
+
+    def start(self, flags: list[str]) -> Ekd:
+        # --exit-with-parent is for a test that forks, because the fork keeps the script's stdin open.
+        own = ["--test-controls", "--exit-with-parent", "--log-format=console"]
+        try:
+            self.process = process = subprocess.Popen(
+                [self.program, "run", *own, *flags, "--", "/bin/sh", "-c", SCRIPT],
+                cwd=self.directory,
+                env=self.environment,
+                stdin=subprocess.PIPE,
+                stdout=subprocess.PIPE,
+                stderr=self.log,
+                # The server must survive a SIGKILL of pytest's process group, to remove its data.
+                start_new_session=True,
+            )
+        except OSError as error:
+            raise EkdError(f"cannot start ekd: {error}") from error
+        assert process.stdout
+        output = b""
+        while output.count(b"\0") < FIELDS:
+            if not (chunk := os.read(process.stdout.fileno(), 4096)):
+                raise EkdError(f"ekd exited with code {process.wait()}:\n{self.take_log()}")
+            output += chunk
+        url, host, port, *credentials = os.fsdecode(output).split("\0")[:FIELDS]
+        if not url.startswith("http"):
+            raise EkdError("the ekd fixture supports neither a Unix socket nor a log on stdout; remove that flag")
+        return Ekd(url, host, int(port), *(value or None for value in credentials))
+
+    def take_log(self) -> str:
+        """Returns what the servers have logged since the last call."""
+        size = os.fstat(self.log.fileno()).st_size
+        data = os.pread(self.log.fileno(), size - self.log_offset, self.log_offset)
+        self.log_offset += len(data)
+        return data.decode(errors="replace")
+
+    def stop(self) -> None:
+        process, server, self.process, self.server = self.process, self.server, None, None
+        if not process:
+            return
+        if server and process.poll() is None:
+            # This closes the connections that tests have left open. A shutdown would wait seconds for them.
+            with suppress(EkdError):
+                server.restart(STOP_TIMEOUT_SECONDS)
+        with process:
+            process.terminate()
+            try:
+                process.wait(STOP_TIMEOUT_SECONDS)
+            except subprocess.TimeoutExpired:
+                process.kill()
+
+    def close(self) -> None:
+        self.stop()
+        self.log.close()

@@ -1,0 +1,127 @@
+"""Tests the pytest plugin. `.ci/run` loads it from the checkout, and `packaging/test` from the wheel."""
+
+import json
+import os
+import signal
+import subprocess
+import sys
+import time
+from base64 import b64encode
+from collections.abc import Callable
+from contextlib import closing
+from http.client import HTTPConnection
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from etcdkit.testing import Ekd, EkdError
+
+HERE = Path(__file__).parent
+KEY = b64encode(b"color").decode()
+HEADER = "import os, signal, pytest\nfrom test_plugin import KEY, call, has_color\n"
+
+
+def call(ekd: Ekd, path: str, **request: object) -> Any:
+    with closing(HTTPConnection(ekd.host, ekd.port, timeout=60)) as connection:
+        connection.request("POST", f"/v3/{path}", json.dumps(request))
+        return json.load(connection.getresponse())
+
+
+def has_color(ekd: Ekd) -> bool:
+    reply = call(ekd, "kv/range", key=KEY)
+    assert "header" in reply
+    return "kvs" in reply
+
+
+def run_pytest(directory: Path, tests: str, *arguments: str, **variables: str) -> subprocess.CompletedProcess[str]:
+    (directory / "test_inner.py").write_text(HEADER + tests)
+    (directory / "tmp").mkdir()
+    path = os.pathsep.join([str(HERE), *sys.path])
+    return subprocess.run(
+        [sys.executable, "-m", "pytest", "--strict-markers", "--basetemp=base", *arguments],
+        cwd=directory,
+        env={**os.environ, "PYTHONPATH": path, "TMPDIR": str(directory / "tmp"), **variables},
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        timeout=120,
+        start_new_session=True,
+    )
+
+
+def wait_until(condition: Callable[[], bool]) -> None:
+    deadline = time.monotonic() + 60
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.02)
+
+
+@pytest.mark.parametrize("outage", [0, 3600, 0])
+def test_nothing_is_left_of_the_previous_test(ekd: Ekd, outage: int) -> None:
+    assert ekd.url == f"http://127.0.0.1:{ekd.port}"
+    assert call(ekd, "kv/put", key=KEY)["header"]["revision"] == "2"
+    ekd.fail_next("no-leader")
+    ekd.restart(outage)
+
+
+def test_each_control_has_a_method(ekd: Ekd) -> None:
+    with pytest.raises(EkdError, match="the controls are ") as unknown:
+        ekd._post("unknown")
+    for name in str(unknown.value).split(" are ")[1].replace(" and", ",").split(", "):
+        assert hasattr(ekd, name.replace("-", "_"))
+
+    call(ekd, "lease/grant", ID=1, TTL=3600)
+    ekd.fail_next("timeout", method="Put", count=3, when="after")
+    assert call(ekd, "kv/put", key=KEY, lease=1)["message"] == "etcdserver: request timed out"
+    assert ekd.clear_faults() == 2
+    ekd.restart()
+    ekd.delay_next(0.1)
+    begun = time.monotonic()
+    assert has_color(ekd) and time.monotonic() - begun >= 0.1
+    assert ekd.advance_leases(7200) == 1 and not has_color(ekd)
+    assert ekd.drop_streams() == 0
+
+
+@pytest.mark.ekd(flags=["--auto-auth", "--bcrypt-cost=4"])
+def test_generated_password_logs_in(ekd: Ekd) -> None:
+    assert "token" in call(ekd, "auth/authenticate", name="root", password=ekd.root_password)
+
+
+@pytest.mark.ekd(flags="--auto-mtls")
+def test_controls_use_the_generated_certificate(ekd: Ekd) -> None:
+    assert ekd.url.startswith("https://") and ekd.clear_faults() == 0
+    assert ekd.ca_file and "BEGIN CERTIFICATE" in Path(ekd.ca_file).read_text()
+
+
+def test_settings_and_errors_under_xdist(tmp_path: Path) -> None:
+    (tmp_path / "seed.yaml").write_text("color: blue")
+    (tmp_path / "pytest.ini").write_text("[pytest]\nekd_seed = seed.yaml\nekd_flags = --name ini")
+    tests = """
+def test_config_file(ekd):
+    assert has_color(ekd) and call(ekd, "cluster/member/list")["members"][0]["name"] == "ini"
+@pytest.mark.ekd(seed=None)
+def test_failure(ekd): assert has_color(ekd)
+@pytest.mark.ekd(seed="missing.yaml")
+def test_failed_start(ekd): pass
+@pytest.mark.ekd(sead="seed.yaml")
+def test_misspelled_marker(ekd): pass
+"""
+    variables = {"ETCD_NAME": "other", "ETCD_DATA_DIR": "data", "EKD_SEED": "seed.yaml"}
+    output = run_pytest(tmp_path, tests, "-n2", "--ekd-flags=--log-requests", **variables).stdout
+    for text in "1 failed, 1 passed, 2 errors", 'Range "color" -> OK count=0', "missing.yaml: ", "takes only seed=":
+        assert text in output
+    assert not os.listdir(tmp_path / "tmp")
+
+
+def test_killed_run_leaves_nothing(tmp_path: Path) -> None:
+    tests = "def test_kill(ekd):\n assert os.listdir('tmp') and has_color(ekd)\n os.killpg(0, signal.SIGKILL)"
+    (tmp_path / "seed.yaml").write_text("color: blue")
+    assert run_pytest(tmp_path, tests, "--ekd-seed=seed.yaml").returncode == -signal.SIGKILL
+    wait_until(lambda: not os.listdir(tmp_path / "tmp"))
+
+
+def test_own_fixture_with_the_same_name_wins(tmp_path: Path) -> None:
+    (tmp_path / "conftest.py").write_text("import pytest\n@pytest.fixture(scope='session')\ndef ekd(): return 'own'")
+    tests = "def test_own(ekd): assert ekd == 'own' and not os.listdir('tmp')"
+    assert "1 passed" in run_pytest(tmp_path, tests).stdout
