@@ -17,7 +17,7 @@ struct Cell {
     text: String,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 struct Column {
     /// The first cell is the heading.
     cells: Vec<Cell>,
@@ -62,7 +62,7 @@ impl Columns {
     }
 
     /// Writes the first layout that fits: unchanged, without the empty columns, wrapped,
-    /// transposed, or one block per row.
+    /// transposed, split, or one block per row.
     pub(super) fn write_within(mut self, out: &mut dyn Write, width: usize) -> io::Result<()> {
         if self.width() > width {
             self.0.retain(|column| column.cells[1..].iter().any(|cell| !cell.text.is_empty()));
@@ -82,7 +82,27 @@ impl Columns {
         if transposed.width() <= width {
             return transposed.write(out);
         }
-        self.write_blocks(out, width)
+        let Some(parts) = self.split(width) else { return self.write_blocks(out, width) };
+        for (index, part) in parts.iter().enumerate() {
+            if index > 0 {
+                writeln!(out)?;
+            }
+            part.write(out)?;
+        }
+        Ok(())
+    }
+
+    /// Spreads the columns over several tables that fit. Each table repeats the first column.
+    fn split(&self, width: usize) -> Option<Vec<Self>> {
+        let (first, rest) = self.0.split_first()?;
+        let mut parts = vec![Self(vec![first.clone()])];
+        for column in rest {
+            match parts.last_mut().filter(|part| part.width() + GAP + column.width <= width) {
+                Some(part) => part.0.push(column.clone()),
+                None => parts.push(Self(vec![first.clone(), column.clone()])),
+            }
+        }
+        parts.iter().all(|part| part.width() <= width).then_some(parts)
     }
 
     fn write(&self, out: &mut dyn Write) -> io::Result<()> {

@@ -1,12 +1,14 @@
 //! Behavior that all commands share: completion, suggestions, formats and terminal layout.
 
 mod cluster_status;
+mod color;
 mod completion;
 mod control_characters;
 mod flags;
 mod formats;
 mod harness;
 mod ndjson;
+mod mistakes;
 mod suggestions;
 mod tables;
 mod wait_for_ready;

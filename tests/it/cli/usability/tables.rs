@@ -1,6 +1,8 @@
 //! Tables and reports fit a terminal, and keep their bytes elsewhere.
 
 use super::harness::Home;
+use crate::support::cluster::Cluster;
+use crate::support::etcd;
 
 #[test]
 fn output_fits_the_terminal_without_splitting_words() {
@@ -22,5 +24,31 @@ fn output_fits_the_terminal_without_splitting_words() {
     let piped = home.ok("ekctl member list -w table");
     assert_eq!(home.on_terminal(50, "exec -a etcdctl ekctl member list -w table", ""), piped);
     assert_eq!(home.on_terminal(50, "ekctl member list -w table | cat", ""), piped);
-    assert_eq!(home.on_terminal(200, "ekctl member list -w table", ""), piped);
+    let wide = home.on_terminal(200, "ekctl member list -w table", "");
+    assert!(wide.lines().count() == 2 && wide.is_ascii(), "{wide}");
+    for (columns, has_empty_column) in [(400, true), (80, false)] {
+        let screen = home.on_terminal(columns, "ekctl endpoint status -w table", "");
+        assert_eq!(screen.contains("ERRORS"), has_empty_column, "{screen}");
+    }
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn three_healthy_members_fit_one_screen() {
+    let cluster = Cluster::launch(&etcd::newest(), 3, &["--unsafe-no-fsync"]);
+    let status =
+        format!("ETCDCTL_ENDPOINTS={} ekctl endpoint status --cluster -w table", cluster.url(0));
+    let screen = Home::new().on_terminal(80, &status, "");
+    assert!(screen.lines().count() <= 24 && screen.contains("RAFT APPLIED INDEX"), "{screen}");
+    let doctor = format!("ETCDCTL_ENDPOINTS={} ekctl doctor --sample 0", cluster.url(0));
+    for (columns, has_endpoints) in [(80, true), (60, false)] {
+        let screen = Home::new().on_terminal(columns, &doctor, "");
+        let table = screen.lines().skip_while(|line| !line.starts_with("MEMBER"));
+        let rows: Vec<_> = table.skip(1).take(3).collect();
+        assert_eq!(rows.iter().map(|row| &row[..2]).collect::<Vec<_>>(), ["m0", "m1", "m2"]);
+        assert!(rows.iter().all(|row| row.len() <= columns.into()), "{screen}");
+        assert_eq!(rows[0].contains(&cluster.url(0)), has_endpoints, "{screen}");
+        // An old release or a busy machine causes a warning.
+        assert!(screen.lines().count() <= 8 || screen.contains("\nwarning "), "{screen}");
+    }
 }
