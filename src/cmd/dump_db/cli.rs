@@ -52,6 +52,10 @@ pub(super) struct Globals {
     /// Output format: text, json (keys in base64) or ndjson (keys as text)
     #[arg(short = 'w', long, global = true, value_name = "format", default_value = "text")]
     pub(super) write_out: String,
+    /// When to use color (default: auto, which colors only a terminal)
+    #[arg(long, global = true, value_name = "auto|always|never")]
+    #[arg(hide_possible_values = true, hide_short_help = true)]
+    pub(super) color: Option<clap::ColorChoice>,
     #[command(flatten)]
     pub(super) input: InputArgs,
 }

@@ -11,7 +11,7 @@ use super::{DumpError, Form, Job, Name, bucket, job, page, row};
 use crate::cmd::compat::cobra::{self, Message, Rejection};
 use crate::cmd::exit::print_message;
 use crate::cmd::output::ndjson::{Fields, Lines};
-use crate::cmd::output::write_stderr;
+use crate::cmd::output::{color, write_stderr};
 use crate::cmd::{Exit, Mode, Output, Progress, completion};
 
 /// Runs `ek-dump-db`. The first item of `argv` is the program name, which selects the mode.
@@ -44,6 +44,7 @@ fn run(name: Name, line: &[OsString]) -> Exit {
         let stdout = "bbolt version dev\n".to_owned();
         return print_message(&Message { stdout, stderr: String::new(), exit: Exit::Success });
     }
+    name.mode().choose_color(color::find_flag(line));
     let read = match name {
         Name::Native => cobra::parse::<DumpDb>(line, Mode::Native, &NATIVE)
             .map(|line| (line.args.globals, line.args.command)),
@@ -58,6 +59,7 @@ fn run(name: Name, line: &[OsString]) -> Exit {
         Ok(read) => read,
         Err(usage) => return print_usage(name, usage),
     };
+    name.mode().choose_color(globals.color);
     let job = match job::prepare(name, &globals, &command) {
         Ok(job) => job,
         Err(fail) => return report(name, &command, fail, globals.timeout, None),

@@ -25,6 +25,7 @@ pub fn run(args: &[OsString]) -> Exit {
     let name = args.first().cloned().unwrap_or_else(|| "ek-dump-logs".into());
     let mode = Mode::of(&name);
     mode.prepare_stderr();
+    mode.choose_color(None);
     let rest = args.get(1..).unwrap_or_default();
     if mode == Mode::Native
         && let Some(exit) = completion::intercept("ek-dump-logs", Cli::command, rest)
@@ -32,12 +33,15 @@ pub fn run(args: &[OsString]) -> Exit {
         return exit;
     }
     let mut out = Output::for_mode(mode);
-    let mut errors = Escaping::new(io::stderr(), io::stderr().is_terminal());
+    let mut errors = Escaping::new(io::stderr(), io::stderr().is_terminal()).for_stderr();
     let mut options = match args::parse(mode, &name, rest) {
         Parsed::Options(options) => Options { terminal: out.is_terminal(), ..*options },
         Parsed::Message { stdout, stderr, exit } => {
             drop(errors.write_all(stderr.as_bytes()));
-            return match out.write_all(stdout.as_bytes()).and_then(|()| out.flush()) {
+            return match out
+                .write_all(output::color::paint_help(&stdout).as_bytes())
+                .and_then(|()| out.flush())
+            {
                 Ok(()) => exit,
                 Err(error) => report_failure(DumpError::Output(error), mode, None, &mut errors),
             };

@@ -13,6 +13,7 @@ use super::process::{self, Ended, Plan};
 use super::settings::Settings;
 use super::{cluster, file_limit, help, load, parent, signals};
 use crate::cmd::compat::go_error;
+use crate::cmd::output::color;
 use crate::cmd::{Exit, Mode, Output, completion};
 use crate::diagnostic::Diagnostic;
 use crate::server::{self, RequestSink};
@@ -28,6 +29,7 @@ pub fn main(args: impl Iterator<Item = OsString>) -> ExitCode {
 pub fn main_with(mut args: impl Iterator<Item = OsString>, on_ready: fn()) -> ExitCode {
     crate::signals::enable_termination_as_init();
     let program = args.next().unwrap_or_default();
+    crate::cmd::Mode::of(&program).choose_color(None);
     run(&program, &args.collect::<Vec<_>>(), on_ready).unwrap_or_else(|exit| exit).into()
 }
 
@@ -55,14 +57,14 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
     let values = match server_config::parse(args) {
         Parsed::Values(values) => values,
         Parsed::Help | Parsed::ShortHelp if command.is_some() => {
-            return Ok(print(help::run_command().render_long_help()));
+            return Ok(print_help(help::run_command().render_long_help()));
         }
-        Parsed::ShortHelp if !as_etcd => return Ok(print(help::command().render_help())),
+        Parsed::ShortHelp if !as_etcd => return Ok(print_help(help::command().render_help())),
         Parsed::Help | Parsed::ShortHelp => {
             let mut help = help::command()
                 .mut_subcommand("cluster", |it| it.hide(as_etcd))
                 .mut_subcommand("completion", |it| it.hide(as_etcd));
-            return Ok(print(help.render_long_help()));
+            return Ok(print_help(help.render_long_help()));
         }
         Parsed::Version => return Ok(print(help::version(as_etcd))),
         Parsed::Usage(error) => {
@@ -225,6 +227,10 @@ fn reject(error: String, is_plain: bool) -> Exit {
         log.write_line("warn", "failed to verify flags", &[("error", &error)]);
     }
     Exit::Error
+}
+
+pub(super) fn print_help(page: impl std::fmt::Display) -> Exit {
+    print(color::paint_help(&page.to_string()))
 }
 
 pub(super) fn print(text: impl std::fmt::Display) -> Exit {

@@ -12,6 +12,7 @@
 mod backup;
 mod child;
 mod cluster;
+mod context_note;
 mod credentials;
 mod data_dir;
 mod detach;

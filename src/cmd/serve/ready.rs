@@ -145,6 +145,7 @@ pub(super) fn announce(
             "ekd: {endpoint}, {source}, revision {revision}, ready in {milliseconds} ms\n{exports}"
         )
         .and_then(|()| out.flush());
+        super::context_note::print(endpoint);
     }
     if let Err(error) = systemd::notify("READY=1") {
         tracing::warn!(%error, "cannot send the readiness notification to NOTIFY_SOCKET");

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 use std::path::PathBuf;
 
-use super::super::output::{Format, OutputOptions, Show, escape_controls, json};
+use super::super::output::{Color, Format, OutputOptions, Show, escape_controls, json};
 use super::Context;
 use crate::cmd::compat::cobra;
 use crate::cmd::offline::PRINTED;
@@ -134,6 +134,14 @@ impl Answer {
     }
 }
 
+fn color_of(severity: Severity, if_healthy: Color) -> Color {
+    match severity {
+        Severity::Note => if_healthy,
+        Severity::Torn | Severity::Unread => Color::Warning,
+        Severity::Damaged => Color::Failure,
+    }
+}
+
 fn unread(files: usize) -> String {
     text::count(files as u64, "file")
 }
@@ -186,7 +194,14 @@ impl Show for Answer {
         let report = &self.report;
         let printed = if self.all { report.findings.len() } else { PRINTED };
         for finding in report.findings.iter().take(printed) {
-            writeln!(out, "{}", escape_controls(&finding.to_string()))?;
+            let line = finding.to_string();
+            let (word, rest) = line.split_at(finding.severity.word().len());
+            writeln!(
+                out,
+                "{}{}",
+                color_of(finding.severity, Color::Heading).paint(word),
+                escape_controls(rest)
+            )?;
         }
         if let Some(more) = report.findings.len().checked_sub(printed).filter(|more| *more > 0) {
             writeln!(out, "... and {more} more; use --all to print them")?;
@@ -212,7 +227,8 @@ impl Show for Answer {
             let hint = format_args!("run `ekutl doctor` on {input} for the steps to recover");
             writeln!(out, "{}", Diagnostic::lone_hint(hint))?;
         }
-        writeln!(out, "{}: {}", escape_controls(&path), self.verdict())
+        let verdict = color_of(report.verdict(), Color::Success).paint(self.verdict());
+        writeln!(out, "{}: {verdict}", escape_controls(&path))
     }
 
     fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {

@@ -141,6 +141,7 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
         credentials.all_exports(&endpoints),
         quote_path(&status.data_dir),
     ));
+    crate::cmd::serve::context_note::print(&endpoints);
     match events.recv() {
         Ok(Event::Signal { signal, .. }) => Ok(Ended::Signal(signal)),
         _ => Ok(Ended::Child(1)),

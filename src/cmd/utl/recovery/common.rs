@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use super::{Context, Error, Exit};
-use crate::cmd::output::{OutputOptions, Show, escape_controls, fit, warn};
+use crate::cmd::output::{Color, OutputOptions, Show, escape_controls, fit, warn};
 use crate::recovery::{self, Input};
 
 const LINE_WIDTH: usize = 100;
@@ -107,8 +107,17 @@ pub(super) fn paragraph(out: &mut dyn Write, prefix: &str, text: &str) -> io::Re
 
 /// Writes a heading and its items, unless there are none.
 pub(super) fn section(out: &mut dyn Write, heading: &str, items: &[String]) -> io::Result<()> {
+    colored_section(out, Color::Heading, heading, items)
+}
+
+pub(super) fn colored_section(
+    out: &mut dyn Write,
+    color: Color,
+    heading: &str,
+    items: &[String],
+) -> io::Result<()> {
     if !items.is_empty() {
-        writeln!(out, "\n{heading}:")?;
+        writeln!(out, "\n{}:", color.paint(heading))?;
     }
     let prefix = if items.len() == 1 { "  " } else { "  - " };
     items.iter().try_for_each(|item| paragraph(out, prefix, item))

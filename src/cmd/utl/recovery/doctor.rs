@@ -3,13 +3,13 @@
 use std::io::{self, Write};
 use std::path::Path;
 
-use super::common::{self, SourceArgs, abridge, paragraph, section};
+use super::common::{self, SourceArgs, abridge, colored_section, paragraph, section};
 use super::doctor_node::NodeArgs;
-use super::node_report::{write_checks, write_heading, write_slow_requests};
+use super::node_report::{verdict_color, write_checks, write_heading, write_slow_requests};
 use super::{Context, Error, Exit};
 use crate::cmd::Progress;
 use crate::cmd::compat::cobra;
-use crate::cmd::output::{Format, OutputOptions, Show, escape_controls, humanize, table};
+use crate::cmd::output::{Color, Format, OutputOptions, Show, escape_controls, humanize, table};
 use crate::deployment::{self, Root, Settings};
 use crate::doctor::data::subject::adjacent_wal;
 use crate::doctor::data::{ClusterDiagnosis, compare_members, diagnose};
@@ -173,12 +173,12 @@ impl Show for Diagnosis {
         let first = |items: &[String]| abridge(items.iter().cloned(), items.len(), MAX_ITEMS);
         if !self.causes.is_empty() {
             let causes: Vec<_> = self.causes.iter().map(|cause| cause.message.clone()).collect();
-            section(out, "Cause", &first(&causes))?;
+            colored_section(out, Color::Failure, "Cause", &first(&causes))?;
             if self.node.is_none() || self.damaged {
                 section(out, "Data at risk", std::slice::from_ref(&self.risk))?;
             }
         }
-        section(out, "Warnings", &self.warnings)?;
+        colored_section(out, Color::Warning, "Warnings", &self.warnings)?;
         self.node.iter().try_for_each(|node| write_slow_requests(out, node))?;
         section(out, "Not checked", self.node.as_ref().map_or(&[], |node| &node.skipped))?;
         // The next upgrade would only distract from an incident.
@@ -196,6 +196,7 @@ impl Show for Diagnosis {
 
 fn write_file_heading(out: &mut dyn Write, diagnosis: &Diagnosis, outcome: &str) -> io::Result<()> {
     writeln!(out, "{}: {}", escape_controls(&diagnosis.path), diagnosis.verdict)?;
+    let outcome = verdict_color(diagnosis).paint(outcome);
     let condition = if diagnosis.is_directory { "" } else { "Restored from this file, " };
     match diagnosis.verdict {
         // An empty directory records no version.
@@ -239,9 +240,9 @@ impl Show for ClusterDiagnosis {
         let members = self.members.iter();
         let causes = members
             .filter_map(|member| Some(format!("{}: {}", member.path, member.causes.first()?)));
-        section(out, "Cause", &causes.collect::<Vec<_>>())?;
+        colored_section(out, Color::Failure, "Cause", &causes.collect::<Vec<_>>())?;
         section(out, "Differences", &self.differences)?;
-        section(out, "Warnings", &self.warnings)?;
+        colored_section(out, Color::Warning, "Warnings", &self.warnings)?;
         write_steps(out, &self.steps)
     }
 
@@ -256,11 +257,11 @@ fn write_steps(out: &mut dyn Write, options: &[Step]) -> io::Result<()> {
     match options {
         [] => Ok(()),
         [only] => {
-            writeln!(out, "\nWhat to do{rule}:")?;
+            writeln!(out, "\n{}{rule}:", Color::Heading.paint("What to do"))?;
             write_procedure(out, only)
         }
         _ => {
-            writeln!(out, "\nWhat to do, safest option first{rule}:")?;
+            writeln!(out, "\n{}{rule}:", Color::Heading.paint("What to do, safest option first"))?;
             (1..).zip(options).try_for_each(|(number, option)| {
                 writeln!(out, "\nOption {number} of {}:", options.len())?;
                 write_procedure(out, option)

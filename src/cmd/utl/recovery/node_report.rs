@@ -4,7 +4,7 @@ use std::io::{self, IsTerminal as _, Write};
 
 use super::common::{paragraph, section};
 use crate::calendar::utc_minute;
-use crate::cmd::output::escape_controls;
+use crate::cmd::output::{Color, escape_controls};
 use crate::doctor::node::{ClusterSummary, NodeReport, Request};
 use crate::doctor::{Diagnosis, Finding, Severity, Start};
 use crate::server_log::SlowMethod;
@@ -31,9 +31,33 @@ pub(super) fn write_heading(
     let mut lines: Vec<_> =
         sources.map(|(label, value, note)| format!("{label:8}{value}{note}")).collect();
     let at = if io::stdout().is_terminal() { 0 } else { lines.len() };
-    lines.insert(at, verdict(diagnosis, node, outcome));
+    lines.insert(at, verdict_color(diagnosis).paint(verdict(diagnosis, node, outcome)).to_string());
     lines.extend(node.cluster.as_ref().map(summary));
     lines.iter().try_for_each(|line| writeln!(out, "{}", escape_controls(line)))
+}
+
+/// A verdict is green only if nothing is in doubt.
+pub(super) fn verdict_color(diagnosis: &Diagnosis) -> Color {
+    let is_unchecked = |node: &NodeReport| node.running && node.request != Request::Answered;
+    if diagnosis.damaged
+        || diagnosis.has_fault
+        || matches!(diagnosis.start, Start::Hangs | Start::Fails)
+    {
+        Color::Failure
+    } else if matches!(diagnosis.start, Start::Unknown)
+        || diagnosis.is_inconclusive
+        || !diagnosis.warnings.is_empty()
+        || diagnosis.node.iter().any(|node| {
+            node.is_restarting
+                || node.lacks_quorum
+                || node.condition.is_some()
+                || is_unchecked(node)
+        })
+    {
+        Color::Warning
+    } else {
+        Color::Success
+    }
 }
 
 fn verdict(diagnosis: &Diagnosis, node: &NodeReport, outcome: &str) -> String {

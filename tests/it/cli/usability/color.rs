@@ -17,6 +17,12 @@ const COMMANDS: &[(&str, &str)] = &[
     ("ekctl get", "\x1b[1m\x1b[31mError:\x1b[0m get"),
     ("ekutl get --prefx", "\x1b[1m\x1b[36mhint:\x1b[0m"),
     ("ekctl get -h", "\x1b[36m--prefix\x1b[0m"),
+    ("ekutl verify a.db", "a.db: \x1b[32m"),
+    ("ekutl verify cut.db", "cut.db: \x1b[31m"),
+    ("ekutl doctor cut.db", "\x1b[31mCause\x1b[0m:"),
+    ("ekutl --color auto bbolt buckets -h", "\x1b[1mUsage:\x1b[0m"),
+    ("ek-dump-logs -h", "\x1b[1mUsage:\x1b[0m"),
+    ("ekd -h", "\x1b[1mUsage:\x1b[0m"),
 ];
 
 fn screen(home: &Home, script: &str) -> String {
@@ -28,7 +34,7 @@ fn screen(home: &Home, script: &str) -> String {
 #[test]
 fn color_follows_the_stream_and_keeps_the_text() {
     let home = Home::with_server(&[]);
-    home.ok("ekctl put /app/port 9090; ekctl snapshot save a.db");
+    home.ok("ekctl put /app/port 9090; ekctl snapshot save a.db; head -c 9000 a.db > cut.db");
     for (command, part) in COMMANDS {
         let colored = screen(&home, command);
         assert!(colored.contains(part), "{command}: {colored:?}");
@@ -50,6 +56,8 @@ fn color_follows_the_stream_and_keeps_the_text() {
         ("ekctl grep 90 -w json --color always", false),
         ("exec -a etcdctl ekctl get", false),
         ("exec -a etcdutl ekutl --help", false),
+        ("exec -a etcd ekd --help", false),
+        ("ekctl doctor --sample 0", true),
         ("NO_COLOR=1 ekctl tree --color always | cat", true),
         ("ekutl --color always tree a.db | cat", true),
     ] {

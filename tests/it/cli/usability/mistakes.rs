@@ -9,11 +9,17 @@ use crate::support::assertions::assert_has;
 fn tls_key_is_not_taken_for_a_selection() {
     let home = Home::with_server(&[]);
     home.ok("ekctl export --out saved.ndjson; ekctl put /app/port 9090");
+    // With this scheme, the client reads no TLS file.
+    let plain = format!("ETCDCTL_ENDPOINTS=http://{}", home.endpoint());
     for variable in ["", "ETCDCTL_CERT=client.crt"] {
-        let import = format!("{variable} ekctl import --key /app/a --overwrite saved.ndjson");
+        let import =
+            format!("{plain} {variable} ekctl import --key /app/a --overwrite saved.ndjson");
         home.run(&import).exits(128).warns("--exact-key");
     }
-    assert_eq!(home.ok("ETCDCTL_KEY=unused ekctl get /app/port"), "/app/port\n9090\n");
+    assert_eq!(
+        home.ok(&format!("{plain} ETCDCTL_KEY=unused ekctl get /app/port")),
+        "/app/port\n9090\n"
+    );
     home.run("ekctl get ''").exits(1).warns("add --prefix");
     home.run("ekutl get '' live").exits(1).warns("add --prefix");
 }
@@ -134,4 +140,18 @@ fn grep_prints_the_context_that_the_system_grep_prints() {
     let secret = json!({"apiVersion": "v1", "kind": "Secret", "data": {"a": "Y2FuYXJ5"}});
     home.ok(&format!("ekctl put /registry/secrets/shop/a '{secret}'"));
     assert_has(&home.ok("ekctl grep -C9 Secret"), "/registry/secrets/shop/a-data.a: <masked>");
+}
+
+#[test]
+fn new_server_says_how_to_bypass_the_current_context() {
+    let home = Home::new();
+    home.ok("ekctl context add prod --endpoints unix:absent");
+    let serve = "unset ETCDCTL_ENDPOINTS; rm -f ready; ekd --port 0 --data-dir data --ready-file ready & \
+                 until [ -s ready ]; do kill -0 $!; sleep 0.05; done; cp ready endpoint; kill $!; wait";
+    let screen = home.on_terminal(80, serve, "");
+    assert_has(&screen, "note: ekctl uses the saved context prod");
+    assert_has(&screen, &format!("`export ETCDCTL_ENDPOINTS={}`", home.ok("cat endpoint").trim()));
+    assert!(!home.run(serve).exits(0).stderr.contains("saved context"));
+    home.ok("ekctl context deselect");
+    assert!(!home.on_terminal(80, serve, "").contains("saved context"));
 }
