@@ -5,7 +5,7 @@ use std::time::Duration;
 use futures_util::future::join_all;
 
 use super::survey::Member;
-use crate::client::Client;
+use crate::client::{Cause, Client};
 use crate::excerpt::Url;
 use crate::ops::survey::Metrics;
 
@@ -26,10 +26,17 @@ pub(super) async fn start(client: &Client, members: &mut [Member], urls: &[Url])
         }
     }
     join_all(members.iter_mut().filter(|member| member.metrics.is_none()).map(async |member| {
-        let Ok(state) = &mut member.state else { return };
+        // A defragmentation blocks the status, but not the metrics.
+        if member.state.is_err() && !matches!(member.cause, Some(Cause::Pending(_))) {
+            return;
+        }
         match Metrics::fetch_from(client, &member.endpoint.address(), member.id).await {
             Ok(metrics) => member.metrics = Some(metrics),
-            Err(reason) => state.metrics_error = Some(reason),
+            Err(reason) => {
+                if let Ok(state) = &mut member.state {
+                    state.metrics_error = Some(reason);
+                }
+            }
         }
     }))
     .await;

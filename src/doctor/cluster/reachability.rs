@@ -18,6 +18,7 @@ enum Trouble {
     OtherCluster(u64),
     CannotCheckLogin,
     NotStarted,
+    Defragmenting,
     /// It runs, and etcd opens its client port only after it has joined a quorum.
     NotJoined,
     /// Its client port accepts connections, and nothing shows why it does not answer.
@@ -45,7 +46,9 @@ impl Trouble {
         if let Some(id) = cluster.filter(|id| *id != survey.cluster_id && !is_connected) {
             return Self::OtherCluster(id);
         }
+        let defrags = member.metrics.as_ref().and_then(|it| it.value("etcd_disk_defrag_inflight"));
         match &member.cause {
+            _ if defrags > Some(0.0) => Self::Defragmenting,
             _ if member.is_cut_off => Self::CannotCheckLogin,
             _ if !member.has_started && is_running => Self::NotJoined,
             _ if !member.has_started => Self::NotStarted,
@@ -70,9 +73,11 @@ impl Trouble {
         match self {
             Self::OtherCluster(_) => CauseId::ClusterIdMismatch,
             Self::CannotCheckLogin | Self::NotJoined => CauseId::NotJoined,
-            Self::Silent | Self::ServesOnlyPeers | Self::Rejected | Self::WrongAddress => {
-                CauseId::NoAnswer
-            }
+            Self::Defragmenting
+            | Self::Silent
+            | Self::ServesOnlyPeers
+            | Self::Rejected
+            | Self::WrongAddress => CauseId::NoAnswer,
             Self::Tls => CauseId::FailedHandshake,
             Self::NotStarted
             | Self::UnknownServer
@@ -94,6 +99,7 @@ impl Trouble {
             Self::OtherCluster(id) => {
                 format!("the etcd at the address of {name} belongs to another cluster ({id:x})")
             }
+            Self::Defragmenting => format!("{name} defragments, and serves no requests meanwhile"),
             Self::CannotCheckLogin => format!("{name} has no leader, so it cannot check the login"),
             Self::NotJoined => {
                 format!("{name} runs, but has not joined a quorum, so it serves no clients")
@@ -126,6 +132,9 @@ impl Trouble {
             Self::OtherCluster(_) => {
                 "its clients read and write other data; unless you restored it on purpose, stop it \
                  now, and keep its data directory, which holds their writes"
+            }
+            Self::Defragmenting => {
+                "wait until it has finished; if a backup of it has stalled, end that backup first"
             }
             Self::CannotCheckLogin => "check the network between the peer URLs",
             Self::NotStarted => {

@@ -2,9 +2,12 @@
 
 use std::time::Duration;
 
+use tokio::time::Instant;
+
 use super::metrics::sampled;
 use super::{Member, cluster, diagnose, problem_lines};
 use crate::client::Cause;
+use crate::ops::survey::Metrics;
 
 #[test]
 fn only_a_member_that_may_be_lost_is_replaced() {
@@ -67,4 +70,14 @@ fn zombie_is_named_and_never_removed() {
         "error membership: the cluster lists zombie members, which raft does not know: m4"
     );
     assert!(diagnose(&survey).iter().all(|found| found.removes.is_empty()));
+}
+
+#[test]
+fn defragmenting_member_is_named() {
+    let mut survey = cluster("aa-");
+    let page = "etcd_disk_defrag_inflight 1\n".to_owned();
+    survey.members[2].metrics = Some(Metrics::new("", page, Instant::now()));
+    survey.members[2].cause = Some(Cause::Pending(Duration::from_secs(5)));
+    let found = diagnose(&survey).remove(0);
+    assert!(found.message.starts_with("m3 defragments") && found.removes.is_empty(), "{found:?}");
 }
