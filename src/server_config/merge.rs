@@ -48,14 +48,17 @@ pub(crate) fn merge(
     own_variables::read(&mut values, &variables)?;
     if config_file.is_none() {
         environment::read(&mut values, variables)?;
+        cfg_variables.check_listener(&values, image.uses_host_network)?;
     }
+    // Release 0.7.0 ignored `ETCD_CFG_*`, and kept its data here.
+    let plain_data_dir = values.data_dir();
     cfg_variables.apply(&mut values)?;
     if let Some(host) = &image.default_host {
         default_host::apply(&mut values, host, config_file.is_some())?;
     }
     if image.is_drop_in {
         drop_in::limit_default_host(&mut values, image, &cfg_variables, files);
-        drop_in::apply(&mut values, has_fixed_data_dir, &cfg_variables, files);
+        drop_in::apply(&mut values, has_fixed_data_dir, &plain_data_dir, &cfg_variables, files);
     }
     Ok(values)
 }

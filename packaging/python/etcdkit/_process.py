@@ -58,6 +58,7 @@ class Runner:
                 self.server.reset()
                 return self.server
         self.stop()
+        self.take_log()
         self.server, self.flags = self.start(flags), flags
         return self.server
 

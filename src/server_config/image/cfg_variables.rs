@@ -42,7 +42,22 @@ impl CfgVariables {
 
     /// Discards every variable with a warning. Fails if one can restrict access.
     pub(crate) fn discard(&mut self, values: &mut Values, reason: &str) -> Result<(), String> {
-        self.0.drain(..).try_for_each(|(name, _)| ignore(values, &name, reason))
+        self.0.drain(..).try_for_each(|(name, value)| {
+            let is_in_effect = flag_of(&name).is_some_and(|it| value == values.text(it.name));
+            if is_in_effect { Ok(()) } else { ignore(values, &name, reason) }
+        })
+    }
+
+    /// Fails if `ETCD_LISTEN_CLIENT_URLS`, which Bitnami's image ignores beside these variables,
+    /// could open the server to the host's network or bypass one of them.
+    pub(crate) fn check_listener(&self, values: &Values, uses_host_network: bool) -> Result<(), String> {
+        let flag = "listen-client-urls";
+        match self.0.iter().find(|(name, _)| uses_host_network || may_restrict(name)) {
+            Some((name, _)) if values.is_set(flag) && self.name_for(flag).is_none() => Err(format!(
+                "with {name}, Bitnami's image ignores ETCD_LISTEN_CLIENT_URLS and stays on loopback; to use those URLs, rename the variable to {PREFIX}LISTEN_CLIENT_URLS"
+            )),
+            _ => Ok(()),
+        }
     }
 
     /// Overrides the settings of the other variables, or those of the config file.
@@ -84,9 +99,13 @@ pub(crate) fn flag_of(name: &str) -> Option<&'static Flag> {
     flag.filter(|flag| flag.name != "config-file")
 }
 
-fn ignore(values: &mut Values, name: &str, reason: &str) -> Result<(), String> {
+fn may_restrict(name: &str) -> bool {
     let has = |word| name.split('_').any(|own| own == word);
-    if ACCESS_WORDS.into_iter().any(has) && !has("PEER") {
+    ACCESS_WORDS.into_iter().any(has) && !has("PEER") && !has("METRICS")
+}
+
+fn ignore(values: &mut Values, name: &str, reason: &str) -> Result<(), String> {
+    if may_restrict(name) {
         return Err(format!(
             "{name} may restrict access, but would be ignored because {reason}; replace it with a flag of `ekd --help`, or remove it"
         ));

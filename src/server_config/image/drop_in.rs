@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::path::{Path, PathBuf};
 
-use super::cfg_variables::CfgVariables;
+use super::cfg_variables::{CfgVariables, PREFIX};
 use super::{OwnImage, bitnami};
 use crate::server_config::{Files, Support, Values};
 
@@ -42,18 +42,20 @@ pub(crate) fn limit_default_host(
     // `ETCD_CFG_*` gives Bitnami's server a config file, which replaces that image's listen URL.
     if !was_bitnami || !cfg_variables.is_empty() {
         values.default_host = None;
-        values.warn(
-            "listening on 127.0.0.1 only, because the container appears to share the host's network; to serve other machines, set ETCD_LISTEN_CLIENT_URLS"
-                .to_owned(),
-        );
+        let prefix = if cfg_variables.is_empty() { "ETCD_" } else { PREFIX };
+        values.warn(format!(
+            "listening on 127.0.0.1 only, because the container appears to share the host's network; to serve other machines, set {prefix}LISTEN_CLIENT_URLS"
+        ));
     }
 }
 
 /// Adds the defaults to the complete settings. `is_fixed` says that a flag or the config file sets
-/// the data directory, which both replaced images obey.
+/// the data directory, which both replaced images obey. `plain` is the data directory without
+/// `ETCD_CFG_*`.
 pub(crate) fn apply(
     values: &mut Values,
     is_fixed: bool,
+    plain: &Path,
     cfg_variables: &CfgVariables,
     files: &dyn Files,
 ) {
@@ -62,19 +64,21 @@ pub(crate) fn apply(
     }
     if !values.is_temporary() {
         let variable = cfg_variables.name_for("data-dir").unwrap_or("ETCD_DATA_DIR");
-        choose_data_dir(values, is_fixed, variable, files);
+        choose_data_dir(values, is_fixed, plain, variable, files);
     }
 }
 
 /// etcd's image obeys `ETCD_DATA_DIR`, and Bitnami's overwrites it. The service's files show which
 /// image it was written for: a directory with data wins, and then a directory on a volume.
-fn choose_data_dir(values: &mut Values, is_fixed: bool, variable: &str, files: &dyn Files) {
+fn choose_data_dir(values: &mut Values, is_fixed: bool, plain: &Path, variable: &str, files: &dyn Files) {
     let own = values.data_dir();
     let bitnami: &[&str] = if is_fixed { &[] } else { &[bitnami::DATA_DIR, bitnami::OLD_DATA_DIR] };
     let mut candidates = vec![own.clone()];
     candidates.extend(bitnami.iter().map(PathBuf::from));
     // etcd's older images resolve a relative path in the root directory.
     candidates.extend(own.is_relative().then(|| Path::new("/").join(&own)));
+    let earlier = [plain.to_owned(), Path::new("/").join(plain)];
+    candidates.extend(earlier.into_iter().filter(|it| files.has_store(it)));
     // The first of several equal candidates wins.
     let best =
         candidates.iter().min_by_key(|it| Reverse((files.has_store(it), files.is_on_volume(it))));
@@ -82,7 +86,8 @@ fn choose_data_dir(values: &mut Values, is_fixed: bool, variable: &str, files: &
         return;
     };
     if !bitnami.contains(&best) {
-        if let Some(wal) = values.path("wal-dir").filter(|it| it.is_relative()) {
+        if let Some(wal) = values.path("wal-dir").filter(|it| it.is_relative())
+            && Path::new(best) != plain {
             values.put("wal-dir", &format!("/{}", wal.display()));
         }
     } else if values.is_set("data-dir") {

@@ -126,3 +126,20 @@ fn cfg_variables_require_a_client_certificate() {
     assert_eq!(bash(dir.path(), &script), "ok\nrefused\n");
     assert!(!server.read_log().contains("ETCD_CFG"), "{}", server.read_log());
 }
+
+#[test]
+fn plain_listen_url_cannot_bypass_cfg_variables() {
+    let dir = tempfile::tempdir().unwrap();
+    let variables =
+        [("ETCD_CFG_CLIENT_CERT_AUTH", "true"), ("ETCD_LISTEN_CLIENT_URLS", "http://127.0.0.1:0")];
+    let output = in_image(dir.path(), &variables).output().unwrap();
+    Outcome::from(output).exits(1).warns("rename the variable to ETCD_CFG_LISTEN_CLIENT_URLS");
+}
+
+#[test]
+fn cfg_variables_keep_a_service_that_ignored_them_working() {
+    let dir = tempfile::tempdir().unwrap();
+    let start = |variable, flags| start_command(in_image(dir.path(), &[variable]), dir.path(), flags);
+    start(("ETCD_CFG_CLIENT_CERT_AUTH", "false"), &["--name=default"][..]).stdout(&["put", "a", "b"]);
+    assert_eq!(start(("ETCD_CFG_NAME", "n1"), &[]).stdout(&["get", "a"]), "a\nb\n");
+}
