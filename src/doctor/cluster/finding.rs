@@ -79,6 +79,7 @@ impl Member {
                 version,
                 revision: state.map(State::revision),
                 has_lost_file: false,
+                open_file: None,
             },
         }
     }

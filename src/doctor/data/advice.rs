@@ -7,8 +7,8 @@ use super::evidence::Removal;
 use super::subject::Subject;
 use crate::doctor::Start;
 use crate::doctor::repair::{
-    Command, Files, Fix, FreeSpace, Identity, Member, Plan, RaiseQuota, Remedy, Repair, Replace,
-    Step, check, find_missing_keys, rename, unused,
+    Command, Effect, Files, Fix, FreeSpace, Identity, Member, Plan, RaiseQuota, Remedy, Repair,
+    Replace, Step, check, find_missing_keys, rename, unused,
 };
 use crate::inspect::verify::{Cause, Severity};
 use crate::ops::space::{fits, is_fragmented};
@@ -246,11 +246,15 @@ fn replace(subject: &Subject<'_>, introduction: &str) -> Step {
         return Step::new(text, []);
     }
     if evidence.other_voters().len() < quorum(evidence.voters().len()) {
-        return Step::new(
-            "The other voter has no quorum without this member, so it cannot replace it. Stop \
-             both, and run `ekutl doctor DIR DIR` on their data directories.",
-            [],
-        );
+        let plan = Plan::note(
+            "The other voter has no quorum without this member, so it cannot replace it.",
+        )
+        .then(subject.member().declare(Effect::Stop))
+        .then(Plan::manual(
+            "If the other voter answers, save it with `ekctl snapshot save`. Then stop both, \
+                 and run `ekutl doctor DIR DIR` on their data directories.",
+        ));
+        return subject.connection().via_member(plan);
     }
     // A corrupt member can be ahead of the others.
     let is_trusted = evidence.alarmed(AlarmType::Corrupt).is_empty();

@@ -83,6 +83,11 @@ impl<'a> Connection<'a> {
         }
     }
 
+    fn is_displaced(self, urls: &[Url]) -> bool {
+        self.subject.is_some_and(|it| it.process.presence == Presence::Displaced)
+            && matches!(self.own_target(), Target::Urls(own) if urls.iter().any(|it| it.is_among(&own)))
+    }
+
     fn is_confirmed(self, url: &Url) -> bool {
         let settings = self.settings;
         let mut configured = settings.urls("advertise-client-urls");
@@ -173,6 +178,7 @@ impl<'a> Connection<'a> {
                 }
                 if !urls.iter().all(|url| self.is_confirmed(url)) {
                     route.stored_urls.clone_from(&urls);
+                    route.is_displaced = self.is_displaced(&urls);
                 }
                 format!("--endpoints {}", quote(&Url::join(&urls, ",")))
             }

@@ -10,7 +10,8 @@ use crate::doctor::repair::{Presence, Process};
 /// `data` is the data directory, if it is on this machine.
 pub(crate) fn observe(data: Option<&Path>, evidence: Option<&Evidence>) -> Process {
     let is_locked = evidence.is_some_and(|it| it.report.live);
-    let is_held = !is_locked && data.is_some_and(has_open_deleted_database);
+    let open_file = data.filter(|_| !is_locked).and_then(find_deleted_database);
+    let is_held = open_file.is_some();
     let is_missing =
         data.is_some_and(|it| matches!(it.join("member/snap/db").try_exists(), Ok(false)));
     let presence = if is_locked || is_held {
@@ -25,25 +26,25 @@ pub(crate) fn observe(data: Option<&Path>, evidence: Option<&Evidence>) -> Proce
         presence,
         id: evidence.and_then(|it| it.own_id).unwrap_or_default(),
         has_lost_file: is_held || is_missing,
+        open_file,
         ..Process::default()
     }
 }
 
 /// etcd keeps its lock on a deleted database, so only the processes with a lock are searched.
-fn has_open_deleted_database(data: &Path) -> bool {
+fn find_deleted_database(data: &Path) -> Option<PathBuf> {
     let locks = fs::read_to_string("/proc/locks").unwrap_or_default();
-    locks.lines().any(|line| match Vec::from_iter(line.split_whitespace())[..] {
-        [_, "FLOCK", _, "WRITE", pid, ..] => {
-            uses_deleted_database(&Path::new("/proc").join(pid), data)
-        }
-        _ => false,
+    locks.lines().find_map(|line| match Vec::from_iter(line.split_whitespace())[..] {
+        [_, "FLOCK", _, "WRITE", pid, ..] => find_descriptor(&Path::new("/proc").join(pid), data),
+        _ => None,
     })
 }
 
-fn uses_deleted_database(process: &Path, data: &Path) -> bool {
+fn find_descriptor(process: &Path, data: &Path) -> Option<PathBuf> {
     let inode = |path: &Path| path.metadata().map(|it| (it.dev(), it.ino())).ok();
     let descriptors = fs::read_dir(process.join("fd")).into_iter().flatten().flatten();
-    descriptors.flat_map(|entry| fs::read_link(entry.path())).any(|file| {
+    descriptors.map(|entry| entry.path()).find(|descriptor| {
+        let file = fs::read_link(descriptor).unwrap_or_default();
         let file = file.to_string_lossy();
         let Some(directory) = file.strip_suffix("/member/snap/db (deleted)") else { return false };
         // A container has its own path for the directory.

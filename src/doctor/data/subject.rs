@@ -172,7 +172,7 @@ impl<'a> Subject<'a> {
             // The bump alone tells the restored data from an empty store, and allows for an accepted loss.
             revision: if needs_bump { 1 } else { source.evidence.proven_revision() },
             lacks_wal: self.settings.is_complete
-                && self.evidence.directory.as_ref().is_some_and(|it| !it.wal().exists()),
+                && self.evidence.directory.as_ref().is_some_and(|it| lacks_segments(&it.wal())),
             others,
         };
         let plan = Plan::note(introduction).then(Repair::Restore(Box::new(restore)).plan());
@@ -195,4 +195,9 @@ pub(crate) fn adjacent_wal(data: &Path) -> Option<PathBuf> {
     };
     let is_missing = data.join("member").is_dir() && !has_segments(&data.join("member/wal"));
     Some(data.join("wal")).filter(|wal| is_missing && has_segments(wal))
+}
+
+fn lacks_segments(wal: &Path) -> bool {
+    let is_segment = |it: std::fs::DirEntry| it.path().extension().is_some_and(|end| end == "wal");
+    !wal.exists() || wal.read_dir().is_ok_and(|files| !files.flatten().any(is_segment))
 }

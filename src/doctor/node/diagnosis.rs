@@ -152,6 +152,8 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     }
     if is_empty && !found.faults.iter().any(|fault| fault.is_logged_in(Group::Data)) {
         membership::check_empty(&member, &mut found);
+    } else if !is_empty && !diagnosis.damaged {
+        membership::check_replaced(&member, &mut found);
     }
     process::check_lock(&member, &mut found);
     let request = check_process(node, &member, &diagnosis, &mut found);

@@ -185,26 +185,37 @@ pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
     {
         let text =
             format!("{state}, although it runs; its files were deleted or moved after its start");
-        let mut target = member.for_repair();
-        target.process.presence = Presence::Runs;
-        let repair = Plan::note("Do not stop etcd yet, because it still has its database open.")
-            .then(target.declare(Effect::Restart))
-            .then(Plan::manual(
-                "If the files were moved, move them back. Otherwise, stop etcd. The saved file is \
-                 then your backup: restore a snapshot, or load an export with `ekctl import`.",
-            ));
-        found.fault(
-            CauseId::LostEntries,
-            Start::Unknown,
-            text,
-            member.connection().via_member(repair),
-        );
+        report_lost_file(member, text, found);
     } else if found.faults.is_empty() && !(member.is_running() && member.has_peers()) {
         found.warnings.push(match member.has_peers() {
             true => format!("{state}, so it can join only as a new member"),
             false => format!("{state}, so etcd would create a new, empty cluster"),
         });
     }
+}
+
+/// Reports sound files that are not the ones which the running etcd has open.
+pub(super) fn check_replaced(member: &Member<'_>, found: &mut Findings) {
+    if member.runs_without_file {
+        let text = format!(
+            "{} runs on a database that was deleted or replaced after its start, so a restart \
+             loses the data that it serves",
+            member.name
+        );
+        report_lost_file(member, text, found);
+    }
+}
+
+fn report_lost_file(member: &Member<'_>, text: String, found: &mut Findings) {
+    let mut target = member.for_repair();
+    target.process.presence = Presence::Runs;
+    let repair = Plan::note("Do not stop etcd yet, because it still has its database open.")
+        .then(target.declare(Effect::Restart))
+        .then(Plan::manual(
+            "If the files were moved, move them back. Otherwise, stop etcd. The saved file is \
+                 then your backup: restore a snapshot, or load an export with `ekctl import`.",
+        ));
+    found.fault(CauseId::LostEntries, Start::Unknown, text, member.connection().via_member(repair));
 }
 
 pub(super) fn recover_lost_data(member: &Member<'_>, found: &mut Findings) -> Step {

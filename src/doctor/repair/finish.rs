@@ -13,6 +13,8 @@ pub(crate) struct Route {
     pub(crate) credentials: String,
     /// The URLs in `target`, unless the settings or an answer confirm all of them.
     pub(crate) stored_urls: Vec<Url>,
+    /// Another etcd has answered at one of those URLs.
+    pub(crate) is_displaced: bool,
     /// What the user must add to the commands.
     pub(crate) notes: Vec<String>,
 }
@@ -20,7 +22,7 @@ pub(crate) struct Route {
 impl Route {
     /// The data may come from a container or from another machine, which has its own loopback.
     fn is_ambiguous(&self) -> bool {
-        self.stored_urls.iter().any(|url| Endpoint::of(url).is_local())
+        self.is_displaced || self.stored_urls.iter().any(|url| Endpoint::of(url).is_local())
     }
 
     fn use_placeholder(&mut self, word: &str) {

@@ -44,6 +44,10 @@ pub(crate) enum Fix {
         id: u64,
         peer_urls: Vec<Url>,
     },
+    /// Fails unless the member with this ID answers.
+    Identify {
+        id: u64,
+    },
     ListMembers,
     ShowStatus,
     /// Lists the keys in which a member's files differ from the cluster.
@@ -112,6 +116,7 @@ impl fmt::Display for Fix {
                 let urls = quote(&Url::join(peer_urls, ","));
                 write!(f, "member update {id:x} --peer-urls {urls} --if-safe")
             }
+            Self::Identify { id } => write!(f, "endpoint status --member={id:x}"),
             Self::ListMembers => f.write_str("member list"),
             Self::ShowStatus => f.write_str("endpoint status -w table"),
             Self::Compare { data } => write!(f, "diff {}", quote_path(data)),

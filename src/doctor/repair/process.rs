@@ -20,6 +20,8 @@ pub(crate) struct Process {
     pub(crate) revision: Option<i64>,
     /// The database file is gone, so a running process has the only copy.
     pub(crate) has_lost_file: bool,
+    /// The path in `/proc` at which that file can still be read.
+    pub(crate) open_file: Option<PathBuf>,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

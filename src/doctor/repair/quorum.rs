@@ -10,8 +10,8 @@ pub(crate) fn without_quorum<'a>(mut sites: impl Iterator<Item = &'a Site>) -> &
              snapshot save` on a lasting volume"
         }
         false => {
-            "stop all members, and run `ekutl doctor --quorum-lost DIR...` on all data directories \
-             that are left"
+            "save each member that answers, stop all members, and run `ekutl doctor --quorum-lost \
+             DIR...` on all data directories that are left"
         }
     }
 }

@@ -83,9 +83,11 @@ impl Restore<'_> {
             ),
             (_, Files::Elsewhere) => self.elsewhere(),
         };
-        let plan = self
-            .member
-            .stop(name)
+        let pause = self
+            .only_copy()
+            .map(|_| "Stop the clients that write, because only the saved data returns.");
+        let plan = Plan::manual(pause.unwrap_or_default())
+            .then(self.member.stop(name))
             .then(self.stop_others())
             .then(repair)
             .then(site.start(name))
@@ -125,6 +127,12 @@ impl Restore<'_> {
     fn rescued(&self) -> Option<PathBuf> {
         let process = &self.member.process;
         (process.runs() && process.has_lost_file).then(|| self.member.backup_file())
+    }
+
+    /// Returns the rescued snapshot, if no WAL and no other member can add anything to it.
+    fn only_copy(&self) -> Option<PathBuf> {
+        let is_alone = self.salvage.as_ref().is_some_and(|it| it.bases.is_empty());
+        self.rescued().filter(|_| is_alone && self.lacks_wal && !self.member.process.needs_export())
     }
 
     /// An export cannot be a base of the salvage, so its keys return after the start.
@@ -198,6 +206,9 @@ impl Restore<'_> {
         let Some(salvage) = &self.salvage else {
             return (Plan::note(BACKUP_NOTE), "BACKUP".into());
         };
+        if let Some(file) = self.only_copy() {
+            return (Plan::empty(), file);
+        }
         let mut command = format!("{ekutl} salvage {}", quote_path(input.unwrap_or(salvage.input)));
         command.extend(salvage.wal_dir.map(|wal| format!(" --wal-dir {}", quote_path(wal))));
         command.extend(salvage.bases.iter().map(|base| format!(" --base {}", quote_path(base))));

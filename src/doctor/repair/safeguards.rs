@@ -9,7 +9,8 @@
 
 use std::path::PathBuf;
 
-use super::{Command, Fix, Kind, Member, Plan, Presence};
+use super::{Command, Fix, Kind, Member, Plan, Presence, unused};
+use crate::shell::quote_path;
 
 /// What the following instructions of a plan do to a member.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -56,7 +57,7 @@ pub(super) fn apply(plan: Plan) -> Plan {
             Effect::Compact if !member.process.runs() => {
                 let mut started = member.clone();
                 started.process.presence = Presence::Answers;
-                result = result.then(save(&[&started]));
+                result = result.then(identify(member)).then(save(&[&started]));
             }
             Effect::Compact | Effect::Restart => {}
             Effect::Stop => _ = insert(&mut stopped, member),
@@ -97,6 +98,28 @@ fn insert<'m>(set: &mut Vec<&'m Member>, member: &'m Member) -> bool {
     is_new
 }
 
+/// Another etcd can have taken the address of a member that was down.
+fn identify(member: &Member) -> Plan {
+    let text = format!("Check that {} answers, and not another etcd.", member.identity.name);
+    match member.process.id {
+        0 => Plan::empty(),
+        id => Plan::ekctl(text, [Fix::Identify { id }]).via(&[id]),
+    }
+}
+
+/// An export needs a quorum. Without one, nothing changes the database, so a copy is consistent.
+fn copy_open_file(member: &Member) -> Plan {
+    let file = member.process.open_file.as_ref().filter(|_| member.process.needs_export());
+    file.map_or_else(Plan::empty, |file| {
+        Plan::note(format!(
+            "If that fails for lack of a quorum, run `cp {} {}` instead, and give that file to \
+             `ekutl salvage` with --base.",
+            quote_path(file),
+            quote_path(&unused(&member.backup_file(), ".db"))
+        ))
+    })
+}
+
 fn save(members: &[&Member]) -> Plan {
     let mut plan = Plan::empty();
     for member in members {
@@ -105,13 +128,14 @@ fn save(members: &[&Member]) -> Plan {
         plan = plan.then(match member.process.presence {
             Presence::Down | Presence::Displaced => Plan::empty(),
             Presence::Unknown => Plan::manual(format!(
-                "If {name} still answers, save its data with `ekctl {}`.",
+                "If {name} still answers, save its data with `ekctl {}` and its client URL in --endpoints.",
                 member.backup()
             )),
             _ if member.process.has_lost_file => Plan::new(
                 format!("Save the data of {name}. Do not stop it before that, because its database file is gone."),
                 [command],
-            ),
+            )
+            .then(copy_open_file(member)),
             Presence::Runs => Plan::new(
                 format!("Save the data of {name}. Skip this only if it answers no client."),
                 [command],

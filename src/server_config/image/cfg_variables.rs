@@ -50,12 +50,18 @@ impl CfgVariables {
 
     /// Fails if `ETCD_LISTEN_CLIENT_URLS`, which Bitnami's image ignores beside these variables,
     /// could open the server to the host's network or bypass one of them.
-    pub(crate) fn check_listener(&self, values: &Values, uses_host_network: bool) -> Result<(), String> {
+    pub(crate) fn check_listener(
+        &self,
+        values: &Values,
+        uses_host_network: bool,
+    ) -> Result<(), String> {
         let flag = "listen-client-urls";
         match self.0.iter().find(|(name, _)| uses_host_network || may_restrict(name)) {
-            Some((name, _)) if values.is_set(flag) && self.name_for(flag).is_none() => Err(format!(
-                "with {name}, Bitnami's image ignores ETCD_LISTEN_CLIENT_URLS and stays on loopback; to use those URLs, rename the variable to {PREFIX}LISTEN_CLIENT_URLS"
-            )),
+            Some((name, _)) if values.is_set(flag) && self.name_for(flag).is_none() => {
+                Err(format!(
+                    "with {name}, Bitnami's image ignores ETCD_LISTEN_CLIENT_URLS and stays on loopback; to use those URLs, rename the variable to {PREFIX}LISTEN_CLIENT_URLS"
+                ))
+            }
             _ => Ok(()),
         }
     }

@@ -70,7 +70,13 @@ pub(crate) fn apply(
 
 /// etcd's image obeys `ETCD_DATA_DIR`, and Bitnami's overwrites it. The service's files show which
 /// image it was written for: a directory with data wins, and then a directory on a volume.
-fn choose_data_dir(values: &mut Values, is_fixed: bool, plain: &Path, variable: &str, files: &dyn Files) {
+fn choose_data_dir(
+    values: &mut Values,
+    is_fixed: bool,
+    plain: &Path,
+    variable: &str,
+    files: &dyn Files,
+) {
     let own = values.data_dir();
     let bitnami: &[&str] = if is_fixed { &[] } else { &[bitnami::DATA_DIR, bitnami::OLD_DATA_DIR] };
     let mut candidates = vec![own.clone()];
@@ -87,7 +93,8 @@ fn choose_data_dir(values: &mut Values, is_fixed: bool, plain: &Path, variable: 
     };
     if !bitnami.contains(&best) {
         if let Some(wal) = values.path("wal-dir").filter(|it| it.is_relative())
-            && Path::new(best) != plain {
+            && Path::new(best) != plain
+        {
             values.put("wal-dir", &format!("/{}", wal.display()));
         }
     } else if values.is_set("data-dir") {

@@ -140,3 +140,13 @@ fn running_defragmentation_is_named() {
     let running = work.run(&format!("9<{WAL} flock {DB} {doctor}")).stdout;
     assert_has(&running, "m0 began a defragmentation on 2024-01-02 03:04");
 }
+
+#[test]
+fn database_that_was_replaced_under_its_process_is_saved_first() {
+    let work = workspace("");
+    let report = diagnose(&work, 1, "", &format!("cp {DB} copy; mv copy {DB};"));
+    assert_has(&report["causes"].to_string(), "deleted or replaced after its start");
+    let plan = report["steps"][0].to_string();
+    assert_has(&plan, "ekctl export");
+    assert_has(&plan, "cp /proc/");
+}

@@ -139,7 +139,9 @@ fn plain_listen_url_cannot_bypass_cfg_variables() {
 #[test]
 fn cfg_variables_keep_a_service_that_ignored_them_working() {
     let dir = tempfile::tempdir().unwrap();
-    let start = |variable, flags| start_command(in_image(dir.path(), &[variable]), dir.path(), flags);
-    start(("ETCD_CFG_CLIENT_CERT_AUTH", "false"), &["--name=default"][..]).stdout(&["put", "a", "b"]);
+    let start =
+        |variable, flags| start_command(in_image(dir.path(), &[variable]), dir.path(), flags);
+    start(("ETCD_CFG_CLIENT_CERT_AUTH", "false"), &["--name=default"][..])
+        .stdout(&["put", "a", "b"]);
     assert_eq!(start(("ETCD_CFG_NAME", "n1"), &[]).stdout(&["get", "a"]), "a\nb\n");
 }

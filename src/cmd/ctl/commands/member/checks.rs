@@ -94,7 +94,11 @@ fn check_quickly(proposal: Proposal<'_>, session: &Session) -> Result<(), Error>
             Risk::LosesQuorum => warn(report.explain(risk)),
         }
     }
-    if report.forecast.risks.contains(&Risk::LosesQuorum) && is_interactive() {
+    let Forecast { risks, doubt, .. } = &report.forecast;
+    if (risks.contains(&Risk::LosesQuorum) || doubt.is_some()) && is_interactive() {
+        if let Some(doubt) = doubt {
+            warn(format!("{CANNOT_TELL}: {}", single_line(doubt)));
+        }
         let seconds = GRACE.as_secs();
         write_stderr_line(format!(
             "Press Ctrl-C within {seconds} seconds to cancel. --force avoids this delay."
@@ -172,7 +176,7 @@ impl<'a> Report<'a> {
             Some(risk) => self.explain(risk),
             None => Diagnostic::new(format!("{CANNOT_TELL}: {}", single_line(self.forecast.doubt.as_ref()?)))
                 .hint("the check needs /metrics and /debug/vars on the leader's client port; add that port to --endpoints")
-                .hint("or check which members run, and then omit --if-safe"),
+                .hint("if that is impossible, as with --listen-client-http-urls, check which members run, and then omit --if-safe"),
         };
         Some(Error::with(
             Exit::Error,
