@@ -173,6 +173,13 @@ fn replacement(survey: &Survey, targets: &[&Member]) -> Replace {
     let mut standby = without(learners, targets);
     for target in targets {
         let mut member = target.for_repair();
+        let shares_name =
+            survey.members.iter().filter(|other| other.name == target.name).count() > 1;
+        if shares_name {
+            // The user must not stop the healthy member of that name.
+            member.identity.name =
+                format!("{} at {}", target.name, Url::join(&target.peer_urls, ","));
+        }
         replace.remove.push((member.clone(), format!("{:x}", target.id)));
         if !target.has_started {
             continue;
@@ -183,7 +190,7 @@ fn replacement(survey: &Survey, targets: &[&Member]) -> Replace {
             replace.between.push(Plan::ekctl(text, [promote(learner)]));
             continue;
         }
-        if survey.members.iter().filter(|other| other.name == target.name).count() > 1 {
+        if shares_name {
             member.identity.name = unique_name(&target.name, target.id);
             replace.between.push(Plan::note(format!(
                 "The member at {} shares its name with another, so it becomes {}.",
