@@ -220,7 +220,6 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::container::Engine;
     use crate::container::inspect::Inspect;
     use crate::doctor::repair::{Identity, Member, Presence, Process, Repair, Route};
 
@@ -240,7 +239,7 @@ mod tests {
             });
             let inspect: Inspect = serde_json::from_value(inspect).unwrap();
             let volumes = Volume::list(&inspect, &[]);
-            let engine = Engine::default();
+            let engine = Default::default();
             let found = container::Container {
                 engine,
                 name: "e1".into(),

@@ -27,7 +27,7 @@ pub(crate) struct OwnImage {
     pub(crate) is_drop_in: bool,
     /// Whether the container sets one of Bitnami's login variables.
     has_bitnami_login: bool,
-    uses_host_network: bool,
+    pub(super) uses_host_network: bool,
 }
 
 impl OwnImage {
