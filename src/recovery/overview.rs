@@ -241,7 +241,11 @@ impl Overview {
     fn add_cluster(&mut self, log: &Log, buckets: &Buckets) -> Result<(), Error> {
         let (roster, committed) = log.replay_membership(buckets);
         let learners = roster.learners() as u64;
-        self.members = Some(roster.voters().count() as u64 + learners).filter(|count| *count > 0);
+        // Only the database shows whether a change was applied before the WAL recorded its commit.
+        let is_known = self.consistent_index.is_some()
+            || log.summary.changes.iter().all(|change| change.index <= committed);
+        self.members =
+            Some(roster.voters().count() as u64 + learners).filter(|count| is_known && *count > 0);
         self.learners = self.members.map(|_| learners);
         log.each_entry(self.consistent_index.unwrap_or(0).saturating_add(1)..=committed, |entry| {
             if let Some(version) =

@@ -271,7 +271,7 @@ fn parse_native(args: &[OsString]) -> Parsed {
         return usage_error("--start-snap and --start-index cannot be used together");
     }
     if options.format == Format::Table && (options.all || options.kubernetes.is_some()) {
-        return usage_error("-w table cannot be used with --all or --k8s");
+        return usage_error("-w table cannot be used with --all or --k8s; omit it to use them");
     }
     if options.raw && conflicts_with_raw(&options) {
         return usage_error(

@@ -15,9 +15,7 @@ use std::io::Write;
 
 use crate::cmd::output::ndjson::Fields;
 use crate::cmd::{Exit, Mode};
-use crate::inspect::logs::{
-    ConfChange, Content, Entry, EntryKind, Superseded, try_each_entry, workers,
-};
+use crate::inspect::logs::{ConfChange, Content, Entry, EntryKind, try_each_entry, workers};
 use crate::pb::fields::ETCDSERVERPB_INTERNALRAFTREQUEST as REQUEST;
 use crate::pb::json::{base64, string, write};
 
@@ -76,17 +74,14 @@ pub(super) fn dump(
     )?;
     let types = entry_types(options, mode, errors)?;
     let wanted = options.wanted().with_revocations_in(log);
-    let commit = state.commit();
-    let superseded = Superseded::find(log);
+    let is_committed = opened.commit_test();
     let line = |entry: &Entry<'_>, at: crate::inspect::logs::Position, out: &mut Vec<u8>| {
         let shape = Shape::of(entry);
         if !super::row::shown(options, &types, shape, entry) || !wanted.has(entry) {
             return false;
         }
-        let committed = entry.index <= commit
-            && !summary.live.is_passed(at, entry.index)
-            && !superseded.contains(at, entry.index);
-        let state = if committed { State::Committed } else { State::Uncommitted };
+        let state =
+            if is_committed(entry.index, at) { State::Committed } else { State::Uncommitted };
         kubernetes::write_entry(options, entry, out, |entry, out| {
             let content = Content::Entry(*entry);
             record(out, &base(log.file(at)), at.offset, &content, shape, Some(state));

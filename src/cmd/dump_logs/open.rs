@@ -9,7 +9,7 @@ use super::{Paths, path_for_mode};
 use crate::cmd::Mode;
 use crate::inspect::logs::{
     Fault, Finding, Found, Log, OpenError, Position, ReadAllError, Severity, Snap, SnapError,
-    SnapshotRecord, Start, Summary, expects_snap_files, find_snapshot,
+    SnapshotRecord, Start, Summary, Superseded, expects_snap_files, find_snapshot,
 };
 use crate::pb::raftpb::ConfState;
 
@@ -294,6 +294,16 @@ fn open_from_first_segment(
 }
 
 impl Opened {
+    /// Returns a test of whether the log records the commit of the entry with an index and a position.
+    pub(super) fn commit_test(&self) -> impl Fn(u64, Position) -> bool + Sync {
+        let (summary, superseded) = (&self.summary, Superseded::find(&self.log));
+        move |index, at| {
+            index <= summary.hard_state.commit()
+                && !summary.live.is_passed(at, index)
+                && !superseded.contains(at, index)
+        }
+    }
+
     /// Returns the damage that etcd does not report, apart from the torn tail. A running server may
     /// be writing the log, so a finding counts only if a second scan confirms it.
     fn findings(&self, options: &Options, paths: &Paths) -> Vec<Finding> {

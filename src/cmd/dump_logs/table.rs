@@ -45,7 +45,8 @@ pub(super) fn dump(
         "INDEX", "TERM", "USER", "OPERATION"
     );
     writeln!(out, "{}", Color::Heading.paint(heading))?;
-    let line = |entry: &Entry<'_>, _: Position, out: &mut Vec<u8>| {
+    let is_committed = opened.commit_test();
+    let line = |entry: &Entry<'_>, at: Position, out: &mut Vec<u8>| {
         // Finding the shape takes a pass over the entry, and only `--entry-type` needs it.
         let has_type =
             options.entry_type.is_none() || row::shown(options, &types, Shape::of(entry), entry);
@@ -61,6 +62,9 @@ pub(super) fn dump(
         cell(out, operation, OPERATION_WIDTH);
         out.extend_from_slice(details.as_bytes());
         out.truncate(out.trim_ascii_end().len());
+        if !is_committed(entry.index, at) {
+            out.extend_from_slice(b" (no commit recorded)");
+        }
         out.push(b'\n');
         true
     };

@@ -744,11 +744,11 @@ fn table_shows_both_branches_and_escapes_stored_bytes() {
     let txn = [bytes(1, &compare), bytes(2, &write), bytes(3, &delete)].concat();
     let request = [bytes(100, &bytes(2, b"u\x1b")), bytes(6, &txn)].concat();
     let entries = [entry(0, 1, &request), entry(0, 2, &put("k")), entry(0, 3, &bytes(999, b"new"))];
-    let case = Case::of_records(&[&[initial_snapshot()], &entries[..], &[state(3)]].concat());
+    let case = Case::of_records(&[&[initial_snapshot()], &entries[..], &[state(2)]].concat());
     let expected = r#"INDEX  TERM  USER      OPERATION      REQUEST
     1     1  u\x1b     Txn            if [value("a") = (3 bytes)] then [Put "a\x1b\n" value_size=4] else [DeleteRange prefix "b/"]
     2     1  -         Put            "k" value_size=0
-    3     1  -         Unknown        size=6
+    3     1  -         Unknown        size=6 (no commit recorded)
 "#;
     assert_eq!(case.native(&["data", "-w", "table"]).1, expected);
     for filter in [&["--key", "k"][..], &["--entry-type", "IRRPut"], &["--from=2", "--to=2"]] {

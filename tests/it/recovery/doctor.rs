@@ -137,8 +137,9 @@ fn compaction_follows_a_backup_and_needs_a_confirmed_address() {
         let report = work.json(0, &format!("ekutl doctor {input}"));
         let plan = advice::commands(report["steps"].as_array().unwrap().last().unwrap());
         assert!(
-            plan[1].starts_with("ekctl snapshot save ")
-                && plan[2].starts_with("ekctl defrag --compact "),
+            plan[1].starts_with("ekctl endpoint status --member=")
+                && plan[2].starts_with("ekctl snapshot save ")
+                && plan[3].starts_with("ekctl defrag --compact "),
             "{plan:#?}"
         );
         assert!(plan.iter().all(|it| it.ends_with(address)), "{plan:#?}");

@@ -32,6 +32,7 @@ const COMMAND_SYNONYMS: &[&[&str]] = &[
     &["context", "config", "ctx"],
     &["member", "members"],
     &["use", "switch"],
+    &["deselect", "unset"],
 ];
 
 /// Each flag, and what other tools call it.

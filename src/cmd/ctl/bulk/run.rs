@@ -177,7 +177,7 @@ impl<'a> Bulk<'a> {
         Hints {
             modified: match self.args.keep_after {
                 Some(_) => {
-                    "to include the changed keys, run the command again without --keep-after"
+                    "--keep-after has kept these later writes; without it, they would be overwritten or deleted"
                 }
                 None => "to include the changed keys, run the command again",
             },

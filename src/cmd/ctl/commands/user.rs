@@ -255,7 +255,9 @@ fn role_json(name: &str, session: &Session) -> Result<Value, Error> {
             member("range_end", &grant.range_end),
         ])
     };
-    let permissions = Value::from_iter(role::read(name, session)?.perm.iter().map(permission));
+    // The role root allows everything, and a user can hold it although it was never added.
+    let grants = if name == "root" { Vec::new() } else { role::read(name, session)?.perm };
+    let permissions = Value::from_iter(grants.iter().map(permission));
     Ok(json!({ "name": name, "permissions": permissions }))
 }
 

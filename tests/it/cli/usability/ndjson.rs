@@ -64,3 +64,10 @@ fn keys_and_names_are_text() {
     home.ok("ekctl auth export -w ndjson >seed; ekctl role delete viewer; ekctl auth apply seed");
     assert_eq!(first("ekctl auth export"), seed);
 }
+
+#[test]
+fn user_can_hold_a_root_role_that_was_never_added() {
+    let home = Home::with_server(&[]);
+    home.ok("ekctl user add admin --no-password; ekctl user grant-role admin root");
+    assert_eq!(lines(&home, "ekctl user get admin --detail")[0]["roles"][0]["name"], "root");
+}

@@ -51,6 +51,7 @@ impl Undo {
         write_hint(format_args!(
             "to undo this before the next compaction, run:\n  ekctl revert {flags}"
         ));
+        write_stderr_line("note: that keeps later writes, and lists them as skipped");
         if after - before > 1 {
             write_stderr_line(
                 "note: that also undoes what other clients wrote there during the deletion",

@@ -127,6 +127,7 @@ impl Report<'_> {
                 "" => member.name.clone(),
                 endpoint => format!("{} ({endpoint})", member.name),
             };
+            let subject = if member.is_learner { format!("learner {subject}") } else { subject };
             notes.extend(self.problem(member).map(|problem| format!("{subject}: {problem}")));
             notes.extend(
                 member
