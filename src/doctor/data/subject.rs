@@ -172,7 +172,7 @@ impl<'a> Subject<'a> {
             // The bump alone tells the restored data from an empty store, and allows for an accepted loss.
             revision: if needs_bump { 1 } else { source.evidence.proven_revision() },
             lacks_wal: self.settings.is_complete
-                && self.evidence.directory.as_ref().is_some_and(|it| lacks_segments(&it.wal())),
+                && self.evidence.directory.as_ref().is_some_and(|it| lacks_segments(it.wal())),
             others,
         };
         let plan = Plan::note(introduction).then(Repair::Restore(Box::new(restore)).plan());

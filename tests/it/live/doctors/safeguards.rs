@@ -42,8 +42,8 @@ fn plans_for_a_healthy_member_and_for_the_wrong_one_lose_no_key() {
     assert_has(&cluster.try_follow(&report).unwrap_err(), "5 removed");
     cluster.assert_saved(0);
 
-    // Rebuild the cluster from a member that lacks those keys.
-    cluster.follow(&cluster.shell("ekutl doctor --quorum-lost m1 || :"));
+    // Rebuild the cluster from a member that lacks those keys, although salvage warns of a loss.
+    cluster.follow(&accept_loss(&cluster.shell("ekutl doctor --quorum-lost m1 || :")));
     cluster.assert_saved(0);
 }
 
