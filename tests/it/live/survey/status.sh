@@ -60,9 +60,9 @@ exits 0 ekctl status --settings
   --name
       m0: m0
 '* ]]
-ekctl status --settings -w json >json
-[[ $(cat out json) != *planted* ]]
-diff <(jq -r '.settings[] | select(.kind == "feature_gate") | "\(.name) \([.values[]][0])"' json | sort) \
+ekctl status --settings -w json >settings.json
+[[ $(cat out settings.json) != *planted* ]]
+diff <(jq -r '.settings[] | select(.kind == "feature_gate") | "\(.name) \([.values[]][0])"' settings.json | sort) \
     <(curl -s "$ETCD_ENDPOINT/metrics" | awk -F'"' '/^etcd_server_feature_enabled/ {print $2, / 1$/ ? "true" : "false"}' | sort)
 
 exits 1 ekctl put big "$(printf %0100000d 0)" --member m2
