@@ -9,7 +9,7 @@ use super::certificates::{LocalCertificates, server_problems};
 use super::checks::Check;
 use super::finding::Finding;
 use super::ports;
-use crate::client::{Client, Endpoint, Failure, prometheus};
+use crate::client::{Cause, Client, Endpoint, Failure, prometheus};
 use crate::doctor::Severity;
 use crate::excerpt::Url;
 
@@ -24,7 +24,7 @@ pub(crate) async fn explain_outage(
     let deadline = ports::deadline(client);
     let (endpoints, listeners) = tokio::join!(
         join_all(failures.iter().map(|failure| examine(client, failure, local, deadline, now))),
-        join_all(metrics_urls.iter().map(|url| missing_leader(client, url, deadline))),
+        join_all(metrics_urls.iter().map(|url| read_metrics(client, url, deadline))),
     );
     endpoints.into_iter().flatten().chain(listeners.into_iter().flatten()).collect()
 }
@@ -47,16 +47,24 @@ async fn examine(
         let problems = server_problems(&chain, rejected_for, local, now);
         findings.extend(problems.into_iter().map(|problem| problem.about(&subject)));
     }
+    if matches!(cause, Cause::Pending(_)) {
+        findings.extend(read_metrics(client, &Url::new(endpoint), deadline).await);
+    }
     findings
 }
 
-async fn missing_leader(client: &Client, url: &Url, deadline: Instant) -> Option<Finding> {
+async fn read_metrics(client: &Client, url: &Url, deadline: Instant) -> Option<Finding> {
     let page = client.at(&url.address()).with_deadline(deadline).metrics().await.ok()?;
-    (prometheus::value(&page, "etcd_server_has_leader")? == 0.0).then(|| {
-        Finding::new(
-            Check::Reachability,
-            Severity::Error,
-            format!("etcd runs at {url}, but has no leader"),
-        )
-    })
+    let state = if prometheus::value(&page, "etcd_disk_defrag_inflight") > Some(0.0) {
+        "serves no requests until its defragmentation has finished"
+    } else if prometheus::value(&page, "etcd_server_has_leader")? == 0.0 {
+        "has no leader"
+    } else {
+        return None;
+    };
+    Some(Finding::new(
+        Check::Reachability,
+        Severity::Error,
+        format!("etcd runs at {url}, but {state}"),
+    ))
 }

@@ -207,7 +207,8 @@ impl Restore<'_> {
             return (Plan::note(BACKUP_NOTE), "BACKUP".into());
         };
         if let Some(file) = self.only_copy() {
-            return (Plan::empty(), file);
+            // The program that restores it can have another working directory.
+            return (Plan::empty(), std::path::absolute(&file).unwrap_or(file));
         }
         let mut command = format!("{ekutl} salvage {}", quote_path(input.unwrap_or(salvage.input)));
         command.extend(salvage.wal_dir.map(|wal| format!(" --wal-dir {}", quote_path(wal))));

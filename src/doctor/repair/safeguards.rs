@@ -99,7 +99,7 @@ fn insert<'m>(set: &mut Vec<&'m Member>, member: &'m Member) -> bool {
 }
 
 /// Another etcd can have taken the address of a member that was down.
-fn identify(member: &Member) -> Plan {
+pub(super) fn identify(member: &Member) -> Plan {
     let text = format!("Check that {} answers, and not another etcd.", member.identity.name);
     match member.process.id {
         0 => Plan::empty(),
@@ -112,10 +112,10 @@ fn copy_open_file(member: &Member) -> Plan {
     let file = member.process.open_file.as_ref().filter(|_| member.process.needs_export());
     file.map_or_else(Plan::empty, |file| {
         Plan::note(format!(
-            "If that fails for lack of a quorum, run `cp {} {}` instead, and give that file to \
+            "Run `cp {} {}` instead if that fails for lack of a quorum, and give the copy to \
              `ekutl salvage` with --base.",
             quote_path(file),
-            quote_path(&unused(&member.backup_file(), ".db"))
+            quote_path(&unused(&member.backup_file().with_extension(""), ".db"))
         ))
     })
 }

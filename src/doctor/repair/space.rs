@@ -92,6 +92,11 @@ impl RaiseQuota {
             }
         }
         plan.then(if is_rolling { Plan::empty() } else { super::await_answer() })
+            .then(if is_running {
+                Plan::empty()
+            } else {
+                super::safeguards::identify(&members[0].1)
+            })
             .then(clear_alarm())
     }
 }

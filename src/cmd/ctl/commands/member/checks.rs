@@ -95,10 +95,10 @@ fn check_quickly(proposal: Proposal<'_>, session: &Session) -> Result<(), Error>
         }
     }
     let Forecast { risks, doubt, .. } = &report.forecast;
+    if let Some(doubt) = doubt {
+        warn(format!("{CANNOT_TELL}: {}", single_line(doubt)));
+    }
     if (risks.contains(&Risk::LosesQuorum) || doubt.is_some()) && is_interactive() {
-        if let Some(doubt) = doubt {
-            warn(format!("{CANNOT_TELL}: {}", single_line(doubt)));
-        }
         let seconds = GRACE.as_secs();
         write_stderr_line(format!(
             "Press Ctrl-C within {seconds} seconds to cancel. --force avoids this delay."
