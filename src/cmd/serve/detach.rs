@@ -48,6 +48,7 @@ fn try_launch(program: &OsStr, args: &[OsString]) -> io::Result<Exit> {
     let mut endpoint = String::new();
     BufReader::new(server.stdout.take().expect("stdout is a pipe")).read_line(&mut endpoint)?;
     if !endpoint.is_empty() {
+        super::context_note::print(endpoint.trim_end());
         return Ok(print(endpoint));
     }
     let status = server.wait()?;

@@ -92,6 +92,12 @@ fn choose_data_dir(
         return;
     };
     if !bitnami.contains(&best) {
+        if !Path::new(best).ends_with(&own) {
+            values.warn(format!(
+                "using {best} instead of {}, because it has the data",
+                own.display()
+            ));
+        }
         if let Some(wal) = values.path("wal-dir").filter(|it| it.is_relative())
             && Path::new(best) != plain
         {
