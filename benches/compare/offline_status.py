@@ -35,13 +35,13 @@ def main() -> None:
             reference: list[object] = [etcd / "etcdutl", "snapshot", "status", database]
             print_row(name, medians([[ours / "ekutl", "status", name], reference], work, args.rounds))
         print("\n| Input | `-w table` | Default format | etcd-dump-logs | Time ratio |\n|---|--:|--:|--:|--:|")
-        for name in ("single-puts", "swaps"):
-            # Without its .snap files, each tool prints the whole WAL.
-            for file in (work / name).glob("member/snap/*.snap"):
-                file.unlink()
-            default: list[object] = [ours / "ek-dump-logs", name]
-            reference = [etcd / "etcd-dump-logs", name]
-            print_row(name, medians([[*default, "-w", "table"], default, reference], work, args.rounds))
+        name = "single-puts"
+        # Without its .snap files, each tool prints the whole WAL.
+        for file in (work / name).glob("member/snap/*.snap"):
+            file.unlink()
+        default: list[object] = [ours / "ek-dump-logs", name]
+        reference = [etcd / "etcd-dump-logs", name]
+        print_row(name, medians([[*default, "-w", "table"], default, reference], work, args.rounds))
 
 
 if __name__ == "__main__":
