@@ -5,14 +5,12 @@ The frozen run may take twice the command timeout. `etcdctl endpoint health` is 
 """
 
 import argparse
-import os
 import subprocess
-import sys
 import time
 from pathlib import Path
 from statistics import median
 
-from processes import ENVIRONMENT
+from processes import rerun_in_cluster
 
 TARGET = Path(__file__).resolve().parents[2] / "target"
 ROUNDS = 3
@@ -55,9 +53,7 @@ def main() -> None:
     if args.inside:
         measure(args.etcd, args.etcdkit)
         return
-    ekd = args.etcdkit / "ekd"
-    cluster = [ekd, "cluster", "--size=3", f"--etcd={args.etcd / 'etcd'}"]
-    os.execve(ekd, [*cluster, "--", sys.executable, *sys.argv, "--inside"], ENVIRONMENT)
+    rerun_in_cluster(args.etcd, args.etcdkit)
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@ import os
 import resource
 import socket
 import subprocess
+import sys
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
@@ -129,3 +130,10 @@ def serve(binary: Path, data: Path, certificate: Path | None = None, extra: Sequ
             yield Server(process.pid, port, time.perf_counter() - start, client_flags)
         finally:
             process.terminate()
+
+
+def rerun_in_cluster(etcd: Path, etcdkit: Path) -> None:
+    """Starts three members, and runs this script again with --inside. Does not return."""
+    ekd = str(etcdkit / "ekd")
+    cluster = [ekd, "cluster", "--size=3", f"--etcd={etcd / 'etcd'}"]
+    os.execve(ekd, [*cluster, "--", sys.executable, *sys.argv, "--inside"], ENVIRONMENT)

@@ -8,12 +8,11 @@ import argparse
 import json
 import os
 import subprocess
-import sys
 import time
 from pathlib import Path
 from statistics import median
 
-from processes import ENVIRONMENT
+from processes import rerun_in_cluster
 
 TARGET = Path(__file__).resolve().parents[2] / "target"
 Command = list[str | Path]
@@ -66,9 +65,7 @@ def main() -> None:
     if args.inside:
         measure(args.etcd, args.etcdkit, args.rounds)
         return
-    ekd = args.etcdkit / "ekd"
-    cluster = [ekd, "cluster", "--size=3", f"--etcd={args.etcd / 'etcd'}"]
-    os.execve(ekd, [*cluster, "--", sys.executable, *sys.argv, "--inside"], ENVIRONMENT)
+    rerun_in_cluster(args.etcd, args.etcdkit)
 
 
 if __name__ == "__main__":
