@@ -4,4 +4,3 @@ ekutl export --exact-key $fixture_key --rev 295 "$FIXTURES/kubernetes/snapshot.d
 ekctl snapshot save yesterday.db >/dev/null 2>&1
 ekctl del $fixture_key >/dev/null
 cp "$FIXTURES/kubernetes/shop.db.gz" backup.db.gz
-cp "$FIXTURES/kubernetes/encryption.yaml" enc.yaml
