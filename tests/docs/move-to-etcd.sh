@@ -1,0 +1,1 @@
+ekctl put color blue > /dev/null
