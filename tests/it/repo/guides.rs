@@ -61,6 +61,16 @@ fn run_page(page: &Path, etcd: Option<&Path>) {
 }
 
 #[test]
+fn analysis_commands_run() {
+    run_page(&root().join("docs/analysis.md"), None);
+}
+
+#[test]
+fn auth_commands_run() {
+    run_page(&root().join("docs/auth.md"), None);
+}
+
+#[test]
 fn backup_commands_run() {
     run_page(&root().join("docs/backup.md"), None);
 }
@@ -83,6 +93,11 @@ fn export_commands_run() {
 #[test]
 fn kubernetes_commands_run() {
     run_page(&root().join("docs/kubernetes.md"), None);
+}
+
+#[test]
+fn salvage_commands_run() {
+    run_page(&root().join("docs/salvage.md"), None);
 }
 
 #[test]
@@ -118,7 +133,9 @@ fn has_anchor(page: &Path, anchor: &str) -> bool {
 #[test]
 fn relative_links_resolve() {
     let mut broken = Vec::new();
-    for page in ["", "docs", "docs/guides", "docs/formats"].into_iter().flat_map(pages) {
+    for page in
+        ["", "docs", "docs/tutorials", "docs/guides", "docs/formats"].into_iter().flat_map(pages)
+    {
         for link in fs::read_to_string(&page).unwrap().split("](").skip(1) {
             let link = link.split(')').next().unwrap();
             let (file, anchor) = link.split_once('#').unwrap_or((link, ""));

@@ -10,3 +10,4 @@ mod layers;
 mod man;
 mod released;
 mod test_layout;
+mod tutorials;

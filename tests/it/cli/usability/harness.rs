@@ -1,15 +1,13 @@
 //! Runs the tools in a temporary home directory, against a server if the test needs one.
 
-use std::io::{Read, Write};
+use std::io::Read;
 use std::path::PathBuf;
 use std::process::Command;
-
-use rustix::termios::{Winsize, tcsetwinsize};
 
 use crate::support::process::Server;
 use crate::support::sandbox::{EKD, Outcome};
 use crate::support::shell::bash_command;
-use crate::support::terminal::terminal;
+use crate::support::terminal::{run_on_terminal, terminal};
 
 pub(super) struct Home {
     server: Option<Server>,
@@ -73,18 +71,6 @@ impl Home {
 
     /// Types `keys` into a script on a terminal, and returns what the terminal received.
     pub(super) fn on_terminal(&self, columns: u16, script: &str, keys: &str) -> String {
-        let (mut user, program) = terminal();
-        let size = Winsize { ws_row: 50, ws_col: columns, ws_xpixel: 0, ws_ypixel: 0 };
-        tcsetwinsize(&program, size).unwrap();
-        let end = || program.try_clone().unwrap();
-        let mut child =
-            self.command(script).stdin(end()).stdout(end()).stderr(end()).spawn().unwrap();
-        drop(program);
-        user.write_all(keys.as_bytes()).unwrap();
-        let mut screen = Vec::new();
-        // Linux reports the end of the output as EIO.
-        let _ = user.read_to_end(&mut screen);
-        child.wait().unwrap();
-        String::from_utf8_lossy(&screen).replace("\r\n", "\n")
+        run_on_terminal(self.command(script), columns, keys)
     }
 }

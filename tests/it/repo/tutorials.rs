@@ -1,0 +1,84 @@
+//! Follows each tutorial in an empty directory, and compares the output on a terminal with the page.
+//!
+//! A block marked `file=NAME` is saved under that name. In a `console` block, each `$ ` line must
+//! print the lines below it, and exit with 0, or with N if it ends in `# exit N`. A final `...`
+//! stands for the rest of the output.
+
+use std::fs;
+use std::path::Path;
+
+use regex::Regex;
+
+use crate::support::shell::bash_command;
+use crate::support::terminal::run_on_terminal;
+
+/// Matches what differs between runs: ports, IDs, times of day, durations and file sizes.
+const VARYING: &str =
+    r"127\.0\.0\.1:\d+|process \d+|\b[0-9a-f]{12,16}\b|\d+:\d+:[\d.]+|[\d.]+ ?(µs|ms|s|kB)\b";
+
+struct Step<'a> {
+    command: &'a str,
+    output: &'a str,
+}
+
+/// Returns the steps of a page, and a script that prints each step's exit code between NUL bytes.
+fn parse(page: &str) -> (Vec<Step<'_>>, String) {
+    let (mut steps, mut script) = (Vec::new(), String::new());
+    for block in page.split("```").skip(1).step_by(2) {
+        let (label, body) = block.split_once('\n').unwrap();
+        if let Some((_, name)) = label.split_once(" file=") {
+            script += &format!("cat >{name} <<'EOF'\n{body}EOF\n");
+            continue;
+        }
+        assert_eq!(label, "console", "a tutorial has no block that is not run");
+        for step in block.split("\n$ ").skip(1) {
+            let (command, output) = step.split_once('\n').unwrap_or((step, ""));
+            script += &format!("{command}\nprintf '\\0%s\\0' $?\n");
+            steps.push(Step { command, output });
+        }
+    }
+    (steps, script)
+}
+
+/// Passes `script` on stdin, so that a shell which it opens reads the following lines.
+fn run(script: &str) -> String {
+    let scratch = tempfile::tempdir().unwrap();
+    fs::write(scratch.path().join("page.sh"), script).unwrap();
+    let shell = bash_command(scratch.path(), "mkdir work; cd work; timeout 300 bash <../page.sh");
+    run_on_terminal(shell, 80, "")
+}
+
+fn follow(name: &str) {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("docs/tutorials/{name}.md"));
+    let page = fs::read_to_string(path).unwrap();
+    let (steps, script) = parse(&page);
+    assert!(!steps.is_empty());
+    let screen = run(&script);
+    let mut printed = screen.split('\0');
+    let varying = Regex::new(VARYING).unwrap();
+    let words = |text| Vec::from_iter(varying.replace_all(text, "_").split_whitespace()).join(" ");
+    for Step { command, output } in steps {
+        let (found, wanted) = (words(printed.next().expect(command)), words(output));
+        match wanted.strip_suffix("...") {
+            Some(start) => assert!(found.starts_with(start), "{command}: {found}"),
+            None => assert_eq!(found, wanted, "{command}"),
+        }
+        let code = command.rsplit_once("# exit ").map_or("0", |(_, code)| code);
+        assert_eq!(printed.next(), Some(code), "{command}");
+    }
+}
+
+#[test]
+fn manage_prints_what_it_shows() {
+    follow("manage");
+}
+
+#[test]
+fn inspect_prints_what_it_shows() {
+    follow("inspect");
+}
+
+#[test]
+fn local_prints_what_it_shows() {
+    follow("local");
+}
