@@ -1,5 +1,6 @@
 //! Checks that the data, commands and flags of each release still work.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 
@@ -10,6 +11,25 @@ use crate::support::etcd;
 use crate::support::fixtures::fixture;
 use crate::support::shell::bash;
 
+/// Returns one line for `command` and for each command below it, with its path and its flags.
+fn flag_lines(path: &str, command: &clap::Command) -> Vec<String> {
+    let mut flags = BTreeSet::new();
+    for arg in command.get_arguments() {
+        let longs = arg.get_long().into_iter().chain(arg.get_all_aliases().unwrap_or_default());
+        flags.extend(longs.map(|long| format!(" --{long}")));
+        let shorts = arg.get_short_and_visible_aliases().unwrap_or_default();
+        flags.extend(shorts.iter().map(|short| format!(" -{short}")));
+    }
+    let mut lines = vec![format!("{path}{}\n", String::from_iter(flags))];
+    for child in command.get_subcommands().filter(|child| child.get_name() != "help") {
+        for name in child.get_all_aliases().chain([child.get_name()]) {
+            lines.extend(flag_lines(&format!("{path} {name}"), child));
+        }
+    }
+    lines
+}
+
+/// With `ETCDKIT_RELEASE=1`, a passing run records the current commands and flags as released.
 #[test]
 fn released_commands_and_flags_still_exist() {
     let mut tools = etcdkit::cmd::definitions();
@@ -33,6 +53,10 @@ fn released_commands_and_flags_still_exist() {
             assert!(command.get_arguments().any(has_flag), "{path:?} lacks {flag}");
         }
     }
+    if std::env::var_os("ETCDKIT_RELEASE").is_some() {
+        let lines = BTreeSet::from_iter(tools.iter().flat_map(|it| flag_lines(it.get_name(), it)));
+        fs::write(fixture("released-flags.txt"), String::from_iter(lines)).unwrap();
+    }
 }
 
 const GET: &str = "get '' --from-key -w json";
@@ -45,16 +69,18 @@ struct Release {
 }
 
 impl Release {
-    /// Returns the releases that have stored `name`. At least `count` must have.
-    fn with(name: &str, count: usize) -> Vec<Self> {
+    /// Returns the releases that have stored `name`. Only the `older` ones predate its format.
+    fn with(name: &str, older: usize) -> Vec<Self> {
         let all = fs::read_dir(fixture("released")).unwrap().map(|entry| {
             let (fixture, home) = (entry.unwrap().path(), tempfile::tempdir().unwrap());
             let packed = fs::File::open(fixture.join("stored.tar.zst")).unwrap();
             tar::Archive::new(zstd::Decoder::new(packed).unwrap()).unpack(home.path()).unwrap();
             Self { fixture, home }
         });
-        let found: Vec<_> = all.filter(|it| it.home.path().join(name).exists()).collect();
-        assert!(found.len() >= count, "{name}");
+        let (found, others): (Vec<_>, Vec<_>) =
+            all.partition(|it| it.home.path().join(name).exists());
+        assert_eq!(others.len(), older, "{name}");
+        assert!(found.len() + older >= 8, "a release's fixture is missing");
         found
     }
 
@@ -99,7 +125,7 @@ impl Release {
 
 #[test]
 fn data_directories_snapshots_and_contexts_open() {
-    for release in Release::with("data", 8) {
+    for release in Release::with("data", 0) {
         release.assert_serves("--data-dir data");
         release.assert_serves("--from snapshot.db");
         let context = release.run("XDG_CONFIG_HOME=$PWD/config ekctl context show");
@@ -114,7 +140,7 @@ fn data_directories_snapshots_and_contexts_open() {
 
 #[test]
 fn contexts_keep_their_pod_and_api_server() {
-    let releases = Release::with("config", 8);
+    let releases = Release::with("config", 0);
     let release = releases.iter().find(|it| it.fixture.ends_with("50b48e1")).unwrap();
     let context = release.run("XDG_CONFIG_HOME=$PWD/config ekctl context show gateway");
     for value in ["apisix/etcd-0", "prod", "https://127.0.0.1:34012"] {
@@ -124,7 +150,7 @@ fn contexts_keep_their_pod_and_api_server() {
 
 #[test]
 fn export_and_seed_files_load() {
-    for release in Release::with("export.ndjson", 7) {
+    for release in Release::with("export.ndjson", 1) {
         let script = format!("ekd run -- sh -c \"ekctl import export.ndjson >&2 && ekctl {GET}\"");
         let [found, expected] = release.keys(&script, "kvs.json").map(|keys| {
             let keys = keys.as_array().unwrap().iter();
@@ -132,15 +158,15 @@ fn export_and_seed_files_load() {
         });
         assert_eq!(found, expected, "{}", release.fixture.display());
     }
-    for release in Release::with("seed.yaml", 6) {
+    for release in Release::with("seed.yaml", 2) {
         release.assert_keys(&format!("ekd run --seed seed.yaml -- ekctl {GET}"), "seed-kvs.json");
     }
 }
 
 #[test]
 fn plain_and_encrypted_backups_restore() {
-    for (backup, count) in [("backup", 6), ("encrypted", 4)] {
-        for release in Release::with(backup, count) {
+    for (backup, older) in [("backup", 2), ("encrypted", 4)] {
+        for release in Release::with(backup, older) {
             release.run(&format!(
                 "ekutl backup verify {backup}; ekutl backup restore {backup} --out new.db"
             ));
