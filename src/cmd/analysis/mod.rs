@@ -40,7 +40,7 @@ pub(crate) use kubernetes::{KubernetesArgs, KubernetesFormat, KubernetesPrinter}
 pub(crate) use live_top::LiveTop;
 pub(crate) use out_file::OutFile;
 pub(crate) use range_args::{RangeArgs, exclude, range_of};
-pub(crate) use selector::{ObjectArgs, Positional, SelectorArgs};
+pub(crate) use selector::{ObjectArgs, Positional, SelectorArgs, is_clearly_prefix};
 pub(crate) use tally::note;
 pub(crate) use tree::{Tree, TreeFlags};
 pub(crate) use who::{FindWho, UnprovenRequest, Who};

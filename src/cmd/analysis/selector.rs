@@ -284,7 +284,7 @@ fn names(flag: &str, values: &[String]) -> Result<Vec<String>, String> {
     values.iter().flat_map(|value| value.split(',')).map(str::trim).map(check).collect()
 }
 
-fn is_clearly_prefix(word: &OsString) -> bool {
+pub(crate) fn is_clearly_prefix(word: &OsString) -> bool {
     word.as_bytes().ends_with(b"/") && !is_input(word) && !has_files(word)
 }
 

@@ -7,7 +7,7 @@ pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd run [OPTIONS] -- COMMA
                                 ekd cluster [OPTIONS] [-- COMMAND...]";
 
 /// The flags that `-h` shows.
-const COMMON: [&str; 16] = [
+const COMMON: [&str; 18] = [
     "data-dir",
     "ephemeral",
     "seed",
@@ -22,8 +22,10 @@ const COMMON: [&str; 16] = [
     "config-file",
     "ready-file",
     "detach",
+    "pid-file",
     "log-level",
     "log-requests",
+    "test-controls",
 ];
 
 const ABOUT: &str = "Run a single-node etcd server
@@ -74,7 +76,10 @@ pub fn command() -> clap::Command {
 
 pub(super) fn run_command() -> clap::Command {
     let command = clap::Arg::new("command").last(true).num_args(1..).required(true);
+    let help = clap::Arg::new("help").short('h').long("help").action(clap::ArgAction::HelpLong);
     described("run", RUN_ABOUT)
+        .disable_help_flag(true)
+        .arg(help.help("Print help"))
         .override_usage("ekd run [OPTIONS] -- COMMAND...")
         .after_help(RUN_EXAMPLES)
         .arg(command.help("Program to run, and its arguments"))

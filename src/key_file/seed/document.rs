@@ -193,8 +193,8 @@ impl Node {
         let problem = match &self.value {
             Value::Scalar(bytes) => return Ok(bytes.clone()),
             Value::Null => "is missing or null; write it in quotes, such as \"\" or \"null\"",
-            Value::List(_) => "must be text, found a list; put it in quotes",
-            Value::Map(_) => "must be text, found a map; put it in quotes",
+            Value::List(_) => "must be text, found a list; put it in single quotes",
+            Value::Map(_) => "must be text, found a map; put it in single quotes",
         };
         Err(self.error(format!("{subject} {problem}")))
     }

@@ -44,7 +44,10 @@ fn parse(page: &str) -> (Vec<Step<'_>>, String) {
 fn run(script: &str) -> String {
     let scratch = tempfile::tempdir().unwrap();
     fs::write(scratch.path().join("page.sh"), script).unwrap();
-    let shell = bash_command(scratch.path(), "mkdir work; cd work; timeout 300 bash <../page.sh");
+    let mut shell =
+        bash_command(scratch.path(), "mkdir work; cd work; timeout 300 bash <../page.sh");
+    // A busy machine must not add warnings about slow requests, or make a login time out.
+    shell.env("ETCD_LOG_LEVEL", "error").env("ETCD_BCRYPT_COST", "4");
     run_on_terminal(shell, 80, "")
 }
 

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use crate::analysis::Source;
-use crate::cmd::analysis::{DiffFlags, SummaryFormat};
+use crate::cmd::analysis::{DiffFlags, SummaryFormat, is_clearly_prefix};
 use crate::cmd::ctl::session::{Context, verdict};
 use crate::cmd::input::InputArgs;
 use crate::cmd::offline::read_backup;
@@ -14,7 +14,7 @@ use crate::cmd::{Error, Exit, Progress, formats};
     override_usage = "diff [options] [prefix...] [file|data-dir]",
     after_help = "Lists the keys that were added (+), removed (-) or changed (~) from A to B. A is \
                   the file, or the cluster at --rev. B is the cluster. The file is a backup, \
-                  or any file that `import` reads.\n\n\
+                  or any file that `import` reads. A prefix selects the same keys on both sides.\n\n\
                   Exit codes: 0 if the keys are the same, 1 if they differ, 2 on an error.",
     after_long_help = "  ekctl diff backup.db --namespace shop\n  \
                        ekctl diff app.yaml --prefix /app/\n  \
@@ -54,7 +54,19 @@ fn compare(
         Ok(printer.compare([a, &b], &selector, &update, format, &mut context.out)?)
     };
     match files.first() {
-        Some(file) => read_backup(file, rev_a, flags.verify(), input, |keys| show(keys.source())),
+        Some(file) => read_backup(file, rev_a, flags.verify(), input, |keys| show(keys.source()))
+            .map_err(|error| explain_two_prefixes(error, args)),
         None => show(&session.source(&selector, rev_a)?),
+    }
+}
+
+/// Adds a hint for `diff /prod/ /staging/`, whose second argument was read as a file.
+fn explain_two_prefixes(error: Error, args: &[OsString]) -> Error {
+    match args {
+        [first, second] if is_clearly_prefix(first) && is_clearly_prefix(second) => error.hint(
+            "diff does not compare two prefixes; `ekctl cp --prefix --overwrite --dry-run A B` \
+             lists the keys of A that are missing or different in B",
+        ),
+        _ => error,
     }
 }

@@ -20,7 +20,7 @@ use crate::pb::etcdserverpb::{MoveLeaderRequest, MoveLeaderResponse};
         "ekctl accepts a name or an ID, and finds the current leader by itself. etcdctl needs an ID,\n",
         "and the leader among its endpoints.",
     ),
-    after_long_help = "  ekctl move-leader 8211f1d0f64f3269",
+    after_long_help = "  ekctl move-leader m1\n  ekctl move-leader 8211f1d0f64f3269",
     arg = formats::message()
 )]
 pub struct MoveLeaderArgs {

@@ -132,6 +132,18 @@ fn dump_tools_accept_both_names_of_the_plain_format() {
 }
 
 #[test]
+fn diff_of_two_prefixes_names_a_command_that_compares_them() {
+    let home = Home::with_server(&[]);
+    home.ok("for key in /a/new /a/changed /a/same /b/same; do ekctl put $key 1; done");
+    home.ok("ekctl put /b/changed 2");
+    let advice = "ekctl cp --prefix --overwrite --dry-run";
+    home.run("ekctl diff /a/ /b/").exits(2).warns(advice);
+    let listing = home.ok(&format!("{advice} /a/ /b/"));
+    assert!(listing.starts_with("~ /b/changed\n+ /b/new\n"), "{listing}");
+    assert!(!home.run("ekctl diff /a/ missing.db").exits(2).stderr.contains(advice));
+}
+
+#[test]
 fn diff_and_revert_accept_the_archive_flags_that_hints_name() {
     let home = Home::with_server(&[]);
     home.ok("ekctl snapshot save old.db; ekctl put /app/port 9090; ekctl snapshot save new.db");
