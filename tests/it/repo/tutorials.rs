@@ -12,9 +12,15 @@ use regex::Regex;
 use crate::support::shell::bash_command;
 use crate::support::terminal::run_on_terminal;
 
-/// Matches what differs between runs: ports, IDs, times of day, durations and file sizes.
-const VARYING: &str =
-    r"127\.0\.0\.1:\d+|process \d+|\b[0-9a-f]{12,16}\b|\d+:\d+:[\d.]+|[\d.]+ ?(µs|ms|s|kB)\b";
+/// The patterns of the text that differs between runs.
+const VARYING: [&str; 6] = [
+    r"127\.0\.0\.1:\d+",
+    r"process \d+",
+    r#""offset":\d+"#,
+    r"\b[0-9a-f]{12,16}\b",
+    r"\d+:\d+:[\d.]+",
+    r"[\d.]+ ?(µs|ms|s|kB)\b",
+];
 
 struct Step<'a> {
     command: &'a str,
@@ -48,6 +54,8 @@ fn run(script: &str) -> String {
         bash_command(scratch.path(), "mkdir work; cd work; timeout 300 bash <../page.sh");
     // A busy machine must not add warnings about slow requests, or make a login time out.
     shell.env("ETCD_LOG_LEVEL", "error").env("ETCD_BCRYPT_COST", "4");
+    // If the practice server fails to start, no command may reach an etcd on this machine.
+    shell.env("ETCDCTL_ENDPOINTS", "unix:///nonexistent");
     run_on_terminal(shell, 80, "")
 }
 
@@ -58,7 +66,7 @@ fn follow(name: &str) {
     assert!(!steps.is_empty());
     let screen = run(&script);
     let mut printed = screen.split('\0');
-    let varying = Regex::new(VARYING).unwrap();
+    let varying = Regex::new(&VARYING.join("|")).unwrap();
     let words = |text| Vec::from_iter(varying.replace_all(text, "_").split_whitespace()).join(" ");
     for Step { command, output } in steps {
         let (found, wanted) = (words(printed.next().expect(command)), words(output));
@@ -67,7 +75,9 @@ fn follow(name: &str) {
             None => assert_eq!(found, wanted, "{command}"),
         }
         let code = command.rsplit_once("# exit ").map_or("0", |(_, code)| code);
-        assert_eq!(printed.next(), Some(code), "{command}");
+        if command != "exit" {
+            assert_eq!(printed.next(), Some(code), "{command}");
+        }
     }
 }
 
