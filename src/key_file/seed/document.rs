@@ -193,8 +193,12 @@ impl Node {
         let problem = match &self.value {
             Value::Scalar(bytes) => return Ok(bytes.clone()),
             Value::Null => "is missing or null; write it in quotes, such as \"\" or \"null\"",
-            Value::List(_) => "must be text, found a list; put it in single quotes",
-            Value::Map(_) => "must be text, found a map; put it in single quotes",
+            Value::List(_) => {
+                "must be text, found a list; write it as a string (in YAML, in single quotes)"
+            }
+            Value::Map(_) => {
+                "must be text, found a map; write it as a string (in YAML, in single quotes)"
+            }
         };
         Err(self.error(format!("{subject} {problem}")))
     }

@@ -7,8 +7,10 @@ use crate::server::grpc::transport::injection::{Effect, Injection};
 use crate::server::net::listener_kind::ListenerKind;
 use crate::server::net::routes::table;
 
-static ERRORS: [(&str, Refused); 16] = [
+static ERRORS: [(&str, Refused); 17] = [
     ("no-leader", texts::NO_LEADER),
+    // Users look for the name of the gRPC code.
+    ("unavailable", texts::NO_LEADER),
     ("leader-changed", texts::LEADER_CHANGED),
     ("timeout", texts::TIMEOUT),
     ("timeout-leader-failure", Refused::new(Code::Unavailable, errors::TIMEOUT_LEADER_FAILURE)),
@@ -63,7 +65,7 @@ pub(super) struct PendingFault {
 impl Fault {
     /// Fails one call to the KV service, such as `Range`, `Put` or `Txn`, without applying it.
     ///
-    /// `error` is a name such as `no-leader`, `timeout` or `no-space`. The testing guide lists all
+    /// `error` is a name such as `no-leader`, `timeout` or `no-space`. `docs/ekd.md` lists all
     /// names, and so does the error for an unknown one.
     pub fn new(error: impl Into<String>) -> Self {
         Self { error: error.into(), calls: Calls::ONE }

@@ -155,7 +155,7 @@ async fn default_fault_covers_streamed_ranges() {
     let server = start();
     let sender = wire::connect(address(server.endpoint())).await;
     let range = pb::RangeRequest { key: "a".into(), ..Default::default() };
-    for fault in [Fault::new("no-leader"), Fault::new("no-leader").after_apply()] {
+    for fault in [Fault::new("no-leader"), Fault::new("unavailable").after_apply()] {
         server.fail_next(fault).unwrap();
         let reply = wire::unary::<()>(&sender, "KV/RangeStream", &range).await;
         assert_eq!(reply, Err((14, "etcdserver: no leader".to_owned())));

@@ -65,7 +65,7 @@ fn explain_two_prefixes(error: Error, args: &[OsString]) -> Error {
     match args {
         [first, second] if is_clearly_prefix(first) && is_clearly_prefix(second) => error.hint(
             "diff does not compare two prefixes; `ekctl cp --prefix --overwrite --dry-run A B` \
-             lists the keys of A that are missing or different in B",
+             lists the keys of A that are missing or different in B; swap A and B for the rest",
         ),
         _ => error,
     }

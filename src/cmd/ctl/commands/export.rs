@@ -11,7 +11,8 @@ use crate::ops::analysis::AnalysisError;
 #[command(
     override_usage = "export [options] [prefix...]",
     after_help = "All keys come from one revision. Values are exported as stored, including \
-                  Secrets. `ekctl import` reads the result.",
+                  Secrets. `ekctl import` reads the result. If you edit the file, import it with \
+                  --skip-checksum.",
     after_long_help = "  ekctl export --prefix /app/ --out app.ndjson\n  \
                        ekctl export --deleted --exact-key /app/config | ekctl import",
     arg = formats::report()
