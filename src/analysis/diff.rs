@@ -11,11 +11,20 @@ pub(crate) fn join<'a>(
     a: Stream<'a, KeyValue>,
     b: Stream<'a, KeyValue>,
 ) -> Stream<'a, [Option<KeyValue>; 2]> {
+    join_suffixes(a, b, [0, 0])
+}
+
+/// Like [`join`], but ignores a prefix of this length that all keys of each side share.
+fn join_suffixes<'a>(
+    a: Stream<'a, KeyValue>,
+    b: Stream<'a, KeyValue>,
+    [skip_a, skip_b]: [usize; 2],
+) -> Stream<'a, [Option<KeyValue>; 2]> {
     let (mut a, mut b) = (a.fuse().peekable(), b.fuse().peekable());
     Box::new(std::iter::from_fn(move || {
         let order = match (a.peek(), b.peek()) {
             (None, None) => return None,
-            (Some(Ok(a)), Some(Ok(b))) => a.key.cmp(&b.key),
+            (Some(Ok(a)), Some(Ok(b))) => a.key.get(skip_a..).cmp(&b.key.get(skip_b..)),
             (Some(Err(_)), _) | (_, None) => Ordering::Less,
             (_, Some(Err(_))) | (None, _) => Ordering::Greater,
         };
@@ -29,13 +38,14 @@ pub(crate) fn is_unchanged(a: &mvcc::KeyValue<'_>, b: &mvcc::KeyValue<'_>, stric
     if strict { a == b } else { a.lease == b.lease && a.value == b.value }
 }
 
-/// Returns the keys that differ between two scans.
+/// Returns the keys that differ between two scans. The first `skipped` bytes of a key do not count.
 pub(crate) fn differences<'a>(
     a: Stream<'a, KeyValue>,
     b: Stream<'a, KeyValue>,
+    skipped: [usize; 2],
     strict: bool,
 ) -> Stream<'a, [Option<KeyValue>; 2]> {
-    Box::new(join(a, b).filter(move |sides| {
+    Box::new(join_suffixes(a, b, skipped).filter(move |sides| {
         !matches!(sides, Ok([Some(a), Some(b)]) if is_unchanged(&borrow(a), &borrow(b), strict))
     }))
 }

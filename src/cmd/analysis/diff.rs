@@ -154,10 +154,33 @@ impl DiffPrinter<'_> {
         };
         let old = Box::new(a.scan(selector, Fetch::Values, NO_PROGRESS)?.inspect(observe));
         let new = Box::new(b.scan(selector, Fetch::Values, progress)?.inspect(observe));
-        let changes = differences(old, new, self.flags.strict);
+        let changes = differences(old, new, [0, 0], self.flags.strict);
         let found = Comparison { revisions, changes, totals: None, divergence: None };
         let exit = self.write(found, format, out)?;
         warn_if_unmatched(&unmatched.borrow());
+        Ok(exit)
+    }
+
+    /// Compares the keys below one prefix of A with those below another prefix of B.
+    pub(crate) fn compare_prefixes(
+        &self,
+        [a, b]: [&dyn Source; 2],
+        prefixes: [&[u8]; 2],
+        progress: OnProgress<'_>,
+        format: SummaryFormat,
+        out: &mut dyn Write,
+    ) -> Result<Exit, SourceError> {
+        let selectors = prefixes.map(Selector::prefix);
+        let mut old = a.scan(&selectors[0], Fetch::Values, NO_PROGRESS)?.peekable();
+        let mut new = b.scan(&selectors[1], Fetch::Values, progress)?.peekable();
+        let are_empty = [old.peek().is_none(), new.peek().is_none()];
+        let changes = differences(Box::new(old), Box::new(new), prefixes.map(<[u8]>::len), false);
+        let revisions = [a.revision(), b.revision()];
+        let found = Comparison { revisions, changes, totals: None, divergence: None };
+        let exit = self.write(found, format, out)?;
+        for (selector, _) in selectors.iter().zip(are_empty).filter(|(_, is_empty)| *is_empty) {
+            warn(format_args!("no key matches the {selector}"));
+        }
         Ok(exit)
     }
 

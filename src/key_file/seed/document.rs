@@ -193,11 +193,10 @@ impl Node {
         let problem = match &self.value {
             Value::Scalar(bytes) => return Ok(bytes.clone()),
             Value::Null => "is missing or null; write it in quotes, such as \"\" or \"null\"",
-            Value::List(_) => {
-                "must be text, found a list; write it as a string (in YAML, in single quotes)"
-            }
+            Value::List(_) => "must be text, found a list; write it as a string",
             Value::Map(_) => {
-                "must be text, found a map; write it as a string (in YAML, in single quotes)"
+                "must be text, found a map; write one full key per value, or make it a string \
+                 (in YAML, single quotes for one line and | for several)"
             }
         };
         Err(self.error(format!("{subject} {problem}")))

@@ -13,13 +13,15 @@ use crate::support::shell::bash_command;
 use crate::support::terminal::run_on_terminal;
 
 /// The patterns of the text that differs between runs.
-const VARYING: [&str; 6] = [
+const VARYING: [&str; 7] = [
     r"127\.0\.0\.1:\d+",
     r"process \d+",
     r#""offset":\d+"#,
     r"\b[0-9a-f]{12,16}\b",
     r"\d+:\d+:[\d.]+",
-    r"[\d.]+ ?(µs|ms|s|kB)\b",
+    r"[\d.]+ ?(µs|ms|s)\b",
+    // The size of a running server's database depends on the timing of its commits.
+    r"\d+ kB (->| +\d+ kB +0%)",
 ];
 
 struct Step<'a> {

@@ -67,14 +67,15 @@ impl<'c> Grammar<'c> {
 
     fn child(&self, command: &'c Command, name: &OsStr) -> Option<&'c Command> {
         let name = name.as_bytes();
-        if let Some(exact) = self.children(command).find(|each| each.get_name().as_bytes() == name)
-        {
+        let named =
+            |name: &[u8]| self.children(command).find(|each| each.get_name().as_bytes() == name);
+        if let Some(exact) = named(name) {
             return Some(exact);
         }
         if self.is_native()
             && matches!(name, b"ls" | b"list")
             && let Some(list) =
-                self.children(command).find(|each| matches!(each.get_name(), "ls" | "list"))
+                ["list", "ls", "show"].into_iter().find_map(|name| named(name.as_bytes()))
         {
             return Some(list);
         }

@@ -1,8 +1,9 @@
-//! `diff`: compares the cluster with a backup, a key file or an earlier revision.
+//! `diff`: compares the cluster with a backup, a key file or an earlier revision, or two prefixes.
 
 use std::ffi::OsString;
+use std::os::unix::ffi::OsStrExt as _;
 
-use crate::analysis::Source;
+use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{DiffFlags, SummaryFormat, is_clearly_prefix};
 use crate::cmd::ctl::session::{Context, verdict};
 use crate::cmd::input::InputArgs;
@@ -14,14 +15,18 @@ use crate::cmd::{Error, Exit, Progress, formats};
     override_usage = "diff [options] [prefix...] [file|data-dir]",
     after_help = "Lists the keys that were added (+), removed (-) or changed (~) from A to B. A is \
                   the file, or the cluster at --rev. B is the cluster. The file is a backup, \
-                  or any file that `import` reads. A prefix selects the same keys on both sides.\n\n\
+                  or any file that `import` reads.\n\n\
                   Exit codes: 0 if the keys are the same, 1 if they differ, 2 on an error.",
     after_long_help = "  ekctl diff backup.db --namespace shop\n  \
                        ekctl diff app.yaml --prefix /app/\n  \
-                       ekctl diff --rev 1200 --prefix /app/ --values",
+                       ekctl diff --rev 1200 --prefix /app/ --values\n  \
+                       ekctl diff --prefixes /staging/ /prod/",
     arg = formats::report()
 )]
 pub struct DiffArgs {
+    /// Compare the keys below the first argument (A) with those below the second (B)
+    #[arg(long)]
+    prefixes: bool,
     #[command(flatten)]
     flags: DiffFlags,
     #[command(flatten)]
@@ -31,11 +36,11 @@ pub struct DiffArgs {
 }
 
 pub(in crate::cmd::ctl) fn run(args: &DiffArgs, context: &mut Context) -> Result<(), Error> {
-    verdict(compare(args, context))
+    verdict(if args.prefixes { compare_prefixes(args, context) } else { compare(args, context) })
 }
 
 fn compare(
-    DiffArgs { flags, input, args }: &DiffArgs,
+    DiffArgs { flags, input, args, .. }: &DiffArgs,
     context: &mut Context,
 ) -> Result<Exit, Error> {
     let (selector, files) =
@@ -55,18 +60,42 @@ fn compare(
     };
     match files.first() {
         Some(file) => read_backup(file, rev_a, flags.verify(), input, |keys| show(keys.source()))
-            .map_err(|error| explain_two_prefixes(error, args)),
+            .map_err(|error| suggest_prefixes(error, args)),
         None => show(&session.source(&selector, rev_a)?),
     }
 }
 
-/// Adds a hint for `diff /prod/ /staging/`, whose second argument was read as a file.
-fn explain_two_prefixes(error: Error, args: &[OsString]) -> Error {
+fn compare_prefixes(
+    DiffArgs { flags, args, .. }: &DiffArgs,
+    context: &mut Context,
+) -> Result<Exit, Error> {
+    let [first, second] = &args[..] else {
+        return Err(Error::usage("--prefixes takes two prefixes, and no file"));
+    };
+    if flags.keys.is_set() || flags.strict {
+        return Err(Error::usage(
+            "--prefixes cannot be combined with --strict or a selection flag",
+        ));
+    }
+    let prefixes = [first.as_bytes(), second.as_bytes()];
+    let selectors = prefixes.map(Selector::prefix);
+    let session = context.connect()?;
+    let format = SummaryFormat::of(session.output.format)?;
+    let printer = flags.printer(selectors[0].root(), format).map_err(Error::usage)?;
+    let [rev_a, rev_b] = flags.revisions();
+    let a = session.source(&selectors[0], rev_a)?;
+    let b = session.source(&selectors[1], if rev_a == rev_b { a.revision() } else { rev_b })?;
+    let progress = Progress::start_while_printing(context.mode, "comparing");
+    let update = |done, total| progress.update(done, total);
+    Ok(printer.compare_prefixes([&a, &b], prefixes, &update, format, &mut context.out)?)
+}
+
+/// Adds a hint for `diff /staging/ /prod/`, whose second argument was read as a file.
+fn suggest_prefixes(error: Error, args: &[OsString]) -> Error {
     match args {
-        [first, second] if is_clearly_prefix(first) && is_clearly_prefix(second) => error.hint(
-            "diff does not compare two prefixes; `ekctl cp --prefix --overwrite --dry-run A B` \
-             lists the keys of A that are missing or different in B; swap A and B for the rest",
-        ),
+        [_, second] if is_clearly_prefix(second) => {
+            error.hint("to compare one prefix with another, add --prefixes")
+        }
         _ => error,
     }
 }

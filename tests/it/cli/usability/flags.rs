@@ -132,15 +132,26 @@ fn dump_tools_accept_both_names_of_the_plain_format() {
 }
 
 #[test]
-fn diff_of_two_prefixes_names_a_command_that_compares_them() {
+fn diff_compares_two_prefixes() {
     let home = Home::with_server(&[]);
-    home.ok("for key in /a/new /a/changed /a/same /b/same; do ekctl put $key 1; done");
-    home.ok("ekctl put /b/changed 2");
-    let advice = "ekctl cp --prefix --overwrite --dry-run";
-    home.run("ekctl diff /a/ /b/").exits(2).warns(advice);
-    let listing = home.ok(&format!("{advice} /a/ /b/"));
-    assert!(listing.starts_with("~ /b/changed\n+ /b/new\n"), "{listing}");
-    assert!(!home.run("ekctl diff /a/ missing.db").exits(2).stderr.contains(advice));
+    home.ok("for key in /staging/{a,b,c} /prod/{c,d}; do ekctl put $key 1; done");
+    home.ok("ekctl put /prod/b 2");
+    home.run("ekctl diff /staging/ /prod/").exits(2).warns("add --prefixes");
+    assert_eq!(
+        home.run("ekctl diff /staging/ /prod/ --prefixes").exits(1).stdout,
+        "- /staging/a\n~ /staging/b\n+ /prod/d\n1 added, 1 removed, 1 changed (revision 8 to 8)\n"
+    );
+    home.ok("ekctl diff --prefixes /staging/c /prod/c");
+    home.run("ekctl diff --prefixes /staging/c /prod/c --rev-b 5").exits(1).warns("no key matches");
+    home.run("ekctl diff --prefixes /staging/").exits(2).warns("takes two prefixes");
+    home.run("ekctl diff --prefixes /a/ /b/ --namespace shop").exits(2).warns("cannot be combined");
+}
+
+#[test]
+fn auth_list_is_auth_show() {
+    let home = Home::with_server(&[]);
+    home.ok("ekctl role add reader; ekctl snapshot save a.db");
+    assert!(home.ok("ekutl auth list a.db").contains("reader"));
 }
 
 #[test]
