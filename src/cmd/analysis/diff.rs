@@ -254,7 +254,8 @@ impl DiffPrinter<'_> {
             if a.lease != b.lease {
                 writeln!(out, "@ lease {:x} -> {:x}", a.lease, b.lease)?;
             }
-            printer.write_diff(key, [&a.value, &b.value], out)?;
+            let keys = sides.each_ref().map(|side| side.as_ref().map_or(key, |pair| &pair.key[..]));
+            printer.write_diff(keys, [&a.value, &b.value], out)?;
             writeln!(out)
         })?;
         let DiffTotals { added, removed, changed } = totals;

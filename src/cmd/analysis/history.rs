@@ -227,7 +227,7 @@ impl Show for HistoryView<'_> {
                 self.style.printer.as_ref(),
             ) {
                 (Some(old), Some(printer)) => {
-                    printer.write_diff(&pair.key, [&old.value, &pair.value], out)?
+                    printer.write_diff([&pair.key[..]; 2], [&old.value, &pair.value], out)?
                 }
                 (Some(old), None) => diff::write(&old.value, &pair.value, out)?,
                 (None, _) if kind == EventType::Put => self.write_value(&pair, output, out)?,

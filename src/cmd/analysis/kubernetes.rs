@@ -161,14 +161,14 @@ impl KubernetesPrinter {
         writeln!(out, "{}", text.strip_suffix('\n').unwrap_or(&text))
     }
 
-    /// Writes the lines that differ between two values of a key, after decoding them.
+    /// Writes the lines that differ between two values, after decoding each with its own key.
     pub(crate) fn write_diff(
         &self,
-        key: &[u8],
+        [old_key, new_key]: [&[u8]; 2],
         [old, new]: [&[u8]; 2],
         out: &mut dyn Write,
     ) -> io::Result<()> {
-        let [before, after] = [old, new].map(|value| self.decode(key, value, 0));
+        let (before, after) = (self.decode(old_key, old, 0), self.decode(new_key, new, 0));
         let unmasked = before.as_ref().ok().and_then(Clone::clone);
         let objects_differ =
             matches!((&unmasked, &after), (Some(before), Ok(Some(after))) if before != after);

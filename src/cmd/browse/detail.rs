@@ -146,7 +146,7 @@ impl Renderer {
                     None => [&old.value[..], &pair.value[..]],
                 };
                 let mut diff = Vec::new();
-                self.printer(subject).write_diff(&pair.key, values, &mut diff)?;
+                self.printer(subject).write_diff([&pair.key[..]; 2], values, &mut diff)?;
                 for line in String::from_utf8_lossy(&diff).lines() {
                     let tone = match line.chars().next() {
                         Some('+') => Tone::Added,

@@ -57,7 +57,7 @@ impl<'a> Report<'a> {
             let (marker, ..) = action_labels(change.action());
             writeln!(out, "{}", color_of(marker).paint(describe(&change)))?;
             if let Some(printer) = printer.filter(|_| shows_values(&change)) {
-                printer.write_diff(&change.key, [&change.previous, &change.value], out)?;
+                printer.write_diff([&change.key[..]; 2], [&change.previous, &change.value], out)?;
                 writeln!(out)?;
             }
         }

@@ -8,6 +8,7 @@ use crate::cmd::analysis::{DiffFlags, SummaryFormat, is_clearly_prefix};
 use crate::cmd::ctl::session::{Context, verdict};
 use crate::cmd::input::InputArgs;
 use crate::cmd::offline::read_backup;
+use crate::cmd::output::warn;
 use crate::cmd::{Error, Exit, Progress, formats};
 
 #[derive(Debug, clap::Args)]
@@ -78,6 +79,9 @@ fn compare_prefixes(
         ));
     }
     let prefixes = [first.as_bytes(), second.as_bytes()];
+    if prefixes[0].ends_with(b"/") != prefixes[1].ends_with(b"/") {
+        warn(format_args!("only one of the prefixes ends with a slash"));
+    }
     let selectors = prefixes.map(Selector::prefix);
     let session = context.connect()?;
     let format = SummaryFormat::of(session.output.format)?;

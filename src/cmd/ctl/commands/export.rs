@@ -12,7 +12,7 @@ use crate::ops::analysis::AnalysisError;
     override_usage = "export [options] [prefix...]",
     after_help = "All keys come from one revision. Values are exported as stored, including \
                   Secrets. `ekctl import` reads the result. If you edit the file, import it with \
-                  --skip-checksum, which also accepts a truncated file.",
+                  --skip-checksum, which does not notice missing lines.",
     after_long_help = "  ekctl export --prefix /app/ --out app.ndjson\n  \
                        ekctl export --deleted --exact-key /app/config | ekctl import",
     arg = formats::report()

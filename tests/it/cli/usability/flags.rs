@@ -145,6 +145,12 @@ fn diff_compares_two_prefixes() {
     home.run("ekctl diff --prefixes /staging/c /prod/c --rev-b 5").exits(1).warns("no key matches");
     home.run("ekctl diff --prefixes /staging/").exits(2).warns("takes two prefixes");
     home.run("ekctl diff --prefixes /a/ /b/ --namespace shop").exits(2).warns("cannot be combined");
+    home.run("ekctl diff --prefixes /staging /prod/").exits(1).warns("ends with a slash");
+
+    // Only its key shows that this value is a Secret.
+    home.ok("ekctl put /copy/db none; ekctl put /registry/secrets/shop/db 'data: {pw: aHVudGVy}'");
+    let shown = home.run("ekctl diff --prefixes /copy/ /registry/secrets/shop/ --values").exits(1);
+    assert!(shown.stdout.contains("-none") && !shown.stdout.contains("aHVudGVy"), "{shown:?}");
 }
 
 #[test]
