@@ -308,8 +308,8 @@ fn manual_kube_stateful_set_member_is_replaced_as_printed() {
                 "kubectl get pod {healthy} -o jsonpath='{{..containerStatuses[0].containerID}}'"
             );
             let before = host.bash(&ids);
-            // A leader that has lost its data can rejoin by itself, because the next leader does
-            // not know how long its log was.
+            // A leader that has lost its data can rejoin by itself, if no peer answers while it
+            // starts. The next leader does not know how long its log was.
             let (leader, _) = healthy.split_once(' ').unwrap();
             host.wait_for(&format!("ekctl move-leader {leader} --pod {leader}"));
             host.bash(&format!(
