@@ -1,4 +1,4 @@
-//! The names and bytes of stored files. docs/formats/backup.md explains each field.
+//! The names and bytes of stored files. docs/reference/formats/backup.md explains each field.
 //!
 //! ```text
 //!  | "EKBACKUP" | version: u32 | header length: u32 | Header | body | SHA-256 |

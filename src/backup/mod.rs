@@ -5,7 +5,7 @@
 //!                                     \-> list, verify, prune
 //! ```
 //!
-//! docs/formats/backup.md specifies the stored files.
+//! docs/reference/formats/backup.md specifies the stored files.
 //!
 //! # Invariants
 //!

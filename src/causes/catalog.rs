@@ -21,7 +21,7 @@ catalog! {
     WrongWalDir {
         meaning: "--wal-dir does not lead to the WAL",
         repair: "Mount that volume, or correct --wal-dir.",
-        page: "doctor.md",
+        page: "reference/doctor.md",
         logged_as: AlreadyBootstrapped,
     }
     NoVolume {
@@ -34,7 +34,7 @@ catalog! {
     SecondManifest {
         meaning: "a second file in the kubelet's manifest directory defines the same Pod",
         repair: "Move copies such as etcd.yaml.bak out of that directory.",
-        page: "doctor.md",
+        page: "reference/doctor.md",
     }
     ForeignData {
         meaning: "the member is configured with another member's data",
@@ -160,7 +160,7 @@ catalog! {
     InvalidSettings {
         meaning: "etcd rejected a flag or a variable",
         repair: "Correct the setting in the error. An upgrade can remove a flag.",
-        page: "doctor.md",
+        page: "reference/doctor.md",
         exits: [
             "failed to verify flags",
             "conflicting environment variable is shadowed by corresponding command-line flag"
@@ -195,14 +195,14 @@ catalog! {
         meaning: "the member has keys of the v2 API, which this etcd does not accept",
         repair: "Start the version that ran before. Copy the v2 keys that you need, and delete all \
             of them before you upgrade.",
-        page: "recovery.md",
+        page: "reference/verify.md",
         groups: [Version],
         exits: ["detected disallowed custom content in v2store"],
     }
     WrongVersion {
         meaning: "this etcd version does not fit the cluster's version",
         repair: "Start the version that ran before. Change only one minor version at a time.",
-        page: "doctor.md",
+        page: "reference/doctor.md",
         groups: [Version],
         exits: [
             "invalid downgrade; server version is lower than determined cluster version",
@@ -258,19 +258,19 @@ catalog! {
         meaning: "a certificate has wrong dates, names or usages, or the wrong CA",
         repair: "Run `sudo ekutl doctor` on the node with that certificate. The doctor prints how \
             to reissue it.",
-        page: "doctor.md",
+        page: "reference/doctor.md",
         logged_as: OwnCertificateRejected,
     }
     SkippedVersion {
         meaning: "the members are more than one minor version apart",
         repair: "Run the minor version between them on every member first.",
-        page: "doctor.md",
+        page: "reference/doctor.md",
     }
     MemberListsDiffer {
         meaning: "the members disagree about who the members are",
         repair: "Do not add, remove or upgrade members. `ekutl doctor DATA_DIR` shows what \
             each has stored.",
-        page: "doctor.md",
+        page: "reference/doctor.md",
     }
     Divergence {
         meaning: "the members' data differs (CORRUPT)",
@@ -323,33 +323,33 @@ catalog! {
     ExpiredCertificate {
         meaning: "the other side's certificate has expired, or is not valid yet",
         repair: "Renew the certificate of that peer or client, unless a clock is wrong.",
-        page: "doctor.md",
+        page: "reference/doctor.md",
         groups: [Peers, Tls],
     }
     RejectedCertificate {
         meaning: "the member rejected the other side's certificate",
         repair: "Check the CA, the names and the key usage in the certificate of that peer or \
             client. If a client prints the error, check its --cacert.",
-        page: "doctor.md",
+        page: "reference/doctor.md",
         groups: [Peers, Tls],
     }
     OwnCertificateRejected {
         meaning: "the other side rejected the member's certificate",
         repair: "Check its dates, names, key usages and CA. The other side's log has the reason.",
-        page: "doctor.md",
+        page: "reference/doctor.md",
         groups: [Peers, Tls, KeepsSettings],
     }
     FailedHandshake {
         meaning: "a TLS handshake failed",
         repair: "Check that both sides use https, and share a TLS version and a cipher suite.",
-        page: "doctor.md",
+        page: "reference/doctor.md",
         groups: [Peers, Tls],
     }
     StalledHandshake {
         meaning: "a connection was accepted, but a network error ended its TLS handshake",
         repair: "If the other side is a peer or a client, check the network path for a wrong MTU, \
             packet loss or a firewall. A port scanner also causes this.",
-        page: "doctor.md",
+        page: "reference/doctor.md",
         groups: [Peers, Tls],
     }
     WrongPeerUrl {
@@ -357,7 +357,7 @@ catalog! {
         repair: "If the member has moved, run `ekctl member update`. On k3s and RKE2, restore the \
             old address. Use --cluster-reset only on a single server or without a quorum, because \
             it removes all other members.",
-        page: "doctor.md",
+        page: "reference/doctor.md",
         logged_as: UnreachablePeer,
     }
     BadPeerLink {
@@ -444,7 +444,7 @@ catalog! {
     ExpiringCertificate {
         meaning: "a certificate expires soon, or has a defect that does not matter yet",
         repair: "Renew the certificate. etcd loads it without a restart, but a new CA needs one.",
-        page: "doctor.md",
+        page: "reference/doctor.md",
     }
     LaggingMember {
         meaning: "a member is far behind the leader",
@@ -454,18 +454,18 @@ catalog! {
     WrongClientUrl {
         meaning: "a client URL is unreachable, is shared, or leads to another member",
         repair: "Correct --advertise-client-urls, or the endpoints of the client.",
-        page: "doctor.md",
+        page: "reference/doctor.md",
     }
     BrokenGateway {
         meaning: "a member's JSON gateway fails",
         repair: "Follow the hint of `ekctl doctor`. Only clients that use HTTP and JSON are \
             affected.",
-        page: "doctor.md",
+        page: "reference/doctor.md",
     }
     UnsafeVersion {
         meaning: "the members run different releases, or one with a known fault",
         repair: "Upgrade them to the same recent patch release, one at a time.",
-        page: "doctor.md",
+        page: "reference/doctor.md",
     }
     Fragmentation {
         meaning: "much of the database file is free space",
@@ -481,16 +481,16 @@ catalog! {
     UpgradeBlocked {
         meaning: "this etcd version cannot use the data as it is",
         repair: "Run `ekutl doctor DATA_DIR --etcd-version VERSION`, which names the obstacle.",
-        page: "doctor.md",
+        page: "reference/doctor.md",
     }
     IncompleteCheck {
         meaning: "a check could not finish, so a fault is not ruled out",
         repair: "Correct what the message names, and run the check again.",
-        page: "doctor.md",
+        page: "reference/doctor.md",
     }
     UnknownError {
         meaning: "etcd logged another error",
         repair: "Read the log at that line.",
-        page: "logs.md",
+        page: "reference/logs.md",
     }
 }

@@ -41,7 +41,7 @@ pub(crate) struct Reference {
 
 /// Defines [`CauseId`]. An entry has its meaning, its repair and a page of the manual. It can also
 /// have groups, the cause that etcd's log shows in its place, and the errors with which etcd exits.
-/// `docs/causes.md` has its other messages and its usual reasons.
+/// `docs/reference/causes.md` has its other messages and its usual reasons.
 macro_rules! catalog {
     ($($name:ident {
         meaning: $meaning:expr,

@@ -1,6 +1,6 @@
 //! `--all`: prints every record with its position and state, and any damage between records.
 //!
-//! The output is tab-separated. `docs/dump-tools.md` defines the states.
+//! The output is tab-separated. `docs/reference/dump-tools.md` defines the states.
 
 use std::collections::BTreeMap;
 use std::io::Write;

@@ -65,8 +65,8 @@ pub(super) struct PendingFault {
 impl Fault {
     /// Fails one call to the KV service, such as `Range`, `Put` or `Txn`, without applying it.
     ///
-    /// `error` is a name such as `no-leader`, `timeout` or `no-space`. `docs/ekd.md` lists all
-    /// names, and so does the error for an unknown one.
+    /// `error` is a name such as `no-leader`, `timeout` or `no-space`. `docs/reference/ekd.md`
+    /// lists all names, and so does the error for an unknown one.
     pub fn new(error: impl Into<String>) -> Self {
         Self { error: error.into(), calls: Calls::ONE }
     }

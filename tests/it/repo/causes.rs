@@ -1,4 +1,4 @@
-//! Checks that each cause has a test, and generates its heading and summary in `docs/causes.md`.
+//! Checks that each cause has a test, and generates its heading and summary in `docs/reference/causes.md`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -28,7 +28,8 @@ fn summary(Reference { id, page, .. }: &Reference) -> String {
     }
     let text = fs::read_to_string(path(page)).unwrap();
     let title = text.lines().next().unwrap().trim_start_matches("# ");
-    format!("{meaning}. {} See [{title}]({page}).", id.entry().repair)
+    let link = page.strip_prefix("reference/").map_or_else(|| format!("../{page}"), str::to_owned);
+    format!("{meaning}. {} See [{title}]({link}).", id.entry().repair)
 }
 
 /// Returns the name of a section, and the text that follows its summary.
@@ -39,7 +40,7 @@ fn split_section(section: &str) -> (&str, &str) {
 
 #[test]
 fn generated_page_is_current() {
-    let current = fs::read_to_string(path("causes.md")).unwrap();
+    let current = fs::read_to_string(path("reference/causes.md")).unwrap();
     let mut parts = current.split(HEADING);
     let mut sections = vec![parts.next().unwrap().to_owned()];
     let mut notes = BTreeMap::new();
@@ -56,7 +57,7 @@ fn generated_page_is_current() {
     assert!(notes.is_empty(), "the catalog lacks these sections: {:?}", notes.keys());
     let page = sections.join(HEADING);
     if std::env::var_os("UPDATE").is_some() {
-        fs::write(path("causes.md"), &page).unwrap();
+        fs::write(path("reference/causes.md"), &page).unwrap();
     } else {
         assert!(current == page, "run `UPDATE=1 cargo test generated`");
     }

@@ -25,7 +25,9 @@ fn every_file_is_attached_to_a_draft() {
         "{output}"
     );
     assert!(output.contains("\n--notes\nThis release reaches etcd in Docker"), "{output}");
-    assert!(output.contains("(https://example.com/owner/name/blob/v0.6.0/docs/causes.md)"));
+    assert!(
+        output.contains("(https://example.com/owner/name/blob/v0.6.0/docs/reference/causes.md)")
+    );
     assert!(!output.contains("Before you upgrade") && !output.contains("has no"), "{output}");
     assert_eq!(output.matches("\netcdkit-0.6.0-aarch64-apple-darwin.tar.gz\n").count(), 1);
     assert_eq!(

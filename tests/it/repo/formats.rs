@@ -1,4 +1,4 @@
-//! Checks the hexdumps in docs/formats against the fixtures that they name.
+//! Checks the hexdumps in docs/reference/formats against the fixtures that they name.
 
 use std::path::Path;
 
@@ -6,7 +6,7 @@ use std::path::Path;
 /// offset, hex bytes and a description.
 fn check(page: &str) -> usize {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let text = std::fs::read_to_string(root.join("docs/formats").join(page)).unwrap();
+    let text = std::fs::read_to_string(root.join("docs/reference/formats").join(page)).unwrap();
     let (mut fixture, mut compared) = (None, 0);
     for line in text.lines() {
         if line.starts_with("```") {

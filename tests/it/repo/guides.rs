@@ -13,6 +13,13 @@ use std::path::{Path, PathBuf};
 use crate::support::etcd;
 use crate::support::shell::bash;
 
+const DIRECTORIES: [&str; 6] =
+    ["", "docs", "docs/tutorials", "docs/guides", "docs/reference", "docs/reference/formats"];
+
+/// The guides whose commands need a terminal, a bucket, real etcd or a fixed port.
+const NOT_RUN: [&str; 5] =
+    ["backup-s3.md", "browse.md", "ekd-cluster.md", "ekd-gateway.md", "ekd-tls.md"];
+
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
@@ -61,43 +68,8 @@ fn run_page(page: &Path, etcd: Option<&Path>) {
 }
 
 #[test]
-fn analysis_commands_run() {
-    run_page(&root().join("docs/analysis.md"), None);
-}
-
-#[test]
-fn auth_commands_run() {
-    run_page(&root().join("docs/auth.md"), None);
-}
-
-#[test]
-fn backup_commands_run() {
-    run_page(&root().join("docs/backup.md"), None);
-}
-
-#[test]
 fn doctor_commands_run() {
-    run_page(&root().join("docs/doctor.md"), None);
-}
-
-#[test]
-fn editing_commands_run() {
-    run_page(&root().join("docs/editing.md"), None);
-}
-
-#[test]
-fn export_commands_run() {
-    run_page(&root().join("docs/export.md"), None);
-}
-
-#[test]
-fn kubernetes_commands_run() {
-    run_page(&root().join("docs/kubernetes.md"), None);
-}
-
-#[test]
-fn salvage_commands_run() {
-    run_page(&root().join("docs/salvage.md"), None);
+    run_page(&root().join("docs/reference/doctor.md"), None);
 }
 
 #[test]
@@ -107,7 +79,8 @@ fn readme_commands_run() {
 
 #[test]
 fn guide_commands_run() {
-    let guides = pages("docs/guides");
+    let mut guides = pages("docs/guides");
+    guides.retain(|guide| !NOT_RUN.iter().any(|name| guide.ends_with(name)));
     assert!(!guides.is_empty());
     guides.iter().for_each(|guide| run_page(guide, None));
 }
@@ -115,7 +88,7 @@ fn guide_commands_run() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn rehearsals_run() {
-    let mut pages: Vec<_> = ["docs", "docs/guides"].into_iter().flat_map(pages).collect();
+    let mut pages: Vec<_> = DIRECTORIES.into_iter().flat_map(pages).collect();
     pages.retain(|page| fs::read_to_string(page).unwrap().contains("```console live\n"));
     assert!(!pages.is_empty());
     pages.iter().for_each(|page| run_page(page, Some(&etcd::newest())));
@@ -133,9 +106,7 @@ fn has_anchor(page: &Path, anchor: &str) -> bool {
 #[test]
 fn relative_links_resolve() {
     let mut broken = Vec::new();
-    for page in
-        ["", "docs", "docs/tutorials", "docs/guides", "docs/formats"].into_iter().flat_map(pages)
-    {
+    for page in DIRECTORIES.into_iter().flat_map(pages) {
         for link in fs::read_to_string(&page).unwrap().split("](").skip(1) {
             let link = link.split(')').next().unwrap();
             let (file, anchor) = link.split_once('#').unwrap_or((link, ""));

@@ -163,7 +163,7 @@ impl Page<'_> {
         // The dump tools share a page, on which each has its own section.
         let name = tool.get_name();
         let page = if name.starts_with("ek-dump-") { "dump-tools" } else { name };
-        let file = format!("{}/docs/{page}.md", env!("CARGO_MANIFEST_DIR"));
+        let file = format!("{}/docs/reference/{page}.md", env!("CARGO_MANIFEST_DIR"));
         let whole = std::fs::read_to_string(&file).unwrap();
         let heading = format!("\n## {name}\n");
         let manual = whole.split_once(heading.as_str()).map_or(whole.as_str(), |(_, rest)| rest);
