@@ -1,11 +1,25 @@
 //! The sets of output formats that several commands share.
 //!
-//! A command declares its set with `#[command(arg = formats::report())]`. Help, completion and the
-//! hint for a rejected `-w` all come from that declaration. A test runs every listed format.
+//! A command declares its set with `#[command(arg = formats::report())]`. Help, completion,
+//! [`check`] and the hint for a rejected `-w` all use that declaration. A test runs every command
+//! in every format.
 
 use clap::Arg;
 
-pub(super) use super::cobra::formats as of;
+use super::Error;
+use super::cobra::Inherited;
+pub(super) use super::cobra::{formats as of, with_variant};
+use super::output::{Format, ShowError};
+
+/// Rejects a format that the command does not declare. Only native mode calls this, because etcd's
+/// tools fail after they have done their work.
+pub(super) fn check(name: &str, command: &Inherited) -> Result<(), Error> {
+    if !command.rejects_format(name) {
+        return Ok(());
+    }
+    let format = Format::named_in_native_mode(name).ok_or_else(Error::unknown_format)?;
+    Err(ShowError::Unsupported(format).into())
+}
 
 /// Every value of `ekctl -w` in native mode, apart from the Kubernetes formats.
 pub(super) const ALL: &[&str] =
@@ -31,9 +45,29 @@ pub(super) fn report() -> Arg {
     of(&["json", "simple", "ndjson", "yaml"])
 }
 
+/// A report that also accepts `table`.
+pub(super) fn summary() -> Arg {
+    of(&["json", "simple", "table", "ndjson", "yaml"])
+}
+
+/// The response to a change of membership, or the report of its dry run.
+pub(super) fn member_change() -> Arg {
+    with_variant(message(), "--dry-run", &report())
+}
+
+/// Keys with their values. etcd has no message for deleted keys.
+pub(super) fn keys() -> Arg {
+    let live = of(&[
+        "fields", "json", "protobuf", "simple", "table", "ndjson", "yaml", "raw", "k8s-json",
+        "k8s-yaml",
+    ]);
+    let deleted = of(&["json", "simple", "table", "ndjson", "yaml", "raw", "k8s-json", "k8s-yaml"]);
+    with_variant(live, "--deleted", &deleted)
+}
+
 /// Kubernetes objects.
 pub(super) fn objects() -> Arg {
-    of(&["json", "ndjson", "yaml"])
+    of(&["json", "simple", "ndjson", "yaml", "k8s-json", "k8s-yaml"])
 }
 
 /// As in etcdctl, the command accepts any format and prints text.

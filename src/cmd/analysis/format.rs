@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use serde::Serialize;
 
 pub(crate) use crate::cmd::output::printable_bytes as escape;
-use crate::cmd::output::{Format, ShowError, yaml};
+use crate::cmd::output::{Format, yaml};
 
 /// The formats of a result that is not an etcd response.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -16,12 +16,11 @@ pub(crate) enum SummaryFormat {
 }
 
 impl SummaryFormat {
-    pub(crate) fn of(format: Format) -> Result<Self, ShowError> {
+    pub(crate) fn of(format: Format) -> Self {
         match format {
-            Format::Simple | Format::Table | Format::Grid => Ok(Self::Text),
-            Format::Json | Format::Ndjson => Ok(Self::Json),
-            Format::Yaml => Ok(Self::Yaml),
-            other => Err(ShowError::Unsupported(other)),
+            Format::Json | Format::Ndjson => Self::Json,
+            Format::Yaml => Self::Yaml,
+            _ => Self::Text,
         }
     }
 

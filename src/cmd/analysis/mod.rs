@@ -42,5 +42,5 @@ pub(crate) use out_file::OutFile;
 pub(crate) use range_args::{RangeArgs, exclude, range_of};
 pub(crate) use selector::{ObjectArgs, Positional, SelectorArgs, is_clearly_prefix};
 pub(crate) use tally::note;
-pub(crate) use tree::{Tree, TreeFlags};
+pub(crate) use tree::TreeFlags;
 pub(crate) use who::{FindWho, UnprovenRequest, Who};

@@ -8,12 +8,14 @@ use crate::cmd::compat::cobra;
 use crate::cmd::offline::{Reader, describe_unapplied};
 use crate::cmd::output::ndjson::Fields;
 use crate::cmd::output::{Format, OutputOptions, Show};
-use crate::cmd::{Error, Mode, Output};
+use crate::cmd::{Error, Mode, Output, formats};
 use crate::inspect::{self, DataDir};
 
 pub(super) struct Context {
     pub(super) mode: Mode,
+    /// Commands read this through [`Context::format_name`], which checks it.
     pub(super) write_out: String,
+    pub(super) inherited: cobra::Inherited,
     pub(super) reader: Reader,
     /// How long a command that writes waits for the database lock. Zero waits forever.
     pub(super) wait: Duration,
@@ -42,9 +44,17 @@ impl Context {
         }
     }
 
+    /// Returns the value of `--write-out`. Native mode rejects one that the command does not declare.
+    pub(super) fn format_name(&self) -> Result<&str, Error> {
+        if self.mode == Mode::Native {
+            formats::check(&self.write_out, &self.inherited)?;
+        }
+        Ok(&self.write_out)
+    }
+
     /// Returns the format that `--write-out` names.
     pub(super) fn output(&self) -> Result<OutputOptions, Error> {
-        let format = match (self.mode, self.write_out.as_str()) {
+        let format = match (self.mode, self.format_name()?) {
             (Mode::Native, "ndjson") => Some(Format::Ndjson),
             (Mode::Native, "yaml") => Some(Format::Yaml),
             (_, name) => Format::named(name),

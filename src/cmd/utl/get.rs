@@ -34,10 +34,7 @@ use print::{Origin, Printer};
         ekutl get /app/logo -w raw backup.db > logo.png\n  \
         ekutl get --namespace shop --resource pods -w k8s-yaml backup.db",
     arg = reader_timeout(),
-    arg = formats::of(&[
-        "fields", "json", "k8s-json", "k8s-yaml", "ndjson", "protobuf", "raw", "simple", "table",
-        "yaml",
-    ])
+    arg = formats::keys()
 )]
 pub(super) struct GetArgs {
     #[command(flatten)]

@@ -11,9 +11,9 @@ use std::path::PathBuf;
 
 use super::cli::unused_timeout;
 use super::{Context, Exit};
+use crate::cmd::output::Format;
 use crate::cmd::output::fit::terminal_width;
 use crate::cmd::output::ndjson::Fields;
-use crate::cmd::output::{Format, ShowError};
 use crate::cmd::workload::{CONTAINER_HINT, WorkloadArgs, read_cluster_logs};
 use crate::cmd::{Error, Progress, formats, period};
 use crate::server_log::{self, LogReader, Options, Time};
@@ -61,9 +61,6 @@ fn parse_time(text: &str) -> Result<Time, &'static str> {
 pub(super) fn run(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error> {
     let output = context.output()?;
     let format = output.format;
-    if !matches!(format, Format::Simple | Format::Json | Format::Ndjson | Format::Yaml) {
-        return Err(ShowError::Unsupported(format).into());
-    }
     if args.since.zip(args.until).is_some_and(|(since, until)| since > until) {
         return Err(Error::usage("--since is later than --until"));
     }

@@ -22,7 +22,7 @@ use crate::inspect::{self, MemberFacts, MembersReport, Membership};
     override_usage = "members <file|data-dir>",
     after_long_help = "  ekutl members /var/lib/etcd\n  ekutl members backup.db",
     arg = reader_timeout(),
-    arg = formats::of(&["json", "simple", "table", "ndjson", "yaml"])
+    arg = formats::summary()
 )]
 pub(super) struct MembersArgs {
     /// WAL directory, if it is outside the data directory
@@ -37,7 +37,6 @@ pub(super) fn run(args: &MembersArgs, context: &mut Context) -> Result<Exit, Err
         return Err(Error::usage("members takes one data directory or snapshot"));
     };
     let output = context.output()?;
-    output.allows::<MembersReport>()?;
     let wal = args.wal_dir.as_deref();
     let path = context.reader.input(input)?;
     let report = if path.is_file() {

@@ -58,6 +58,7 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
     let mut context = Context {
         mode,
         write_out,
+        inherited: line.inherited,
         reader: Reader::new(mode, opening, globals.input.options()),
         wait,
         given: line.given,
@@ -69,9 +70,8 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
             context.warn(format_args!("ignoring the extra argument {argument:?}"));
         }
     }
-    let inherited = line.inherited;
     if mode == Mode::Native
-        && let Some(warning) = inherited.ignored_format(&context.write_out)
+        && let Some(warning) = context.inherited.ignored_format(&context.write_out)
     {
         context.note(warning);
     }
@@ -105,7 +105,8 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
         // Print partial results before the error.
         let _ = context.out.flush();
         let is_format = *error.kind() == ErrorKind::Format;
-        let error = error.hints(is_format.then(|| inherited.format_hint(&context.write_out)));
+        let error =
+            error.hints(is_format.then(|| context.inherited.format_hint(&context.write_out)));
         let error = context.reader.explain(error);
         print_error(&error, mode, arguments);
         // For `verify`, exit code 1 means that the input is damaged.

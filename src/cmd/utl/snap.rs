@@ -41,7 +41,6 @@ pub(super) fn run(args: &SnapArgs, context: &mut Context) -> Result<Exit, Error>
         return Err(Error::usage("snap takes one .snap file or directory"));
     };
     let output = context.output()?;
-    output.allows::<SnapReport>()?;
     let path = context.reader.input(input)?;
     let errors: Vec<String> = if path.is_dir() {
         if args.data {

@@ -24,7 +24,7 @@ use crate::text::count;
     override_usage = "status [options] <file|data-dir>",
     after_long_help = "  ekutl status /var/lib/etcd\n  ekutl status backup.db.gz -w json",
     arg = reader_timeout(),
-    arg = formats::report()
+    arg = formats::summary()
 )]
 pub(super) struct StatusArgs {
     /// WAL directory, if it is outside the data directory
@@ -46,7 +46,7 @@ pub(super) fn run(args: &StatusArgs, context: &mut Context) -> Result<Exit, Erro
         return Err(Error::usage("status takes one data directory, snapshot or archive")
             .hint("for a running cluster, use `ekctl status`"));
     };
-    let format = SummaryFormat::of(context.output()?.format)?;
+    let format = SummaryFormat::of(context.output()?.format);
     let path = context.reader.database(argument)?;
     if args.wal_dir.is_some() && !path.is_dir() {
         return Err(Error::usage("--wal-dir is for a data directory, and the input is a file"));

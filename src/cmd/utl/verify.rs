@@ -58,7 +58,6 @@ pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Erro
         }
     };
     let output = context.output()?;
-    output.allows::<Answer>()?;
     let path = PathBuf::from(path);
     if path.as_os_str().is_empty() {
         return Err(Error::usage("verify takes a path, and the one given is empty"));

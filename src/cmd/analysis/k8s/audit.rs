@@ -39,14 +39,8 @@ impl Task for AuditFlags {
         format: &str,
         out: &mut dyn Write,
     ) -> Result<Exit, TaskError> {
-        let format = Format::named_in_native_mode(format)
-            .and_then(|format| SummaryFormat::of(format).ok())
-            .ok_or_else(|| {
-                Error::with(
-                    Exit::Unsupported,
-                    format!("-w must be simple, json or yaml, found {format:?}"),
-                )
-            })?;
+        let format =
+            Format::named_in_native_mode(format).map_or(SummaryFormat::Text, SummaryFormat::of);
         let decoder = load_decoder(self.encryption_config.as_deref()).map_err(Error::usage)?;
         let progress = Progress::start(Mode::Native, "decoding");
         let expects_keys = self.encryption_config.is_some();

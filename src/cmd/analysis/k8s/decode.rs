@@ -33,7 +33,7 @@ impl DecodeArgs {
         as `etcdctl get KEY` prints it.";
 
     pub(crate) fn run(&self, format: &str, out: &mut dyn Write) -> Result<Exit, TaskError> {
-        let printer = self.kubernetes.printer(object_format(format)?)?;
+        let printer = self.kubernetes.printer(object_format(format))?;
         let input = match &self.args[..] {
             [] => read(OsStr::new("-"))?,
             [file] => read(file)?,

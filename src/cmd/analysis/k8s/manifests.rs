@@ -59,7 +59,7 @@ impl Task for ManifestFlags {
         if self.skip_secrets && self.kubernetes.show_secrets {
             return Err(Error::usage("choose --show-secrets or --skip-secrets").into());
         }
-        let printer = self.kubernetes.printer(object_format(format)?)?;
+        let printer = self.kubernetes.printer(object_format(format))?;
         let progress = Progress::start(Mode::Native, "decoding");
         let mut found = Collector {
             source,

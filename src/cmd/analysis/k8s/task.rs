@@ -81,12 +81,9 @@ pub(crate) trait Task {
 }
 
 /// Parses `--write-out` for a command that prints objects.
-pub(super) fn object_format(name: &str) -> Result<KubernetesFormat, Error> {
+pub(super) fn object_format(name: &str) -> KubernetesFormat {
     match name {
-        "simple" | "yaml" => Ok(KubernetesFormat::Yaml),
-        "json" | "ndjson" => Ok(KubernetesFormat::Json),
-        _ => KubernetesFormat::named(name).ok_or_else(|| {
-            Error::with(Exit::Unsupported, format!("-w must be yaml or json, found {name:?}"))
-        }),
+        "json" | "ndjson" => KubernetesFormat::Json,
+        _ => KubernetesFormat::named(name).unwrap_or(KubernetesFormat::Yaml),
     }
 }

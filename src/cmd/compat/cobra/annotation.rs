@@ -5,14 +5,26 @@
 
 use clap::{Arg, Command};
 
-use super::{Here, Style};
+use super::inherited::Formats;
+use super::{Here, Parsed, Style};
 
 const PREFIX: &str = "annotation:";
 pub(super) const WRITE_OUT: &str = "write-out";
+/// Separates the values of a command from the name and the values of its variant.
+const VARIANT: &str = "variant:";
 
 /// Lists the formats that a command and its subcommands accept.
 pub(in crate::cmd) fn formats(names: &'static [&'static str]) -> Arg {
     annotation("annotation:write-out").value_names(names)
+}
+
+/// Declares that a command has the formats `other` instead of `usual` if its line has `word`.
+///
+/// `word` is a switch, such as `--dry-run`, or the first argument.
+pub(in crate::cmd) fn with_variant(usual: Arg, word: &'static str, other: &Arg) -> Arg {
+    let names = |arg: &Arg| arg.get_value_names().unwrap_or_default().to_vec();
+    let all = [names(&usual), vec![VARIANT.into(), word.into()], names(other)].concat();
+    usual.value_names(all)
 }
 
 /// Replaces the description of `--timeout`.
@@ -30,11 +42,13 @@ pub(super) fn target(arg: &Arg) -> Option<&str> {
 }
 
 /// What a global flag means in one command.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct Annotation {
     /// Replaces the flag's description. Without it, the description lists `values`.
     help: Option<String>,
     pub(super) values: Vec<String>,
+    /// The word and the values that [`with_variant`] declared.
+    variant: Option<(String, Vec<String>)>,
 }
 
 impl Annotation {
@@ -43,25 +57,45 @@ impl Annotation {
     /// Without one, it uses [`Style::here`], which is a released way to give the same information.
     pub(super) fn find(path: &[&Command], name: &str, flag: &str, style: &Style) -> Option<Self> {
         let mut args = path.iter().rev().flat_map(|command| command.get_arguments());
-        let own = args.find(|arg| target(arg) == Some(flag)).map(|arg| Self {
-            help: arg.get_help().map(ToString::to_string),
-            values: arg.get_value_names().into_iter().flatten().map(ToString::to_string).collect(),
-        });
+        let own = args.find(|arg| target(arg) == Some(flag)).map(Self::of);
         own.or_else(|| {
             Some(match style.here(name, flag)? {
-                Here::Formats(names) => {
-                    Self { help: None, values: names.iter().map(ToString::to_string).collect() }
-                }
-                Here::Says(text) => Self { help: Some(text.to_owned()), values: Vec::new() },
+                Here::Formats(names) => Self {
+                    values: names.iter().map(ToString::to_string).collect(),
+                    ..Self::default()
+                },
+                Here::Says(text) => Self { help: Some(text.to_owned()), ..Self::default() },
             })
         })
     }
 
+    fn of(arg: &Arg) -> Self {
+        let mut names = arg.get_value_names().into_iter().flatten().map(ToString::to_string);
+        let values = names.by_ref().take_while(|name| name != VARIANT).collect();
+        let variant = names.next().map(|word| (word, names.collect()));
+        Self { help: arg.get_help().map(ToString::to_string), values, variant }
+    }
+
+    /// Returns the formats that apply to a command line.
+    pub(super) fn formats(self, line: &Parsed) -> Formats {
+        let is_on_line = |word: &str| match word.strip_prefix("--") {
+            Some(flag) => line.given.iter().any(|it| it.name == flag && it.values == ["true"]),
+            None => line.dash != Some(0) && line.args.first().is_some_and(|it| it == word),
+        };
+        match self.variant {
+            Some((word, names)) if is_on_line(&word) => Formats { names, variant: Some(word) },
+            _ => Formats { names: self.values, variant: None },
+        }
+    }
+
     /// Returns the global flag with this description.
     pub(super) fn apply(&self, arg: Arg) -> Arg {
+        let variant = self.variant.as_ref();
+        let variant = variant.map(|(word, names)| format!("; with {word}: {}", names.join(", ")));
+        let values = self.values.join(", ") + &variant.unwrap_or_default();
         match &self.help {
             Some(text) => arg.help(text.clone()).hide_default_value(true),
-            None => arg.help(format!("Output format ({})", self.values.join(", "))),
+            None => arg.help(format!("Output format ({values})")),
         }
         .long_help(None)
     }

@@ -9,7 +9,7 @@ use std::os::unix::ffi::OsStrExt;
 
 use clap::Command;
 
-use super::annotation::Annotation;
+use super::annotation::{Annotation, WRITE_OUT};
 use super::pflag::{Flag, Kind, Parsed};
 use super::placeholders::placeholders;
 use super::usage::flag_usages;
@@ -147,14 +147,19 @@ impl<'c> Grammar<'c> {
         if parsed.help {
             return Ok((Vec::new(), Directive::Nothing));
         }
-        let inherited = Inherited::new(self.native_path(&found.path), Vec::new(), &flags, &parsed);
+        let formats = self.annotation(&found.path, WRITE_OUT).unwrap_or_default().formats(&parsed);
+        let inherited =
+            Inherited::new(self.native_path(&found.path), formats.clone(), &flags, &parsed);
         let native = |name: &str| {
             let slot = Slot { name, typed, inherited: &inherited };
             self.native_values(&slot, flag.is_some() || flags_end, lookup)
         };
         if let Some(flag) = flag.filter(|_| !flags_end) {
             // Cobra does not filter a flag's values by what is typed; the shell does.
-            let values = self.values(&found.path, flag.name);
+            let values = match formats.variant {
+                Some(_) if self.is_native() && flag.name == WRITE_OUT => formats.names,
+                _ => self.values(&found.path, flag.name),
+            };
             if self.is_native() && values.is_empty() {
                 return native(&format!("--{}", flag.name))
                     .unwrap_or_else(|| declared_values(flag));

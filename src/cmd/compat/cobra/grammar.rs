@@ -80,8 +80,7 @@ impl<'c> Grammar<'c> {
             let text = format!("required flag(s) {} not set", missing.join(", "));
             return Err(self.reject(&found.path, UsageError::Other(text)));
         }
-        let formats =
-            self.annotation(&found.path, WRITE_OUT).map(|it| it.values).unwrap_or_default();
+        let formats = self.annotation(&found.path, WRITE_OUT).unwrap_or_default().formats(&parsed);
         let inherited = Inherited::new(self.native_path(&found.path), formats, &flags, &parsed);
         Ok((found.path, parsed, inherited))
     }

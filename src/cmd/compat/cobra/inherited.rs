@@ -13,8 +13,15 @@ pub struct Inherited {
     pub given: Vec<Given>,
     flags: Vec<OwnedFlag>,
     command: String,
-    /// The values of `--write-out` that the help of the command lists.
-    formats: Vec<String>,
+    formats: Formats,
+}
+
+/// The values of `--write-out` that a command declares for one command line.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Formats {
+    pub(super) names: Vec<String>,
+    /// The word that selected these formats instead of the usual ones, such as `--dry-run`.
+    pub(super) variant: Option<String>,
 }
 
 #[derive(Debug, Clone)]
@@ -29,7 +36,7 @@ struct OwnedFlag {
 impl Inherited {
     pub(super) fn new(
         command: String,
-        formats: Vec<String>,
+        formats: Formats,
         flags: &Flags<'_>,
         parsed: &Parsed,
     ) -> Self {
@@ -57,23 +64,35 @@ impl Inherited {
 
     /// Returns the hint for a value of `--write-out` that the command rejected.
     pub(crate) fn format_hint(&self, typed: &str) -> String {
-        let command = &self.command;
-        if self.formats.is_empty() {
+        let (command, Formats { names, variant }) = (&self.command, &self.formats);
+        if names.is_empty() {
             return format!("`{command} --help` lists the formats");
         }
         let similar =
-            closest(typed, self.formats.iter().map(String::as_str)).filter(|name| *name != typed);
+            closest(typed, names.iter().map(String::as_str)).filter(|name| *name != typed);
         let question = similar.map(|name| format!("did you mean -w {name}? ")).unwrap_or_default();
-        format!("{question}`{command}` supports {}", self.formats.join(", "))
+        let variant = variant.as_ref().map(|word| format!(" {word}")).unwrap_or_default();
+        format!("{question}`{command}{variant}` supports {}", names.join(", "))
+    }
+
+    pub(crate) fn declares_format(&self, name: &str) -> bool {
+        self.formats.names.iter().any(|each| each == name)
+    }
+
+    /// A command without JSON prints text in any other format, as etcdctl does. The rest reject it.
+    pub(crate) fn rejects_format(&self, name: &str) -> bool {
+        self.declares_format("json") && !self.declares_format(name)
     }
 
     /// Returns a warning if the command accepts the format `typed` but prints text regardless.
     pub(crate) fn ignored_format(&self, typed: &str) -> Option<String> {
-        let has = |name: &str| self.formats.iter().any(|each| each == name);
-        if self.formats.is_empty() || has(typed) || has("json") {
+        if self.formats.names.is_empty()
+            || self.declares_format(typed)
+            || self.rejects_format(typed)
+        {
             return None;
         }
-        let advice = if has("ndjson") { "; for JSON, add --json" } else { "" };
+        let advice = if self.declares_format("ndjson") { "; for JSON, add --json" } else { "" };
         let text = format_args!("-w has no effect on `{}`{advice}", self.command);
         Some(Diagnostic::warning(text).to_string())
     }

@@ -27,7 +27,7 @@ mod suggest;
 mod usage;
 mod verdict;
 
-pub(in crate::cmd) use annotation::{formats, timeout_help};
+pub(in crate::cmd) use annotation::{formats, timeout_help, with_variant};
 pub(crate) use bare_prefix::BARE_PREFIX;
 pub(in crate::cmd) use complete::{Slot, complete, is_completion_request};
 pub(in crate::cmd) use data_dir::with_data_dir_flag;

@@ -54,7 +54,7 @@ impl<'a> Bulk<'a> {
     ) -> Result<Self, Error> {
         let printer = args.kubernetes.printer(KubernetesFormat::Yaml);
         let printer = printer.map_err(Error::usage)?;
-        let format = SummaryFormat::of(session.output.format)?;
+        let format = SummaryFormat::of(session.output.format);
         let is_on_screen = format == SummaryFormat::Text && io::stdout().is_terminal();
         Ok(Self {
             args,

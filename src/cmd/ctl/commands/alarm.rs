@@ -46,9 +46,7 @@ pub(crate) fn run(args: &Alarm, context: &mut Context) -> Result<(), Error> {
     if !args.args.is_empty() {
         return Err(Error::usage(format!("alarm {name} command accepts no arguments")));
     }
-    let setup = context.configure()?;
-    setup.can_show::<AlarmResponse>()?;
-    let session = setup.connect(&setup.globals.endpoints)?;
+    let session = context.connect()?;
     let client = session.client_with_deadline(context.deadline());
     let response = session.block_on(async {
         let list = session.call("Maintenance/Alarm", client.alarm(every())).await?;

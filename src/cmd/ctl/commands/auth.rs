@@ -9,12 +9,12 @@ use std::io::Write;
 use crate::client;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::{Format, ShowError};
+use crate::cmd::output::Format;
 use crate::cmd::{Error, formats};
 use crate::key_file::seed::Accounts;
 use crate::ops::auth::read_accounts;
 use crate::pb::errors;
-use crate::pb::etcdserverpb::{AuthRoleAddRequest, AuthStatusResponse, AuthUserGrantRoleRequest};
+use crate::pb::etcdserverpb::{AuthRoleAddRequest, AuthUserGrantRoleRequest};
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::text_only())]
@@ -57,7 +57,7 @@ pub enum AuthCommand {
                       1 if the cluster differs, and 2 if the comparison failed.",
         after_long_help = "  ekctl auth apply access.yaml\n  \
                            ekctl auth apply access.yaml --prune --dry-run --exit-code",
-        arg = formats::report()
+        arg = formats::summary()
     )]
     Apply(apply::ApplyArgs),
 }
@@ -87,9 +87,7 @@ fn no_args(args: &AuthArgs, name: &str) -> Result<(), Error> {
 
 fn status(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
     no_args(args, "status")?;
-    let setup = context.configure()?;
-    setup.can_show::<AuthStatusResponse>()?;
-    let session = setup.connect(&setup.globals.endpoints)?;
+    let session = context.connect()?;
     let client = session.client_with_deadline(context.deadline());
     let answer = session.block_on(session.call("Auth/AuthStatus", client.auth_status()))?;
     context.show(&session.output, &answer)
@@ -136,9 +134,8 @@ fn export(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
     no_args(args, "export")?;
     let session = context.connect()?;
     match session.output.format {
-        Format::Simple | Format::Yaml => Ok(read_cluster(&session)?.write_seed(&mut context.out)?),
         Format::Json | Format::Ndjson => Ok(read_cluster(&session)?.write_json(&mut context.out)?),
-        other => Err(ShowError::Unsupported(other).into()),
+        _ => Ok(read_cluster(&session)?.write_seed(&mut context.out)?),
     }
 }
 

@@ -53,7 +53,7 @@ enum Command {
         after_help = "S3 settings come from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, \
                       AWS_ENDPOINT_URL and AWS_SERVER_SIDE_ENCRYPTION.",
         after_long_help = EXAMPLES,
-        arg = formats::report()
+        arg = formats::summary()
     )]
     Run(RunArgs),
 }
@@ -124,7 +124,7 @@ pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut Context) -> Resu
     }
     let keyring = keyring(args)?;
     let session = context.connect()?;
-    let format = SummaryFormat::of(session.output.format)?;
+    let format = SummaryFormat::of(session.output.format);
     let settings = Settings {
         interval: args.interval,
         hash_interval: args.hash_interval,

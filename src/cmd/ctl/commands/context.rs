@@ -42,7 +42,7 @@ pub enum ContextCommand {
     /// List the saved contexts
     #[command(
         override_usage = "list",
-        arg = formats::of(&["json", "simple", "table", "ndjson", "yaml"])
+        arg = formats::summary()
     )]
     #[command(after_long_help = "  ekctl context list")]
     List(NameArgs),

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source};
-use crate::cmd::analysis::{SummaryFormat, escape};
+use crate::cmd::analysis::escape;
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, name_permission};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{warn, write_hint};
@@ -17,7 +17,7 @@ use crate::shell::quote;
     after_help = "Keys keep their leases. No concurrent change is overwritten or deleted.\n\n\
                         The exit code is 7 if keys were skipped because the destination exists, \
                         another client changed them, or the change is unsafe.",
-    arg = formats::report()
+    arg = formats::summary()
 )]
 pub struct CopyArgs {
     /// Treat the source and the destination as prefixes
@@ -121,7 +121,6 @@ fn copy(
 ) -> Result<(), Error> {
     let session = context.connect()?;
     warn_about_slash(options, &context.program());
-    SummaryFormat::of(session.output.format)?;
     let [from, to] = options.selectors();
     let cluster = session.source(&from, 0)?;
     let bulk = Bulk::new(&args.bulk, &session, &to, cluster.revision())?;

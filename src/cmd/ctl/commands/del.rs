@@ -43,7 +43,11 @@ use undo::Undo;
         "  ekctl del /app/ --prefix --match '[.]tmp$'\n",
         "  ekctl del --namespace shop --resource events",
     ),
-    arg = formats::response()
+    arg = formats::with_variant(
+        formats::response(),
+        "--dry-run",
+        &formats::of(&["json", "simple", "ndjson"])
+    )
 )]
 pub struct DelArgs {
     /// Delete every key that starts with the given key
@@ -239,13 +243,10 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     Ok(())
 }
 
-/// Checks the output format, and connects.
 fn connect(args: &DelArgs, context: &mut Context) -> Result<(Session, Option<Undo>), Error> {
     let setup = context.configure()?;
-    if args.dry_run {
-        dry_run::check_format(setup.output)?;
-    } else {
-        setup.can_show::<DeleteRangeResponse>()?;
+    if args.dry_run && setup.output.hex {
+        return Err(Error::with(Exit::Unsupported, "--dry-run cannot be used with --hex"));
     }
     Ok((setup.connect(&setup.globals.endpoints)?, Undo::prepare(args, &setup, context)))
 }

@@ -22,7 +22,7 @@ use crate::cmd::{Error, Exit, Progress, formats};
                        ekctl diff app.yaml --prefix /app/\n  \
                        ekctl diff --rev 1200 --prefix /app/ --values\n  \
                        ekctl diff --prefixes /staging/ /prod/",
-    arg = formats::report()
+    arg = formats::summary()
 )]
 pub struct DiffArgs {
     /// Compare the keys below the first argument (A) with those below the second (B)
@@ -50,7 +50,7 @@ fn compare(
         return Err(Error::usage("diff takes a file or data directory, or --rev-a"));
     }
     let session = context.connect()?;
-    let format = SummaryFormat::of(session.output.format)?;
+    let format = SummaryFormat::of(session.output.format);
     let printer = flags.printer(selector.root(), format).map_err(Error::usage)?;
     let [rev_a, rev_b] = flags.revisions();
     let mut show = |a: &dyn Source| {
@@ -84,7 +84,7 @@ fn compare_prefixes(
     }
     let selectors = prefixes.map(Selector::prefix);
     let session = context.connect()?;
-    let format = SummaryFormat::of(session.output.format)?;
+    let format = SummaryFormat::of(session.output.format);
     let printer = flags.printer(selectors[0].root(), format).map_err(Error::usage)?;
     let [rev_a, rev_b] = flags.revisions();
     let a = session.source(&selectors[0], rev_a)?;

@@ -123,7 +123,6 @@ fn examine(
 ) -> Result<Report, Error> {
     let mut setup = context.configure()?;
     setup.pin = ClusterPin::lenient();
-    setup.can_show::<Report>()?;
     let [cert, ca] =
         [&setup.globals.cert, &setup.globals.cacert].map(|it| it.as_ref().map(Path::new));
     let local = LocalCertificates::read(cert, ca);

@@ -7,8 +7,8 @@ use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{Note, write_stderr_line};
 use crate::cmd::{Error, formats};
 use crate::diagnostic::Diagnostic;
+use crate::pb::etcdserverpb::DowngradeRequest;
 use crate::pb::etcdserverpb::downgrade_request::DowngradeAction;
-use crate::pb::etcdserverpb::{DowngradeRequest, DowngradeResponse};
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::message())]
@@ -47,7 +47,6 @@ pub(crate) fn run(command: &DowngradeCommand, context: &mut Context) -> Result<(
         DowngradeCommand::Cancel(_) => ("cancel", DowngradeAction::Cancel, String::new()),
     };
     let setup = context.configure()?;
-    setup.can_show::<Note<'_, DowngradeResponse>>()?;
     if setup.behavior.warns && version.split('.').take(2).eq(["3", "4"]) {
         warn_about_etcd_3_5();
     }

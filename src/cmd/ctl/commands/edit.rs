@@ -36,7 +36,7 @@ use crate::shell::quote_path;
                   A Kubernetes object in protobuf is edited as YAML. An object must still match its \
                   key, but the write bypasses validation and admission.",
     after_long_help = "  ekctl edit /app/config\n  EDITOR='code --wait' ekctl edit /app/config",
-    arg = formats::report()
+    arg = formats::summary()
 )]
 pub struct EditArgs {
     /// Start with an empty value if the key does not exist
@@ -56,7 +56,7 @@ pub(crate) fn run(args: &EditArgs, context: &mut Context) -> Result<(), Error> {
     let [key] = &args.args[..] else { return Err(Error::usage("edit takes one key")) };
     let key = Bytes::copy_from_slice(key.as_bytes());
     let session = context.connect()?;
-    let format = SummaryFormat::of(session.output.format)?;
+    let format = SummaryFormat::of(session.output.format);
     let client = session.client_with_timeout();
     let range = RangeRequest { key: key.clone(), ..Default::default() };
     let current = session.block_on(session.call("KV/Range", client.range(range)))?.kvs.pop();

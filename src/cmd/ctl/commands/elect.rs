@@ -9,7 +9,7 @@ use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, repo
 use crate::cmd::ctl::reader::Reader;
 use crate::cmd::ctl::session::{Context, Session, monitor_leader};
 use crate::cmd::{Error, Mode, formats};
-use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
+use crate::pb::etcdserverpb::RangeRequest;
 
 #[derive(Debug, clap::Args)]
 #[command(
@@ -34,9 +34,7 @@ pub(crate) fn run(args: &ElectArgs, context: &mut Context) -> Result<(), Error> 
             "elect takes one election name argument and an optional proposal argument",
         ));
     }
-    let setup = context.configure()?;
-    setup.can_show::<RangeResponse>()?;
-    let session = setup.connect(&setup.globals.endpoints)?;
+    let session = context.connect()?;
     let name = args.args[0].as_bytes();
     match (args.args.get(1), args.listen) {
         (None, false) => Err(Error::usage("no proposal argument but -l not set")

@@ -106,7 +106,6 @@ fn is_healthy<T>(commit: &Result<T, client::Error>) -> bool {
 }
 
 fn health(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(), Error> {
-    setup.can_show::<Healths>()?;
     let runtime = runtime()?;
     let targets = setup.targets(cluster, &runtime, context)?;
     let mut sessions = Vec::new();
@@ -212,7 +211,6 @@ fn ask<T>(
 }
 
 fn status(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(), Error> {
-    setup.can_show::<Statuses>()?;
     let runtime = runtime()?;
     let mut list = Vec::new();
     let mut failed = false;
@@ -257,7 +255,6 @@ fn hashkv(
     cluster: bool,
     context: &mut Context,
 ) -> Result<(), Error> {
-    setup.can_show::<Hashes>()?;
     let runtime = runtime()?;
     let mut list = Vec::new();
     let mut last = Ok(());

@@ -15,7 +15,7 @@ use crate::ops::analysis::AnalysisError;
                   --skip-checksum, which does not notice missing lines.",
     after_long_help = "  ekctl export --prefix /app/ --out app.ndjson\n  \
                        ekctl export --deleted --exact-key /app/config | ekctl import",
-    arg = formats::report()
+    arg = formats::summary()
 )]
 pub struct ExportArgs {
     #[command(flatten)]
@@ -27,7 +27,7 @@ pub struct ExportArgs {
 pub(in crate::cmd::ctl) fn run(args: &ExportArgs, context: &mut Context) -> Result<(), Error> {
     let (export, _) = args.flags.prepare(&args.args, 0).map_err(Error::usage)?;
     let session = context.connect()?;
-    let format = SummaryFormat::of(session.output.format)?;
+    let format = SummaryFormat::of(session.output.format);
     let source = session.source(&export.selector, export.revision)?;
     export
         .run(&source, format, &mut context.out)

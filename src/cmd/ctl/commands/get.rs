@@ -25,10 +25,7 @@ use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
         "  ekctl get /app/ --prefix --keys-only\n",
         "  ekctl get --namespace shop --resource pods -w k8s-yaml",
     ),
-    arg = formats::of(&[
-        "fields", "json", "protobuf", "simple", "table", "ndjson", "yaml", "raw", "k8s-json",
-        "k8s-yaml",
-    ])
+    arg = formats::keys()
 )]
 pub struct GetArgs {
     /// Read mode: l is linearizable; s is local and may be stale
@@ -174,7 +171,6 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
         .selector(&args.args, args.range.prefix, args.range.from_key)
         .map_err(Error::usage)?;
     let request = args.request()?;
-    context.allow_kubernetes_formats();
     let setup = context.configure()?;
     context.select_kubernetes_printer(&args.kubernetes, &setup)?;
     if let Some(selector) = &selector {
@@ -185,7 +181,6 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
             "--keys-only and --count-only cannot be used with -w k8s-json or k8s-yaml",
         ));
     }
-    setup.can_show::<RangeResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     match session.mode {
         Mode::Native => read_native(args, request, selector, &session, context),

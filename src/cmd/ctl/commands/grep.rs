@@ -10,7 +10,7 @@ use crate::cmd::{Error, Exit, formats};
     after_help = GREP_HELP,
     after_long_help = "  ekctl grep -F db.internal --prefix /app/\n  \
                        ekctl grep 'image: nginx' --namespace shop",
-    arg = formats::report()
+    arg = formats::summary()
 )]
 pub struct GrepArgs {
     #[command(flatten)]
@@ -24,7 +24,7 @@ pub(in crate::cmd::ctl) fn run(args: &GrepArgs, context: &mut Context) -> Result
 fn search(flags: &GrepFlags, context: &mut Context) -> Result<Exit, Error> {
     let (grep, _) = flags.prepare(0).map_err(Error::usage)?;
     let session = context.connect()?;
-    let format = SummaryFormat::of(session.output.format)?;
+    let format = SummaryFormat::of(session.output.format);
     let source = session.source(&grep.selector, grep.revision)?;
     grep.run(&source, format, &mut context.out)
         .map_err(|error| session.explain_read(error, &grep.selector))

@@ -18,8 +18,7 @@ pub struct HistoryArgs {
 
 pub(in crate::cmd::ctl) fn run(args: &HistoryArgs, context: &mut Context) -> Result<(), Error> {
     let (selector, _) = args.flags.selector(0).map_err(Error::usage)?;
-    context.allow_kubernetes_formats();
-    let session = context.connect_for::<HistoryView<'_>>()?;
+    let session = context.connect()?;
     // Scripts rely on the stored bytes in a pipe.
     let decodes = context.out.is_terminal();
     let style = args.flags.style(&selector, &session.globals.write_out, &session.output, decodes);

@@ -36,7 +36,7 @@ const MAX_ATTEMPTS: u32 = 32;
     after_long_help = "  ekctl import --dry-run app.ndjson\n  \
                        ekctl import --prune --prefix /app/ app.yaml\n  \
                        ekutl export --deleted --exact-key /app/config backup.db | ekctl import",
-    arg = formats::report()
+    arg = formats::summary()
 )]
 pub struct ImportArgs {
     /// Replace keys that exist with another value or lease
@@ -83,7 +83,6 @@ pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Resu
         return Err(Error::usage("--keep-after needs --prune"));
     }
     let session = context.connect()?;
-    SummaryFormat::of(session.output.format)?;
     let file = read(args, path, &session)?;
     let import = Import {
         file: &file,

@@ -30,7 +30,7 @@ enum Command {
         override_usage = "audit [options] [prefix...]",
         after_help = AuditFlags::HELP,
         after_long_help = "  ekctl k8s audit --resource secrets",
-        arg = formats::report()
+        arg = formats::summary()
     )]
     Audit(AuditFlags),
     /// Decode one stored value from stdin or a file
@@ -55,7 +55,10 @@ pub(in crate::cmd::ctl) fn run(args: &K8sArgs, context: &mut Context) -> Result<
     let exit = match &args.command {
         Command::Manifests(flags) => read(flags, context)?,
         Command::Audit(flags) => read(flags, context)?,
-        Command::Decode(args) => args.run(&context.globals.write_out, &mut context.out)?,
+        Command::Decode(args) => {
+            formats::check(&context.globals.write_out, &context.inherited)?;
+            args.run(&context.globals.write_out, &mut context.out)?
+        }
         Command::Encode(args) => args.run(&mut context.out)?,
     };
     context.out.flush()?;
@@ -66,7 +69,6 @@ fn read(task: &dyn Task, context: &mut Context) -> Result<Exit, Error> {
     let Selected { selector, rev, args } = task.selected();
     let (selector, _) = selector.with_inputs(args, 0).map_err(Error::usage)?;
     let revision = check_revision(*rev).map_err(Error::usage)?;
-    context.allow_kubernetes_formats();
     let session = context.connect()?;
     let source = session.source(&selector, revision)?;
     match task.run(&source, &selector, &session.globals.write_out, &mut context.out) {

@@ -17,8 +17,7 @@ use crate::cmd::period::{TTL_HINT, parse_seconds};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
-    LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse,
-    LeaseRevokeRequest, LeaseTimeToLiveRequest, RangeRequest,
+    LeaseGrantRequest, LeaseRevokeRequest, LeaseTimeToLiveRequest, RangeRequest,
 };
 
 #[derive(Debug, clap::Args)]
@@ -50,7 +49,8 @@ pub enum LeaseCommand {
     )]
     Timetolive(TimetoliveArgs),
     /// Print the ID of every lease
-    #[command(override_usage = "list", arg = formats::list())]
+    #[command(override_usage = "list")]
+    #[command(arg = formats::with_variant(formats::list(), "--details", &formats::summary()))]
     #[command(after_long_help = "  ekctl lease list\n  ekctl lease list --details")]
     List(ListArgs),
     /// Renew a lease until interrupted
@@ -133,9 +133,7 @@ fn grant(args: &LeaseArgs, context: &mut Context) -> Result<(), Error> {
         return Err(Error::usage("lease grant command needs TTL argument"));
     };
     let ttl = parse_ttl(ttl.as_bytes(), context.mode)?;
-    let setup = context.configure()?;
-    setup.can_show::<LeaseGrantResponse>()?;
-    let session = setup.connect(&setup.globals.endpoints)?;
+    let session = context.connect()?;
     let client = session.client_with_deadline(context.deadline());
     let call =
         session.call("Lease/LeaseGrant", client.lease_grant(LeaseGrantRequest { ttl, id: 0 }));
@@ -146,9 +144,7 @@ fn grant(args: &LeaseArgs, context: &mut Context) -> Result<(), Error> {
 
 fn revoke(args: &LeaseArgs, context: &mut Context) -> Result<(), Error> {
     let id = parse_id(&id_of(&args.args, "lease revoke command needs 1 argument")?)?;
-    let setup = context.configure()?;
-    setup.can_show::<Revoked>()?;
-    let session = setup.connect(&setup.globals.endpoints)?;
+    let session = context.connect()?;
     let client = session.client_with_deadline(context.deadline());
     let call = session.call("Lease/LeaseRevoke", client.lease_revoke(LeaseRevokeRequest { id }));
     let response =
@@ -162,9 +158,7 @@ fn revoke(args: &LeaseArgs, context: &mut Context) -> Result<(), Error> {
 
 fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Error> {
     let id = id_of(&args.args, "lease timetolive command needs lease ID as argument")?;
-    let setup = context.configure()?;
-    setup.can_show::<TimeToLive>()?;
-    let session = setup.connect(&setup.globals.endpoints)?;
+    let session = context.connect()?;
     // etcdctl parses the ID after it connects, which decides the error that is reported.
     let id = match parse_id(&id) {
         Err(_) if session.mode == Mode::Native && !id.is_empty() => {
@@ -200,9 +194,7 @@ fn lease_of_key(key: &[u8], session: &Session) -> Result<i64, Error> {
 }
 
 fn list(context: &mut Context) -> Result<(), Error> {
-    let setup = context.configure()?;
-    setup.can_show::<LeaseLeasesResponse>()?;
-    let session = setup.connect(&setup.globals.endpoints)?;
+    let session = context.connect()?;
     let client = session.client_with_timeout();
     let response = session
         .block_on(session.call_current("Lease/LeaseLeases", &client, Client::lease_leases))
@@ -213,9 +205,7 @@ fn list(context: &mut Context) -> Result<(), Error> {
 fn keep_alive(args: &KeepAliveArgs, context: &mut Context) -> Result<(), Error> {
     // Here, etcdctl checks the arguments before it connects.
     let id = parse_id(&id_of(&args.args, "lease keep-alive command needs lease ID as argument")?)?;
-    let setup = context.configure()?;
-    setup.can_show::<LeaseKeepAliveResponse>()?;
-    let session = setup.connect(&setup.globals.endpoints)?;
+    let session = context.connect()?;
     let refused = |gone: KeepAliveError| renewal_error(&gone).with_exit(Exit::BadConnection);
     // The renewal task logs in without a deadline, and cannot say why a login stalls.
     if !session.behavior.logs_in_early {

@@ -22,7 +22,7 @@ use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{write_stderr, write_stderr_line};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::diagnostic::Diagnostic;
-use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
+use crate::pb::etcdserverpb::RangeRequest;
 
 const DEADLINE_SLACK: Duration = Duration::from_millis(10);
 
@@ -42,7 +42,7 @@ const CLEANUP_GRACE: Duration = Duration::from_secs(1);
         "  ekctl lock scheduler --ttl 1m --on-loss stop -- ./scheduler\n",
         "  ekctl lock ls",
     ),
-    arg = formats::list()
+    arg = formats::with_variant(formats::of(formats::ALL), "ls", &formats::summary())
 )]
 pub struct LockArgs {
     /// Seconds until the lock is released if this process dies
@@ -89,9 +89,6 @@ pub(crate) fn run(args: &LockArgs, context: &mut Context) -> Result<(), Error> {
         return Err(Error::usage("--wait cannot be negative"));
     }
     let setup = context.configure()?;
-    if command.is_empty() {
-        setup.can_show::<RangeResponse>()?;
-    }
     let session = setup.connect(&setup.globals.endpoints)?;
     session.block_on(hold(args, command, &session, context))
 }

@@ -24,11 +24,11 @@ use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     MemberAddRequest, MemberAddResponse, MemberListRequest, MemberListResponse,
     MemberPromoteRequest, MemberPromoteResponse, MemberRemoveRequest, MemberRemoveResponse,
-    MemberUpdateRequest, MemberUpdateResponse,
+    MemberUpdateRequest,
 };
 
 #[derive(Debug, clap::Args)]
-#[command(arg = formats::message())]
+#[command(arg = formats::member_change())]
 pub struct Member {
     #[command(subcommand)]
     pub command: MemberCommand,
@@ -68,7 +68,7 @@ pub enum MemberCommand {
     /// Turn a learner into a voting member
     ///
     /// Select the member by its hexadecimal ID. ekctl also accepts its name.
-    #[command(override_usage = "promote <member>")]
+    #[command(override_usage = "promote <member>", arg = formats::message())]
     #[command(after_long_help = "  ekctl member promote 8211f1d0f64f3269 --wait 2m")]
     Promote(PromoteArgs),
 }
@@ -177,7 +177,6 @@ fn add(args: &AddArgs, context: &mut Context) -> Result<(), Error> {
     let peer_ur_ls = split_urls(&args.peer_urls)?;
     let change = Change::new("Cluster/MemberAdd", "added", args.wait)?;
     let setup = context.configure()?;
-    setup.can_show::<MemberAddResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     check_urls(&peer_ur_ls)?;
     let proposal = if args.learner { Proposal::AddLearner } else { Proposal::AddVoter };
@@ -220,7 +219,6 @@ fn remove(args: &MemberArgs, context: &mut Context) -> Result<(), Error> {
     let member = member_of(&args.args, context.mode)?;
     let change = Change::new("Cluster/MemberRemove", "removed", args.wait)?;
     let setup = context.configure()?;
-    setup.can_show::<Changed<MemberRemoveResponse>>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     let id = member.resolve(&session, None)?;
     if args.checks.run(Proposal::Remove(id), change.deadline(), &session, context)?.is_break() {
@@ -239,7 +237,6 @@ fn update(args: &UpdateArgs, context: &mut Context) -> Result<(), Error> {
     let member = member_of(&args.args, context.mode)?;
     let peer_ur_ls = split_urls(&args.peer_urls)?;
     let setup = context.configure()?;
-    setup.can_show::<Changed<MemberUpdateResponse>>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     check_urls(&peer_ur_ls)?;
     let id = member.resolve(&session, None)?;
@@ -258,7 +255,6 @@ fn list(args: &ListArgs, context: &mut Context) -> Result<(), Error> {
     let shown = if context.mode == Mode::Native { &args.consistency } else { "l" };
     let linearizable = !serializable(&args.consistency, shown)?;
     let setup = context.configure()?;
-    setup.can_show::<MemberListResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     let client = session.client_with_deadline(context.deadline());
     // In native mode, `call_current` finds a current member, or warns. Its own list then suffices,
@@ -293,7 +289,6 @@ fn promote(args: &PromoteArgs, context: &mut Context) -> Result<(), Error> {
     let member = member_of(&args.args, context.mode)?;
     let change = Change::new("Cluster/MemberPromote", "promoted", args.wait)?;
     let setup = context.configure()?;
-    setup.can_show::<Changed<MemberPromoteResponse>>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     let id = member.resolve(&session, change.deadline())?;
     let send = async |client: &Client| match args.wait {

@@ -10,7 +10,7 @@ use crate::cmd::ctl::session::{Context, MemberRef, Session, runtime};
 use crate::cmd::output::Note;
 use crate::cmd::rpc_error::NO_LEADER;
 use crate::cmd::{Error, Mode, formats};
-use crate::pb::etcdserverpb::{MoveLeaderRequest, MoveLeaderResponse};
+use crate::pb::etcdserverpb::MoveLeaderRequest;
 
 #[derive(Debug, clap::Args)]
 #[command(
@@ -34,7 +34,6 @@ pub(crate) fn run(args: &MoveLeaderArgs, context: &mut Context) -> Result<(), Er
     };
     let target = MemberRef::parse(target, context.mode).map_err(Error::usage)?;
     let setup = context.configure()?;
-    setup.can_show::<Note<'_, MoveLeaderResponse>>()?;
     let endpoints = &setup.globals.endpoints;
     // Unlike `Context::deadline`, this honors the environment variable in both modes.
     let by = Instant::now() + setup.globals.command_timeout.wait();

@@ -129,9 +129,7 @@ pub(crate) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Error> {
         write_stderr("Type the value, then press Ctrl-D. A final newline is part of the value.\n");
     }
     let mut request = args.request(&mut io::stdin().lock())?;
-    let setup = context.configure()?;
-    setup.can_show::<PutResponse>()?;
-    let session = setup.connect(&setup.globals.endpoints)?;
+    let session = context.connect()?;
     // The time spent waiting for stdin does not count in native mode.
     let client = session.client_with_deadline(match session.mode {
         Mode::Native => context.deadline_from_now(),

@@ -5,7 +5,7 @@ use std::os::unix::ffi::OsStrExt;
 
 use super::import::warn_about_unselected;
 use crate::analysis::{Selector, Source};
-use crate::cmd::analysis::{ChecksumArgs, Positional, SelectorArgs, SummaryFormat, count, escape};
+use crate::cmd::analysis::{ChecksumArgs, Positional, SelectorArgs, count, escape};
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, explain, is_compacted, name_permission};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::input::InputArgs;
@@ -25,7 +25,7 @@ use crate::ops::edit::{Coverage, Mismatch, Revert, find_mismatch, plan_revert};
                   code is then 7.",
     after_long_help = "  ekctl revert /app/config --rev 1200\n  \
                        ekctl revert --prefix /app/ --from backup.db --dry-run",
-    arg = formats::report()
+    arg = formats::summary()
 )]
 pub struct RevertArgs {
     /// Revision to return to
@@ -86,7 +86,6 @@ pub(crate) fn run(args: &RevertArgs, context: &mut Context) -> Result<(), Error>
 fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Result<(), Error> {
     let target = args.target()?;
     let session = context.connect()?;
-    SummaryFormat::of(session.output.format)?;
     let cluster = session.source(selector, 0)?;
     let current = cluster.revision();
     let revision = args.rev.unwrap_or(0);

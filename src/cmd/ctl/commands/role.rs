@@ -12,10 +12,8 @@ use crate::cmd::{Error, formats};
 use crate::pb::authpb::Permission;
 use crate::pb::authpb::permission::Type;
 use crate::pb::etcdserverpb::{
-    AuthRoleAddRequest, AuthRoleAddResponse, AuthRoleDeleteRequest, AuthRoleDeleteResponse,
-    AuthRoleGetRequest, AuthRoleGetResponse, AuthRoleGrantPermissionRequest,
-    AuthRoleGrantPermissionResponse, AuthRoleListResponse, AuthRoleRevokePermissionRequest,
-    AuthRoleRevokePermissionResponse,
+    AuthRoleAddRequest, AuthRoleDeleteRequest, AuthRoleGetRequest, AuthRoleGetResponse,
+    AuthRoleGrantPermissionRequest, AuthRoleRevokePermissionRequest,
 };
 use crate::store::{End, KeyRange};
 
@@ -108,7 +106,7 @@ fn name(args: &RoleArgs, command: &str) -> Result<String, Error> {
 
 fn add(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
     let name = name(args, "add")?;
-    let session = context.connect_for::<Note<'_, AuthRoleAddResponse>>()?;
+    let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthRoleAddRequest { name: name.clone() };
     let answer = session.block_on(session.call("Auth/RoleAdd", client.role_add(request)))?;
@@ -118,7 +116,7 @@ fn add(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
 
 fn delete(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
     let role = name(args, "delete")?;
-    let session = context.connect_for::<Note<'_, AuthRoleDeleteResponse>>()?;
+    let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthRoleDeleteRequest { role: role.clone() };
     let answer = session.block_on(session.call("Auth/RoleDelete", client.role_delete(request)))?;
@@ -128,7 +126,7 @@ fn delete(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
 
 fn get(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
     let role = name(args, "get")?;
-    let session = context.connect_for::<RoleView<'_>>()?;
+    let session = context.connect()?;
     show(&role, &session, context)
 }
 
@@ -146,7 +144,7 @@ fn list(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
     if !args.args.is_empty() {
         return Err(Error::usage("role list command requires no arguments"));
     }
-    let session = context.connect_for::<AuthRoleListResponse>()?;
+    let session = context.connect()?;
     let client = session.client_with_timeout();
     let answer = session.block_on(session.call("Auth/RoleList", client.role_list()))?;
     context.show(&session.output, &answer)
@@ -170,7 +168,7 @@ fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Error> {
         warn_ignored(keys.get(1..2).unwrap_or_default(), context.behavior);
     }
     let role = text(role)?;
-    let session = context.connect_for::<Note<'_, AuthRoleGrantPermissionResponse>>()?;
+    let session = context.connect()?;
     let client = session.client_with_timeout();
     let perm =
         Permission { perm_type: perm_type as i32, key: key.into(), range_end: range_end.into() };
@@ -195,7 +193,7 @@ fn revoke(args: &RevokeArgs, context: &mut Context) -> Result<(), Error> {
         warn_ignored(keys.get(1..2).unwrap_or_default(), context.behavior);
     }
     let role = text(role)?;
-    let session = context.connect_for::<Note<'_, AuthRoleRevokePermissionResponse, Vec<u8>>>()?;
+    let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthRoleRevokePermissionRequest {
         role: role.clone(),

@@ -15,7 +15,7 @@ use crate::calendar::Timestamp;
 use crate::client::members::same_address;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::{Color, Format, ShowError, single_line};
+use crate::cmd::output::{Color, Format, single_line};
 use crate::cmd::{Error, Exit, config, formats};
 use crate::ops::survey::Overview;
 
@@ -72,9 +72,6 @@ impl StatusArgs {
 pub(in crate::cmd::ctl) fn run(args: &StatusArgs, context: &mut Context) -> Result<(), Error> {
     args.validate()?;
     let session = context.connect()?;
-    if let format @ (Format::Fields | Format::Protobuf | Format::Raw) = session.output.format {
-        return Err(ShowError::Unsupported(format).into());
-    }
     session.block_on(session.wait_until_ready()).map_err(|it| it.with_exit(Exit::BadConnection))?;
     let overview = take(&session, args.watch || args.settings)?;
     if args.watch {

@@ -22,7 +22,7 @@ use crate::ops::space::lease_space;
     after_help = "Reads all matching keys and values in pages, at one revision. To see the space \
                   that old revisions use, run `ekutl top` on a snapshot.",
     after_long_help = "  ekctl top --by resource\n  ekctl top --watch 30s --prefix /registry/",
-    arg = formats::report()
+    arg = formats::summary()
 )]
 pub struct TopArgs {
     #[command(flatten)]
@@ -40,7 +40,7 @@ pub(in crate::cmd::ctl) fn run(args: &TopArgs, context: &mut Context) -> Result<
         return Err(Error::usage("--watch must be a positive duration, such as 30s"));
     }
     let session = context.connect()?;
-    let format = SummaryFormat::of(session.output.format)?;
+    let format = SummaryFormat::of(session.output.format);
     if let Some(duration) = args.watch {
         return show_rates(&query, duration.wait(), format, &session, context);
     }

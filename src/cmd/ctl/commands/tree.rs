@@ -1,6 +1,6 @@
 //! `tree`: shows keys as a directory tree.
 
-use crate::cmd::analysis::{Tree, TreeFlags};
+use crate::cmd::analysis::TreeFlags;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::{Error, formats};
 
@@ -17,7 +17,7 @@ pub struct TreeArgs {
 
 pub(crate) fn run(TreeArgs { flags }: &TreeArgs, context: &mut Context) -> Result<(), Error> {
     let (selector, _) = flags.selector(0).map_err(Error::usage)?;
-    let session = context.connect_for::<Tree>()?;
+    let session = context.connect()?;
     let source = session.source(&selector, flags.revision())?;
     let tree =
         flags.read(&source, &selector).map_err(|error| session.explain_read(error, &selector))?;

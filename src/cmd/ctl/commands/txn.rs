@@ -13,7 +13,6 @@ use crate::cmd::output::{warn, write_stderr, write_stderr_line};
 use crate::cmd::{Error, Exit, Mode, config, formats};
 use crate::diagnostic::Diagnostic;
 use crate::key_file::seed::check_json;
-use crate::pb::etcdserverpb::TxnResponse;
 
 #[derive(Debug, clap::Args)]
 #[command(
@@ -79,7 +78,7 @@ fn from_file(file: &OsStr, interactive: bool, context: &mut Context) -> Result<(
     let request = txn_file::parse(&text).map_err(|error| {
         Error::with(Exit::InvalidInput, format!("{}: {error}", file.to_string_lossy()))
     })?;
-    let session = context.connect_for::<TxnResponse>()?;
+    let session = context.connect()?;
     let client = session.client_with_timeout();
     let response = session.block_on(session.call("KV/Txn", client.txn(request)))?;
     context.show(&session.output, &response)
@@ -92,9 +91,7 @@ pub(crate) fn run(args: &TxnArgs, context: &mut Context) -> Result<(), Error> {
     if let Some(file) = &args.file {
         return from_file(file, args.interactive, context);
     }
-    let setup = context.configure()?;
-    setup.can_show::<TxnResponse>()?;
-    let session = setup.connect(&setup.globals.endpoints)?;
+    let session = context.connect()?;
     let terminal = io::stdin().is_terminal();
     if terminal && context.mode == Mode::Native && !args.interactive {
         write_stderr(

@@ -15,10 +15,8 @@ use crate::cmd::{Error, Mode, formats, password};
 use crate::diagnostic::Diagnostic;
 use crate::pb::authpb::{Permission, UserAddOptions};
 use crate::pb::etcdserverpb::{
-    AuthUserAddRequest, AuthUserAddResponse, AuthUserChangePasswordRequest,
-    AuthUserChangePasswordResponse, AuthUserDeleteRequest, AuthUserDeleteResponse,
-    AuthUserGetRequest, AuthUserGrantRoleRequest, AuthUserGrantRoleResponse, AuthUserListResponse,
-    AuthUserRevokeRoleRequest, AuthUserRevokeRoleResponse,
+    AuthUserAddRequest, AuthUserChangePasswordRequest, AuthUserDeleteRequest, AuthUserGetRequest,
+    AuthUserGrantRoleRequest, AuthUserRevokeRoleRequest,
 };
 use crate::pb::redact::debug_only;
 
@@ -42,7 +40,8 @@ pub enum UserCommand {
     #[command(after_long_help = "  ekctl user delete web")]
     Delete(UserArgs),
     /// Show the roles of a user
-    #[command(override_usage = "get <user name> [options]", arg = formats::message())]
+    #[command(override_usage = "get <user name> [options]")]
+    #[command(arg = formats::with_variant(formats::message(), "--detail", &formats::response()))]
     #[command(after_long_help = "  ekctl user get web --detail")]
     Get(UserGetArgs),
     /// Print the user names
@@ -141,7 +140,7 @@ fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Error> {
         let password = read_password(&given, args.interactive, context)?;
         (given, password)
     };
-    let session = context.connect_for::<Note<'_, AuthUserAddResponse>>()?;
+    let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthUserAddRequest {
         name: name.clone(),
@@ -209,7 +208,7 @@ fn first_word(input: &mut impl Read) -> io::Result<String> {
 
 fn delete(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
     let name = name(&args.args, "delete")?;
-    let session = context.connect_for::<Note<'_, AuthUserDeleteResponse>>()?;
+    let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthUserDeleteRequest { name: name.clone() };
     let answer = session.call("Auth/UserDelete", client.user_delete(request));
@@ -220,11 +219,7 @@ fn delete(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
 
 fn get(args: &UserGetArgs, context: &mut Context) -> Result<(), Error> {
     let name = name(&args.args, "get")?;
-    let session = if args.detail {
-        context.connect_for::<role::RoleView<'_>>()?
-    } else {
-        context.connect_for::<UserView<'_>>()?
-    };
+    let session = context.connect()?;
     let request = AuthUserGetRequest { name: name.clone() };
     let client = session.client_with_timeout();
     let answer = session.call("Auth/UserGet", client.user_get(request));
@@ -265,7 +260,7 @@ fn list(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
     if !args.args.is_empty() {
         return Err(Error::usage("user list command requires no arguments"));
     }
-    let session = context.connect_for::<AuthUserListResponse>()?;
+    let session = context.connect()?;
     let client = session.client_with_timeout();
     let answer = session.block_on(session.call("Auth/UserList", client.user_list()))?;
     context.show(&session.output, &answer)
@@ -274,7 +269,7 @@ fn list(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
 fn passwd(args: &PasswdArgs, context: &mut Context) -> Result<(), Error> {
     let name = name(&args.args, "passwd")?;
     let password = read_password(&name, args.interactive, context)?;
-    let session = context.connect_for::<Note<'_, AuthUserChangePasswordResponse>>()?;
+    let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthUserChangePasswordRequest { name, password, ..Default::default() };
     let answer = client.user_change_password(request);
@@ -290,7 +285,7 @@ fn grant(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
     };
     let user = text(user)?;
     let role = text(role)?;
-    let session = context.connect_for::<Note<'_, AuthUserGrantRoleResponse>>()?;
+    let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthUserGrantRoleRequest { user: user.clone(), role: role.clone() };
     let answer = session.call("Auth/UserGrantRole", client.user_grant_role(request));
@@ -307,7 +302,7 @@ fn revoke(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
     };
     let name = text(user)?;
     let role = text(role)?;
-    let session = context.connect_for::<Note<'_, AuthUserRevokeRoleResponse>>()?;
+    let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthUserRevokeRoleRequest { name: name.clone(), role: role.clone() };
     let answer = session.call("Auth/UserRevokeRole", client.user_revoke_role(request));

@@ -132,10 +132,8 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Error> 
 }
 
 fn connect(args: &WatchArgs, context: &mut Context) -> Result<Session, Error> {
-    context.allow_kubernetes_formats();
     let setup = context.configure_knowing(&[KEY, RANGE_END])?;
     context.select_kubernetes_printer(&args.kubernetes, &setup)?;
-    setup.can_show::<WatchResponse>()?;
     setup.connect(&setup.globals.endpoints)
 }
 

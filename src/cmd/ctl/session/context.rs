@@ -19,7 +19,7 @@ use crate::cmd::ctl::args::warn_ignored;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::output::{Format, Output, OutputOptions, Show, stderr, warn, write_stderr};
-use crate::cmd::{Error, Exit, Mode, password};
+use crate::cmd::{Error, Exit, Mode, formats, password};
 use crate::container::{Origin, Routes, Workload};
 use crate::deployment::{Access, Target};
 use crate::excerpt::Url;
@@ -45,7 +45,6 @@ pub(crate) struct Context {
     pub(super) asked_for_password: bool,
     may_prompt: bool,
     reads_variables: bool,
-    kubernetes_formats: bool,
     /// Set by `select_kubernetes_printer` if a Kubernetes format was requested.
     pub(crate) kubernetes: Option<KubernetesPrinter>,
     /// Arguments beyond the usage line that have not been reported yet.
@@ -79,7 +78,6 @@ impl Context {
             asked_for_password: false,
             may_prompt: true,
             reads_variables: true,
-            kubernetes_formats: false,
             kubernetes: None,
             surplus,
         }
@@ -152,10 +150,24 @@ impl Context {
         self.behavior.has_extra_formats && self.globals.write_out == "ndjson"
     }
 
-    /// Makes `configure` accept `-w k8s-json` and `-w k8s-yaml` in native mode. The format of the
-    /// resulting `OutputOptions` is then `Simple`, and `globals.write_out` has the name.
-    pub(crate) fn allow_kubernetes_formats(&mut self) {
-        self.kubernetes_formats = self.behavior.has_extra_formats;
+    /// Returns the output options of a command that does not call `configure`.
+    pub(crate) fn output(&self) -> Result<OutputOptions, Error> {
+        self.format(&self.globals.write_out).map(OutputOptions::of)
+    }
+
+    /// Checks and parses the value of `--write-out`. A Kubernetes format counts as `Simple`.
+    fn format(&self, name: &str) -> Result<Format, Error> {
+        if self.behavior.checks_format_early {
+            formats::check(name, &self.inherited)?;
+        }
+        let format = if !self.behavior.has_extra_formats {
+            Format::named(name)
+        } else if KubernetesFormat::named(name).is_some() && self.inherited.declares_format(name) {
+            Some(Format::Simple)
+        } else {
+            Format::named_in_native_mode(name)
+        };
+        format.ok_or_else(Error::unknown_format)
     }
 
     /// Creates the printer for a Kubernetes format. Any other format rejects the decoding flags.
@@ -228,15 +240,7 @@ impl Context {
             discover(&mut globals, &mut tls)?;
         }
         let identity = self.identity(&globals)?;
-        let named = if self.behavior.has_extra_formats {
-            Format::named_in_native_mode
-        } else {
-            Format::named
-        };
-        let decodes =
-            self.kubernetes_formats && KubernetesFormat::named(&globals.write_out).is_some();
-        let format = named(if decodes { "simple" } else { &globals.write_out })
-            .ok_or_else(Error::unknown_format)?;
+        let format = self.format(&globals.write_out)?;
         let output = OutputOptions { hex: globals.hex, ..OutputOptions::of(format) };
         let pin = ClusterPin::strict(|message| warn(message));
         let mut setup = Setup {
@@ -440,13 +444,6 @@ impl Context {
     /// Configures and connects in one step.
     pub(crate) fn connect(&mut self) -> Result<Session, Error> {
         let setup = self.configure()?;
-        setup.connect(&setup.globals.endpoints)
-    }
-
-    /// Like `connect`, but first checks that `T` supports the output format.
-    pub(crate) fn connect_for<T: Show>(&mut self) -> Result<Session, Error> {
-        let setup = self.configure()?;
-        setup.can_show::<T>()?;
         setup.connect(&setup.globals.endpoints)
     }
 

@@ -16,7 +16,7 @@ use crate::cmd::compat::go_error;
 use crate::cmd::config::contexts::CLUSTER_FLAGS;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::check_client_level;
-use crate::cmd::output::{OutputOptions, Show, warn};
+use crate::cmd::output::{OutputOptions, warn};
 use crate::cmd::{Error, Exit, Mode, config};
 use crate::container::Routes;
 use crate::excerpt::Url;
@@ -47,14 +47,6 @@ pub(crate) struct Setup {
 }
 
 impl Setup {
-    /// In native mode, rejects a format that `T` lacks. etcdctl fails only after the request.
-    pub(crate) fn can_show<T: Show>(&self) -> Result<(), Error> {
-        if self.behavior.checks_format_early {
-            self.output.allows::<T>()?;
-        }
-        Ok(())
-    }
-
     /// Returns the flags with which a printed command reaches the same cluster. It omits secrets.
     ///
     /// They name the cluster even if a variable or the current context chose it, because those can change.

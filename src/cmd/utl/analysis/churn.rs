@@ -3,7 +3,6 @@
 use std::ffi::OsString;
 use std::io::Write;
 
-use super::source::native_output;
 use crate::analysis::ChurnCounter;
 use crate::cmd::analysis::{QueryArgs, SummaryFormat, tables, warn_empty};
 use crate::cmd::utl::Context;
@@ -25,7 +24,7 @@ pub(super) fn run(args: &ChurnArgs, context: &mut Context) -> Result<Exit, Error
     const USAGE: &str = "churn takes one data directory, WAL directory or WAL segment";
     let (query, files) = args.query.query_of_wal(&args.args).map_err(Error::usage)?;
     let [input] = &files[..] else { return Err(Error::usage(USAGE)) };
-    let format = SummaryFormat::of(native_output(context)?.format)?;
+    let format = SummaryFormat::of(context.output()?.format);
     let log = open_wal(&context.reader.input(input)?, context.reader.opening.no_mmap).map_err(
         |error| Error::new(error).hint(format_args!("{USAGE}; for a snapshot, use `ekutl top`")),
     )?;

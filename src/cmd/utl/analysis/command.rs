@@ -37,7 +37,7 @@ pub(in crate::cmd::utl) enum Command {
         after_long_help = "  ekutl grep -F db.internal backup.db\n  \
                            ekutl grep 'image: nginx' --namespace shop backup.db",
         arg = reader_timeout(),
-        arg = formats::report()
+        arg = formats::summary()
     )]
     Grep(grep::GrepArgs),
     /// Show what fills a database, and what compaction and defragmentation would free
@@ -50,7 +50,7 @@ pub(in crate::cmd::utl) enum Command {
         after_long_help = "  ekutl top backup.db\n  \
                            ekutl top --by namespace --prefix /registry/secrets/ backup.db",
         arg = reader_timeout(),
-        arg = formats::report()
+        arg = formats::summary()
     )]
     Top(top::TopArgs),
     /// Count the writes in a WAL by prefix and by key
@@ -62,7 +62,7 @@ pub(in crate::cmd::utl) enum Command {
         next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl churn --by resource /var/lib/etcd",
         arg = reader_timeout(),
-        arg = formats::report()
+        arg = formats::summary()
     )]
     Churn(churn::ChurnArgs),
     /// Show every stored revision of a key
@@ -91,7 +91,7 @@ pub(in crate::cmd::utl) enum Command {
                            ekutl diff --strict --summary member1/ member2/\n  \
                            ekutl diff --rev-a 1200 --values backup.db",
         arg = reader_timeout(),
-        arg = formats::report()
+        arg = formats::summary()
     )]
     Diff(diff::DiffArgs),
     /// Write keys and their leases as NDJSON for `ekctl import`
@@ -103,7 +103,7 @@ pub(in crate::cmd::utl) enum Command {
         after_long_help = "  ekutl export --prefix /app/ --out app.ndjson backup.db\n  \
                            ekutl export --deleted --exact-key /app/config backup.db | ekctl import",
         arg = reader_timeout(),
-        arg = formats::report()
+        arg = formats::summary()
     )]
     Export(export::ExportArgs),
     /// Write a self-contained HTML report about a database
@@ -115,7 +115,7 @@ pub(in crate::cmd::utl) enum Command {
         next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl report backup.db --out report.html",
         arg = reader_timeout(),
-        arg = formats::report()
+        arg = formats::summary()
     )]
     Report(report::ReportArgs),
     /// Recover, audit, decode and encode Kubernetes objects

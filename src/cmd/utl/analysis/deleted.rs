@@ -47,7 +47,6 @@ pub(in crate::cmd::utl) fn show_deleted(
     printer: Option<&KubernetesPrinter>,
     out: &mut dyn Write,
 ) -> Result<bool, Error> {
-    output.allows::<DeletedView<'_, ()>>()?;
     let rows = Rows::open(database)?;
     crate::cmd::offline::resolve(&rows, request.revision)?;
     let progress = Progress::start(Mode::Native, "scanning");
@@ -71,7 +70,6 @@ pub(in crate::cmd::utl) fn show_deleted_in_wal(
     printer: Option<&KubernetesPrinter>,
     out: &mut dyn Write,
 ) -> Result<bool, Error> {
-    output.allows::<DeletedView<'_, ()>>()?;
     let all = history
         .deleted(|key| request.keys.contain(key) && selector.is_none_or(|it| it.contains(key)))?;
     let found = arrange(all, request, |change| history.pair(change))?;

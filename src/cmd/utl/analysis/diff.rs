@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 
-use super::source::{SourceArgs, native_output};
+use super::source::SourceArgs;
 use crate::analysis::{Fetch, NO_PROGRESS, Source, Unmatched};
 use crate::cmd::analysis::{Comparison, DiffFlags, SummaryFormat, warn_if_unmatched};
 use crate::cmd::offline::{KeyInput, Purpose, file_source, resolve};
@@ -34,7 +34,7 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Error> {
             "diff takes two files or data directories, or one with --rev-a or --rev-b";
         return Err(Error::new(USAGE).hint("`ekctl diff FILE` compares a file with a cluster"));
     }
-    let format = SummaryFormat::of(native_output(context)?.format)?;
+    let format = SummaryFormat::of(context.output()?.format);
     let printer = flags.printer(selector.root(), format).map_err(Error::new)?;
     let [rev_a, rev_b] = flags.revisions();
     let show = |a: &Rows<'_>, b: &Rows<'_>, context: &mut Context| {

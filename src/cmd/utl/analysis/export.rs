@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use super::deleted::{FROM_WAL_HINT, NO_WAL, check_from_wal};
-use super::source::{SourceArgs, native_output, one_input, warn_if_damaged};
+use super::source::{SourceArgs, one_input, warn_if_damaged};
 use crate::analysis::{Selector, SourceError};
 use crate::cmd::analysis::{ExportFlags, SummaryFormat};
 use crate::cmd::offline::{KeyInput, Purpose, file_source};
@@ -27,7 +27,7 @@ pub(in crate::cmd::utl) struct ExportArgs {
 
 pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Error> {
     let (export, files) = args.flags.prepare(&args.args, 1).map_err(Error::usage)?;
-    let format = SummaryFormat::of(native_output(context)?.format)?;
+    let format = SummaryFormat::of(context.output()?.format);
     let path = match args.source.input(one_input("export", &files)?, context)? {
         KeyInput::Database(path) => path,
         KeyInput::File(_) if args.from_wal => return Err(Error::new(NO_WAL)),

@@ -1,6 +1,6 @@
 //! `grep`: searches the keys and values of a database.
 
-use super::source::{SourceArgs, explain_order, native_output};
+use super::source::{SourceArgs, explain_order};
 use crate::cmd::analysis::{GrepFlags, SummaryFormat};
 use crate::cmd::offline::Purpose;
 use crate::cmd::utl::Context;
@@ -20,7 +20,7 @@ pub(super) fn run(args: &GrepArgs, context: &mut Context) -> Result<Exit, Error>
 
 fn search(args: &GrepArgs, context: &mut Context) -> Result<Exit, Error> {
     let (grep, files) = args.flags.prepare(1).map_err(Error::usage)?;
-    let format = SummaryFormat::of(native_output(context)?.format)?;
+    let format = SummaryFormat::of(context.output()?.format);
     let [input] = &files[..] else {
         return Err(Error::new("grep takes a pattern and a file or data directory"));
     };

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::deleted::FROM_WAL_HINT;
-use super::source::{SourceArgs, explain_order, native_output, one_input};
+use super::source::{SourceArgs, explain_order, one_input};
 use super::who::WhoFinder;
 use crate::analysis::{KeyHistory, Selector, Source};
 use crate::backup::WriteTimes;
@@ -35,15 +35,15 @@ pub(in crate::cmd::utl) struct HistoryArgs {
 
 pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Error> {
     let (selector, files) = args.flags.selector(1).map_err(Error::usage)?;
-    let as_events = KubernetesFormat::named(&context.write_out).is_some();
-    let output =
-        if as_events { OutputOptions::of(Format::Simple) } else { native_output(context)? };
-    output.allows::<HistoryView<'_>>()?;
+    let as_events = KubernetesFormat::named(context.format_name()?).is_some();
+    let output = if as_events { OutputOptions::of(Format::Simple) } else { context.output()? };
     let (style, decoder) = if args.who {
-        let found = args.flags.style_with_decoder(&selector, &context.write_out, &output);
+        let found = args.flags.style_with_decoder(&selector, context.format_name()?, &output);
         found.map(|(style, decoder)| (style, Some(decoder)))
     } else {
-        args.flags.style(&selector, &context.write_out, &output, true).map(|style| (style, None))
+        args.flags
+            .style(&selector, context.format_name()?, &output, true)
+            .map(|style| (style, None))
     }
     .map_err(Error::usage)?;
     let explain = |failure| explain_order(failure, args.flags.arguments(), "history KEY");

@@ -38,7 +38,7 @@ enum Command {
         after_help = AuditFlags::HELP,
         after_long_help = "  ekutl k8s audit --encryption-config enc.yaml backup.db",
         arg = reader_timeout(),
-        arg = formats::report()
+        arg = formats::summary()
     )]
     Audit {
         #[command(flatten)]
@@ -70,7 +70,10 @@ pub(super) fn run(args: &K8sArgs, context: &mut Context) -> Result<Exit, Error> 
     match &args.command {
         Command::Manifests { flags, source } => read("k8s manifests", flags, source, context),
         Command::Audit { flags, source } => read("k8s audit", flags, source, context),
-        Command::Decode(args) => Ok(args.run(&context.write_out, &mut context.out)?),
+        Command::Decode(args) => {
+            let format = context.format_name()?.to_owned();
+            Ok(args.run(&format, &mut context.out)?)
+        }
         Command::Encode(args) => Ok(args.run(&mut context.out)?),
     }
 }
@@ -84,21 +87,17 @@ fn read(
     let Selected { selector, rev, args } = task.selected();
     let (selector, inputs) = selector.with_inputs(args, 1).map_err(Error::usage)?;
     let revision = check_revision(*rev).map_err(Error::usage)?;
+    let format = context.format_name()?.to_owned();
     let path = match source.input(one_input(name, &inputs)?, context)? {
         KeyInput::Database(path) => path,
         file => {
             return source.read(&file, revision, Purpose::Complete, context, |keys, context| {
-                Ok(task.run(keys.source(), &selector, &context.write_out, &mut context.out)?)
+                Ok(task.run(keys.source(), &selector, &format, &mut context.out)?)
             });
         }
     };
     source.open(&path, Purpose::Complete, context, |rows, context| {
         warn_if_damaged(rows, &path, context)?;
-        Ok(task.run(
-            &file_source(rows, revision)?,
-            &selector,
-            &context.write_out,
-            &mut context.out,
-        )?)
+        Ok(task.run(&file_source(rows, revision)?, &selector, &format, &mut context.out)?)
     })
 }

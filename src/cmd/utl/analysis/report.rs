@@ -36,7 +36,7 @@ pub(in crate::cmd::utl) struct ReportArgs {
 
 pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Error> {
     let delimiter = parse_delimiter(&args.delimiter).map_err(Error::usage)?;
-    let format = SummaryFormat::of(context.output()?.format)?;
+    let format = SummaryFormat::of(context.output()?.format);
     let input = one_input("report", &args.args)?;
     let path = context.reader.database(input)?;
     let file = (args.out != Path::new("-")).then(|| OutFile::create(&args.out, html::SIGNATURE));

@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 
 use crate::cmd::analysis::ChecksumArgs;
 use crate::cmd::offline::{KeyInput, Purpose, Source, StoredKeys};
-use crate::cmd::output::{Format, OutputOptions};
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, ErrorKind};
 use crate::inspect::analysis::Rows;
@@ -98,11 +97,4 @@ pub(in crate::cmd::utl) fn explain_order(failure: Error, args: &[OsString], usag
         && matches!(args, [first, _, ..] if Path::new(first).exists());
     failure
         .hints(is_swapped.then(|| format!("the file is the last argument: `ekutl {usage} FILE`")))
-}
-
-/// Returns the format that `--write-out` names, including those that etcdutl lacks.
-pub(super) fn native_output(context: &Context) -> Result<OutputOptions, Error> {
-    Format::named_in_native_mode(&context.write_out)
-        .map(OutputOptions::of)
-        .ok_or_else(Error::unknown_format)
 }

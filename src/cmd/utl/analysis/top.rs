@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::io::{self, Write};
 
-use super::source::{SourceArgs, native_output, one_input};
+use super::source::{SourceArgs, one_input};
 use crate::cmd::analysis::{LiveTop, QueryArgs, SummaryFormat, count, tables, warn_empty};
 use crate::cmd::offline::{KeyInput, Purpose};
 use crate::cmd::output::humanize;
@@ -23,7 +23,7 @@ pub(in crate::cmd::utl) struct TopArgs {
 
 pub(super) fn run(args: &TopArgs, context: &mut Context) -> Result<Exit, Error> {
     let (query, files) = args.query.query(&args.args, 1).map_err(Error::usage)?;
-    let format = SummaryFormat::of(native_output(context)?.format)?;
+    let format = SummaryFormat::of(context.output()?.format);
     let path = match args.source.input(one_input("top", &files)?, context)? {
         KeyInput::Database(path) => path,
         KeyInput::File(file) => {

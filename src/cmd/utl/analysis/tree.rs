@@ -1,7 +1,7 @@
 //! `tree`: shows the keys of a database as a directory tree.
 
-use super::source::{SourceArgs, explain_order, native_output, one_input};
-use crate::cmd::analysis::{Tree, TreeFlags};
+use super::source::{SourceArgs, explain_order, one_input};
+use crate::cmd::analysis::TreeFlags;
 use crate::cmd::offline::Purpose;
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit};
@@ -16,8 +16,7 @@ pub(in crate::cmd::utl) struct TreeArgs {
 
 pub(super) fn run(args: &TreeArgs, context: &mut Context) -> Result<Exit, Error> {
     let (selector, files) = args.flags.selector(1).map_err(Error::usage)?;
-    let output = native_output(context)?;
-    output.allows::<Tree>()?;
+    let output = context.output()?;
     let explain = |failure| explain_order(failure, args.flags.arguments(), "tree PREFIX");
     let input = args.source.input(one_input("tree", &files)?, context).map_err(explain)?;
     let revision = args.flags.revision();

@@ -29,7 +29,7 @@ enum Command {
                       fails, 2 if the backup cannot be read.",
         after_long_help = "  ekutl backup list s3://backups/etcd --max-age 1m",
         arg = unused_timeout(),
-        arg = formats::report()
+        arg = formats::summary()
     )]
     List(list::ListArgs),
     /// Write a snapshot of any recorded revision or time
@@ -42,7 +42,7 @@ enum Command {
         after_long_help = "  ekutl backup restore /var/backups/etcd --to-time '2m ago' --out before.db\n  \
                            ekutl backup restore s3://backups/etcd --to-rev 4711 --out before.db",
         arg = unused_timeout(),
-        arg = formats::report()
+        arg = formats::summary()
     )]
     Restore(restore::RestoreArgs),
     /// Replay the backup, and compare it with hashes from the server
@@ -54,7 +54,7 @@ enum Command {
         after_help = "Exit codes: 0 if the backup is sound, 1 if it is damaged, 2 if it cannot be read.",
         after_long_help = "  ekutl backup verify /var/backups/etcd",
         arg = unused_timeout(),
-        arg = formats::report()
+        arg = formats::summary()
     )]
     Verify(VerifyArgs),
     /// Remove old snapshots and their changes
@@ -67,7 +67,7 @@ enum Command {
         next_help_heading = NATIVE_ONLY,
         after_long_help = "  ekutl backup prune /var/backups/etcd --keep-for 7d --dry-run",
         arg = unused_timeout(),
-        arg = formats::report()
+        arg = formats::summary()
     )]
     Prune(prune::PruneArgs),
 }
@@ -141,8 +141,8 @@ pub(super) fn with_progress<T>(
 }
 
 pub(in crate::cmd::utl) fn run(args: &BackupArgs, context: &mut Context) -> Result<Exit, Error> {
-    let output = context.output().map_err(|failure| failure.with_exit(Exit::Unsupported))?;
-    let format = SummaryFormat::of(output.format)?;
+    let output = context.output()?;
+    let format = SummaryFormat::of(output.format);
     // Exit code 1 is a verdict of `list` and `verify`.
     let no_verdict = |failure: Error| match failure.exit(Mode::Native) {
         Exit::BadArgs => failure,

@@ -5,7 +5,6 @@ use std::slice;
 
 use super::{Context, Error, GetArgs};
 use crate::analysis::{Selector, Source};
-use crate::cmd::analysis::deleted::DeletedView;
 use crate::cmd::analysis::{Get, KubernetesFormat, KubernetesPrinter, get_hints};
 use crate::cmd::offline::file_source;
 use crate::cmd::output::{Format, OutputOptions, RangeWriter, write_count};
@@ -41,7 +40,7 @@ impl Printer {
         selector: Option<Selector>,
         context: &mut Context,
     ) -> Result<Self, Error> {
-        let name = context.write_out.as_str();
+        let name = context.format_name()?;
         let kubernetes = KubernetesFormat::named(name);
         let format = match kubernetes {
             // The Kubernetes formats conflict with the same flags as ndjson.
@@ -114,7 +113,6 @@ impl Printer {
         let printer = self.kubernetes.as_ref();
         let get = Get { selector, request, header, output: self.output, printer };
         if self.deleted {
-            self.output.allows::<DeletedView<'_, ()>>()?;
             return Ok(get.write_deleted(source, out)?);
         }
         Ok(get.write_live(source, out)?)

@@ -88,15 +88,14 @@ pub(super) fn run(args: &AuthArgs, context: &mut Context) -> Result<Exit, Error>
 }
 
 fn show(source: &SourceArgs, context: &mut Context) -> Result<Exit, Error> {
-    let output = common::output::<AuthListing>(context)?;
+    let output = context.output()?;
     list(source, context, |listing, context| context.show(&output, &listing))
 }
 
 fn export(source: &SourceArgs, context: &mut Context) -> Result<Exit, Error> {
-    let write = match context.write_out.as_str() {
-        "simple" | "yaml" => Accounts::write_seed,
+    let write = match context.format_name()? {
         "json" | "ndjson" => Accounts::write_json,
-        _ => return Err(Error::unknown_format()),
+        _ => Accounts::write_seed,
     };
     list(source, context, |listing, context| Ok(write(&Accounts::from(listing), &mut context.out)?))
 }
@@ -122,7 +121,7 @@ fn list(
 
 fn reset_root(args: &ResetRootArgs, context: &mut Context) -> Result<Exit, Error> {
     let out = common::required_out(args.out.as_deref())?;
-    let output = common::output::<Written>(context)?;
+    let output = context.output()?;
     if args.source.argument()? == Path::new("-") {
         return Err(Error::usage(
             "the password is read from stdin, so the input must be a file or directory",

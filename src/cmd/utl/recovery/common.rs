@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use super::{Context, Error, Exit};
-use crate::cmd::output::{Color, OutputOptions, Show, escape_controls, fit, warn};
+use crate::cmd::output::{Color, escape_controls, fit, warn};
 use crate::recovery::{self, Input};
 
 const LINE_WIDTH: usize = 100;
@@ -85,14 +85,6 @@ pub(super) fn required_out(out: Option<&Path>) -> Result<&Path, Error> {
     }
     out.filter(|path| path.file_name().is_some() && *path != Path::new("-"))
         .ok_or_else(|| Error::usage("--out must name the snapshot file to create"))
-}
-
-/// Returns the output format, and rejects an unsupported one before any work is done.
-pub(super) fn output<T: Show>(context: &Context) -> Result<OutputOptions, Error> {
-    // Exit code 1 is a result of these commands, so no failure may use it.
-    let output = context.output().map_err(|failure| failure.with_exit(Exit::Unsupported))?;
-    output.allows::<T>()?;
-    Ok(output)
 }
 
 pub(super) fn failure(error: recovery::Error) -> Error {

@@ -140,9 +140,9 @@ fn compare(
 
 /// Accepts the formats of `ekctl doctor`.
 fn output(context: &Context) -> Result<OutputOptions, Error> {
-    match context.write_out.as_str() {
+    match context.format_name()? {
         "table" => Ok(OutputOptions::of(Format::Simple)),
-        _ => common::output::<Diagnosis>(context),
+        _ => context.output(),
     }
 }
 

@@ -65,7 +65,7 @@ pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Err
     if let Some(text) = args.on_loss.as_deref().filter(|it| !matches!(*it, "stop" | "continue")) {
         return Err(Error::usage(format!("--on-loss must be stop or continue, found {text:?}")));
     }
-    let output = common::output::<Written>(context)?;
+    let output = context.output()?;
     let path = args.source.unpack(context)?;
     let (bases, arguments): (_, Vec<_>) = open_bases(&args.base, context)?.into_iter().unzip();
     let options = SalvageOptions {

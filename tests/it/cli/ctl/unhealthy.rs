@@ -345,7 +345,7 @@ async fn meaningless_flags_are_rejected_before_any_request() {
     let home = tempfile::tempdir().unwrap();
     for (line, code, text) in [
         ("get h --keys-only -w raw", 128, "--keys-only cannot be used with -w raw"),
-        ("del h --dry-run -w fields", 4, "--dry-run prints the keys"),
+        ("del h --dry-run -w fields", 4, "`ekctl del --dry-run` supports"),
         ("member promote 1 --wait=-1s", 128, "--wait cannot be negative"),
         ("context add x --endpoints=,", 128, "--endpoints must name at least one endpoint"),
     ] {

@@ -12,3 +12,4 @@ mod ndjson;
 mod suggestions;
 mod tables;
 mod wait_for_ready;
+mod walk;

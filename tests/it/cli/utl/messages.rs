@@ -157,7 +157,11 @@ fn native_help_lists_only_what_each_command_supports() {
         ("verify", "json, simple, ndjson, yaml"),
         ("members", "json, simple, table, ndjson, yaml"),
         ("snap", "json, simple, ndjson, yaml"),
-        ("get", "fields, json, k8s-json, k8s-yaml, ndjson, protobuf, raw, simple, table, yaml"),
+        (
+            "get",
+            "fields, json, protobuf, simple, table, ndjson, yaml, raw, k8s-json, k8s-yaml; \
+             with --deleted: json, simple, table, ndjson, yaml, raw, k8s-json, k8s-yaml",
+        ),
         ("hashkv", "fields, json, simple, table, ndjson, yaml"),
         ("snapshot status", "fields, json, simple, table, ndjson, yaml"),
     ] {
@@ -166,6 +170,7 @@ fn native_help_lists_only_what_each_command_supports() {
         assert!(help.contains(&format!("Output format ({formats})")), "{help}");
         assert!(help.contains("instead of reading a database in use"), "{help}");
         assert!(!help.contains("[default: 10s]"), "{help}");
+        let formats = formats.split(';').next().unwrap();
         let offered = text(&format!("__complete {command} -w ''")).0;
         assert_eq!(offered, format!("{}\n:0\n", formats.replace(", ", "\n")));
     }

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::read_cluster;
 use super::report::{Report, describe};
-use crate::cmd::analysis::{SummaryFormat, count};
+use crate::cmd::analysis::count;
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::commands::import;
 use crate::cmd::ctl::confirm::{can_ask, cluster_name, confirm};
@@ -66,7 +66,6 @@ pub(super) fn run(args: &ApplyArgs, context: &mut Context) -> Result<(), Error> 
 fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Result<usize, Error> {
     let session = context.connect()?;
     let format = session.output.format;
-    SummaryFormat::of(format)?;
     let name = path.map_or(Path::new("stdin"), Path::new);
     let file = read_file(path).map_err(|error| rejected(name, &error))?;
     let cluster = read_cluster(&session)?;

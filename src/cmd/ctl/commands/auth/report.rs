@@ -30,7 +30,7 @@ impl Report<'_> {
         } else {
             let report =
                 json!({"dry_run": self.dry_run, "complete": self.complete, "changes": changes});
-            SummaryFormat::of(format)?.write(&report, out, |_, out| self.write_text(out))?;
+            SummaryFormat::of(format).write(&report, out, |_, out| self.write_text(out))?;
         }
         Ok(out.flush()?)
     }

@@ -30,7 +30,6 @@ impl Harness {
             return Err(Error::usage("--clients and --conns must be at least 1"));
         }
         let setup = context.configure()?;
-        setup.can_show::<Loads>()?;
         let session = setup.connect(&setup.globals.endpoints)?;
         let mut endpoints = session.client.endpoints();
         if endpoints.len() > 1 {

@@ -49,10 +49,7 @@ struct Report {
 }
 
 pub(super) fn run(args: &DiskArgs, context: &mut Context) -> Result<(), Error> {
-    let format = Format::named_in_native_mode(&context.globals.write_out)
-        .ok_or_else(Error::unknown_format)?;
-    let output = OutputOptions::of(format);
-    output.allows::<Report>()?;
+    let output = context.output()?;
     if args.size == 0 || args.size > 64 << 20 || args.count == 0 {
         return Err(Error::usage(
             "--size must be between 1 byte and 64 MiB, and --count at least 1",

@@ -11,9 +11,7 @@ use crate::cmd::output::{Format, OutputOptions, Show, json, table};
 
 /// Prints `answer`. These commands never call `configure`, so the format is validated here.
 pub(super) fn show<T: Show>(answer: &T, context: &mut Context) -> Result<(), Error> {
-    let format = Format::named_in_native_mode(&context.globals.write_out)
-        .ok_or_else(Error::unknown_format)?;
-    context.show(&OutputOptions::of(format), answer)
+    context.show(&context.output()?, answer)
 }
 
 pub(super) struct List<'a>(pub(super) &'a Contexts);

@@ -5,19 +5,10 @@ use std::io::{self, Write};
 use serde_json::json;
 
 use crate::analysis::json::member;
-use crate::cmd::output::{Format, OutputOptions, write_stderr_line};
-use crate::cmd::{Error, Exit};
+use crate::cmd::output::{Format, write_stderr_line};
 use crate::text::count;
 
 const JSON_START: &str = r#"{"dry_run":true,"changes":["#;
-
-pub(super) fn check_format(output: OutputOptions) -> Result<(), Error> {
-    if output.hex || !matches!(output.format, Format::Simple | Format::Json | Format::Ndjson) {
-        let text = "--dry-run prints the keys with -w simple, json or ndjson, and without --hex";
-        return Err(Error::with(Exit::Unsupported, text));
-    }
-    Ok(())
-}
 
 pub(super) struct KeyList {
     format: Format,

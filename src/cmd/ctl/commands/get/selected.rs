@@ -4,7 +4,6 @@ use crate::analysis::Selector;
 use crate::client::prefix_end;
 use crate::cmd::Error;
 use crate::cmd::analysis::Get;
-use crate::cmd::analysis::deleted::DeletedView;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::OutputOptions;
 use crate::inspect::GetRequest;
@@ -21,9 +20,6 @@ pub(super) fn show(
     session: &Session,
     context: &mut Context,
 ) -> Result<bool, Error> {
-    if deleted {
-        output.allows::<DeletedView<'_, usize>>()?;
-    }
     let selector = &selector.unwrap_or_else(|| enclosing(range));
     let explain = |error| session.explain_read(error, selector);
     let serializable = range.serializable && !deleted;

@@ -36,7 +36,7 @@ pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Error>
         [prefix] => prefix.as_bytes().to_vec(),
         _ => return Err(Error::usage("lock ls takes at most one prefix")),
     };
-    let session = context.connect_for::<Contenders>()?;
+    let session = context.connect()?;
     let found = session.block_on(async {
         let client = session.client_with_timeout();
         let key = if prefix.is_empty() { vec![0] } else { prefix.clone() };

@@ -52,7 +52,6 @@ impl CheckArgs {
             return Err(Error::usage("--force and --if-safe cannot be used together"));
         }
         if self.dry_run {
-            session.output.allows::<Report<'_>>()?;
             let report = Report::request(proposal, until, session)?;
             context.show(&session.output, &report)?;
             return match self.if_safe && report.refusal().is_some() {
