@@ -20,7 +20,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
@@ -31,7 +31,7 @@ jobs:
           grep "^## ${GITHUB_REF_NAME#v}, [0-9]" CHANGELOG.md
       # The macOS jobs compile that code, and their failure must not fail this job.
       - run: .ci/release msrv fuzz crate git semver
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: part-source
           path: target/package/etcdkit-*.crate
@@ -46,7 +46,7 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       # The runner's Docker provides runc. Ubuntu's runc package would remove Docker.
@@ -60,7 +60,7 @@ jobs:
           docker build --file Containerfile --tag etcdkit .
           docker build --file Containerfile --tag etcdkit:drop-in --target drop-in .
           docker save etcdkit:latest etcdkit:drop-in | gzip >"target/packages/etcdkit-image-$ARCH.tar.gz"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: part-${{ matrix.arch }}
           path: target/packages/etcdkit*
@@ -71,14 +71,14 @@ jobs:
     runs-on: macos-15
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       # The scripts need a newer bash than the one in macOS.
       - run: brew install bash
       - run: packaging/build
       - run: packaging/test
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: part-macos
           path: target/packages/etcdkit*
@@ -94,10 +94,10 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: part-*
           merge-multiple: true
