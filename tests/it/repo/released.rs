@@ -80,7 +80,7 @@ impl Release {
         let (found, others): (Vec<_>, Vec<_>) =
             all.partition(|it| it.home.path().join(name).exists());
         assert_eq!(others.len(), older, "{name}");
-        assert!(found.len() + older >= 8, "a release's fixture is missing");
+        assert!(found.len() + older >= 9, "a release's fixture is missing");
         found
     }
 
@@ -92,8 +92,11 @@ impl Release {
     /// Returns the keys that `script` prints, and those in a file of expected keys.
     fn keys(&self, script: &str, expected: &str) -> [Value; 2] {
         let mut found: Value = serde_json::from_str(&self.run(script)).unwrap();
-        let expected = fs::read(self.fixture.join(expected)).unwrap();
-        [found["kvs"].take(), serde_json::from_slice(&expected).unwrap()]
+        [found["kvs"].take(), self.expected(expected)]
+    }
+
+    fn expected(&self, file: &str) -> Value {
+        serde_json::from_slice(&fs::read(self.fixture.join(file)).unwrap()).unwrap()
     }
 
     fn assert_keys(&self, script: &str, expected: &str) {
@@ -104,22 +107,19 @@ impl Release {
     /// Serves `source`, and logs in as the user of the release's context, if it has one.
     fn assert_serves(&self, source: &str) {
         let has_user = self.run("cat config/ekctl/config.yaml").contains("user: app");
-        let login = if has_user {
-            "--user app:example-app --dial-timeout 1m --command-timeout 1m"
-        } else {
-            ""
-        };
-        for (revision, file) in REVISIONS {
-            self.assert_keys(
-                &format!("ekd run {source} -- ekctl {login} {GET} --rev {revision}"),
-                file,
-            );
+        let login = if has_user { "--user app:example-app" } else { "" };
+        // The stored hashes make a login slow, so one transaction reads both revisions.
+        let reads =
+            REVISIONS.map(|(revision, _)| format!("get \"\" --from-key --rev {revision}\n"));
+        fs::write(self.home.path().join("reads"), format!("\n{}\n\n", reads.concat())).unwrap();
+        let script = format!("ekctl get a >anonymous 2>&1; ekctl {login} txn -w json <reads");
+        let reply = self.run(&format!("ekd run {source} -- sh -c '{script}'"));
+        let reply: Value = serde_json::from_str(&reply).unwrap();
+        for (at, (_, file)) in REVISIONS.iter().enumerate() {
+            let found = &reply["responses"][at]["Response"]["response_range"]["kvs"];
+            assert_eq!(*found, self.expected(file), "{}: {source}", self.fixture.display());
         }
-        if has_user {
-            self.run(&format!(
-                "(! ekd run {source} -- ekctl get a 2>&1) | grep 'user name is empty'"
-            ));
-        }
+        assert_eq!(self.run("cat anonymous").contains("user name is empty"), has_user);
     }
 }
 
@@ -141,10 +141,27 @@ fn data_directories_snapshots_and_contexts_open() {
 #[test]
 fn contexts_keep_their_pod_and_api_server() {
     let releases = Release::with("config", 0);
-    let release = releases.iter().find(|it| it.fixture.ends_with("50b48e1")).unwrap();
-    let context = release.run("XDG_CONFIG_HOME=$PWD/config ekctl context show gateway");
-    for value in ["apisix/etcd-0", "prod", "https://127.0.0.1:34012"] {
-        assert!(context.contains(value), "{context}");
+    for commit in ["50b48e1", "6ae9700"] {
+        let release = releases.iter().find(|it| it.fixture.ends_with(commit)).unwrap();
+        let context = release.run("XDG_CONFIG_HOME=$PWD/config ekctl context show gateway");
+        for value in ["apisix/etcd-0", "prod", "https://127.0.0.1:34012"] {
+            assert!(context.contains(value), "{context}");
+        }
+    }
+}
+
+#[test]
+fn access_files_apply() {
+    for release in Release::with("access.yaml", 8) {
+        let exported = release.run(
+            "WEB_PASSWORD=example-web ekd run -- sh -ec 'ekctl auth apply access.yaml --yes >&2
+             ekctl --user web:example-web put /app/a b >&2
+             ekctl --user root:example-root auth export'",
+        );
+        assert_eq!(
+            exported,
+            fs::read_to_string(release.fixture.join("access-export.yaml")).unwrap()
+        );
     }
 }
 
