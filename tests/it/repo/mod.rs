@@ -10,4 +10,5 @@ mod layers;
 mod man;
 mod released;
 mod test_layout;
+mod tour;
 mod tutorials;
