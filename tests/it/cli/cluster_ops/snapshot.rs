@@ -22,17 +22,18 @@ fn snapshot() -> Vec<u8> {
 }
 
 /// Sends `data` and ends the stream with the status `code`.
+async fn reply(mut exchange: Exchange, data: &[u8], code: u32) {
+    if exchange.path.ends_with("Authenticate") {
+        return exchange.reject(9, "etcdserver: authentication is not enabled").await;
+    }
+    for chunk in data.chunks(32 << 10) {
+        exchange.send(&SnapshotResponse { blob: chunk.to_vec().into(), ..Default::default() });
+    }
+    exchange.reject(code, "stopping").await;
+}
+
 async fn serving(data: Vec<u8>, code: u32) -> FakeServer {
-    FakeServer::start(move |mut exchange: Exchange| async move {
-        if exchange.path.ends_with("Authenticate") {
-            return exchange.reject(9, "etcdserver: authentication is not enabled").await;
-        }
-        for chunk in data.chunks(32 << 10) {
-            exchange.send(&SnapshotResponse { blob: chunk.to_vec().into(), ..Default::default() });
-        }
-        exchange.reject(code, "stopping").await;
-    })
-    .await
+    FakeServer::start(move |exchange| async move { reply(exchange, &data, code).await }).await
 }
 
 fn unpack(format: &str, bytes: &[u8]) -> io::Result<Vec<u8>> {
@@ -73,13 +74,13 @@ async fn failed_download_never_looks_complete() {
     let mut changed = snapshot();
     changed[100] ^= 1;
     let half = snapshot()[..256 << 10].to_vec();
-    let spare = serving(snapshot(), 0).await;
     for (data, code, message) in [
         (changed, 0, "sha256 mismatch"),
         (half.clone(), 0, "checksum not found"),
         (half, 14, "stopping"),
     ] {
-        let server = serving(data, code).await;
+        // The endpoint that answers first becomes the source, so both have the same fault.
+        let (server, spare) = (serving(data.clone(), code).await, serving(data, code).await);
         for format in FORMATS {
             let directory = tempfile::tempdir().unwrap();
             let file = directory.path().join("out");
@@ -98,8 +99,26 @@ async fn failed_download_never_looks_complete() {
             assert_eq!(fs::read_to_string(file).unwrap(), "previous");
             assert_eq!(directory.path().read_dir().unwrap().count(), 1);
         }
+        let downloads = server.count("Snapshot") + spare.count("Snapshot");
+        assert_eq!(downloads, 2 * FORMATS.len(), "data from two members must not be mixed");
     }
-    assert_eq!(spare.count("Snapshot"), 0, "data from two members must not be mixed");
+}
+
+#[tokio::test]
+async fn endpoint_that_answers_first_is_the_source() {
+    let slow = FakeServer::start(|exchange: Exchange| async move {
+        if exchange.path.ends_with("Range") {
+            std::future::pending::<()>().await;
+        }
+        reply(exchange, &snapshot()[..256 << 10], 0).await;
+    });
+    let (slow, quick) = (slow.await, serving(snapshot(), 0).await);
+    let directory = tempfile::tempdir().unwrap();
+    let save = format!("ekctl snapshot save --endpoints={},{} -", slow.address, quick.address);
+    let output = shell(directory.path(), &save).await;
+    assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
+    assert!(output.stdout == snapshot());
+    assert_eq!([slow.count("Snapshot"), quick.count("Snapshot")], [0, 1]);
 }
 
 #[tokio::test]
