@@ -9,5 +9,3 @@ users:
   root: {password-file: secrets/root}
   web: {password-env: WEB_PASSWORD, roles: [app]}
 END
-# A login is slow in a debug build.
-export ETCDCTL_DIAL_TIMEOUT=30s ETCDCTL_COMMAND_TIMEOUT=30s

@@ -9,4 +9,4 @@ lease=$(ekctl --user registrar:pw lease grant 3600 | cut -d' ' -f2)
 ekctl --user registrar:pw put /services/web up --lease "$lease"
 ekctl --user cleaner:pw lease revoke "$lease"
 SCRIPT
-ekd run --data-dir data --bcrypt-cost 4 -- sh -e writes.sh >/dev/null
+ekd run --data-dir data -- sh -e writes.sh >/dev/null

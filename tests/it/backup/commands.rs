@@ -9,7 +9,7 @@ use crate::support::shell::bash;
 fn format_version_1_stays_readable() {
     bash(
         tempfile::tempdir().unwrap().path(),
-        "cd $FIXTURES/backup-v1; ekutl backup verify . | grep '2 matched'
+        "cd \"$FIXTURES\"/backup-v1; ekutl backup verify . | grep '2 matched'
          ekutl get '' --prefix . -w fields | sed -n '/Key/,$p' | diff - keys.txt
          ek-dump-db iterate-bucket . lease --decode | grep TTL=900",
     );
@@ -115,7 +115,7 @@ fn a_capital_m_means_months_and_gets_one_warning() {
 }
 
 #[test]
-fn new_files_belong_to_the_owner_of_the_directory() {
+fn new_files_belong_to_the_owner_of_the_directory_also_as_root() {
     let setup = Setup::new();
     // Only root can write to a private directory of another user.
     let owner = setup.run("mkdir b; [ $(id -u) != 0 ] || chown 65534:65534 b; ls -ldn b");
@@ -127,7 +127,7 @@ fn new_files_belong_to_the_owner_of_the_directory() {
 }
 
 #[test]
-fn root_follows_no_symlink_in_the_backup_of_another_user() {
+fn only_own_symlinks_are_followed_also_as_root() {
     let setup = Setup::new();
     setup.run("once; once --full; cp -a b other; ekctl put a 2");
     setup.run("cd b; for chain in chain-*; do rm -r $chain; ln -s ../other/$chain .; done");

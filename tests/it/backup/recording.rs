@@ -71,8 +71,11 @@ fn oversized_responses(setup: &mut Setup) {
     setup.run("once");
     let files = setup.run("ls b/*/*.changes").lines().count();
     assert!(files >= 8, "the backlog is stored in only {files} files");
+    // On a slow machine, the server's own timeout can end this request. It still applies the
+    // deletion, so a retry only waits for that.
+    setup.run("for _ in $(seq 20); do ekctl del 0 a --range && exit; done; false");
     // The later runs begin by receiving the deletion again.
-    setup.run("ekctl del 0 a --range; once; once; ekctl put a 107; once");
+    setup.run("once; once; ekctl put a 107; once");
     assert_eq!(setup.restore("")["changes"], 20_801);
     assert_same_hash(setup);
 }

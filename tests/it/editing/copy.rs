@@ -82,7 +82,7 @@ fn move_adapts_to_limits_and_passes_over_an_oversized_key() {
     let line = |key| format!("a{key}: {key}{}\n", "x".repeat(if key < 150 { 1 } else { 30_000 }));
     let seed = (100..190).map(line).collect::<String>() + &format!("a0: {}", "x".repeat(90_000));
     std::fs::write(directory.path().join("seed"), seed).unwrap();
-    let script = "ETCDCTL_DIAL_TIMEOUT=60s ETCDCTL_COMMAND_TIMEOUT=60s ekd run --seed seed --max-txn-ops 9 -- sh -ec '
+    let script = "ekd run --seed seed --max-txn-ops 9 -- sh -ec '
         ekctl get a1 --prefix -w raw > before
         ekctl mv a b --prefix --max-request-bytes 70000 2> errors || echo $?
         grep -c \"a0 -> b0 (exceeds\" errors

@@ -34,7 +34,7 @@ fn stored(api_version: &str, kind: &str, body: &[u8]) -> Vec<u8> {
 #[test]
 fn answers_of_a_real_api_server_survive_a_round_trip() {
     let cluster = EmbeddedServer::with("");
-    let rows = cluster.ok("gunzip < $FIXTURES/kubernetes/expected.jsonl.gz");
+    let rows = cluster.ok("gunzip < \"$FIXTURES\"/kubernetes/expected.jsonl.gz");
     let rows = rows.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
     // The longest object of each kind has the most fields. A mask lists fields that are not stored.
     let mut objects: Vec<_> =
@@ -209,7 +209,7 @@ fn invalid_input_is_rejected_with_its_path() {
 #[test]
 fn edit_changes_a_protobuf_object_as_yaml() {
     let cluster = EmbeddedServer::with("");
-    cluster.ok("ekutl export $FIXTURES/kubernetes/shop.db.gz --resource pv | ekctl import");
+    cluster.ok("ekutl export \"$FIXTURES\"/kubernetes/shop.db.gz --resource pv | ekctl import");
     let key = cluster.ok("ekctl get /registry/ --prefix --keys-only --limit 1");
     let key = key.trim();
     let read = || cluster.json(&format!("ekctl get {key} -w k8s-json"));
@@ -253,7 +253,7 @@ fn route_is_checked_and_encoded_as_json() {
 #[test]
 fn edit_opens_every_openshift_kind() {
     let cluster = EmbeddedServer::with("");
-    let rows = cluster.ok("gunzip < $FIXTURES/kubernetes/openshift.jsonl.gz");
+    let rows = cluster.ok("gunzip < \"$FIXTURES\"/kubernetes/openshift.jsonl.gz");
     for row in rows.lines().map(|line| serde_json::from_str::<Value>(line).unwrap()) {
         let value = BASE64_STANDARD.decode(row["value_b64"].as_str().unwrap()).unwrap();
         fs::write(cluster.path("value"), value).unwrap();

@@ -37,7 +37,7 @@ impl EmbeddedServer {
     /// Loads the Kubernetes fixture.
     pub(super) fn with_kubernetes() -> Self {
         let this = Self::with("");
-        this.ok("ekutl export $FIXTURES/kubernetes/snapshot.db.gz | ekctl import");
+        this.ok("ekutl export \"$FIXTURES\"/kubernetes/snapshot.db.gz | ekctl import");
         this
     }
 

@@ -30,7 +30,7 @@ fn recorded_output_of_etcdctl_is_loaded() {
         pairs.map(|pair| json!([pair["key"], pair["value"]])).collect()
     };
     let cluster = EmbeddedServer::with("");
-    cluster.ok("ekctl import --ignore-leases $FIXTURES/killed-3.7/get-all.json");
+    cluster.ok("ekctl import --ignore-leases \"$FIXTURES\"/killed-3.7/get-all.json");
     let recorded = serde_json::from_slice(&read_fixture("killed-3.7/get-all.json")).unwrap();
     assert_eq!(pairs(cluster.json("ekctl get '' --prefix -w json")), pairs(recorded));
 }

@@ -62,7 +62,7 @@ fn encode_names_the_consequence_and_etcdctl_stays_silent() {
     assert!(warnings.contains("no metadata.namespace: after its next start"), "{warnings}");
     assert!(warnings.contains("no metadata.uid: `kubectl apply`"), "{warnings}");
     let put = "put /registry/services/specs/shop/web";
-    let compat = format!("ln -s $(command -v ekctl) etcdctl; ./etcdctl {put} < value 2>&1");
+    let compat = format!("ln -s \"$(command -v ekctl)\" etcdctl; ./etcdctl {put} < value 2>&1");
     assert_eq!(cluster.ok(&compat), "OK\n");
     cluster.exits(&format!("(cat value; echo) | ekctl {put}"), 0, "warning: invalid protobuf");
     for value in [r#""$(cat value)""#, r#"'{"kind":"Service","metadata":{}}'"#] {
@@ -117,7 +117,7 @@ fn custom_resource_is_checked_and_keeps_its_text() {
 #[test]
 fn fields_of_a_definition_are_checked() {
     let cluster = EmbeddedServer::with("");
-    cluster.ok("ekutl export $FIXTURES/kubernetes/shop.db.gz --resource crd | ekctl import");
+    cluster.ok("ekutl export \"$FIXTURES\"/kubernetes/shop.db.gz --resource crd | ekctl import");
     let key = "/registry/apiextensions.k8s.io/customresourcedefinitions/databases.example.test";
     let set = |value| sed(&cluster, &format!(r#"s/\("storedVersions":\)[^]]*]/\1{value}/"#), key);
     cluster.exits(&set(r#""v9""#), 3, "status.storedVersions: expected a list");

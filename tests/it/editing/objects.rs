@@ -42,8 +42,9 @@ pub(super) fn put_volume(cluster: &EmbeddedServer, claim: &str, policy: &str) {
 fn no_command_deletes_a_real_claim_volume_or_namespace() {
     let cluster = EmbeddedServer::with("");
     let keys = "ekctl export --resource pvc,pv,ns | grep '\"type\":\"key\"'";
-    let before = cluster
-        .ok(&format!("ekutl export $FIXTURES/kubernetes/shop.db.gz | ekctl import >&2; {keys}"));
+    let before = cluster.ok(&format!(
+        "ekutl export \"$FIXTURES\"/kubernetes/shop.db.gz | ekctl import >&2; {keys}"
+    ));
     for command in [
         "ekctl revert --prefix /registry/ --rev 1 --force",
         "echo '{}' | ekctl import --prune --prefix /registry/ --force",
@@ -205,7 +206,7 @@ fn deleted_volume_is_not_restored_to_be_erased() {
 fn restore_into_an_empty_cluster_names_no_encryption_key() {
     let cluster = EmbeddedServer::with("");
     let import =
-        "ekutl export $FIXTURES/kubernetes/snapshot.db.gz > all; grep -q 'k8s:enc\\|azhzOmVuYz' all
+        "ekutl export \"$FIXTURES\"/kubernetes/snapshot.db.gz > all; grep -q 'k8s:enc\\|azhzOmVuYz' all
         ekctl import all 2>&1 >/dev/null";
     assert_eq!(
         cluster.ok(import),
@@ -259,7 +260,7 @@ fn encryption_config_lets_the_review_read_objects() {
     let cluster = EmbeddedServer::with_kubernetes();
     let command = "ekctl revert --resource vaults --rev 1 --force";
     assert!(plan(&cluster, command).iter().any(|change| change.ends_with(" undecodable")));
-    let command = format!("{command} --encryption-config $FIXTURES/kubernetes/encryption.yaml");
+    let command = format!("{command} --encryption-config \"$FIXTURES\"/kubernetes/encryption.yaml");
     assert!(plan(&cluster, &command).iter().all(|change| change.starts_with("removed ")));
 }
 
@@ -310,7 +311,7 @@ fn value_that_the_given_configuration_cannot_read_is_named() {
     let key = "/registry/secrets/shop-gudido/rotated";
     cluster.ok(&format!(
         "ekctl export --exact-key {key} > encrypted; ekctl put {key} $(ekctl get {key} -w raw | head -c 23)
-        cp $FIXTURES/kubernetes/encryption.yaml right; sed s/lH2U/AAAA/ right > wrong
+        cp \"$FIXTURES\"/kubernetes/encryption.yaml right; sed s/lH2U/AAAA/ right > wrong
         echo 'resources: [{{resources: [configmaps], providers: [kms: {{}}]}}]' > strict"
     ));
     let import = "ekctl import encrypted --overwrite --dry-run --encryption-config";

@@ -49,7 +49,7 @@ fn doubtful_target_writes_nothing() {
         ("typo --rev 3", 1, "nothing matches"),
         ("--prefix c --rev 3", 1, "would only delete 1 key"),
         ("--prefix '' --from other.db", 1, "they disagree about a at revision 2"),
-        ("--prefix '' --from $FIXTURES/kubernetes/snapshot.db.gz", 1, "another cluster"),
+        ("--prefix '' --from \"$FIXTURES\"/kubernetes/snapshot.db.gz", 1, "another cluster"),
     ] {
         cluster.exits(&format!("ekctl revert --yes {arguments}"), code, message);
     }

@@ -93,7 +93,7 @@ fn data_of_ekd_is_served_by_three_members_through_a_partition() {
     each_version(|version, user| {
         // A new directory has version 3.7. One from an older etcd keeps its version.
         if version < "3.7" {
-            user.run("cp -R $FIXTURES/data-3.4 data; chmod -R u+w data").ok();
+            user.run("cp -R \"$FIXTURES\"/data-3.4 data; chmod -R u+w data").ok();
         }
         let ekd = sandbox::command(user.path(), EKD);
         let server =

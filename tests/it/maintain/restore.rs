@@ -801,7 +801,7 @@ fn invalid_arguments_are_explained_and_create_nothing() {
 
 /// Root is exempt from the process limit, so the test then runs as another user.
 #[test]
-fn restore_succeeds_if_no_thread_can_be_started() {
+fn restore_succeeds_if_no_thread_can_be_started_also_as_root() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
     std::fs::write(dir.join("s.db"), snapshot()).unwrap();

@@ -228,7 +228,7 @@ fn way_back_does_nothing_the_second_time() {
     let back = messages.lines().find(|line| line.contains("mv ")).unwrap();
     work.expect(0, back);
     work.expect(1, back);
-    work.expect(0, "diff -r data/member $FIXTURES/data-3.6/member");
+    work.expect(0, "diff -r data/member \"$FIXTURES\"/data-3.6/member");
 }
 
 #[test]

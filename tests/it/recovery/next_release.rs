@@ -8,7 +8,7 @@ use crate::support::database::set;
 #[test]
 fn purged_wal_is_dumped_from_its_last_snapshot_record() {
     let work = Workspace::archived("purged-3.8.0-alpha.0");
-    work.expect(0, "ln -s $(command -v ek-dump-logs) etcd-dump-logs");
+    work.expect(0, "ln -s \"$(command -v ek-dump-logs)\" etcd-dump-logs");
     for program in ["ek-dump-logs", "./etcd-dump-logs"] {
         let dump = work.expect(0, &format!("{program} data")).stdout;
         assert!(dump.starts_with("Snapshot:\nterm=3 index=189 "), "{dump}");
@@ -16,7 +16,7 @@ fn purged_wal_is_dumped_from_its_last_snapshot_record() {
         assert!(dump.contains(r#"key:"k45""#), "{dump}");
     }
     // An upgraded member still has its old files.
-    work.expect(0, "cp $FIXTURES/snap/3.7.1-restored-* data/member/snap/0000000000000001-0000000000000001.snap");
+    work.expect(0, "cp \"$FIXTURES\"/snap/3.7.1-restored-* data/member/snap/0000000000000001-0000000000000001.snap");
     assert!(
         work.expect(0, "ek-dump-logs data").stdout.contains("\nWAL entries: 7\nlastIndex=196\n")
     );
@@ -62,7 +62,7 @@ fn removed_flags_prevent_the_start() {
 #[test]
 fn bbolt_commands_run_through_ekutl() {
     let work = Workspace::archived("two-keys-3.8.0-alpha.0");
-    work.expect(0, "ln -s $(command -v ekutl) etcdutl");
+    work.expect(0, "ln -s \"$(command -v ekutl)\" etcdutl");
     for program in ["ekutl", "./etcdutl"] {
         let run = |code, line: &str| work.expect(code, &format!("{program} bbolt {line}")).stdout;
         assert_eq!(run(0, "check snapshot.db"), "OK\n");

@@ -59,7 +59,7 @@ fn run_page(page: &Path, etcd: Option<&Path>) {
         None => "ekd run -- bash ../page.sh".to_owned(),
         // A nested shell reads on from stdin. The server's data must be old enough for any etcd.
         Some(bin) => {
-            format!("PATH={bin:?}:$PATH ekd run --from $FIXTURES/data-3.4 -- bash <../page.sh")
+            format!("PATH={bin:?}:$PATH ekd run --from \"$FIXTURES\"/data-3.4 -- bash <../page.sh")
         }
     };
     // A failure in a nested shell ends only that shell.

@@ -7,7 +7,7 @@ use etcdkit::client::{Client, Config};
 pub(crate) fn client_of(endpoints: &[String], change: impl FnOnce(&mut Config)) -> Client {
     let mut config = Config {
         endpoints: endpoints.to_vec(),
-        connect_timeout: Duration::from_secs(5),
+        connect_timeout: Duration::from_secs(30),
         ..Config::default()
     };
     change(&mut config);

@@ -35,6 +35,7 @@ impl Cluster {
             .env("TMPDIR", directory.path())
             .args(["cluster", "--data-dir=.", &format!("--size={size}"), "--etcd"])
             .arg(etcd)
+            .arg("--bcrypt-cost=4")
             .args(flags)
             .args(["--", "sh", "-c", "echo ready; exec cat"])
             .stdin(Stdio::piped())

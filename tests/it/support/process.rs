@@ -15,6 +15,7 @@ use rustix::process::{Pid, Signal, kill_process};
 
 use super::requests;
 use super::sandbox::{self, EKCTL, Outcome};
+use super::slow_machine::SlowMachine as _;
 
 /// Returns unused ports below the ephemeral range, so that no outgoing connection takes one while
 /// its member is down. Each port is handed out once per process. `ekd cluster` takes its peer ports
@@ -94,7 +95,7 @@ pub(crate) fn send_signal(child: &Child, signal: Signal) {
 /// Starts an `ekd` command and waits for its ready file. The port is random unless `args` set it.
 pub(crate) fn start_command(mut command: Command, dir: &Path, args: &[&str]) -> Server {
     let ready = dir.join(format!("ready-{}", fastrand::u64(..)));
-    command.args(args).arg("--ready-file").arg(&ready);
+    command.args(args).arg("--ready-file").arg(&ready).allow_slow_machine();
     if !args.iter().any(|arg| arg.starts_with("--listen-client-urls") || arg.starts_with("--port"))
     {
         command.arg("--port=0");
@@ -118,7 +119,8 @@ impl Server {
     pub(crate) fn start(binary: &Path, data_dir: &Path, flags: &[&str]) -> Self {
         let mut command = sandbox::command(Path::new("."), binary);
         let endpoint = add_member_flags(&mut command, data_dir);
-        Self::spawn(command.args(flags), endpoint, data_dir.with_extension("log"))
+        command.args(flags).allow_slow_machine();
+        Self::spawn(&mut command, endpoint, data_dir.with_extension("log"))
     }
 
     /// Spawns `command`, without waiting until it is ready.
@@ -162,7 +164,7 @@ impl Server {
         Client::new(Config { endpoints, ..Config::default() })
             .unwrap()
             .wait_for_ready(true)
-            .within(Duration::from_secs(30))
+            .within(Duration::from_secs(120))
     }
 
     /// Writes a key, waiting for the server to elect itself.
@@ -187,7 +189,8 @@ impl Server {
     /// Runs `ekctl` against the server.
     pub(crate) fn ctl(&self, args: &[&str]) -> Output {
         let mut command = sandbox::command(self.log.parent().unwrap(), EKCTL);
-        command.args(["--endpoints", &self.endpoint]).args(args).output().unwrap()
+        command.args(["--endpoints", &self.endpoint]).args(args);
+        command.allow_slow_machine().output().unwrap()
     }
 
     /// Returns the stdout of an `ekctl` command that must succeed.

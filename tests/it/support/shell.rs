@@ -4,6 +4,7 @@ use std::path::Path;
 use std::process::Command;
 
 use super::sandbox::{self, Outcome};
+use super::slow_machine::SlowMachine as _;
 
 /// Builds a [`sandbox::command`] for a bash script that stops at its first failing command.
 ///
@@ -11,7 +12,7 @@ use super::sandbox::{self, Outcome};
 /// bash ignores the result of `! COMMAND` and of `A && B` unless it ends the script.
 pub(crate) fn bash_command(directory: &Path, script: &str) -> Command {
     let mut command = sandbox::command(directory, "bash");
-    command.args(["-o", "pipefail", "-ec", script]);
+    command.args(["-o", "pipefail", "-ec", script]).allow_slow_machine();
     command
 }
 

@@ -21,7 +21,9 @@ fn a_read_runs_kubectl_only_to_get_and_forward() {
 #[test]
 fn podman_is_used_if_docker_is_missing() {
     let scene = Scene::new();
-    scene.run("mv bin/docker bin/podman; ln -s $(command -v ekctl cat) bin").ok();
+    scene
+        .run("mv bin/docker bin/podman; ln -s \"$(command -v ekctl)\" \"$(command -v cat)\" bin")
+        .ok();
     assert_eq!(scene.run("PATH=$PWD/bin ekctl --container store get color").ok(), BLUE);
     scene.run("rm bin/podman bin/kubectl").ok();
     for (flag, program) in [("container", "docker or podman"), ("pod", "kubectl")] {

@@ -37,7 +37,7 @@ fn unusable_etcd_is_rejected_before_anything_is_created() {
         ("links", "--etcd ./links", "it is a directory"),
         ("links", "--etcd ./etcd", "is etcd 3.3.27, but only 3.4 to 3.8 are supported"),
     ] {
-        let line = format!("PATH={path} {EKD} cluster --data-dir data {flags} -- true");
+        let line = format!("PATH={path} '{EKD}' cluster --data-dir data {flags} -- true");
         run(&dir, &line).exits(1).warns(message).warns("hint: install etcd 3.4 to 3.8");
         assert!(!dir.path().join("data").exists());
     }
@@ -51,7 +51,7 @@ fn newer_data_is_rejected_under_its_own_name() {
         ("new.db.gz", "new.db.gz has data of etcd 3.7, which is too new for etcd 3.5.1"),
         ("$FIXTURES/data-3.6", "data-3.6 has data of etcd 3.6, which is too new"),
     ] {
-        let line = format!("ekd cluster --etcd ./etcd --from {input} -- true");
+        let line = format!("ekd cluster --etcd ./etcd --from \"{input}\" -- true");
         run(&dir, &line).exits(1).warns(message).warns("or later with --etcd");
     }
 }
@@ -84,7 +84,7 @@ fn failed_member_is_reported_with_its_log_and_inherits_no_settings() {
 #[test]
 fn invalid_arguments_are_explained() {
     let dir = with_fake_etcd("3.5.1");
-    run(&dir, "cp -R $FIXTURES/data-3.5 old; mkdir -p other/m1").ok();
+    run(&dir, "cp -R \"$FIXTURES\"/data-3.5 old; mkdir -p other/m1").ok();
     for (arguments, code, message) in [
         ("--size 0", 2, "--size must be a number from 1 to 9"),
         ("--port 70000", 2, "--port must be a number"),
@@ -106,7 +106,7 @@ fn invalid_arguments_are_explained() {
         let outcome = run(&dir, &format!("ekd cluster {arguments}")).exits(code).warns(message);
         assert_eq!(outcome.stdout, "");
     }
-    run(&dir, "diff -r $FIXTURES/data-3.5 old").ok();
+    run(&dir, "diff -r \"$FIXTURES\"/data-3.5 old").ok();
 }
 
 #[test]
@@ -141,7 +141,7 @@ fn socket_directory_must_be_private() {
 fn command_of_ekd_run_inherits_no_other_cluster() {
     let dir = tempfile::tempdir().unwrap();
     let script = "export ETCDCTL_DISCOVERY_SRV=a.invalid ETCDCTL_MEMBER=a
-        ekd run -- env | grep ^ETCDCTL_ | cut -d= -f1";
+        ekd run -- env | grep ^ETCDCTL_ | grep -v _TIMEOUT= | cut -d= -f1";
     assert_eq!(run(&dir, script).ok(), "ETCDCTL_ENDPOINTS\n");
 }
 

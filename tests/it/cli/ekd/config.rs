@@ -117,12 +117,12 @@ fn every_ignored_setting_is_reported() {
     fs::write(dir.path().join("etcd.yml"), "\u{feff}snapshot-count: '5000'\r\ndata_dir: d\r\n")
         .unwrap();
     let mut command = ekd(dir.path());
-    command.env("ETCD_MAX_WALS", "9");
+    command.env("ETCD_MAX_WALS", "9").env("ETCD_BCRYPT_COST", "4");
     let flags = ["--config-file=etcd.yml", "--name=a", "--name=b", "--enable-v2", "--ephemeral"];
     let log = start_command(command, dir.path(), &flags).stop_with(Signal::TERM);
     for warning in [
         "etcd.yml:2: data_dir is not a known setting and is ignored; did you mean data-dir?",
-        "ignoring --name, ETCD_MAX_WALS: the config file replaces",
+        "ignoring --name, ETCD_BCRYPT_COST, ETCD_MAX_WALS: the config file replaces",
         "--name is repeated",
         "--enable-v2 is ignored",
     ] {

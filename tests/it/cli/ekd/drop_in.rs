@@ -46,7 +46,7 @@ fn password_protects_a_new_store_and_is_not_changed_later() {
 #[test]
 fn password_protects_an_existing_open_store() {
     for setup in [
-        "cp -R $FIXTURES/data-3.4 data; chmod -R u+w data",
+        "cp -R \"$FIXTURES\"/data-3.4 data; chmod -R u+w data",
         "ekd run --data-dir data -- ekctl user add root:earlier",
         "ekd run --data-dir data -- ekctl user add root --no-password",
     ] {

@@ -30,8 +30,8 @@ fn run_advertises_its_listener_and_restarts_on_a_unix_socket() {
     let url = format!("unix://{}/s", dir.path().display());
     let post = "curl -fsS --unix-socket s -X POST http://localhost/ekd/test";
     let script = format!(
-        r#"test -z "${{EKD_HOST+set}}${{EKD_PORT+set}}"; {EKCTL} member list; {EKCTL} put k v
-        {post}/restart; {post}/restart?seconds=0.05; until test -S s; do sleep 0.01; done; {EKCTL} get k"#
+        r#"test -z "${{EKD_HOST+set}}${{EKD_PORT+set}}"; '{EKCTL}' member list; '{EKCTL}' put k v
+        {post}/restart; {post}/restart?seconds=0.05; until test -S s; do sleep 0.01; done; '{EKCTL}' get k"#
     );
     let flags = ["--test-controls", "--listen-client-urls", &url];
     let (stdout, _) = run(dir.path(), &flags, &[("EKD_HOST", "other"), ("EKD_PORT", "1")], &script);
@@ -54,7 +54,7 @@ fn run_ignores_the_variables_of_another_member() {
         ("ETCD_DISCOVERY_FALLBACK", "proxy"),
         ("ETCD_MAX_REQUEST_BYTES", "100"),
     ];
-    let script = format!("{EKCTL} put k v; ! {EKCTL} put k {}", "x".repeat(200));
+    let script = format!("'{EKCTL}' put k v; ! '{EKCTL}' put k {}", "x".repeat(200));
     let (stdout, stderr) = run(dir.path(), &[], &variables, &script);
     assert_eq!(stdout, "OK\n");
     let ignored = "ekd run ignores ETCD_INITIAL_CLUSTER, ETCD_INITIAL_CLUSTER_STATE, \

@@ -19,7 +19,6 @@ use crate::support::{requests, wire};
 /// `post PATH BODY [CURL FLAGS]` calls the gateway or a test control.
 const PRELUDE: &str = r#"
 post() { curl -s -m 60 -o /dev/null -X POST "$EKD_ENDPOINT/$1" -d "$2" "${@:3}"; }
-export ETCDCTL_DIAL_TIMEOUT=30s ETCDCTL_COMMAND_TIMEOUT=30s
 "#;
 
 /// Runs a script under `ekd run`, and returns the server's log.

@@ -27,8 +27,7 @@ fn with_seed(contents: impl AsRef<[u8]>) -> tempfile::TempDir {
 /// Runs `script` under `ekd run`.
 fn run(dir: &Path, flags: &str, script: &str) -> String {
     fs::write(dir.join("script"), script).unwrap();
-    let timeouts = "ETCDCTL_DIAL_TIMEOUT=60s ETCDCTL_COMMAND_TIMEOUT=60s";
-    bash(dir, &format!("{timeouts} ekd run --bcrypt-cost=4 {flags} -- bash -e script"))
+    bash(dir, &format!("ekd run {flags} -- bash -e script"))
 }
 
 #[track_caller]

@@ -27,7 +27,7 @@ fn ephemeral_server_leaves_no_files() {
 fn run_exits_with_the_status_of_the_command() {
     let dir = tempfile::tempdir().unwrap();
     let script = format!(
-        "test \"$ETCD_ENDPOINTS\" = \"$ETCDCTL_ENDPOINTS\" && {EKCTL} put a 1 && {EKCTL} get a && exit 7"
+        "test \"$ETCD_ENDPOINTS\" = \"$ETCDCTL_ENDPOINTS\" && '{EKCTL}' put a 1 && '{EKCTL}' get a && exit 7"
     );
     let output = ekd(dir.path()).args(["run", "--", "sh", "-c", &script]).output().unwrap();
     assert_eq!(output.status.code(), Some(7), "{}", text(&output.stderr));

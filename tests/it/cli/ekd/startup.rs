@@ -235,18 +235,26 @@ fn old_etcdctl_connects() {
 
 #[test]
 #[cfg(target_os = "linux")]
-fn memory_mlock_locks_the_database() {
+fn memory_mlock_locks_the_database_or_names_the_limit_also_as_root() {
     let dir = tempfile::tempdir().unwrap();
-    let server = start_ekd(dir.path(), &["--memory-mlock", "--data-dir=d"]);
-    let status = fs::read_to_string(format!("/proc/{}/status", server.child.id())).unwrap();
-    let locked = status.lines().find_map(|line| line.strip_prefix("VmLck:")).unwrap();
-    let locked: u64 = locked.trim().trim_end_matches(" kB").parse().unwrap();
-    let length = fs::metadata(dir.path().join("d/member/snap/db")).unwrap().len();
-    assert!(locked > 0 && locked <= length / 1024, "{locked} KiB of {length} bytes");
-    drop(server);
+    drop(start_ekd(dir.path(), &["--data-dir=d"]));
     let log = rejected(dir.path(), &["--memory-mlock", "--from=d"], 1);
     let want = "--from reads the backup in place; remove --memory-mlock";
     assert!(log.contains(want), "{log}");
+
+    // The server inherits this process's limit and capabilities.
+    let length = fs::metadata(dir.path().join("d/member/snap/db")).unwrap().len();
+    let probe = memmap2::MmapMut::map_anon(length.try_into().unwrap()).unwrap();
+    let args = ["--memory-mlock", "--data-dir=new", "--port=0"];
+    if probe.lock().is_err() {
+        let log = rejected(dir.path(), &[&["run"], &args[..], &["--", "true"]].concat(), 1);
+        return assert!(log.contains("mlock (ulimit -l)"), "{log}");
+    }
+    let server = start_ekd(dir.path(), &args);
+    let status = fs::read_to_string(format!("/proc/{}/status", server.child.id())).unwrap();
+    let locked = status.lines().find_map(|line| line.strip_prefix("VmLck:")).unwrap();
+    let locked: u64 = locked.trim().trim_end_matches(" kB").parse().unwrap();
+    assert!(locked > 0 && locked <= length / 1024, "{locked} KiB of {length} bytes");
 }
 
 #[test]

@@ -6,7 +6,6 @@ use super::harness::Home;
 const TEXT: &str = r"T=$'a\e]52;c;aGk=\a\r\xc2\x9b2J-end'";
 
 const FUNCTIONS: &str = r#"
-export ETCDCTL_COMMAND_TIMEOUT=60s ETCDCTL_DIAL_TIMEOUT=60s
 lease() { cat lease; }
 "#;
 

@@ -12,11 +12,15 @@ use crate::support::terminal::{run_on_terminal, terminal};
 pub(super) struct Home {
     server: Option<Server>,
     directory: tempfile::TempDir,
+    /// Holds a link to the checkout, so that `$REPO` needs no quotes.
+    links: tempfile::TempDir,
 }
 
 impl Home {
     pub(super) fn new() -> Self {
-        Self { server: None, directory: tempfile::tempdir().unwrap() }
+        let links = tempfile::tempdir().unwrap();
+        std::os::unix::fs::symlink(env!("CARGO_MANIFEST_DIR"), links.path().join("repo")).unwrap();
+        Self { server: None, directory: tempfile::tempdir().unwrap(), links }
     }
 
     /// Starts `ekd` with the member name `m0` and the key `/app/port`.
@@ -39,7 +43,9 @@ impl Home {
     pub(super) fn command(&self, script: &str) -> Command {
         let mut command = bash_command(self.directory.path(), script);
         command.env("LANG", "C.UTF-8");
-        command.env("REPO", env!("CARGO_MANIFEST_DIR")).env("ETCDCTL_ENDPOINTS", self.endpoint());
+        command
+            .env("REPO", self.links.path().join("repo"))
+            .env("ETCDCTL_ENDPOINTS", self.endpoint());
         command
     }
 

@@ -46,7 +46,7 @@ fn mistakes_name_the_right_spelling() {
 }
 
 #[test]
-fn hint_of_compact_works_on_a_stopped_member() {
+fn hint_of_compact_works_on_a_stopped_member_also_as_root() {
     let home = Home::new();
     home.ok("ekd run --data-dir d -- sh -c 'ekctl put k old; ekctl put k new'");
     home.ok("if [ $(id -u) = 0 ]; then chown -R 65534:65534 d; fi");

@@ -16,7 +16,7 @@ use super::sandbox::{FIRST_SEGMENT, OfflineSandbox};
 use crate::support::etcd;
 use crate::support::files::open_wal;
 use crate::support::process::Server;
-use crate::support::sandbox::{EKCTL, EKD, Outcome};
+use crate::support::sandbox::{EKD, Outcome};
 use crate::support::shell::bash;
 
 type Keys = BTreeMap<String, String>;
@@ -158,7 +158,7 @@ fn read_with_each(sandbox: &OfflineSandbox, ekd_flags: &str) -> [Reading; 5] {
         Reading { name, code, messages: stdout + &stderr, keys }
     };
     let get = "get '' --prefix -w ndjson";
-    let client = format!("{EKCTL} --command-timeout 60s --dial-timeout 60s {get}");
+    let client = format!("ekctl --command-timeout 60s --dial-timeout 60s {get}");
     [
         printed("get", sandbox.run(&format!("ekutl {get} --replay input"))),
         printed("export", sandbox.run("ekutl export --replay input")),

@@ -63,7 +63,7 @@ fn separate_wal_directory_has_a_flag() {
 }
 
 #[test]
-fn prepared_volume_keeps_its_owner_and_lost_and_found() {
+fn prepared_volume_keeps_its_owner_and_lost_and_found_also_as_root() {
     let sandbox = OfflineSandbox::with_input(SNAPSHOT);
     fs::create_dir_all(sandbox.path("new/lost+found")).unwrap();
     if rustix::process::geteuid().is_root() {

@@ -31,7 +31,7 @@ fn line_after<'a>(text: &'a str, start: &str) -> &'a str {
 }
 
 #[test]
-fn single_member_keeps_its_identity_and_owner_and_can_go_back() {
+fn single_member_keeps_its_identity_and_owner_and_can_go_back_also_as_root() {
     let sandbox = member("data-3.6");
     if rustix::process::geteuid().is_root() {
         chown(sandbox.path("data/member"), Some(65534), Some(65534)).unwrap();

@@ -66,7 +66,7 @@ fn docker_services_work_with_the_drop_in_image() {
     host::docker(|host| {
         build_images(host);
         let compose = "docker-compose -p app";
-        host.bash("cp $FIXTURES/drop-in-compose.yaml compose.yaml; echo s3cret >password");
+        host.bash("cp \"$FIXTURES\"/drop-in-compose.yaml compose.yaml; echo s3cret >password");
         let services = host.bash(&format!("{compose} up --wait; {compose} config --services"));
         assert_eq!(services.lines().count(), 12);
         // The client reaches each service over the network, as another container would.

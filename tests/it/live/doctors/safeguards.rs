@@ -56,7 +56,7 @@ fn member_with_a_deleted_database_is_saved_before_its_stop() {
         let (run, data) = (|line: &str| bash(work.path(), line), work.path().join("data"));
         // After a restore, the WAL has none of the writes.
         run(
-            "ekutl salvage $FIXTURES/data-3.4 --out a.db; ekutl snapshot restore a.db --data-dir data",
+            "ekutl salvage \"$FIXTURES\"/data-3.4 --out a.db; ekutl snapshot restore a.db --data-dir data",
         );
         let start = || {
             let server = Server::start(&binary, &data, &[]);

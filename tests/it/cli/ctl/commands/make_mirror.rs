@@ -62,9 +62,11 @@ put b/2; compact; put a/3; await b/3; stop"#,
 #[test]
 fn destination_user_needs_no_read_permission() {
     let output = with_server(
-        r#"{ ekctl user add root:pw; ekctl user add copy:pw; ekctl role add copy; ekctl user grant-role copy copy
+        r#"set -e
+{ ekctl user add root:pw; ekctl user add copy:pw; ekctl role add copy; ekctl user grant-role copy copy
 ekctl role grant-permission copy write b/ --prefix; ekctl auth enable; } >/dev/null
-export ETCDCTL_USER=root:pw ETCDCTL_DIAL_TIMEOUT=30s
+set +e
+export ETCDCTL_USER=root:pw
 mirror --dest-user copy:pw; for n in 1 2 3; do put a/$n; await b/$n; done; stop"#,
     );
     assert!(output.starts_with("exit 143\nnote: the user cannot read the destination"), "{output}");
