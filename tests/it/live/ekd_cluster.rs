@@ -14,7 +14,7 @@ use crate::support::cluster::Cluster;
 use crate::support::etcd::{self, servers};
 use crate::support::process::{Server, eventually, start_command};
 use crate::support::sandbox::{self, EKD, Outcome};
-use crate::support::shell::bash_command;
+use crate::support::shell::bash_with_defaults;
 
 /// Shell functions. `field NAME FIELD` prints a field of a member's status, and `on NAME ...` runs
 /// `ekctl` against that member.
@@ -44,7 +44,7 @@ impl<'a> User<'a> {
     fn command(&self, script: &str) -> Command {
         let bin = self.etcd.parent().unwrap().display();
         let mut command =
-            bash_command(self.path(), &format!("PATH='{bin}':$PATH{PRELUDE}{script}"));
+            bash_with_defaults(self.path(), &format!("PATH='{bin}':$PATH{PRELUDE}{script}"));
         command.env("TMPDIR", self.path());
         command
     }

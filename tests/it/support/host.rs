@@ -13,7 +13,7 @@ use tempfile::TempDir;
 
 use super::etcd;
 use super::sandbox::Outcome;
-use super::shell::bash_command;
+use super::shell::bash_with_defaults;
 
 const SCRIPTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/hosts");
 
@@ -74,7 +74,7 @@ impl Host {
     ///
     /// `IMAGE_ETCD` names an image of the newest etcd, and `HOSTS` is `tests/hosts`.
     pub(crate) fn command(&self, script: &str) -> Command {
-        let mut command = bash_command(self.path(), script);
+        let mut command = bash_with_defaults(self.path(), script);
         let names = [
             "DOCKER_HOST",
             "KUBECONFIG",

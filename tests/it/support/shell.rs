@@ -11,8 +11,15 @@ use super::slow_machine::SlowMachine as _;
 /// A failure inside a pipeline counts too, so a reader such as `head` or `grep -q` must not end early.
 /// bash ignores the result of `! COMMAND` and of `A && B` unless it ends the script.
 pub(crate) fn bash_command(directory: &Path, script: &str) -> Command {
+    let mut command = bash_with_defaults(directory, script);
+    command.allow_slow_machine();
+    command
+}
+
+/// Like [`bash_command`], but the programs keep their default timeouts and bcrypt cost.
+pub(crate) fn bash_with_defaults(directory: &Path, script: &str) -> Command {
     let mut command = sandbox::command(directory, "bash");
-    command.args(["-o", "pipefail", "-ec", script]).allow_slow_machine();
+    command.args(["-o", "pipefail", "-ec", script]);
     command
 }
 

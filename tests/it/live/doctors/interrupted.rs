@@ -10,7 +10,7 @@ use crate::support::advice::{commands, fill_in};
 use crate::support::etcd;
 use crate::support::process::{Server, eventually, free_ports};
 use crate::support::sandbox::{self, Outcome};
-use crate::support::shell::bash_command;
+use crate::support::shell::bash_with_defaults;
 
 const ZERO_METAS: &str = "dd if=/dev/zero bs=4096 count=2 conv=notrunc status=none";
 
@@ -83,7 +83,7 @@ impl Lab {
 
     fn run(&self, script: &str) -> Outcome {
         let urls: Vec<_> = (0..self.members.len()).map(|at| self.url(2 * at)).collect();
-        bash_command(self.directory.path(), script)
+        bash_with_defaults(self.directory.path(), script)
             .env("URLS", urls.join(","))
             .output()
             .unwrap()

@@ -16,7 +16,7 @@ use crate::support::ekd::start_ekd;
 use crate::support::etcd::{binary, newest, newest_version, previous_minor};
 use crate::support::process::{eventually, send_signal};
 use crate::support::sandbox::Outcome;
-use crate::support::shell::bash_command;
+use crate::support::shell::bash_with_defaults;
 use crate::support::terminal::terminal;
 
 const LIMIT: Duration = Duration::from_secs(30);
@@ -48,7 +48,8 @@ impl Setting<'_> {
     fn spawn(&self, line: &str) -> Job {
         let output = self.cluster.directory().join(format!("job-{}", fastrand::u64(..)));
         let mut file = File::create(&output).unwrap();
-        let mut command = bash_command(self.cluster.directory(), &format!("exec ekctl {line}"));
+        let mut command =
+            bash_with_defaults(self.cluster.directory(), &format!("exec ekctl {line}"));
         command.env("ETCDCTL_ENDPOINTS", &self.endpoints).env("ETCDCTL_USER", self.user);
         command.env("ETCDCTL_DIAL_TIMEOUT", "20s").stderr(file.try_clone().unwrap());
         if line.starts_with("browse") {
