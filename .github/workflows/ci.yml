@@ -32,7 +32,8 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # git and .ci/unprivileged need a checkout that root owns.
+      - run: chown -R root "$GITHUB_WORKSPACE"
       - uses: Swatinem/rust-cache@v2
         with:
           key: ${{ matrix.part }}
