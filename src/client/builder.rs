@@ -7,6 +7,7 @@ use super::choice::ClusterPin;
 use super::state::core::{Core, Options};
 use super::transport::tls::Files;
 use super::{Client, Config, Error, Proxy, Tls};
+use crate::client::ChangeHook;
 use crate::container::Routes;
 use crate::tls::PemFile;
 
@@ -37,6 +38,7 @@ pub struct ClientBuilder {
     pub(super) detects_restores: bool,
     pub(super) pin: Option<Arc<ClusterPin>>,
     pub(super) read_only: Option<Arc<str>>,
+    pub(super) on_change: Option<ChangeHook>,
     pub(super) routes: Routes,
     pub(super) expected_members: BTreeMap<String, u64>,
 }
@@ -52,6 +54,7 @@ impl Client {
             detects_restores: false,
             pin: None,
             read_only: None,
+            on_change: None,
             routes: Routes::default(),
             expected_members: BTreeMap::new(),
         }
@@ -131,6 +134,10 @@ impl ClientBuilder {
     /// Rejects every change. Errors name `source`, such as `context prod`.
     pub(crate) fn read_only(self, source: Option<&str>) -> Self {
         Self { read_only: source.map(Arc::from), ..self }
+    }
+
+    pub(crate) fn on_change(self, on_change: Option<ChangeHook>) -> Self {
+        Self { on_change, ..self }
     }
 
     /// Reaches the endpoints of containers and Pods through `routes`.

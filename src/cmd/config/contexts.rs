@@ -404,7 +404,7 @@ fn csv(item: &str) -> String {
 pub(crate) const CLUSTER_FLAGS: [&str; 5] =
     ["endpoints", "discovery-srv", "container", "pod", "kube-context"];
 
-fn values(flags: &Inherited, flag: &str) -> Vec<String> {
+pub(crate) fn values(flags: &Inherited, flag: &str) -> Vec<String> {
     let given = flags.given.iter().filter(|given| given.name == flag);
     let text = |value: &OsString| String::from_utf8_lossy(value.as_bytes()).into_owned();
     given.flat_map(|given| given.values.iter().map(text)).collect()
@@ -415,6 +415,8 @@ fn values(flags: &Inherited, flag: &str) -> Vec<String> {
 pub(crate) struct Applied {
     /// One note for each flag or context that is ignored.
     pub(crate) notes: Vec<String>,
+    /// The name of the context that was applied.
+    pub(crate) name: Option<String>,
     /// The name of the read-only context that guards the command.
     pub(crate) read_only: Option<String>,
     /// An overridden read-only context and its container. Only the engine knows whether
@@ -479,13 +481,15 @@ pub(crate) fn apply(
         inherited.given.retain(|given| given.name != service);
         notes.push(format!("context {name} overrides the environment variable for --{service}"));
     }
+    // An empty `--context` would otherwise keep its value.
+    inherited.given.retain(|given| given.name != "context");
     // A password command can open a prompt of its own.
     let password_command = context.password_command.clone().filter(|_| may_prompt);
     ClusterContext { password_command, ..context.clone() }.apply(name, inherited)?;
     let read_only = (context.read_only == Some(true)).then(|| name.to_owned());
     let runtime = context.engine.clone().or(context.api_server.clone());
     let origin = Origin { runtime, deployment: context.deployment.clone() };
-    Ok(Applied { notes, read_only, guarded_container: None, origin })
+    Ok(Applied { notes, name: Some(name.to_owned()), read_only, guarded_container: None, origin })
 }
 
 /// Returns the guard of the selected context if it is read-only. It applies if `flags` name its target.

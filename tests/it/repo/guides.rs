@@ -29,7 +29,7 @@ fn pages(directory: &str) -> Vec<PathBuf> {
     paths.filter(|path| path.extension().is_some_and(|extension| extension == "md")).collect()
 }
 
-fn commands(page: &str, live: bool) -> Vec<String> {
+pub(super) fn commands(page: &str, live: bool) -> Vec<String> {
     let blocks = page.split("```").filter_map(|block| {
         block.strip_prefix("console\n").or(block.strip_prefix("console live\n").filter(|_| live))
     });

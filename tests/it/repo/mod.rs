@@ -1,6 +1,7 @@
 //! Tests of the repository: layering, documentation and generated files.
 
 mod causes;
+mod decoy;
 mod draft_release;
 mod formats;
 mod generated;

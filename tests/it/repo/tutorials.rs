@@ -24,13 +24,13 @@ const VARYING: [&str; 7] = [
     r"\d+ kB (->| +\d+ kB +0%)",
 ];
 
-struct Step<'a> {
+pub(super) struct Step<'a> {
     command: &'a str,
     output: &'a str,
 }
 
 /// Returns the steps of a page, and a script that prints each step's exit code between NUL bytes.
-fn parse(page: &str) -> (Vec<Step<'_>>, String) {
+pub(super) fn parse(page: &str) -> (Vec<Step<'_>>, String) {
     let (mut steps, mut script) = (Vec::new(), String::new());
     for block in page.split("```").skip(1).step_by(2) {
         let (label, body) = block.split_once('\n').unwrap();

@@ -31,6 +31,7 @@ pub(crate) struct Session {
     pub(crate) globals: Globals,
     pub(crate) client: Client,
     pub(super) logger: &'static str,
+    pub(super) read_only_hint: Option<&'static str>,
     pub(super) logs_in: bool,
     /// The number of attempts logged for the current request.
     pub(super) attempts: Arc<AtomicU32>,
@@ -188,6 +189,9 @@ impl Session {
 
     /// Converts an error, with the hints that depend on the target and on the certificates.
     pub(crate) fn advise(&self, error: &client::Error) -> Error {
+        if let (client::Error::ReadOnly { .. }, Some(hint)) = (error, self.read_only_hint) {
+            return Error::from(error).without_hints().hint(hint);
+        }
         let failure = match self.workload_hint(error).or_else(|| self.certificate_hint(error)) {
             Some(hint) => Error::from(error).without_hints().hint(hint),
             None => error.into(),

@@ -8,19 +8,19 @@ use std::time::Instant;
 
 use clap::{Args, FromArgMatches};
 
-use super::{Behavior, Reach, Session, Setup, password_file, runtime, workload};
+use super::{Behavior, Reach, Session, Setup, empty_target, password_file, runtime, workload};
 use crate::client::choice::ClusterPin;
 use crate::client::{self, Identity, Tls};
 use crate::cmd::analysis::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
 use crate::cmd::compat::cobra::Inherited;
-use crate::cmd::config::contexts::ClusterContext;
+use crate::cmd::config::contexts::{Applied, ClusterContext};
 use crate::cmd::config::{self, VariableIssue};
 use crate::cmd::ctl::args::warn_ignored;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::output::{Format, Output, OutputOptions, Show, stderr, warn, write_stderr};
 use crate::cmd::{Error, Exit, Mode, formats, password};
-use crate::container::{Origin, Routes, Workload};
+use crate::container::{Routes, Workload};
 use crate::deployment::{Access, Target};
 use crate::excerpt::Url;
 use crate::pb::redact::debug_only;
@@ -205,19 +205,17 @@ impl Context {
                 self.report_variable(&issue)?;
             }
         }
-        let (mut read_only, mut guarded_container, mut origin) = (None, None, Origin::default());
+        let mut applied = Applied::default();
         if self.behavior.uses_saved_settings {
             password_file::apply(&mut inherited, &self.inherited)?;
             workload::choose_target(&mut inherited, &self.inherited)?;
-            let applied = config::contexts::apply(&mut inherited, &self.inherited, self.may_prompt)
+            applied = config::contexts::apply(&mut inherited, &self.inherited, self.may_prompt)
                 .map_err(Error::usage)?;
-            read_only = applied.read_only.map(|name| format!("context {name}"));
-            (guarded_container, origin) = (applied.guarded_container, applied.origin);
-            for note in applied.notes {
+            for note in &applied.notes {
                 write_stderr(&format!("note: {note}\n"));
             }
         }
-        let globals = if inherited.given.len() == self.inherited.given.len() {
+        let globals = if inherited.given == self.inherited.given {
             self.globals.clone().without_empty()
         } else {
             globals_of(&inherited)?
@@ -253,14 +251,19 @@ impl Context {
             tls,
             identity,
             pin,
-            read_only,
+            read_only: applied.read_only.map(|name| format!("context {name}")),
+            read_only_hint: None,
+            on_change: None,
             routes: Routes::default(),
             expected_members: BTreeMap::new(),
         };
+        if let Some(name) = &applied.name {
+            empty_target::guard(&mut setup, name, &self.inherited);
+        }
         if let Some(selector) = setup.globals.selector()? {
-            setup.reach_workload(&selector, &origin, self.reach)?;
+            setup.reach_workload(&selector, &applied.origin, self.reach)?;
             if let Some((context, _)) =
-                guarded_container.filter(|(_, name)| setup.reaches_container(name))
+                applied.guarded_container.filter(|(_, name)| setup.reaches_container(name))
             {
                 setup.read_only = Some(format!("context {context}"));
             }
@@ -416,6 +419,8 @@ impl Context {
             identity,
             pin: ClusterPin::strict(|message| warn(message)),
             read_only: None,
+            read_only_hint: None,
+            on_change: None,
             routes: Routes::default(),
             expected_members: BTreeMap::new(),
         }

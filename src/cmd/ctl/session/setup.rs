@@ -10,7 +10,7 @@ use std::sync::atomic::AtomicU32;
 use super::attempt_log::{DEFAULT_LOGGER, retry_logger, target};
 use super::{Behavior, CommandRuntime, Session, runtime};
 use crate::client::choice::ClusterPin;
-use crate::client::{self, Client, Config, Endpoint, Identity, Keepalive, Proxy, Tls};
+use crate::client::{self, ChangeHook, Client, Config, Endpoint, Identity, Keepalive, Proxy, Tls};
 use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::compat::go_error;
 use crate::cmd::config::contexts::CLUSTER_FLAGS;
@@ -40,6 +40,9 @@ pub(crate) struct Setup {
     pub(crate) pin: Arc<ClusterPin>,
     /// The name of the read-only context that is in effect, as errors show it.
     pub(crate) read_only: Option<String>,
+    /// Replaces the usual advice after a refused change.
+    pub(super) read_only_hint: Option<&'static str>,
+    pub(super) on_change: Option<ChangeHook>,
     /// The containers or Pods behind the endpoints, with `--container` or `--pod`.
     pub(crate) routes: Routes,
     /// The member that `--member` chose at each endpoint.
@@ -109,6 +112,7 @@ impl Setup {
             globals: self.globals.clone(),
             client,
             logger,
+            read_only_hint: self.read_only_hint,
             logs_in: matches!(&self.identity, Identity::Password { .. }),
             attempts,
             runtime: runtime.clone(),
@@ -135,6 +139,7 @@ impl Setup {
             .detect_restores(self.behavior.pins_cluster)
             .pin(self.pin.clone())
             .read_only(self.read_only.as_deref())
+            .on_change(self.on_change.clone())
             .build()
             .map_err(|error| creation_error(&error))
     }

@@ -13,3 +13,4 @@ mod suggestions;
 mod tables;
 mod wait_for_ready;
 mod walk;
+mod wrong_cluster;
