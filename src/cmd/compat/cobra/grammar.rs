@@ -9,7 +9,8 @@ use super::annotation::{Annotation, WRITE_OUT};
 use super::native_help::Detail;
 use super::pflag::Parsed;
 use super::{
-    Inherited, Message, Rejection, Style, UsageError, data_dir, is_completion_request, usage,
+    Inherited, Message, Rejection, Style, UsageError, data_dir, is_completion_request, lock_flags,
+    usage,
 };
 use crate::cmd::compat::go_flags;
 use crate::cmd::{Exit, Mode};
@@ -44,11 +45,18 @@ impl<'c> Grammar<'c> {
         let mut parsed = flags
             .parse(&found.words)
             .map_err(|error| self.reject(&found.path, UsageError::Flag(error)))?;
+        let mut warnings = String::new();
+        if self.is_native() && found.command().get_name() == "lock" {
+            let checked = lock_flags::check(&found.words, &flags, &parsed).map_err(|error| {
+                let stderr = format!("Error: {error}\n");
+                Message { stdout: String::new(), stderr, exit: Exit::BadArgs }
+            })?;
+            warnings.extend(checked.iter().map(|warning| format!("{warning}\n")));
+        }
         if parsed.help {
             let long = words.iter().any(|word| word.as_bytes().starts_with(b"--help"));
-            return Err(self
-                .page(&found.path, if long { Detail::Long } else { Detail::Short })
-                .into());
+            let page = self.page(&found.path, if long { Detail::Long } else { Detail::Short });
+            return Err(Message { stderr: warnings, ..page }.into());
         }
         if found.command().get_name() == "help" && found.path.len() == 2 {
             return Err(self.help_topic(&parsed.args).into());
@@ -81,7 +89,8 @@ impl<'c> Grammar<'c> {
             return Err(self.reject(&found.path, UsageError::Other(text)));
         }
         let formats = self.annotation(&found.path, WRITE_OUT).unwrap_or_default().formats(&parsed);
-        let inherited = Inherited::new(self.native_path(&found.path), formats, &flags, &parsed);
+        let mut inherited = Inherited::new(self.native_path(&found.path), formats, &flags, &parsed);
+        inherited.warnings = warnings;
         Ok((found.path, parsed, inherited))
     }
 

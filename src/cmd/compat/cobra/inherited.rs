@@ -14,6 +14,8 @@ pub struct Inherited {
     flags: Vec<OwnedFlag>,
     command: String,
     formats: Formats,
+    /// The lines that the parser has for stderr.
+    pub(crate) warnings: String,
 }
 
 /// The values of `--write-out` that a command declares for one command line.
@@ -54,7 +56,7 @@ impl Inherited {
             .collect();
         inherited.sort_by(|a, b| a.name.cmp(&b.name));
         let given = parsed.given.iter().filter(|given| given.inherited).cloned().collect();
-        Self { given, flags: inherited, command, formats }
+        Self { given, flags: inherited, command, formats, warnings: String::new() }
     }
 
     /// Returns the full native name of the command, such as `ekctl member list`.

@@ -17,6 +17,7 @@ mod deferred;
 mod find;
 mod grammar;
 mod inherited;
+mod lock_flags;
 mod native_help;
 mod pflag;
 mod placeholders;

@@ -31,7 +31,7 @@ const CLEANUP_GRACE: Duration = Duration::from_secs(1);
 
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "lock [options] <name> [command...]",
+    override_usage = "lock [options] <name> [--] [command...]",
     long_about = concat!(
         "Hold a lock until interrupted, or while a command runs\n\n",
         "The command receives ETCD_LOCK_KEY and ETCD_LOCK_REV in its environment.",
@@ -82,6 +82,7 @@ pub(crate) fn run(args: &LockArgs, context: &mut Context) -> Result<(), Error> {
     if context.mode == Mode::Native && name == "ls" && !after_dash {
         return list::run(command, context);
     }
+    write_stderr(&context.inherited.warnings);
     if context.behavior.warns && name == "list" {
         write_stderr("note: taking a lock named \"list\"; to list locks, run `ekctl lock ls`\n");
     }

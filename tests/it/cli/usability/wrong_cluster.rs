@@ -53,3 +53,69 @@ fn change_names_the_context_that_an_empty_value_selected() {
 fn empty_context_keeps_the_endpoints_of_the_variable() {
     Home::new().run("ekctl --context '' get a").warns("unix:absent");
 }
+
+#[test]
+fn lock_refuses_the_cluster_flag_of_a_client() {
+    let (home, staging) = (production(), Home::with_server(&[]));
+    home.ok(&format!("ekctl context add staging --endpoints {}", staging.endpoint()));
+    let run = |line: &str| home.run(&format!("unset ETCDCTL_ENDPOINTS; {line}"));
+    let for_command = "ekctl lock --ttl 60 job -- ekctl --context staging put k 'a b'";
+    let for_lock = "ekctl lock --ttl 60 job --context staging -- ekctl put k 'a b'";
+    assert_eq!(
+        run(&for_command.replace(" -- ", " ")).exits(128).stderr,
+        format!(
+            "Error: --context could select the cluster of the lock or of its command\n\
+             hint: to pass it to the command, run:\n  {for_command}\n\
+             hint: to use it only for the lock, run:\n  {for_lock}\n"
+        )
+    );
+    for (line, changed) in [(for_command, &staging), (for_lock, &home)] {
+        assert_eq!(changed.ok("ekctl get k"), "");
+        assert_eq!(run(line).exits(0).stderr, "");
+        assert_eq!(changed.ok("ekctl get k"), "k\na b\n");
+    }
+    for command in [
+        "./kubectl get pods --context=staging",
+        "./etcdctl --endpoints http://u:canary@127.0.0.1:1 --user=u:canary user add v:canary",
+        "ekctl --password canary= --context staging -- get k",
+    ] {
+        let got = run(&format!("ekctl lock job {command}")).exits(128).warns("could select");
+        assert!(!got.stderr.contains("canary"), "{got:?}");
+    }
+}
+
+#[test]
+fn lock_warns_about_each_flag_that_it_takes() {
+    let home = production();
+    let warning = |flag| {
+        format!(
+            "warning: lock takes {flag}, so echo does not get it\n\
+             hint: put the flags of lock first, and -- before the command\n"
+        )
+    };
+    let got = home.run("ekctl lock job echo a --wait 10m -wjson --password=canary -- b").exits(0);
+    assert_eq!(got.stdout, "a b\n");
+    assert_eq!(got.stderr, ["--wait", "-w", "--password", "--"].map(warning).concat());
+    assert_eq!(home.run("ekctl lock job echo -h db").stderr, warning("-h"));
+    for line in [
+        "ekctl lock job --ttl 60 echo a",
+        "ekctl lock ls job -w json",
+        "exec -a etcdctl ekctl lock job echo --ttl 60",
+    ] {
+        assert_eq!(home.run(line).exits(0).stderr, "", "{line}");
+    }
+}
+
+#[test]
+fn other_commands_pass_on_every_flag_or_run_nothing() {
+    let home = production();
+    assert_eq!(home.ok("ekd run echo --port 0 -h"), "--port 0 -h\n");
+    for line in [
+        "ekd run --port 0 touch ran",
+        "ekd run touch --port 0 -- touch ran",
+        "ekd cluster touch ran",
+    ] {
+        let got = home.run(&format!("timeout 60 {line}"));
+        assert!(![0, 124].contains(&got.code) && !home.path("ran").exists(), "{line}: {got:?}");
+    }
+}

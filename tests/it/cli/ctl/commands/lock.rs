@@ -78,7 +78,7 @@ async fn command_runs_under_the_lock() {
     assert!(deleted.lock().unwrap()[0].starts_with("l/"));
     assert!(!fake.seen.lock().unwrap().iter().any(|path| path.ends_with("LeaseRevoke")));
     // Native mode also revokes the lease.
-    assert_eq!(call("ekctl", &fake, &["lock", "l", "true"], "").await, outcome("", "", 0));
+    assert_eq!(call("ekctl", &fake, &["lock", "l", "--", "true"], "").await, outcome("", "", 0));
     let revoked = || {
         let seen = fake.seen.lock().unwrap();
         seen.iter().filter(|path| path.ends_with("LeaseRevoke")).count()
@@ -110,7 +110,7 @@ async fn zero_wait_tries_once() {
         ("--wait=0s", "hi\n", "", 0),
         ("--wait=-1s", "", "Error: --wait cannot be negative\n", 128),
     ] {
-        let answer = call("ekctl", &fake, &["lock", wait, "l", "echo", "hi"], "").await;
+        let answer = call("ekctl", &fake, &["lock", wait, "l", "--", "echo", "hi"], "").await;
         assert_eq!(answer, outcome(stdout, stderr, code), "{wait}");
     }
 }
