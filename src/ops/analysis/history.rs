@@ -79,15 +79,30 @@ pub(crate) async fn deleted_between(
     last: i64,
 ) -> Result<HashSet<Bytes>, AnalysisError> {
     let mut deleted = HashSet::new();
+    let record = |key: &[u8], _| {
+        deleted.insert(Bytes::copy_from_slice(key));
+    };
+    visit_deletions(client, selector, after, last, record).await?;
+    Ok(deleted)
+}
+
+/// Like [`deleted_between`], but visits each deletion with its revision. Those of a key are in order.
+pub(crate) async fn visit_deletions(
+    client: &Client,
+    selector: &Selector,
+    after: i64,
+    last: i64,
+    mut visit: impl FnMut(&[u8], i64),
+) -> Result<(), AnalysisError> {
     for scope in readable_scopes(client, selector).await? {
         let record = |kind, pair: KeyValue| {
             if kind == EventType::Delete && selector.contains(&pair.key) {
-                deleted.insert(Bytes::copy_from_slice(&pair.key));
+                visit(&pair.key, pair.mod_revision);
             }
         };
         replay(client, &scope, End::Revision(last), record, Some(after)).await?;
     }
-    Ok(deleted)
+    Ok(())
 }
 
 /// Visits the retained events of the selected keys up to `revision`. Returns the compact revision.

@@ -14,6 +14,6 @@ mod source;
 pub(crate) use access::readable_keys;
 pub(crate) use churn::watch_writes;
 pub(crate) use error::AnalysisError;
-pub(crate) use history::deleted_between;
+pub(crate) use history::{deleted_between, visit_deletions};
 pub(crate) use scan::enclosing_range;
 pub(crate) use source::ClusterSource;

@@ -40,13 +40,7 @@ pub(crate) fn plan_revert(
         let change = match (&past, current.as_ref()) {
             (Some(past), current) => {
                 revert.coverage.record_wanted(&past.key);
-                let put = |lease| Change::put(past.key.clone(), past.value.clone(), lease, current);
-                match put(past.lease) {
-                    change if !change.writes() || past.lease == 0 => change,
-                    change if review.survey.has_lease(past.lease)? => change,
-                    _ if restore_expired => put(0),
-                    change => Change { action: Action::Expired.into(), ..change },
-                }
+                restore(past, current, restore_expired, &mut review)?
             }
             (None, Some(current)) => {
                 revert.coverage.record_deletion(&current.key);
@@ -59,4 +53,20 @@ pub(crate) fn plan_revert(
         revert.newest = revert.newest.into_iter().chain(past).max_by_key(|pair| pair.mod_revision);
     }
     Ok(Revert { plan: review.finish()?, ..revert })
+}
+
+/// Returns the change that gives a key its `past` value and lease.
+pub(super) fn restore(
+    past: &KeyValue,
+    current: Option<&KeyValue>,
+    restore_expired: bool,
+    review: &mut Review<'_>,
+) -> Result<Change, EditError> {
+    let put = |lease| Change::put(past.key.clone(), past.value.clone(), lease, current);
+    Ok(match put(past.lease) {
+        change if !change.writes() || past.lease == 0 => change,
+        change if review.survey.has_lease(past.lease)? => change,
+        _ if restore_expired => put(0),
+        change => Change { action: Action::Expired.into(), ..change },
+    })
 }

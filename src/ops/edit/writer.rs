@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-use super::{Action, Change};
+use super::{Action, Change, Revisions};
 use crate::client::{Client, Code, Error};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{RangeRequest, TxnRequest, response_op::Response};
@@ -37,6 +37,28 @@ pub(super) fn next_batch<T, E>(
     Ok(batch)
 }
 
+/// The revisions of a series of transactions.
+#[derive(Debug, Default)]
+pub(crate) struct Written {
+    pub(crate) revisions: Revisions,
+    /// A reply was lost, so `revisions` also has what other clients wrote at that time.
+    pub(crate) includes_others: bool,
+}
+
+impl Written {
+    pub(crate) fn add(&mut self, revision: i64) {
+        self.revisions.push(revision..=revision);
+    }
+
+    /// Adds a transaction that is only known to be in `after + 1..=last`.
+    fn add_unconfirmed(&mut self, after: i64, last: i64) {
+        if last > after {
+            self.revisions.push(after + 1..=last);
+            self.includes_others |= last > after + 1;
+        }
+    }
+}
+
 pub(crate) struct Writer<'a> {
     client: &'a Client,
     /// This limit and `max_bytes` shrink when the server rejects a transaction for exceeding them.
@@ -47,6 +69,7 @@ pub(crate) struct Writer<'a> {
     /// The number of retries since the last transaction that made progress.
     retries: u32,
     on_split: &'a dyn Fn(),
+    pub(crate) written: Written,
 }
 
 impl<'a> Writer<'a> {
@@ -58,6 +81,7 @@ impl<'a> Writer<'a> {
             revision: 0,
             retries: 0,
             on_split: &|| {},
+            written: Written::default(),
         }
     }
 
@@ -89,7 +113,11 @@ impl<'a> Writer<'a> {
             self.revision = self.client.range(range).await?.header.unwrap_or_default().revision;
         }
         let mut max_changes = usize::MAX;
+        let mut before_attempts = self.revision;
         while !queue.is_empty() {
+            if self.retries == 0 {
+                before_attempts = self.revision;
+            }
             let length = self.fitting(&queue).min(max_changes);
             let mut part: Vec<_> = queue.drain(..length).collect();
             if !queue.is_empty() {
@@ -101,6 +129,8 @@ impl<'a> Writer<'a> {
             match self.client.txn(txn).await {
                 Ok(reply) if reply.succeeded => {
                     self.revision = reply.header.unwrap_or_default().revision;
+                    self.written.add(self.revision);
+                    self.retries = 0;
                     part.drain(..).for_each(&mut *done);
                     max_changes = max_changes.saturating_mul(2);
                 }
@@ -127,7 +157,8 @@ impl<'a> Writer<'a> {
                     part = self.unapplied(part, done).await.map_err(|_| error)?;
                 }
             }
-            if part.len() < length {
+            if part.len() < length && self.retries > 0 {
+                self.written.add_unconfirmed(before_attempts, self.revision);
                 self.retries = 0;
             }
             part.into_iter().rev().for_each(|change| queue.push_front(change));
@@ -213,7 +244,11 @@ impl<'a> Writer<'a> {
         self.ranges(ranges.collect()).await
     }
 
-    async fn ranges(&mut self, ranges: Vec<RangeRequest>) -> Result<Vec<Option<KeyValue>>, Error> {
+    /// Returns the result of each request, which must be for one key.
+    pub(super) async fn ranges(
+        &mut self,
+        ranges: Vec<RangeRequest>,
+    ) -> Result<Vec<Option<KeyValue>>, Error> {
         let mut pairs = Vec::new();
         let mut rest = &ranges[..];
         let mut length = self.max_operations;

@@ -12,9 +12,9 @@ use etcdkit::pb::etcdserverpb::*;
 use serde_json::Value;
 
 use super::model::{RANGES, State, USERS};
-use super::proxy::Proxy;
 use crate::support::certificates::{Authority, Pair};
 use crate::support::client::client_of;
+use crate::support::holding_proxy::Proxy;
 use crate::support::process::{Server, add_member_flags_for, until};
 use crate::support::sandbox::{self, EKD, Outcome};
 use crate::support::shell::bash_command;

@@ -4,4 +4,3 @@ mod commands;
 mod convergence;
 mod harness;
 mod model;
-mod proxy;

@@ -16,4 +16,5 @@ mod objects;
 mod prompts;
 mod prune;
 mod revert;
+mod undelete;
 mod volumes;

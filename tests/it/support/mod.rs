@@ -18,6 +18,7 @@ pub(crate) mod files;
 pub(crate) mod fixtures;
 pub(crate) mod frames;
 pub(crate) mod grpc_stream;
+pub(crate) mod holding_proxy;
 pub(crate) mod host;
 pub(crate) mod in_memory;
 pub(crate) mod linearizability;

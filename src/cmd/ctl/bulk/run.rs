@@ -40,6 +40,8 @@ pub(crate) struct Bulk<'a> {
     cutoff: Option<Cutoff>,
     /// The command reads its input from stdin, so an answer must come from the terminal itself.
     pub(crate) reads_stdin: bool,
+    /// The plan never replaces a key, so a second run would skip the same keys.
+    pub(crate) only_creates: bool,
     /// The file whose leases an import grants.
     pub(crate) leases: Option<&'a KeyFile>,
 }
@@ -65,6 +67,7 @@ impl<'a> Bulk<'a> {
             printer: printer.under(selector.root()).hiding_managed_fields(is_on_screen),
             cutoff: args.cutoff(session, selector, current)?,
             reads_stdin: false,
+            only_creates: false,
             leases: None,
         })
     }
@@ -176,6 +179,9 @@ impl<'a> Bulk<'a> {
     fn hints(&self) -> Hints {
         Hints {
             modified: match self.args.keep_after {
+                _ if self.only_creates => {
+                    "`ekctl history KEY` shows the deleted value and the later writes"
+                }
                 Some(_) => {
                     "--keep-after has kept these later writes; without it, they would be overwritten or deleted"
                 }

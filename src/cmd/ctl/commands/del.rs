@@ -23,7 +23,7 @@ use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interacti
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::write_stderr;
 use crate::cmd::{Error, Exit, Mode, formats};
-use crate::ops::edit::VolumesAtRisk;
+use crate::ops::edit::{VolumesAtRisk, Written};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{
@@ -237,8 +237,10 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     };
     context.show(&session.output, &response)?;
     context.out.flush()?;
-    if let Some(undo) = undo {
-        undo.print(&response, None);
+    if let Some(undo) = undo.filter(|_| response.deleted > 0) {
+        let mut written = Written::default();
+        written.add(response.header.unwrap_or_default().revision);
+        undo.print(&written);
     }
     Ok(())
 }

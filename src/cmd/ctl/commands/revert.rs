@@ -14,15 +14,17 @@ use crate::cmd::output::warn;
 use crate::cmd::{Error, Progress, formats};
 use crate::inspect::analysis::FileSource;
 use crate::key_file::seed::{KeyFile, Verify};
-use crate::ops::edit::{Coverage, Mismatch, Revert, find_mismatch, plan_revert};
+use crate::ops::edit::{
+    Coverage, Mismatch, Revert, Revisions, Undelete, find_mismatch, plan_revert,
+};
 
 #[derive(Debug, clap::Args)]
 #[command(
     override_usage = "revert [options] [key...]",
-    after_help = "Selected keys that were created since then are deleted. A key is skipped if it \
-                  changes while the command runs, or if the change is unsafe: it affects a held \
-                  lock, or removes a Kubernetes object with finalizers or a bound volume. The exit \
-                  code is then 7.",
+    after_help = "With --rev or --from, selected keys that were created since then are deleted. \
+                  A key is skipped if it changes while the command runs, or if the change is \
+                  unsafe: it affects a held lock, or removes a Kubernetes object with finalizers \
+                  or a bound volume. The exit code is then 7.",
     after_long_help = "  ekctl revert /app/config --rev 1200\n  \
                        ekctl revert --prefix /app/ --from backup.db --dry-run",
     arg = formats::summary()
@@ -34,6 +36,9 @@ pub struct RevertArgs {
     /// Snapshot, data directory, continuous backup (LOCATION@TIME) or key file to return to
     #[arg(long, value_name = "file")]
     from: Option<OsString>,
+    /// Only recreate the keys that these revisions deleted, as in 11,13-20
+    #[arg(long, value_name = "revisions")]
+    undelete: Option<String>,
     #[command(flatten)]
     selector: SelectorArgs,
     #[command(flatten)]
@@ -78,9 +83,55 @@ impl RevertArgs {
 pub(crate) fn run(args: &RevertArgs, context: &mut Context) -> Result<(), Error> {
     let selector = args.selector()?;
     args.bulk.check()?;
-    revert(args, &selector, context).map_err(|failure| {
+    let done = match &args.undelete {
+        Some(revisions) => undelete(args, revisions, &selector, context),
+        None => revert(args, &selector, context),
+    };
+    done.map_err(|failure| {
         name_permission(failure, &format!("revert needs read and write permission for {selector}"))
     })
+}
+
+fn undelete(
+    args: &RevertArgs,
+    revisions: &str,
+    selector: &Selector,
+    context: &mut Context,
+) -> Result<(), Error> {
+    if args.rev.is_some() || args.from.is_some() {
+        return Err(Error::usage("--undelete cannot be used with --rev or --from"));
+    }
+    let revisions: Revisions = revisions
+        .parse()
+        .map_err(|reason| Error::usage(format!("invalid --undelete: {reason}")))?;
+    let (first, last) = revisions.bounds().unwrap_or_default();
+    let session = context.connect()?;
+    let current = session.source(selector, 0)?.revision();
+    if last > current {
+        return Err(Error::new(format!(
+            "revision {last} is in the future; the cluster is at {current}"
+        )));
+    }
+    let mut bulk = Bulk::new(&args.bulk, &session, selector, current)?;
+    bulk.only_creates = true;
+    let progress = Progress::start(session.mode, "reading the history");
+    let deleted = session.block_on(Undelete::find(&bulk.client, selector, &revisions, current));
+    // This check comes second, because a compaction can also happen during the search.
+    if is_compacted(&session, selector, (first - 1).max(1))? {
+        return Err(Error::new(format!("the values before revision {first} were compacted"))
+            .hint("revert to a backup with --from FILE"));
+    }
+    let deleted = deleted.map_err(|error| session.explain(error))?;
+    if deleted.is_empty() {
+        return Err(Error::new(format!(
+            "revision {revisions} deleted nothing that matches {selector}"
+        )));
+    }
+    let plan = deleted.plan(&bulk.client, &session.runtime, args.restore_expired, bulk.review());
+    let plan = plan.map_err(|error| bulk.explain(error))?;
+    drop(progress);
+    bulk.confirm(&format!("Recreate the deleted keys of {selector}"), &plan, Ask::Always)?;
+    bulk.run("Reverted", &plan, current, &mut context.out)
 }
 
 fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Result<(), Error> {

@@ -524,3 +524,16 @@ fn globals_of(inherited: &Inherited) -> Result<Globals, Error> {
         .map(Globals::without_empty)
         .map_err(|error| Error::usage(error.to_string().trim_end().to_owned()))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn printed_command_names_the_default_endpoint() {
+        let line = Inherited::default();
+        let setup =
+            Context::isolated(globals_of(&line).unwrap(), line.clone()).configure().unwrap();
+        assert_eq!(setup.quoted_connection_flags(&line), ["--endpoints=127.0.0.1:2379"]);
+    }
+}

@@ -18,7 +18,7 @@ use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::check_client_level;
 use crate::cmd::output::{OutputOptions, warn};
 use crate::cmd::{Error, Exit, Mode, config};
-use crate::container::Routes;
+use crate::container::{Routes, Workload};
 use crate::excerpt::Url;
 use crate::shell;
 use crate::tls::{self, PemFile};
@@ -52,10 +52,19 @@ pub(crate) struct Setup {
 impl Setup {
     /// Returns the flags with which a printed command reaches the same cluster. It omits secrets.
     ///
-    /// They name the cluster even if a variable or the current context chose it, because those can change.
+    /// They name the cluster even if a default, a variable or the current context chose it.
     pub(crate) fn quoted_connection_flags(&self, typed: &Inherited) -> Vec<String> {
         let has_context = !self.globals.context.is_empty();
         let mut flags = Vec::new();
+        if !has_context && !CLUSTER_FLAGS.iter().any(|flag| self.inherited.is_given(flag)) {
+            flags.push(format!("--endpoints={}", self.configured_endpoints.join(",")));
+        }
+        if let Some(Workload::Pod(pod)) = self.routes.target().map(|it| &it.workload)
+            && let Some(context) =
+                pod.context.as_ref().filter(|_| self.globals.kube_context.is_none() && !has_context)
+        {
+            flags.push(format!("--kube-context={}", shell::quote(context)));
+        }
         for given in &self.inherited.given {
             let name = given.name.as_str();
             let selects_cluster = match has_context {

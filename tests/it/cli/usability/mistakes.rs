@@ -43,7 +43,7 @@ fn printed_revert_undoes_only_the_deletion() {
             screen.lines().find(|line| line.starts_with("  ekctl revert ")).expect(&screen);
         assert_ne!(keys(), before);
         home.ok(r#"ekctl put "/a b'/later" v"#);
-        home.ok(&format!("ETCDCTL_ENDPOINTS=unix:absent {revert} || [ $? = 7 ]"));
+        home.ok(&format!("ETCDCTL_ENDPOINTS=unix:absent {revert}"));
         assert_eq!(home.ok(r#"ekctl del "/a b'/later""#), "1\n", "{revert}");
         assert_eq!(keys(), before, "{revert}");
     }

@@ -51,7 +51,9 @@ fn change_names_the_context_that_an_empty_value_selected() {
 
 #[test]
 fn empty_context_keeps_the_endpoints_of_the_variable() {
-    Home::new().run("ekctl --context '' get a").warns("unix:absent");
+    // The warning shows the endpoint, and the format ends the command before it connects.
+    let line = "ETCDCTL_ENDPOINTS=u:p@127.0.0.1:1 ekctl --context '' get a -w none";
+    Home::new().run(line).exits(4).warns("endpoint 127.0.0.1:1 has");
 }
 
 #[test]

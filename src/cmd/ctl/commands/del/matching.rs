@@ -6,7 +6,7 @@ use crate::cmd::Error;
 use crate::cmd::analysis::escape;
 use crate::cmd::ctl::session::Session;
 use crate::cmd::output::warn;
-use crate::ops::edit::{Action, Change, Writer};
+use crate::ops::edit::{Action, Change, Writer, Written};
 use crate::pb::etcdserverpb::DeleteRangeResponse;
 use crate::pb::mvccpb::KeyValue;
 
@@ -25,6 +25,7 @@ pub(super) fn delete(
     pairs: &[KeyValue],
     prev_kv: bool,
     all: &mut DeleteRangeResponse,
+    written: &mut Written,
     session: &Session,
 ) -> Result<u64, Error> {
     let client = session.client_with_timeout();
@@ -58,5 +59,6 @@ pub(super) fn delete(
         session.block_on(session.call("KV/Txn", writer.write(changes.collect(), &mut done)))?;
         all.header.get_or_insert_default().revision = writer.revision();
     }
+    *written = writer.written;
     Ok(skipped)
 }

@@ -14,7 +14,7 @@ use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interacti
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::warn;
 use crate::cmd::{Error, Exit};
-use crate::ops::edit::Exposure;
+use crate::ops::edit::{Exposure, Written};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{DeleteRangeRequest, DeleteRangeResponse, RequestOp, TxnRequest};
@@ -103,14 +103,15 @@ pub(super) fn run(
             return Err(Error::with(Exit::Interrupted, "nothing was deleted"));
         }
     }
-    // Other clients may have written during the scan or the prompt.
-    let before = undo.map(|_| session.source(selector, 0)).transpose()?.map(|now| now.revision());
+    let mut written = Written::default();
     let mut all = DeleteRangeResponse { header: Some(source.header()), ..Default::default() };
     let skipped = if pattern.is_some() {
-        matching::delete(&matches, args.prev_kv, &mut all, session)
+        matching::delete(&matches, args.prev_kv, &mut all, &mut written, session)
     } else {
         let mut batches = scopes.chunks(MAX_RANGES);
-        batches.try_for_each(|batch| delete(batch, args.prev_kv, &mut all, session)).map(|()| 0)
+        batches
+            .try_for_each(|batch| delete(batch, args.prev_kv, &mut all, &mut written, session))
+            .map(|()| 0)
     };
     let skipped = skipped.map_err(|failure| match all.deleted {
         0 => failure,
@@ -120,8 +121,8 @@ pub(super) fn run(
     })?;
     context.show(&session.output, &all)?;
     context.out.flush()?;
-    if let Some(undo) = undo {
-        undo.print(&all, before);
+    if let Some(undo) = undo.filter(|_| all.deleted > 0) {
+        undo.print(&written);
     }
     if skipped > 0 {
         return Err(Error::with(Exit::Conflict, format!("skipped {}", count(skipped, "key"))));
@@ -175,6 +176,7 @@ fn delete(
     scopes: &[Scope],
     prev_kv: bool,
     all: &mut DeleteRangeResponse,
+    written: &mut Written,
     session: &Session,
 ) -> Result<(), Error> {
     let operation = |scope: &Scope| {
@@ -191,6 +193,9 @@ fn delete(
     all.header = reply.header;
     for response in reply.responses {
         if let Some(Response::ResponseDeleteRange(range)) = response.response {
+            if range.deleted > 0 {
+                written.add(reply.header.unwrap_or_default().revision);
+            }
             all.deleted += range.deleted;
             all.prev_kvs.extend(range.prev_kvs);
         }

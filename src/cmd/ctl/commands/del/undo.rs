@@ -1,7 +1,7 @@
 //! Prints the `revert` command that undoes the deletion of a range.
 //!
-//! `revert` selects a prefix, which can be wider than the range. `--rev` and `--keep-after` limit it
-//! to the revisions of the deletion, so it leaves every earlier and later write as it is.
+//! `revert` selects a prefix, which can be wider than the range. `--undelete` limits it to the
+//! transactions of the deletion, so it leaves the writes of other clients as they are.
 
 use std::io::{self, IsTerminal};
 use std::os::unix::ffi::OsStrExt;
@@ -10,7 +10,7 @@ use super::DelArgs;
 use crate::cmd::ctl::session::{Context, Setup};
 use crate::cmd::output::{write_hint, write_stderr_line};
 use crate::cmd::printable;
-use crate::pb::etcdserverpb::DeleteRangeResponse;
+use crate::ops::edit::Written;
 use crate::shell::quote;
 
 pub(super) struct Undo {
@@ -39,22 +39,15 @@ impl Undo {
         })
     }
 
-    /// `before` is the revision before a deletion that can take several transactions.
-    pub(super) fn print(&self, response: &DeleteRangeResponse, before: Option<i64>) {
-        let Some(header) = response.header.as_ref().filter(|_| response.deleted > 0) else {
-            return;
-        };
-        let after = header.revision;
-        let before = before.unwrap_or(after - 1);
-        let revisions = [format!("--rev={before} --keep-after={after}")];
+    pub(super) fn print(&self, written: &Written) {
+        let revisions = [format!("--undelete={}", written.revisions)];
         let flags = [&self.selection[..], &revisions[..], &self.connection[..]].concat().join(" ");
         write_hint(format_args!(
             "to undo this before the next compaction, run:\n  ekctl revert {flags}"
         ));
-        write_stderr_line("note: that keeps later writes, and lists them as skipped");
-        if after - before > 1 {
+        if written.includes_others {
             write_stderr_line(
-                "note: that also undoes what other clients wrote there during the deletion",
+                "note: a reply was lost, so that also recreates what others deleted at that time",
             );
         }
     }

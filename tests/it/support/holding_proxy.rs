@@ -1,4 +1,4 @@
-//! A gRPC proxy that holds the reply to each auth change until the test has seen its effect.
+//! A gRPC proxy that holds the reply to each auth change or transaction until the test releases it.
 
 use std::io;
 use std::sync::Arc;
@@ -18,17 +18,17 @@ use tokio_rustls::rustls::{ClientConfig, RootCertStore, crypto};
 use crate::support::certificates::{Pair, acceptor};
 
 /// Sending passes a reply on. Dropping loses the reply.
-pub(super) type HeldReply = oneshot::Sender<()>;
+pub(crate) type HeldReply = oneshot::Sender<()>;
 
-pub(super) struct Proxy {
-    pub(super) endpoint: String,
-    pub(super) changes: mpsc::Receiver<HeldReply>,
+pub(crate) struct Proxy {
+    pub(crate) endpoint: String,
+    pub(crate) changes: mpsc::Receiver<HeldReply>,
     task: JoinHandle<()>,
 }
 
 impl Proxy {
     /// `tls` has the authority's certificate, and the pair that the proxy presents to both sides.
-    pub(super) async fn start(target: String, tls: Option<&(String, Pair)>) -> Self {
+    pub(crate) async fn start(target: String, tls: Option<&(String, Pair)>) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let endpoint = listener.local_addr().unwrap().to_string();
         let tls = tls.map(|(ca, pair)| (acceptor(pair, None), connector(ca, pair)));
@@ -65,7 +65,7 @@ async fn forward(
         hyper::client::conn::http2::handshake(TokioExecutor::new(), TokioIo::new(server)).await?;
     tokio::spawn(connection);
     let service = service_fn(move |request: http::Request<Incoming>| {
-        let verbs = ["Add", "Delete", "Grant", "Revoke", "Change", "Enable", "Disable"];
+        let verbs = ["Add", "Delete", "Grant", "Revoke", "Change", "Enable", "Disable", "Txn"];
         let is_change = verbs.iter().any(|verb| request.uri().path().contains(verb));
         let reply = sender.clone().send_request(request);
         let held = held.clone();

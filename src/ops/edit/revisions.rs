@@ -1,0 +1,61 @@
+//! A set of revisions, which is written as in `11,13-20`.
+
+use std::fmt;
+use std::ops::RangeInclusive;
+use std::str::FromStr;
+
+/// The ranges are sorted, and have gaps between them.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Revisions(Vec<RangeInclusive<i64>>);
+
+impl Revisions {
+    /// Adds a range that does not start before any earlier one.
+    pub(crate) fn push(&mut self, range: RangeInclusive<i64>) {
+        match self.0.last_mut() {
+            Some(last) if range.start() - 1 <= *last.end() => {
+                *last = *last.start()..=*range.end().max(last.end());
+            }
+            _ => self.0.push(range),
+        }
+    }
+
+    pub(crate) fn contains(&self, revision: i64) -> bool {
+        let index = self.0.partition_point(|range| *range.end() < revision);
+        self.0.get(index).is_some_and(|range| range.contains(&revision))
+    }
+
+    /// Returns the lowest and the highest revision.
+    pub(crate) fn bounds(&self) -> Option<(i64, i64)> {
+        Some((*self.0.first()?.start(), *self.0.last()?.end()))
+    }
+}
+
+impl FromStr for Revisions {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let parse = |item: &str| {
+            let (start, end) = item.split_once('-').unwrap_or((item, item));
+            let (start, end): (i64, i64) = (start.parse().ok()?, end.parse().ok()?);
+            (1..=end).contains(&start).then_some((start, end))
+        };
+        let ranges: Option<Vec<_>> = text.split(',').map(parse).collect();
+        let mut ranges = ranges.ok_or("expected revisions, such as 11 or 11,13-20")?;
+        ranges.sort_unstable();
+        let mut all = Self::default();
+        ranges.into_iter().for_each(|(start, end)| all.push(start..=end));
+        Ok(all)
+    }
+}
+
+impl fmt::Display for Revisions {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for (index, range) in self.0.iter().enumerate() {
+            write!(f, "{}{}", if index == 0 { "" } else { "," }, range.start())?;
+            if range.end() > range.start() {
+                write!(f, "-{}", range.end())?;
+            }
+        }
+        Ok(())
+    }
+}
