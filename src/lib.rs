@@ -74,6 +74,7 @@ pub mod maintain;
 pub mod mvcc;
 mod ops;
 mod parallel;
+mod password;
 pub mod pb;
 mod recovery;
 mod release;

@@ -39,12 +39,3 @@ pub(crate) fn decode_text(bytes: &[u8]) -> Option<String> {
         [0xef, 0xbb, 0xbf, rest @ ..] | rest => String::from_utf8(rest.to_vec()).ok(),
     }
 }
-
-/// Returns the password in the content of a file or the output of a command.
-pub(crate) fn first_line(bytes: &[u8]) -> io::Result<String> {
-    let text = decode_text(bytes).ok_or_else(|| io::Error::other("the text is not valid UTF-8"))?;
-    match text.lines().next() {
-        None | Some("") => Err(io::Error::other("the first line is empty")),
-        Some(password) => Ok(password.to_owned()),
-    }
-}

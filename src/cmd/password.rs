@@ -8,7 +8,7 @@ use rustix::termios::{
     LocalModes, OptionalActions, SpecialCodeIndex, Termios, tcgetattr, tcsetattr,
 };
 
-pub(crate) use crate::text::first_line;
+use crate::password::{MAX_INPUT_BYTES, input_too_large};
 
 /// The bytes that Ctrl-C and Ctrl-\ send.
 const INTERRUPT: u8 = 3;
@@ -129,6 +129,7 @@ fn read_line(input: &mut impl Read) -> io::Result<Vec<u8>> {
             Ok(_) if matches!(byte[0], INTERRUPT | QUIT) => {
                 return Err(io::Error::new(io::ErrorKind::Interrupted, "interrupted"));
             }
+            Ok(_) if answer.len() == MAX_INPUT_BYTES => return Err(input_too_large()),
             Ok(_) => answer.push(byte[0]),
             Err(error) => return Err(error),
         }

@@ -10,9 +10,10 @@ use super::salvage::{ensure_root, infer_auth_flag, salvage_with};
 use super::scratch::replay_without_keys;
 use super::{Error, Input, SalvageOptions, SalvageReport};
 use crate::key_file::seed::Accounts;
+use crate::password::{self, Flaw, Origin};
 use crate::pb::authpb::{Role, UserAddOptions};
 use crate::schema::{Bucket, keys};
-use crate::store::auth::{DEFAULT_BCRYPT_COST, MAX_PASSWORD_BYTES, ROOT, hash_password};
+use crate::store::auth::{DEFAULT_BCRYPT_COST, ROOT, hash_password};
 
 /// The auth configuration of a member. It holds no password hashes.
 #[derive(Debug)]
@@ -87,7 +88,7 @@ pub(crate) fn reset_root(
     out: &Path,
     password: &[u8],
 ) -> Result<SalvageReport, Error> {
-    if !(1..=MAX_PASSWORD_BYTES).contains(&password.len()) {
+    if let Err(Flaw::Empty | Flaw::TooLong) = password::check(password, Origin::Indirect) {
         return Err(Error::PasswordLength);
     }
     let hash = hash_password(password, DEFAULT_BCRYPT_COST)?;

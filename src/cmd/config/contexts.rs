@@ -34,6 +34,7 @@ use crate::container::Origin;
 use crate::diagnostic::Diagnostic;
 use crate::excerpt::Url;
 use crate::maintain::AtomicFile;
+use crate::password;
 use crate::pb::redact::debug_only;
 
 const MAX_FILE_SIZE: u64 = 1 << 20;
@@ -355,29 +356,30 @@ impl ClusterContext {
     /// Returns the password from the context's configured source, or `None` if there is no source.
     fn password(&self, name: &str) -> Result<Option<String>, ContextError> {
         let failed = |reason: String| ContextError::Password { context: name.to_owned(), reason };
-        let bytes = if let Some(command) = &self.password_command {
-            let output = Command::new("sh")
-                .args(["-c", command])
-                .stdin(Stdio::null())
-                .stderr(Stdio::inherit())
-                .output()
-                .map_err(|error| failed(format!("sh: {error}")))?;
-            if !output.status.success() {
-                return Err(failed(format!(
-                    "password-command {:?}: {}",
-                    mask_command(command),
-                    output.status
-                )));
+        let password = match (&self.password_command, &self.password_file) {
+            (Some(command), _) => run_password_command(command)
+                .map_err(|error| format!("password-command {:?}: {error}", mask_command(command))),
+            (None, Some(file)) => {
+                password::read_file(file.as_ref()).map_err(|error| format!("{file}: {error}"))
             }
-            output.stdout
-        } else if let Some(file) = &self.password_file {
-            fs::read(file).map_err(|error| failed(format!("{file}: {error}")))?
-        } else {
-            return Ok(self.password.clone());
+            (None, None) => return Ok(self.password.clone()),
         };
-        crate::cmd::password::first_line(&bytes)
-            .map(Some)
-            .map_err(|error| failed(error.to_string()))
+        password.map(Some).map_err(failed)
+    }
+}
+
+fn run_password_command(command: &str) -> io::Result<String> {
+    let (reader, writer) = io::pipe()?;
+    let child =
+        Command::new("sh").args(["-c", command]).stdin(Stdio::null()).stdout(writer).spawn();
+    let mut child = child.map_err(|error| io::Error::other(format!("sh: {error}")))?;
+    let output = password::read_input(reader);
+    if output.is_err() {
+        let _ = child.kill();
+    }
+    match (child.wait()?, output?) {
+        (status, output) if status.success() => password::first_line(&output),
+        (status, _) => Err(io::Error::other(status.to_string())),
     }
 }
 

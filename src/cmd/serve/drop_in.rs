@@ -3,9 +3,10 @@
 //! That image's addresses and paths are in `server_config::image`.
 
 use std::ffi::OsString;
+use std::fs::File;
 
 use crate::cmd::compat::go_error;
-use crate::cmd::config;
+use crate::password::{self, Origin};
 use crate::server_config::image::bitnami::{ALLOW_NONE, ROOT_PASSWORD};
 use crate::server_config::image::cfg_variables;
 use crate::server_config::{Values, environment};
@@ -42,6 +43,11 @@ impl DropIn {
                 "a reset by --test-controls would disable authentication; replace {ROOT_PASSWORD} with --seed or --auto-auth"
             ));
         }
+        if let Some(text) = &self.root_password
+            && let Err(flaw) = password::check(text.as_bytes(), Origin::Inline)
+        {
+            values.warn(format!("{ROOT_PASSWORD} has {flaw}"));
+        }
         values.unknown_variables.clear();
         for name in self.unsupported {
             values.warn(format!("ignoring {name}: this image does not support it"));
@@ -73,9 +79,10 @@ fn take(variables: &mut Variables, name: &str) -> Result<Option<String>, String>
         return text.map_err(|_| format!("{name} is not valid UTF-8"));
     };
     let failed = |reason| format!("{name}_FILE: {}: {reason}", path.display());
-    let bytes =
-        config::file(path.as_ref()).map_err(|error| failed(go_error(&error).to_string()))?;
+    let bytes = File::open(path).and_then(password::read_input);
+    let bytes = bytes.map_err(|error| failed(go_error(&error).to_string()))?;
     let text = String::from_utf8(bytes).map_err(|_| failed("not valid UTF-8".to_owned()))?;
+    // As in Bitnami's image, the value is the whole file.
     match text.trim_end_matches(['\r', '\n']) {
         "" => Err(failed("the file is empty".to_owned())),
         text => Ok(Some(text.to_owned())),

@@ -120,7 +120,10 @@ pub(super) fn user(entry: &Entry, defined: &HashSet<&str>) -> Result<User, Error
         roles.push(role);
     }
     let line = Some(entry.value.line);
-    Ok(User { line, name: name(entry)?, password: password(&entry.value, sources)?, roles })
+    let name = name(entry)?;
+    let password = password(&entry.value, sources)
+        .map_err(|error| Error::new(error.line, format!("user {name:?}: {error}")))?;
+    Ok(User { line, name, password, roles })
 }
 
 fn password(

@@ -1,15 +1,10 @@
 //! Where a user's password comes from.
 
 use std::ffi::OsString;
-use std::fs::File;
-use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use super::{Error, User};
-use crate::text::first_line;
-
-/// Bounds the read of a file that was named by mistake.
-const MAX_FILE_BYTES: u64 = 1 << 20;
+use crate::password::{self, Flaw, Origin};
 
 /// Looks up an environment variable. Returns `None` if it is unset or empty.
 pub(crate) type Environment = fn(&str) -> Option<OsString>;
@@ -35,6 +30,21 @@ impl Password {
     }
 }
 
+impl User {
+    /// Describes the flaw of `text`, which is this user's password.
+    pub(crate) fn check_password(&self, text: &str) -> Result<(), (Flaw, Error)> {
+        let origin = if self.password.text().is_some() { Origin::Inline } else { Origin::Indirect };
+        password::check(text.as_bytes(), origin).map_err(|flaw| {
+            let advice = match (flaw, origin) {
+                (Flaw::Placeholder, _) => "; to read a variable, use `password-env: NAME`",
+                (Flaw::LineBreak, Origin::Inline) => "; write it in quotes instead of after | or >",
+                _ => "",
+            };
+            (flaw, self.error(format_args!("has {flaw}{advice}")))
+        })
+    }
+}
+
 /// Reads the passwords that a seed file refers to.
 pub(crate) struct PasswordReader<'a> {
     /// Where a relative `password-file` starts.
@@ -53,14 +63,14 @@ impl<'a> PasswordReader<'a> {
     }
 
     /// Returns the user's password, or `None` if the seed gives it none.
+    ///
+    /// An error omits the name of the file or variable, because a shell may have put the password there.
     pub(crate) fn read(&self, user: &User) -> Result<Option<String>, Error> {
         let password = match &user.password {
             Password::Unspecified | Password::Disabled => return Ok(None),
             Password::Text(text) => Ok(text.clone()),
-            Password::File(path) => {
-                let path = self.directory.join(path);
-                read_file(&path).map_err(|error| format!("{}: {error}", path.display()))
-            }
+            Password::File(path) => password::read_file(&self.directory.join(path))
+                .map_err(|error| format!("password-file: {error}")),
             Password::Variable(name) => self.read_variable(name),
         };
         password.map(Some).map_err(|reason| {
@@ -74,17 +84,11 @@ impl<'a> PasswordReader<'a> {
                 "an embedded server does not read the environment; use password-file".into()
             );
         };
-        let value =
-            variable(name).ok_or_else(|| format!("the variable {name} is unset or empty"))?;
+        let value = variable(name)
+            .ok_or("the variable in password-env is unset or empty; write its name without a $")?;
         if value.as_encoded_bytes().iter().any(|byte| matches!(byte, b'\r' | b'\n')) {
-            return Err(format!("the variable {name} contains a line break"));
+            return Err("the variable in password-env contains a line break".into());
         }
-        value.into_string().map_err(|_| format!("the variable {name} is not UTF-8"))
+        value.into_string().map_err(|_| "the variable in password-env is not UTF-8".into())
     }
-}
-
-fn read_file(path: &Path) -> io::Result<String> {
-    let mut bytes = Vec::new();
-    File::open(path)?.take(MAX_FILE_BYTES).read_to_end(&mut bytes)?;
-    first_line(&bytes)
 }

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use crate::client::{self, Client};
 use crate::key_file::seed::{self, Accounts, Password, PasswordReader, Seed, User};
+use crate::password::Flaw;
 use crate::pb::errors;
-use crate::store::auth::MAX_PASSWORD_BYTES;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum PasswordError {
@@ -22,6 +22,13 @@ pub(crate) struct Passwords<'a>(BTreeMap<&'a str, String>);
 impl<'a> Passwords<'a> {
     pub(super) fn get(&self, user: &str) -> Option<&str> {
         self.0.get(user).map(String::as_str)
+    }
+
+    /// Returns a warning for each doubtful password that is inline or about to be set.
+    pub(crate) fn warnings(&self, file: &Seed) -> Vec<seed::Error> {
+        let check =
+            |user: &User| user.check_password(self.get(&user.name).or(user.password.text())?).err();
+        file.users.iter().filter_map(check).map(|(_, warning)| warning).collect()
     }
 
     /// Adds the password of each user that the cluster lacks.
@@ -70,12 +77,10 @@ impl<'a> Passwords<'a> {
 
 fn read(user: &User, reader: &PasswordReader<'_>) -> Result<Option<String>, seed::Error> {
     let password = reader.read(user)?;
-    if password.as_ref().is_some_and(|it| it.len() > MAX_PASSWORD_BYTES) {
-        return Err(
-            user.error(format_args!("has a password of more than {MAX_PASSWORD_BYTES} bytes"))
-        );
+    match password.as_ref().map(|text| user.check_password(text)) {
+        Some(Err((Flaw::Empty | Flaw::TooLong, error))) => Err(error),
+        _ => Ok(password),
     }
-    Ok(password)
 }
 
 async fn expect_no_password(user: &User, client: &Client) -> Result<(), PasswordError> {

@@ -44,7 +44,11 @@ fn read_file(path: &Path, environment: Option<Environment>) -> Result<Seed, Erro
     let mut seed = Seed::parse(&text)?;
     let passwords = PasswordReader::new(path, environment);
     for user in &mut seed.users {
-        user.password = passwords.read(user)?.map_or(Password::Disabled, Password::Text);
+        let password = passwords.read(user)?;
+        if let Some(Err((_, warning))) = password.as_ref().map(|text| user.check_password(text)) {
+            tracing::warn!(problem = warning.in_file(path), "check a password of the seed");
+        }
+        user.password = password.map_or(Password::Disabled, Password::Text);
     }
     if let Some(warning) = &seed.warning {
         tracing::warn!(error = warning.in_file(path), "reading the seed as YAML");

@@ -1,10 +1,9 @@
 //! Password hashes in the bcrypt format that etcd stores.
 
+pub(crate) use crate::password::MAX_PASSWORD_BYTES;
+
 /// The default of `--bcrypt-cost`.
 pub(crate) const DEFAULT_BCRYPT_COST: u32 = 10;
-
-/// The number of password bytes that bcrypt uses. It ignores the rest.
-pub(crate) const MAX_PASSWORD_BYTES: usize = 72;
 
 /// Hashes a password with a random salt. The result starts with `$2a$`.
 pub(crate) fn hash_password(password: &[u8], cost: u32) -> Result<String, bcrypt::BcryptError> {

@@ -142,9 +142,12 @@ async fn an_invalid_file_changes_nothing_and_shows_no_password() {
     for (user, message) in [
         ("b: {}", "f:4: user \"b\" is new"),
         ("b: {no-password: false}", "f:4: user \"b\" is new"),
-        ("b: {password-env: UNSET}", "f:4: cannot read the password of \"b\": the variable UNSET"),
-        ("b: {password-file: absent}", "f:4: cannot read the password of \"b\": absent: No such"),
-        ("b: {password: hunter2, no-password: true}", "f:4: use only one of"),
+        ("b: {password-env: hunter2}", "f:4: cannot read the password of \"b\": the variable in"),
+        (
+            "b: {password-file: hunter2}",
+            "f:4: cannot read the password of \"b\": password-file: No such",
+        ),
+        ("b: {password: hunter2, no-password: true}", "f:4: user \"b\": use only one of"),
         ("b: {password:hunter2}", "f:4: unknown field"),
         ("b: {password: x,hunter2}", "f:4: unknown field"),
         ("b: {password: *hunter2}", "f:4: "),

@@ -3,4 +3,5 @@
 mod commands;
 mod convergence;
 mod harness;
+mod lock_out;
 mod model;

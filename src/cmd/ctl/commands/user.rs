@@ -13,6 +13,7 @@ use crate::cmd::output::permission::UserView;
 use crate::cmd::output::{Format, Note, write_stderr_line};
 use crate::cmd::{Error, Mode, formats, password};
 use crate::diagnostic::Diagnostic;
+use crate::password::{Flaw, Origin, check};
 use crate::pb::authpb::{Permission, UserAddOptions};
 use crate::pb::etcdserverpb::{
     AuthUserAddRequest, AuthUserChangePasswordRequest, AuthUserDeleteRequest, AuthUserGetRequest,
@@ -127,6 +128,7 @@ fn name(args: &[OsString], command: &str) -> Result<String, Error> {
 
 fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Error> {
     let given = name(&args.args, "add")?;
+    let mut origin = Origin::Inline;
     let (name, password) = if args.no_password {
         (given, String::new())
     } else if !args.new_user_password.is_empty() {
@@ -138,8 +140,12 @@ fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Error> {
         (name.to_owned(), password.to_owned())
     } else {
         let password = read_password(&given, args.interactive, context)?;
+        origin = Origin::Indirect;
         (given, password)
     };
+    if let Some(flaw) = find_flaw(&password, origin, context).filter(|_| !args.no_password) {
+        warn_about_password(&name, flaw);
+    }
     let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthUserAddRequest {
@@ -152,6 +158,17 @@ fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Error> {
     let answer = session.block_on(answer)?;
     let line = format!("User {name} created");
     context.show(&session.output, &Note { line, message: &answer })
+}
+
+/// etcdctl checks nothing.
+fn find_flaw(password: &str, origin: Origin, context: &Context) -> Option<Flaw> {
+    check(password.as_bytes(), origin).err().filter(|_| context.behavior.warns)
+}
+
+fn warn_about_password(user: &str, flaw: Flaw) {
+    let hint = "anyone can log in with it; for a certificate user, pass --no-password";
+    let warning = Diagnostic::warning(format_args!("user {user:?} gets {flaw}"));
+    write_stderr_line(warning.hints((flaw == Flaw::Empty).then_some(hint)));
 }
 
 /// Prompts twice for a password, or reads the first word of stdin.
@@ -269,6 +286,14 @@ fn list(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
 fn passwd(args: &PasswdArgs, context: &mut Context) -> Result<(), Error> {
     let name = name(&args.args, "passwd")?;
     let password = read_password(&name, args.interactive, context)?;
+    match find_flaw(&password, Origin::Indirect, context) {
+        Some(Flaw::Empty) => {
+            let text = format!("the new password of {name:?} is empty, so nothing was changed");
+            return Err(Error::usage(text).hint("pass it in the first line of stdin"));
+        }
+        Some(flaw) => warn_about_password(&name, flaw),
+        None => {}
+    }
     let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthUserChangePasswordRequest { name, password, ..Default::default() };

@@ -3,9 +3,10 @@
 use std::ffi::OsString;
 use std::path::Path;
 
+use crate::cmd::Error;
 use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::output::write_stderr;
-use crate::cmd::{Error, config, password};
+use crate::password;
 
 /// Sets `--password` from the file. `typed` has the command line, and `merged` adds the variables.
 pub(super) fn apply(merged: &mut Inherited, typed: &Inherited) -> Result<(), Error> {
@@ -20,8 +21,7 @@ pub(super) fn apply(merged: &mut Inherited, typed: &Inherited) -> Result<(), Err
         }
         _ => {}
     }
-    let password = config::file(Path::new(&file)).and_then(|bytes| password::first_line(&bytes));
-    let password = password.map_err(|error| {
+    let password = password::read_file(Path::new(&file)).map_err(|error| {
         Error::usage(format!("cannot read --password-file {}: {error}", file.display()))
     })?;
     // The flag also overrides the password in `ETCDCTL_USER=NAME:PASSWORD`.

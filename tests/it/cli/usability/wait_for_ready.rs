@@ -41,7 +41,7 @@ const ARGUMENTS: &[(&str, &str)] = &[
     ("member add", "m --peer-urls http://127.0.0.1:1"),
     ("member update", "1 --peer-urls http://127.0.0.1:1"),
     ("user add", "u:pw"),
-    ("user passwd", "u --interactive=false <txn"),
+    ("user passwd", "u --interactive=false <<<pw"),
     ("role grant-permission", "r read k"),
     ("downgrade", "3.6"),
     ("make-mirror", "$ETCDCTL_ENDPOINTS --dest-prefix copy/ --prefix k"),

@@ -152,6 +152,7 @@ fn read_passwords<'a>(
             PasswordError::Rpc(error) => session.advise(&error),
         })?;
     }
+    passwords.warnings(file).iter().for_each(|warning| warn(warning.in_file(name)));
     Ok(passwords)
 }
 
